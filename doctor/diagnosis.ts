@@ -77,7 +77,7 @@ export interface NodeView {
 }
 
 /** Returns a warning to show above the causes if the first one ties with others that cite the same log line. */
-export function undecidedText({ causes }: Diagnosis): string | undefined {
+export function tiedCausesWarning({ causes }: Diagnosis): string | undefined {
   const [first] = causes;
   if (!first || first.likelihood === 'certain') return undefined;
   const isShared = ({ log }: Observation) => log && first.evidence.some((own) => own.log?.line === log.line && own.log.file === log.file);

@@ -27,8 +27,8 @@ export interface Doctor {
   finish(project?: KnownProject): Diagnosis;
 }
 
-const lines = symptoms.flatMap((symptom) => symptom.lines ?? []);
-const knownLines = [...lines, ...contextLines];
+const symptomLogLines = symptoms.flatMap((symptom) => symptom.lines ?? []);
+const allLogLinePatterns = [...symptomLogLines, ...contextLines];
 
 const mnesiaRejoinedNote =
   'Mnesia logged a partition, and now runs on all its nodes together. The input does not show whether anything was written in between: if so, compare the tables on the nodes.';
@@ -44,7 +44,7 @@ function withEpmdPort(cause: Cause, { members }: Cluster): Cause {
 }
 
 export function createDoctor(): Doctor {
-  const scanner = createScanner(knownLines);
+  const scanner = createScanner(allLogLinePatterns);
   const probe = createProbeReader();
   return {
     open(file) {
@@ -59,7 +59,7 @@ export function createDoctor(): Doctor {
       const log = scanner.finish();
       const reports = probe.reports();
       const probed = reports.length > 0 ? diagnoseReports(reports, project?.formation) : undefined;
-      const { suspects: logged, open } = suspectsIn(probed ? { ...log, present: probed.present } : log, lines);
+      const { suspects: logged, open } = suspectsIn(probed ? { ...log, present: probed.present } : log, symptomLogLines);
       const standing = (all: readonly Suspect[]) => (probed ? withoutDisproved(all, probed.suspects, probed.cluster) : all);
       const suspects = probed ? joinSuspects(demoteUnloggedCookieMismatch(probed.suspects, log, probed.cluster), standing(logged)) : logged;
       const ranked = foldEffects([...(project ? standing(withProjectEvidence(suspects, project)) : suspects)].sort(compareWithEffects));

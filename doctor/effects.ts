@@ -129,11 +129,11 @@ function isEffectOfStall(effect: Suspect, cause: Suspect): boolean {
   if (id === 'schedulers-saturated') return cause.id === 'descriptors-exhausted' && isAboutSameNode(cause, effect);
   if (cause.id === 'process-blocked' && !/^:(?:net_kernel|global_name_server|auth)$/.test(cause.placeholders.PROCESS ?? '')) return false;
   // A joining node waits for the stalled one while it holds the `:global` lock and a half-merged Mnesia schema.
-  if (id === 'global-lock-held' || (id === 'mnesia-created-separately' && evidence.every(isHalfJoined))) return true;
+  if (id === 'global-lock-held' || (id === 'mnesia-created-separately' && evidence.every(isOneSidedMnesiaSchema))) return true;
   return ['node-not-responding', 'node-cannot-be-dialled', 'link-missing'].includes(id) && isAboutSameNode(cause, effect);
 }
 
-const isHalfJoined = ({ text }: Observation): boolean => text.startsWith('Only one of ');
+const isOneSidedMnesiaSchema = ({ text }: Observation): boolean => text.startsWith('Only one of ');
 
 const sharesLog = (a: Suspect, b: Suspect): boolean =>
   a.evidence.some(({ log }) => log && b.evidence.some((other) => other.log && other.log.file === log.file));

@@ -14,7 +14,7 @@ export const gotchasHeading = '## Distributed Systems Gotchas';
 /** The entry for a finding. */
 export function gotchaOfFinding(finding: FindingFacts): Section {
   const { rule, message, path, line, before, after } = finding;
-  return entry(
+  return gotchaSection(
     rule,
     [`**Problem**: ${message}`, '', `Found in \`${path}\`, line ${line}.`, ''],
     before,
@@ -26,7 +26,7 @@ export function gotchaOfFinding(finding: FindingFacts): Section {
 /** The entry for a rule, with its first example. */
 export function gotchaOfRule(rule: RuleFacts): Section {
   const bad = rule.examples.find((example) => example.bad !== undefined);
-  return entry(
+  return gotchaSection(
     rule,
     [`**Problem**: ${rule.summary}`, ''],
     withoutCarets(bad?.bad ?? ''),
@@ -43,7 +43,13 @@ export function withoutCarets(code: string): string {
     .join('\n');
 }
 
-function entry(rule: RuleFacts, problem: readonly string[], wrong: string, right: string | undefined, path: string | undefined): Section {
+function gotchaSection(
+  rule: RuleFacts,
+  problem: readonly string[],
+  wrong: string,
+  right: string | undefined,
+  path: string | undefined,
+): Section {
   const language = languageOf(path);
   const symptoms = symptomsOfRule(rule.id).map((symptom) => lowercaseFirst(symptom.title));
   return {

@@ -4,11 +4,11 @@ import type { Section } from '../design/shared/learnings';
 import { connectionsOf, describeView } from './connections';
 import type { Cause, Diagnosis, NodeView, Observation } from './diagnosis';
 import type { FindingFacts } from './gotcha';
-import { type Change, type DeploymentRows, type Investigation, investigateSymptom } from './investigation';
+import { type BeforeAfterCode, type DeploymentRows, type Investigation, investigateSymptom } from './investigation';
 import type { ProjectNameMap } from './placeholders';
 import type { Symptom } from './symptom';
 
-const toComplete = '_to be completed_';
+const fillInPlaceholder = '_to be completed_';
 
 const howToConfirm = 'Run Elixir code in IEx on one of the nodes and other commands in a shell, and strike out what they rule out.';
 
@@ -30,7 +30,7 @@ export function investigationSection(investigation: Investigation): Section {
       '',
       first
         ? `The most likely first. ${howToConfirm}`
-        : `Netsplit found no known cause. ${diagnosis.checked ? `${escapeMarkdown(diagnosis.checked.text)} ` : ''}Suspected cause: ${toComplete}`,
+        : `Netsplit found no known cause. ${diagnosis.checked ? `${escapeMarkdown(diagnosis.checked.text)} ` : ''}Suspected cause: ${fillInPlaceholder}`,
       '',
       ...causes.flatMap(causeLines),
       ...(guide ? ['### Investigation steps', '', ...numberedList(guide.steps.map(({ label, text }) => `**${label}.** ${text}`))] : []),
@@ -42,18 +42,18 @@ export function investigationSection(investigation: Investigation): Section {
       ...(unknown.length > 0 ? ['#### Unknown', '', ...bullets(unknown.map(withoutAutolinks))] : []),
       '### Root cause',
       '',
-      isSuspected ? `Suspected: ${proseMarkdown(first.title)}. Confirmed by: ${toComplete}` : toComplete,
+      isSuspected ? `Suspected: ${proseMarkdown(first.title)}. Confirmed by: ${fillInPlaceholder}` : fillInPlaceholder,
       '',
       '### Fix',
       '',
       ...(isSuspected ? [proseMarkdown(first.fix), ''] : []),
-      ...(change ? changeLines(change) : [`Before: ${toComplete}`, '', `After: ${toComplete}`, '']),
+      ...(change ? changeLines(change) : [`Before: ${fillInPlaceholder}`, '', `After: ${fillInPlaceholder}`, '']),
       '### Verification',
       '',
       ...bullets([
-        `**Test the fix.** ${guide?.verify ?? toComplete}`,
-        `**Prevent a regression.** ${guide?.prevent ?? toComplete}`,
-        `The test failed before the fix and passes with it: ${toComplete}`,
+        `**Test the fix.** ${guide?.verify ?? fillInPlaceholder}`,
+        `**Prevent a regression.** ${guide?.prevent ?? fillInPlaceholder}`,
+        `The test failed before the fix and passes with it: ${fillInPlaceholder}`,
       ]),
     ]),
   };
@@ -80,13 +80,15 @@ function symptomLines({ guide, input, diagnosis: { source, nodes = [] } }: Inves
   const from = input === undefined ? '' : `: ${quoted(input)}`;
   const read = { symptom: [], project: ['the project’s files'], log: [`a log${from}`], probe: [`the output of the probe${from}`] }[source];
   return [
-    source === 'symptom' && guide ? guide.looksLike : `What is happening: ${toComplete}${guide ? `. Typically: ${guide.looksLike}` : ''}`,
+    source === 'symptom' && guide
+      ? guide.looksLike
+      : `What is happening: ${fillInPlaceholder}${guide ? `. Typically: ${guide.looksLike}` : ''}`,
     '',
     ...bullets([
       ...read.map((what) => `Diagnosed from ${what}`),
-      `Since when, and how often: ${toComplete}`,
-      `Conditions (deploy, network failure, load): ${toComplete}`,
-      `Affected nodes: ${toComplete}${nodes.length > 0 ? ' (see “Who sees whom” below)' : ''}`,
+      `Since when, and how often: ${fillInPlaceholder}`,
+      `Conditions (deploy, network failure, load): ${fillInPlaceholder}`,
+      `Affected nodes: ${fillInPlaceholder}${nodes.length > 0 ? ' (see “Who sees whom” below)' : ''}`,
     ]),
   ];
 }
@@ -109,7 +111,7 @@ function evidenceLines({ causes, source }: Diagnosis): readonly string[] {
   const items = causes.flatMap(({ evidence }, index) =>
     evidence.map((observation) => observationItem(observation, source === 'symptom' ? '' : `For hypothesis ${index + 1}: `)),
   );
-  return bullets([...new Set(items), `${toComplete} with log entries, metrics and the steps that reproduce it`]);
+  return bullets([...new Set(items), `${fillInPlaceholder} with log entries, metrics and the steps that reproduce it`]);
 }
 
 function observationItem({ text, log, place, rule }: Observation, lead: string): string {
@@ -146,15 +148,15 @@ function deploymentLines({ title, rows }: DeploymentRows): readonly string[] {
   return [`#### How the nodes meet: ${proseMarkdown(title)}`, '', ...table(['Setting', 'Value', 'Source'], cells)];
 }
 
-function changeLines({ rule, language, before, after, example }: Change): readonly string[] {
+function changeLines({ rule, language, before, after, example }: BeforeAfterCode): readonly string[] {
   const beforeLines = ['Before:', '', ...fencedCodeLines(language, before)];
   if (after !== undefined) return [...beforeLines, 'After:', '', ...fencedCodeLines(language, after)];
   const exampleLines =
     example === undefined ? [] : [`An example of correct code, from \`${rule}\`:`, '', ...fencedCodeLines(language, example)];
-  return [...beforeLines, `After: ${toComplete}`, '', ...exampleLines];
+  return [...beforeLines, `After: ${fillInPlaceholder}`, '', ...exampleLines];
 }
 
 /** The investigation of a symptom, as a section of the knowledge base. */
-export function investigationOf(symptom: Symptom, findings: readonly FindingFacts[] = [], names: ProjectNameMap = {}): Section {
+export function symptomInvestigationSection(symptom: Symptom, findings: readonly FindingFacts[] = [], names: ProjectNameMap = {}): Section {
   return investigationSection(investigateSymptom(symptom, { findings, names }));
 }

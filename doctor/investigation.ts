@@ -1,5 +1,5 @@
 /** An investigation: a diagnosis with what the catalogue and the project add to it. Plain data, shown by the page and saved as Markdown. */
-import type { Formation, Row } from '../core/project/formation/model';
+import type { DeploymentRow, Formation } from '../core/project/formation/model';
 import { languageOf } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
 import type { LabelledText } from '../design/shared/labelled';
@@ -24,7 +24,7 @@ export interface Investigation {
   readonly diagnosis: Diagnosis;
   /** The guide for the chosen symptom, or for the symptom of the most likely cause. */
   readonly guide?: Guide;
-  readonly changes: readonly Change[];
+  readonly changes: readonly BeforeAfterCode[];
   readonly deployments: readonly DeploymentRows[];
 }
 
@@ -36,7 +36,7 @@ export interface Guide {
 }
 
 /** The project's code for a cause, before and after its fix. Without an automatic fix, the rule's example shows the correct pattern. */
-export interface Change {
+export interface BeforeAfterCode {
   readonly cause: string;
   readonly rule: string;
   readonly path: string;
@@ -49,7 +49,7 @@ export interface Change {
 /** The clustering settings of one deployment, as table rows. */
 export interface DeploymentRows {
   readonly title: string;
-  readonly rows: readonly Row[];
+  readonly rows: readonly DeploymentRow[];
 }
 
 export interface InvestigationContext {
@@ -131,13 +131,13 @@ function buildInvestigation(
     ...(names.my_app !== undefined && { release: names.my_app }),
     diagnosis: { ...diagnosis, causes },
     ...(guide && { guide }),
-    changes: causes.flatMap((cause) => changeFor(cause, findings) ?? []),
+    changes: causes.flatMap((cause) => beforeAfterCodeFor(cause, findings) ?? []),
     deployments,
   };
 }
 
 /** Builds the before/after code from a finding that the cause cites as evidence, preferring one with a fix. */
-function changeFor({ id, rules, evidence }: Cause, findings: readonly FindingFacts[]): Change | undefined {
+function beforeAfterCodeFor({ id, rules, evidence }: Cause, findings: readonly FindingFacts[]): BeforeAfterCode | undefined {
   const cited = findings.filter(
     ({ rule, path, line }) => rules.includes(rule.id) && evidence.some(({ place }) => place?.path === path && place.line === line),
   );

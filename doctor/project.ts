@@ -1,6 +1,6 @@
 /** Uses a project's files as evidence for or against the catalogue's causes. */
 import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../core/project/formation/model';
-import { code } from '../core/text/markdown';
+import { backtickedName } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
 import { splitProse } from '../core/text/words';
 import { causeOf, hypotheses } from './causes';
@@ -120,8 +120,8 @@ const checkReleaseAdvice =
 const adviceIfAlreadySet: Readonly<
   Record<string, readonly [setting: (deployment: Deployment) => Fact<unknown> | false | undefined, done: string, rest: string]>
 > = {
-  'short-name-dials-long': [longNames, 'asks for long names', checkReleaseAdvice],
-  'short-name-with-dots': [longNames, 'asks for long names', checkReleaseAdvice],
+  'short-name-dials-long': [longNamesSetting, 'asks for long names', checkReleaseAdvice],
+  'short-name-with-dots': [longNamesSetting, 'asks for long names', checkReleaseAdvice],
   'node-not-distributed': [
     ({ distribution }) => knownValue(distribution) !== 'none' && distribution,
     'turns distribution on',
@@ -165,7 +165,7 @@ const adviceIfAlreadySet: Readonly<
   ],
 };
 
-function longNames({ distribution }: Deployment): Fact<unknown> | false {
+function longNamesSetting({ distribution }: Deployment): Fact<unknown> | false {
   return knownValue(distribution) === 'long' && distribution;
 }
 
@@ -180,7 +180,7 @@ export function withProjectAdvice(cause: Cause, formation: Formation | undefined
     const [, advice] = splitProse(message, '. ');
     // Advice such as "Remove it." needs its context, so use the whole message then.
     return place && rule && advice
-      ? `In ${code(place.path)}: ${advice.includes('`') && !/\b(?:it|them)\b/.test(advice) ? advice : message}`
+      ? `In ${backtickedName(place.path)}: ${advice.includes('`') && !/\b(?:it|them)\b/.test(advice) ? advice : message}`
       : [];
   });
   if (fix !== undefined) return isAboutFormation(cause.id) ? { ...cause, fix } : cause;
@@ -189,7 +189,7 @@ export function withProjectAdvice(cause: Cause, formation: Formation | undefined
     const fact = setting?.(deployment);
     return fact && fact.kind === 'known' ? fact.place : undefined;
   });
-  return places[0] && places.every(Boolean) ? { ...cause, fix: `${rest} ${code(places[0].path)} already ${done}.` } : cause;
+  return places[0] && places.every(Boolean) ? { ...cause, fix: `${rest} ${backtickedName(places[0].path)} already ${done}.` } : cause;
 }
 
 const observationAt = (message: string, { path, line }: Pick<Location, 'path' | 'line'>): Observation => ({
@@ -219,7 +219,7 @@ function contradictionsFor(matches: (causes: readonly string[]) => boolean, { fo
 }
 
 /** Reports discovery configured without distribution. `check` leaves this open, but a user who runs a diagnosis expects a cluster. */
-function withoutDistribution(cause: string, { formation }: KnownProject): readonly Observation[] {
+function missingDistributionEvidence(cause: string, { formation }: KnownProject): readonly Observation[] {
   if (cause !== 'node-not-distributed' || !formation) return [];
   return formation.checks
     .filter(({ id }) => id === 'not-distributed')
@@ -242,7 +242,7 @@ export function rerankByProject(suspect: Suspect, project: KnownProject): Suspec
   const { deployments = [], checks = [] } = project.formation ?? {};
   const shown = [
     ...contradictionsFor((causes) => causes.includes(id), project),
-    ...withoutDistribution(id, project),
+    ...missingDistributionEvidence(id, project),
     ...findingsFor(id, project),
   ];
   const open = checks.filter((check) => causesOfCheck[check.id]?.includes(id)).map(({ message, place }) => observationAt(message, place));
@@ -266,7 +266,7 @@ function obstaclesIn(project: KnownProject): readonly Suspect[] {
   return [...hypotheses.keys()].flatMap((id, order): readonly Suspect[] => {
     const proven = contradictionsFor(([cause]) => cause === id, project);
     // A rule may belong to several causes. List its finding only under the first.
-    const found = (isAboutFormation(id) ? [...withoutDistribution(id, project), ...findingsFor(id, project)] : []).filter(
+    const found = (isAboutFormation(id) ? [...missingDistributionEvidence(id, project), ...findingsFor(id, project)] : []).filter(
       (one) => !claimed.has(JSON.stringify(one)),
     );
     for (const one of found) claimed.add(JSON.stringify(one));

@@ -1,11 +1,11 @@
 /** The code for an investigation: the recipe that removes the most common cause of each symptom. */
-import { codeOf } from '../design/code/code';
+import { codeForOption } from '../design/code/code';
 import { install } from '../design/code/install';
 import { fillPlaceholders } from '../design/code/names';
 import guardConfig from '../design/code/quorum/config.exs';
 import guard from '../design/code/quorum/guard.ex';
 import { mainModulePath, type Recipe } from '../design/code/recipe';
-import type { Code, ProjectFacts } from '../design/code/types';
+import type { GeneratedCode, ProjectFacts } from '../design/code/types';
 import type { OptionId } from '../design/decide/ids';
 
 const recipeBySymptom: Readonly<Record<string, readonly [option: OptionId, recipe: string, name: string]>> = {
@@ -37,11 +37,11 @@ const nodeMonitor: Recipe = {
 };
 
 /** Generates the code for a symptom. If no recipe addresses it, generates a process that logs node events to gather evidence. */
-export function codeForSymptom(symptom: string, project: ProjectFacts): Code {
+export function codeForSymptom(symptom: string, project: ProjectFacts): GeneratedCode {
   const recipeArguments = recipeBySymptom[symptom];
-  if (recipeArguments) return codeOf(...recipeArguments, project);
+  if (recipeArguments) return codeForOption(...recipeArguments, project);
   const name = 'node_monitor';
-  const { none, ...empty } = codeOf('global', 'other', name, project);
+  const { none, ...empty } = codeForOption('global', 'other', name, project);
   if (project.appsPath !== undefined) return { ...empty, ...(none && { none }) };
   const { app = 'my_app' } = project;
   const namespace = empty.module.replace(/\.\w+$/, '');

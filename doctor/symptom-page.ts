@@ -1,17 +1,23 @@
 /** Reads a symptom from its Markdown file in `symptoms`. */
 import { type Document, Prose, type Section } from '../design/shared/prose';
-import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../design/shared/tools';
+import {
+  clockSkewAdvice,
+  iptablesPartitionAdvice,
+  remoteObserverAdvice,
+  toxiproxyPartitionAdvice,
+  traceCorrelationAdvice,
+} from '../design/shared/tools';
 import shared from './checks.md';
 import type { KnownLine } from './log/log-line';
 import type { Hypothesis, Symptom } from './symptom';
 
-export const facts = {
-  clockSkew,
-  iptablesPartition,
-  traceCorrelation,
-  remoteObserver: remoteObserver('my_app'),
-  postgresPartition: toxiproxyPartition('Postgres'),
-  redisPartition: toxiproxyPartition('Redis'),
+export const symptomTemplateVariables = {
+  clockSkew: clockSkewAdvice,
+  iptablesPartition: iptablesPartitionAdvice,
+  traceCorrelation: traceCorrelationAdvice,
+  remoteObserver: remoteObserverAdvice('my_app'),
+  postgresPartition: toxiproxyPartitionAdvice('Postgres'),
+  redisPartition: toxiproxyPartitionAdvice('Redis'),
 };
 
 const optionalSteps = ['Quorum', 'Timing', 'Trace', 'Observe', 'Partition'] as const;
@@ -20,7 +26,7 @@ export const causeLabels = ['Id', 'Why', 'Rules', 'Look', 'Look on the peer', 'S
 
 /** The file name gives the symptom's id, and each section describes one cause. */
 export function symptomOf(page: Document, lines?: readonly KnownLine[]): Symptom {
-  const prose = new Prose<(typeof symptomLabels)[number]>(page, shared, facts);
+  const prose = new Prose<(typeof symptomLabels)[number]>(page, shared, symptomTemplateVariables);
   const steps = optionalSteps.flatMap((label) => (prose.has(label) ? [[label.toLowerCase(), prose.text(label)]] : []));
   return {
     id: page.file.replace(/^.*\/|\.md$/g, ''),
@@ -35,7 +41,7 @@ export function symptomOf(page: Document, lines?: readonly KnownLine[]): Symptom
 }
 
 function hypothesisOf(page: Document, section: Section): Hypothesis {
-  const prose = new Prose<(typeof causeLabels)[number]>(page, shared, facts, section);
+  const prose = new Prose<(typeof causeLabels)[number]>(page, shared, symptomTemplateVariables, section);
   const onPeer = prose.has('Look on the peer');
   const look = onPeer ? 'Look on the peer' : 'Look';
   return {

@@ -81,7 +81,7 @@ export function readRegularFile(file: string, limit = maxFileSize): Buffer | Not
     // Without `O_NONBLOCK` (undefined on Windows), opening a pipe would wait for a writer.
     const descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
     try {
-      return readOpen(descriptor, limit);
+      return readFromDescriptor(descriptor, limit);
     } finally {
       closeSync(descriptor);
     }
@@ -90,7 +90,7 @@ export function readRegularFile(file: string, limit = maxFileSize): Buffer | Not
   }
 }
 
-function readOpen(descriptor: number, limit: number): Buffer | NotText | UnreadableEntry {
+function readFromDescriptor(descriptor: number, limit: number): Buffer | NotText | UnreadableEntry {
   let stat = fstatSync(descriptor);
   if (!stat.isFile()) return { kind: 'unreadable', reason: stat.isDirectory() ? 'is a directory' : 'not a regular file' };
   for (let attempt = 0; attempt < 3; attempt++) {

@@ -7,7 +7,7 @@ import { scriptLabel } from './history/script';
 import type { Version } from './history/versions';
 import { diskError } from './nodes/explain';
 import type { Fence } from './nodes/fence';
-import { type Installation, introduce, LabNode, prepareVm } from './nodes/node';
+import { LabNode, type PreparedVm, prepareVm, setPeersRequest } from './nodes/node';
 import type { Project } from './nodes/project';
 import { Relay } from './nodes/relay';
 import type { Run } from './nodes/run';
@@ -64,7 +64,7 @@ export class NodeGroup {
     }
   }
 
-  async #install(project: Project, label: string, name: string): Promise<Installation> {
+  async #install(project: Project, label: string, name: string): Promise<PreparedVm> {
     const copy = this.#files.get(label) ?? this.copies[this.#files.size];
     if (!copy) throw new Error(`The group was opened without files for node ${label}.`);
     this.#files.set(label, copy);
@@ -90,7 +90,7 @@ export class NodeGroup {
       const isReachable = label !== node.label && reachable.includes(label);
       return [name, isReachable ? await this.relay.port(node.label, label) : null] as const;
     });
-    await node.call(introduce, { ports: new Map(await Promise.all(ports)) });
+    await node.call(setPeersRequest, { ports: new Map(await Promise.all(ports)) });
   }
 
   /** Halts the nodes, and removes their files and databases. */

@@ -9,11 +9,11 @@ import { type ConnectionUsage, type DatabaseCopy, type DatabaseTemplate, type Is
 import { LabError } from './error';
 import { NodeGroup } from './group';
 import type { Environment } from './nodes/child';
-import { noticeClusterSize, setClusterSize } from './nodes/cluster-size';
+import { reportClusterSizeDefault, setClusterSize } from './nodes/cluster-size';
 import { diskError } from './nodes/explain';
 import { bootGracePeriodMs, Fence } from './nodes/fence';
-import { introduce, LabNode, prepareVm } from './nodes/node';
-import { watchLeftOut } from './nodes/notices';
+import { LabNode, prepareVm, setPeersRequest } from './nodes/node';
+import { watchUncopiedPaths } from './nodes/notices';
 import { buildPrevious, type PreviousVersion } from './nodes/previous/previous';
 import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
 import { event, request } from './nodes/protocol';
@@ -96,19 +96,19 @@ export const nodeNameOf = (given: readonly string[], index: number, label = labe
 
 const mixPaused = event<'loaded' | 'tested'>('mix_paused');
 const setArguments = request<{ arguments: readonly string[] }, null>('Mix.Tasks.Netsplit.Test', 'put_arguments');
-const isolate = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
+const isolateNodeRequest = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
 
 /** Compiles the project and creates its scratch databases. Call `close` in a `finally`. */
 export function openLab(options: LabOptions, use: LabMode = { mixEnv: 'test', inGroups: false }): Promise<Lab> {
-  return open(options, use).catch((error) => Promise.reject(diskError(error)));
+  return buildAndOpenLab(options, use).catch((error) => Promise.reject(diskError(error)));
 }
 
-async function open(options: LabOptions, use: LabMode): Promise<Lab> {
+async function buildAndOpenLab(options: LabOptions, use: LabMode): Promise<Lab> {
   if (process.platform === 'win32') throw new LabError('the lab does not run on Windows. Run it in WSL.');
   const mixEnv = mixEnvOf(options.env, use.mixEnv);
   const root = findProjectRoot(options.cwd);
   checkNodeNames(options.nodeNames ?? []);
-  const whole = (options.copies ?? []).map(copiedDirectory);
+  const whole = (options.copies ?? []).map(resolveCopyPath);
   options.signal?.throwIfAborted();
   const run = new Run(options.env, path.join(options.cache, 'lab'), options.progress ?? (() => {}));
   options.signal?.addEventListener('abort', () => run.abort(options.signal?.reason), { once: true, signal: run.signal });
@@ -120,7 +120,7 @@ async function open(options: LabOptions, use: LabMode): Promise<Lab> {
     if (use.notice) run.progress(use.notice);
     const present = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
     const project = options.at === undefined ? present : (await buildPrevious(run, present, options.at)).project;
-    noticeClusterSize(run, project);
+    reportClusterSizeDefault(run, project);
     const newDatabases = (of: Project, initial?: Snapshot) => isolateDatabases(run, of, options.databaseHosts ?? [], use.inGroups, initial);
     const lab = new Lab(run, project, newDatabases, options.nodeNames ?? [], options.offline ?? false);
     if (!use.runsTests) await lab.isolated;
@@ -132,7 +132,7 @@ async function open(options: LabOptions, use: LabMode): Promise<Lab> {
   }
 }
 
-function copiedDirectory(file: string): string {
+function resolveCopyPath(file: string): string {
   if (!existsSync(file)) throw new LabError(`${file} does not exist, so it cannot be copied to the nodes. Correct the path.`);
   return realpathSync.native(file);
 }
@@ -325,7 +325,7 @@ export class Lab {
     const name = this.nameOf(0, 'a');
     await setClusterSize(this.run, vm, 2);
     await node.introduce([{ name, port: await distribute({ name, cookie: this.#cookie }) }]);
-    await vm.call(introduce, { ports: new Map([[node.name, node.port]]) });
+    await vm.call(setPeersRequest, { ports: new Map([[node.name, node.port]]) });
     await node.connect();
   }
 
@@ -382,10 +382,10 @@ export class Lab {
     const waiting = await project.takeMix();
     const vm = waiting ?? run.startVm('mix test', { ...mixCommand(run, project, ['netsplit.test']), onOutput });
     if (waiting) waiting.call(resume, {}).catch(() => {});
-    else watchLeftOut(run, project.root, vm);
+    else watchUncopiedPaths(run, project.root, vm);
     const prepare = async () => {
       const applications = project.applications.map(({ name }) => name);
-      await vm.call(isolate, { applications, root: project.compiledIn, cache: project.cache });
+      await vm.call(isolateNodeRequest, { applications, root: project.compiledIn, cache: project.cache });
       await beforeGuard?.(vm);
       await this.isolated;
       await this.isolation.guard(vm, 'mix test');

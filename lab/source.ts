@@ -5,7 +5,7 @@ import { elixirString } from '../core/text/elixir';
  * Returns the lines of `KEYWORD expression` or `KEYWORD do … end` for a `race` or `drill` block. `name`, if given, becomes the first
  * argument.
  */
-export function clause(keyword: string, source: string | undefined, name?: string): readonly string[] {
+export function formatClauseLines(keyword: string, source: string | undefined, name?: string): readonly string[] {
   const text = source?.trim();
   if (!text) return [];
   const head = name === undefined ? keyword : `${keyword} ${elixirString(name)}`;

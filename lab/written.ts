@@ -2,15 +2,15 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { decodeText } from '../core/text/encoding';
-import { amountOf, limits } from '../core/text/limits';
+import { formatLimitAmount, limits } from '../core/text/limits';
 import { LabError } from './error';
 import { entriesOf } from './nodes/directories';
 import { resolveSymlinks } from './nodes/paths';
 import { appsPathOf } from './nodes/project';
 
-type Kind = 'race' | 'drill';
+type ScenarioFileKind = 'race' | 'drill';
 
-const docPageByKind: Readonly<Record<Kind, string>> = { race: 'docs/lab.md', drill: 'docs/drill.md' };
+const docPageByKind: Readonly<Record<ScenarioFileKind, string>> = { race: 'docs/lab.md', drill: 'docs/drill.md' };
 
 /** An absolute file path, with an optional line that selects one race or drill in it. */
 export interface FileArgument {
@@ -33,17 +33,17 @@ export type ParseResult<Block> =
 export type OnMisnamed = (file: string) => void;
 
 /** The files in and below `test/netsplit`, also of the children of an umbrella. */
-export function findFiles(kind: Kind, root: string, onMisnamed?: OnMisnamed): readonly string[] {
+export function findProjectScenarioFiles(kind: ScenarioFileKind, root: string, onMisnamed?: OnMisnamed): readonly string[] {
   const apps = path.resolve(root, appsPathOf(root) ?? 'apps');
   const projects = [root, ...entriesOf(apps).map((name) => path.join(apps, name))];
-  const files = projects.flatMap((project) => filesIn(kind, path.join(project, 'test', 'netsplit'), onMisnamed));
+  const files = projects.flatMap((project) => scenarioFilesIn(kind, path.join(project, 'test', 'netsplit'), onMisnamed));
   // Fail early on an unreadable or oversized file, before the project is copied and compiled.
   for (const file of files) contentOf(kind, file, path.relative(root, file));
   return files;
 }
 
 /** Finds the race or drill files in a directory, recursively unless it is the root of a Mix project. */
-export function filesIn(kind: Kind, directory: string, onMisnamed?: OnMisnamed): readonly string[] {
+export function scenarioFilesIn(kind: ScenarioFileKind, directory: string, onMisnamed?: OnMisnamed): readonly string[] {
   const isProject = existsSync(path.join(directory, 'mix.exs'));
   const files = isProject ? nonHiddenEntries(directory) : filesBelow(directory, new Set());
   if (!isProject) for (const file of files.filter(isMisnamed)) onMisnamed?.(file);
@@ -78,12 +78,12 @@ function filesBelow(directory: string, seen: Set<string>): readonly string[] {
   });
 }
 
-function contentOf(kind: Kind, file: string, shown: string): Buffer {
+function contentOf(kind: ScenarioFileKind, file: string, shown: string): Buffer {
   try {
     const stat = statSync(file);
     if (!stat.isFile()) throw new LabError(`${shown} is not a file. Rename or remove it.`);
     if (stat.size > limits.labFile.most)
-      throw new LabError(`${shown} has more than ${amountOf(limits.labFile)}, too much for a ${kind} file. Split or remove it.`);
+      throw new LabError(`${shown} has more than ${formatLimitAmount(limits.labFile)}, too much for a ${kind} file. Split or remove it.`);
     return readFileSync(file);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -94,7 +94,7 @@ function contentOf(kind: Kind, file: string, shown: string): Buffer {
 
 /** Parses a race or drill file, and returns the blocks that the argument selects. `shown` is the file's path relative to `root`. */
 export async function readScenarioFile<Block extends { readonly name: string; readonly line: number }>(
-  kind: Kind,
+  kind: ScenarioFileKind,
   root: string,
   { file, line }: FileArgument,
   parse: (text: string) => Promise<ParseResult<Block>>,

@@ -55,7 +55,7 @@ let aptUpdate: Promise<void> | undefined;
 /** Runs `apt-get update` at most once. */
 const updateAptLists = (): Promise<void> => (aptUpdate ??= install('apt-get', '-q', '-o', 'Acquire::Languages=none', 'update'));
 
-async function debianPackages(): Promise<void> {
+async function installDebianPackages(): Promise<void> {
   if (missingTools.length === 0) return;
   if (!canInstall) return console.log(missingTools.map(({ advice }) => advice).join('\n'));
   const packages = missingTools.flatMap((each) => each.packages);
@@ -87,7 +87,7 @@ async function ensureActionlint(): Promise<void> {
 const elixirInstalled = ensureRecentElixir();
 
 const steps = {
-  "Debian's packages": debianPackages(),
+  "Debian's packages": installDebianPackages(),
   ':ra': ensureRa(),
   "VS Code's server": canRunEditor ? editor.install() : Promise.resolve(),
   'A recent Elixir': elixirInstalled,

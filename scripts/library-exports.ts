@@ -7,7 +7,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { root } from './root';
 
-const table = path.join(root, 'core/libraries/exports.tsv');
+const exportsTsvPath = path.join(root, 'core/libraries/exports.tsv');
 const header = 'library\tversion\tmodule\tfunction\tarity';
 
 /**
@@ -24,19 +24,19 @@ if (!modules) stop(`There is no library \`${library}\` here: ${Object.keys(libra
 if (process.argv.length > 2 && folders.length === 0) stop('Usage: npm run library-exports [-- LIBRARY VERSION FOLDER…]');
 for (const folder of folders) if (!existsSync(folder)) stop(`There is no folder ${folder}.`);
 
-const installed = version === undefined ? installedOtp() : { version, folders };
-const rows = installed.folders.flatMap(beamFiles).flatMap((file) => {
+const libraryInstallation = version === undefined ? installedOtp() : { version, folders };
+const rows = libraryInstallation.folders.flatMap(beamFiles).flatMap((file) => {
   const { module, exports } = readBeam(readFileSync(file));
   if (!modules.includes(module)) return [];
-  return exports.map(({ name, arity }) => [library, installed.version, module, name, arity].join('\t'));
+  return exports.map(({ name, arity }) => [library, libraryInstallation.version, module, name, arity].join('\t'));
 });
 if (rows.length === 0) stop('None of the modules is there.');
 
-const [, ...existingRows] = existsSync(table) ? readFileSync(table, 'utf8').trimEnd().split('\n') : [];
-const keptRows = existingRows.filter((row) => !row.startsWith(`${library}\t${installed.version}\t`));
-const sorted = [...new Set([...keptRows, ...rows])].sort(new Intl.Collator('en', { numeric: true }).compare);
-writeFileSync(table, `${[header, ...sorted].join('\n')}\n`);
-console.log(`${rows.length} functions of ${library} ${installed.version}`);
+const [, ...existingRows] = existsSync(exportsTsvPath) ? readFileSync(exportsTsvPath, 'utf8').trimEnd().split('\n') : [];
+const keptRows = existingRows.filter((row) => !row.startsWith(`${library}\t${libraryInstallation.version}\t`));
+const sortedRows = [...new Set([...keptRows, ...rows])].sort(new Intl.Collator('en', { numeric: true }).compare);
+writeFileSync(exportsTsvPath, `${[header, ...sortedRows].join('\n')}\n`);
+console.log(`${rows.length} functions of ${library} ${libraryInstallation.version}`);
 
 /** Returns the OTP release of the Erlang on the PATH, and the folders of its `kernel` and `mnesia` applications. */
 function installedOtp(): { version: string; folders: readonly string[] } {

@@ -8,7 +8,7 @@ import { countWithNoun } from '../core/text/words';
 import { corpusFolder } from './generated/corpus';
 import { compare } from './quality/compare';
 import { measure } from './quality/measure';
-import { type Entry, type Repository, readRepositories, readScore, writeScore } from './quality/tables';
+import { type Repository, readRepositories, readScore, type ScoreEntry, writeScore } from './quality/tables';
 
 const usage = `Usage: npm run quality -- DIR [--only PATTERN] [--verbose] [--update] [--tables FOLDER]
 
@@ -18,7 +18,7 @@ DIR holds the repositories as owner__name.
   --update   accepts the result: rewrites the measured repositories' rows of score.tsv
   --tables   uses another folder than test/corpus`;
 
-const workers = 2;
+const workerCount = 2;
 
 const checkoutOf = (folder: string, { name }: Repository): string => path.resolve(folder, name.replace('/', '__'));
 
@@ -48,8 +48,8 @@ function readOptions() {
 }
 
 /** Returns the entries by repository. A repository that cannot be measured is named on stderr and left out. */
-async function measureAll(folder: string, repositories: readonly Repository[]): Promise<ReadonlyMap<string, readonly Entry[]>> {
-  const measured = new Map<string, readonly Entry[]>();
+async function measureAll(folder: string, repositories: readonly Repository[]): Promise<ReadonlyMap<string, readonly ScoreEntry[]>> {
+  const measured = new Map<string, readonly ScoreEntry[]>();
   // Start with the repositories that have the most planted bugs. They take longest, and the workers should finish together.
   const queue = [...repositories].sort((a, b) => a.plants.length - b.plants.length);
   async function work(): Promise<void> {
@@ -68,7 +68,7 @@ async function measureAll(folder: string, repositories: readonly Repository[]): 
     }
     await worker?.terminate();
   }
-  await Promise.all(Array.from({ length: workers }, work));
+  await Promise.all(Array.from({ length: workerCount }, work));
   return measured;
 }
 

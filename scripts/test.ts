@@ -32,8 +32,11 @@ const cores = availableParallelism();
 
 const selectedFiles = selectTestFiles();
 const env = await build();
-const [nodeOnly, withTools] = [selectedFiles.filter(({ suite }) => !suite.missing), selectedFiles.filter(({ suite }) => suite.missing)];
-const outcomes = [...(nodeOnly.length > 0 ? [await runNodeOnly(nodeOnly)] : []), ...(await runWithTools(withTools))];
+const [nodeOnlyFiles, filesNeedingTools] = [
+  selectedFiles.filter(({ suite }) => !suite.missing),
+  selectedFiles.filter(({ suite }) => suite.missing),
+];
+const outcomes = [...(nodeOnlyFiles.length > 0 ? [await runNodeOnly(nodeOnlyFiles)] : []), ...(await runWithTools(filesNeedingTools))];
 if (outcomes.length > 1) {
   console.log('\nAll suites together:');
   for (const name of new Set(outcomes.flatMap(({ totals }) => [...totals.keys()])))

@@ -34,11 +34,11 @@ const contexts = await Promise.all(
 );
 
 // Poll for changes: esbuild's watcher misses the assets and the folders that plugins read, and cannot tell when all bundles are done.
-let built: string | undefined;
+let lastBuiltStamp: string | undefined;
 for (;;) {
-  const stamp = currentStamp() ?? built;
-  if (stamp !== built) await build();
-  built = stamp;
+  const stamp = currentStamp() ?? lastBuiltStamp;
+  if (stamp !== lastBuiltStamp) await build();
+  lastBuiltStamp = stamp;
   await delay(500);
 }
 
@@ -55,7 +55,7 @@ function currentStamp(): string | undefined {
 async function build(): Promise<void> {
   console.log('Build started.');
   clearPluginCache();
-  const errors = new Set((await Promise.all(contexts.map(rebuild))).flat());
+  const errors = new Set((await Promise.all(contexts.map(rebuildBundle))).flat());
   try {
     stageAssets(stage);
   } catch (error) {
@@ -66,7 +66,7 @@ async function build(): Promise<void> {
 }
 
 /** Returns a line for each error. */
-async function rebuild(context: BuildContext): Promise<readonly string[]> {
+async function rebuildBundle(context: BuildContext): Promise<readonly string[]> {
   const { errors } = await context.rebuild().catch((failure: BuildFailure) => (failure.errors ? failure : Promise.reject(failure)));
   return errors.map(({ location: at, text }) => `${at ? `${at.file}:${at.line}:${at.column + 1}: ` : ''}error: ${text}`);
 }

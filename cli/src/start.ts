@@ -2,10 +2,10 @@
 import path from 'node:path';
 import { loadBundle } from './process/bytecode';
 import { restartUnderLimit } from './process/memory-limit';
-import { watchOutput } from './process/output-errors';
+import { handleOutputErrors } from './process/output-errors';
 import { useRelayedInput } from './process/relayed-input';
 
-watchOutput();
+handleOutputErrors();
 
 if (!restartUnderLimit()) {
   useRelayedInput();

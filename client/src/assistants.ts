@@ -7,7 +7,7 @@ const allowRunSetting = 'netsplit.mcp.allowRun';
  * Whether assistants may run the project: the workspace must be trusted, and the user's own settings must allow it. Workspace settings are
  * ignored.
  */
-const mayRun = (): boolean => workspace.isTrusted && workspace.getConfiguration().inspect(allowRunSetting)?.globalValue === true;
+const mayAssistantsRun = (): boolean => workspace.isTrusted && workspace.getConfiguration().inspect(allowRunSetting)?.globalValue === true;
 
 export function registerMcpProvider({ extension, extensionUri }: ExtensionContext): Disposable {
   // Other editors that run VS Code extensions may lack this API.
@@ -22,9 +22,9 @@ export function registerMcpProvider({ extension, extensionUri }: ExtensionContex
       ),
     provideMcpServerDefinitions() {
       const folders = (workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
-      const flags = mayRun() ? ['--allow-run'] : [];
+      const flags = mayAssistantsRun() ? ['--allow-run'] : [];
       // The editor caches the list of tools for each version.
-      const version = `${extension.packageJSON.version}${mayRun() ? '+run' : ''}`;
+      const version = `${extension.packageJSON.version}${mayAssistantsRun() ? '+run' : ''}`;
       return folders.map(({ name, uri }) => {
         const label = folders.length === 1 ? 'Netsplit' : `Netsplit: ${name}`;
         const env = { ELECTRON_RUN_AS_NODE: '1' };

@@ -32,7 +32,7 @@ import { ruleOf } from './chat/subjects';
 import type { ConfirmedFinding, ConfirmedFindingFilter } from './confirmed';
 import { previewEdit } from './refactor-preview';
 
-export const codeActionsOf =
+export const createCodeActionMiddleware =
   (clientOf: () => BaseLanguageClient, confirmed: ConfirmedFindingFilter): NonNullable<Middleware['provideCodeActions']> =>
   async (document, range, context, token) => {
     const client = clientOf();
@@ -68,14 +68,16 @@ export const codeActionsOf =
     for (const action of more.size > 0 ? own : []) more.delete(keyOf(action));
     const actions = await Promise.all([...more.values(), ...own].map((action) => asCodeAction(client, action)));
     const hasFix = (diagnostic: Diagnostic): boolean =>
-      (diagnostic.source === 'netsplit race' ? behind.flat() : own.filter((action) => isEditFor(diagnostic, action))).some(isCompleteEdit);
+      (diagnostic.source === 'netsplit race' ? behind.flat() : own.filter((action) => isFixForDiagnostic(diagnostic, action))).some(
+        isCompleteEdit,
+      );
     const unfixed = wantsFixes ? context.diagnostics.filter((diagnostic) => !hasFix(diagnostic)) : [];
     const firstDisabling = actions.findIndex(({ title }) => title.startsWith('Disable '));
     actions.splice(firstDisabling < 0 ? actions.length : firstDisabling, 0, ...investigateActions(document.uri, unfixed));
     return actions;
   };
 
-const isEditFor = (diagnostic: Diagnostic, action: SentAction): boolean =>
+const isFixForDiagnostic = (diagnostic: Diagnostic, action: SentAction): boolean =>
   isFixOf(ruleOf(diagnostic), action) && (action.diagnostics ?? []).some(({ range }) => range.start.line === diagnostic.range.start.line);
 
 /** False for an edit with placeholders that the user must fill in. */
@@ -113,7 +115,7 @@ export function registerPreview(client: BaseLanguageClient): Disposable {
 
 async function convertActionWithEdit(client: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
   const convert = client.protocol2CodeConverter;
-  const sent = given.edit && given.command ? { ...given, command: withoutArguments(withRule(given.command, given)) } : given;
+  const sent = given.edit && given.command ? { ...given, command: withoutArguments(withRuleIdArgument(given.command, given)) } : given;
   const changes = sent.edit?.documentChanges ?? [];
   // At most one document has snippet edits, and all of its edits are snippets.
   const snippets = changes.filter(TextDocumentEdit.is).find(hasSnippets);
@@ -134,7 +136,7 @@ function snippetEditsOf({ protocol2CodeConverter: convert }: BaseLanguageClient,
 }
 
 /** Adds the action's rule id to the arguments of a caveat command, for the notification's "Explain the Rule" button. */
-function withRule(command: Command, { diagnostics }: SentAction): Command {
+function withRuleIdArgument(command: Command, { diagnostics }: SentAction): Command {
   return command.command === caveatCommand ? { ...command, arguments: [command.arguments?.[0], diagnostics?.[0]?.code] } : command;
 }
 

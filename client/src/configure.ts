@@ -12,7 +12,7 @@ export async function configure(client: BaseLanguageClient, { uri, change }: Con
   const file = client.protocol2CodeConverter.asUri(uri);
   const name = workspace.asRelativePath(file);
   try {
-    await ((await exists(file)) ? editAndSave(file, change) : create(file, change));
+    await ((await exists(file)) ? editAndSave(file, change) : createConfigurationFile(file, change));
   } catch (error) {
     return void window.showErrorMessage(`Netsplit could not change ${name}: ${error instanceof Error ? error.message : error}`);
   }
@@ -21,7 +21,7 @@ export async function configure(client: BaseLanguageClient, { uri, change }: Con
   window.setStatusBarMessage(`Netsplit: saved ${name}`, 5000);
 }
 
-async function create(file: Uri, change: ConfigurationChange): Promise<void> {
+async function createConfigurationFile(file: Uri, change: ConfigurationChange): Promise<void> {
   await workspace.fs.writeFile(file, new TextEncoder().encode(configurationEdits('', change)?.[0]?.newText));
 }
 

@@ -9,12 +9,12 @@ import { scenarioOfDecision } from '../../design/simulate/scenario-for';
 import type { Scenario } from '../../design/simulate/types';
 import { createOutbox, isAcknowledgement } from '../webview/delivery';
 import { isRecord, isToExtension, type ToExtension, type ToPage } from '../webview/messages';
-import { createFiles } from './design/code';
+import { previewGeneratedFiles } from './design/code';
 import { showOutcome } from './design/outcome';
 import { parseProjectUri, projectOf } from './design/project';
 import { saveDecision } from './design/save';
 import type { Outcome } from './knowledge-base';
-import { copy, loadPage } from './panels';
+import { copyToClipboard, loadPage } from './panels';
 
 type PageKind = 'design' | 'simulator';
 
@@ -32,7 +32,7 @@ let simulator: Page | undefined;
 
 /** Opens a design page prefilled with `answers`. `root` is the folder of the Mix project, if known. */
 export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string, saved?: string): void {
-  const page = newPage(context, 'design', root);
+  const page = openPagePanel(context, 'design', root);
   // Set the title here: when several panels open together, only the last one loads and can name itself.
   if (answers.kind !== undefined) setTabTitle(page.panel, titleOf(answers));
   page.tell({ type: 'answers', answers, notice, saved, ...(root && { root: root.toString() }) });
@@ -40,7 +40,7 @@ export function openDesignPage(context: ExtensionContext, answers: Situation, ro
 
 /** Opens the simulator, and loads `scenario` if given. */
 export function openSimulator(context: ExtensionContext, scenario?: Scenario): void {
-  simulator ??= newPage(context, 'simulator');
+  simulator ??= openPagePanel(context, 'simulator');
   simulator.panel.reveal();
   if (scenario !== undefined) simulator.tell({ type: 'simulation', scenario: toFile(scenario) });
 }
@@ -49,16 +49,16 @@ export function openSimulator(context: ExtensionContext, scenario?: Scenario): v
 export function registerDesignPage(context: ExtensionContext): void {
   for (const kind of ['design', 'simulator'] as const) {
     const deserializeWebviewPanel = async (panel: WebviewPanel, state: unknown) =>
-      void createPage(context, kind, panel, parseProjectUri(isRecord(state) && state.root));
+      void attachPageToPanel(context, kind, panel, parseProjectUri(isRecord(state) && state.root));
     context.subscriptions.push(window.registerWebviewPanelSerializer(viewType(kind), { deserializeWebviewPanel }));
   }
 }
 
-function newPage(context: ExtensionContext, kind: PageKind, root?: Uri): Page {
-  return createPage(context, kind, window.createWebviewPanel(viewType(kind), titles[kind], ViewColumn.Active), root);
+function openPagePanel(context: ExtensionContext, kind: PageKind, root?: Uri): Page {
+  return attachPageToPanel(context, kind, window.createWebviewPanel(viewType(kind), titles[kind], ViewColumn.Active), root);
 }
 
-function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPanel, root: Uri | undefined): Page {
+function attachPageToPanel(context: ExtensionContext, kind: PageKind, panel: WebviewPanel, root: Uri | undefined): Page {
   const { webview } = panel;
   const post = (message: ToPage) => void webview.postMessage(message);
   const outbox = createOutbox(post);
@@ -108,10 +108,10 @@ async function handlePageMessage(
   try {
     switch (message.type) {
       case 'copy':
-        await copy(message.text);
+        await copyToClipboard(message.text);
         return undefined;
       case 'create-files':
-        return await createFiles(decide(readSituation(message.answers).situation), context.workspaceState, root);
+        return await previewGeneratedFiles(decide(readSituation(message.answers).situation), context.workspaceState, root);
       case 'save':
         return await saveDecision(decide(readSituation(message.answers).situation), context.workspaceState, root);
       case 'open':

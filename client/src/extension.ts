@@ -17,7 +17,7 @@ import {
 import { writeBaseline } from './baseline';
 import { discardCancelledPulls } from './cancelled-pulls';
 import { registerChat } from './chat/investigate';
-import { codeActionsOf, registerPreview, showFullCaveat } from './code-actions';
+import { createCodeActionMiddleware, registerPreview, showFullCaveat } from './code-actions';
 import { createConfiguration } from './configuration';
 import { configure } from './configure';
 import { createConfirmedFindingFilter } from './confirmed';
@@ -84,7 +84,7 @@ export async function activate(
     diagnosticPullOptions: { onChange: true, onSave: true },
     diagnosticCollectionProvider: confirmed.collections,
     middleware: {
-      provideCodeActions: codeActionsOf(() => started, confirmed),
+      provideCodeActions: createCodeActionMiddleware(() => started, confirmed),
       executeCommand: showFullCaveat,
       ...discardCancelledPulls(
         () => new CancellationError(),

@@ -8,13 +8,13 @@ import { type DirectoryEntry, type FileContent, type FileParams, listDirectory, 
 
 export function answerFileRequests(client: BaseLanguageClient): Disposable {
   const answers = [
-    client.onRequest(listDirectory, ({ uri }: FileParams) => list(Uri.parse(uri))),
-    client.onRequest<FileContent | null, unknown>(readFile, ({ uri }: FileParams) => read(Uri.parse(uri))),
+    client.onRequest(listDirectory, ({ uri }: FileParams) => listFolderEntries(Uri.parse(uri))),
+    client.onRequest<FileContent | null, unknown>(readFile, ({ uri }: FileParams) => readFileContent(Uri.parse(uri))),
   ];
   return { dispose: () => answers.forEach((answer) => void answer.dispose()) };
 }
 
-async function list(folder: Uri): Promise<readonly DirectoryEntry[] | null> {
+async function listFolderEntries(folder: Uri): Promise<readonly DirectoryEntry[] | null> {
   try {
     const entries = await workspace.fs.readDirectory(folder);
     return entries.map(([name, type]) => ({
@@ -26,7 +26,7 @@ async function list(folder: Uri): Promise<readonly DirectoryEntry[] | null> {
   }
 }
 
-async function read(file: Uri): Promise<FileContent | null> {
+async function readFileContent(file: Uri): Promise<FileContent | null> {
   try {
     const decoded = decodeText(await readRegularFile(file));
     return 'text' in decoded ? decoded.text : decoded;

@@ -34,7 +34,7 @@ async function fixAll(client: BaseLanguageClient): Promise<string> {
   const [action] = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), fixAllKind);
   if (!action) return `No safe fixes in ${name}. Other fixes and templates, if any, are in the light bulb menu.`;
   const before = await findingsIn(client, uri);
-  if (!(await apply(client, action))) return `The fixes were not applied: ${name} is read-only or has changed.`;
+  if (!(await applyCodeAction(client, action))) return `The fixes were not applied: ${name} is read-only or has changed.`;
   // The action merges all passes into one edit, so count the fixes by comparing the findings before and after.
   const count = before.length - (await findingsIn(client, uri)).length;
   return count > 0 ? `Fixed ${count} ${count === 1 ? 'finding' : 'findings'} in ${name}.` : `Applied the safe fixes in ${name}.`;
@@ -53,7 +53,7 @@ async function findingsIn(client: BaseLanguageClient, uri: string, scope?: Basel
 export async function applyFix(client: BaseLanguageClient, { uri, line, character, title }: FixArguments): Promise<void> {
   const actions = await actionsAt(client, uri, Range.create(line, character, line, character), CodeActionKind.QuickFix);
   const action = actions.find((each) => each.title === title);
-  if (action) await apply(client, action);
+  if (action) await applyCodeAction(client, action);
 }
 
 /** Applies the first fix that the light bulb offers for a rule in the document. Returns what to tell the user. */
@@ -63,7 +63,7 @@ export async function applyFirstFix(client: BaseLanguageClient, document: TextDo
   const actions = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), CodeActionKind.QuickFix);
   const fix = actions.find((action) => isFixOf(rule, action));
   if (!fix) return 'Nothing to fix: the bug is gone, or its rule is off.';
-  return (await apply(client, fix)) ? `Applied “${fix.title}”.` : 'The fix was not applied: the file has changed.';
+  return (await applyCodeAction(client, fix)) ? `Applied “${fix.title}”.` : 'The fix was not applied: the file has changed.';
 }
 
 /**
@@ -91,7 +91,7 @@ export async function chooseFix(
   await window.showTextDocument(file, { viewColumn: editor.viewColumn ?? viewColumn, selection });
   const choices = fixes.map((action) => ({ label: action.title, detail: action.command?.arguments?.[0], action }));
   const chosen = await window.showQuickPick(choices, { title: `Fix ${rule}`, placeHolder: 'Which edit?', ignoreFocusOut: true });
-  if (chosen && !(await apply(client, chosen.action)))
+  if (chosen && !(await applyCodeAction(client, chosen.action)))
     void window.showErrorMessage('The fix was not applied: the file is read-only or has changed.');
 }
 
@@ -113,7 +113,7 @@ async function actionsAt(
 }
 
 /** Returns whether the edit was made or previewed. */
-async function apply(client: BaseLanguageClient, action: CodeAction): Promise<boolean> {
+async function applyCodeAction(client: BaseLanguageClient, action: CodeAction): Promise<boolean> {
   if (!action.edit || !client.validateWorkspaceEdit(action.edit)) return false;
   const { edit, command } = await asCodeAction(client, action);
   if (edit && !(await workspace.applyEdit(edit))) return false;

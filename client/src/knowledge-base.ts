@@ -2,7 +2,7 @@
 
 import { commands, Range, TextEdit, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
 import { decodeLossy, decodeText, type Encoding, encodeText } from '../../core/text/encoding';
-import { knowledgeBases, type Section, type UpsertResult, upsert } from '../../design/shared/learnings';
+import { knowledgeBasePaths, type Section, type UpsertResult, upsert } from '../../design/shared/learnings';
 import { readRegularFile } from './files';
 import { chooseFolder, exists } from './folders';
 
@@ -28,13 +28,13 @@ export async function knowledgeBaseOf(folder: WorkspaceFolder): Promise<Uri> {
     }
     return Uri.joinPath(folder.uri, ...parts);
   }
-  const files = knowledgeBases.map((name) => Uri.joinPath(folder.uri, name));
+  const files = knowledgeBasePaths.map((name) => Uri.joinPath(folder.uri, name));
   const [first, other] = files as [Uri, Uri];
   return (await exists(first)) ? first : other;
 }
 
 /** Puts a section into the knowledge base of the folder that is open, or that the user picks, and saves it. Undefined when no folder is picked. */
-export async function saveSection(section: Section): Promise<Outcome | undefined> {
+export async function writeSectionInChosenFolder(section: Section): Promise<Outcome | undefined> {
   const folder = await chooseFolder('Folder of the knowledge base', 'Open a folder first. The knowledge base is a file in it.');
   return folder && writeSection(section, folder);
 }
@@ -44,13 +44,13 @@ export async function writeSection(section: Section, folder: WorkspaceFolder): P
   try {
     const file = await knowledgeBaseOf(folder);
     const shown = workspace.asRelativePath(file, false);
-    return (await exists(file)) ? await update(file, shown, section) : await create(file, shown, section);
+    return (await exists(file)) ? await updateKnowledgeBase(file, shown, section) : await createKnowledgeBase(file, shown, section);
   } catch (error) {
     return { done: false, text: error instanceof Error ? error.message : String(error) };
   }
 }
 
-async function create(file: Uri, shown: string, section: Section): Promise<Outcome> {
+async function createKnowledgeBase(file: Uri, shown: string, section: Section): Promise<Outcome> {
   const edit = new WorkspaceEdit();
   edit.createFile(file, { contents: new TextEncoder().encode(upsert('', section).text) });
   if (!(await workspace.applyEdit(edit))) return { done: false, text: `Could not create ${shown}.` };
@@ -67,7 +67,7 @@ function describeUpsert({ outcome, notes }: UpsertResult, section: Section, show
   return [sentences[outcome], ...notes].join(' ');
 }
 
-async function update(file: Uri, shown: string, section: Section): Promise<Outcome> {
+async function updateKnowledgeBase(file: Uri, shown: string, section: Section): Promise<Outcome> {
   const stored = decodeText(await readRegularFile(file));
   if ('reason' in stored) return { done: false, text: `${shown} was not changed: it is ${stored.reason}.`, file };
   const document = await workspace.openTextDocument(file);
@@ -77,7 +77,7 @@ async function update(file: Uri, shown: string, section: Section): Promise<Outco
     if (normalizeText(stored.text) !== normalizeText(document.getText()))
       return { done: false, text: concurrentChangeMessage(shown), file };
     // Bypass the editor, which would normalise mixed line endings.
-    if (hasMixedLineEndings(stored.text)) return await updateBytes(file, shown, stored.text, stored.encoding, section);
+    if (hasMixedLineEndings(stored.text)) return await updateKnowledgeBaseOnDisk(file, shown, stored.text, stored.encoding, section);
   }
   const result = upsert(document.getText(), section);
   const { edits } = result;
@@ -100,7 +100,7 @@ async function update(file: Uri, shown: string, section: Section): Promise<Outco
   };
 }
 
-async function updateBytes(file: Uri, shown: string, stored: string, encoding: Encoding, section: Section): Promise<Outcome> {
+async function updateKnowledgeBaseOnDisk(file: Uri, shown: string, stored: string, encoding: Encoding, section: Section): Promise<Outcome> {
   const result = upsert(stored, section);
   const { text } = result;
   const said = describeUpsert(result, section, shown);

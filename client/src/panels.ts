@@ -9,7 +9,7 @@ export function loadPage({ extensionUri }: ExtensionContext, webview: Webview, k
   webview.html = documentOf({ kind, script, nonce: crypto.randomUUID() });
 }
 
-export async function copy(text: string): Promise<void> {
+export async function copyToClipboard(text: string): Promise<void> {
   await env.clipboard.writeText(text);
   window.setStatusBarMessage('Copied.', 3000);
 }

@@ -7,7 +7,7 @@ import { hasChat, onDidChangeChat } from './chat/availability';
 import { openInChat, panelSubjectProviders } from './chat/investigate';
 import type { InvestigationSubject } from './chat/subjects';
 import { showOutcome } from './design/outcome';
-import { columnBeside, copy, loadPage } from './panels';
+import { columnBeside, copyToClipboard, loadPage } from './panels';
 
 interface Placement {
   readonly viewColumn: ViewColumn;
@@ -47,7 +47,7 @@ interface OpenPage<Shown> {
 }
 
 /** Keep the hidden page alive, so that expanded sections are still open when the user returns from a link. */
-const options = { enableFindWidget: true, retainContextWhenHidden: true };
+const panelOptions = { enableFindWidget: true, retainContextWhenHidden: true };
 
 export function createResultPanel<Shown>(
   context: ExtensionContext,
@@ -71,7 +71,7 @@ export function createResultPanel<Shown>(
       if (status || subjectsOf) sendStatus();
       outbox.resend();
     }
-    if (message.type === 'copy') await copy(message.text);
+    if (message.type === 'copy') await copyToClipboard(message.text);
   }
 
   function adopt(panel: WebviewPanel, shown?: Shown): OpenPage<Shown> {
@@ -104,7 +104,7 @@ export function createResultPanel<Shown>(
 
   function reveal(title: string, { viewColumn, preserveFocus = false }: Placement): OpenPage<Shown> {
     current?.panel.reveal(undefined, preserveFocus);
-    current ??= adopt(window.createWebviewPanel(viewType, title, { viewColumn, preserveFocus }, options));
+    current ??= adopt(window.createWebviewPanel(viewType, title, { viewColumn, preserveFocus }, panelOptions));
     return current;
   }
 

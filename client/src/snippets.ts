@@ -81,13 +81,13 @@ async function mixFolderAbove(file: Uri): Promise<Uri | undefined> {
   return (await exists(Uri.joinPath(folder, 'mix.exs'))) ? folder : mixFolderAbove(folder);
 }
 
-function read(file: Uri): Promise<string | undefined> {
+function readTextOrUndefined(file: Uri): Promise<string | undefined> {
   return readRegularFile(file).then(decodeLossy, () => undefined);
 }
 
 /** Reads the project without listing folders: snippets need only its names. */
 async function projectIn(root: Uri | undefined): Promise<ProjectFacts | undefined> {
-  return root && projectFacts({ now: Date.now(), read: (path) => read(Uri.joinPath(root, path)), list: async () => [] });
+  return root && projectFacts({ now: Date.now(), read: (path) => readTextOrUndefined(Uri.joinPath(root, path)), list: async () => [] });
 }
 
 /**
@@ -99,6 +99,6 @@ async function sourcesIn(root: Uri | undefined): Promise<string[]> {
   const open = workspace.textDocuments.filter(({ uri }) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(pathWithin(root, uri) ?? ''));
   const pattern = new RelativePattern(root, '{lib,apps/*/lib}/**/*.ex');
   const files = root.scheme === 'file' ? await workspace.findFiles(pattern, undefined, maxSources) : [];
-  const stored = await Promise.all(files.sort().map(read));
+  const stored = await Promise.all(files.sort().map(readTextOrUndefined));
   return [...open.reverse().map((document) => document.getText()), ...stored.filter((text) => text !== undefined)];
 }

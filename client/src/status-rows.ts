@@ -3,7 +3,7 @@
 import { countWithNoun } from '../../core/text/words';
 import type { FileStatus } from '../../core/workspace/protocol';
 
-export interface Row {
+export interface StatusRow {
   readonly text: string;
   readonly detail?: string;
   readonly severity?: 'warning' | 'error';
@@ -14,7 +14,7 @@ export interface Row {
 export type ServerState = 'starting' | 'running' | 'stopped';
 
 /** The number of findings of each severity. */
-export interface Counts {
+export interface SeverityCounts {
   readonly error: number;
   readonly warning: number;
   readonly info: number;
@@ -25,17 +25,17 @@ export interface Counts {
 export const slowLintMs = 1000;
 
 /** Shown during linting, in place of counts that may be stale. */
-export const checkingRow: Row = { text: 'Netsplit is checking this file', busy: true };
+export const checkingRow: StatusRow = { text: 'Netsplit is checking this file', busy: true };
 
 /** Shows the server's state, or else the finding counts for this file and for all others. */
-export function findingsRow(state: ServerState, status: FileStatus | undefined, here: Counts, elsewhere: number): Row {
+export function findingsRow(state: ServerState, status: FileStatus | undefined, here: SeverityCounts, elsewhere: number): StatusRow {
   if (state === 'starting') return { text: 'Netsplit is starting', busy: true };
   if (state === 'stopped') {
     const command = { title: 'Restart', command: 'netsplit.restartServer' };
     return { text: 'Netsplit has stopped', detail: 'files are not linted', severity: 'error', command };
   }
   if (status?.notLinted) {
-    const command = settingsOf(status.notLinted);
+    const command = commandForNotLinted(status.notLinted);
     return { text: 'Netsplit: not linted', detail: notLintedReasons[status.notLinted], ...(command && { command }) };
   }
   if (status?.pending) return checkingRow;
@@ -54,7 +54,7 @@ export function findingsRow(state: ServerState, status: FileStatus | undefined, 
 }
 
 /** Shows which `.netsplit.json` applies to the file. `name` converts its URI to a display path. */
-export function configurationRow({ configuration, configurationErrors = 0 }: FileStatus, name: (uri: string) => string): Row {
+export function configurationRow({ configuration, configurationErrors = 0 }: FileStatus, name: (uri: string) => string): StatusRow {
   if (configuration === undefined) {
     return { text: 'No .netsplit.json', detail: 'VS Code settings apply', command: { title: 'Create', command: 'netsplit.createConfig' } };
   }
@@ -68,7 +68,7 @@ export function configurationRow({ configuration, configurationErrors = 0 }: Fil
 }
 
 /** Shows why findings may be missing or slow to arrive. Returns undefined if there is no such problem. */
-export function limitRow({ took = 0, projectTooLarge = false, unfinished = [], problem }: FileStatus): Row | undefined {
+export function incompleteOrSlowRow({ took = 0, projectTooLarge = false, unfinished = [], problem }: FileStatus): StatusRow | undefined {
   if (problem) {
     const detail = problem.template ? problem.cause : `line ${problem.line}: ${problem.cause}`;
     return { text: 'Netsplit: findings may be missing', detail, ...(!problem.template && { severity: 'warning' as const }) };
@@ -100,10 +100,10 @@ const notLintedReasons: Readonly<Record<NonNullable<FileStatus['notLinted']>, st
   tooLarge: 'larger than 2 MiB (YAML: 500 kB)',
 };
 
-function settingsOf(reason: NonNullable<FileStatus['notLinted']>): Row['command'] {
+function commandForNotLinted(reason: NonNullable<FileStatus['notLinted']>): StatusRow['command'] {
   return reason === 'off' ? settingCommand('netsplit.enable') : undefined;
 }
 
-function settingCommand(id: string): NonNullable<Row['command']> {
+function settingCommand(id: string): NonNullable<StatusRow['command']> {
   return { title: 'Settings', command: 'workbench.action.openSettings', arguments: [id] };
 }

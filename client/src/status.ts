@@ -15,7 +15,15 @@ import {
 } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
 import { type FileStatus, fileStatus, lintedDocuments } from '../../core/workspace/protocol';
-import { type Counts, checkingRow, configurationRow, findingsRow, limitRow, type Row, type ServerState } from './status-rows';
+import {
+  checkingRow,
+  configurationRow,
+  findingsRow,
+  incompleteOrSlowRow,
+  type ServerState,
+  type SeverityCounts,
+  type StatusRow,
+} from './status-rows';
 
 const selector = [{ language: 'elixir' }, { pattern: '**/*.livemd' }];
 
@@ -30,7 +38,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
   /** The optional status items, by id. Each exists only while it has a row to show. */
   const others = new Map<string, LanguageStatusItem>();
 
-  function show(id: string, name: string, row: Row | undefined, where: DocumentSelector = selector): void {
+  function show(id: string, name: string, row: StatusRow | undefined, where: DocumentSelector = selector): void {
     if (!row) {
       others.get(id)?.dispose();
       others.delete(id);
@@ -47,16 +55,16 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
 
   async function update(): Promise<void> {
     const document = window.activeTextEditor?.document;
-    const state = stateOf(client);
+    const state = serverStateOf(client);
     if (!document || languages.match(lintedDocuments, document) === 0) return;
     // A busy server replies only after linting, so show a spinner if the reply is slow.
     const waiting = setTimeout(() => applyRow(findings, checkingRow), statusDelayMs);
-    const status = state === 'running' ? await statusOf(client, document) : undefined;
+    const status = state === 'running' ? await fetchFileStatus(client, document) : undefined;
     clearTimeout(waiting);
-    const { here, elsewhere } = countsOf(document);
+    const { here, elsewhere } = countFindings(document);
     applyRow(findings, findingsRow(state, status, here, elsewhere));
-    show('netsplit.configuration', 'Netsplit: Configuration', status && configurationRow(status, nameOf));
-    show('netsplit.limit', 'Netsplit: Limits', status && limitRow(status), lintedDocuments);
+    show('netsplit.configuration', 'Netsplit: Configuration', status && configurationRow(status, workspaceRelativePath));
+    show('netsplit.limit', 'Netsplit: Limits', status && incompleteOrSlowRow(status), lintedDocuments);
   }
 
   // Run one update at a time. Requests that arrive meanwhile are coalesced into one more update.
@@ -99,7 +107,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
   );
 }
 
-function applyRow(item: LanguageStatusItem, { text, detail = '', severity, busy = false, command }: Row): void {
+function applyRow(item: LanguageStatusItem, { text, detail = '', severity, busy = false, command }: StatusRow): void {
   item.text = text;
   item.busy = busy;
   item.severity =
@@ -112,13 +120,13 @@ function applyRow(item: LanguageStatusItem, { text, detail = '', severity, busy 
   item.command = command && { ...command, arguments: [...(command.arguments ?? [])] };
 }
 
-function stateOf({ state }: BaseLanguageClient): ServerState {
+function serverStateOf({ state }: BaseLanguageClient): ServerState {
   if (state === State.Running) return 'running';
   return state === State.Starting ? 'starting' : 'stopped';
 }
 
 /** Returns undefined if the request fails, as when the server has stopped. The state change triggers another update. */
-async function statusOf(client: BaseLanguageClient, { uri }: TextDocument): Promise<FileStatus | undefined> {
+async function fetchFileStatus(client: BaseLanguageClient, { uri }: TextDocument): Promise<FileStatus | undefined> {
   try {
     return await client.sendRequest<FileStatus>(fileStatus, { uri: client.code2ProtocolConverter.asUri(uri) });
   } catch {
@@ -126,7 +134,7 @@ async function statusOf(client: BaseLanguageClient, { uri }: TextDocument): Prom
   }
 }
 
-function countsOf(document: TextDocument): { readonly here: Counts; readonly elsewhere: number } {
+function countFindings(document: TextDocument): { readonly here: SeverityCounts; readonly elsewhere: number } {
   const here = { error: 0, warning: 0, info: 0, hint: 0 };
   let elsewhere = 0;
   for (const [uri, diagnostics] of languages.getDiagnostics()) {
@@ -146,6 +154,6 @@ const severities = {
   [DiagnosticSeverity.Hint]: 'hint',
 } as const;
 
-function nameOf(uri: string): string {
+function workspaceRelativePath(uri: string): string {
   return workspace.asRelativePath(Uri.parse(uri), false);
 }

@@ -11,11 +11,11 @@ export async function lintWorkspace(client: BaseLanguageClient): Promise<Workspa
   }
   const summary = await client.sendRequest<WorkspaceSummary>(request, {});
   if (summary.findings > 0) await commands.executeCommand('workbench.actions.view.problems');
-  window.setStatusBarMessage(`$(check) Netsplit: ${textOf(summary)}`, 10_000);
+  window.setStatusBarMessage(`$(check) Netsplit: ${describeWorkspaceSummary(summary)}`, 10_000);
   return summary;
 }
 
-function textOf({ files, findings, ended }: WorkspaceSummary): string {
+function describeWorkspaceSummary({ files, findings, ended }: WorkspaceSummary): string {
   const found = `${findings} ${findings === 1 ? 'finding' : 'findings'} in ${files} ${files === 1 ? 'file' : 'files'}`;
   switch (ended) {
     case 'complete':

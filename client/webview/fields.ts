@@ -22,7 +22,7 @@ interface Field {
 }
 
 /** Renders a dropdown. */
-export function select(field: Field, choices: readonly FieldChoice[], value: string, choose: (id: string) => void): TemplateResult {
+export function dropdownField(field: Field, choices: readonly FieldChoice[], value: string, choose: (id: string) => void): TemplateResult {
   return labelledField(
     field,
     html`<vscode-single-select
@@ -71,11 +71,11 @@ function labelledField(field: Field, control: TemplateResult): TemplateResult {
   return html`<div class="field">
     <vscode-label for=${field.id}>${field.label}</vscode-label>
     ${control}
-    ${note(field)}
+    ${fieldNoteView(field)}
   </div>`;
 }
 
-function note({ id, note: text, error }: Field): TemplateResult {
+function fieldNoteView({ id, note: text, error }: Field): TemplateResult {
   return html`<p id="${id}-note" class=${error === undefined ? 'note' : 'note error'} aria-live=${error === undefined ? 'off' : 'polite'}>${error ?? text ?? ''}</p>`;
 }
 

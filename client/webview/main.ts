@@ -11,24 +11,24 @@ import controlsStyle from './controls.css';
 import designStyle from './design/design.css';
 import evaluationStyle from './design/evaluation.css';
 import figuresStyle from './design/figures.css';
-import { runDesign } from './design/page';
+import { startDesignPage } from './design/page';
 import questionsStyle from './design/questions.css';
 import diagnosisStyle from './diagnosis/diagnosis.css';
-import { runDiagnosis } from './diagnosis/page';
-import { runDrill } from './drill/page';
+import { startDiagnosisPage } from './diagnosis/page';
+import { startDrillPage } from './drill/page';
 import type { PageKind } from './html';
-import { runRace } from './race/page';
+import { startRacePage } from './race/page';
 import raceStyle from './race/race.css';
-import { runSimulator } from './simulator/page';
+import { startSimulatorPage } from './simulator/page';
 import simulatorStyle from './simulator/simulator.css';
 
 /** Each page loads the shared styles and its own, never another page's. */
 const pages: Readonly<Record<PageKind, { readonly style: string; run(root: HTMLElement): void }>> = {
-  simulator: { style: simulatorStyle, run: runSimulator },
-  design: { style: designStyle + questionsStyle + figuresStyle + evaluationStyle, run: runDesign },
-  diagnosis: { style: diagnosisStyle, run: runDiagnosis },
-  race: { style: raceStyle, run: runRace },
-  drill: { style: pictureStyle, run: runDrill },
+  simulator: { style: simulatorStyle, run: startSimulatorPage },
+  design: { style: designStyle + questionsStyle + figuresStyle + evaluationStyle, run: startDesignPage },
+  diagnosis: { style: diagnosisStyle, run: startDiagnosisPage },
+  race: { style: raceStyle, run: startRacePage },
+  drill: { style: pictureStyle, run: startDrillPage },
 };
 
 const root = document.getElementById('page') ?? document.body;

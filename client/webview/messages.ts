@@ -11,11 +11,11 @@ export type ToExtension =
   | { readonly type: 'create-files' | 'save' | 'simulate' | 'open'; readonly answers: unknown };
 
 /** `ProjectFacts` in serialisable form: the `files` map becomes a list of entries. */
-export type ProjectView = Omit<ProjectFacts, 'files'> & { readonly files: readonly (readonly [path: string, text: string])[] };
+export type SerializedProjectFacts = Omit<ProjectFacts, 'files'> & { readonly files: readonly (readonly [path: string, text: string])[] };
 
 /** A message from the extension to a page. */
 export type ToPage =
-  | { readonly type: 'project'; readonly project: ProjectView }
+  | { readonly type: 'project'; readonly project: SerializedProjectFacts }
   /** Replaces the page's answers. `root` is the project's URI, which the page persists across window reloads. */
   | {
       readonly type: 'answers';
@@ -68,10 +68,10 @@ export type ResultType = 'investigation' | 'race' | 'drill';
 export type OpenPlace = { readonly type: 'open-place' } & Place;
 
 export function isOpenPlace(value: unknown): value is OpenPlace {
-  return isRecord(value) && value.type === 'open-place' && typeof value.path === 'string' && isLine(value.line);
+  return isRecord(value) && value.type === 'open-place' && typeof value.path === 'string' && isLineNumber(value.line);
 }
 
-export function isLine(value: unknown): value is number {
+export function isLineNumber(value: unknown): value is number {
   return typeof value === 'number' && Number.isInteger(value) && value >= 1;
 }
 

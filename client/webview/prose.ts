@@ -13,7 +13,7 @@ export function bullets(items: readonly string[]): TemplateResult {
   return html`<ul>${items.map((item) => html`<li>${prose(item)}</li>`)}</ul>`;
 }
 
-export function steps(items: readonly string[]): TemplateResult {
+export function numberedSteps(items: readonly string[]): TemplateResult {
   return html`<ol>${items.map((item) => html`<li>${prose(item)}</li>`)}</ol>`;
 }
 

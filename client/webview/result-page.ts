@@ -13,7 +13,7 @@ interface ResultPage<Shown> {
   readonly arrivesUnasked: boolean;
 }
 
-export function runResultPage<Shown>(root: HTMLElement, { type, isShown, view, arrivesUnasked }: ResultPage<Shown>): void {
+export function startResultPage<Shown>(root: HTMLElement, { type, isShown, view, arrivesUnasked }: ResultPage<Shown>): void {
   let shown: Shown | undefined;
   /** Not persisted, because a window reload ends the run. */
   let run: RunStatus | undefined;

@@ -110,7 +110,7 @@ export function rewordForEditor(text: string, run?: MessageSource): string {
   const reworded = phraseReplacements.reduce((sofar, [pattern, words]) => sofar.replace(pattern, words), text);
   if (run === undefined || !reworded.includes('--')) return reworded;
   const inSentence = (sentence: string) =>
-    sentence.replace(flagsOrQuotedTextPattern, (found) => (/^`?--/.test(found) ? (wordingOf(found, run) ?? found) : found));
+    sentence.replace(flagsOrQuotedTextPattern, (found) => (/^`?--/.test(found) ? (describeFlagEquivalents(found, run) ?? found) : found));
   return reworded.replace(/^(?! {2}).+/gm, (line) =>
     line
       .split(/(?<=\. )/)
@@ -120,8 +120,8 @@ export function rewordForEditor(text: string, run?: MessageSource): string {
 }
 
 /** Describes the editor's equivalent of these flags. Returns undefined if one of them has none. */
-function wordingOf(flags: string, run: MessageSource): string | undefined {
-  if (run === 'verify') return wordingOf(flags, 'drill') ?? wordingOf(flags, 'race');
+function describeFlagEquivalents(flags: string, run: MessageSource): string | undefined {
+  if (run === 'verify') return describeFlagEquivalents(flags, 'drill') ?? describeFlagEquivalents(flags, 'race');
   const tool = run === 'drill' ? run : 'race';
   const byPlace = new Map<string, string[]>();
   for (const [, name = '', given = ''] of flags.matchAll(new RegExp(flagPattern, 'g'))) {
@@ -131,14 +131,14 @@ function wordingOf(flags: string, run: MessageSource): string | undefined {
     const isWritten = keyword !== undefined && !(run === 'tests' && setting);
     const place = isWritten ? `a ${tool} file` : setting ? `the setting \`netsplit.${setting}\`` : words;
     if (place === undefined) return undefined;
-    const item = isWritten ? lineOf(keyword, shown) : setting && shown;
+    const item = isWritten ? labFileLineFor(keyword, shown) : setting && shown;
     byPlace.set(place, [...(byPlace.get(place) ?? []), ...(item ? [`\`${item}\``] : [])]);
   }
   return joinWithAnd([...byPlace].map(([place, items]) => (items.length > 0 ? `${joinWithAnd(items)} in ${place}` : place)));
 }
 
 /** Formats a flag as a line of a race or drill file, such as `nodes 3`. Keeps the value only if it is a number or a scenario. */
-function lineOf(keyword: string, given: string): string {
+function labFileLineFor(keyword: string, given: string): string {
   if (keyword === 'scenarios' && given) return `scenarios [:${given.replaceAll('-', '_')}]`;
   return /^\d+$/.test(given) ? `${keyword} ${given}` : keyword;
 }

@@ -2,7 +2,7 @@
 
 import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
-import { type CallSite, type ConditionAnswer, placeOf, stepAt, summaryKeyOf } from './calls/call-graph';
+import { type CallSite, type ConditionEvidence, placeOf, stepAt, summaryKeyOf } from './calls/call-graph';
 import { isRunByHand } from './processes/entry-points';
 import { findOnEveryCallPath } from './solver/call-paths';
 import { changesWithoutRowWrite, expiresOrIsShared, holdsNoRows, isRenewedElsewhere } from './stores/local-caches';
@@ -30,7 +30,7 @@ const conditionMemo = onceInCode<string, ConditionResult>();
 export function checkCondition(code: Code, condition: Condition): ConditionResult {
   const answer = (): ConditionResult => {
     try {
-      return withSeparateBudget(() => toConditionResult(answerTo(code, condition)));
+      return withSeparateBudget(() => toConditionResult(evaluateCondition(code, condition)));
     } catch (error) {
       if (error instanceof OutOfSteps) return { holds: true, message: 'The project is too complex to analyse this.' };
       throw error;
@@ -50,12 +50,12 @@ function keyOfCondition(condition: Condition): string {
   return `${unless} ${condition.cache} ${summaryKeyOf(condition.change.function)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
 }
 
-function toConditionResult({ holds, because, shows, at }: ConditionAnswer): ConditionResult {
+function toConditionResult({ holds, because, shows, at }: ConditionEvidence): ConditionResult {
   const message = because ?? shows;
   return { holds, ...(message !== undefined && { message }), ...(at && { place: placeOf(at) }) };
 }
 
-function answerTo(code: Code, condition: Condition): ConditionAnswer {
+function evaluateCondition(code: Code, condition: Condition): ConditionEvidence {
   switch (condition.unless) {
     case 'the cache expires':
       return expiresOrIsShared(code, condition.cache);
@@ -77,7 +77,7 @@ function answerTo(code: Code, condition: Condition): ConditionAnswer {
 }
 
 /** Whether every call path to the call comes from manually run code, such as a seed script or a Mix task. */
-function isRunByScripts(code: Code, call: CallSite): ConditionAnswer {
+function isRunByScripts(code: Code, call: CallSite): ConditionEvidence {
   const script = findOnEveryCallPath(code, call, ({ function: fn }) => isRunByHand(code, fn) || undefined);
   return script ? { holds: true, because: 'Only a manually run script reaches this code.', at: script } : { holds: false };
 }

@@ -7,16 +7,16 @@ import type { Range } from '../text/positions';
 import { type CallSite, callSiteOf, placeOf } from './calls/call-graph';
 import type { Condition } from './conditions';
 import { isInOwnProcess, isOneOff, type ProcessEntryPoint } from './processes/entry-points';
-import { type CriticalSection, type Guard, guardAt, lockOver, namedLockOver, type ProjectContext } from './stores/guards';
+import { type CriticalSection, type Guard, guardAt, lockLikeCallAround, lockProtecting, type ProjectContext } from './stores/guards';
 import { dependsOnThisNode, isSumOf, isWrittenByEveryNode } from './stores/lost-updates';
 import { mayCheckLeadership, productionEntryPointsOf, writerOnEveryNode } from './stores/single-writer';
 import { type Stake, stakeOfValue } from './stores/stakes';
 import { type Code, codeAround } from './summaries/project-code';
-import { parameterOf } from './values/bindings';
+import { parameterIndexOf } from './values/bindings';
 import { isPidOrRefName } from './values/name-words';
 import { mayComeFrom } from './values/origins';
 
-export interface Race extends Omit<CriticalSection, 'reads'> {
+export interface RaceToRank extends Omit<CriticalSection, 'reads'> {
   /** The read from a store. Together with `value`, it determines what can be lost. `value` is absent if the write only claims a key. */
   readonly read?: Call | undefined;
   readonly value?: Expr | undefined;
@@ -49,7 +49,7 @@ interface RankableFinding {
 export function rankRaceFinding<const Finding extends RankableFinding>(
   file: FileFacts,
   project: ProjectContext | undefined,
-  race: Race,
+  race: RaceToRank,
   finding: Finding,
 ): Finding {
   const { write, read, value } = race;
@@ -57,11 +57,11 @@ export function rankRaceFinding<const Finding extends RankableFinding>(
   const silencedBy = finding.silencedBy ?? guardOf(file, project, race);
   if (silencedBy || !call) return { ...finding, silencedBy };
   const code = codeAround(file, project);
-  const named = namedLockOver(file, write);
-  const other = race.isProtectedBy && lockOver(file, project, { reads: race.checked ?? [], write });
+  const named = lockLikeCallAround(file, write);
+  const other = race.isProtectedBy && lockProtecting(file, project, { reads: race.checked ?? [], write });
   const stake = race.stake ?? (read && !finding.strict ? stakeOfValue(code, file, read, write, value) : undefined);
   const everyNode = isWrittenByEveryNode(code, file, write) ? writerOnEveryNode(code, call) : undefined;
-  const racer = everyNode ?? racerOf(code, call, race, stake);
+  const racer = everyNode ?? concurrentEntryPointOf(code, call, race, stake);
   const isMild = stake !== undefined && 'at' in stake;
   // Raise the severity only for a sum: in any other value, the lost part may not be the valuable one that the names suggest.
   const isGrave = stake && !isMild && racer && !race.isApproximate && (!read || !value || isSumOf(file, value, read));
@@ -85,12 +85,12 @@ export function rankRaceFinding<const Finding extends RankableFinding>(
   };
 }
 
-function guardOf(file: FileFacts, project: ProjectContext | undefined, race: Race): Guard | undefined {
+function guardOf(file: FileFacts, project: ProjectContext | undefined, race: RaceToRank): Guard | undefined {
   const { read, write, key, checked = read ? [read] : [] } = race;
   if (key && mayComeFrom(file, key, 'self')) return guardAt(file, key, 'Each process writes under its own pid.');
   if (read && isInOwnProcess(file, write) && !isWrittenByEveryNode(codeAround(file, undefined), file, write))
     return ownProcessGuardOf(file, write);
-  return lockOver(file, project, { ...race, reads: checked });
+  return lockProtecting(file, project, { ...race, reads: checked });
 }
 
 export const ownProcessGuardOf = (file: FileFacts, write: Call): Guard | undefined =>
@@ -110,8 +110,8 @@ export function downgradeIfOneOff<const Finding extends RankableFinding>(file: F
 const isNamedLikePid = (key: Expr | undefined): boolean => key?.kind === 'variable' && isPidOrRefName(key.name);
 
 /** Returns the conditions under which only one process writes. Not used for a package, whose callers are unknown. */
-function oneWriterConditions(file: FileFacts, call: CallSite, { write, key, field }: Race): readonly Condition[] {
-  const parameter = key && parameterOf(file, key);
+function oneWriterConditions(file: FileFacts, call: CallSite, { write, key, field }: RaceToRank): readonly Condition[] {
+  const parameter = key && parameterIndexOf(file, key);
   return [
     { unless: 'one server runs it', call, field, isOfNode: dependsOnThisNode(file, write) },
     ...(parameter === undefined ? [] : [{ unless: 'its callers are the keys', call, parameter } as const]),
@@ -129,7 +129,12 @@ const concurrencyUnitOf = ({ kind, function: fn }: ProcessEntryPoint): string | 
   kind === 'callback' ? knownBehaviours.get(fn.behaviour ?? '')?.per : undefined;
 
 /** Returns a concurrent entry point, such as a request or job, that reaches the write. A job does not race on its own attempt count. */
-function racerOf(code: Code, call: CallSite, { meets }: Race, stake: Stake | undefined): ProcessEntryPoint | undefined {
+function concurrentEntryPointOf(
+  code: Code,
+  call: CallSite,
+  { meets }: RaceToRank,
+  stake: Stake | undefined,
+): ProcessEntryPoint | undefined {
   if (!stake || 'at' in stake) return undefined;
   return productionEntryPointsOf(code, call).find((entry) => {
     const per = concurrencyUnitOf(entry);

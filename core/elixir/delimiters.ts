@@ -4,7 +4,7 @@
  */
 import type { ReadProblem } from '../text/problem';
 
-export interface Delimiters {
+export interface DelimiterScanResult {
   readonly problem?: ReadProblem;
   /** The deepest nesting. */
   readonly depth: number;
@@ -23,17 +23,17 @@ const codeToken =
 
 const closers: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}', '<': '>', '#{': '}', do: 'end', fn: 'end' };
 
-const stringTokens = new Map<string, RegExp>();
+const stringTokenPatternCache = new Map<string, RegExp>();
 
-function stringToken(closer: string, interpolates: boolean): RegExp {
+function stringTokenPattern(closer: string, interpolates: boolean): RegExp {
   const end = closer.length === 3 ? `^[ \\t]*${closer}` : `\\${closer}`;
   const source = `\\\\.|${end}${interpolates ? '|#\\{' : ''}`;
-  const token = stringTokens.get(source) ?? new RegExp(source, 'gm');
-  stringTokens.set(source, token);
+  const token = stringTokenPatternCache.get(source) ?? new RegExp(source, 'gm');
+  stringTokenPatternCache.set(source, token);
   return token;
 }
 
-interface Scan {
+interface DelimiterScan {
   readonly text: string;
   readonly stack: OpenDelimiter[];
   /** The first plain string that runs over a line end: after a missing quote, every later quote is paired with the wrong one. */
@@ -41,11 +41,11 @@ interface Scan {
 }
 
 const syntaxError = (at: number, what: string): ReadProblem => ({ kind: 'syntax', at, cause: `syntax error: ${what}` });
-const unclosed = ({ at, opener, closer }: OpenDelimiter): ReadProblem => syntaxError(at, `\`${opener}\` has no closing \`${closer}\``);
+const unclosedError = ({ at, opener, closer }: OpenDelimiter): ReadProblem => syntaxError(at, `\`${opener}\` has no closing \`${closer}\``);
 
-export function matchDelimiters(text: string): Delimiters {
+export function matchDelimiters(text: string): DelimiterScanResult {
   const stack: OpenDelimiter[] = [];
-  const scan: Scan = { text, stack, multiline: undefined };
+  const scan: DelimiterScan = { text, stack, multiline: undefined };
   let depth = 0;
   for (let position = 0; ; ) {
     const open = stack.at(-1);
@@ -63,14 +63,14 @@ export function matchDelimiters(text: string): Delimiters {
   }
 }
 
-function resultAtEnd({ stack, multiline }: Scan, depth: number): Delimiters {
+function resultAtEnd({ stack, multiline }: DelimiterScan, depth: number): DelimiterScanResult {
   const open = stack.at(-1);
   if (!open) return { depth };
-  return { depth, problem: unclosed(open.inside ? (multiline ?? open) : open) };
+  return { depth, problem: unclosedError(open.inside ? (multiline ?? open) : open) };
 }
 
 /** Handles an interpolation, an escape or the closer of the string or sigil `open`. */
-function readStringToken(scan: Scan, { 0: token, index: at }: RegExpExecArray, open: OpenDelimiter): void {
+function readStringToken(scan: DelimiterScan, { 0: token, index: at }: RegExpExecArray, open: OpenDelimiter): void {
   const { text, stack, multiline } = scan;
   if (token === '#{') stack.push({ opener: token, closer: '}', at });
   else if (token[0] !== '\\') {
@@ -79,12 +79,12 @@ function readStringToken(scan: Scan, { 0: token, index: at }: RegExpExecArray, o
   }
 }
 
-function readCodeToken(scan: Scan, match: RegExpExecArray, open: OpenDelimiter | undefined): ReadProblem | undefined {
+function readCodeToken(scan: DelimiterScan, match: RegExpExecArray, open: OpenDelimiter | undefined): ReadProblem | undefined {
   const { stack } = scan;
   const { 0: token, 1: sigilDelimiter, index: at } = match;
   if (sigilDelimiter || token[0] === '"' || token[0] === "'") {
     const closer = closers[sigilDelimiter ?? token] ?? sigilDelimiter ?? token;
-    stack.push({ opener: token, closer, at, inside: stringToken(closer, !/^~[A-Z]/.test(token)) });
+    stack.push({ opener: token, closer, at, inside: stringTokenPattern(closer, !/^~[A-Z]/.test(token)) });
   } else if (token[0] === '<') return syntaxError(at, 'unresolved merge conflict');
   else if (token[0] === '#' || token[0] === '?') return undefined;
   else if (closers[token]) stack.push({ opener: token, closer: closers[token], at });
@@ -94,8 +94,8 @@ function readCodeToken(scan: Scan, match: RegExpExecArray, open: OpenDelimiter |
 }
 
 /** Reports the likeliest cause of a closer that does not match the innermost opener. */
-function mismatchedCloser({ stack, multiline }: Scan, token: string, at: number): ReadProblem {
-  if (multiline) return unclosed(multiline);
+function mismatchedCloser({ stack, multiline }: DelimiterScan, token: string, at: number): ReadProblem {
+  if (multiline) return unclosedError(multiline);
   const open = stack.at(-1);
-  return open && stack.some(({ closer }) => closer === token) ? unclosed(open) : syntaxError(at, `unexpected \`${token}\``);
+  return open && stack.some(({ closer }) => closer === token) ? unclosedError(open) : syntaxError(at, `unexpected \`${token}\``);
 }

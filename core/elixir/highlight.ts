@@ -73,8 +73,8 @@ function highlight({ root, comments }: SyntaxTree, text: string): readonly Highl
   // Not recursive: a long pipeline is a deep tree.
   const pending = [root];
   for (let node = pending.pop(); node; node = pending.pop()) {
-    const kind = assigned.get(node) ?? ownKind(node, text);
-    assignBelow(node, kind, text, assign);
+    const kind = assigned.get(node) ?? defaultHighlightOf(node, text);
+    assignChildHighlights(node, kind, text, assign);
     let at = node.start;
     for (const kid of node.kids) {
       markBetweenChildren(at, kid.start, kind);
@@ -87,13 +87,13 @@ function highlight({ root, comments }: SyntaxTree, text: string): readonly Highl
   return highlightRunsOf(characters);
 }
 
-function ownKind(node: SyntaxNode, text: string): HighlightKind | undefined {
+function defaultHighlightOf(node: SyntaxNode, text: string): HighlightKind | undefined {
   if (node.kind === 'identifier') return /^__[A-Z]+__$/.test(textOf(node, text)) ? 'module' : 'variable';
   if (node.kind === 'unary_operator' && text[node.start] === '@') return 'attribute';
   return literalKinds[node.kind];
 }
 
-function assignBelow(node: SyntaxNode, kind: HighlightKind | undefined, text: string, assign: AssignHighlight): void {
+function assignChildHighlights(node: SyntaxNode, kind: HighlightKind | undefined, text: string, assign: AssignHighlight): void {
   const [first, second] = node.kids;
   if (!first) return;
   if (node.kind === 'call') assignInCall(first, second, text, assign);
@@ -118,7 +118,7 @@ function assignInCall(target: SyntaxNode, args: SyntaxNode | undefined, text: st
   if (target.kind !== 'dot' || !receiver || name?.kind !== 'identifier') return;
   if (receiver.kind === 'atom') assign(receiver, 'module');
   // With neither a module nor arguments, this is a field access such as `state.leader`.
-  if (args || receiver.kind === 'atom' || ownKind(receiver, text) === 'module') assign(name, 'function');
+  if (args || receiver.kind === 'atom' || defaultHighlightOf(receiver, text) === 'module') assign(name, 'function');
 }
 
 /** The name in the head of a definition: `run`, `run(x)` or `run(x) when …`. */

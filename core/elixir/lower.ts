@@ -7,13 +7,13 @@
 
 import type { FileFacts } from './facts';
 import type { Expr } from './ir';
-import { clauses, stabClause } from './lowering/blocks';
+import { lowerClauses, lowerStabClause } from './lowering/blocks';
 import { lowerCall } from './lowering/calls';
 import { IrBuilder, rangeOf } from './lowering/ir-builder';
-import { keywordName, lowerList, lowerMap, lowerPair, lowerSigil, quotedAtom, stringParts } from './lowering/literals';
+import { keywordName, lowerList, lowerMap, lowerPair, lowerQuotedAtom, lowerSigil, stringParts } from './lowering/literals';
 import { lowerScript } from './lowering/modules';
 import { lowerDottedAlias, lowerIdentifier } from './lowering/names';
-import { binaryOperator, unaryOperator } from './lowering/operators';
+import { lowerBinaryOperator, lowerUnaryOperator } from './lowering/operators';
 import type { SyntaxNode, SyntaxTree } from './node';
 import { expandAlias, type MacroContext, nestedScope, type Scope } from './scope';
 
@@ -38,15 +38,15 @@ function lowerNode(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr | undefi
     case 'call':
       return lowerCall(ir, node, range, scope, undefined);
     case 'binary_operator':
-      return binaryOperator(ir, node, range, scope);
+      return lowerBinaryOperator(ir, node, range, scope);
     case 'unary_operator':
-      return unaryOperator(ir, node, range, scope);
+      return lowerUnaryOperator(ir, node, range, scope);
     case 'alias':
       return ir.add({ kind: 'alias', name: expandAlias(scope, ir.source(node)), range, id: ir.exprs.length });
     case 'atom':
       return ir.add({ kind: 'atom', value: ir.source(node).slice(1), range, id: ir.exprs.length });
     case 'quoted_atom':
-      return quotedAtom(ir, node, range, scope);
+      return lowerQuotedAtom(ir, node, range, scope);
     case 'nil':
     case 'boolean':
       return ir.add({ kind: 'atom', value: ir.source(node), range, id: ir.exprs.length });
@@ -86,12 +86,12 @@ function lowerNode(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr | undefi
       return lowerDottedAlias(ir, node, range, scope);
     case 'block':
       return node.kids.some((kid) => kid.kind === 'stab_clause')
-        ? ir.add({ kind: 'fn', clauses: clauses(ir, node.kids, scope), capture: false, range, id: ir.exprs.length })
+        ? ir.add({ kind: 'fn', clauses: lowerClauses(ir, node.kids, scope), capture: false, range, id: ir.exprs.length })
         : ir.block(node.kids, range, scope);
     case 'anonymous_function':
-      return ir.add({ kind: 'fn', clauses: clauses(ir, node.kids, scope), capture: false, range, id: ir.exprs.length });
+      return ir.add({ kind: 'fn', clauses: lowerClauses(ir, node.kids, scope), capture: false, range, id: ir.exprs.length });
     case 'stab_clause':
-      return stabClause(ir, node, scope);
+      return lowerStabClause(ir, node, scope);
     case 'body':
     case 'interpolation':
       return ir.block(node.kids, range, scope);

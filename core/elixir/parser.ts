@@ -24,7 +24,7 @@ interface ParsedText {
 type Change = ReturnType<typeof changeBetween>;
 
 /** The number of characters at the end of a text that are always reparsed, because a missing `end` is detected there. */
-const tailLength = 200;
+const reparsedTailLength = 200;
 
 /** Separators that Elixir accepts and the grammar does not: in `%{map | key: 1,}`, a `;` before `end`, a line break after `fn (`. */
 const surplusSeparators = [
@@ -37,11 +37,11 @@ let parserPromise: Promise<ElixirParser> | undefined;
 
 /** Loads the parser with its grammar, once per process or worker. */
 export async function loadParser(): Promise<ElixirParser> {
-  parserPromise ??= load();
+  parserPromise ??= createParser();
   return parserPromise;
 }
 
-async function load(): Promise<ElixirParser> {
+async function createParser(): Promise<ElixirParser> {
   // `locateFile` is called although the bytes are given; its default needs a URL that a bundle does not have.
   const module = { wasmBinary: runtime(), locateFile: (name: string) => name };
   await Parser.init(module);
@@ -69,7 +69,7 @@ async function load(): Promise<ElixirParser> {
       newEndPosition: pointAt(text, newEnd),
     };
     edited.edit(new Edit({ startIndex: start, oldEndIndex: oldEnd, newEndIndex: newEnd, ...points }));
-    const tail = Math.max(0, text.length - tailLength);
+    const tail = Math.max(0, text.length - reparsedTailLength);
     const [from, to] = [pointAt(text, tail), pointAt(text, text.length)];
     const same = { oldEndIndex: text.length, newEndIndex: text.length, oldEndPosition: to, newEndPosition: to };
     edited.edit(new Edit({ startIndex: tail, startPosition: from, ...same }));

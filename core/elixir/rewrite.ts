@@ -7,7 +7,7 @@ import type { Call, Capture, Expr, Receive } from './ir';
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** Registers a new expression and assigns its id. Its children must be registered first. */
-export type Emit = <E extends Expr>(e: E) => E;
+export type EmitExpr = <E extends Expr>(e: E) => E;
 
 /** The fields that hold expressions, in the order of evaluation. */
 const childFields: Partial<Record<Expr['kind'], readonly string[]>> = {
@@ -59,11 +59,11 @@ export function mapChildren<E extends Expr>(e: E, map: (part: Expr) => Expr): E 
  */
 export function rewriteFacts(
   file: FileFacts,
-  replace: (written: Expr, copy: Expr, emit: Emit, copyOf: (e: Expr) => Expr) => Expr | undefined,
+  replace: (written: Expr, copy: Expr, emit: EmitExpr, copyOf: (e: Expr) => Expr) => Expr | undefined,
 ): FileFacts {
   const exprs: Expr[] = [];
   const [calls, captures] = [new Map<string, Call[]>(), new Map<string, Capture[]>()];
-  const emit: Emit = (e) => {
+  const emit: EmitExpr = (e) => {
     (e as Mutable<Expr>).id = exprs.push(e) - 1;
     if (e.kind === 'call') addToGroup(calls, `${e.module ?? '?'}.${e.name}`, e);
     else if (e.kind === 'capture') addToGroup(captures, `${e.module ?? '?'}.${e.name}`, e);

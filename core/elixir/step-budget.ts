@@ -11,24 +11,24 @@ export class OutOfSteps extends Error {
 }
 
 let stepsTaken = 0;
-let limit = Number.POSITIVE_INFINITY;
+let stepLimit = Number.POSITIVE_INFINITY;
 
 export function countSteps(count = 1): void {
   stepsTaken += count;
-  if (stepsTaken > limit) throw new OutOfSteps();
+  if (stepsTaken > stepLimit) throw new OutOfSteps();
 }
 
 /** Runs `work` with a limit of `steps`, and returns the steps taken. They are also added to the caller's count. */
 export function withBudget(steps: number, work: () => void): number {
-  const outer = { taken: stepsTaken, limit };
+  const outer = { taken: stepsTaken, limit: stepLimit };
   stepsTaken = 0;
-  limit = steps;
+  stepLimit = steps;
   try {
     work();
     return stepsTaken;
   } finally {
     stepsTaken += outer.taken;
-    limit = outer.limit;
+    stepLimit = outer.limit;
   }
 }
 
@@ -40,11 +40,11 @@ const separateBudgetSteps = 2_000_000;
  * caller came first. If the caller has no limit, the work has none either, and its steps are added to the caller's count.
  */
 export function withSeparateBudget<Answer>(work: () => Answer): Answer {
-  const outer = { taken: stepsTaken, limit };
-  if (limit < Number.POSITIVE_INFINITY) limit = stepsTaken + separateBudgetSteps;
+  const outer = { taken: stepsTaken, limit: stepLimit };
+  if (stepLimit < Number.POSITIVE_INFINITY) stepLimit = stepsTaken + separateBudgetSteps;
   try {
     return work();
   } finally {
-    if (outer.limit < Number.POSITIVE_INFINITY) ({ taken: stepsTaken, limit } = outer);
+    if (outer.limit < Number.POSITIVE_INFINITY) ({ taken: stepsTaken, limit: stepLimit } = outer);
   }
 }

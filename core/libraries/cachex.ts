@@ -1,6 +1,6 @@
 /** Cachex, whose caches are local to a node by default. The description below also covers ETS. */
-import type { Functions, Library, Packages } from './library';
-import { type AnyCondition, localCopy, type PartKind } from './part';
+import type { Library, LibraryFunctionTable, Packages } from './library';
+import { type AnyCondition, localCopyPreset, type PartKind } from './part';
 
 export const cachex: Library = {
   name: 'Local memory (ETS, Cachex), not replicated',
@@ -15,7 +15,7 @@ export const cachex: Library = {
 
 const atomicAlternative = '`Cachex.get_and_update/3`, `Cachex.incr/3` or `Cachex.transaction/3`';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Cachex', 'starts cache', 'start_link start', { store: 0 }],
   ['Cachex', 'reads cache', 'get', { store: 0, key: 1 }],
   ['Cachex', 'reads cache', 'exists?', { store: 0 }],
@@ -38,7 +38,7 @@ export const cacheStart = { module: 'Cachex', functions: ['start', 'start_link',
 export const parts: readonly PartKind[] = [
   {
     ...cachex,
-    ...localCopy,
+    ...localCopyPreset,
     partition: {
       majority: 'Each node reads and writes its own copy.',
       minority: 'The same.',

@@ -1,7 +1,7 @@
 /** Elixir and OTP functions that read a clock or do arithmetic on timestamps. */
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['System', 'reads wall clock', 'system_time os_time'],
   [':os', 'reads wall clock', 'system_time timestamp'],
   [':erlang', 'reads wall clock', 'system_time timestamp now localtime universaltime'],

@@ -1,7 +1,7 @@
 /** ConCache: a node-local cache built on ETS. */
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['ConCache', 'starts cache', 'start_link', { store: 0 }],
   ['ConCache', 'reads cache', 'get', { store: 0, key: 1 }],
   ['ConCache', 'clears cache', 'delete dirty_delete', { store: 0 }],

@@ -1,9 +1,9 @@
 /** CubDB: a key-value store on a node's local disk. */
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 
 const writtenToDisk = 'is written to disk';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['CubDB', 'reads store', 'get fetch', { store: 0, key: 1 }],
   [
     'CubDB',

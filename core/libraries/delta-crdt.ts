@@ -1,7 +1,7 @@
 /** DeltaCrdt: a replicated map that merges concurrent writes. */
 import { type Hover, hoverOf } from './hover';
-import type { Functions, Library, Packages } from './library';
-import { mergesOnHeal, type PartKind } from './part';
+import type { Library, LibraryFunctionTable, Packages } from './library';
+import { mergesOnHealPreset, type PartKind } from './part';
 
 export const deltaCrdt: Library = {
   name: 'CRDT with delta_crdt',
@@ -19,7 +19,7 @@ export const deltaCrdt: Library = {
   references: ['https://hexdocs.pm/delta_crdt', 'https://arxiv.org/abs/1603.01529', 'https://github.com/derekkraan/delta_crdt_ex/pull/34'],
 };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['DeltaCrdt', 'reads store', 'get take to_map read'],
   ['DeltaCrdt', 'writes store', 'put merge mutate mutate_async', { value: 1, leaves: 'is replicated to other nodes' }],
   ['DeltaCrdt', 'deletes from store', 'delete'],
@@ -40,7 +40,7 @@ export const hovers: readonly Hover[] = [
 export const parts: readonly PartKind[] = [
   {
     ...deltaCrdt,
-    ...mergesOnHeal,
+    ...mergesOnHealPreset,
     id: 'delta-crdt',
     heading: 'Delta CRDTs',
     rules: /^crdt-/,

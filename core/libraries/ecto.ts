@@ -1,9 +1,9 @@
 /** Ecto: its database functions, query modules and partition behaviour. Entries for `Ecto.Repo` apply to every Repo of the project. */
-import type { Functions, Packages } from './library';
-import { needsDatabase, type PartKind } from './part';
+import type { LibraryFunctionTable, Packages } from './library';
+import { needsDatabasePreset, type PartKind } from './part';
 import { postgres } from './postgres';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Ecto.Repo', 'reads rows', 'one get get_by', { oneRow: true }],
   ['Ecto.Repo', 'reads rows', 'all reload stream preload all_by'],
   ['Ecto.Repo', 'inserts rows', 'insert insert_all', { leaves: 'is written to the database' }],
@@ -28,7 +28,7 @@ export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };
 export const parts: readonly PartKind[] = [
   {
     ...postgres,
-    ...needsDatabase,
+    ...needsDatabasePreset,
     id: 'repo',
     heading: 'Ecto databases',
     rules: /^repo-/,

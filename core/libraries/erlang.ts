@@ -1,6 +1,6 @@
 /** Distributed Erlang and OTP: scaling limits, standard behaviours, and the built-in functions for nodes, processes and messages. */
 import type { Hover } from './hover';
-import type { Behaviours, Functions, Replacements } from './library';
+import type { Behaviours, LibraryFunctionTable, Replacements } from './library';
 import type { PartKind } from './part';
 import { isValidClusterSize } from './quorum';
 
@@ -22,7 +22,7 @@ export function meshConnections(n: number): number {
   return isValidClusterSize(n) ? (n * (n - 1)) / 2 : Number.NaN;
 }
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':crypto', 'draws at random', 'strong_rand_bytes'],
   [':rand', 'draws at random', 'uniform'],
   ['Enum', 'draws at random', 'random'],

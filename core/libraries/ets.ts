@@ -1,10 +1,10 @@
 /** Node-local storage in Elixir and OTP: ETS, DETS, persistent terms, Registry metadata and files. */
-import type { Functions } from './library';
-import { localCopy, type PartKind } from './part';
+import type { LibraryFunctionTable } from './library';
+import { localCopyPreset, type PartKind } from './part';
 
 const atomicAlternative = '`Registry.update_value/3` or one process that owns the value';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':ets', 'starts cache', 'new', { store: 0 }],
   [':ets', 'reads cache', 'lookup lookup_element member', { store: 0, key: 1 }],
   [':ets', 'reads cache', 'select match match_object', { store: 0 }],
@@ -41,7 +41,7 @@ export const parts: readonly PartKind[] = [
       minority: 'The same.',
       heal: 'Nothing is exchanged unless this code does so.',
     },
-    glance: localCopy.glance,
+    glance: localCopyPreset.glance,
     needs: ['Do not keep data here that must be the same on all nodes, such as a cluster-wide limit or counter.'],
     rules: /^ets-/,
     onlyInCluster: true,

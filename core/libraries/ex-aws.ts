@@ -1,7 +1,7 @@
 /** Requests to AWS. */
-import type { Functions, Packages } from './library';
+import type { LibraryFunctionTable, Packages } from './library';
 
-export const functions: Functions = [['ExAws', 'asks another system', 'request', { idempotent: true }]];
+export const functions: LibraryFunctionTable = [['ExAws', 'asks another system', 'request', { idempotent: true }]];
 
 export const packages: Packages = {
   ex_aws_dynamo: { requirement: '~> 4.2', service: 'store' },

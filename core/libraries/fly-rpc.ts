@@ -1,8 +1,8 @@
 /** Remote calls between the regions of Fly.io. */
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 import type { PartKind } from './part';
 
-export const functions: Functions = [['Fly.RPC', 'runs on other nodes', 'rpc rpc_region rpc_primary']];
+export const functions: LibraryFunctionTable = [['Fly.RPC', 'runs on other nodes', 'rpc rpc_region rpc_primary']];
 
 const failsAcrossCutText = 'Fails if that node is on the other side';
 

@@ -1,11 +1,11 @@
 /** gen_rpc: remote calls over dedicated connections. Based on the source of EMQX's fork, version 3.6.0. */
 import { type Hover, qualifiedFunctionNames } from './hover';
-import type { Functions, Packages } from './library';
+import type { LibraryFunctionTable, Packages } from './library';
 import type { PartKind } from './part';
 
 export const packages: Packages = { gen_rpc: { cluster: true } };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   // Unlike `:rpc.call`, `:gen_rpc.call` to another node has a default timeout.
   [':gen_rpc', 'runs on other nodes', 'call', { node: 0, runs: 1, waits: true, badrpc: true, remotePids: true }],
   [':gen_rpc', 'runs on other nodes', 'cast ordered_cast async_call', { node: 0, runs: 1 }],

@@ -1,8 +1,8 @@
 /** OTP's `:global`: process names and locks shared by all connected nodes. */
 import { etcd } from './etcd';
 import { type Hover, hoverOf, qualifiedFunctionNames } from './hover';
-import type { Functions, Library, Replacements } from './library';
-import { namePerSide, type PartKind } from './part';
+import type { Library, LibraryFunctionTable, Replacements } from './library';
+import { namePerSidePreset, type PartKind } from './part';
 import { advisoryLock } from './postgres';
 import { ra } from './ra';
 
@@ -21,7 +21,7 @@ export const global: Library = {
   references: ['https://www.erlang.org/doc/apps/kernel/global.html', 'https://github.com/erlang/otp/issues/6470'],
 };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':global', 'finds processes', 'whereis_name', { absent: 'undefined' }],
   [':global', 'registers name', 'register_name', { name: 0, process: 1, resolver: 2, taken: ':no' }],
   [':global', 'registers name', 're_register_name', { name: 0, process: 1, resolver: 2 }],
@@ -72,7 +72,7 @@ const isAboutLocks = (need: string): boolean => /\block\b/.test(need);
 export const parts: readonly PartKind[] = [
   {
     ...global,
-    ...namePerSide,
+    ...namePerSidePreset,
     id: 'global-name',
     heading: '`:global` names',
     needs: global.needs.filter((need) => !isAboutLocks(need)),

@@ -1,11 +1,11 @@
 /** Rate limiters that count on each node: Hammer 6 and 7 with a local backend, ExRated, and PlugAttack's ETS storage. */
-import { localCopy, type PartKind } from './part';
+import { localCopyPreset, type PartKind } from './part';
 
 const localBackends = [':ets', ':atomic', 'Hammer.ETS', 'Hammer.Atomic'];
 
 export const parts: readonly PartKind[] = [
   {
-    ...localCopy,
+    ...localCopyPreset,
     id: 'local-rate-limit',
     heading: 'Rate limits with counters on each node',
     onlyInCluster: true,

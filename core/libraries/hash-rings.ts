@@ -1,7 +1,7 @@
 /** Consistent hashing libraries: libring and ex_hash_ring. */
-import type { Functions, Packages } from './library';
+import type { LibraryFunctionTable, Packages } from './library';
 
-export const functions: Functions = ['HashRing', 'HashRing.Managed', 'ExHashRing.Ring'].map((ring) => [
+export const functions: LibraryFunctionTable = ['HashRing', 'HashRing.Managed', 'ExHashRing.Ring'].map((ring) => [
   ring,
   'spreads work over nodes',
   'add_nodes',

@@ -1,7 +1,7 @@
 /** Highlander: runs a child as a cluster-wide singleton, using `:global`. */
 import { type Hover, hoverOf } from './hover';
-import type { Functions, Library, Packages } from './library';
-import { copyPerSide, needsDatabase, type PartKind } from './part';
+import type { Library, LibraryFunctionTable, Packages } from './library';
+import { needsDatabasePreset, type PartKind, processPerSidePreset } from './part';
 import { advisoryLock } from './postgres';
 
 export const highlander: Library = {
@@ -15,7 +15,7 @@ export const highlander: Library = {
   references: ['https://github.com/derekkraan/highlander'],
 };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Highlander', 'starts singleton', 'start_link'],
   ['HighlanderPG', 'starts singleton', 'start_link'],
 ];
@@ -25,10 +25,16 @@ export const packages: Packages = { highlander: { cluster: true, version: '0.2.1
 export const hovers: readonly Hover[] = [hoverOf(highlander, 'Highlander', 'child_spec', 'global-singleton-no-takeover')];
 
 export const parts: readonly PartKind[] = [
-  { ...highlander, ...copyPerSide, id: 'highlander', heading: '`Highlander` singletons', found: [{ child: 'Highlander', name: '{0}' }] },
+  {
+    ...highlander,
+    ...processPerSidePreset,
+    id: 'highlander',
+    heading: '`Highlander` singletons',
+    found: [{ child: 'Highlander', name: '{0}' }],
+  },
   {
     ...advisoryLock,
-    ...needsDatabase,
+    ...needsDatabasePreset,
     id: 'highlander-pg',
     heading: '`HighlanderPG` singletons',
     purpose: 'one holder',

@@ -1,7 +1,7 @@
 /** Horde: a distributed registry and supervisor. */
 import { type Hover, hoverOf } from './hover';
-import type { Behaviours, Functions, Library, Packages, Replacements } from './library';
-import { copyPerSide, namePerSide, type PartKind } from './part';
+import type { Behaviours, Library, LibraryFunctionTable, Packages, Replacements } from './library';
+import { namePerSidePreset, type PartKind, processPerSidePreset } from './part';
 
 export const horde: Library = {
   name: 'Horde, uniform distribution',
@@ -37,7 +37,7 @@ export const quorumDefect = { since: '0.8.4', until: '0.10.0' };
 const replicatedToNodes = 'is replicated to other nodes';
 const nameTakenResult = '{:error, {:already_registered, pid}}';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Horde.Registry', 'finds processes', 'lookup whereis', { absent: 'empty' }],
   ['Horde.Registry', 'finds processes', 'whereis_name', { absent: 'undefined' }],
   ['Horde.Registry', 'finds processes', 'select'],
@@ -78,7 +78,7 @@ const missingMembersCases: PartKind['cases'] = [
 
 const quorumSupervisorKind: PartKind = {
   ...hordeQuorum,
-  ...copyPerSide,
+  ...processPerSidePreset,
   id: 'horde-quorum',
   heading: 'Horde supervisors with a quorum',
   glance: ['Starts the missing children', 'Keeps its children, starts none', 'One copy is stopped'],
@@ -90,7 +90,7 @@ const takeoverText = 'Restarts the other side’s children';
 
 const supervisorKind: PartKind = {
   ...horde,
-  ...copyPerSide,
+  ...processPerSidePreset,
   id: 'horde-supervisor',
   heading: 'Horde supervisors',
   glance: [takeoverText, takeoverText, 'Duplicates stop if they share a registered name'],
@@ -116,7 +116,7 @@ export const parts: readonly PartKind[] = [
   supervisorKind,
   {
     ...horde,
-    ...namePerSide,
+    ...namePerSidePreset,
     id: 'horde-registry',
     heading: 'Horde registries',
     partition: { ...horde.partition, majority: 'Registers names on its side.', minority: 'Registers the same names on its side.' },

@@ -40,5 +40,5 @@ export function hoverOf(about: Library | PartKind, module: string, names: string
 }
 
 /** Builds a hover for the kind and for each of its variants. The editor shows the one that matches the project. */
-export const hoversOf = (kind: PartKind, module: string, names: string, ...rules: string[]): readonly Hover[] =>
+export const hoversForKindAndVariants = (kind: PartKind, module: string, names: string, ...rules: string[]): readonly Hover[] =>
   [kind, ...(kind.variants ?? [])].map((each) => hoverOf(each, module, names, ...rules));

@@ -1,7 +1,7 @@
 /** HTTP client functions whose requests may have side effects. */
-import type { Functions, Packages } from './library';
+import type { LibraryFunctionTable, Packages } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Req', 'asks another system', 'request post put patch delete'],
   ['HTTPoison', 'asks another system', 'request post put patch delete'],
   ['HTTPotion', 'asks another system', 'request post put patch delete'],

@@ -1,8 +1,8 @@
 /** JSON libraries: Jason and Poison. */
 
-import type { Functions, Packages } from './library';
+import type { LibraryFunctionTable, Packages } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Jason', 'encodes', 'encode'],
   ['Jason', 'decodes', 'decode'],
   ['Poison', 'decodes', 'decode'],

@@ -1,7 +1,7 @@
 /** Khepri: a replicated tree database built on `:ra`. */
 import { type Hover, hoverOf } from './hover';
-import type { Functions, Library, Packages } from './library';
-import { needsMajority, type PartKind } from './part';
+import type { Library, LibraryFunctionTable, Packages } from './library';
+import { needsMajorityPreset, type PartKind } from './part';
 
 export const khepri: Library = {
   name: 'Khepri',
@@ -14,7 +14,7 @@ export const khepri: Library = {
   references: ['https://github.com/rabbitmq/khepri', 'https://rabbitmq.github.io/khepri/'],
 };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':khepri', 'isolates', 'transaction'],
   [':khepri', 'writes store', 'put create update delete'],
 ];
@@ -32,5 +32,5 @@ export const hovers: readonly Hover[] = [
 ];
 
 export const parts: readonly PartKind[] = [
-  { ...khepri, ...needsMajority, id: 'khepri', heading: 'Khepri', found: [{ calls: [':khepri.start', ':khepri_cluster.join'] }] },
+  { ...khepri, ...needsMajorityPreset, id: 'khepri', heading: 'Khepri', found: [{ calls: [':khepri.start', ':khepri_cluster.join'] }] },
 ];

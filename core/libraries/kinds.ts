@@ -2,7 +2,7 @@
 import { cachesDefinedByUse, functionsWithEffect, modulesWithEffect } from './functions';
 import { libraries } from './index';
 import { oban } from './oban';
-import { type DetectionPattern, type PartKind, purposes } from './part';
+import { type DetectionPattern, type PartKind, partPurposes } from './part';
 import { advisoryLock } from './postgres';
 import { ra } from './ra';
 
@@ -46,7 +46,7 @@ const derivedPatterns: Readonly<Record<string, readonly DetectionPattern[]>> = {
 };
 
 /** The libraries' kinds, with the derived detection patterns added to `found`. */
-export const declaredKinds: readonly PartKind[] = libraryKinds.map((kind) => ({
+export const kindsWithDerivedPatterns: readonly PartKind[] = libraryKinds.map((kind) => ({
   ...kind,
   found: [...(kind.found ?? []), ...(derivedPatterns[kind.id] ?? [])],
 }));
@@ -54,4 +54,4 @@ export const declaredKinds: readonly PartKind[] = libraryKinds.map((kind) => ({
 /** All kinds and their variants, in the order in which a review shows them. */
 export const partKinds: readonly PartKind[] = [customElectionKind, ...libraryKinds.flatMap((kind) => [...(kind.variants ?? []), kind])]
   .map((kind) => (kind.consistency === 'one-per-side' ? { alternatives: singleHolderLibraries, ...kind } : kind))
-  .sort((a, b) => purposes.indexOf(a.purpose) - purposes.indexOf(b.purpose));
+  .sort((a, b) => partPurposes.indexOf(a.purpose) - partPurposes.indexOf(b.purpose));

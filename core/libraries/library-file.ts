@@ -1,10 +1,10 @@
 import type { Hover } from './hover';
-import type { Behaviours, Functions, Packages, Replacements } from './library';
+import type { Behaviours, LibraryFunctionTable, Packages, Replacements } from './library';
 import type { PartKind } from './part';
 
 /** The exports that a library file may have, besides a `Library`. `npm run generate` registers each file that has any of them. */
 export interface LibraryFile {
-  readonly functions?: Functions;
+  readonly functions?: LibraryFunctionTable;
   readonly hovers?: readonly Hover[];
   /** The kinds of components that a review reports. Local caches and remote calls are derived from `functions` and need no entry. */
   readonly parts?: readonly PartKind[];

@@ -66,7 +66,12 @@ export interface Behaviour {
  * arity and `join/3` only one. The first row that matches the arity and package version wins. A child `{Module, options}` counts as
  * `start_link`. Rows for a module such as `Nebulex.Cache` apply to the project modules that `use` it.
  */
-export type Functions = readonly (readonly [module: string, does: LibraryEffect, names: string, how?: Omit<LibraryFunction, 'does'>])[];
+export type LibraryFunctionTable = readonly (readonly [
+  module: string,
+  does: LibraryEffect,
+  names: string,
+  how?: Omit<LibraryFunction, 'does'>,
+])[];
 
 export type LibraryEffect =
   | `${'reads' | 'inserts' | 'changes' | 'declares'} rows`

@@ -1,7 +1,7 @@
 /** Mentat: a node-local cache built on ETS. */
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Mentat', 'starts cache', 'start_link', { store: 0 }],
   ['Mentat', 'reads cache', 'get', { store: 0 }],
   ['Mentat', 'clears cache', 'delete purge', { store: 0 }],

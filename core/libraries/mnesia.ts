@@ -1,7 +1,7 @@
 /** Mnesia: OTP's database, with tables replicated across nodes. */
 import { type Hover, hoverOf, qualifiedFunctionNames } from './hover';
 import { khepri } from './khepri';
-import type { Functions, Library } from './library';
+import type { Library, LibraryFunctionTable } from './library';
 import type { PartKind } from './part';
 import { postgres } from './postgres';
 
@@ -34,7 +34,7 @@ export const mnesiaMajority: Library = {
 /** Mnesia activity types that run without a transaction. */
 export const dirtyActivities = ['async_dirty', 'sync_dirty', 'ets'];
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':mnesia', 'isolates', 'transaction sync_transaction'],
   [':mnesia', 'isolates', 'activity', { notFor: dirtyActivities }],
   [':mnesia', 'finds processes', 'read wread dirty_read match_object dirty_match_object'],

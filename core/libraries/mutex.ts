@@ -1,7 +1,7 @@
 /** The `mutex` package: locks between processes. */
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Mutex', 'takes lock', 'await lock'],
   ['Mutex', 'isolates', 'under under_all with_lock with_lock_all'],
 ];

@@ -1,6 +1,6 @@
 /** Nebulex: local, partitioned and replicated caches. */
 import { routed } from './cachex';
-import type { Functions, Library, Packages } from './library';
+import type { Library, LibraryFunctionTable, Packages } from './library';
 import type { DetectionPattern, PartKind } from './part';
 
 export const nebulex: Library = {
@@ -14,7 +14,7 @@ export const nebulex: Library = {
   references: ['https://hexdocs.pm/nebulex', 'https://hexdocs.pm/cachex'],
 };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Nebulex.Cache', 'reads cache', 'get fetch get_all has_key?'],
   ['Nebulex.Cache', 'fills cache', 'put put_new replace', { value: 1 }],
   ['Nebulex.Cache', 'fills cache', 'put_all put_new_all', { value: 0 }],

@@ -1,6 +1,6 @@
 /** Oban: a job queue stored in the database. */
-import type { Behaviours, Functions, Library, Packages } from './library';
-import { needsDatabase, type PartKind } from './part';
+import type { Behaviours, Library, LibraryFunctionTable, Packages } from './library';
+import { needsDatabasePreset, type PartKind } from './part';
 
 export const oban: Library = {
   name: 'Oban',
@@ -16,7 +16,7 @@ export const oban: Library = {
   references: ['https://hexdocs.pm/oban/periodic_jobs.html', 'https://hexdocs.pm/oban/Oban.Peer.html'],
 };
 
-export const functions: Functions = [['Oban', 'inserts job', 'insert insert_all']];
+export const functions: LibraryFunctionTable = [['Oban', 'inserts job', 'insert insert_all']];
 
 export const behaviours: Behaviours = { 'Oban.Worker': { callbacks: 'perform/1 timeout/1 backoff/1', per: 'job' } };
 
@@ -25,11 +25,11 @@ export const leaderPerSide = 'With `Oban.Peers.Global`, each side of a partition
 export const parts: readonly PartKind[] = [
   {
     ...oban,
-    ...needsDatabase,
+    ...needsDatabasePreset,
     id: 'oban',
     heading: 'Oban jobs',
     purpose: 'jobs',
-    glance: [needsDatabase.glance[0], needsDatabase.glance[1], 'Orphaned jobs run again only if rescued'],
+    glance: [needsDatabasePreset.glance[0], needsDatabasePreset.glance[1], 'Orphaned jobs run again only if rescued'],
     found: [{ child: 'Oban', name: 'Oban, started with {0}' }],
     cases: [
       {

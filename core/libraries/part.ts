@@ -5,10 +5,10 @@
 import type { Library } from './library';
 
 /** The purposes of parts in display order, from cluster-wide singletons to node-local caches. */
-export const purposes = ['one holder', 'jobs', 'consensus', 'tables', 'merged data', 'messages', 'nodes', 'database', 'cache'] as const;
+export const partPurposes = ['one holder', 'jobs', 'consensus', 'tables', 'merged data', 'messages', 'nodes', 'database', 'cache'] as const;
 
 /** The partition behaviour in a few words per cell, for the overview table. */
-export type AtAGlance = readonly [majority: string, minority: string, heal: string];
+export type PartitionSummary = readonly [majority: string, minority: string, heal: string];
 
 /**
  * How a part stays consistent: through a `majority` of nodes, an `outside` database or service, or `merged` writes. A `lease` is also
@@ -22,8 +22,8 @@ export interface PartKind extends Pick<Library, 'partition' | 'needs'> {
   readonly references?: readonly string[];
   /** The section heading in the review. Plural if a project can have several such parts. */
   readonly heading: string;
-  readonly purpose: (typeof purposes)[number];
-  readonly glance: AtAGlance;
+  readonly purpose: (typeof partPurposes)[number];
+  readonly glance: PartitionSummary;
   /** Absent if the part holds no state shared between nodes. */
   readonly consistency?: Consistency;
   /** Libraries with stronger guarantees. `one-per-side` kinds default to `singleHolderLibraries`. */
@@ -108,7 +108,7 @@ export type Condition = { readonly is?: string; readonly isNot?: string } & (
   | { readonly omits: string; readonly orSetBy: readonly string[] }
 );
 
-const partPreset = (purpose: PartKind['purpose'], consistency: Consistency | undefined, ...glance: AtAGlance) => ({
+const partPreset = (purpose: PartKind['purpose'], consistency: Consistency | undefined, ...glance: PartitionSummary) => ({
   purpose,
   glance,
   ...(consistency && { consistency }),
@@ -117,19 +117,31 @@ const needsDatabaseText = 'Available if the database is reachable';
 
 // Presets for common behaviours: `{ ...library, ...processPerSidePreset, id, heading, found }` is a complete `PartKind`.
 /** For libraries that start a process, and restart it on the side of a partition that lost it. */
-export const copyPerSide = partPreset('one holder', 'one-per-side', 'Runs its own copy', 'Runs its own copy', 'One copy is stopped');
+export const processPerSidePreset = partPreset(
+  'one holder',
+  'one-per-side',
+  'Runs its own copy',
+  'Runs its own copy',
+  'One copy is stopped',
+);
 /** For plain name registries, where each side of a partition can register the same name. */
-export const namePerSide = partPreset(
+export const namePerSidePreset = partPreset(
   'one holder',
   'one-per-side',
   'Can register a name',
   'Can register the same name',
   'One process is stopped',
 );
-export const needsMajority = partPreset('consensus', 'majority', 'Available with a quorum', 'Unavailable without a quorum', 'Catches up');
-export const needsDatabase = partPreset('database', 'outside', needsDatabaseText, needsDatabaseText, 'Continues from the database');
-export const mergesOnHeal = partPreset('merged data', 'merged', 'Accepts writes', 'Accepts writes', 'Merges both sides');
-export const deliversPerSide = partPreset(
+export const needsMajorityPreset = partPreset(
+  'consensus',
+  'majority',
+  'Available with a quorum',
+  'Unavailable without a quorum',
+  'Catches up',
+);
+export const needsDatabasePreset = partPreset('database', 'outside', needsDatabaseText, needsDatabaseText, 'Continues from the database');
+export const mergesOnHealPreset = partPreset('merged data', 'merged', 'Accepts writes', 'Accepts writes', 'Merges both sides');
+export const deliversPerSidePreset = partPreset(
   'messages',
   undefined,
   'Delivers on its own side',
@@ -137,4 +149,4 @@ export const deliversPerSide = partPreset(
   'Missed messages are lost',
 );
 /** For node-local copies of data. Whether one goes stale in a partition depends on the code that fills it. */
-export const localCopy = partPreset('cache', undefined, 'Uses its local copy', 'Uses its local copy', 'Stale if it missed an update');
+export const localCopyPreset = partPreset('cache', undefined, 'Uses its local copy', 'Uses its local copy', 'Stale if it missed an update');

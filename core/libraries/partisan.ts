@@ -1,5 +1,5 @@
 /** Partisan 5: its membership functions, its configuration keys, and common mistakes in those keys. */
-import type { Functions, Packages } from './library';
+import type { LibraryFunctionTable, Packages } from './library';
 
 /** The keys of `config :partisan` that Partisan reads. It ignores all others. */
 export const partisanKeys: ReadonlySet<string> = new Set(
@@ -67,7 +67,7 @@ export function partisanManagerFor(name: string): string | undefined {
   return /default|pluggable|fullmesh|fullmembership/.test(lower) ? 'partisan_pluggable_peer_service_manager' : undefined;
 }
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':partisan', 'lists nodes', 'nodes', { visible: 'others', selfWith: ['this', 'known'] }],
   [':partisan_peer_service', 'lists nodes', 'members', { visible: 'with this node' }],
   [':partisan', 'monitors nodes', 'monitor_node monitor_nodes'],

@@ -1,10 +1,10 @@
 /** Process groups of OTP. */
 import { downAfter } from './erlang';
 import { type Hover, qualifiedFunctionNames } from './hover';
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 import type { PartKind } from './part';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':pg', 'listens', 'join'],
   [':pg', 'finds processes', 'get_members', { visible: 'with this node' }],
   [':pg2', 'finds processes', 'get_members', { visible: 'with this node' }],

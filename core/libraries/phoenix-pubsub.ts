@@ -1,7 +1,7 @@
 /** Phoenix.PubSub and Phoenix.Tracker: broadcasts and presence across connected nodes. */
-import { type Hover, hoverOf, hoversOf } from './hover';
-import type { Functions, Library, Packages } from './library';
-import { deliversPerSide, mergesOnHeal, type PartKind } from './part';
+import { type Hover, hoverOf, hoversForKindAndVariants } from './hover';
+import type { Library, LibraryFunctionTable, Packages } from './library';
+import { deliversPerSidePreset, mergesOnHealPreset, type PartKind } from './part';
 
 export const tracker: Library = {
   name: 'Phoenix.Tracker or Phoenix.Presence',
@@ -28,7 +28,7 @@ export const pubsub: Library = {
   references: ['https://hexdocs.pm/phoenix_pubsub/Phoenix.PubSub.html'],
 };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Phoenix.PubSub', 'tells all nodes', 'broadcast', { topic: 1, value: 2, locally: 'local_broadcast' }],
   ['Phoenix.PubSub', 'tells all nodes', 'broadcast_from', { topic: 2, value: 3, locally: 'local_broadcast_from' }],
   ['Phoenix.PubSub', 'tells one node', 'direct_broadcast', { value: 3, leaves: 'is broadcast to other nodes' }],
@@ -58,7 +58,7 @@ const customAdapterKind: PartKind = {
 
 const pubsubServerKind: PartKind = {
   ...pubsub,
-  ...deliversPerSide,
+  ...deliversPerSidePreset,
   id: 'pubsub',
   heading: '`Phoenix.PubSub`',
   rules: /^pubsub-/,
@@ -78,13 +78,13 @@ const pubsubFunctionNames = 'broadcast broadcast! broadcast_from broadcast_from!
 const trackerFunctionNames = 'track untrack update list get_by_key';
 
 export const hovers: readonly Hover[] = [
-  ...hoversOf(
+  ...hoversForKindAndVariants(
     pubsubServerKind,
     'Phoenix.PubSub',
     `child_spec direct_broadcast direct_broadcast! ${pubsubFunctionNames}`,
     'pubsub-pool-size-varies',
   ),
-  ...hoversOf(pubsubServerKind, 'Phoenix.Endpoint', pubsubFunctionNames, 'pubsub-pool-size-varies'),
+  ...hoversForKindAndVariants(pubsubServerKind, 'Phoenix.Endpoint', pubsubFunctionNames, 'pubsub-pool-size-varies'),
   hoverOf(tracker, 'Phoenix.Tracker', trackerFunctionNames, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
   hoverOf(tracker, 'Phoenix.Presence', trackerFunctionNames, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
 ];
@@ -92,7 +92,7 @@ export const hovers: readonly Hover[] = [
 export const parts: readonly PartKind[] = [
   {
     ...tracker,
-    ...mergesOnHeal,
+    ...mergesOnHealPreset,
     id: 'tracker',
     heading: 'Phoenix Presence and trackers',
     glance: ['Lists its own side', 'Lists its own side', 'Merges both sides'],

@@ -2,9 +2,9 @@
  * Phoenix and Plug. Entries for `Phoenix.Endpoint` apply to every endpoint of the project. A pid in a `Phoenix.Token` may be remote,
  * because the client can present the token to any node.
  */
-import type { Behaviours, Functions, Packages } from './library';
+import type { Behaviours, LibraryFunctionTable, Packages } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Phoenix.Channel.Server', 'tells all nodes', 'broadcast', { topic: 1, value: 2, isEvent: true, locally: 'local_broadcast' }],
   ['Phoenix.Channel.Server', 'tells all nodes', 'broadcast_from', { topic: 2, value: 3, isEvent: true, locally: 'local_broadcast_from' }],
   ['Phoenix.Endpoint', 'tells all nodes', 'broadcast', { topic: 0, value: 1, isEvent: true, locally: 'local_broadcast' }],

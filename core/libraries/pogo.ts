@@ -1,12 +1,12 @@
 /** Pogo: a supervisor that spreads its children over a hash ring of the nodes in a `:pg` scope. */
 import { hoverOf } from './hover';
-import type { Functions, Library, Packages } from './library';
-import { copyPerSide, type PartKind } from './part';
+import type { Library, LibraryFunctionTable, Packages } from './library';
+import { type PartKind, processPerSidePreset } from './part';
 
 /** Pogo is slow to settle: its supervisors synchronise every 5 s, and moving a child takes several rounds. */
 export const packages: Packages = { pogo: { cluster: true, version: '0.3.1', recoversInMs: 30_000, warmsUpInMs: 11_000 } };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Pogo.DynamicSupervisor', 'starts child', 'start_child', { takesOver: true, idempotent: true }],
   ['Pogo.DynamicSupervisor', 'finds processes', 'which_children', { remoteWith: 'global' }],
 ];
@@ -26,7 +26,7 @@ const pogo: Library = {
 };
 
 export const parts: readonly PartKind[] = [
-  { ...pogo, ...copyPerSide, id: 'pogo', heading: 'Pogo supervisors', found: [{ child: 'Pogo.DynamicSupervisor' }] },
+  { ...pogo, ...processPerSidePreset, id: 'pogo', heading: 'Pogo supervisors', found: [{ child: 'Pogo.DynamicSupervisor' }] },
 ];
 
 export const hovers = [hoverOf(pogo, 'Pogo.DynamicSupervisor', 'child_spec start_link start_child terminate_child which_children')];

@@ -1,5 +1,5 @@
 /** Postgres: how queries, locks and leases behave when the cluster is partitioned. */
-import type { Functions, Library, Packages } from './library';
+import type { Library, LibraryFunctionTable, Packages } from './library';
 import type { PartKind } from './part';
 
 export const postgres: Library = {
@@ -30,7 +30,7 @@ export const advisoryLock: Library = {
   references: ['https://www.postgresql.org/docs/current/explicit-locking.html#ADVISORY-LOCKS'],
 };
 
-export const functions: Functions = [['Postgrex.Notifications', 'listens', 'listen']];
+export const functions: LibraryFunctionTable = [['Postgrex.Notifications', 'listens', 'listen']];
 
 export const packages: Packages = { postgrex: { requirement: '~> 0.17', service: 'postgres' }, 'myxql tds': { service: 'postgres' } };
 

@@ -1,6 +1,6 @@
 import { type Hover, hoverOf, qualifiedFunctionNames } from './hover';
-import type { Behaviours, Functions, Library, Packages, Replacements } from './library';
-import { needsMajority, type PartKind } from './part';
+import type { Behaviours, Library, LibraryFunctionTable, Packages, Replacements } from './library';
+import { needsMajorityPreset, type PartKind } from './part';
 
 export const ra: Library = {
   name: 'Raft with :ra',
@@ -17,7 +17,7 @@ export const ra: Library = {
   references: ['https://github.com/rabbitmq/ra', 'https://raft.github.io/raft.pdf'],
 };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':ra', 'writes store', 'process_command', { raft: true, value: 1, onlyValue: true, leaves: 'goes into the Raft log', waits: true }],
   [':ra', 'writes store', 'pipeline_command', { raft: true, value: 1, onlyValue: true, leaves: 'goes into the Raft log' }],
   [':ra', 'reads store', 'consistent_query leader_query local_query', { raft: true, waits: true }],
@@ -83,7 +83,7 @@ export const behaviours: Behaviours = {
 export const parts: readonly PartKind[] = [
   {
     ...ra,
-    ...needsMajority,
+    ...needsMajorityPreset,
     id: 'ra',
     heading: '`:ra` state machines',
     rules: /^ra-/,

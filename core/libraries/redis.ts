@@ -1,5 +1,5 @@
 /** Redis: how commands and locks behave when the cluster is partitioned. */
-import type { Functions, Library, Packages } from './library';
+import type { Library, LibraryFunctionTable, Packages } from './library';
 import type { PartKind } from './part';
 
 export const redis: Library = {
@@ -22,7 +22,7 @@ export const redis: Library = {
 const commands = { reads: ['GET', 'HGET'], writes: { SET: 2, SETEX: 3, HSET: 3 } };
 const atomicAlternative = '`INCRBY`, a Lua script, or `WATCH` with `MULTI`';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [
     'Redix',
     'writes store',

@@ -1,11 +1,11 @@
 /** Redlock: expiring locks granted by a majority of Redis servers. */
 import { hoverOf } from './hover';
-import type { Functions, Library, Packages } from './library';
-import { needsDatabase, type PartKind } from './part';
+import type { Library, LibraryFunctionTable, Packages } from './library';
+import { needsDatabasePreset, type PartKind } from './part';
 
 export const packages: Packages = { redlock: { service: 'redis', version: '1.0.21' } };
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Redlock', 'isolates', 'transaction/3'],
   ['Redlock', 'takes lock', 'lock/2'],
 ];
@@ -23,7 +23,7 @@ const redlock: Library = {
 export const parts: readonly PartKind[] = [
   {
     ...redlock,
-    ...needsDatabase,
+    ...needsDatabasePreset,
     id: 'redlock',
     heading: 'Redlock locks',
     purpose: 'one holder',

@@ -1,10 +1,10 @@
 /** Remote calls of OTP. */
 import { downAfter } from './erlang';
 import { type Hover, qualifiedFunctionNames } from './hover';
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 import type { PartKind } from './part';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':rpc', 'runs on other nodes', 'call block_call', { node: 0, runs: 1, waits: true, endless: [4], badrpc: true, remotePids: true }],
   [':rpc', 'runs on other nodes', 'cast async_call', { node: 0, runs: 1 }],
   [':rpc', 'runs on other nodes', 'multicall', { runs: 1, waits: true, endless: [3, 4], optionalNodes: true, failures: 'pair' }],

@@ -1,15 +1,15 @@
 /** The `singleton` package: runs one process per cluster, using `:global`. */
-import type { Functions, Packages } from './library';
-import { copyPerSide, type PartKind } from './part';
+import type { LibraryFunctionTable, Packages } from './library';
+import { type PartKind, processPerSidePreset } from './part';
 
-export const functions: Functions = [['Singleton', 'starts singleton', 'start_child']];
+export const functions: LibraryFunctionTable = [['Singleton', 'starts singleton', 'start_child']];
 
 /** Singleton's manager sleeps 5 to 10 s before it restarts the process. */
 export const packages: Packages = { singleton: { recoversInMs: 25_000 } };
 
 export const parts: readonly PartKind[] = [
   {
-    ...copyPerSide,
+    ...processPerSidePreset,
     id: 'singleton',
     heading: '`Singleton` processes',
     partition: {

@@ -1,7 +1,7 @@
 /** Payments with `stripity_stripe`. */
-import type { Behaviours, Functions } from './library';
+import type { Behaviours, LibraryFunctionTable } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Stripe.Charge', 'asks another system', 'create update delete cancel capture'],
   ['Stripe.Checkout.Session', 'asks another system', 'create update delete cancel capture'],
   ['Stripe.Customer', 'asks another system', 'create update delete cancel capture'],

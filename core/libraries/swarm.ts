@@ -1,7 +1,7 @@
 /** Swarm: an unmaintained distributed registry that moves processes between nodes. */
 import { hoverOf } from './hover';
-import type { Functions, Library, Packages } from './library';
-import { namePerSide, type PartKind } from './part';
+import type { Library, LibraryFunctionTable, Packages } from './library';
+import { namePerSidePreset, type PartKind } from './part';
 
 export const swarm: Library = {
   name: 'Swarm',
@@ -17,7 +17,7 @@ export const swarm: Library = {
 const modules = ['Swarm', ':swarm'];
 
 export const functions = modules.flatMap(
-  (module): Functions => [
+  (module): LibraryFunctionTable => [
     [module, 'finds processes', 'whereis_name', { absent: 'undefined' }],
     [module, 'finds processes', 'members'],
     // These arities take an MFA instead of a pid. They start the process and return the same results as `start_link`.
@@ -36,7 +36,14 @@ const registryFunctionNames = 'register_name unregister_name whereis_name wherei
 export const hovers = modules.map((module) => hoverOf(swarm, module, registryFunctionNames, 'swarm-static-quorum-misconfigured'));
 
 export const parts: readonly PartKind[] = [
-  { ...swarm, ...namePerSide, id: 'swarm', heading: 'Swarm names', rules: /^swarm-/, found: modules.map((registry) => ({ registry })) },
+  {
+    ...swarm,
+    ...namePerSidePreset,
+    id: 'swarm',
+    heading: 'Swarm names',
+    rules: /^swarm-/,
+    found: modules.map((registry) => ({ registry })),
+  },
 ];
 
 export const quorumRing = 'Swarm.Distribution.StaticQuorumRing';

@@ -1,8 +1,8 @@
 /** syn: a distributed process registry with process groups. */
 import { downAfter } from './erlang';
 import { type Hover, hoverOf, qualifiedFunctionNames } from './hover';
-import type { Behaviours, Functions, Library, Packages } from './library';
-import { namePerSide, type PartKind } from './part';
+import type { Behaviours, Library, LibraryFunctionTable, Packages } from './library';
+import { namePerSidePreset, type PartKind } from './part';
 
 export const syn: Library = {
   name: 'syn',
@@ -21,7 +21,7 @@ export const syn: Library = {
 const replicatedToNodes = 'is replicated to other nodes';
 const nameTakenResult = '{:error, :taken}';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   [':syn', 'finds processes', 'lookup whereis_name whereis', { absent: 'undefined' }],
   [':syn', 'finds processes', 'members', { visible: 'with this node' }],
   [':syn', 'lists nodes', 'subcluster_nodes', { visible: 'others' }],
@@ -61,7 +61,7 @@ const customResolverText =
 export const parts: readonly PartKind[] = [
   {
     ...syn,
-    ...namePerSide,
+    ...namePerSidePreset,
     id: 'syn',
     heading: '`:syn` names and groups',
     rules: /^syn-/,

@@ -1,7 +1,7 @@
 /** Timex: date and time functions. */
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 
-export const functions: Functions = [
+export const functions: LibraryFunctionTable = [
   ['Timex', 'reads wall clock', 'now local'],
   ['Timex', 'converts time', 'to_unix'],
   ['Timex', 'shifts time', 'shift add subtract'],

@@ -1,7 +1,7 @@
 /** Libraries that make unique ids. */
-import type { Functions } from './library';
+import type { LibraryFunctionTable } from './library';
 
-export const functions: Functions = [['UUID', 'draws at random', 'uuid4']];
+export const functions: LibraryFunctionTable = [['UUID', 'draws at random', 'uuid4']];
 
 /** Matches a `Module.function` name from any common id library. */
 export const idFunctions = /(?:UUID|ULID|Snowflake|KSUID|Nanoid)\.\w+$|^Uniq\./i;

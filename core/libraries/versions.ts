@@ -1,7 +1,7 @@
 /** Parses `mix.lock`, and compares versions and Mix requirements. */
 
 /** Maps each dependency in a `mix.lock` to its version. The version is undefined for a Git dependency without a version tag. */
-export function readLock(text: string): ReadonlyMap<string, string | undefined> {
+export function readLockedVersions(text: string): ReadonlyMap<string, string | undefined> {
   const versions = new Map<string, string | undefined>();
   // Mix writes `"ra": {:hex, …}` on one line; `mix format` removes the quotes and breaks the line.
   const entry = /(?:"([^"\n]{1,200})"|\b(\w{1,200}))(?::|\s*=>)\s*\{\s*:(hex|git)\s*,\s*/g;
@@ -21,7 +21,7 @@ export function readLock(text: string): ReadonlyMap<string, string | undefined> 
 }
 
 /** Maps each locked package to its non-optional dependencies. These are undefined for a Git package, because the lock omits them. */
-export function readRequirements(text: string): ReadonlyMap<string, readonly string[] | undefined> {
+export function readLockedDependencies(text: string): ReadonlyMap<string, readonly string[] | undefined> {
   const code = text.replace(/^[ \t]*#.*/gm, '');
   const entries = [...code.matchAll(/(?:"([^"\n]{1,200})"|\b(\w{1,200}))(?::|\s*=>)\s*\{\s*:(hex|git)\s*,/g)];
   return new Map(

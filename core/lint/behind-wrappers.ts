@@ -1,7 +1,7 @@
 /** Runs a rule on the expanded form of a file (its IR with wrapper calls inlined), and maps the findings and edits back to the source. */
 
 import { callersOfFunction, placeOf } from '../analysis/calls/call-graph';
-import { type Expansion, type InlinedFile, inlineWrappersIn } from '../analysis/solver/operations';
+import { type InlinedCall, type InlinedFile, inlineWrappersIn } from '../analysis/solver/operations';
 import type { Sources } from '../analysis/sources/source-file';
 import { type Code, codeAround } from '../analysis/summaries/project-code';
 import { onlyForwards, type Wrapper, wrapperOf } from '../analysis/summaries/wrappers';
@@ -12,7 +12,7 @@ import { splitName } from '../libraries/functions';
 import { withClusterSetting } from '../project/evidence';
 import { contains, overlaps, type Place, type Range } from '../text/positions';
 import type { Context, Finding, RelatedPlace, Rule, Severity, SuggestedEdit, Suggestion } from './rule';
-import { inlinedFileOf, wrapperDefinitionOf } from './wrappers/inlined-edits';
+import { inlinedSourceTextOf, wrapperDefinitionOf } from './wrappers/inlined-edits';
 
 /** If a wrapper has more callers than this, its findings are reported without checking those callers. */
 const maxCallers = 8;
@@ -72,7 +72,7 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
     try {
       const isQuick = options.expandFor?.has(rule.id) === false;
       if (isQuick && run.asWritten().every(({ silencedBy }) => silencedBy)) return yield* run.asWritten();
-      const placed = unlessTooComplex(() => (operationsOf(written).file() === written ? undefined : mappedFindings(run)));
+      const placed = unlessTooComplex(() => (operationsOf(written).file() === written ? undefined : findingsMappedToSource(run)));
       for (const finding of placed ?? (isQuick ? run.asWritten() : rule.check(written, context))) found.push(finding);
       findings = unlessTooComplex(() => found.map((finding) => withInlinedEdits(rule, silenceIfCallersAreSafe(run, finding)))) ?? found;
     } finally {
@@ -95,7 +95,7 @@ function unlessTooComplex<Answer>(work: () => Answer): Answer | undefined {
 function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule, finding: Finding) => readonly Suggestion[]) | undefined {
   const real = options.context.project;
   const sources = real?.sources ?? options.sources;
-  const inlined = sources && inlinedFileOf(written, real?.code, sources);
+  const inlined = sources && inlinedSourceTextOf(written, real?.code, sources);
   if (!inlined) return undefined;
   const project = real && withClusterSetting(real.supposing(new Map([[written.path, inlined.text]])), options.cluster);
   const context = { ...options.context, ...(project && { project }) };
@@ -128,9 +128,9 @@ function isNearWrapper({ opaque, substitutions }: InlinedFile, finding: Finding)
 }
 
 /** Maps the findings of the expanded form to source ranges. Findings with the same range are sorted most severe first. */
-function mappedFindings(run: RuleRun): readonly Finding[] {
+function findingsMappedToSource(run: RuleRun): readonly Finding[] {
   const weightOf = ({ severity = run.rule.severity, strict }: Finding): number => (strict ? 0 : leastSevereFirst.indexOf(severity) + 1);
-  const mapped = run.findingsIn(run.written).flatMap((finding) => mappedToText(run, finding));
+  const mapped = run.findingsIn(run.written).flatMap((finding) => mapFindingToSource(run, finding));
   // Only the first finding with a given `about` is reported, so restore source order after moving findings into their wrappers.
   if (run.rule.reportsAtOrigin && mapped.some(({ alsoAt }) => alsoAt)) mapped.sort((a, b) => a.range.start - b.range.start);
   const byPlace = groupBy(mapped, ({ range }) => `${range.start}-${range.end}`);
@@ -138,7 +138,7 @@ function mappedFindings(run: RuleRun): readonly Finding[] {
 }
 
 /** Takes a finding's edits from a run on the unexpanded file, since edits work on source text. Suggestions are still built lazily. */
-function withWrittenEdits({ rule, asWritten }: RuleRun, finding: Finding): Finding {
+function withUnexpandedEdits({ rule, asWritten }: RuleRun, finding: Finding): Finding {
   if (finding.silencedBy) return finding;
   const places = [finding.range, finding.alsoAt ?? finding.range];
   const builder = once(() => unlessTooComplex(() => places.flatMap((at) => findingAt(asWritten(), at) ?? [])[0]) ?? finding);
@@ -148,7 +148,7 @@ function withWrittenEdits({ rule, asWritten }: RuleRun, finding: Finding): Findi
 }
 
 /** Maps one finding back to the source. If a wrapper is wrong regardless of its caller, the findings at its calls are dropped. */
-function mappedToText(run: RuleRun, finding: Finding): readonly Finding[] {
+function mapFindingToSource(run: RuleRun, finding: Finding): readonly Finding[] {
   const { written, context } = run;
   const { range } = finding;
   const { expansions, substitutions, opaque } = run.operationsOf(written);
@@ -165,14 +165,14 @@ function mappedToText(run: RuleRun, finding: Finding): readonly Finding[] {
   const atCall = withSourceRanges(finding, path, opaque);
   const alsoAt = origin ? atCall.range : (range.origin ?? range.usedAt);
   const cause = origin ? undefined : sharedCauseOf(finding, callsAt(range));
-  return [withWrittenEdits(run, { ...(cause && { cause }), ...atCall, ...(origin && { range: origin }), ...(alsoAt && { alsoAt }) })];
+  return [withUnexpandedEdits(run, { ...(cause && { cause }), ...atCall, ...(origin && { range: origin }), ...(alsoAt && { alsoAt }) })];
 }
 
 /**
  * Returns a `cause` key that groups the findings at different calls of one wrapper. The key includes the related places, so races with
  * different second steps stay separate.
  */
-function sharedCauseOf({ range, related = [], defect, about }: Finding, calls: readonly Expansion[]): string | undefined {
+function sharedCauseOf({ range, related = [], defect, about }: Finding, calls: readonly InlinedCall[]): string | undefined {
   const wrapper = calls.find(({ call }) => contains(call.range, range) && overlaps(call.callee, range))?.path.at(-1);
   if (!wrapper || defect || about) return undefined;
   return `${wrapper.name}/${wrapper.parameters.length} ${related.map((place) => `${place.path} ${place.range.start}`)}`;
@@ -180,7 +180,7 @@ function sharedCauseOf({ range, related = [], defect, about }: Finding, calls: r
 
 const summaryOf = (code: Code, name: string, arity: number) => code.functionsNamed(name).find((fn) => fn.arity === arity);
 
-const wrapperChainOf = ({ code, written }: RuleRun, { path, operation }: Expansion): readonly RelatedPlace[] =>
+const wrapperChainOf = ({ code, written }: RuleRun, { path, operation }: InlinedCall): readonly RelatedPlace[] =>
   path.flatMap(({ name, parameters: { length: arity } }, at) => {
     const called = (path[at + 1]?.name ?? operation).replace(/^(?:Kernel)?\./, '');
     const fn = summaryOf(code, name, arity);

@@ -52,11 +52,11 @@ export function mergeByCause(findings: readonly LintFinding[]): readonly LintFin
   return findings.flatMap((finding) => {
     const [first = finding, ...others] = finding.cause === undefined ? [] : (groups.get(causeOf(finding)) ?? []);
     if (first !== finding) return [];
-    return others.length === 0 ? [finding] : [withPlaces(finding, others)];
+    return others.length === 0 ? [finding] : [withMergedPlaces(finding, others)];
   });
 }
 
-function withPlaces(finding: LintFinding, others: readonly LintFinding[]): LintFinding {
+function withMergedPlaces(finding: LintFinding, others: readonly LintFinding[]): LintFinding {
   const places = others.map(
     (other): MergedPlace => ({
       message: other.message === finding.message ? 'The same cause.' : other.message,
@@ -72,10 +72,10 @@ function withPlaces(finding: LintFinding, others: readonly LintFinding[]): LintF
 }
 
 /** Returns the finding behind a related place that `mergeByCause` created. */
-export const findingAt = (place: RelatedPlace): LintFinding | undefined => (place as Partial<MergedPlace>).finding;
+export const findingOfMergedPlace = (place: RelatedPlace): LintFinding | undefined => (place as Partial<MergedPlace>).finding;
 
 /** Returns a finding and all findings that were merged into it. */
 export const mergedFindingsOf = (finding: LintFinding): readonly LintFinding[] => [
   finding,
-  ...(finding.related ?? []).flatMap((place) => findingAt(place) ?? []),
+  ...(finding.related ?? []).flatMap((place) => findingOfMergedPlace(place) ?? []),
 ];

@@ -41,7 +41,7 @@ export interface ConfigurationError {
 export const levels: readonly Level[] = ['error', 'warning', 'info', 'hint', 'off'];
 
 /** A baseline's path must be relative, so that it works in every clone, and end in `.json`, so that editors watch it. */
-export const baselinePath = /^[^/\\:][^\\:]*\.json$/;
+export const baselinePathPattern = /^[^/\\:][^\\:]*\.json$/;
 
 /** The defaults, used when there is no configuration file. */
 export const emptyConfiguration: Configuration = { rules: new Map(), overrides: [], rpcWrappers: [], exclude: [] };
@@ -65,7 +65,7 @@ export function withDefaults(configuration: Configuration, { levels: rules, prof
 
 /** Whether the configuration leaves the file out. */
 export function isExcluded(configuration: Configuration, path: string): boolean {
-  return matches(configuration.exclude, path);
+  return matchesAnyGlob(configuration.exclude, path);
 }
 
 /** Returns the level from the last override that matches the file and names the rule. */
@@ -73,7 +73,7 @@ export function overrideOf(configuration: Configuration, rule: Rule, path: strin
   for (let i = configuration.overrides.length - 1; i >= 0; i--) {
     const override = configuration.overrides[i];
     const level = override?.rules.get(rule.id);
-    if (override && level && matches(override.files, path)) return level;
+    if (override && level && matchesAnyGlob(override.files, path)) return level;
   }
   return undefined;
 }
@@ -81,7 +81,7 @@ export function overrideOf(configuration: Configuration, rule: Rule, path: strin
 const matchersOf = onceFor((globs: readonly string[]) => globs.map(compileGlob));
 
 /** Whether a glob matches the path or a folder that holds it. */
-function matches(globs: readonly string[], path: string): boolean {
+function matchesAnyGlob(globs: readonly string[], path: string): boolean {
   return matchersOf(globs).some((matcher) => matcher(path));
 }
 
@@ -151,14 +151,14 @@ export function parseConfiguration(
       for (const item of readArray(node, '`overrides`')) readOverride(item);
     },
     rpcWrappers(node) {
-      configuration.rpcWrappers = readStrings(node, '`rpcWrappers`', functionError);
+      configuration.rpcWrappers = readStrings(node, '`rpcWrappers`', functionNameError);
     },
     exclude(node) {
       configuration.exclude = readStrings(node, '`exclude`', globError);
     },
     baseline(node) {
       const path = readString(node, '`baseline`');
-      if (path === undefined || baselinePath.test(path)) configuration.baseline = path;
+      if (path === undefined || baselinePathPattern.test(path)) configuration.baseline = path;
       else report(node, '`baseline` must be the path of a `.json` file, relative to this file and with `/`: `netsplit-baseline.json`.');
     },
   });
@@ -253,7 +253,7 @@ export function parseConfiguration(
   }
 }
 
-function functionError(value: string): string | undefined {
+function functionNameError(value: string): string | undefined {
   if (/^(?:[A-Z]\w*(?:\.[A-Z]\w*)*|:[a-z]\w*)\.[a-z_]\w*[?!]?$/.test(value)) return undefined;
   return `\`${value}\` is not a function. Write the module and the name, without the arity: \`MyApp.Remote.call\`.`;
 }

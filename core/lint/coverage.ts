@@ -11,7 +11,7 @@ import type { Basis, Finding } from './rule';
  * - `undescribed`: a newer compatible version, or one between those that a table samples.
  * - `incompatible`: a newer major version (before 1.0, a newer minor version).
  */
-export type Coverage = 'known' | 'unlocked' | 'undescribed' | 'incompatible';
+export type VersionCoverage = 'known' | 'unlocked' | 'undescribed' | 'incompatible';
 
 type Dependencies = Pick<ProjectFacts, 'dependencies'> | undefined;
 
@@ -21,7 +21,7 @@ export function exactVersionOf(project: Dependencies, name: string): string | un
   return dependency?.locked ?? pinnedVersionOf(dependency?.requirement ?? '');
 }
 
-export function coverageOf(project: Dependencies, name: string): Coverage {
+export function coverageOf(project: Dependencies, name: string): VersionCoverage {
   const described = packageOf(name)?.version;
   const dependency = project?.dependencies.get(name);
   if (!dependency || described === undefined) return 'known';
@@ -31,11 +31,11 @@ export function coverageOf(project: Dependencies, name: string): Coverage {
   return dependency.locked === undefined && allowsNewerThan(dependency.requirement ?? '', described) ? 'unlocked' : 'known';
 }
 
-export const isReportable = (coverage: Coverage, basis: Basis): boolean =>
+export const isReportable = (coverage: VersionCoverage, basis: Basis): boolean =>
   coverage === 'known' || basis === 'misspelling' || (basis === 'known-mistake' && coverage !== 'incompatible');
 
 /** If the tables are known not to cover the library's version, caps the finding at `warning` and marks its fix as unsafe. */
-export function downgradeIfUnverified(finding: Finding, coverage: Coverage, name: string): Finding {
+export function downgradeIfUnverified(finding: Finding, coverage: VersionCoverage, name: string): Finding {
   if (coverage === 'known' || coverage === 'unlocked') return finding;
   const { severity = 'error', fix, message } = finding;
   return {
@@ -54,7 +54,7 @@ export function* findingsForVersion(project: Dependencies, name: string, finding
 }
 
 /** Classifies an unrecognized name: a misspelling of one of `known`, a known mistake, or merely absent from the tables. */
-export function basisOf(name: string, known: Iterable<string>, isKnownMistake = false): Basis {
+export function unknownNameBasisOf(name: string, known: Iterable<string>, isKnownMistake = false): Basis {
   return [...known].some((other) => isMisspelling(name, other)) ? 'misspelling' : isKnownMistake ? 'known-mistake' : 'absent';
 }
 

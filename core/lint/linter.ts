@@ -28,12 +28,12 @@ export interface LintResult {
   /** Findings that a comment turned off, with the reason that it gives. */
   readonly suppressed: readonly (LintFinding & { readonly reason?: string })[];
   /** Rules that threw (a bug in the rule) or ran out of steps. Other rules are unaffected. */
-  readonly failures: readonly Failure[];
+  readonly failures: readonly RuleFailure[];
   /** Findings that were dropped because of `silencedBy` or an `unless` condition, with the reason in `by`. */
   readonly settled: readonly (Finding & { readonly rule: Rule; readonly by: ConditionResult })[];
 }
 
-export interface Failure {
+export interface RuleFailure {
   readonly rule: Rule;
   readonly error: unknown;
 }
@@ -70,12 +70,12 @@ export function lint(file: FileFacts, options: LintOptions): LintResult {
   const check = checkerOf(file, options);
   return runRules(file, options, candidates, (rule, context) => {
     if (!candidates.has(rule)) return { findings: [], decided: !file.broken };
-    const watched = watchProject(context);
+    const watched = trackMissingProject(context);
     // Findings inside `assert_raise` are dropped: that code is wrong on purpose.
     const { found, failure } = collectWithinBudget(rule, () => check(rule, watched.context));
     const findings = found
       .filter(({ range }) => !raising.some((call) => contains(call.range, range)))
-      .map((finding) => withFormattedFix(file, withCleanupEdits(file, finding)));
+      .map((finding) => demoteOverlongFix(file, withCleanupEdits(file, finding)));
     return { findings, ...(failure && { failure }), decided: !failure && !watched.missed() && !file.broken };
   });
 }
@@ -90,7 +90,7 @@ function withCleanupEdits(file: FileFacts, { fix, suggestions, ...finding }: Fin
 }
 
 /** Turns a fix into a suggestion if it would make a line too long, because only suggestions are reformatted. */
-function withFormattedFix(file: FileFacts, { fix, ...finding }: Finding): Finding {
+function demoteOverlongFix(file: FileFacts, { fix, ...finding }: Finding): Finding {
   if (!fix) return finding;
   if (!makesLineTooLong(file.text, fix.edits)) return { ...finding, fix };
   return { ...finding, suggestions: () => [{ title: fix.title, class: 'fix', edits: fix.edits }, ...(finding.suggestions?.() ?? [])] };
@@ -106,7 +106,7 @@ export interface ProjectResult {
 /** Runs each rule's `checkProject` once. Use `lintManifest` to get the final findings of one file from the result. Never throws. */
 export function lintProject(project: ProjectFacts, rules: readonly Rule[]): ProjectResult {
   const findings = new Map<string, Map<Rule, Finding[]>>();
-  const failures: Failure[] = [];
+  const failures: RuleFailure[] = [];
   for (const rule of rules) {
     const { found, failure } = collectWithinBudget(rule, () => rule.checkProject?.(project) ?? []);
     if (failure) failures.push(failure);
@@ -143,7 +143,7 @@ export function lintManifest(manifest: Manifest, project: ProjectResult | undefi
 function collectWithinBudget<Answer>(
   rule: Rule,
   ask: () => Iterable<Answer>,
-): { readonly found: readonly Answer[]; readonly failure?: Failure } {
+): { readonly found: readonly Answer[]; readonly failure?: RuleFailure } {
   const found: Answer[] = [];
   try {
     withBudget(ruleBudget, () => {
@@ -158,7 +158,7 @@ function collectWithinBudget<Answer>(
 /** A rule's raw output for one file. `decided` means that the check was complete, so the absence of a finding is reliable. */
 interface RuleOutput {
   readonly findings: readonly Finding[];
-  readonly failure?: Failure;
+  readonly failure?: RuleFailure;
   readonly decided: boolean;
 }
 
@@ -174,7 +174,7 @@ function runRules(
 ): LintResult {
   const findings: LintFinding[] = [];
   const suppressed: (LintFinding & { readonly reason?: string })[] = [];
-  const failures: Failure[] = [];
+  const failures: RuleFailure[] = [];
   const settled: LintResult['settled'][number][] = [];
   const directives = parseDirectives(file);
   /** The ids of the rules whose check was complete. Only their suppressions can be reported as unused. */
@@ -254,7 +254,7 @@ function runRules(
 }
 
 /** Wraps a context so that `missed()` reports whether the rule read `project` when there is none. Its check is then incomplete. */
-function watchProject(context: Context): { readonly context: Context; missed(): boolean } {
+function trackMissingProject(context: Context): { readonly context: Context; missed(): boolean } {
   if (context.project) return { context, missed: () => false };
   let asked = false;
   const watched = Object.defineProperty({ ...context }, 'project', {

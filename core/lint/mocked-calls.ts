@@ -5,7 +5,7 @@ import { lastPart } from '../analysis/sources/project-sources';
 import type { Sources } from '../analysis/sources/source-file';
 import type { FileFacts } from '../elixir/facts';
 import { calledName } from '../elixir/ir';
-import { type Change, type Fault, newFaults } from './gate/change';
+import { type Change, type EditFault, newFaults } from './gate/change';
 
 /** Finds the tests that mock a function with Mock, Mimic, Patch or `:meck`. */
 const mockingTestsSearch = defineSearch('tests that mock', (called: string) => {
@@ -17,7 +17,7 @@ const mockingTestsSearch = defineSearch('tests that mock', (called: string) => {
   return ({ role, has }) => role === 'test' && has(name) && has(mock) && (has(`${name}:`) || has(`:${name}`));
 });
 
-const remoteCallsIn = (file: FileFacts): readonly Fault[] =>
+const remoteCallsIn = (file: FileFacts): readonly EditFault[] =>
   [...file.calls.values()]
     .flat()
     .flatMap((call) => (call.local || !call.module ? [] : { name: calledName(call), reason: `${calledName(call)}/${call.args.length}` }));

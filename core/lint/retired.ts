@@ -70,17 +70,29 @@ export const formerRulesOf = onceFor((rule: Rule): readonly Rule[] =>
   retiredRules.filter(({ mergedInto }) => mergedInto === rule.id).map(({ id }) => ({ ...rule, id })),
 );
 
-export function retirementOf({ id, reason }: RetiredRule): string {
+export function retirementNoticeOf({ id, reason }: RetiredRule): string {
   return `The rule \`${id}\` is retired. ${reason}`;
 }
 
 /** The page of a retired rule, as Markdown. */
 export function explainRetired(rule: RetiredRule): string {
   const accepted = 'The id is still accepted in `.netsplit.json`, editor settings, `--rule`, suppression comments and baselines.';
-  return joinLines([`# ${rule.id}`, '', retirementOf(rule), '', accepted, '', '## What it reported', '', rule.summary, '', rule.rationale]);
+  return joinLines([
+    `# ${rule.id}`,
+    '',
+    retirementNoticeOf(rule),
+    '',
+    accepted,
+    '',
+    '## What it reported',
+    '',
+    rule.summary,
+    '',
+    rule.rationale,
+  ]);
 }
 
 export function factsOfRetired(rule: RetiredRule): RuleFacts {
   const { id, summary, category, rationale } = rule;
-  return { id, summary, category, rationale, references: [], examples: [], retired: retirementOf(rule) };
+  return { id, summary, category, rationale, references: [], examples: [], retired: retirementNoticeOf(rule) };
 }

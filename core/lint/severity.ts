@@ -20,7 +20,7 @@ import { isLocalLock } from '../analysis/values/lock-arguments';
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { tagOf } from '../elixir/ir';
 import { distributionModules } from '../libraries/functions';
-import { clusterEvidenceOf, isUnreachable, runsSingleInstance } from '../project/evidence';
+import { clusterEvidenceOf, hasUnreachableNode, runsSingleInstance } from '../project/evidence';
 import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
 import { type Configuration, type Level, overrideOf } from './configuration';
@@ -97,7 +97,7 @@ function mayRunInCluster({ cluster, project, file }: SeverityContext): boolean {
 function fileIndicatesCluster(file: FileFacts, project: ProjectFacts): boolean {
   return (
     (!runsSingleInstance(project) && callsDistribution(file)) ||
-    (project.replicas.length === 0 && !isUnreachable(project) && hasGlobalName(file))
+    (project.replicas.length === 0 && !hasUnreachableNode(project) && hasGlobalName(file))
   );
 }
 

@@ -23,14 +23,14 @@ export interface NamedRule {
   readonly range: Range;
 }
 
-const instructions = ['disable-for-next-line', 'disable-for-this-line', 'disable-for-this-file', 'disable-for-lines:N'];
+const directiveNames = ['disable-for-next-line', 'disable-for-this-line', 'disable-for-this-file', 'disable-for-lines:N'];
 
 /** Returns the file's directives in source order. */
 export function parseDirectives(file: Pick<FileFacts, 'text' | 'comments'>): readonly Directive[] {
   const directives = file.comments.filter((comment) => directivePattern.test(comment.text)).map(withoutTrailingBlanks);
   if (directives.length === 0) return [];
   const starts = lineStarts(file.text);
-  const isCode = codeLines(file, starts);
+  const isCode = codeLinePredicate(file, starts);
   return directives.map((comment) => parseDirective(comment, starts, isCode));
 }
 
@@ -45,7 +45,7 @@ function withoutTrailingBlanks({ text, range }: Comment): Comment {
 function parseDirective(comment: Comment, starts: readonly number[], isCode: (line: number) => boolean): Directive {
   const [, prefix = '', instruction = '', rest = ''] = directivePattern.exec(comment.text) ?? [];
   const at = comment.range.start + prefix.length;
-  const lines = linesOf(instruction, lineAt(starts, comment.range.start), starts.length - 1, isCode);
+  const lines = coveredLinesOf(instruction, lineAt(starts, comment.range.start), starts.length - 1, isCode);
   if (!lines) return malformedDirective(comment, unknownInstruction(instruction, at));
 
   const separator = /(?:^|\s)--(?:\s|$)/.exec(rest);
@@ -78,7 +78,7 @@ function malformedDirective(comment: Comment, error: SuppressionError): Directiv
 }
 
 /** Returns the first and last line (0-based) that an instruction covers, or undefined if the instruction is unknown. */
-function linesOf(
+function coveredLinesOf(
   instruction: string,
   line: number,
   lastLine: number,
@@ -104,8 +104,8 @@ function unknownInstruction(instruction: string, at: number): SuppressionError {
   if (/^disable-for-lines(:|$)/.test(instruction)) {
     return { message: '`disable-for-lines` needs the number of lines that follow: `disable-for-lines:3`.', range };
   }
-  const meant = nearest(instruction, instructions.slice(0, 3));
-  const known = instructions.map((name) => `\`${name}\``).join(', ');
+  const meant = nearest(instruction, directiveNames.slice(0, 3));
+  const known = directiveNames.map((name) => `\`${name}\``).join(', ');
   return meant
     ? { message: `Unknown directive \`${instruction}\`. Did you mean \`${meant}\`?`, range, instead: meant }
     : { message: `Unknown directive \`${instruction}\`. Expected one of ${known}.`, range };
@@ -121,7 +121,7 @@ function namedRules(list: string, offset: number): readonly NamedRule[] {
 }
 
 /** Returns a predicate for whether a line has code, rather than only whitespace or a comment. */
-function codeLines(file: Pick<FileFacts, 'text' | 'comments'>, starts: readonly number[]): (line: number) => boolean {
+function codeLinePredicate(file: Pick<FileFacts, 'text' | 'comments'>, starts: readonly number[]): (line: number) => boolean {
   const commentStarts = new Set(file.comments.map((comment) => comment.range.start));
   return (line) => {
     const start = starts[line] ?? file.text.length;

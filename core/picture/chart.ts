@@ -4,8 +4,8 @@
  */
 
 import { isOneOf } from '../text/one-of';
-import { escapeXml, group, round, text, widthOf } from '../text/svg';
-import { seconds } from '../text/words';
+import { escapeXml, group, roundToTenth, text, widthOf } from '../text/svg';
+import { formatSeconds } from '../text/words';
 import { type Scale, scaleOf, spreadApart } from './scale';
 import { markKinds, positionedAt, spanBar, spanKinds } from './shapes';
 import type { Cut, Lane, Mark, Row, Scene, Span, Step } from './types';
@@ -65,8 +65,8 @@ export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: str
     axis(scale, lanesTop, bottom),
     ...scene.cuts.map((cut) => cutView(cut, lanes, scale) + spanView(cut, networkY, scale)),
     stepLines(steps, lanes, lanesBottom, scale),
-    ...lanes.map(({ states, y }) => spansView(states, y, scale)),
-    ...rows.map(({ spans, y }) => spansView(spans, y, scale)),
+    ...lanes.map(({ states, y }) => spanRowView(states, y, scale)),
+    ...rows.map(({ spans, y }) => spanRowView(spans, y, scale)),
     ...lanes.flatMap((lane) => lane.marks.map((mark) => markView(mark, lane.y, scale))),
     stepMarkers(steps, lanes, scale),
   ];
@@ -94,7 +94,7 @@ function truncateTitle(title: string): string {
 }
 
 function percent(value: number): string {
-  return `${round(value)}%`;
+  return `${roundToTenth(value)}%`;
 }
 
 function line(classes: string, x1: number, y1: number, x2: number, y2: number): string {
@@ -115,7 +115,7 @@ function axis(scale: Scale, top: number, bottom: number): string {
       ({ at, x }) => line('tick', x, bottom, x, bottom + 5) + text(percent(x), bottom + 18, `${at / 1000} s`, 'minor', 'middle'),
     ),
     ...gaps.map(({ x, ms }) =>
-      group(`${seconds(ms)} without a change, shortened`, [
+      group(`${formatSeconds(ms)} without a change, shortened`, [
         line('skipped', x, top, x, bottom),
         positionedAt(percent(x), bottom, '<path class="halo" d="M-2 6l4 -12"/><path class="tick" d="M-5 6l4 -12m2 12l4 -12"/>'),
       ]),
@@ -137,26 +137,26 @@ function cutView(cut: Cut, lanes: readonly PlacedLane[], scale: Scale): string {
 }
 
 export function describeSpan({ from, to, kind, label, detail }: Span): string {
-  return `${seconds(from)} to ${seconds(to)}: ${detail ?? label ?? spanKinds[kind].meaning}`;
+  return `${formatSeconds(from)} to ${formatSeconds(to)}: ${detail ?? label ?? spanKinds[kind].meaning}`;
 }
 
 export function describeMark({ at, detail }: Mark): string {
-  return `${seconds(at)}: ${detail}`;
+  return `${formatSeconds(at)}: ${detail}`;
 }
 
-function isUrgent({ kind, isBlamed }: Span): boolean {
+function isFailureSpan({ kind, isBlamed }: Span): boolean {
   return isBlamed ?? isOneOf(kind, 'lost', 'duplicated', 'failing', 'broken');
 }
 
-function spansView(spans: readonly Span[], y: number, scale: Scale): string {
+function spanRowView(spans: readonly Span[], y: number, scale: Scale): string {
   return [...spans]
-    .sort((a, b) => Number(isUrgent(a)) - Number(isUrgent(b)))
+    .sort((a, b) => Number(isFailureSpan(a)) - Number(isFailureSpan(b)))
     .map((span) => (span.isBlamed ? `<g class="blamed">${spanView(span, y, scale)}</g>` : spanView(span, y, scale)))
     .join('');
 }
 
 /** Replaces the label of a failure span that is too narrow for any text. The span is drawn wider, to fit its glyph. */
-const glyphChip = Symbol();
+const glyphOnlyLabel = Symbol();
 
 function spanView(span: Span, y: number, scale: Scale): string {
   const from = scale.percent(span.from);
@@ -168,13 +168,13 @@ function spanView(span: Span, y: number, scale: Scale): string {
   const padding = kind === 'down' ? 8 : -4;
   const texts = height < 14 ? [] : [label, short, glyph];
   const fitting = (pixels: number) => texts.find((each) => each && widthOf(each) + padding <= (width * pixels) / 100);
-  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isUrgent(span) ? glyphChip : undefined));
+  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isFailureSpan(span) ? glyphOnlyLabel : undefined));
   const labels = [...new Set(chosen)].map((each) => {
     if (each === undefined) return '';
     const [first, after] = [chosen.indexOf(each), chosen.lastIndexOf(each) + 1];
     const shown = `${first > 0 ? ` from-${plotWidths[first]}` : ''}${after < chosen.length ? ` below-${plotWidths[after]}` : ''}`;
     const written = text(middle, y + 4, typeof each === 'string' ? each : (glyph ?? ''), `on on-${kind}${shown}`, 'middle');
-    return each === glyphChip ? positionedAt(middle, y, spanBar(kind, -10, 20, 0, ` chip${shown}`)) + written : written;
+    return each === glyphOnlyLabel ? positionedAt(middle, y, spanBar(kind, -10, 20, 0, ` chip${shown}`)) + written : written;
   });
   return group(describeSpan(span), [spanBar(kind, percent(from), percent(width), y), ...labels]);
 }

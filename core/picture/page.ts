@@ -1,6 +1,6 @@
 /** Renders a drill's results as HTML, for both the editor page and the standalone file. All text from the drill is escaped. */
 import { escapeXml } from '../text/svg';
-import { countWithNoun, seconds } from '../text/words';
+import { countWithNoun, formatSeconds } from '../text/words';
 import type { NumberedStep } from './chart';
 import { figureOf } from './figure';
 import { pageHeading, proseToHtml, statusIcon } from './look';
@@ -118,13 +118,13 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], index: 
         )
       : '',
   ].join('');
-  const headlines = failures.map((failure) => headlineOf(failure, host)).join('');
+  const headlines = failures.map((failure) => failureCalloutView(failure, host)).join('');
   // The first timeline comes before its headlines, because the page title already introduces it.
   if (index === 0) return `<section class="failure first">${figure}${headlines}${story}</section>`;
   return `<section class="failure">${headlines}${index < maxExpandedScenes ? figure + story : collapsibleSection('Timeline and steps', figure + story)}</section>`;
 }
 
-function headlineOf(
+function failureCalloutView(
   { message, place, source, rule, severity, scenario, runs, details: all, possibleCauses = [] }: Failure,
   host: PageHost,
 ): string {
@@ -169,7 +169,7 @@ function stepsOf(failures: readonly Failure[]): readonly Omit<NumberedStep, 'num
 function stepList(steps: readonly NumberedStep[], host: PageHost): string {
   const items = steps.map(
     ({ number, isLast, at, text, node, place }) =>
-      `<li><span class="number${isLast ? ' last' : ''}">${number}</span> <span class="time">${seconds(at)}</span> <span>${node === undefined ? '' : `on ${escapeXml(node)}, `}${proseToHtml(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
+      `<li><span class="number${isLast ? ' last' : ''}">${number}</span> <span class="time">${formatSeconds(at)}</span> <span>${node === undefined ? '' : `on ${escapeXml(node)}, `}${proseToHtml(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
   );
   return items.length > 0 ? `<ol class="story" aria-label="Steps">${items.join('')}</ol>` : '';
 }
@@ -181,7 +181,7 @@ function scenarioView(
 ): string {
   const scene = scenes[index ?? -1];
   const times = runs.of < 2 ? '' : status === 'failed' ? ` in ${runs.failed} of ${runs.of} runs` : ` in ${runs.of} runs`;
-  const outcome = `${statusLabels[status].word}${times}${status === 'not-run' ? '' : ` · ${seconds(durationMs)}`}`;
+  const outcome = `${statusLabels[status].word}${times}${status === 'not-run' ? '' : ` · ${formatSeconds(durationMs)}`}`;
   const summary = `${iconForStatus(status)}<strong>${escapeXml(name)}</strong> <span class="outcome">${outcome}${notes.map((note) => `<br>${proseToHtml(note)}`).join('')}</span>`;
   return scene && !isDrawnAbove
     ? collapsibleSection(summary, figureOf(scene, [], `The nodes during ${name}`))

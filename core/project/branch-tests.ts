@@ -3,7 +3,7 @@
 import { parameterBehind } from '../analysis/values/bindings';
 import { clausesOf, definitionOf, onlyCallOf } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
-import { lookUp, optionsOf, textOf, type Value, variableReadBy } from '../analysis/values/evaluation/value';
+import { alternativesOf, envVariableReadBy, lookUp, textOf, type Value } from '../analysis/values/evaluation/value';
 import { type FileFacts, type FunctionDef, onceFor } from '../elixir/facts';
 import { type Case, type Clause, type Cond, calledName, type Expr } from '../elixir/ir';
 
@@ -42,19 +42,20 @@ const not = (test: BranchTest): BranchTest => test && { all: [test], isNegated: 
 const allOf = (tests: readonly BranchTest[]): BranchTest => (tests.some(Boolean) ? { all: tests } : undefined);
 
 /** Returns the test that must pass for `parent` to evaluate its subexpression `child`. */
-export function branchTestAt(file: FileFacts, parent: Expr, child: Expr): BranchTest {
-  if (parent.kind === 'case' || parent.kind === 'cond') return child.kind === 'clause' ? testsOfBranch(parent, file).get(child) : undefined;
+export function testToReachChild(file: FileFacts, parent: Expr, child: Expr): BranchTest {
+  if (parent.kind === 'case' || parent.kind === 'cond')
+    return child.kind === 'clause' ? testsOfCaseOrCond(parent, file).get(child) : undefined;
   if (parent.kind === 'if' && child !== parent.condition)
-    return child === parent.consequent ? branchTestOf(file, parent.condition) : not(branchTestOf(file, parent.condition));
+    return child === parent.consequent ? testOfCondition(file, parent.condition) : not(testOfCondition(file, parent.condition));
   if (parent.kind !== 'binary' || child !== parent.right) return undefined;
-  if (/^(?:&&|and)$/.test(parent.operator)) return branchTestOf(file, parent.left);
-  return /^(?:\|\||or)$/.test(parent.operator) ? not(branchTestOf(file, parent.left)) : undefined;
+  if (/^(?:&&|and)$/.test(parent.operator)) return testOfCondition(file, parent.left);
+  return /^(?:\|\||or)$/.test(parent.operator) ? not(testOfCondition(file, parent.left)) : undefined;
 }
 
-const testsOfBranch = onceFor((branch: Case | Cond, file: FileFacts) =>
+const testsOfCaseOrCond = onceFor((branch: Case | Cond, file: FileFacts) =>
   branch.kind === 'case'
     ? testsOfClauses(file, branch.clauses, [subjectOf(file, branch.subject)])
-    : firstMatchTests(branch.clauses, ({ patterns: [condition] }) => condition && branchTestOf(file, condition)),
+    : firstMatchTests(branch.clauses, ({ patterns: [condition] }) => condition && testOfCondition(file, condition)),
 );
 
 /** Returns the test for each clause of a function, based on the arguments of its only call, as in `children(Mix.env())`. */
@@ -71,7 +72,7 @@ export function testsOfClauses(file: FileFacts, clauses: readonly Clause[], subj
     const tests = patterns.map((pattern, at) =>
       pattern.kind === 'variable' ? alwaysTrue : comparisonOf(subjects[at], [evaluate(file, pattern)]),
     );
-    return allOf(guard ? [...tests, branchTestOf(file, guard, bound)] : tests);
+    return allOf(guard ? [...tests, testOfCondition(file, guard, bound)] : tests);
   });
 }
 
@@ -85,14 +86,14 @@ function firstMatchTests(clauses: readonly Clause[], own: (clause: Clause) => Br
 }
 
 /** Converts a condition to a test for its truthiness. For a guard, `bound` maps the clause head's variables to their subjects. */
-export function branchTestOf(
+export function testOfCondition(
   file: FileFacts,
   written: Expr,
   bound?: ReadonlyMap<string, TestSubject | undefined>,
   budget = { left: 100 },
 ): BranchTest {
   if (budget.left-- <= 0) return undefined;
-  const inside = (part: Expr): BranchTest => branchTestOf(file, part, bound, budget);
+  const inside = (part: Expr): BranchTest => testOfCondition(file, part, bound, budget);
   const subject = (part: Expr) => (part.kind === 'variable' && bound?.get(part.name)) || subjectOf(file, part);
   const e = resolveDefinition(file, written);
   if (e.kind === 'atom') return e.value === 'nil' || e.value === 'false' ? undefined : alwaysTrue;
@@ -134,7 +135,7 @@ function subjectOf(file: FileFacts, written: Expr | undefined): TestSubject | un
   const isLookup = e.kind === 'call' && /^(?:Keyword|Map)\.(?:get|fetch!)$/.test(calledName(e));
   const [whole = e, key, otherwise] = e.kind === 'access' ? [e.subject, e.key] : isLookup ? e.args : [];
   const value = evaluate(file, whole);
-  if (optionsOf(evaluate(file, e)).some(isEnvironment)) return 'environment';
+  if (alternativesOf(evaluate(file, e)).some(isEnvironment)) return 'environment';
   if (value.kind !== 'unknown' || value.source?.kind !== 'configuration') return undefined;
   const { app, key: first } = value.source;
   if (!key) return { app, keys: [first], fallback: value.fallback ? textOf(value.fallback) : 'nil' };
@@ -144,4 +145,4 @@ function subjectOf(file: FileFacts, written: Expr | undefined): TestSubject | un
 }
 
 export const isEnvironment = (value: Value): boolean =>
-  (value.kind === 'unknown' && value.source?.kind === 'environment') || variableReadBy(value) === 'MIX_ENV';
+  (value.kind === 'unknown' && value.source?.kind === 'environment') || envVariableReadBy(value) === 'MIX_ENV';

@@ -7,16 +7,16 @@ import { type Code, codeOf } from '../analysis/summaries/project-code';
 import { memoOf, once, withLazy } from '../incremental/reads';
 import { packageOf } from '../libraries/functions';
 import { supervisor } from '../libraries/libcluster';
-import { readLock } from '../libraries/versions';
+import { readLockedVersions } from '../libraries/versions';
 import type { Place } from '../text/positions';
 import { mergeConfig } from './config';
 import { childrenOf, clusterSignsInCode, cookiesIn, hasClusterSignsInCode, nodeListsInCode, topologiesOf } from './contribution';
-import { isForProduction, isInProduction } from './environment';
+import { isInProduction, isProductionDependency } from './environment';
 import { isDevOrSamplePath, isElixir, isManifest, isSiblingMixFile } from './manifests';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
-import { isNamedLike, ownWorkloads, type Workload } from './platforms/yaml';
+import { isWorkloadNamedAfterApp, ownWorkloads, type Workload } from './platforms/yaml';
 import { type App, type Dependency, isDependencyOlderThan, type ProjectFacts } from './project';
 import { type TextFile, textFileOf } from './text-files';
 import { isStrategyReplaced } from './topologies';
@@ -40,7 +40,7 @@ export function buildProject(input: ProjectInput): ProjectFacts {
 function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   const { sources } = input;
   const deploymentFiles = [...input.texts]
-    .sort((a, b) => compare(a[0], b[0]))
+    .sort((a, b) => compareCodeUnits(a[0], b[0]))
     .flatMap(([path, text]) => textFileOf(path, text, input.recorder) ?? []);
   const texts = deploymentFiles.filter(({ path }) => !path.startsWith('../'));
   const mixes = mixFiles(sources);
@@ -56,7 +56,7 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   const workloads = once(() => ownWorkloads(allWorkloads(), [...appNames, ...releaseNames]));
   const elixir = elixirRequirementOf(mixes, texts);
   const code = codeOf(sources, (name, version) => isDependencyOlderThan({ dependencies }, name, version));
-  const roots = rootsOf(mixes).map(({ mix, directory }) => ({
+  const roots = configRootsOf(mixes).map(({ mix, directory }) => ({
     directory,
     ...(mix?.configPath !== undefined && { configPath: mix.configPath }),
   }));
@@ -110,7 +110,7 @@ const scriptSearch = defineSearch(
 );
 
 /** Compares by UTF-16 code unit, so that the order does not depend on the locale. */
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+const compareCodeUnits = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 interface MixFile {
   /** Relative to the project root. Empty for the root `mix.exs`. */
@@ -134,15 +134,15 @@ function mixFiles(sources: Sources): readonly MixFile[] {
   return found;
 }
 
-function rootsOf(mixes: readonly MixFile[]): readonly { readonly directory: string; readonly mix?: MixFacts }[] {
+function configRootsOf(mixes: readonly MixFile[]): readonly { readonly directory: string; readonly mix?: MixFacts }[] {
   return mixes[0]?.directory === '' ? mixes : [{ directory: '' }, ...mixes];
 }
 
-let lastLock: { readonly text: string; readonly versions: ReturnType<typeof readLock> } | undefined;
+let lastLock: { readonly text: string; readonly versions: ReturnType<typeof readLockedVersions> } | undefined;
 
 /** Parses `mix.lock` and caches the last result, since the project is rebuilt after every edit and the lock rarely changes. */
-function cachedLockVersions(text: string): ReturnType<typeof readLock> {
-  if (lastLock?.text !== text) lastLock = { text, versions: readLock(text) };
+function cachedLockVersions(text: string): ReturnType<typeof readLockedVersions> {
+  if (lastLock?.text !== text) lastLock = { text, versions: readLockedVersions(text) };
   return lastLock.versions;
 }
 
@@ -240,15 +240,15 @@ function minOtpVersionOf(mixes: readonly MixFile[], texts: readonly TextFile[], 
     }
   }
   for (const { mix, path } of mixes) if (mix.elixir) impliedBy(mix.elixir.requirement, { path, range: mix.elixir.range }, 'requirement');
-  if (own?.packageRange) return lowestOf([...named, ...implied]);
-  return lowestOf(named.length > 0 ? named : implied);
+  if (own?.packageRange) return lowestOtpVersion([...named, ...implied]);
+  return lowestOtpVersion(named.length > 0 ? named : implied);
 }
 
 type MinOtpVersion = Place & { readonly major: number };
 
 const majorOf = (version = ''): number => Number.parseInt(version, 10);
 
-function lowestOf(floors: readonly MinOtpVersion[]): MinOtpVersion | undefined {
+function lowestOtpVersion(floors: readonly MinOtpVersion[]): MinOtpVersion | undefined {
   return floors.reduce<MinOtpVersion | undefined>((lowest, each) => (lowest && lowest.major <= each.major ? lowest : each), undefined);
 }
 
@@ -262,7 +262,7 @@ function clusterSizeOf(
   const sizes = nodeListsInCode(code).map(({ nodes, ...place }) => ({ size: nodes.length, ...place }));
   const scaled = new Set(workloads.filter((w) => w.kind === 'HorizontalPodAutoscaler').map((w) => w.name));
   const sets = workloads.filter((w) => w.kind === 'StatefulSet' && !scaled.has(w.name));
-  for (const { count, path, range } of sets.filter((w) => isNamedLike(w, apps))) {
+  for (const { count, path, range } of sets.filter((w) => isWorkloadNamedAfterApp(w, apps))) {
     if (count > 0) sizes.push({ size: count, path, range });
   }
   const [first] = sizes;
@@ -294,7 +294,7 @@ function clusterSignsOf(
     if (!signs.has(what)) signs.set(what, { what, path, range });
   };
   for (const { name, only, place } of dependencies.values()) {
-    if (place && isForProduction(only) && packageOf(name)?.cluster) add(name, place);
+    if (place && isProductionDependency(only) && packageOf(name)?.cluster) add(name, place);
   }
   for (const sign of inCode) add(sign.what, sign);
   for (const setting of release) {

@@ -11,7 +11,11 @@ const childArgumentsIn = (file: FileFacts): readonly (ValueComposition & { reado
   );
 
 /** Resolves a value's inputs across files. If one is a parameter, includes the arguments in the child specs of `module`. */
-export function makeupInProject({ children, code }: ProjectFacts, module: string | undefined, makeup: ValueComposition): ValueComposition {
+export function compositionInProject(
+  { children, code }: ProjectFacts,
+  module: string | undefined,
+  makeup: ValueComposition,
+): ValueComposition {
   const paths = new Set(makeup.isGiven ? children.get(module ?? '')?.map(({ path }) => path) : []);
   const given = [...paths].flatMap((path) => code.gatherIn(path, childArgumentsIn)).filter(({ child }) => child === module);
   return extendAcrossFiles(code, mergeCompositions([makeup, ...given]));

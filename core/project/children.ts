@@ -1,8 +1,8 @@
 /** Finds the modules in supervisors' child lists, following variables, list operations and helpers within the file. */
 
-import { bodiesOf, branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
+import { bodiesOf, branchEndsOf, directDefinitionsOf } from '../analysis/values/data-flow';
 import { type Flow, traceBack } from '../analysis/values/flow/backward';
-import { type Part, withPath } from '../analysis/values/flow/parts';
+import { type ValuePart, withPath } from '../analysis/values/flow/parts';
 import { collect, type FileFacts, functionsIn, moduleOf, onceFor } from '../elixir/facts';
 import { calledName, type Expr, keywordValue, pairsOf, statementsOf, tupleItems } from '../elixir/ir';
 import { restartsOnOtherNode, singletonModules } from '../libraries/functions';
@@ -47,10 +47,10 @@ function moduleAndArguments(spec: Expr): readonly Expr[] {
   return /^(?:worker|supervisor)$/.test(spec.name) && (spec.module ?? 'Supervisor.Spec') === 'Supervisor.Spec' ? spec.args : [];
 }
 
-const traceAsLists = (...lists: readonly (Expr | undefined)[]): readonly Part[] => withPath(lists, ['item']);
+const traceAsLists = (...lists: readonly (Expr | undefined)[]): readonly ValuePart[] => withPath(lists, ['item']);
 
 /** Returns the starting points of the search: arguments to supervisor functions, and variables and functions with names like `children`. */
-function childListRoots(file: FileFacts): readonly Part[] {
+function childListRoots(file: FileFacts): readonly ValuePart[] {
   const isName = (name: string): boolean => /^(?:\w+_)?(?:children|child_specs|workers)$/.test(name);
   const given = childListFunctions.flatMap((name) => file.calls.get(name) ?? []).flatMap(({ args }) => traceAsLists(args[0]));
   const named = collect(file.exprs, (e) => (e.kind === 'match' && e.pattern.kind === 'variable' && isName(e.pattern.name) ? e.value : []));
@@ -77,23 +77,23 @@ const childFlow: Flow<never> = {
   through(file, e, path) {
     // Follow every value assigned to a module attribute, since it may be set in branches or accumulate.
     const written = e.kind === 'attribute' ? moduleOf(file, e)?.attributes.get(e.name) : undefined;
-    const values = written ?? branchEndsOf(e) ?? definitionsOf(file, e);
+    const values = written ?? branchEndsOf(e) ?? directDefinitionsOf(file, e);
     return [...withPath(values, path), ...(path.length > 0 ? partsOfList(e, values.length > 0) : partsOfChild(e))];
   },
 };
 
-function partsOfList(e: Expr, isDefinedHere: boolean): readonly Part[] {
+function partsOfList(e: Expr, isDefinedHere: boolean): readonly ValuePart[] {
   if (e.kind === 'list') return [...withPath(e.items, []), ...traceAsLists(e.tail)];
   if (e.kind === 'binary') return e.operator === '&&' || e.operator === 'and' ? traceAsLists(e.right) : traceAsLists(e.left, e.right);
   if (e.kind === 'for') return withPath([e.body], []);
   if (e.kind !== 'call' || !(isDefinedHere || isListCall(e) || (e.piped && e.local))) return [];
-  return e.args.flatMap((arg) => (arg.kind === 'fn' ? arg.clauses.map(({ body }): Part => [body, []]) : traceAsLists(arg)));
+  return e.args.flatMap((arg) => (arg.kind === 'fn' ? arg.clauses.map(({ body }): ValuePart => [body, []]) : traceAsLists(arg)));
 }
 
 /** Whether this is an `Enum`, `List` or `++` call, which is assumed to build a list from its arguments. */
 const isListCall = (e: Expr): boolean => e.kind === 'call' && (e.module === 'Enum' || e.module === 'List' || calledName(e) === 'Kernel.++');
 
-function partsOfChild(e: Expr): readonly Part[] {
+function partsOfChild(e: Expr): readonly ValuePart[] {
   if (e.kind === 'list' || e.kind === 'for' || isListCall(e)) return traceAsLists(e);
   if (e.kind === 'binary') return e.operator === '++' ? traceAsLists(e) : withPath([e.right], []);
   if (e.kind === 'call') return calledName(e) === 'Supervisor.child_spec' ? withPath([e.args[0]], []) : [];

@@ -8,7 +8,7 @@ import { type FileFacts, functionsIn } from '../elixir/facts';
 import type { Clause, Expr } from '../elixir/ir';
 import { directoryOf, normalisePath } from '../text/paths';
 import type { Place } from '../text/positions';
-import { type BranchTest, branchTestAt, branchTestOf, isEnvironment, testsOfClauses } from './branch-tests';
+import { type BranchTest, isEnvironment, testOfCondition, testsOfClauses, testToReachChild } from './branch-tests';
 import { passesInEnvironment } from './environment';
 import type { App } from './project';
 import { appAt } from './project';
@@ -64,9 +64,9 @@ function evaluatorIn(file: FileFacts, environment: string): (e: Expr) => Value {
   const bodyOf = (clauses: readonly Clause[], test: (clause: Clause) => BranchTest, given = environment) =>
     clauses.find((clause) => passesInEnvironment(given, test(clause)))?.body;
   return evaluatorWhere(file, (e) => {
-    if (e.kind === 'case' || e.kind === 'cond') return bodyOf(e.clauses, (clause) => branchTestAt(file, e, clause));
+    if (e.kind === 'case' || e.kind === 'cond') return bodyOf(e.clauses, (clause) => testToReachChild(file, e, clause));
     if (e.kind === 'if') {
-      const holds = passesInEnvironment(environment, branchTestOf(file, e.condition));
+      const holds = passesInEnvironment(environment, testOfCondition(file, e.condition));
       return holds === undefined ? undefined : ((holds ? e.consequent : e.alternative) ?? null);
     }
     const def = e.kind === 'call' ? calledFunction(file, e) : undefined;

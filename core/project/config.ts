@@ -2,13 +2,20 @@
 
 import type { SourceFile } from '../analysis/sources/project-sources';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
-import { type Entry, entriesOf, environmentMark, keyOf, optionsOf, templateOf, type Value } from '../analysis/values/evaluation/value';
+import { alternativesOf, type Entry, entriesOf, environmentMark, keyOf, templateOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, type FileFacts, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { isOneOf } from '../text/one-of';
 import { directoryOf, normalisePath } from '../text/paths';
 import type { Range } from '../text/positions';
-import { type Environments, environmentBit, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
+import {
+  type Environments,
+  environmentBit,
+  environmentsAt,
+  environmentsOfPath,
+  everyEnvironment,
+  singleEnvironmentOf,
+} from './environment';
 import type { ConfigEntry, Environment } from './project';
 
 /** One action of a config file: it sets a key or imports another file. */
@@ -27,13 +34,13 @@ interface Import {
 }
 
 const entryLimit = 20_000;
-const keyLimit = 32;
-const importLimit = 200;
+const maxKeyDepth = 32;
+const maxGlobImports = 200;
 
 /** Returns a config file's settings in source order. Each gets its environment from the enclosing branches and the file name. */
 export function configIn(file: FileFacts): readonly ConfigEntry[] {
   const named = environmentsOfPath(file.path);
-  return stepsOf(file).flatMap((step) =>
+  return configStepsOf(file).flatMap((step) =>
     step.kind === 'setting' ? withEnvironment(step.entry, step.environments & named || step.environments) : [],
   );
 }
@@ -61,7 +68,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
     if (!file || stack.includes(path) || stack.length > 50 || times >= 8) return;
     visited.set(path, times + 1);
     const set = reached & environmentsOfPath(path) || reached;
-    for (const step of stepsOf(file)) {
+    for (const step of configStepsOf(file)) {
       const environments = step.environments & set;
       if (environments === 0 || entries.length >= entryLimit * 4) continue;
       if (step.kind === 'setting')
@@ -75,7 +82,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
   const targetsOf = (template: string, from: string, environments: Environments): readonly ImportTarget[] => {
     const full = normalisePath(template.startsWith('/') ? template.slice(1) : `${directoryOf(from)}/${template}`).replace(/^\//, '');
     if (!/[*\0]/.test(full)) return [{ path: full, environments }];
-    const pattern = ++globs > importLimit ? undefined : globOf(full);
+    const pattern = ++globs > maxGlobImports ? undefined : globOf(full);
     if (!pattern) return [];
     const targets: ImportTarget[] = [];
     for (const path of paths) {
@@ -115,7 +122,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
 }
 
 /** Returns the effective setting in an environment: the last entry with these keys, unless a later entry overwrites a parent key. */
-export function settingOf(
+export function effectiveSettingOf(
   config: readonly ConfigEntry[],
   app: string,
   keys: readonly string[],
@@ -161,24 +168,24 @@ function globOf(template: string): RegExp | undefined {
 }
 
 function withEnvironment(entry: ConfigEntry, environments: Environments): ConfigEntry {
-  const environment = environmentOf(environments);
+  const environment = singleEnvironmentOf(environments);
   return environment === undefined ? entry : { ...entry, environment };
 }
 
 // --- one file
 
-const stepsOf = onceFor((file: FileFacts): readonly ConfigStep[] => {
+const configStepsOf = onceFor((file: FileFacts): readonly ConfigStep[] => {
   const made: ConfigStep[] = [];
   const budget = { left: entryLimit };
   for (const call of configCalls(file)) {
     const environments = environmentsAt(file, call);
     if (call.name === 'config') {
-      for (const entry of settingsOf(file, call, budget)) made.push({ kind: 'setting', entry, environments });
+      for (const entry of settingsOfConfigCall(file, call, budget)) made.push({ kind: 'setting', entry, environments });
       continue;
     }
     const template = importedPathOf(file, call);
     // A condition that selects the environment is already part of `environments`.
-    const conditions = Math.max(0, countEnclosingConditions(file, call) - Number(environmentOf(environments) !== undefined));
+    const conditions = Math.max(0, countEnclosingConditions(file, call) - Number(singleEnvironmentOf(environments) !== undefined));
     if (template !== undefined) made.push({ kind: 'import', template, environments, conditions });
   }
   return made;
@@ -210,17 +217,17 @@ interface Budget {
   left: number;
 }
 
-function* settingsOf(file: FileFacts, call: Call, budget: Budget): Generator<ConfigEntry> {
+function* settingsOfConfigCall(file: FileFacts, call: Call, budget: Budget): Generator<ConfigEntry> {
   const [appArg, second, third] = call.args;
   if (!appArg || !second) return;
-  for (const app of optionsOf(evaluate(file, appArg))) {
+  for (const app of alternativesOf(evaluate(file, appArg))) {
     if (app.kind !== 'atom') continue;
     if (!third) {
       yield* nestedSettings(file, app.value, [], evaluate(file, second), budget);
       continue;
     }
     const value = evaluate(file, third);
-    for (const key of optionsOf(evaluate(file, second))) {
+    for (const key of alternativesOf(evaluate(file, second))) {
       const name = keyOf(key);
       if (name === undefined) continue;
       const range = { start: second.range.start, end: third.range.end };
@@ -244,7 +251,7 @@ function* settingWithNested(
   value: Value,
   budget: Budget,
 ): Generator<ConfigEntry> {
-  if (budget.left-- <= 0 || keys.length > keyLimit) return;
+  if (budget.left-- <= 0 || keys.length > maxKeyDepth) return;
   const conditions = countEnclosingConditions(file, key);
   yield { app, keys, value: value.expr, evaluated: value, conditions, path: file.path, range, keyRange: key.range };
   yield* nestedSettings(file, app, keys, value, budget);

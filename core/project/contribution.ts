@@ -14,7 +14,7 @@ import { childrenIn } from './children';
 import { isInProduction } from './environment';
 import type { MixFacts } from './mix';
 import type { ProjectFacts, Topology } from './project';
-import { hostsOf, membersOf, topologiesIn } from './topologies';
+import { hostsOf, literalRaftMembersOf, topologiesIn } from './topologies';
 
 /** Maps each supervised module to the locations of its child specs. */
 export const childrenOf = (code: Code): ProjectFacts['children'] => childrenCache(code, 'all', () => findChildren(code));
@@ -51,14 +51,14 @@ function topologiesWithLocations(file: FileFacts): readonly Topology[] {
 }
 
 /** Returns the calls that imply a cluster, keeping only the first call to each function per file. */
-export const clusterSignsInCode = (code: Code): ProjectFacts['signs'] => code.gather([clusterCallPattern], clusterSignsIn);
+export const clusterSignsInCode = (code: Code): ProjectFacts['signs'] => code.gather([clusterCallPattern], clusterSignsInFile);
 
-export const hasClusterSignsInCode = (code: Code): boolean => code.gather([clusterCallPattern], hasClusterSignsIn).includes(true);
+export const hasClusterSignsInCode = (code: Code): boolean => code.gather([clusterCallPattern], hasClusterSignsInFile).includes(true);
 
-const hasClusterSignsIn = (file: FileFacts): readonly boolean[] => [clusterSignsIn(file).length > 0];
+const hasClusterSignsInFile = (file: FileFacts): readonly boolean[] => [clusterSignsInFile(file).length > 0];
 
 /** Returns the literal lists of hosts or Raft voters in production code. */
-export const nodeListsInCode = (code: Code): readonly NodeList[] => code.gather([nodeListPattern], nodeListsIn);
+export const nodeListsInCode = (code: Code): readonly NodeList[] => code.gather([nodeListPattern], nodeListsInFile);
 
 type NodeList = Place & { readonly nodes: readonly string[] };
 
@@ -76,7 +76,7 @@ function referencePatterns(full: string): readonly string[] {
 
 const clusterCallPattern = new RegExp([...new Set([...clusterOnlyFunctions].flatMap(referencePatterns))].join('|'));
 
-function clusterSignsIn(file: FileFacts): ProjectFacts['signs'] {
+function clusterSignsInFile(file: FileFacts): ProjectFacts['signs'] {
   if (isTestOrScript(file.path)) return [];
   return [...file.calls].flatMap(([name, calls]) => {
     const first = clusterOnlyFunctions.has(name) && calls.find((call) => !isLocalLock(file, call) && !isExemptByArgument(call));
@@ -87,12 +87,12 @@ function clusterSignsIn(file: FileFacts): ProjectFacts['signs'] {
 const voterStartFunctions = functionsWithEffect('starts voters');
 const nodeListPattern = new RegExp([String.raw`\bhosts:`, ...bareFunctionNames(voterStartFunctions)].join('|'));
 
-function nodeListsIn(file: FileFacts): readonly NodeList[] {
+function nodeListsInFile(file: FileFacts): readonly NodeList[] {
   if (isTestOrScript(file.path)) return [];
   const hosts = topologiesIn(file)
     .filter(isInProduction)
     .map((topology) => hostsOf(file, topology));
-  return [...hosts, ...callsTo(file, voterStartFunctions).map((call) => membersOf(file, call))].flatMap((named) => {
+  return [...hosts, ...callsTo(file, voterStartFunctions).map((call) => literalRaftMembersOf(file, call))].flatMap((named) => {
     // A list of only localhost nodes is a development setup, not the production cluster.
     const local = named?.nodes.every((node) => /@(?:localhost|127\.|::1|nohost)/.test(node));
     return named && named.nodes.length > 1 && !local ? { ...named, path: file.path } : [];

@@ -3,7 +3,7 @@
 import { roleOf } from '../analysis/sources/file-role';
 import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
-import { type BranchTest, branchTestAt, evaluateBranchTest } from './branch-tests';
+import { type BranchTest, evaluateBranchTest, testToReachChild } from './branch-tests';
 import type { Environment } from './project';
 
 /** A set of Mix environments, as a bitmask of `environmentBit` values. */
@@ -20,7 +20,7 @@ export function environmentBit(name: string): Environments {
 }
 
 /** Reduces a set to one environment. Dev plus test gives `dev`. Prod plus any other gives undefined. */
-export function environmentOf(set: Environments): Environment | undefined {
+export function singleEnvironmentOf(set: Environments): Environment | undefined {
   if (set === 1 || set === 3) return 'dev';
   if (set === 2) return 'test';
   return set === 4 ? 'prod' : undefined;
@@ -31,7 +31,7 @@ export const isInProduction = ({ environment }: { readonly environment?: Environ
   environment === undefined || environment === 'prod';
 
 /** Whether a dependency with this `only:` option may be in production. Any environment other than dev and test counts. */
-export const isForProduction = (only: readonly string[] | undefined): boolean =>
+export const isProductionDependency = (only: readonly string[] | undefined): boolean =>
   only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
 
 export function environmentNames(set: Environments): readonly Environment[] {
@@ -64,7 +64,7 @@ export function environmentsAt(file: FileFacts, e: Expr): Environments {
   set ??= everyEnvironment;
   for (const child of path.reverse()) {
     const parent = parentOf(file, child);
-    set = parent ? set & environmentsPassing(branchTestAt(file, parent, child)) : everyEnvironment;
+    set = parent ? set & environmentsPassing(testToReachChild(file, parent, child)) : everyEnvironment;
     known.set(child.id, set);
   }
   return set;

@@ -1,7 +1,7 @@
 import { groupBy, onceFor } from '../elixir/facts';
 import { distributionModules } from '../libraries/functions';
 import { launchesOf } from './formation/launch';
-import { isOneOff } from './formation/problem';
+import { runsOneOffCommand } from './formation/problem';
 import type { ProjectFacts } from './project';
 
 /**
@@ -37,13 +37,13 @@ export const runsSingleInstance = (project: ProjectFacts): boolean =>
 
 /** Whether a clustered project runs as several workloads in one environment, such as `web` and `worker`. */
 const hasSeveralRoles = onceFor((project: ProjectFacts): boolean => {
-  const all = launchesOf(project).flatMap(({ container }) => (container?.isSure && !isOneOff(container) ? container : []));
+  const all = launchesOf(project).flatMap(({ container }) => (container?.isSure && !runsOneOffCommand(container) ? container : []));
   const groups = [...groupBy(all, ({ platform, environment }) => `${platform} ${environment}`).values()];
   return project.hasSigns && groups.some((group) => new Set(group.map(({ names }) => names[0])).size > 1);
 });
 
 /** Whether any release setting gives the node a loopback name or turns distribution off. */
-export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boolean =>
+export const hasUnreachableNode = ({ release }: Pick<ProjectFacts, 'release'>): boolean =>
   release.some(
     ({ name, value, path }) =>
       !path.includes('remote.vm.args') &&

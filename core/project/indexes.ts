@@ -32,7 +32,7 @@ export interface Uniqueness {
 
 /** Returns how the table's unique indexes cover the columns, or undefined if no index is relevant and no migration creates the table. */
 export function uniquenessIn(project: ProjectFacts, table: string, columns: readonly string[]): Uniqueness | undefined {
-  const { indexes, isCreated } = replayChanges(changesOf(project, table), table);
+  const { indexes, isCreated } = replayChanges(schemaChangesForTable(project, table), table);
   const within = indexes.filter((index) => index.columns.length > 0 && index.columns.every((column) => columns.includes(column)));
   const whole = within.find(({ isPartial }) => !isPartial);
   if (whole) return { kind: 'unique', columns: whole.columns };
@@ -44,7 +44,7 @@ export function uniquenessIn(project: ProjectFacts, table: string, columns: read
 }
 
 /** Returns the changes of all migrations that mention the table under its current or a former name, in version order. */
-function changesOf(project: ProjectFacts, table: string): readonly SchemaChange[] {
+function schemaChangesForTable(project: ProjectFacts, table: string): readonly SchemaChange[] {
   const names = new Set([table]);
   const migrations = new Map<string, readonly SchemaChange[]>();
   for (const name of names) {
@@ -97,11 +97,11 @@ function migrationsIn(file: FileFacts): readonly { readonly version: string; rea
   const forward = functionsIn(file).filter(({ kind, name }) => kind === 'def' && name !== 'down');
 
   const calls = exprsRunBy(file, forward.flatMap(bodiesOf)).filter((e) => e.kind === 'call');
-  const changes = calls.sort((a, b) => a.range.start - b.range.start).flatMap((call) => changesBy(file, call));
+  const changes = calls.sort((a, b) => a.range.start - b.range.start).flatMap((call) => schemaChangesOfCall(file, call));
   return [{ version: `${file.path.slice(file.path.lastIndexOf('/') + 1)} ${file.path}`, changes }];
 }
 
-function changesBy(file: FileFacts, call: Call): readonly SchemaChange[] {
+function schemaChangesOfCall(file: FileFacts, call: Call): readonly SchemaChange[] {
   const [first, second, third] = call.args;
   if (call.name === 'execute') return first ? changesInSql(file.text.slice(first.range.start, first.range.end)) : [];
   if (/^remove(?:_if_exists)?$/.test(call.name)) {

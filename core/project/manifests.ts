@@ -6,7 +6,7 @@ import { isOneOf } from '../text/one-of';
 
 const nonDeploymentDirPattern =
   /(?:^|\/)(?:test|tests|spec|fixtures|cover|priv\/templates|\.github(?!\/(?:k8s|kubernetes|deploy|manifests|helm)\/)|\.gitlab|\.circleci|\.ci)\//;
-const elixirManifest = /(?:^|\/)(?:mix\.exs|config\/(?:.*\/)?[^/]+\.exs|rel\/config\.exs)$/;
+const mixOrConfigPathPattern = /(?:^|\/)(?:mix\.exs|config\/(?:.*\/)?[^/]+\.exs|rel\/config\.exs)$/;
 
 /**
  * Whether a root-relative path is a Mix, config, release or deployment file. Elixir ones go into a project's `sources`, and the rest into
@@ -14,7 +14,7 @@ const elixirManifest = /(?:^|\/)(?:mix\.exs|config\/(?:.*\/)?[^/]+\.exs|rel\/con
  */
 export function isProjectFile(path: string): boolean {
   if (isFetchedOrBuilt(path)) return false;
-  return elixirManifest.test(path) || (!nonDeploymentDirPattern.test(path) && manifestKindOf(path) !== undefined);
+  return mixOrConfigPathPattern.test(path) || (!nonDeploymentDirPattern.test(path) && manifestKindOf(path) !== undefined);
 }
 
 /**
@@ -60,7 +60,7 @@ export type ManifestKind =
   | 'other';
 
 /** Matches paths that suggest that a JSON file is for ECS or Kubernetes. */
-const deploymentJson =
+const deploymentJsonPathPattern =
   /task[-_.]?def|container[-_]?def|(?:^|[/._-])ecs[/._-]|cloudformation|(?:^|\/)(?:\.aws|\.?k8s|kube|kubernetes)\/|(?:^|\/)deploy\/(?:[\w-]{1,50}[-_.])?(?:task|service|deployment)\./i;
 
 /** Classifies a file by its name and folder. Returns undefined for Elixir files and unrecognised ones. */
@@ -76,7 +76,7 @@ export function manifestKindOf(path: string): ManifestKind | undefined {
   if (/^env\.sh(?:\.[\w.-]+)?$/.test(name)) return 'shell';
   if (/\.ya?ml$/i.test(name)) return 'yaml';
   if (/(?:^|\/)templates\/_[\w.-]+\.tpl$/.test(path)) return 'template';
-  if (/\.json(?:\.(?:tpl|tmpl|tftpl|template|jq|j2|erb|envsubst))?$/.test(name) && deploymentJson.test(path)) return 'ecs';
+  if (/\.json(?:\.(?:tpl|tmpl|tftpl|template|jq|j2|erb|envsubst))?$/.test(name) && deploymentJsonPathPattern.test(path)) return 'ecs';
   if (/\.ya?ml\.(?:tpl|tmpl|tftpl|template|j2|gotmpl|erb|envsubst)$/.test(name)) return 'other';
   if (/^\.env(?:\.[\w-]+)?$|\.env$/.test(name) && !/(?:^|\/)rel\//.test(path)) return 'env';
   if (/\.(?:tf|tfvars|hcl|nomad|service|jsonnet)$|^Procfile$/.test(name) && !/(?:^|\/)rel\//.test(path)) return 'other';

@@ -23,7 +23,7 @@ export function migrationsOf(texts: readonly TextFile[]): MigrationsOfDeployment
       return nonCommentLines(path, text).filter(({ line }) => migrateThenStartPattern.test(line));
     return facts.commands.flatMap(({ words, range }): readonly Place[] => {
       if (migrateThenStartPattern.test(words.join(' '))) return [{ path, range }];
-      const script = scripts.find((each) => words.some((word) => nameOf(word) === nameOf(each.path).replace(/\.eex$/, '')));
+      const script = scripts.find((each) => words.some((word) => fileNameOf(word) === fileNameOf(each.path).replace(/\.eex$/, '')));
       const first = script && nonCommentLines(script.path, script.text).find(({ line }) => migrateCommandPattern.test(line));
       return first ? [first] : [];
     });
@@ -43,7 +43,7 @@ const helmTemplatesDir = /\/templates\/(?=[^/]+$)/;
 const migrateThenStartPattern = /\bbin\/[^\n]{0,200}migrat[^\n]{0,100}(?:&&|;)\s*(?:exec\s+)?\S*bin\/\S+/i;
 const migrateCommandPattern = /\bbin\/\S*\s+(?:eval|rpc|command)\b.*migrat|\bbin\/migrate\b|\becto\.migrate\b/i;
 
-const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+const fileNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 /** Returns the lines that are neither blank nor comments, with their locations. */
 function nonCommentLines(path: string, text: string): readonly (Place & { readonly line: string })[] {

@@ -1,8 +1,8 @@
 /** Reads the application name, dependencies and releases from `mix.exs`. */
 
-import { branchEndsOf, clausesCalledBy, definitionsOf, reachedFrom } from '../analysis/values/data-flow';
+import { branchEndsOf, clausesCalledBy, directDefinitionsOf, reachedFrom } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
-import { type Entry, entriesOf, lookUp, optionsOf, textOf, type Value } from '../analysis/values/evaluation/value';
+import { alternativesOf, type Entry, entriesOf, lookUp, textOf, type Value } from '../analysis/values/evaluation/value';
 import type { FileFacts, FunctionDef, ModuleDef } from '../elixir/facts';
 import { firstFound, groupBy } from '../elixir/facts';
 import { type Call, children, descendants, type Expr, keywordValue, type Tuple } from '../elixir/ir';
@@ -44,10 +44,11 @@ export interface MixDependency {
 /** Reads a `mix.exs`; undefined when no module of the file describes a project. */
 export function readMix(file: FileFacts): MixFacts | undefined {
   const module =
-    file.modules.find((m) => m.uses.some((u) => u.module === 'Mix.Project')) ?? file.modules.find((m) => functionOf(m, 'project'));
-  const project = module && functionOf(module, 'project');
+    file.modules.find((m) => m.uses.some((u) => u.module === 'Mix.Project')) ??
+    file.modules.find((m) => findZeroArityFunction(m, 'project'));
+  const project = module && findZeroArityFunction(module, 'project');
   if (!module || !project) return undefined;
-  const values = project.clauses.map(({ clause }) => evaluate(file, clause.body)).flatMap(optionsOf);
+  const values = project.clauses.map(({ clause }) => evaluate(file, clause.body)).flatMap(alternativesOf);
   const value = (key: string): Value | undefined => firstFound(values, (each) => lookUp(each, key));
   const app = textOf(value('app'));
   const elixir = value('elixir');
@@ -70,11 +71,12 @@ export function readMix(file: FileFacts): MixFacts | undefined {
   };
 }
 
-function functionOf(module: ModuleDef, name: string): FunctionDef | undefined {
+function findZeroArityFunction(module: ModuleDef, name: string): FunctionDef | undefined {
   return module.functions.find((f) => f.name === name && f.minArity === 0);
 }
 
-const entriesIn = (value: Value | undefined): readonly Entry[] => (value ? optionsOf(value) : []).flatMap((each) => entriesOf(each) ?? []);
+const entriesIn = (value: Value | undefined): readonly Entry[] =>
+  (value ? alternativesOf(value) : []).flatMap((each) => entriesOf(each) ?? []);
 
 function releaseOf({ name, value }: Entry): Release {
   const options = entriesIn(value);
@@ -99,11 +101,11 @@ function cookieOf({ name, value, expr }: Entry): MixFacts['cookies'] {
 function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef): readonly MixDependency[] {
   const functions = groupBy(module.functions, ({ name }) => name);
   const bodiesOf = (name: string) => (functions.get(name) ?? []).flatMap(({ clauses }) => clauses.map(({ clause }) => clause.body));
-  const written = project.clauses.flatMap(({ clause }) => depsOf(clause.body) ?? []);
+  const written = project.clauses.flatMap(({ clause }) => findDepsOption(clause.body) ?? []);
   const parts = reachedFrom(written.length > 0 ? written : bodiesOf('deps'), (e) => {
     if (e.kind === 'tuple' && dependencyOf(file, e)) return [];
     const isOwn = (e.kind === 'call' || e.kind === 'capture') && e.module === module.name;
-    return [...children(e), ...(isOwn ? bodiesOf(e.name) : definitionsOf(file, e))];
+    return [...children(e), ...(isOwn ? bodiesOf(e.name) : directDefinitionsOf(file, e))];
   });
   // Handles helpers that build a dependency tuple from their first argument, as in `local_dep(:core, "apps/core")`.
   const builtBy = ({ name, args: [first], range }: Call): readonly MixDependency[] =>
@@ -117,7 +119,7 @@ function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef
 }
 
 /** Returns the value of the first `deps:` pair anywhere in the body of `project/0`. */
-const depsOf = (body: Expr): Expr | undefined => [...descendants(body)].flatMap((e) => keywordValue(e, 'deps') ?? [])[0];
+const findDepsOption = (body: Expr): Expr | undefined => [...descendants(body)].flatMap((e) => keywordValue(e, 'deps') ?? [])[0];
 
 const dependencyOptionNames: ReadonlySet<string> = new Set(
   'app branch compile depth env git github hex in_umbrella manager only optional organization override path ref repo runtime sparse subdir submodules system_env tag targets warn_if_outdated'.split(
@@ -134,8 +136,8 @@ function dependencyOf(file: FileFacts, e: Tuple, name: Expr | undefined = e.item
   const isRequirement = requirement !== undefined && /^\s*(?:(?:~>|[<>]=?|[!=]=)\s*)?\d/.test(requirement);
   if (third ? !isOptions(given) && !isRequirement : !isRequirement && !isOptions(asked)) return undefined;
   const only = onlyEnvironmentsOf(given ?? asked);
-  const sources = optionsOf(given ?? asked).flatMap((o) => ['path', 'git', 'github'].flatMap((key) => lookUp(o, key) ?? []));
-  const [folder] = optionsOf(given ?? asked).flatMap((o) => lookUp(o, 'path') ?? []);
+  const sources = alternativesOf(given ?? asked).flatMap((o) => ['path', 'git', 'github'].flatMap((key) => lookUp(o, key) ?? []));
+  const [folder] = alternativesOf(given ?? asked).flatMap((o) => lookUp(o, 'path') ?? []);
   const inside = environmentsAt(file, e);
   const environments = only ?? (inside === everyEnvironment ? undefined : environmentNames(inside));
   return {
@@ -155,16 +157,16 @@ function dependencyOf(file: FileFacts, e: Tuple, name: Expr | undefined = e.item
  */
 function hasBranchWithoutPath(file: FileFacts, given: Expr): boolean {
   const branches = reachedFrom([given], (e) => [
-    ...(branchEndsOf(e) ?? definitionsOf(file, e)),
+    ...(branchEndsOf(e) ?? directDefinitionsOf(file, e)),
     ...clausesCalledBy(file, e).map(({ body }) => body),
   ]);
   return [...branches]
-    .flatMap((e) => optionsOf(evaluate(file, e)))
+    .flatMap((e) => alternativesOf(evaluate(file, e)))
     .some((value) => value.kind === 'text' || (value.kind === 'list' && !value.open && !lookUp(value, 'path')));
 }
 
 function onlyEnvironmentsOf(given: Value): readonly string[] | undefined {
-  const only = optionsOf(given).flatMap((o) => lookUp(o, 'only') ?? [])[0];
+  const only = alternativesOf(given).flatMap((o) => lookUp(o, 'only') ?? [])[0];
   if (!only) return undefined;
   const names = (only.kind === 'list' ? only.items : [only]).map((v) => (v.kind === 'atom' ? v.value : undefined));
   return names.includes(undefined) ? undefined : (names as string[]);

@@ -1,7 +1,7 @@
 /** Processes that a supervisor starts on demand: the children of `start_child`. */
 
 import type { Code } from '../analysis/summaries/project-code';
-import { parameterOf } from '../analysis/values/bindings';
+import { parameterIndexOf } from '../analysis/values/bindings';
 import { definitionOf, resultsOf } from '../analysis/values/data-flow';
 import { constantOf } from '../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
@@ -30,7 +30,7 @@ const startChildFunctions = functionsWithEffect('starts child').map((name) => `$
 
 /** Returns the children that the project starts with `start_child`. */
 export const startedOnDemand = onceFor((code: Code): readonly StartedChild[] =>
-  code.gather(['start_child'], startsIn).flatMap(({ by, children, parameter, ...under }) => {
+  code.gather(['start_child'], startChildCallsIn).flatMap(({ by, children, parameter, ...under }) => {
     if (parameter === undefined) return children.map((child) => ({ ...child, ...under }));
     // The spec is a parameter of a wrapper around `start_child`, so take it from the wrapper's callers.
     const passed = code.gatherCalling(by, passedChildrenIn).filter(({ to, at, child }) => to === by && at === parameter && child.by !== by);
@@ -38,16 +38,16 @@ export const startedOnDemand = onceFor((code: Code): readonly StartedChild[] =>
   }),
 );
 
-const startsIn = (file: FileFacts) =>
+const startChildCallsIn = (file: FileFacts) =>
   callsTo(file, startChildFunctions).map((call) => {
     const spec = definitionOf(file, call.args[1] as Expr);
-    const children = resultsOf(spec).flatMap((result) => childAt(file, call, result));
+    const children = resultsOf(spec).flatMap((result) => childStartedAtCall(file, call, result));
     return {
       by: functionAround(file, call),
       isTakenOver: restartsOnOtherNode(call.module ?? ''),
       supervisor: constantOf(file, call.args[0]),
       children,
-      parameter: parameterOf(file, spec),
+      parameter: parameterIndexOf(file, spec),
     };
   });
 
@@ -55,22 +55,22 @@ const startsIn = (file: FileFacts) =>
 const passedChildrenIn = (file: FileFacts) =>
   [...file.calls].flatMap(([to, calls]) =>
     calls.flatMap((call) =>
-      call.args.flatMap((arg, at) => childAt(file, call, definitionOf(file, arg)).map((child) => ({ to, at, child }))),
+      call.args.flatMap((arg, at) => childStartedAtCall(file, call, definitionOf(file, arg)).map((child) => ({ to, at, child }))),
     ),
   );
 
-function childAt(file: FileFacts, call: Call, spec: Expr): readonly Omit<StartedChild, 'isTakenOver'>[] {
-  const child = childOf(file, spec);
+function childStartedAtCall(file: FileFacts, call: Call, spec: Expr): readonly Omit<StartedChild, 'isTakenOver'>[] {
+  const child = parseChildSpec(file, spec);
   return child ? [{ ...child, path: file.path, range: call.callee, by: functionAround(file, call) }] : [];
 }
 
 const functionAround = (file: FileFacts, e: Expr): string => `${moduleOf(file, e)?.name}.${functionClauseOf(file, e)?.def.name}`;
 
 /** Parses a child spec: `Module`, `{Module, argument}`, a map, or a `child_spec` call. */
-export function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'argument' | 'restart'> | undefined {
+export function parseChildSpec(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'argument' | 'restart'> | undefined {
   if (spec.kind === 'call' && calledName(spec) === 'Supervisor.child_spec' && spec.args[0]) {
-    const child = childOf(file, definitionOf(file, spec.args[0]));
-    return child && { ...child, ...restartIn(spec.args[1]) };
+    const child = parseChildSpec(file, definitionOf(file, spec.args[0]));
+    return child && { ...child, ...restartOptionOf(spec.args[1]) };
   }
   const { module, argument } = specPartsOf(spec) ?? {};
   if (!module || (spec.kind === 'call' && spec.name !== 'child_spec') || tupleItems(spec).length > 2) return undefined;
@@ -79,12 +79,12 @@ export function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module
   return {
     module,
     ...(first && { argument: first.range }),
-    ...(keywordValue(spec, 'restart') ? restartIn(spec) : { restart: 'permanent' }),
+    ...(keywordValue(spec, 'restart') ? restartOptionOf(spec) : { restart: 'permanent' }),
   };
 }
 
 /** Reads the `restart:` option of a child spec or of `use GenServer`. */
-export function restartIn(options: Expr | undefined): { readonly restart?: string } {
+export function restartOptionOf(options: Expr | undefined): { readonly restart?: string } {
   const restart = keywordValue(options, 'restart');
   return restart?.kind === 'atom' ? { restart: restart.value } : {};
 }

@@ -1,10 +1,10 @@
 /** Finds the project's real names for placeholders such as `MyApp.Repo` in troubleshooting commands. */
 import { roleOf } from '../analysis/sources/file-role';
-import { declaredKinds } from '../libraries/kinds';
+import { kindsWithDerivedPatterns } from '../libraries/kinds';
 import { placeholdersByStart, placeholdersByUse } from '../libraries/placeholders';
 import { findParts } from './parts';
 import type { ProjectFacts } from './project';
-import { type Site, startsOf, usesOf } from './sites';
+import { type Site, startSitesOfModule, usesOf } from './sites';
 
 /**
  * Maps placeholders to the project's real names. Omits a placeholder unless it has exactly one match, since a command run on the wrong
@@ -16,12 +16,12 @@ export function resolvePlaceholderNames(project: ProjectFacts): Readonly<Record<
     items.filter(({ path }) => roleOf(path) === 'production');
   const users = (modules: readonly string[]) =>
     inProduction(modules.flatMap((module) => usesOf(module, around))).map(({ within }) => within);
-  const started = (module: string) => inProduction(startsOf(module, around)).map(nameOf);
+  const started = (module: string) => inProduction(startSitesOfModule(module, around)).map(nameOf);
   const definers = (name: string, arity: number) =>
     inProduction(project.code.filesWith([name]).flatMap(({ functions }) => functions))
       .filter((one) => one.name === name && one.minArity <= arity && arity <= one.arity && !one.isPrivate)
       .map(({ module }) => module);
-  const globalNames = declaredKinds.filter(({ id }) => id === 'global-name').flatMap((kind) => findParts(kind, around));
+  const globalNames = kindsWithDerivedPatterns.filter(({ id }) => id === 'global-name').flatMap((kind) => findParts(kind, around));
   const candidates: Readonly<Record<string, readonly (string | undefined)[]>> = {
     my_app: project.releaseNames,
     ...Object.fromEntries(Object.entries(placeholdersByUse).map(([name, modules]) => [name, users(modules)])),

@@ -6,13 +6,13 @@ import { isLocalLock } from '../analysis/values/lock-arguments';
 import { callsTo, collect, type FileFacts } from '../elixir/facts';
 import { type Expr, isAtom } from '../elixir/ir';
 import { libraryFunctionOf, splitName } from '../libraries/functions';
-import { declaredKinds } from '../libraries/kinds';
+import { kindsWithDerivedPatterns } from '../libraries/kinds';
 import type { AnyCondition, Condition, DetectionPattern, PartKind } from '../libraries/part';
-import { code } from '../text/markdown';
+import { backtickedName } from '../text/markdown';
 import { contains } from '../text/positions';
-import { settingOf } from './config';
-import { isOnOneNode } from './single';
-import { constantsOf, gatherInScope, type SearchScope, type Site, type SiteArgument, siteOf, startsOf, usesOf } from './sites';
+import { effectiveSettingOf } from './config';
+import { isInSingletonWrapper } from './single';
+import { constantsOf, gatherInScope, type SearchScope, type Site, type SiteArgument, siteOf, startSitesOfModule, usesOf } from './sites';
 import { type ClusterName, clusterNameOf, nameOfStart, registerFunctions } from './usage/cluster-names';
 import { remotenessOf } from './usage/remote-targets';
 
@@ -37,7 +37,7 @@ export function findParts(kind: PartKind, around: SearchScope): readonly Part[] 
       const variant = agreed && others.length === 0 ? agreed : kind.variants?.find(({ when }) => anyConditionHolds(when, site, around));
       const usual = trace.child || trace.registry ? '{name}' : '{module}';
       const name = [trace.name ?? usual].flat().flatMap((template) => fillTemplate(template, site) ?? [])[0];
-      parts.push({ ...site, kind: variant ?? kind, trace, name: name ?? code(site.within) });
+      parts.push({ ...site, kind: variant ?? kind, trace, name: name ?? backtickedName(site.within) });
     }
   }
   return parts;
@@ -47,7 +47,7 @@ export function findParts(kind: PartKind, around: SearchScope): readonly Part[] 
 export function fillTemplate(template: string, { given, within }: Site): string | undefined {
   const pieces = template
     .split(/\{(\w+)\}/)
-    .map((piece, at) => (at % 2 === 0 ? piece : piece === 'module' ? code(within) : given[piece]?.shown));
+    .map((piece, at) => (at % 2 === 0 ? piece : piece === 'module' ? backtickedName(within) : given[piece]?.shown));
   return pieces.includes(undefined) ? undefined : pieces.join('');
 }
 
@@ -66,7 +66,7 @@ function constantsFor(condition: Condition, site: Site, { project }: SearchScope
   const { config, code, children } = project;
   if ('setting' in condition) {
     const named = config.filter(({ app, keys }) => ` ${app} ${keys.join(' ')}`.endsWith(` ${condition.setting}`));
-    const holding = named.flatMap(({ app, keys }) => settingOf(config, app, keys) ?? []);
+    const holding = named.flatMap(({ app, keys }) => effectiveSettingOf(config, app, keys) ?? []);
     return holding.length > 0 ? holding.flatMap(({ value }) => constantsOf(value)) : undefined;
   }
   if ('omits' in condition)
@@ -78,7 +78,7 @@ function constantsFor(condition: Condition, site: Site, { project }: SearchScope
   }
   if ('mentions' in condition) return code.names(condition.mentions) ? [] : undefined;
   if ('defines' in condition) return definerOf(condition.defines, code) ? [] : undefined;
-  return children.get(site.within)?.some((place) => isOnOneNode(project, place)) ? [] : undefined;
+  return children.get(site.within)?.some((place) => isInSingletonWrapper(project, place)) ? [] : undefined;
 }
 
 /** Returns the first production module that defines the function, given as `name/arity`. */
@@ -88,17 +88,17 @@ export function definerOf(defined: string, code: Code): string | undefined {
 }
 
 function sitesOf({ child, use, registry, calls = [], toOtherNode }: DetectionPattern, around: SearchScope): readonly Site[] {
-  if (child) return childrenOf(child, around);
+  if (child) return childStartSitesOf(child, around);
   if (use) return usesOf(use, around);
-  if (registry) return namesOf(registry, around);
+  if (registry) return registrationSitesOf(registry, around);
   if (toOtherNode) return gatherInScope(around, [/node|Node|:["']?\w+@/, /GenServer|:gen_|send|Agent|Task/], remoteMessagesIn);
   return calls.flatMap((mfa) => callsOf(mfa, around));
 }
 
-function childrenOf(module: string, around: SearchScope): readonly Site[] {
+function childStartSitesOf(module: string, around: SearchScope): readonly Site[] {
   const children = around.project?.children.get(module) ?? [];
   const isChild = (start: Site) => children.some(({ path, range }) => start.path === path && contains(range, start.range));
-  const starts = startsOf(module, around).filter((start) => !start.mayBeData || isChild(start));
+  const starts = startSitesOfModule(module, around).filter((start) => !start.mayBeData || isChild(start));
   const bare = children.filter(({ path, range }) => !starts.some((start) => start.path === path && contains(range, start.range)));
   return [...starts, ...bare.map((place) => ({ ...place, what: module, within: module, given: {} }))];
 }
@@ -111,7 +111,7 @@ function callsOf(mfa: string, around: SearchScope) {
 }
 
 const detectedFunctions = [
-  ...new Set([...registerFunctions, ...declaredKinds.flatMap(({ found = [] }) => found.flatMap(({ calls = [] }) => calls))]),
+  ...new Set([...registerFunctions, ...kindsWithDerivedPatterns.flatMap(({ found = [] }) => found.flatMap(({ calls = [] }) => calls))]),
 ];
 
 const callSitesIn = (file: FileFacts) =>
@@ -120,9 +120,9 @@ const callSitesIn = (file: FileFacts) =>
     .map(({ module, name, callee, args }) => ({ ...siteOf(file, `${module}.${name}`, callee, args), arity: args.length }));
 
 /** Returns the sites that register a name in `registry`, through a start option or a register call. */
-function namesOf(registry: string, around: SearchScope): readonly Site[] {
+function registrationSitesOf(registry: string, around: SearchScope): readonly Site[] {
   const calls = registerFunctions.filter((full) => splitName(full).module === registry).flatMap((full) => callsOf(full, around));
-  const started = gatherInScope(around, nameSegmentsOf(registry), givenNamesIn).filter(({ what }) => what === registry);
+  const started = gatherInScope(around, nameSegmentsOf(registry), clusterNameSitesIn).filter(({ what }) => what === registry);
   const named = (site: Site, name: SiteArgument | undefined) => (name ? { ...site, given: { ...site.given, name } } : []);
   return [
     ...started.flatMap((site) => named(site, site.given[0])),
@@ -133,7 +133,7 @@ function namesOf(registry: string, around: SearchScope): readonly Site[] {
   ];
 }
 
-const givenNamesIn = (file: FileFacts): readonly Site[] =>
+const clusterNameSitesIn = (file: FileFacts): readonly Site[] =>
   collect(file.exprs, (e) => nameGivenBy(file, e) ?? []).map(({ registry, at, term }) => siteOf(file, registry, at.range, [term]));
 
 /** Returns the cluster-wide name given by a `name:` option, by `Keyword.put(options, :name, …)`, or to `:gen_server.start_link/4`. */

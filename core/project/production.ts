@@ -14,7 +14,7 @@ import { calledName, children } from '../elixir/ir';
 import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
 import { knownBehaviours } from '../libraries/functions';
 import { contains, type Place } from '../text/positions';
-import { branchTestAt, type Comparison, evaluateBranchTest, isEnvironment, type Setting, testsOfFunction } from './branch-tests';
+import { type Comparison, evaluateBranchTest, isEnvironment, type Setting, testsOfFunction, testToReachChild } from './branch-tests';
 import { childrenIn } from './children';
 import { findProductionExclusion } from './compiled-paths';
 import { isUnconditional } from './config';
@@ -56,7 +56,9 @@ function findExcludingBranch(code: Code, project: ProjectFacts | undefined, plac
   const branchAt = (site: Site) => ('supervisor' in site ? devOnlyBranchOfChild : devOnlyBranchAround)(code, project, site);
   // Follow callers into other files only if a file that mentions the module has a dev-only branch, or some child is dev-only.
   const isSwitched = (module: string): boolean =>
-    code.gather([lastPart(module), readsEnvironment], branchesIn).some((branch) => isDevOnlyBranch(code, project, branch)) ||
+    code
+      .gather([lastPart(module), environmentReadPattern], configDependentBranchesIn)
+      .some((branch) => isDevOnlyBranch(code, project, branch)) ||
     (project !== undefined && hasDevOnlyChild(project));
   const callers = ({ function: callee, supervisor }: Site): readonly Site[] => {
     if (callee?.isPrivate) return callee.name === '' ? [] : callersOfFunction(code, callee).map(siteOf);
@@ -116,14 +118,14 @@ const childUsePathsIn = (file: FileFacts) =>
   );
 
 const devOnlyBranchAround = (code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined =>
-  code.gatherIn(path, branchesIn).find((branch) => contains(branch.range, range) && isDevOnlyBranch(code, project, branch));
+  code.gatherIn(path, configDependentBranchesIn).find((branch) => contains(branch.range, range) && isDevOnlyBranch(code, project, branch));
 
-const readsEnvironment = /Mix\.env|MIX_ENV|_env\b/;
+const environmentReadPattern = /Mix\.env|MIX_ENV|_env\b/;
 
 /** Returns the branches and function clauses whose condition depends on the Mix environment or a setting. */
-function branchesIn(file: FileFacts) {
-  if (!readsEnvironment.test(file.text)) return [];
-  const branches = collect(file.exprs, (e) => children(e).map((child) => [child, branchTestAt(file, e, child)] as const));
+function configDependentBranchesIn(file: FileFacts) {
+  if (!environmentReadPattern.test(file.text)) return [];
+  const branches = collect(file.exprs, (e) => children(e).map((child) => [child, testToReachChild(file, e, child)] as const));
   const clauses = functionsIn(file).flatMap((def) => [...testsOfFunction(file, def)]);
   return [...branches, ...clauses].flatMap(([{ range }, test]) => (test ? { path: file.path, range, test } : []));
 }
@@ -132,12 +134,16 @@ function branchesIn(file: FileFacts) {
  * Whether the branch is off in production but may run in dev or test. A branch that is off everywhere may be a feature that is not enabled
  * yet.
  */
-function isDevOnlyBranch(code: Code, project: ProjectFacts | undefined, { test }: ReturnType<typeof branchesIn>[number]): boolean {
+function isDevOnlyBranch(
+  code: Code,
+  project: ProjectFacts | undefined,
+  { test }: ReturnType<typeof configDependentBranchesIn>[number],
+): boolean {
   const passesWith = (environment: string): boolean | undefined =>
     evaluateBranchTest(test, ({ subject, among }: Comparison) => {
       if (subject === 'environment') return isEnvironmentListed(environment, among);
       // A library's settings are unknown, because its users supply their own config.
-      const values = project && !project.package ? valuesOf(project.config, subject, environment) : [undefined];
+      const values = project && !project.package ? possibleSettingValues(project.config, subject, environment) : [undefined];
       const [first, ...others] = values.map((value) => (value === undefined ? undefined : among.includes(value)));
       return others.every((each) => each === first) && first !== undefined && !isPutAtRunTime(code, subject) ? first : undefined;
     });
@@ -154,20 +160,24 @@ const isPutAtRunTime = (code: Code, { keys: [key = ''] }: Setting): boolean =>
     );
 
 /** Returns the values that a setting may have in an environment. A computed value appears as undefined. */
-function valuesOf(config: readonly ConfigEntry[], { app, keys, fallback }: Setting, environment: string): readonly (string | undefined)[] {
+function possibleSettingValues(
+  config: readonly ConfigEntry[],
+  { app, keys, fallback }: Setting,
+  environment: string,
+): readonly (string | undefined)[] {
   let values = [fallback];
   for (const entry of config) {
     if (entry.app !== app || (entry.environment ?? environment) !== environment || entry.keys.some((key, at) => key !== keys[at])) continue;
     const { evaluated } = entry;
     if (entry.keys.length < keys.length && evaluated.kind === 'list' && !evaluated.open) continue;
-    const value = entry.keys.length < keys.length ? undefined : valueIn(entry, environment);
+    const value = entry.keys.length < keys.length ? undefined : entryValueInEnvironment(entry, environment);
     values = isUnconditional(entry) ? [value] : [...values, value];
   }
   return values;
 }
 
 /** Returns a config entry's value in an environment. Also evaluates `config_env()` and `config_env() == :dev`. */
-function valueIn({ value, evaluated }: ConfigEntry, environment: string): string | undefined {
+function entryValueInEnvironment({ value, evaluated }: ConfigEntry, environment: string): string | undefined {
   if (value.kind !== 'binary' || !/^[=!]=$/.test(value.operator)) return isEnvironment(evaluated) ? environment : textOf(evaluated);
   const { left, right, operator } = value;
   const isRead = left.kind === 'call' && (left.name === 'config_env' || calledName(left) === 'Mix.env');

@@ -6,7 +6,7 @@ import { reachedFrom } from '../analysis/values/data-flow';
 import type { Value } from '../analysis/values/evaluation/value';
 import type { Expr } from '../elixir/ir';
 import type { Read } from '../incremental/reads';
-import { compareVersions, readRequirements } from '../libraries/versions';
+import { compareVersions, readLockedDependencies } from '../libraries/versions';
 import type { Place, Range } from '../text/positions';
 import type { MigrationsOfDeployment } from './migrations';
 import type { TextFile } from './text-files';
@@ -163,10 +163,10 @@ export function isUnreleased(project: ProjectFacts | undefined, name: string): b
  * Whether the package is a direct or transitive dependency. `mix.lock` keeps unused entries, so an entry alone counts only if no declared
  * dependencies were found.
  */
-export function isRequired({ dependencies, deploymentFiles }: ProjectFacts, name: string): boolean {
+export function dependsOnPackage({ dependencies, deploymentFiles }: ProjectFacts, name: string): boolean {
   const declared = [...dependencies.values()].flatMap((each) => (each.place ? each.name : []));
   if (declared.length === 0 || declared.includes(name)) return dependencies.has(name);
-  const locked = new Map(deploymentFiles.flatMap(({ kind, text }) => (kind === 'lock' ? [...readRequirements(text)] : [])));
+  const locked = new Map(deploymentFiles.flatMap(({ kind, text }) => (kind === 'lock' ? [...readLockedDependencies(text)] : [])));
   return reachedFrom(declared, (each) => locked.get(each) ?? []).has(name);
 }
 

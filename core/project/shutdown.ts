@@ -1,13 +1,13 @@
 /** Finds containers whose first process is a shell that runs the BEAM as a child, and so does not forward SIGTERM to it. */
 import type { Place } from '../text/positions';
 import type { Launch } from './formation/launch';
-import { isOneOff } from './formation/problem';
+import { runsOneOffCommand } from './formation/problem';
 import { isDevOrSamplePath, isManifest } from './manifests';
 import type { OwnContainer } from './platforms/containers';
 import { nodeAtPath, textAt, textsAt } from './platforms/documents';
-import { type Argv, type CommandOverride, isStoppedByHook, overridesOf } from './platforms/lifecycle';
+import { type Argv, type CommandOverride, commandOverridesOf, isStoppedByHook } from './platforms/lifecycle';
 import { literalOf } from './platforms/values';
-import { environmentIn } from './platforms/workload';
+import { deploymentEnvironmentOfPath } from './platforms/workload';
 import type { TextFile } from './text-files';
 
 /** A start command whose SIGTERM reaches only a shell. `script` locates the script line that lacks `exec`. */
@@ -23,8 +23,8 @@ export interface LostSignal extends Place {
  */
 export function isProductionNode(container: OwnContainer): boolean {
   const { service, isSure, isBuiltHere, place, command, variables } = container;
-  if (isOneOff(container)) return false;
-  if (!service || environmentIn(place.path) !== undefined) return true;
+  if (runsOneOffCommand(container)) return false;
+  if (!service || deploymentEnvironmentOfPath(place.path) !== undefined) return true;
   const mountsSources = textsAt(service, 'volumes').some((volume) => /^\.\/?(?:lib)?:/.test(volume));
   const mixEnv = literalOf(variables.get('MIX_ENV')?.value ?? []);
   if (mixEnv === 'dev' || mountsSources || (mixEnv !== 'prod' && /\bmix\b/.test(command?.words.join(' ') ?? ''))) return false;
@@ -42,7 +42,7 @@ export function isProductionNode(container: OwnContainer): boolean {
  */
 export function lostSignals(files: readonly TextFile[], launches: readonly Launch[] = []): readonly LostSignal[] {
   const runs = launches.flatMap(({ container, image }) =>
-    (container ? overridesOf(container, files) : []).map((override) => {
+    (container ? commandOverridesOf(container, files) : []).map((override) => {
       const { lost, starts } = traceSignalDelivery(files, image, commandsOf(image, override));
       const isHeard = container !== undefined && isStoppedByHook(container);
       return { image, lost: isHeard ? undefined : lost, counts: starts || (container !== undefined && isProductionNode(container)) };
@@ -101,17 +101,17 @@ function traceSignalDelivery(
       .filter((command) => command.trim() !== '');
     const last = parts.at(-1) ?? '';
     const called = line === undefined ? words : last.trim().split(/\s+/);
-    const ends = lastLinesOf(scripts, called);
+    const ends = lastLinesOfScriptChain(scripts, called);
     const lines = [called.join(' '), ...(ends.some(runsArguments) ? [called.slice(1).join(' ')] : []), ...ends.map((end) => end.line)];
     const starts = lines.some((command) => isReleaseStart(command.replace(/\bexec\s+/, '')));
     const end = ends.find(
-      (each) => programOf(each.line) !== 'exec' && (isReleaseStart(each.line) || runsArguments(each) || each.runsScript),
+      (each) => programNameOf(each.line) !== 'exec' && (isReleaseStart(each.line) || runsArguments(each) || each.runsScript),
     );
     waiting ??= end && { ...place, script: { path: end.path, range: end.range } };
-    const shellWaits = line !== undefined && starts && programOf(last) !== 'exec' && shellStaysParent(image, words, parts.length > 1);
+    const shellWaits = line !== undefined && starts && programNameOf(last) !== 'exec' && shellStaysParent(image, words, parts.length > 1);
     const below = ends.flatMap((each) => programsNeedingExec(scripts, each));
     if (shellWaits || (starts && waiting)) {
-      const programs = [...before, ...(shellWaits ? [programIn(files, place, last)] : []), ...below];
+      const programs = [...before, ...(shellWaits ? [locateProgram(files, place, last)] : []), ...below];
       return { starts, lost: { ...place, ...waiting, ...((shellWaits || end) && place), programs } };
     }
     before.push(...below);
@@ -128,28 +128,29 @@ interface LastLine extends Place {
 }
 
 /** The last line of the script that a command runs, then of the script that this line runs, and so on. */
-function lastLinesOf(scripts: readonly TextFile[], words: readonly string[]): readonly LastLine[] {
-  const script = scripts.find(({ path }) => words.some((word) => nameOf(word.replace(/["']/g, '')) === nameOf(path)));
+function lastLinesOfScriptChain(scripts: readonly TextFile[], words: readonly string[]): readonly LastLine[] {
+  const script = scripts.find(({ path }) => words.some((word) => scriptNameOf(word.replace(/["']/g, '')) === scriptNameOf(path)));
   const end = script && lastLineOf(script);
   if (!end) return [];
   const others = scripts.filter((each) => each !== script);
-  const below = lastLinesOf(others, withoutVariables(end.line).split(/\s+/));
+  const below = lastLinesOfScriptChain(others, withoutLeadingAssignments(end.line).split(/\s+/));
   return [{ ...end, runsScript: below.length > 0 && !/[&|;]|^(?:\.|source)\s/.test(end.line) }, ...below];
 }
 
-const runsArguments = ({ line }: LastLine): boolean => /^(?:(?:gosu|su-exec)\s+\S+\s+)?"?\$\{?[@*]\}?"?\s*$/.test(withoutVariables(line));
+const runsArguments = ({ line }: LastLine): boolean =>
+  /^(?:(?:gosu|su-exec)\s+\S+\s+)?"?\$\{?[@*]\}?"?\s*$/.test(withoutLeadingAssignments(line));
 
 /**
  * Returns the program in a script's last line that needs `exec` to receive signals. Returns `[]` if none does, and `[undefined]` if adding
  * `exec` is not known to help.
  */
 function programsNeedingExec(scripts: readonly TextFile[], end: LastLine): readonly (Place | undefined)[] {
-  const command = withoutVariables(end.line).replace(/^exec\s+/, '');
+  const command = withoutLeadingAssignments(end.line).replace(/^exec\s+/, '');
   // `su` stays the parent, and kills its child two seconds after a signal.
   if (/^(?:su|runuser)\s/.test(command)) return [undefined];
-  if (programOf(end.line) === 'exec') return [];
+  if (programNameOf(end.line) === 'exec') return [];
   const isPlain = isReleaseStart(command) || runsArguments(end) || end.runsScript || /^\S+\s+(?:start|foreground)\s*$/.test(command);
-  if (isPlain) return [programIn(scripts, end, end.line)];
+  if (isPlain) return [locateProgram(scripts, end, end.line)];
   const lines = scripts.find(({ path }) => path === end.path)?.text.split('\n') ?? [];
   return /^(?:fi|esac)\b/.test(command) && lines.some((line) => /\bexec\b/.test(line.split('#')[0] ?? '')) ? [] : [undefined];
 }
@@ -157,7 +158,7 @@ function programsNeedingExec(scripts: readonly TextFile[], end: LastLine): reado
 /** The command line of `sh -c`, also with other flags: `bash -eo pipefail -c`. */
 function shellLineOf([shell = '', ...rest]: readonly string[]): string | undefined {
   const flag = rest.findIndex((word) => /^-[a-z]*c$/.test(word));
-  return /^(?:ba|da|a)?sh$/.test(nameOf(shell)) && flag >= 0 ? rest[flag + 1] : undefined;
+  return /^(?:ba|da|a)?sh$/.test(scriptNameOf(shell)) && flag >= 0 ? rest[flag + 1] : undefined;
 }
 
 /**
@@ -166,7 +167,7 @@ function shellLineOf([shell = '', ...rest]: readonly string[]): string | undefin
  */
 function shellStaysParent(image: TextFile | undefined, [shell = '']: readonly string[], isList: boolean): boolean {
   const base = image?.facts.base ?? '';
-  if (!image || !/^(?:da)?sh$/.test(nameOf(shell)) || /alpine|busybox/i.test(base)) return false;
+  if (!image || !/^(?:da)?sh$/.test(scriptNameOf(shell)) || /alpine|busybox/i.test(base)) return false;
   const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie|(?:^|library\/)(?:elixir|erlang)(?::[^$]*)?$/i.test(base);
   return isDebian || (isList && !/\balpine\b/i.test(image.text));
 }
@@ -175,21 +176,21 @@ function shellStaysParent(image: TextFile | undefined, [shell = '']: readonly st
 const isOfAnotherLanguage = (text: string): boolean =>
   /^[ \t]*FROM\s.*\b(?:node|golang|rust|ruby|python)\b/im.test(text) && !/elixir|erlang|\bmix\b|_build/i.test(text);
 
-const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1).replace(/\.eex$/, '');
+const scriptNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1).replace(/\.eex$/, '');
 
-const withoutVariables = (command: string): string => command.replace(/^\s*(?:[A-Z_][A-Z\d_]*=\S*\s+)*/, '');
+const withoutLeadingAssignments = (command: string): string => command.replace(/^\s*(?:[A-Z_][A-Z\d_]*=\S*\s+)*/, '');
 
-const programOf = (command: string): string => withoutVariables(command).split(/\s/, 1)[0] ?? '';
+const programNameOf = (command: string): string => withoutLeadingAssignments(command).split(/\s/, 1)[0] ?? '';
 
 /** Whether a command starts a release in the foreground, without `exec`. `bin/server` of `mix phx.gen.release` runs `./app start`. */
 function isReleaseStart(command: string): boolean {
   const start = /^(?:(?:\S*bin\/\S+|"?(?:\.|\$\{?\w+\}?"?)\/\w+"?)\s+(?:start|foreground)\b[^&|]*|\S*bin\/server"?\s*)$/;
-  return command.length < 2000 && start.test(withoutVariables(command));
+  return command.length < 2000 && start.test(withoutLeadingAssignments(command));
 }
 
 /** Locates the program name of `command`, by its last occurrence in the given source range. */
-function programIn(files: readonly TextFile[], { path, range }: Place, command: string): Place | undefined {
-  const [program = '', argument = ''] = withoutVariables(command).trim().split(/\s+/);
+function locateProgram(files: readonly TextFile[], { path, range }: Place, command: string): Place | undefined {
+  const [program = '', argument = ''] = withoutLeadingAssignments(command).trim().split(/\s+/);
   const written = files.find((file) => file.path === path)?.text.slice(range.start, range.end) ?? '';
   // In a JSON string, quotes are escaped.
   const spelt = [JSON.stringify(program).slice(1, -1), program].find((each) => written.includes(each)) ?? program;

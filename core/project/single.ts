@@ -6,7 +6,7 @@ import { contains } from '../text/positions';
 import type { ProjectFacts } from './project';
 
 /** Whether the child spec is nested in a singleton wrapper, such as `{Highlander, child}`. */
-export function isOnOneNode(project: ProjectFacts, { path, range }: Place): boolean {
+export function isInSingletonWrapper(project: ProjectFacts, { path, range }: Place): boolean {
   const around = singletonStarters.flatMap((name) => project.children.get(name) ?? []);
   return around.some((outer) => outer.path === path && contains(outer.range, range));
 }

@@ -1,15 +1,15 @@
 /** Finds the places where code starts or uses a module, with the arguments and options passed. */
 
-import { visibleNodesBehind } from '../analysis/nodes/visible-nodes';
+import { nodeListingCallBehind } from '../analysis/nodes/visible-nodes';
 import { type Derive, sourceOf } from '../analysis/sources/project-sources';
-import { type Find, nameSegmentsOf, type Words } from '../analysis/summaries/project-code';
-import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values/data-flow';
+import { type Find, nameSegmentsOf, type PrefilterWords } from '../analysis/summaries/project-code';
+import { branchEndsOf, definitionOf, directDefinitionsOf } from '../analysis/values/data-flow';
 import { optionsIn } from '../analysis/values/evaluation/evaluate';
 import { originsOf } from '../analysis/values/origins';
 import { collect, type FileFacts, functionClauseOf, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
 import { descendants, type Expr, isAtom, keywordValue, pairsOf, tupleItems } from '../elixir/ir';
 import { cacheStart } from '../libraries/cachex';
-import { code } from '../text/markdown';
+import { backtickedName } from '../text/markdown';
 import { isOneOf } from '../text/one-of';
 import { contains, type Place, type Range } from '../text/positions';
 import type { ProjectFacts } from './project';
@@ -18,7 +18,7 @@ import type { ProjectFacts } from './project';
  * An expression that starts a process: `{Module, options}`, `{Module, :start_link, [options]}`, or a call to `start_link`, `child_spec` or
  * `init`.
  */
-export interface Start {
+export interface ProcessStart {
   readonly module: string;
   /** `whole` is the entire tuple or call. `at` is the range of its module name or callee. */
   readonly whole: Expr;
@@ -33,9 +33,9 @@ export interface Start {
   readonly callback: string | undefined;
 }
 
-export const startsIn = onceFor((file: FileFacts): readonly Start[] =>
-  collect(file.exprs, (whole): Start[] => {
-    const start = (module: string, at: Range, args: readonly Expr[], callback?: string): Start[] =>
+export const startsIn = onceFor((file: FileFacts): readonly ProcessStart[] =>
+  collect(file.exprs, (whole): ProcessStart[] => {
+    const start = (module: string, at: Range, args: readonly Expr[], callback?: string): ProcessStart[] =>
       args[0] ? [{ module, whole, at, args, options: args[1] ?? args[0], callback }] : [];
     if (whole.kind === 'call' && whole.module !== undefined && /^(?:start_link|child_spec|init)$/.test(whole.name)) {
       const [first, second] = whole.args;
@@ -94,7 +94,7 @@ export function siteOf(file: FileFacts, what: string, range: Range, args: readon
         ...(areSeveralNodes(file, e) ? ['several nodes'] : []),
         ...optionalKeysOf(file, e),
       ],
-      visibleNodes: visibleNodesBehind(file, e)?.range,
+      visibleNodes: nodeListingCallBehind(file, e)?.range,
     };
   };
   const given = [...args.entries(), ...optionsIn(file, options)].map(([key, e]) => [key, givenOf(e)]);
@@ -103,16 +103,16 @@ export function siteOf(file: FileFacts, what: string, range: Range, args: readon
 
 /** For options chosen by a condition, returns the keys found in any branch, in the form `adapter:`. */
 function optionalKeysOf(file: FileFacts, e: Expr): readonly string[] {
-  const ends = [definitionOf(file, e), ...definitionsOf(file, definitionOf(file, e))].flatMap((each) => branchEndsOf(each) ?? []);
+  const ends = [definitionOf(file, e), ...directDefinitionsOf(file, definitionOf(file, e))].flatMap((each) => branchEndsOf(each) ?? []);
   return ends.length < 2 ? [] : ends.flatMap(pairsOf).flatMap(({ key }) => (key.kind === 'atom' ? `${key.value}:` : []));
 }
 
 function displayNameOf(file: FileFacts, e: Expr, within: string): string {
   const value = e.kind === 'attribute' ? definitionOf(file, e) : e;
-  if (value.kind === 'alias') return code(value.name);
+  if (value.kind === 'alias') return backtickedName(value.name);
   const text = textOf(file, value.range).replace(/\s+/g, ' ');
-  const short = code(text.length > 60 ? `${text.slice(0, 57)}…` : text);
-  return /@|__MODULE__|^[a-z_]\w*[?!]?$/.test(text) ? `${short} in ${code(within)}` : short;
+  const short = backtickedName(text.length > 60 ? `${text.slice(0, 57)}…` : text);
+  return /@|__MODULE__|^[a-z_]\w*[?!]?$/.test(text) ? `${short} in ${backtickedName(within)}` : short;
 }
 
 /**
@@ -149,7 +149,7 @@ export interface StartSite extends Site {
   readonly source?: 'literal' | 'argument' | undefined;
 }
 
-export function startSiteOf(file: FileFacts, { module, whole, at, args, options, callback }: Start): StartSite {
+export function startSiteOf(file: FileFacts, { module, whole, at, args, options, callback }: ProcessStart): StartSite {
   const list = definitionOf(file, options);
   const isWritten = list.kind === 'list' && !list.tail && list.items.every((item) => item.kind === 'pair' && item.key.kind === 'atom');
   const mayBeData = whole.kind === 'tuple' && whole.items.length === 2 && isOneOf(list.kind, 'atom', 'variable');
@@ -189,7 +189,7 @@ export const usesOf = (module: string, around: SearchScope): readonly Site[] =>
  * Returns the places that start the module. Each callback module that `use`s it counts once, with its own options overridden by those
  * passed when it is started.
  */
-export function startsOf(module: string, around: SearchScope): readonly StartSite[] {
+export function startSitesOfModule(module: string, around: SearchScope): readonly StartSite[] {
   const written = (of: string) => gatherInScope(around, nameSegmentsOf(of), startSitesIn).filter(({ what }) => what === of);
   const [starts, users] = [written(module), usesOf(module, around)];
   const merged = users.map((user): StartSite => {
@@ -212,7 +212,11 @@ export interface SearchScope {
 }
 
 /** Like `code.gather`, but uses the current `file` instead of the project's possibly stale copy. */
-export function gatherInScope<Item extends Place>({ project, file }: SearchScope, words: Words, find: Find<Item>): readonly Item[] {
+export function gatherInScope<Item extends Place>(
+  { project, file }: SearchScope,
+  words: PrefilterWords,
+  find: Find<Item>,
+): readonly Item[] {
   const others = project?.code.gather(words, find).filter(({ path }) => path !== file?.path) ?? [];
   if (!file) return others;
   // Bypass the source's cache if `file` is a copy with wrapper calls expanded, which can have more matches.

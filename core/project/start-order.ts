@@ -1,8 +1,8 @@
 /** Computes the order in which a supervisor starts its children, following `++`, conditions and helpers in the same file. */
 
 import type { Code } from '../analysis/summaries/project-code';
-import { parameterOf } from '../analysis/values/bindings';
-import { branchEndsOf, clausesCalledBy, definitionOf, definitionsOf } from '../analysis/values/data-flow';
+import { parameterIndexOf } from '../analysis/values/bindings';
+import { branchEndsOf, clausesCalledBy, definitionOf, directDefinitionsOf } from '../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../analysis/values/evaluation/evaluate';
 import { collect, type FileFacts, fullNameOf, functionsIn, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, calledName, descendants, type Expr, keywordValue, stringValue, tupleItems } from '../elixir/ir';
@@ -25,7 +25,7 @@ export interface ChildList extends StartOrder {
 
 export const childListsIn = onceFor((file: FileFacts): readonly ChildList[] =>
   collect(childListFunctions, (name) => file.calls.get(name) ?? []).flatMap(({ args: [root] }) =>
-    root ? { root, ...orderOf(file, root) } : [],
+    root ? { root, ...childOrderOf(file, root) } : [],
   ),
 );
 
@@ -40,32 +40,32 @@ interface Frame {
 const emptyOrder: StartOrder = { later: new Map(), optional: new Set() };
 
 /** Returns the start order of a child list expression in production. */
-export function orderOf(file: FileFacts, e: Expr, frame: Frame = { depth: 0, known: new Map() }): StartOrder {
+export function childOrderOf(file: FileFacts, e: Expr, frame: Frame = { depth: 0, known: new Map() }): StartOrder {
   const known = frame.known.get(e);
   if (known) return known;
   countSteps();
   frame.known.set(e, emptyOrder);
-  const order = environmentsAt(file, e) & environmentBit('prod') ? findOrder(file, e, frame) : emptyOrder;
+  const order = environmentsAt(file, e) & environmentBit('prod') ? computeChildOrder(file, e, frame) : emptyOrder;
   frame.known.set(e, order);
   return order;
 }
 
-function findOrder(file: FileFacts, e: Expr, frame: Frame): StartOrder {
-  const of = (part: Expr): StartOrder => orderOf(file, part, frame);
+function computeChildOrder(file: FileFacts, e: Expr, frame: Frame): StartOrder {
+  const of = (part: Expr): StartOrder => childOrderOf(file, part, frame);
   const ends = branchEndsOf(e);
-  if (ends) return oneOf([...ends.map(of), ...(e.kind === 'if' && !e.alternative ? [emptyOrder] : [])]);
+  if (ends) return mergeBranchOrders([...ends.map(of), ...(e.kind === 'if' && !e.alternative ? [emptyOrder] : [])]);
   switch (e.kind) {
     case 'list':
       return concatOrders([...e.items, ...(e.tail ? [e.tail] : [])].map(of));
     case 'binary':
       if (e.operator === '++') return concatOrders([of(e.left), of(e.right)]);
-      return e.operator === '--' ? of(e.left) : oneOf([/^(?:&&|and)$/.test(e.operator) ? emptyOrder : of(e.left), of(e.right)]);
+      return e.operator === '--' ? of(e.left) : mergeBranchOrders([/^(?:&&|and)$/.test(e.operator) ? emptyOrder : of(e.left), of(e.right)]);
     case 'for':
-      return oneOf([of(e.body), emptyOrder]);
+      return mergeBranchOrders([of(e.body), emptyOrder]);
     case 'variable':
     case 'attribute': {
-      const given = frame.call?.args[parameterOf(file, e) ?? -1];
-      return given && frame.outer ? orderOf(file, given, frame.outer) : oneOf(definitionsOf(file, e).map(of));
+      const given = frame.call?.args[parameterIndexOf(file, e) ?? -1];
+      return given && frame.outer ? childOrderOf(file, given, frame.outer) : mergeBranchOrders(directDefinitionsOf(file, e).map(of));
     }
     case 'call':
       return orderOfCall(file, e, frame);
@@ -79,14 +79,16 @@ function findOrder(file: FileFacts, e: Expr, frame: Frame): StartOrder {
 }
 
 function orderOfCall(file: FileFacts, call: Call, frame: Frame): StartOrder {
-  const args = (): StartOrder[] => call.args.map((arg) => orderOf(file, arg, frame));
+  const args = (): StartOrder[] => call.args.map((arg) => childOrderOf(file, arg, frame));
   const clauses = clausesCalledBy(file, call);
   if (clauses.length > 0) {
     if (frame.depth > 5) return emptyOrder;
     const inner: Frame = { call, outer: frame, depth: frame.depth + 1, known: new Map() };
     const isForTrial = (pattern: Expr): boolean =>
       /^(?:test|dev)$/.test((pattern.kind === 'atom' ? pattern.value : stringValue(pattern)) ?? '');
-    return oneOf(clauses.filter(({ patterns }) => !patterns.some(isForTrial)).map(({ body }) => orderOf(file, body, inner)));
+    return mergeBranchOrders(
+      clauses.filter(({ patterns }) => !patterns.some(isForTrial)).map(({ body }) => childOrderOf(file, body, inner)),
+    );
   }
   const name = calledName(call);
   if (/^(?:Enum\.concat|Kernel\.\+\+)$/.test(name)) return concatOrders(args());
@@ -108,7 +110,8 @@ function mergeOrders(orders: readonly StartOrder[], areInTurn: boolean): StartOr
 }
 
 const concatOrders = (orders: readonly StartOrder[]): StartOrder => mergeOrders(orders, true);
-const oneOf = (orders: readonly StartOrder[]): StartOrder => (orders.length === 1 ? (orders[0] ?? emptyOrder) : mergeOrders(orders, false));
+const mergeBranchOrders = (orders: readonly StartOrder[]): StartOrder =>
+  orders.length === 1 ? (orders[0] ?? emptyOrder) : mergeOrders(orders, false);
 
 /** A child specification as plain data. */
 export interface Spec {
@@ -123,7 +126,7 @@ export interface Spec {
 }
 
 export function specOf(file: FileFacts, e: Expr): Spec {
-  const [module, argument] = partsOf(file, e);
+  const [module, argument] = specModuleAndArgument(file, e);
   const first = argument?.kind === 'list' ? argument.items[0] : argument;
   const options = optionsIn(file, first?.kind === 'list' ? first : argument);
   const mentions = [...descendants(e)].flatMap((each) =>
@@ -134,14 +137,14 @@ export function specOf(file: FileFacts, e: Expr): Spec {
   return { module, name, plug: constantOf(file, tupleItems(plug)[0] ?? plug), mentions };
 }
 
-function partsOf(file: FileFacts, e: Expr): readonly [module: string, argument?: Expr | undefined] {
+function specModuleAndArgument(file: FileFacts, e: Expr): readonly [module: string, argument?: Expr | undefined] {
   if (e.kind === 'alias') return [e.name];
   if (e.kind === 'call') {
     const [first, second] = e.args;
     if (e.name === 'child_spec' && e.module !== 'Supervisor') return [e.module ?? '', first];
     if (!first || !/^(?:child_spec|worker|supervisor)$/.test(e.name)) return [calledName(e)];
     const inner = definitionOf(file, first);
-    return inner === e ? [''] : e.name === 'child_spec' ? partsOf(file, inner) : [constantOf(file, inner) ?? '', second];
+    return inner === e ? [''] : e.name === 'child_spec' ? specModuleAndArgument(file, inner) : [constantOf(file, inner) ?? '', second];
   }
   const [module, ...rest] = tupleItems(e.kind === 'map' ? keywordValue(e, 'start') : e);
   return [constantOf(file, module) ?? '', rest.at(-1)];
@@ -157,10 +160,13 @@ export function withDescendants(code: Code, spec: Spec, depth = 3): readonly Spe
   return [spec, ...below.flatMap(({ by, child }) => (by === spec.module ? withDescendants(code, child, depth - 1) : []))];
 }
 
-const specsOf = (file: FileFacts, by: string | undefined, { later }: StartOrder) =>
+const specsInOrder = (file: FileFacts, by: string | undefined, { later }: StartOrder) =>
   [...later.keys()].map((e) => ({ by, child: specOf(file, e) }));
 
-const supervisedSpecsIn = (file: FileFacts) => childListsIn(file).flatMap((list) => specsOf(file, moduleOf(file, list.root)?.name, list));
+const supervisedSpecsIn = (file: FileFacts) =>
+  childListsIn(file).flatMap((list) => specsInOrder(file, moduleOf(file, list.root)?.name, list));
 
 const returnedSpecsIn = (file: FileFacts) =>
-  functionsIn(file).flatMap((def) => def.clauses.flatMap(({ clause }) => specsOf(file, fullNameOf(def), orderOf(file, clause.body))));
+  functionsIn(file).flatMap((def) =>
+    def.clauses.flatMap(({ clause }) => specsInOrder(file, fullNameOf(def), childOrderOf(file, clause.body))),
+  );

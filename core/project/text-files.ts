@@ -35,7 +35,7 @@ export function textFileOf(path: string, written: string, recorder?: Recorder): 
 
 const emptyFacts: TextFacts = { settings: [], workloads: [], versions: [], commands: [] };
 
-const readers: Readonly<Partial<Record<ManifestKind, (text: string, path: string) => Partial<TextFacts>>>> = {
+const readersByKind: Readonly<Partial<Record<ManifestKind, (text: string, path: string) => Partial<TextFacts>>>> = {
   image: readDockerfile,
   fly: readFly,
   yaml: readYaml,
@@ -48,16 +48,16 @@ const readers: Readonly<Partial<Record<ManifestKind, (text: string, path: string
 };
 
 /** Parsed facts, keyed by file content. The project is rebuilt after every edit, and reparsing would dominate that time. */
-const cache = new Map<string, { readonly kind: ManifestKind; readonly facts: TextFacts }>();
+const factsByText = new Map<string, { readonly kind: ManifestKind; readonly facts: TextFacts }>();
 const cacheLimit = 1000;
 
 function cachedFacts(kind: ManifestKind, text: string, path: string): TextFacts {
-  const read = readers[kind];
+  const read = readersByKind[kind];
   if (!read) return emptyFacts;
-  const known = cache.get(text);
+  const known = factsByText.get(text);
   if (known?.kind === kind) return known.facts;
   const facts = { ...emptyFacts, ...read(text, path) };
-  if (cache.size >= cacheLimit) cache.clear();
-  cache.set(text, { kind, facts });
+  if (factsByText.size >= cacheLimit) factsByText.clear();
+  factsByText.set(text, { kind, facts });
   return facts;
 }

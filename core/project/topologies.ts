@@ -3,7 +3,7 @@
 import { roleOf } from '../analysis/sources/file-role';
 import { clausesOf } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
-import { entriesOf, type ListValue, optionsOf, textOf, type Value, variableReadBy } from '../analysis/values/evaluation/value';
+import { alternativesOf, entriesOf, envVariableReadBy, type ListValue, textOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, collect, enclosing, type FileFacts, functionsIn, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
 import { type Call, conditionOf, descendants, type Expr, isAlias, isAtom, type Pair, tupleItems } from '../elixir/ir';
 import * as libcluster from '../libraries/libcluster';
@@ -11,8 +11,15 @@ import { nearest } from '../text/nearest';
 import { isOneOf } from '../text/one-of';
 import { contains, type Place, type Range } from '../text/positions';
 import { configIn, isUnconditional } from './config';
-import { type Environments, environmentBit, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
-import { environmentIn } from './platforms/workload';
+import {
+  type Environments,
+  environmentBit,
+  environmentsAt,
+  environmentsOfPath,
+  everyEnvironment,
+  singleEnvironmentOf,
+} from './environment';
+import { deploymentEnvironmentOfPath } from './platforms/workload';
 import { type Environment, isDependencyOlderThan, type ProjectFacts } from './project';
 
 /** A topology as it is written: `name: [strategy: Module, config: [...]]`. */
@@ -81,8 +88,9 @@ export function startsNoTopology(project: ProjectFacts): boolean {
  * Whether the file's topologies are never started, so that editing them has no effect. A file named after an environment is assumed to be
  * imported.
  */
-export const isNeverRun = ({ path }: FileFacts, project: ProjectFacts | undefined): boolean =>
-  project !== undefined && (startsNoTopology(project) || (environmentIn(path) === undefined && isTopologyFileUnused(path, false, project)));
+export const areTopologiesNeverStarted = ({ path }: FileFacts, project: ProjectFacts | undefined): boolean =>
+  project !== undefined &&
+  (startsNoTopology(project) || (deploymentEnvironmentOfPath(path) === undefined && isTopologyFileUnused(path, false, project)));
 
 /** Whether the topology is in `config :libcluster`. */
 export const isInLibclusterConfig = (file: FileFacts, { options }: TopologyExpr): boolean =>
@@ -113,7 +121,7 @@ export function isStrategyReplaced(config: ProjectFacts['config'], { path, range
 /** Whether an enclosing condition reads an environment variable. Whoever sets that variable presumably sets the node names too. */
 export function isGatedByEnvVariable(file: FileFacts, { options }: Pick<TopologyExpr, 'options'>): boolean {
   const parts = [...ancestorsOf(file, options)].flatMap((e) => conditionOf(e) ?? []).flatMap((condition) => [...descendants(condition)]);
-  return parts.some((e) => (e.kind === 'variable' || e.kind === 'call') && variableReadBy(evaluate(file, e)) !== undefined);
+  return parts.some((e) => (e.kind === 'variable' || e.kind === 'call') && envVariableReadBy(evaluate(file, e)) !== undefined);
 }
 
 interface Collector {
@@ -170,10 +178,10 @@ function collectByStrategy(to: Collector): void {
     const strategy = e.items.find((item): item is Pair => item.kind === 'pair' && isAtom(item.key, 'strategy'));
     if (!strategy || to.topologies.has(e.id) || known.has(strategy)) continue;
     const value = evaluate(to.file, strategy.value);
-    if (!optionsOf(value).some((v) => v.kind === 'module' && libcluster.isStrategy(v.name))) continue;
+    if (!alternativesOf(value).some((v) => v.kind === 'module' && libcluster.isStrategy(v.name))) continue;
     if (!e.items.every(isOption)) continue;
     const options = evaluate(to.file, e);
-    if (options.kind === 'list') addTopology(to, nameFor(to.file, e), options, everyEnvironment);
+    if (options.kind === 'list') addTopology(to, topologyNameOf(to.file, e), options, everyEnvironment);
   }
 }
 
@@ -189,34 +197,35 @@ function isOption(item: Expr): boolean {
   return libcluster.topologyKeys.includes(key) || configKeys.has(key) || nearest(key, libcluster.topologyKeys) !== undefined;
 }
 
-interface Name {
+interface TopologyName {
   readonly name: string;
   readonly nameRange?: Range;
   readonly range: Range;
 }
 
 /** Returns the name of a topology's option list: from `name: [...]`, `{:name, [...]}`, a `put` call, or the variable that holds it. */
-function nameFor(file: FileFacts, options: Expr): Name {
+function topologyNameOf(file: FileFacts, options: Expr): TopologyName {
   const parent = parentOf(file, options);
-  if (parent?.kind === 'pair' && parent.value === options) return namedBy(parent.key, parent.range, options);
-  if (parent?.kind === 'tuple' && parent.items.length === 2 && parent.items[0]) return namedBy(parent.items[0], parent.range, options);
+  if (parent?.kind === 'pair' && parent.value === options) return topologyNameFromKey(parent.key, parent.range, options);
+  if (parent?.kind === 'tuple' && parent.items.length === 2 && parent.items[0])
+    return topologyNameFromKey(parent.items[0], parent.range, options);
   if (parent?.kind === 'match' && parent.pattern.kind === 'variable') return { name: parent.pattern.name, range: options.range };
   if (parent?.kind === 'call' && parent.name === 'put' && parent.args[2] === options && parent.args[1]) {
-    return namedBy(parent.args[1], parent.range, options);
+    return topologyNameFromKey(parent.args[1], parent.range, options);
   }
   return { name: '', range: options.range };
 }
 
-function namedBy(key: Expr, range: Range, options: Expr): Name {
+function topologyNameFromKey(key: Expr, range: Range, options: Expr): TopologyName {
   if (key.kind === 'atom' || key.kind === 'alias') return { name: key.kind === 'atom' ? key.value : key.name, nameRange: key.range, range };
   return { name: '', range: options.range };
 }
 
 /** Adds each entry of a topology list. `reached` is the environments that use the list. With `unsure`, skips entries without a strategy. */
 function addTopologies(to: Collector, topologies: Value, reached: Environments, unsure: boolean): void {
-  for (const option of optionsOf(topologies)) {
+  for (const option of alternativesOf(topologies)) {
     for (const entry of entriesOf(option) ?? []) {
-      for (const options of optionsOf(entry.value)) {
+      for (const options of alternativesOf(entry.value)) {
         if (options.kind !== 'list' || !entriesOf(options)) continue;
         if (unsure && !options.items.some((item) => isStrategyEntry(item))) continue;
         const branches = branchesOf(to.file, options);
@@ -249,7 +258,7 @@ function isStrategyEntry(item: Value): boolean {
   return key?.kind === 'atom' && key.value === 'strategy' && value?.kind === 'module';
 }
 
-function addTopology(to: Collector, name: Name, options: ListValue, reached: Environments): void {
+function addTopology(to: Collector, name: TopologyName, options: ListValue, reached: Environments): void {
   const id = options.expr.id;
   if (to.topologies.has(id)) return;
   const pairs = options.items.flatMap((item) => (item.expr.kind === 'pair' ? [item.expr] : []));
@@ -257,7 +266,7 @@ function addTopology(to: Collector, name: Name, options: ListValue, reached: Env
   const strategy = pairOf('strategy');
   const module = strategy && evaluate(to.file, strategy.value);
   const inside = environmentsAt(to.file, options.expr) & reached & to.named;
-  const environment = environmentOf(inside || to.named);
+  const environment = singleEnvironmentOf(inside || to.named);
 
   to.topologies.set(id, {
     ...name,
@@ -283,7 +292,10 @@ export function hostsOf(file: FileFacts, topology: TopologyExpr): { readonly nod
 }
 
 /** Returns the nodes of a literal `:ra` member list among the call's arguments: `[{:kv, :"a@host"}, …]`. */
-export function membersOf(file: FileFacts, call: Call): { readonly nodes: readonly string[]; readonly range: Range } | undefined {
+export function literalRaftMembersOf(
+  file: FileFacts,
+  call: Call,
+): { readonly nodes: readonly string[]; readonly range: Range } | undefined {
   for (const argument of call.args) {
     const list = evaluate(file, argument);
     if (list.kind !== 'list' || list.open || list.items.length === 0) continue;
@@ -306,7 +318,7 @@ function nodeOf(file: FileFacts, value: Value): string | undefined {
  * Returns, for each child spec of libcluster's supervisor in the file, whether it is directly in a list and outside any `if`, `case` or
  * `cond`.
  */
-export const discoveryStartsIn = (file: FileFacts): readonly boolean[] =>
+export const unconditionalStartFlagsIn = (file: FileFacts): readonly boolean[] =>
   collect(file.exprs, (e) => {
     if (!isAlias(tupleItems(e)[0], libcluster.supervisor)) return [];
     return parentOf(file, e)?.kind === 'list' && !enclosing(file, e, 'if', 'case', 'cond');

@@ -3,10 +3,18 @@
 import type { Evidence } from '../text/race-evidence';
 import { joinWithAnd, lowercaseFirst } from '../text/words';
 import type { CandidateKind } from './candidate';
-import { allStaleReads, duplicateInsertsOf, insertsChildBeforeRead, isWrite, keyConditionsOf, lockTargetsOf, noTable } from './conflicts';
+import {
+  advisoryLockTarget,
+  allStaleReads,
+  duplicateInsertsOf,
+  insertsChildBeforeRead,
+  isWrite,
+  keyConditionsOf,
+  lockTargetsOf,
+} from './conflicts';
 import { decidingCallerOf } from './deciding-caller';
 import { functionLabelOf } from './row-lock';
-import type { Scene } from './scene';
+import type { RaceProject } from './scene';
 
 const quotedList = (names: readonly string[]): string => joinWithAnd([...new Set(names)].map((name) => `\`${name}\``));
 
@@ -29,7 +37,7 @@ export function raceAdviceOf(evidence: Evidence | undefined, ruledOut: readonly 
   const [table] = stale.read.tables;
   const where = new Set(evidence.calls.map(({ name }) => name)).size > 1 ? ', in both functions' : '';
   if (evidence.isSqlite) return `Read \`${table}\` and write in one transaction with \`mode: :immediate\`${where}.`;
-  if (target === undefined || target === noTable) {
+  if (target === undefined || target === advisoryLockTarget) {
     const { references = {}, twins } = evidence.tables[table ?? ''] ?? {};
     const parent = Object.entries(references).find(([column]) => twins?.columns.includes(column))?.[1];
     const advisory = 'an advisory lock on the values that it compares';
@@ -50,7 +58,7 @@ function crashAdviceOf({ calls }: Evidence): string {
 }
 
 /** Returns advice if the fix belongs in a caller rather than in the raced functions. Otherwise undefined. */
-export function adviceForCaller(scene: Scene, failures: readonly Evidence[]): string | undefined {
+export function adviceForCaller(scene: RaceProject, failures: readonly Evidence[]): string | undefined {
   const caller = decidingCallerOf(scene, failures);
   return (
     caller &&

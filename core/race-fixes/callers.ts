@@ -7,10 +7,10 @@ import type { FileFacts, FunctionDef } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { type ExprInFile, referencesTo } from '../rules/race/analysis/row-history';
 import { isTransactionHelper } from './effects';
-import { fileAt, type Scene } from './scene';
+import { fileAt, type RaceProject } from './scene';
 
 /** Returns the calls and captures of a function, each with its file as returned by `fileAt`. */
-export const callsOf = (scene: Scene, home: FileFacts, def: FunctionDef): readonly ExprInFile[] =>
+export const callSitesOfFunction = (scene: RaceProject, home: FileFacts, def: FunctionDef): readonly ExprInFile[] =>
   referencesTo(scene.project.code, home, def).map(([e, found]) => {
     const file = fileAt(scene, found.path) ?? found;
     return [file.byId[e.id] ?? e, file];
@@ -23,7 +23,7 @@ const isTransactionName = (name: string): boolean =>
  * Whether the function that contains `e` has several callers, and each updates a row afterwards. A lock in that function then protects all
  * of them, and delays no read-only caller.
  */
-export function servesOnlyWriters({ project: { code } }: Scene, file: FileFacts, e: Expr): boolean {
+export function hasOnlyUpdatingCallers({ project: { code } }: RaceProject, file: FileFacts, e: Expr): boolean {
   const own = summaryAround(file, e);
   const sites = own ? callersOfFunction(code, own) : [];
   const updatesLater = (site: (typeof sites)[number]) =>
@@ -32,7 +32,7 @@ export function servesOnlyWriters({ project: { code } }: Scene, file: FileFacts,
 }
 
 /** Whether code may run in the transaction of a caller, which a nested rollback would abort. */
-export function mayRunInTransaction({ project: { code } }: Scene, file: FileFacts, e: Expr): boolean {
+export function mayRunInTransaction({ project: { code } }: RaceProject, file: FileFacts, e: Expr): boolean {
   const isWrapper = (name: string) => code.functionsNamed(name).some(({ steps }) => steps.some(({ calls }) => isTransactionName(calls)));
   const own = summaryAround(file, e);
   const ways = sitesLeadingTo(own ? callersOfFunction(code, own) : [], {

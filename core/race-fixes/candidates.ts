@@ -5,27 +5,27 @@ import { overlaps } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { lowercaseFirst } from '../text/words';
 import type { Candidate } from './candidate';
-import { conditionalUpdates } from './conditional-update';
-import { costs, type Draft, distinctBy, type FileEdit } from './draft';
-import { oneTransaction } from './one-transaction';
-import { reloadCaveat, rowLocks } from './row-lock';
-import type { Scene } from './scene';
+import { conditionalUpdateDrafts } from './conditional-update';
+import { type Draft, distinctBy, draftCosts, type FileEdit } from './draft';
+import { singleTransactionDrafts } from './one-transaction';
+import { reloadCaveat, rowLockDrafts } from './row-lock';
+import type { RaceProject } from './scene';
 import { editedFilesOf } from './suggested';
-import { uniqueIndexes } from './unique-index';
+import { uniqueIndexDrafts } from './unique-index';
 
 /** Each candidate costs the lab one compilation and one race. */
 const maxCandidates = 4;
 
 /** Returns the candidates that pass the gate, in the order to try them. `failures` must start with the worst. */
 export function candidatesOf(
-  scene: Scene,
+  scene: RaceProject,
   failures: readonly Evidence[],
   context: SuggestionContext,
   onRefusal?: (refusal: Refusal) => void,
 ): readonly Candidate[] {
   const [worst] = failures;
   const races = failures.filter(({ isCrash }) => !isCrash);
-  const drafts = worst?.isCrash ? oneTransaction(scene, worst) : draftsFor(scene, races);
+  const drafts = worst?.isCrash ? singleTransactionDrafts(scene, worst) : draftsFor(scene, races);
   const candidates = new Map<string, Candidate>();
   for (const draft of [...drafts].sort((x, y) => x.cost - y.cost)) {
     const key = JSON.stringify(distinctEdits(draft.edits));
@@ -41,8 +41,8 @@ export function candidatesOf(
  * Returns all drafts for the races. A conditional update protects only one row, so each is also combined with a row lock on another table
  * that the calls change, if there is one.
  */
-function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
-  const [locks, conditionals] = [rowLocks(scene, races), conditionalUpdates(scene, races)];
+function draftsFor(scene: RaceProject, races: readonly Evidence[]): readonly Draft[] {
+  const [locks, conditionals] = [rowLockDrafts(scene, races), conditionalUpdateDrafts(scene, races)];
   const both = conditionals.flatMap((first) =>
     locks
       .filter(
@@ -57,10 +57,10 @@ function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
         title: `${first.title}, and ${lowercaseFirst(lock.title)}`,
         caveats: [...first.caveats, ...lock.caveats],
         edits: [...first.edits, ...lock.edits],
-        cost: first.cost + costs.lock,
+        cost: first.cost + draftCosts.lock,
       })),
   );
-  return [...uniqueIndexes(scene, races), ...locks, ...conditionals, ...both];
+  return [...uniqueIndexDrafts(scene, races), ...locks, ...conditionals, ...both];
 }
 
 /** Removes duplicate edits: two functions of a module may need the same directive or private function. */

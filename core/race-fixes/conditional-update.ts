@@ -5,20 +5,20 @@
 import { definitionOf } from '../analysis/values/data-flow';
 import { codeOf, elixir, spliceArguments } from '../lint/edits/code';
 import { wrapArgumentInCall } from '../lint/edits/pipes';
-import { isSetInMemory } from '../rules/race/analysis/row-history';
+import { maySetFieldInMemory } from '../rules/race/analysis/row-history';
 import type { Evidence, ObservedStep } from '../text/race-evidence';
 import { joinWithAnd } from '../text/words';
-import { callsOf } from './callers';
+import { callSitesOfFunction } from './callers';
 import { allStaleReads, isRead, stepsAfter } from './conflicts';
-import { costs, type Draft, distinctBy, editsIn, ensurePrivateFunction } from './draft';
+import { type Draft, distinctBy, draftCosts, ensurePrivateFunction, toFileEdits } from './draft';
 import { callersHandleChangesetError } from './new-answer';
 import { functionLabelOf } from './row-lock';
 import { columnAccessesOf, type Trace, traceOf } from './rows';
-import { isEcto2, type Scene } from './scene';
-import { type Write, withOptions, writeOf } from './writes';
+import { isEcto2, type RaceProject } from './scene';
+import { type ChangesetWrite, withOptions, writeOf } from './writes';
 
 interface ConditionalUpdate {
-  readonly write: Write;
+  readonly write: ChangesetWrite;
   readonly table: string;
   readonly column: string;
   /**
@@ -27,9 +27,9 @@ interface ConditionalUpdate {
   readonly equalsLock: boolean;
 }
 
-export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
+export function conditionalUpdateDrafts(scene: RaceProject, failures: readonly Evidence[]): readonly Draft[] {
   if (isEcto2(scene)) return [];
-  const found = failures.map((evidence) => conditionalsFor(scene, evidence));
+  const found = failures.map((evidence) => conditionalUpdatesForFailure(scene, evidence));
   const all = distinctBy(found.flat(), ({ write }) => write.call);
   const edits = all.map(editsOf);
   if (found.some(({ length }) => length === 0) || edits.includes(undefined)) return [];
@@ -44,26 +44,26 @@ export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]):
       ],
       tables: all.map(({ table }) => table),
       edits: edits.flatMap((each) => each ?? []),
-      cost: found.flat().every(({ equalsLock }) => equalsLock) ? costs.lockFree : costs.conditional,
+      cost: found.flat().every(({ equalsLock }) => equalsLock) ? draftCosts.lockFree : draftCosts.conditional,
     },
   ];
 }
 
 /** Finds the first table for which every call that reads and then updates it can use a conditional update. Returns those updates. */
-function conditionalsFor(scene: Scene, evidence: Evidence): readonly ConditionalUpdate[] {
+function conditionalUpdatesForFailure(scene: RaceProject, evidence: Evidence): readonly ConditionalUpdate[] {
   const traces = evidence.calls.map((call) => traceOf(scene, evidence, call));
   const updated = evidence.calls.flatMap(({ steps }) => steps.flatMap(({ does, tables }) => (does === 'update' ? tables.slice(0, 1) : [])));
   const options = [...new Set(updated)].map((table) =>
     traces.flatMap((trace) => {
       const read = trace.staleReads.find(({ tables }) => tables[0] === table);
       const update = read && stepsAfter(read, trace.call).find(({ does, tables }) => does === 'update' && tables[0] === table);
-      return update ? [conditionalOf(trace, table, update)] : [];
+      return update ? [conditionalUpdateOfStep(trace, table, update)] : [];
     }),
   );
   return options.find((all): all is ConditionalUpdate[] => all.length > 0 && !all.includes(undefined)) ?? [];
 }
 
-function conditionalOf(trace: Trace, table: string, update: ObservedStep): ConditionalUpdate | undefined {
+function conditionalUpdateOfStep(trace: Trace, table: string, update: ObservedStep): ConditionalUpdate | undefined {
   const write = writeOf(trace, update);
   const path = trace.pathTo(update);
   if (!write || write.call.name.endsWith('!') || !callersHandleChangesetError(trace.scene, [write.call, write.link.file])) return undefined;
@@ -79,14 +79,15 @@ function conditionalOf(trace: Trace, table: string, update: ObservedStep): Condi
   // The filter takes its value from the struct. If the code has changed that field in memory, the filter would never match.
   for (let e = write.call.args[write.index]; e && column; e = e.kind === 'call' ? e.args[0] : undefined) {
     e = definitionOf(file, e);
-    if (isSetInMemory(trace.scene.project.code, [[e, file]], (field) => field === column)) return undefined;
+    if (maySetFieldInMemory(trace.scene.project.code, [[e, file]], (field) => field === column)) return undefined;
   }
   const isOnlyWork = path.length === 1 && !update.isInTransaction && trace.call.steps.every((step) => step === update || isRead(step));
-  const equalsLock = isOnlyWork && used.length === 1 && trace.call.isRefusedSecond && callsOf(trace.scene, file, clause.def).length > 0;
+  const equalsLock =
+    isOnlyWork && used.length === 1 && trace.call.isRefusedSecond && callSitesOfFunction(trace.scene, file, clause.def).length > 0;
   return column === undefined ? undefined : { write, table, column, equalsLock };
 }
 
-const filterFunction = (name: string): string => elixir`
+const ifUnchangedHelperCode = (name: string): string => elixir`
   # Adds \`field = <the value that was read>\` to the WHERE of the update.
   defp ${name}(%Ecto.Changeset{data: data, filters: filters} = changeset, field) do
     %{changeset | filters: Map.put(filters, field, Map.fetch!(data, field))}
@@ -95,15 +96,15 @@ const filterFunction = (name: string): string => elixir`
 function editsOf({ write, column }: ConditionalUpdate) {
   const { link, call, index } = write;
   const { file } = link;
-  const filter = ensurePrivateFunction(file, call, 'if_unchanged', filterFunction);
+  const filter = ensurePrivateFunction(file, call, 'if_unchanged', ifUnchangedHelperCode);
   const [changeset, option] = [call.args[index], `stale_error_field: :${column}`];
   if (!changeset) return undefined;
   if (call.piped && index === 0) {
     const [filtered, options] = [wrapArgumentInCall(file, call, 0, filter.name, `:${column}`), withOptions(write, [option])];
-    return filtered && options && editsIn(file, [filtered, options, ...filter.edits]);
+    return filtered && options && toFileEdits(file, [filtered, options, ...filter.edits]);
   }
   const code = codeOf(file, changeset.range);
   const filtered = code.includes('\n') ? `${code}\n|> ${filter.name}(:${column})` : `${filter.name}(${code}, :${column})`;
   const spliced = call.args.length === index + 1 ? spliceArguments(file, call, index, 1, [filtered, option], changeset.range) : undefined;
-  return spliced && editsIn(file, [spliced, ...filter.edits]);
+  return spliced && toFileEdits(file, [spliced, ...filter.edits]);
 }

@@ -1,5 +1,5 @@
 /** Works out which rows two racing calls contend for, and which row lock would serialize them. Uses only the evidence, not the source. */
-import type { Condition, Evidence, ObservedCall, ObservedStep } from '../text/race-evidence';
+import type { Evidence, ObservedCall, ObservedStep, WhereCondition } from '../text/race-evidence';
 
 export const isWrite = ({ does }: ObservedStep): boolean => does === 'insert' || does === 'update' || does === 'delete';
 
@@ -25,7 +25,7 @@ export function allStaleReads(evidence: Evidence): readonly { readonly call: Obs
     .sort((x, y) => Number(y.read.isBlamed ?? false) - Number(x.read.isBlamed ?? false));
 }
 
-export type KeyCondition = Extract<Condition, { test: 'parameter' | 'list' }>;
+export type KeyCondition = Extract<WhereCondition, { test: 'parameter' | 'list' }>;
 
 export const keyConditionsOf = ({ conditions = [] }: ObservedStep): readonly KeyCondition[] =>
   conditions.filter((each): each is KeyCondition => each.test === 'parameter' || each.test === 'list');
@@ -38,7 +38,7 @@ export const isByKey = (read: ObservedStep, { tables }: Evidence): boolean =>
   keyConditionsOf(read).some(({ table, column }) => table === read.tables[0] && tables[table]?.key === column);
 
 /** A placeholder table name for when there is no row to lock, so an advisory lock is needed. */
-export const noTable = '';
+export const advisoryLockTarget = '';
 
 /** Returns the tables in which locking one row may serialize the calls, the likeliest first. */
 export function lockTargetsOf(evidence: Evidence): readonly string[] {
@@ -48,9 +48,9 @@ export function lockTargetsOf(evidence: Evidence): readonly string[] {
     const isOnlyInserted = writes.length > 0 && writes.every(({ does }) => does === 'insert');
     // If the call also loads a row of this table by key, assume that its other queries on the table are about that row's siblings.
     const hasRow = call.steps.some((step) => step.tables[0] === table && isRead(step) && isByKey(step, evidence));
-    const parents = parentsOf(read, evidence);
+    const parents = filteredParentTablesOf(read, evidence);
     if (isOnlyInserted || (hasRow && !isByKey(read, evidence)))
-      return [...parents, ...(parents.length === 0 && at === 0 ? [noTable] : []), ...(isOnlyInserted ? [] : [table])];
+      return [...parents, ...(parents.length === 0 && at === 0 ? [advisoryLockTarget] : []), ...(isOnlyInserted ? [] : [table])];
     // If the parent row is read stale too, locking the parent protects both reads.
     const isWhole = (parent: string) =>
       !isByKey(read, evidence) && staleReadsOf(call, evidence).some((step) => step.tables[0] === parent && isByKey(step, evidence));
@@ -64,7 +64,7 @@ export function lockTargetsOf(evidence: Evidence): readonly string[] {
  * Returns the parent tables that a read filters on, single keys before lists of keys. Keeps only the nearest: a customer, not its
  * organisation. Skips a foreign key in which the two inserted rows differ, since the calls would lock different parents.
  */
-function parentsOf(read: ObservedStep, evidence: Evidence): readonly string[] {
+function filteredParentTablesOf(read: ObservedStep, evidence: Evidence): readonly string[] {
   const { tables } = evidence;
   const shared = keyConditionsOf(read).filter(({ table, column }) => tables[table]?.twins?.columns.includes(column) ?? true);
   const parents = shared.flatMap((condition) => {

@@ -6,20 +6,20 @@ import type { Call } from '../elixir/ir';
 import { rowWriteSearch } from '../rules/race/analysis/commits';
 import { contains } from '../text/positions';
 import type { Evidence, ObservedCall } from '../text/race-evidence';
-import { callsOf, mayRunInTransaction } from './callers';
+import { callSitesOfFunction, mayRunInTransaction } from './callers';
 import { allStaleReads } from './conflicts';
 import { transactionAround } from './effects';
-import { type CallPathLink, entryOf, pathOf } from './paths';
-import type { Scene } from './scene';
+import { type CallPathLink, callPathToStep, entryFunctionOf } from './paths';
+import type { RaceProject } from './scene';
 
 /**
  * Finds a caller that checks a row, commits a write, and then passes the row to the raced function. A lock in the raced function would
  * leave that check stale, and reject the losing call with its work half done.
  */
-export function decidingCallerOf(scene: Scene, failures: readonly Evidence[]): CallPathLink | undefined {
+export function decidingCallerOf(scene: RaceProject, failures: readonly Evidence[]): CallPathLink | undefined {
   const isRaced = ({ clause }: CallPathLink) =>
     failures.some(({ calls }) =>
-      calls.some((call) => call.steps.some((step) => pathOf(scene, call, step).some((link) => link.clause === clause))),
+      calls.some((call) => call.steps.some((step) => callPathToStep(scene, call, step).some((link) => link.clause === clause))),
     );
   return failures
     .filter(({ isCrash }) => !isCrash)
@@ -32,9 +32,9 @@ export function decidingCallerOf(scene: Scene, failures: readonly Evidence[]): C
     .find((link) => !isRaced(link));
 }
 
-function callersOf(scene: Scene, seen: ObservedCall): readonly (CallPathLink & { readonly call: Call })[] {
-  const entry = entryOf(scene, seen);
-  return (entry ? callsOf(scene, entry.file, entry.def) : []).flatMap(([call, file]) => {
+function callersOf(scene: RaceProject, seen: ObservedCall): readonly (CallPathLink & { readonly call: Call })[] {
+  const entry = entryFunctionOf(scene, seen);
+  return (entry ? callSitesOfFunction(scene, entry.file, entry.def) : []).flatMap(([call, file]) => {
     const clause = functionClauseOf(file, call);
     return clause && call.kind === 'call' ? { file, clause, call } : [];
   });
@@ -44,7 +44,7 @@ function callersOf(scene: Scene, seen: ObservedCall): readonly (CallPathLink & {
  * Whether earlier steps of the enclosing `with` use the row at argument `index` and write to the database, outside any transaction. Only
  * `with` is considered, because there an error is known to skip the remaining steps.
  */
-function checksAndWritesFirst(scene: Scene, file: FileFacts, call: Call, index: number): boolean {
+function checksAndWritesFirst(scene: RaceProject, file: FileFacts, call: Call, index: number): boolean {
   const row = bindingOf(file, call.args[index]);
   const [around, own] = [...ancestorPairsOf(file, call)].find(([above]) => above.kind === 'with') ?? [];
   if (!row || around?.kind !== 'with' || own?.kind !== 'arrow') return false;

@@ -22,7 +22,7 @@ export interface Draft extends Omit<Candidate, 'files' | 'afterDeadlock'> {
 }
 
 /** Penalties that rank drafts. A higher cost means that the edit is less welcome in review, or less likely to work. */
-export const costs = {
+export const draftCosts = {
   /** A unique index is the only fix that also protects code which the race did not run. */
   index: 0,
   /** A conditional update that adds no new failure: the second call is rejected in a serial run too. */
@@ -44,7 +44,8 @@ export const costs = {
   movesEffect: 4,
 } as const;
 
-export const editsIn = ({ path }: FileFacts, edits: readonly TextEdit[]): readonly FileEdit[] => edits.map((edit) => ({ ...edit, path }));
+export const toFileEdits = ({ path }: FileFacts, edits: readonly TextEdit[]): readonly FileEdit[] =>
+  edits.map((edit) => ({ ...edit, path }));
 
 /** Removes duplicates by key. Keeps the last item of each key, at the position of the first. */
 export function distinctBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] {

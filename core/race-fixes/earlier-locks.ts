@@ -3,11 +3,11 @@ import { callsIn, exprsIn } from '../elixir/facts';
 import { descendants, type Expr, isAtom } from '../elixir/ir';
 import type { ObservedStep } from '../text/race-evidence';
 import { opensTransaction } from './effects';
-import { type Frame, isPreload, reloadFunctionOf, type Trace, tableOfValue } from './rows';
+import { isPreload, reloadFunctionOf, type Trace, type TraceFrame, tableOfValue } from './rows';
 import { schemaNamed } from './scene';
 
 /** Whether a frame's function reloads a row of the table with a lock. */
-export function locksAlready(frame: Frame, table: string): boolean {
+export function locksAlready(frame: TraceFrame, table: string): boolean {
   const reloads = callsIn(frame.file, frame.clause).filter(({ local, name }) => local && name === reloadFunctionOf(frame.trace.scene));
   return reloads.some(({ args }) => tableOfValue(frame, args[0]) === table);
 }
@@ -20,7 +20,7 @@ export function readsUnderLock(trace: Trace, read: ObservedStep, table: string):
   const { scene, pathTo } = trace;
   const isLock = (e: Expr) =>
     e.kind === 'call' && e.name === 'lock' && e.args[0]?.kind === 'alias' && schemaNamed(scene, e.args[0].name)?.table === table;
-  const locksFirst = ({ file, clause, call }: Frame) => exprsIn(file, clause).some((e) => isLock(e) && e.range.end <= call.range.end);
+  const locksFirst = ({ file, clause, call }: TraceFrame) => exprsIn(file, clause).some((e) => isLock(e) && e.range.end <= call.range.end);
   const path = pathTo(read);
   const query = read.tables[0] === table ? path.at(-1)?.call : undefined;
   const isClause = (e: Expr) => (e.kind === 'call' && e.name === 'lock') || (e.kind === 'pair' && isAtom(e.key, 'lock'));

@@ -8,13 +8,13 @@ import { type FileFacts, parentOf, textOf } from '../elixir/facts';
 import { type Call, type Expr, soleStatementOf } from '../elixir/ir';
 import { replace } from '../lint/edits/basic';
 import { assignmentCode, codeOf, spanOf } from '../lint/edits/code';
-import { deferEffects, isCallOutside } from '../lint/edits/deferred';
+import { deferEffects, isCallDisjointFrom } from '../lint/edits/deferred';
 import { contains, type TextEdit } from '../text/positions';
 import { isError, type ResultKind, resultKindsOf } from './results';
-import { definitionCalled, type Scene } from './scene';
+import { definitionCalled, type RaceProject } from './scene';
 
 interface MovedStatements {
-  readonly scene: Scene;
+  readonly scene: RaceProject;
   readonly file: FileFacts;
   readonly statements: readonly Expr[];
   /** The expressions that must stay in the transaction. `write` is the last of them. */
@@ -38,7 +38,7 @@ export function splitOffEffects(moved: MovedStatements): EffectSplit {
   const { scene, file, statements } = moved;
   const last = statements.at(-1) as Expr;
   const whole = last.kind === 'match' ? last.value : last;
-  const value = beforeEffects(moved, whole, whole === last);
+  const value = partBeforeEffects(moved, whole, whole === last);
   const results = resultKindsOf(scene, file, value);
   const bound = (code: string) => (last.kind === 'match' ? assignmentCode(codeOf(file, last.pattern.range), code) : code);
   if (value.range.start !== whole.range.start) {
@@ -70,11 +70,11 @@ const usesMovedVariable = ({ file, statements }: MovedStatements, parts: readonl
  * Returns the part of `e` before its side effects: `… |> Repo.update()` in `… |> Repo.update() |> broadcast()`, or the subject of a `case`
  * whose clauses have the effects.
  */
-function beforeEffects(moved: MovedStatements, e: Expr, isStatement: boolean): Expr {
+function partBeforeEffects(moved: MovedStatements, e: Expr, isStatement: boolean): Expr {
   const isCase = e.kind === 'case' && (isStatement || e.subject.range.start === e.range.start);
   const [input, ...others] = e.kind === 'call' && e.piped ? e.args : isCase ? [e.subject, ...e.clauses] : [];
   if (!input || !contains(input.range, moved.write.range) || !moved.acts(e) || usesMovedVariable(moved, others, input.range.end)) return e;
-  return input.range.start === e.range.start ? beforeEffects(moved, input, false) : input;
+  return input.range.start === e.range.start ? partBeforeEffects(moved, input, false) : input;
 }
 
 /**
@@ -107,7 +107,7 @@ function splitWithMarkers(moved: MovedStatements, results: readonly ResultKind[]
   const last = statements.at(-1) as Expr;
   const acting = resultsOf(last).filter((result) => acts(blockEndedBy(file, result)));
   const isOkFree = acting.length === 1 && resultKindsOf(scene, file, last, acting[0]).every(isError);
-  const deferral = deferEffects(file, statements, operations, write, (e) => isCallOutside(e, operations) && acts(e), isOkFree);
+  const deferral = deferEffects(file, statements, operations, write, (e) => isCallDisjointFrom(e, operations) && acts(e), isOkFree);
   // A failed write has aborted the transaction, so a marker for it would not be committed.
   const mayFail = (tail: readonly Expr[]) =>
     (tail[0]?.range.start ?? 0) > write.range.start && resultKindsOf(scene, file, tail.at(-1)).some(isError);

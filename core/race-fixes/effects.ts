@@ -1,5 +1,5 @@
 /** Finds transactions, and the side effects that a rollback cannot undo: mail, requests, broadcasts and cache invalidations. */
-import { libraryOf } from '../analysis/calls/call-graph';
+import { libraryEntryOf } from '../analysis/calls/call-graph';
 import { bodiesOf } from '../analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, type FunctionDef, onceFor, parentOf } from '../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../elixir/ir';
@@ -7,8 +7,8 @@ import { transactionOf } from '../rules/race/analysis/commits';
 import { hasExternalEffect, isTransaction } from '../rules/race/edits/row-lock';
 import { contains } from '../text/positions';
 import type { CallPath } from './paths';
-import { callsLeadingTo, type Frame } from './rows';
-import { type Definition, definitionCalled, type Scene } from './scene';
+import { callsLeadingTo, type TraceFrame } from './rows';
+import { type Definition, definitionCalled, type RaceProject } from './scene';
 
 /** The innermost call that runs `e` in a transaction. */
 export function transactionAround(file: FileFacts, e: Expr): { readonly call: Call; readonly body: Expr } | undefined {
@@ -50,10 +50,10 @@ const maxCallDepth = 4;
  * Whether `e` or a function that it calls has a side effect that is not already in a transaction. `seen` are the calls that were observed
  * to have one during the race.
  */
-export function hasEffect(scene: Scene, file: FileFacts, e: Expr, seen: readonly Expr[], hops = maxCallDepth): boolean {
+export function hasEffect(scene: RaceProject, file: FileFacts, e: Expr, seen: readonly Expr[], hops = maxCallDepth): boolean {
   return [...descendants(e)].some((call) => {
     if ((call.kind !== 'call' && call.kind !== 'capture') || transactionAround(file, call)) return false;
-    if (seen.includes(call) || hasExternalEffect(libraryOf(scene.project.code, { calls: calledName(call) }))) return true;
+    if (seen.includes(call) || hasExternalEffect(libraryEntryOf(scene.project.code, { calls: calledName(call) }))) return true;
     const callee = hops > 0 ? definitionCalled(scene, call) : undefined;
     return callee !== undefined && functionHasEffect(scene, callee, hops - 1);
   });
@@ -61,7 +61,7 @@ export function hasEffect(scene: Scene, file: FileFacts, e: Expr, seen: readonly
 
 const hasEffectCache = onceFor((_: FunctionDef) => new Map<number, boolean>());
 
-function functionHasEffect(scene: Scene, { file, def }: Definition, hops: number): boolean {
+function functionHasEffect(scene: RaceProject, { file, def }: Definition, hops: number): boolean {
   const answer = hasEffectCache(def).get(hops) ?? bodiesOf(def).some((body) => hasEffect(scene, file, body, [], hops));
   hasEffectCache(def).set(hops, answer);
   return answer;
@@ -70,7 +70,7 @@ function functionHasEffect(scene: Scene, { file, def }: Definition, hops: number
 /**
  * Returns the frame's calls that caused a side effect outside any transaction during the run. Only the run reveals effects behind a mock.
  */
-export function effectsSeenIn(frame: Frame): readonly Expr[] {
+export function effectsSeenIn(frame: TraceFrame): readonly Expr[] {
   const { call, pathTo } = frame.trace;
   const outside = call.steps.filter((step) => step.does === 'effect' && !opensTransaction(pathTo(step)));
   return callsLeadingTo(frame, outside);

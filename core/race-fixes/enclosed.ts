@@ -2,21 +2,21 @@
  * Finds the writes and blocking calls that an edit puts into a transaction or under a lock. It compares the source before and after, so it
  * works for any candidate.
  */
-import { libraryOf } from '../analysis/calls/call-graph';
+import { libraryEntryOf } from '../analysis/calls/call-graph';
 import { definitionOf, precedes, reachedFrom, resultsOf } from '../analysis/values/data-flow';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
-import { branchesFor, isResultUsed, listGivenTo } from '../analysis/values/result-branches';
+import { branchesMatchingResultOf, isResultUsed, listGivenTo } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, isEnumeration, keywordValue } from '../elixir/ir';
 import { serviceClientModules } from '../libraries/functions';
-import { isRepo } from '../rules/race/analysis/commits';
-import { isTransaction, raises } from '../rules/race/edits/row-lock';
+import { isRepoCall } from '../rules/race/analysis/commits';
+import { isRaiseThrowOrExit, isTransaction } from '../rules/race/edits/row-lock';
 import type { CandidateFile } from './candidate';
 import { isTransactionHelper, transactionAround } from './effects';
 import { isError, resultKindsOf } from './results';
-import { definitionCalled, definitionNamed, fileAt, type Scene } from './scene';
+import { definitionCalled, definitionNamed, fileAt, type RaceProject } from './scene';
 
-export interface Site {
+export interface ExprSite {
   readonly file: FileFacts;
   readonly e: Expr;
 }
@@ -28,7 +28,7 @@ export interface Site {
  * - `undoing`: may raise after a write, which rolls it back.
  * - `slow`: may make the transaction time out.
  */
-export type EnclosedRisks = Readonly<Record<'acting' | 'aborting' | 'undoing' | 'slow', readonly Site[]>>;
+export type EnclosedRisks = Readonly<Record<'acting' | 'aborting' | 'undoing' | 'slow', readonly ExprSite[]>>;
 
 const blockingCallPattern =
   /^(?:Task|Agent|GenServer|File|Port|:gen_\w+|:global|:e?rpc|:poolboy)\.|\.(?:receive|sleep|cmd|shell|apply|hash_pwd_salt)$/;
@@ -44,22 +44,22 @@ const clausesIn = (file: FileFacts | undefined): readonly FunctionClause[] => [.
  * Classifies the code that a candidate newly puts into a transaction or under a lock. `former` is the project before the edit, and `scene`
  * after it. The returned sites refer to `scene`, and may be in called functions in other files.
  */
-export function enclosedRisksOf(former: Scene, files: readonly CandidateFile[], scene: Scene): EnclosedRisks {
+export function enclosedRisksOf(former: RaceProject, files: readonly CandidateFile[], scene: RaceProject): EnclosedRisks {
   const homes = new Map<Expr, FileFacts>();
   const fileOf = (e: Expr) => homes.get(e) as FileFacts;
   const within = (file: FileFacts, code: Expr) => [...descendants(code)].filter((e) => homes.set(e, file));
   const runBy = onceFor((e: Expr) => bodiesRunBy(scene, fileOf(e), e).flatMap((body) => within(body.file, body.e)));
   const leadsTo = (from: readonly Expr[], holds: (e: Expr) => boolean) => [...reachedFrom(from, runBy)].some(holds);
-  const nameOf = (e: Expr) => (e.kind === 'call' && isRepo(e) ? `Repo.${e.name}` : calledName(e));
+  const nameOf = (e: Expr) => (e.kind === 'call' && isRepoCall(e) ? `Repo.${e.name}` : calledName(e));
   const writes = (e: Expr) => isTransaction(e) || (runBy(e).length === 0 && writeCallPattern.test(nameOf(e)));
   const waits = (e: Expr) => {
-    if (e.kind === 'apply' || (e.kind === 'call' && e.receiver && !isRepo(e) && !e.name.startsWith('__'))) return runBy(e).length === 0;
+    if (e.kind === 'apply' || (e.kind === 'call' && e.receiver && !isRepoCall(e) && !e.name.startsWith('__'))) return runBy(e).length === 0;
     if (e.kind === 'call' && serviceClientModules.includes(e.module ?? '')) return true;
     const calls = calledName(e);
     return (
       e.kind === 'receive' ||
       blockingCallPattern.test(calls) ||
-      (calls !== '' && externalEffectPattern.test(libraryOf(scene.project.code, { calls })?.does ?? ''))
+      (calls !== '' && externalEffectPattern.test(libraryEntryOf(scene.project.code, { calls })?.does ?? ''))
     );
   };
 
@@ -78,7 +78,7 @@ export function enclosedRisksOf(former: Scene, files: readonly CandidateFile[], 
     return byRaising || e.name === 'query' || (!/!$|_all$/.test(e.name) && (hasConstraint || isGiven));
   };
   const goesOn = (file: FileFacts, body: Expr, pattern?: Expr) =>
-    leadsTo(within(file, body), (e) => writes(e) || (e.kind === 'call' && isRepo(e) && e.name !== 'rollback')) ||
+    leadsTo(within(file, body), (e) => writes(e) || (e.kind === 'call' && isRepoCall(e) && e.name !== 'rollback')) ||
     resultsOf(body).some((end) => !passesError(scene, file, end, pattern));
   const aborting = fresh.filter((e) => {
     const file = fileOf(e);
@@ -93,7 +93,7 @@ export function enclosedRisksOf(former: Scene, files: readonly CandidateFile[], 
   const written = fresh.filter((e) => leadsTo([e], writes));
   const onFailure = written.flatMap((e) => (e.kind === 'call' ? errorBranchesOf(scene, fileOf(e), e) : []));
   const asserts = (e: Expr) => e.kind === 'match' && e.pattern.kind === 'atom' && !leadsTo([e.value], (x) => writes(x) || waits(x));
-  const refuses = (e: Expr) => asserts(e) || (raises(e) && !onFailure.some(({ body }) => resultsOf(body).includes(e)));
+  const refuses = (e: Expr) => asserts(e) || (isRaiseThrowOrExit(e) && !onFailure.some(({ body }) => resultsOf(body).includes(e)));
   const follows = (e: Expr, write: Expr) => e !== write && fileOf(e) === fileOf(write) && precedes(fileOf(e), write, e);
   const repeatsBoth = (e: Expr) => isEnumeration(e) && [writes, refuses].every((holds) => leadsTo(within(fileOf(e), e), holds));
   const undoing = fresh.filter((e) => repeatsBoth(e) || (leadsTo([e], refuses) && written.some((write) => follows(e, write))));
@@ -126,9 +126,9 @@ function changedClausesIn(before: FileFacts | undefined, file: FileFacts | undef
 }
 
 /** The bodies that a call can run: of a function, of a closure in a variable, or of the module's own server. */
-function bodiesRunBy(scene: Scene, file: FileFacts, e: Expr): readonly Site[] {
+function bodiesRunBy(scene: RaceProject, file: FileFacts, e: Expr): readonly ExprSite[] {
   if (e.kind === 'apply') return [definitionOf(file, e.fun)].flatMap((fun) => (fun.kind === 'fn' ? { file, e: fun } : []));
-  if (e.kind !== 'capture' && (e.kind !== 'call' || isRepo(e) || isTransactionHelper(e.name))) return [];
+  if (e.kind !== 'capture' && (e.kind !== 'call' || isRepoCall(e) || isTransactionHelper(e.name))) return [];
   const isRequest = calledName(e) === 'GenServer.call';
   const callee = isRequest ? definitionNamed(scene, moduleOf(file, e)?.name, 'handle_call', 3) : definitionCalled(scene, e);
   if (!callee || callee.def.kind.startsWith('defmacro')) return [];
@@ -139,20 +139,20 @@ function bodiesRunBy(scene: Scene, file: FileFacts, e: Expr): readonly Site[] {
 }
 
 /** Whether a branch ends with an error tuple, a rollback or an exception. Anything else would commit the aborted transaction. */
-function passesError(scene: Scene, file: FileFacts, end: Expr, pattern?: Expr): boolean {
+function passesError(scene: RaceProject, file: FileFacts, end: Expr, pattern?: Expr): boolean {
   if (end.kind === 'tuple' && atomOrTagOf(end) === 'halt') return passesError(scene, file, end.items.at(-1) as Expr, pattern);
   if (end.kind === 'variable') return wholeValueVariables(pattern).some(({ name }) => name === end.name);
   return end.kind !== 'atom' && resultKindsOf(scene, file, end).every(isError);
 }
 
 /** The clauses that get the call's error: of a `case` or `with`, or of a function that the result is passed to. */
-function errorBranchesOf(scene: Scene, file: FileFacts, call: Call) {
+function errorBranchesOf(scene: RaceProject, file: FileFacts, call: Call) {
   const tagsOf = (e: Expr): readonly string[] =>
     e.kind === 'match' ? [e.pattern, e.value].flatMap(tagsOf) : [atomOrTagOf(e) ?? []].flat();
   const taker = parentOf(file, call);
   const callee = taker?.kind === 'call' && taker.args[0] === call ? definitionCalled(scene, taker) : undefined;
   const heads = callee?.def.clauses.map(({ clause: { patterns, body } }) => ({ file: callee.file, pattern: patterns[0] as Expr, body }));
-  const branches = heads ?? branchesFor(file, call).map((branch) => ({ ...branch, file }));
+  const branches = heads ?? branchesMatchingResultOf(file, call).map((branch) => ({ ...branch, file }));
   const named = branches.filter(({ pattern }) => tagsOf(pattern).includes('error'));
   return named.length > 0 ? named : branches.filter(({ pattern }) => tagsOf(pattern).length === 0);
 }

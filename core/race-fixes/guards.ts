@@ -1,18 +1,18 @@
 /** Decides in which function a racing call must lock a row, and how that function identifies the row. */
 
-import { type Binding, bindingAt, bindingOf, bindingsUsedIn, usesOf } from '../analysis/values/bindings';
+import { type Binding, bindingCreatedBy, bindingOf, bindingsUsedIn, usesOf } from '../analysis/values/bindings';
 import { dependenciesInFileOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorsOf, exprsIn, type FileFacts, firstFound, parentOf, textOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, isEnumeration, statementsOf } from '../elixir/ir';
-import { isRepo } from '../rules/race/analysis/commits';
-import { argumentsOf, type ExprInFile, isChangedInMemory } from '../rules/race/analysis/row-history';
+import { isRepoCall } from '../rules/race/analysis/commits';
+import { argumentsOf, type ExprInFile, reloadMayLoseChanges } from '../rules/race/analysis/row-history';
 import { forbidsRowLock } from '../rules/race/edits/row-lock';
 import { isOneOf } from '../text/one-of';
 import { contains } from '../text/positions';
 import type { ObservedStep } from '../text/race-evidence';
-import { servesOnlyWriters } from './callers';
-import { isByKey, isRead, isWrite, keyConditionsOf, noTable, parentTableOf, stepsAfter, writesTo } from './conflicts';
+import { hasOnlyUpdatingCallers } from './callers';
+import { advisoryLockTarget, isByKey, isRead, isWrite, keyConditionsOf, parentTableOf, stepsAfter, writesTo } from './conflicts';
 import { distinctBy } from './draft';
 import { locksAlready, readsUnderLock } from './earlier-locks';
 import { firstInMulti, opensTransaction, transactionAround } from './effects';
@@ -20,21 +20,21 @@ import { type CallPathLink, lastSharedIndex } from './paths';
 import {
   callsLeadingTo,
   columnAccessesOf,
+  comparedKeyOf,
   comparesOnlyRanges,
-  type Frame,
   isLiteral,
   isPreload,
-  keyOf,
   type RowKey,
   readsIn,
   type Trace,
+  type TraceFrame,
   tableOfBinding,
   tableOfParameter,
   tableOfValue,
 } from './rows';
 import { definitionCalled, isOnReplica, schemaNamed, schemaOfTable } from './scene';
 
-export type Lock =
+export type LockStrategy =
   /** Clause heads match on the parameters at `indexes`, so those rows are reloaded with a lock before the clauses run. */
   | { readonly by: 'heads'; readonly indexes: readonly number[] }
   | { readonly by: 'reload'; readonly rows: readonly Binding[] }
@@ -54,9 +54,9 @@ export type Lock =
   | { readonly by: 'name'; readonly table: string; readonly key: RowKey | undefined };
 
 /** A planned lock, and the function on the call path to the write that takes it. */
-export interface Guard extends Frame {
+export interface LockGuard extends TraceFrame {
   readonly table: string;
-  readonly lock: Lock;
+  readonly lock: LockStrategy;
   /** The expressions of that function that must run under the lock. */
   readonly operations: readonly Expr[];
   /** Whether a caller on the observed path opens a transaction, or will after the edit. */
@@ -70,10 +70,10 @@ export interface Guard extends Frame {
  * Plans a guard for each place where the call writes after a stale read. An entry is undefined if no guard can be built there. With
  * `isWide`, the lock also covers stale reads that are unrelated to `table`.
  */
-export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly (Guard | undefined)[] {
+export function planGuardsForCall(trace: Trace, table: string, isWide: boolean): readonly (LockGuard | undefined)[] {
   const placesOf = (write: ObservedStep) => trace.pathTo(write).map((link) => link.call.range.end);
   const writes = distinctBy(unprotectedWrites(trace, table), (write) => placesOf(write).join());
-  return writes.flatMap<Guard | undefined>((write) => guardsForWrite(trace, table, write, isWide));
+  return writes.flatMap<LockGuard | undefined>((write) => guardsForWrite(trace, table, write, isWide));
 }
 
 /** Whether the step writes a table that the other call reads. */
@@ -82,7 +82,7 @@ const isContended = ({ other }: Trace, step: ObservedStep): boolean =>
 
 /** Whether the step reads `table`, or filters on a foreign key to it. With `advisoryLockTarget`, every read counts. */
 const isRelatedRead = ({ evidence }: Trace, read: ObservedStep, table: string): boolean =>
-  table === noTable || read.tables[0] === table || keyConditionsOf(read).some((each) => parentTableOf(each, evidence) === table);
+  table === advisoryLockTarget || read.tables[0] === table || keyConditionsOf(read).some((each) => parentTableOf(each, evidence) === table);
 
 /** Returns the writes that need a lock: the updates and deletes in `table`, or else one write that follows the stale read. */
 function unprotectedWrites(trace: Trace, table: string): readonly ObservedStep[] {
@@ -101,7 +101,7 @@ function unprotectedWrites(trace: Trace, table: string): readonly ObservedStep[]
 }
 
 /** Returns an empty list if the write needs no guard, and undefined if none can be built. */
-function guardsForWrite(trace: Trace, table: string, write: ObservedStep, isWide: boolean): Guard | readonly Guard[] | undefined {
+function guardsForWrite(trace: Trace, table: string, write: ObservedStep, isWide: boolean): LockGuard | readonly LockGuard[] | undefined {
   const { call, staleReads: stale, pathTo } = trace;
   const path = pathTo(write);
   if (path.some((frame) => locksAlready(frame, table))) return [];
@@ -113,7 +113,7 @@ function guardsForWrite(trace: Trace, table: string, write: ObservedStep, isWide
   const ends = [write, ...stepsAfter(write, call).filter((step) => isContended(trace, step))];
   const ownReads = before.filter((read) => readsOnlyLockedRow(trace, read, table));
   const sites = path.map((frame) => ({ ...frame, table, write, ends, covered, ownReads }));
-  return guardOf(sites) ?? guardsInCheck(covered[0] && sites[lastSharedIndex(pathTo(covered[0]), path)]);
+  return chooseGuardAmongSites(sites) ?? guardsWithLockInCallee(covered[0] && sites[lastSharedIndex(pathTo(covered[0]), path)]);
 }
 
 /** Whether the step reads `table` and joins no table that the other call writes. Reloading the row can replace such a read. */
@@ -121,7 +121,7 @@ const readsOnlyLockedRow = ({ other }: Trace, { tables: [first, ...joined] }: Ob
   first === table && !joined.some((name) => other.steps.some((step) => writesTo(step, name)));
 
 /** A function on the call path to the write, as a possible place for the lock. */
-interface LockSite extends Frame {
+interface LockSite extends TraceFrame {
   readonly table: string;
   readonly write: ObservedStep;
   /** The write, and later writes to tables that the other call reads. */
@@ -136,7 +136,7 @@ interface LockSite extends Frame {
  * Places the lock in the innermost function that encloses all stale reads and checks, or else in its nearest caller that can identify the
  * row.
  */
-function guardOf(sites: readonly LockSite[]): Guard | undefined {
+function chooseGuardAmongSites(sites: readonly LockSite[]): LockGuard | undefined {
   const deepest = sites.find(checksRowBeforeWrite)?.at ?? sites.length;
   const enclosing = sites.filter((site) => site.at <= deepest && site.covered.every((read) => runsWithin(site, read)));
   // For a private function, find the caller that opens the transaction. The other functions called there need the lock too.
@@ -146,8 +146,8 @@ function guardOf(sites: readonly LockSite[]): Guard | undefined {
   };
   return firstFound(enclosing.reverse(), (site) => {
     const above = opener(site);
-    const found = guardAt(site, above !== undefined);
-    return (above && found?.lock.by === 'key' && guardAt(above, false)) || found;
+    const found = buildGuardAtSite(site, above !== undefined);
+    return (above && found?.lock.by === 'key' && buildGuardAtSite(above, false)) || found;
   });
 }
 
@@ -157,21 +157,21 @@ const runsWithin = ({ trace, path, at }: LockSite, step: ObservedStep): boolean 
  * Handles a key that only the checking function knows, such as a validation that takes it from a changeset. That function takes the lock,
  * and its caller opens the transaction.
  */
-function guardsInCheck(caller: LockSite | undefined): readonly Guard[] | undefined {
+function guardsWithLockInCallee(caller: LockSite | undefined): readonly LockGuard[] | undefined {
   const read = caller?.covered[0];
   if (!read || caller.ownReads.length > 0) return undefined;
   const callees = caller.trace.pathTo(read).slice(caller.at + 1);
-  const inner = firstFound(callees, (frame) => guardAt({ ...caller, ...frame, ends: [], covered: [read] }, true));
-  const outer = inner && guardAt(caller, false, { lock: { by: 'callee' }, operations: [] });
+  const inner = firstFound(callees, (frame) => buildGuardAtSite({ ...caller, ...frame, ends: [], covered: [read] }, true));
+  const outer = inner && buildGuardAtSite(caller, false, { lock: { by: 'callee' }, operations: [] });
   return inner && outer ? [outer, inner] : undefined;
 }
 
 const changedColumns = ({ trace, table }: LockSite): readonly string[] => Object.keys(trace.evidence.tables[table]?.changed ?? {});
 
-const isChanged = (site: LockSite, column = ''): boolean => changedColumns(site).includes(column);
+const isChangedColumn = (site: LockSite, column = ''): boolean => changedColumns(site).includes(column);
 
 const filtersOnChanged = (site: LockSite, { conditions = [] }: ObservedStep): boolean =>
-  conditions.some(({ column }) => isChanged(site, column));
+  conditions.some(({ column }) => isChangedColumn(site, column));
 
 /**
  * Returns the function's accesses to the row's changed columns. If no variable is known to hold the row, any value of unknown table counts
@@ -180,7 +180,7 @@ const filtersOnChanged = (site: LockSite, { conditions = [] }: ObservedStep): bo
 function changedColumnAccesses(site: LockSite): readonly Expr[] {
   const isKnown = exprsIn(site.file, site.clause).some((e) => holdsRow(site, e));
   const mayBeRow = (table: string | undefined) => (table === undefined ? !isKnown : table === site.table);
-  return columnAccessesOf(site, (column) => isChanged(site, column)).filter(
+  return columnAccessesOf(site, (column) => isChangedColumn(site, column)).filter(
     (e) => e.kind !== 'field' || mayBeRow(tableOfValue(site, e.subject)),
   );
 }
@@ -196,7 +196,7 @@ function checksRowBeforeWrite(site: LockSite): boolean {
   return isFiltered || changedColumnAccesses(site).some(isBefore) || exprsIn(site.file, site.clause).some((e) => isAsked(e) && isBefore(e));
 }
 
-function guardAt(site: LockSite, isInTransaction: boolean, given?: LockPlan): Guard | undefined {
+function buildGuardAtSite(site: LockSite, isInTransaction: boolean, given?: LockPlan): LockGuard | undefined {
   const { trace, table, path, at, ends, covered, ownReads } = site;
   const here = (steps: readonly ObservedStep[]) => steps.filter((step) => runsWithin(site, step));
   const work = callsLeadingTo(site, here([...covered, ...ends]));
@@ -206,7 +206,7 @@ function guardAt(site: LockSite, isInTransaction: boolean, given?: LockPlan): Gu
   const locking = reads.some(lags) ? undefined : lockByRead(site, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]);
   const unshared = locking?.isShared ? undefined : locking;
   const byRow = () => lockByParameter(site) ?? unshared ?? lockByVariable(site) ?? lockByKey(site, [...reads, ...here(covered)]) ?? locking;
-  const found = given ?? (table === noTable ? advisoryLockPlan(site) : byRow());
+  const found = given ?? (table === advisoryLockTarget ? advisoryLockPlan(site) : byRow());
   if (!found || reloadDropsChange(site, found.lock)) return undefined;
   if (covered.some(lags) || (reads.some(lags) && found.lock.by !== 'reload' && found.lock.by !== 'heads')) return undefined;
   const all = [...found.operations, ...work];
@@ -222,7 +222,7 @@ function guardAt(site: LockSite, isInTransaction: boolean, given?: LockPlan): Gu
 }
 
 /** Whether the lock reloads a struct in which this function or one of its callers has changed a column. */
-function reloadDropsChange({ trace: { scene }, table, file, clause }: LockSite, lock: Lock): boolean {
+function reloadDropsChange({ trace: { scene }, table, file, clause }: LockSite, lock: LockStrategy): boolean {
   if (lock.by !== 'heads' && lock.by !== 'reload') return false;
   const { code } = scene.project;
   const rows =
@@ -230,19 +230,19 @@ function reloadDropsChange({ trace: { scene }, table, file, clause }: LockSite, 
       ? lock.indexes.flatMap((index) => argumentsOf(code, file, clause.def, index))
       : lock.rows.flatMap((row) => usesOf(file, row).slice(0, 1)).map((use): ExprInFile => [use, file]);
   const schema = schemaOfTable(scene, table.replace(/^.*\./, ''), file);
-  return isChangedInMemory(code, rows, schemaNamed(scene, schema)?.unloaded);
+  return reloadMayLoseChanges(code, rows, schemaNamed(scene, schema)?.unloaded);
 }
 
-type LockPlan = Pick<Guard, 'lock' | 'operations'>;
+type LockPlan = Pick<LockGuard, 'lock' | 'operations'>;
 
 const isKeyColumn = (site: LockSite, column: string): boolean => {
   const { key, references = {} } = site.trace.evidence.tables[site.table] ?? {};
-  return column === key || (Object.hasOwn(references, column) && !isChanged(site, column));
+  return column === key || (Object.hasOwn(references, column) && !isChangedColumn(site, column));
 };
 
-const bindingsNaming = ({ file, clause }: CallPathLink, index: number): readonly Binding[] =>
+const parameterBindingsAt = ({ file, clause }: CallPathLink, index: number): readonly Binding[] =>
   wholeValueVariables(clause.clause.patterns[index]).flatMap((variable) =>
-    variable.name.startsWith('_') ? [] : (bindingAt(file, variable) ?? []),
+    variable.name.startsWith('_') ? [] : (bindingCreatedBy(file, variable) ?? []),
   );
 
 function lockByParameter(site: LockSite): LockPlan | undefined {
@@ -253,10 +253,11 @@ function lockByParameter(site: LockSite): LockPlan | undefined {
       (e) => e.kind === 'pair' && e.key.kind === 'atom' && !isKeyColumn(site, e.key.value) && e.value.kind !== 'map',
     );
   const { guard } = site.clause.clause;
-  const isInGuard = (index: number) => guard && bindingsUsedIn(site.file, guard).some((row) => bindingsNaming(site, index).includes(row));
+  const isInGuard = (index: number) =>
+    guard && bindingsUsedIn(site.file, guard).some((row) => parameterBindingsAt(site, index).includes(row));
   if (indexes.some((index) => isInGuard(index) || site.clause.def.clauses.some(({ clause }) => isTakenApart(clause.patterns[index]))))
     return { lock: { by: 'heads', indexes }, operations: [] };
-  const rows = indexes.flatMap((index) => bindingsNaming(site, index).slice(0, 1));
+  const rows = indexes.flatMap((index) => parameterBindingsAt(site, index).slice(0, 1));
   return rows.length > 0 ? lockByReload(site, rows) : undefined;
 }
 
@@ -267,7 +268,7 @@ function lockByReload(site: LockSite, rows: readonly Binding[]): LockPlan | unde
     const around = parentOf(file, use);
     const field = around?.kind === 'field' ? around.name : undefined;
     if (field !== undefined && isKeyColumn(site, field)) return false;
-    return use.range.end <= call.range.end || isChanged(site, field);
+    return use.range.end <= call.range.end || isChangedColumn(site, field);
   });
   return changedColumns(site).length > 0 ? { lock: { by: 'reload', rows }, operations } : undefined;
 }
@@ -281,11 +282,13 @@ function lockByRead(
   const [[first, ...callees] = []] = ways;
   const { file, call: read } = callees.at(-1) ?? first ?? {};
   if (!first || !file || read?.kind !== 'call' || ways.some(([other]) => other?.call !== first.call)) return undefined;
-  if (!isRepo(read) || !/^(?:get|get_by|one|all)!?$/.test(read.name)) return undefined;
+  if (!isRepoCall(read) || !/^(?:get|get_by|one|all)!?$/.test(read.name)) return undefined;
   if (reads.every((step) => isPreload(trace, step))) return undefined;
   const isAggregate = (e: Expr) => e.kind === 'call' && /^(?:count|sum|max|min|avg)$/.test(e.name);
   if (dependenciesInFileOf(file, read.args[0] as Expr).some((e) => forbidsRowLock(e) || isAggregate(e))) return undefined;
-  const isShared = callees.some((each) => !onlyCallOf(each.file, each.clause.def) && !servesOnlyWriters(trace.scene, each.file, each.call));
+  const isShared = callees.some(
+    (each) => !onlyCallOf(each.file, each.clause.def) && !hasOnlyUpdatingCallers(trace.scene, each.file, each.call),
+  );
   return { lock: { by: 'read', file, read }, operations: [first.call], isShared };
 }
 
@@ -293,7 +296,7 @@ function lockByRead(
 function lockByVariable(site: LockSite): LockPlan | undefined {
   const { trace, table, ownReads } = site;
   const rows = exprsIn(site.file, site.clause).flatMap((e) => {
-    const row = bindingAt(site.file, e);
+    const row = bindingCreatedBy(site.file, e);
     if (!row || !precedes(site.file, e, site.call) || tableOfBinding(site, row) !== table) return [];
     const isMatched = changedColumnAccesses(site).some((mention) => mention.kind === 'pair' && mention.range.start < e.range.end);
     if (isMatched || row.clause?.guard) return [];
@@ -320,8 +323,8 @@ function lockByKey(site: LockSite, reads: readonly ObservedStep[]): LockPlan | u
     keyConditionsOf(read).flatMap((condition) => {
       const column = condition.table === table ? condition.column : parentTableOf(condition, evidence) === table ? key : undefined;
       const isOthersKey = isPreload(trace, read) && condition.column === evidence.tables[condition.table]?.key;
-      const found = column === undefined || isOthersKey ? undefined : keyOf(trace, read, condition, at);
-      const isUsable = column !== undefined && found && !isLiteral(found.root) && !isChanged(site, column);
+      const found = column === undefined || isOthersKey ? undefined : comparedKeyOf(trace, read, condition, at);
+      const isUsable = column !== undefined && found && !isLiteral(found.root) && !isChangedColumn(site, column);
       return isUsable ? [{ read, column, key: found, isList: condition.test === 'list' }] : [];
     }),
   );
@@ -329,7 +332,7 @@ function lockByKey(site: LockSite, reads: readonly ObservedStep[]): LockPlan | u
   const given = [...site.clause.clause.patterns.keys()].flatMap((index) => {
     const own = tableOfParameter(site, index) ?? '';
     const field = own === table ? key : Object.entries(evidence.tables[own]?.references ?? {}).find(([, parent]) => parent === table)?.[0];
-    const [row] = bindingsNaming(site, index);
+    const [row] = parameterBindingsAt(site, index);
     return key !== undefined && field !== undefined && row ? [{ column: key, key: { root: row.at, fields: [field] }, isList: false }] : [];
   });
   if (reads.length === 0) return undefined;
@@ -375,7 +378,7 @@ function advisoryLockPlan({ trace, covered, at }: LockSite): LockPlan | undefine
   // Sort by name, so that both racing functions choose the same column.
   const key = shared
     .sort((x, y) => x.column.localeCompare(y.column))
-    .flatMap((each) => keyOf(trace, read, each, at) ?? [])
+    .flatMap((each) => comparedKeyOf(trace, read, each, at) ?? [])
     .find(({ root }) => !isLiteral(root));
   return key || scene.isSqlite || comparesOnlyRanges(trace, read) ? { lock: { by: 'name', table, key }, operations: [] } : undefined;
 }

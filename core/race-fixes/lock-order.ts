@@ -9,12 +9,12 @@ import { type Expr, isEnumeration } from '../elixir/ir';
 import { contains } from '../text/positions';
 import { isByKey, keyConditionsOf } from './conflicts';
 import { opensTransaction, transactionAround } from './effects';
-import type { Guard } from './guards';
-import { type Frame, isPreload, keyInCaller, keyOf, type RowKey } from './rows';
+import type { LockGuard } from './guards';
+import { comparedKeyOf, isPreload, keyInCaller, type RowKey, type TraceFrame } from './rows';
 
 /** The statement that contains the loop, and Elixir code that lists the primary keys of all its iterations. */
 export interface LoopKeys {
-  readonly link: Frame;
+  readonly link: TraceFrame;
   readonly statement: Expr;
   readonly keys: string;
 }
@@ -23,7 +23,7 @@ export interface LoopKeys {
  * Returns the keys of the rows that a loop locks within one transaction. Undefined if no loop accumulates locks on different rows, and
  * `unknown` if the keys cannot be computed before the loop.
  */
-export function loopKeysOf(guard: Guard): LoopKeys | 'unknown' | undefined {
+export function loopKeysOf(guard: LockGuard): LoopKeys | 'unknown' | undefined {
   const { path, at, lock, operations } = guard;
   if (lock.by === 'callee' || lock.by === 'name') return undefined;
   const loops = path.slice(0, at + 1).flatMap((link, index) => {
@@ -53,11 +53,11 @@ const canInsertAbove = ({ text }: FileFacts, { range }: Expr): boolean => {
 };
 
 /** Returns the primary key of the locked row, in terms of the variables of the frame's function. */
-function keyAt({ trace, table, path, at, lock }: Guard, { file, clause, at: index }: Frame): RowKey | undefined {
+function keyAt({ trace, table, path, at, lock }: LockGuard, { file, clause, at: index }: TraceFrame): RowKey | undefined {
   const column = trace.evidence.tables[table]?.key;
   if (column === undefined) return undefined;
   const only = <Each>(all: readonly Each[]) => (all.length === 1 ? all[0] : undefined);
-  const from = (frame: Frame | undefined, root: Expr | undefined, fields: readonly string[]) =>
+  const from = (frame: TraceFrame | undefined, root: Expr | undefined, fields: readonly string[]) =>
     frame && root && keyInCaller(frame, index, { root: usesOfPattern(frame.file, root)[0] ?? root, fields });
   const own = (): RowKey | undefined => {
     if (lock.by === 'reload') return from(path[at], only(lock.rows)?.at, [column]);
@@ -74,7 +74,7 @@ function keyAt({ trace, table, path, at, lock }: Guard, { file, clause, at: inde
       step.tables[0] === table && isByKey(step, trace.evidence) && trace.pathTo(step)[index]?.clause === clause && !isPreload(trace, step),
   );
   const condition = read && keyConditionsOf(read).find((each) => each.column === column && each.test === 'parameter');
-  return (condition && resolveKeyAliases(file, keyOf(trace, read, condition, index))) ?? key;
+  return (condition && resolveKeyAliases(file, comparedKeyOf(trace, read, condition, index))) ?? key;
 }
 
 /** After `product = item.product`, `product.id` is `item.product.id`. */

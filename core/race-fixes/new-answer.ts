@@ -2,28 +2,28 @@
 
 import { usesOfPattern } from '../analysis/values/bindings';
 import { clausesOf } from '../analysis/values/data-flow';
-import { isTuple, mayMatch, type Shape, variablesOf } from '../analysis/values/pattern-matching';
+import { isTuple, mayMatch, type Shape, variableShapesOf } from '../analysis/values/pattern-matching';
 import { isStatement } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionDef, parentOf, textOf } from '../elixir/facts';
 import { type Call, type Clause, callsBelow, descendants, type Expr } from '../elixir/ir';
-import { isRepo } from '../rules/race/analysis/commits';
+import { isRepoCall } from '../rules/race/analysis/commits';
 import type { ExprInFile } from '../rules/race/analysis/row-history';
 import { isTransaction } from '../rules/race/edits/row-lock';
 import { isOneOf } from '../text/one-of';
-import { callsOf } from './callers';
+import { callSitesOfFunction } from './callers';
 import { isTransactionHelper, transactionAround } from './effects';
-import { definitionCalled, definitionNamed, type Scene } from './scene';
+import { definitionCalled, definitionNamed, type RaceProject } from './scene';
 
-const changeset: Shape = { kind: 'map', name: 'Changeset' };
-const multiErrorShape: Shape = ['error', undefined, changeset, undefined];
-const hasChangeset = (shape: Shape): boolean => shape === changeset || (isTuple(shape) && shape.some(hasChangeset));
+const changesetShape: Shape = { kind: 'map', name: 'Changeset' };
+const multiErrorShape: Shape = ['error', undefined, changesetShape, undefined];
+const hasChangeset = (shape: Shape): boolean => shape === changesetShape || (isTuple(shape) && shape.some(hasChangeset));
 
 /** Whether `e` converts a value to text, which raises for a changeset: it has no `String.Chars`, JSON or HTML implementation. */
 const convertsToText = (e: Expr | undefined): boolean =>
   e?.kind === 'string' || (e?.kind === 'call' && /^(?:to_string|put_flash|text|json|send_resp|encode!|raise)$/.test(e.name));
 
 /** Whether all code that gets the result of a write accepts `{:error, changeset}`. False where the result cannot be followed. */
-export function callersHandleChangesetError(scene: Scene, [write, home]: ExprInFile): boolean {
+export function callersHandleChangesetError(scene: RaceProject, [write, home]: ExprInFile): boolean {
   const seen = new Set<string>();
 
   function isTaken(file: FileFacts, e: Expr, shape: Shape): boolean {
@@ -48,7 +48,7 @@ export function callersHandleChangesetError(scene: Scene, [write, home]: ExprInF
       return isTaken(file, parent, wrapped || shape);
     if (parent.kind === 'binary') return /^(?:\|\||&&)$/.test(parent.operator) && isTaken(file, parent, shape);
     if (parent.kind === 'call') return byCallee(file, parent, e, shape);
-    return shape === changeset && !convertsToText([...ancestorsOf(file, e)].find(({ kind }) => !isOneOf(kind, 'pair', 'map', 'list')));
+    return shape === changesetShape && !convertsToText([...ancestorsOf(file, e)].find(({ kind }) => !isOneOf(kind, 'pair', 'map', 'list')));
   }
 
   /**
@@ -64,18 +64,20 @@ export function callersHandleChangesetError(scene: Scene, [write, home]: ExprInF
     const pattern = clauses
       .flatMap(({ patterns, guard }) => (guard ? [] : (patterns[index] ?? [])))
       .find((each) => mayMatch(each, shape) && ![...descendants(each)].some(isNarrow));
-    return pattern && variablesOf(pattern, shape).every(([e, part]) => usesOfPattern(file, e).every((use) => isTaken(file, use, part)));
+    return (
+      pattern && variableShapesOf(pattern, shape).every(([e, part]) => usesOfPattern(file, e).every((use) => isTaken(file, use, part)))
+    );
   }
 
   function byCallee(file: FileFacts, call: Call, argument: Expr, shape: Shape): boolean {
     const callee = definitionCalled(scene, call);
     if (callee) return byClauses(callee.file, clausesOf(callee.def), shape, call.args.indexOf(argument)) ?? false;
-    if (isRepo(call) && call.name === 'rollback') {
+    if (isRepoCall(call) && call.name === 'rollback') {
       const transaction = transactionAround(file, call)?.call;
       return transaction !== undefined && isTaken(file, transaction, ['error', shape]);
     }
     if (call.name === 'tap' || call.module === 'Ecto.Multi' || isTransaction(call)) return isTaken(file, call, shape);
-    return call.name === 'inspect' || (shape === changeset && !convertsToText(call));
+    return call.name === 'inspect' || (shape === changesetShape && !convertsToText(call));
   }
 
   /** Follows an error that is returned by a callback passed to `call`. */
@@ -86,7 +88,7 @@ export function callersHandleChangesetError(scene: Scene, [write, home]: ExprInF
   }
 
   function byCallers(file: FileFacts, def: FunctionDef, shape: Shape): boolean {
-    const calls = callsOf(scene, file, def);
+    const calls = callSitesOfFunction(scene, file, def);
     if (calls.length > 0) return calls.every(([call, caller]) => isTaken(caller, call, shape));
     if (!def.module.uses.some(({ range }) => /controller/i.test(textOf(file, range)))) return !def.name.startsWith('handle_');
     // Phoenix passes the result of an action to the controller's fallback, and raises without one.
@@ -95,5 +97,5 @@ export function callersHandleChangesetError(scene: Scene, [write, home]: ExprInF
     return (fallback && byClauses(fallback.file, clausesOf(fallback.def), shape, 1)) ?? false;
   }
 
-  return isTaken(home, write, write.kind === 'call' && write.module === 'Ecto.Multi' ? multiErrorShape : ['error', changeset]);
+  return isTaken(home, write, write.kind === 'call' && write.module === 'Ecto.Multi' ? multiErrorShape : ['error', changesetShape]);
 }

@@ -1,14 +1,14 @@
 /** Builds the candidate for a crash between writes: it wraps those writes in one transaction. */
 import type { Evidence } from '../text/race-evidence';
 import { isWrite } from './conflicts';
-import { type Draft, editsIn } from './draft';
+import { type Draft, toFileEdits } from './draft';
 import { lastSharedIndex } from './paths';
 import { functionLabelOf, movedEffectCaveat } from './row-lock';
 import { callsLeadingTo, traceOf } from './rows';
-import type { Scene } from './scene';
+import type { RaceProject } from './scene';
 import { transactionContextOf, wrapInTransaction } from './transaction';
 
-export function oneTransaction(scene: Scene, evidence: Evidence): readonly Draft[] {
+export function singleTransactionDrafts(scene: RaceProject, evidence: Evidence): readonly Draft[] {
   const [call] = evidence.calls;
   const writes = call?.steps.filter((step) => step.isBlamed && isWrite(step)) ?? [];
   if (!call || writes.length < 2) return [];
@@ -28,5 +28,5 @@ export function oneTransaction(scene: Scene, evidence: Evidence): readonly Draft
   const title = `Make the writes of ${functionLabelOf(link)} one transaction`;
   const caveats = enclosed.movesEffect ? [movedEffectCaveat(functionLabelOf(link))] : [];
   // This is the only draft for a crash, so its cost does not matter.
-  return [{ kind: 'transaction', title, caveats, edits: editsIn(link.file, enclosed.edits), cost: 0 }];
+  return [{ kind: 'transaction', title, caveats, edits: toFileEdits(link.file, enclosed.edits), cost: 0 }];
 }

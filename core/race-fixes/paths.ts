@@ -2,10 +2,10 @@
 import { resultsOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
 import { type Call, type Capture, descendants, type Expr } from '../elixir/ir';
-import { isRepo } from '../rules/race/analysis/commits';
+import { isRepoCall } from '../rules/race/analysis/commits';
 import { lineAt, lineStarts } from '../text/positions';
 import type { ObservedCall, ObservedFrame, ObservedStep } from '../text/race-evidence';
-import { type Definition, definitionCalled, definitionNamed, fileAt, type Scene } from './scene';
+import { type Definition, definitionCalled, definitionNamed, fileAt, type RaceProject } from './scene';
 
 /** One function on the call path to a step, and the call in it that leads to the next. */
 export interface CallPathLink {
@@ -19,24 +19,24 @@ export type CallPath = readonly CallPathLink[];
 
 const maxTailCalls = 5;
 
-export function entryOf(scene: Scene, { name }: ObservedCall): Definition | undefined {
+export function entryFunctionOf(scene: RaceProject, { name }: ObservedCall): Definition | undefined {
   const [, module, fun = '', arity] = /^([\w.]+)\.([\w?!]+)\/(\d+)$/.exec(name) ?? [];
   return definitionNamed(scene, module, fun, Number(arity));
 }
 
 /** Returns the call path to a step. It is empty for a step that loads an argument. */
-export function pathOf(scene: Scene, call: ObservedCall, step: ObservedStep): CallPath {
+export function callPathToStep(scene: RaceProject, call: ObservedCall, step: ObservedStep): CallPath {
   const frames = step.argument ? [] : [...step.stack].reverse().flatMap((frame) => callsAt(scene, frame));
-  const entry = entryOf(scene, call);
+  const entry = entryFunctionOf(scene, call);
   const [first] = frames;
-  const path = [...((entry && first && tailCalls(scene, entry, first.clause.def, maxTailCalls)) ?? [])];
+  const path = [...((entry && first && tailCallPathBetween(scene, entry, first.clause.def, maxTailCalls)) ?? [])];
   for (const [at, { file, clause, calls }] of frames.entries()) {
     const next = frames[at + 1]?.clause.def;
-    const inSteps = next && calls.some(isRepo) ? multiStepPaths(scene, file, clause, next) : [];
+    const inSteps = next && calls.some(isRepoCall) ? multiStepPaths(scene, file, clause, next) : [];
     const onward =
       inSteps[repeatIndexOf(step, call) % inSteps.length] ??
       (next && shortestCallPath(scene, file, [...calls, ...calls.flatMap((e) => [...descendants(e)])], next, maxTailCalls));
-    const own = calls.find(isRepo) ?? calls.find((e) => !definitionCalled(scene, e)) ?? (calls[0] as Call);
+    const own = calls.find(isRepoCall) ?? calls.find((e) => !definitionCalled(scene, e)) ?? (calls[0] as Call);
     // A closure's stack frame maps to the clause that defines it, which may already be on the path. If so, cut the path back to there.
     const earlier = path.findIndex((link) => link.clause === clause);
     if (earlier >= 0) path.length = earlier;
@@ -49,7 +49,7 @@ export function pathOf(scene: Scene, call: ObservedCall, step: ObservedStep): Ca
  * Returns a call path for each `Ecto.Multi` step that tail-calls `to`. All steps have the transaction's stack trace, so only their order
  * distinguishes them.
  */
-const multiStepPaths = (scene: Scene, file: FileFacts, clause: FunctionClause, to: FunctionDef): readonly CallPath[] =>
+const multiStepPaths = (scene: RaceProject, file: FileFacts, clause: FunctionClause, to: FunctionDef): readonly CallPath[] =>
   exprsIn(file, clause)
     .filter((e) => e.kind === 'call' && e.module === 'Ecto.Multi')
     .sort((x, y) => x.range.end - y.range.end)
@@ -66,7 +66,7 @@ const cachedLineStarts = onceFor(({ text }: FileFacts) => lineStarts(text));
 
 /** Returns the calls whose name is on the line of a stack frame, or else the innermost call that spans that line. */
 function callsAt(
-  scene: Scene,
+  scene: RaceProject,
   { path, line }: ObservedFrame,
 ): readonly { file: FileFacts; clause: FunctionClause; calls: readonly Call[] }[] {
   const file = fileAt(scene, path);
@@ -80,16 +80,16 @@ function callsAt(
 }
 
 /** Returns the shortest path of tail calls from one of the expressions to the function `to`. */
-function shortestCallPath(scene: Scene, file: FileFacts, from: readonly Expr[], to: FunctionDef, most: number): CallPath | undefined {
+function shortestCallPath(scene: RaceProject, file: FileFacts, from: readonly Expr[], to: FunctionDef, most: number): CallPath | undefined {
   const ways = from.flatMap((call) => {
     const callee = call.kind === 'call' || call.kind === 'capture' ? definitionCalled(scene, call) : undefined;
-    const [clause, rest] = [functionClauseOf(file, call), callee && tailCalls(scene, callee, to, most - 1)];
+    const [clause, rest] = [functionClauseOf(file, call), callee && tailCallPathBetween(scene, callee, to, most - 1)];
     return clause && rest ? [[{ file, clause, call: call as Call | Capture }, ...rest]] : [];
   });
   return ways.sort((x, y) => x.length - y.length)[0];
 }
 
-function tailCalls(scene: Scene, { file, def }: Definition, to: FunctionDef, most: number): CallPath | undefined {
+function tailCallPathBetween(scene: RaceProject, { file, def }: Definition, to: FunctionDef, most: number): CallPath | undefined {
   if (def === to) return [];
   return most <= 0 ? undefined : firstFound(def.clauses, ({ clause }) => shortestCallPath(scene, file, tailExprsOf(clause.body), to, most));
 }

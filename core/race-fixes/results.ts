@@ -6,11 +6,11 @@ import { bodiesOf, branchesOf, exprsRunBy } from '../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, tagOf, tupleItems } from '../elixir/ir';
 import { hasAnyEffect } from '../libraries/functions';
-import { isRepo, rowWriteSearch } from '../rules/race/analysis/commits';
-import { raises } from '../rules/race/edits/row-lock';
+import { isRepoCall, rowWriteSearch } from '../rules/race/analysis/commits';
+import { isRaiseThrowOrExit } from '../rules/race/edits/row-lock';
 import { isOneOf } from '../text/one-of';
 import { transactionAround } from './effects';
-import { definitionCalled, type Scene } from './scene';
+import { definitionCalled, type RaceProject } from './scene';
 
 /**
  * `ok` is `{:ok, _}` and `error` is `{:error, _}`. `failure` is any other error, such as that of an `Ecto.Multi`. `:ok` is the bare atom.
@@ -23,7 +23,7 @@ const maxCallDepth = 6;
 
 /** Returns the kinds of value that `e` can evaluate to, ignoring the branch `without`. */
 export function resultKindsOf(
-  scene: Scene,
+  scene: RaceProject,
   file: FileFacts,
   e: Expr | undefined,
   without?: Expr,
@@ -45,11 +45,16 @@ export function resultKindsOf(
     case 'cond':
       return of(branchesOf(e));
     case 'with':
-      return [...of(branchesOf(e)), ...(e.otherwise.length > 0 ? [] : e.steps.flatMap((step) => unmatchedBy(scene, file, step, hops)))];
+      return [
+        ...of(branchesOf(e)),
+        ...(e.otherwise.length > 0 ? [] : e.steps.flatMap((step) => kindsUnmatchedByStep(scene, file, step, hops))),
+      ];
     case 'variable': {
       const source = bindingOf(file, e)?.source;
       if (source?.from !== 'value') return ['unknown'];
-      return source.path.length === 0 ? of([source.expr]).filter((kind) => !matchedEarlier(file, e).includes(kind)) : ['other'];
+      return source.path.length === 0
+        ? of([source.expr]).filter((kind) => !kindsMatchedByEarlierClauses(file, e).includes(kind))
+        : ['other'];
     }
     case 'call':
       return e.module === 'Kernel' && e.name === 'tap' ? of([e.args[0]]) : resultKindsOfCall(scene, e, hops);
@@ -59,7 +64,7 @@ export function resultKindsOf(
 }
 
 /** For a variable bound by a `case` clause, returns `ok` for each earlier clause that matches every `{:ok, _}`. */
-function matchedEarlier(file: FileFacts, variable: Expr): readonly ResultKind[] {
+function kindsMatchedByEarlierClauses(file: FileFacts, variable: Expr): readonly ResultKind[] {
   const clause = bindingOf(file, variable)?.clause;
   const around = clause && parentOf(file, clause);
   const earlier = clause && around?.kind === 'case' ? around.clauses.slice(0, around.clauses.indexOf(clause)) : [];
@@ -76,18 +81,18 @@ function kindOfLiteral(e: Expr): ResultKind {
 }
 
 /** Returns the result kinds that fail to match a `with` step. Without an `else`, the `with` returns them. */
-function unmatchedBy(scene: Scene, file: FileFacts, step: Expr, hops: number): readonly ResultKind[] {
+function kindsUnmatchedByStep(scene: RaceProject, file: FileFacts, step: Expr, hops: number): readonly ResultKind[] {
   if (step.kind !== 'arrow') return [];
   const matched = step.guard ? undefined : kindOfLiteral(step.pattern);
   return resultKindsOf(scene, file, step.value, undefined, hops).filter((kind) => kind !== matched || (kind !== 'ok' && kind !== ':ok'));
 }
 
-function resultKindsOfCall(scene: Scene, call: Call, hops: number): readonly ResultKind[] {
+function resultKindsOfCall(scene: RaceProject, call: Call, hops: number): readonly ResultKind[] {
   const { module, name, args } = call;
-  if (raises(call)) return [];
+  if (isRaiseThrowOrExit(call)) return [];
   if (name === 'insert' && hasAnyEffect(call, 'inserts job')) return ['ok', 'error'];
   if (module === 'Enum' && name === 'each') return [':ok'];
-  if (isRepo(call)) {
+  if (isRepoCall(call)) {
     if (name === 'rollback') return [];
     if (/^transact(?:ion)?$/.test(name)) return args[0]?.kind === 'fn' ? ['ok', 'error'] : ['ok', 'failure'];
     return /^(?:insert|update|delete|insert_or_update)$/.test(name) ? ['ok', 'error'] : ['other'];
@@ -98,7 +103,7 @@ function resultKindsOfCall(scene: Scene, call: Call, hops: number): readonly Res
 }
 
 /** Whether a branch writes and then returns an error, as one that counts failed attempts does. A rollback would undo that. */
-export const writesAndFails = ({ project }: Scene, file: FileFacts, code: readonly Expr[]): boolean =>
+export const writesAndFails = ({ project }: RaceProject, file: FileFacts, code: readonly Expr[]): boolean =>
   exprsRunBy(file, code).some(
     (e) =>
       e.kind === 'block' &&
@@ -111,14 +116,14 @@ const fallibleWriteSearch = defineCallSearch(/[Rr]epo/, (_, { calls }) =>
 );
 
 /** Whether the code may return an error after which the transaction around it can only roll back. */
-export const mayAbort = ({ project }: Scene, file: FileFacts, code: readonly Expr[]): boolean =>
+export const mayAbort = ({ project }: RaceProject, file: FileFacts, code: readonly Expr[]): boolean =>
   code.some((e) => findInExpr(fallibleWriteSearch, project.code, file, e, maxCallDepth));
 
 /**
  * Whether the code ignores the result of a write that may fail, such as an audit entry. In a transaction, that failure would roll back
  * everything else.
  */
-export const ignoresFailure = (scene: Scene, file: FileFacts, code: readonly Expr[], isExempt: (e: Expr) => boolean): boolean =>
+export const ignoresFailure = (scene: RaceProject, file: FileFacts, code: readonly Expr[], isExempt: (e: Expr) => boolean): boolean =>
   [...code.slice(0, -1), ...code.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'block' ? e.body.slice(0, -1) : []))]
     .map((e) => (e.kind === 'match' && e.pattern.kind === 'variable' && e.pattern.name.startsWith('_') ? e.value : e))
     .filter((e) => e.kind === 'call' && !isExempt(e) && !transactionAround(file, e))

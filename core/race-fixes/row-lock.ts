@@ -10,24 +10,24 @@ import { insertAt } from '../lint/edits/basic';
 import { codeOf, elixir, indented, insertAbove } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { type Callable, queryMacro } from '../rules/race/edits/ecto-query';
-import { harmOfReload, reloadCode, usesPrefixes } from '../rules/race/edits/reload';
-import { lockedRead } from '../rules/race/edits/row-lock';
+import { harmOfReload, reloadCode, usesQueryPrefixes } from '../rules/race/edits/reload';
+import { addLockToQuery } from '../rules/race/edits/row-lock';
 import { contains, type TextEdit } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { joinWithAnd } from '../text/words';
-import { insertsChildBeforeRead, lockTargetsOf, noTable, waitsByForeignKey, writesTo } from './conflicts';
-import { costs, type Draft, editsIn, ensurePrivateFunction, type FileEdit } from './draft';
-import { type Guard, guardsOf, keyCode } from './guards';
+import { advisoryLockTarget, insertsChildBeforeRead, lockTargetsOf, waitsByForeignKey, writesTo } from './conflicts';
+import { type Draft, draftCosts, ensurePrivateFunction, type FileEdit, toFileEdits } from './draft';
+import { keyCode, type LockGuard, planGuardsForCall } from './guards';
 import { type LoopKeys, loopKeysOf } from './lock-order';
 import type { CallPathLink } from './paths';
 import { type RowKey, reloadFunctionOf, structOf, traceOf } from './rows';
-import { aliasedModuleName, type Scene, schemaOfTable } from './scene';
+import { aliasedModuleName, type RaceProject, schemaOfTable } from './scene';
 import { statementsAround, type TransactionContext, transactionContextOf, wrapInTransaction } from './transaction';
 import { wrapClauses } from './wrapper';
 
 const maxLockTargets = 4;
 
-interface GuardWithChildren extends Guard {
+interface GuardWithChildren extends LockGuard {
   /** Child tables whose rows are locked too, if they refer to the locked row. */
   readonly children: readonly string[];
 }
@@ -44,8 +44,8 @@ interface LockOption {
 }
 
 /** Returns a draft for each lock option of the first failure, combined with the locks that the other failures need. */
-export function rowLocks(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
-  const [first = [], ...others] = failures.map((evidence) => optionsFor(scene, evidence));
+export function rowLockDrafts(scene: RaceProject, failures: readonly Evidence[]): readonly Draft[] {
+  const [first = [], ...others] = failures.map((evidence) => lockOptionsFor(scene, evidence));
   return first.flatMap((option) => {
     const isBest = option.table === first[0]?.table;
     const more = others.map((options) => {
@@ -54,7 +54,7 @@ export function rowLocks(scene: Scene, failures: readonly Evidence[]): readonly 
     });
     const guards = [option, ...more].flatMap((each) => each?.guards ?? []);
     if (more.includes(undefined)) return [];
-    const hasWeaker = !scene.isSqlite && guards.some(({ table }) => table !== noTable);
+    const hasWeaker = !scene.isSqlite && guards.some(({ table }) => table !== advisoryLockTarget);
     const weaker = hasWeaker ? draftOf(scene, guards, option.cost, 'FOR NO KEY UPDATE') : undefined;
     if (weaker && guards.some(({ trace, table }) => insertsChildBeforeRead(trace.call, table, trace.evidence))) return weaker;
     const draft = draftOf(scene, guards, option.cost, 'FOR UPDATE');
@@ -62,26 +62,29 @@ export function rowLocks(scene: Scene, failures: readonly Evidence[]): readonly 
   });
 }
 
-function optionsFor(scene: Scene, evidence: Evidence): readonly LockOption[] {
+function lockOptionsFor(scene: RaceProject, evidence: Evidence): readonly LockOption[] {
   const traces = evidence.calls.map((call) => traceOf(scene, evidence, call));
   const optionsOf = (table: string) =>
     [true, false].flatMap((isWide) => {
-      const wanted = traces.flatMap((trace) => guardsOf(trace, table, isWide));
+      const wanted = traces.flatMap((trace) => planGuardsForCall(trace, table, isWide));
       const built = wanted.filter((guard) => guard !== undefined);
       const guards = built.map((guard) => ({ ...guard, children: childrenToLock(guard, built) }));
-      const cost = (guards.length < wanted.length ? costs.partial : 0) + (guards.some(({ spansLoop }) => spansLoop) ? costs.loop : 0);
+      const cost =
+        (guards.length < wanted.length ? draftCosts.partial : 0) + (guards.some(({ spansLoop }) => spansLoop) ? draftCosts.loop : 0);
       const needed = guards.filter(({ trace }) => !waitsByForeignKey(trace.call, table, evidence));
       if (needed.length === 0 || needed.length === guards.length) return guards.length > 0 ? [{ table, guards, cost }] : [];
       return [
         { table, guards: needed, cost },
-        { table, guards, cost: cost + costs.needless },
+        { table, guards, cost: cost + draftCosts.needless },
       ];
     });
   return lockTargetsOf(evidence)
     .map(optionsOf)
     .filter(({ length }) => length > 0)
     .slice(0, maxLockTargets)
-    .flatMap((options, guess) => options.map((option) => ({ ...option, cost: costs.lock + option.cost + guess * costs.laterGuess })))
+    .flatMap((options, guess) =>
+      options.map((option) => ({ ...option, cost: draftCosts.lock + option.cost + guess * draftCosts.laterGuess })),
+    )
     .sort((x, y) => x.cost - y.cost);
 }
 
@@ -89,7 +92,7 @@ function optionsFor(scene: Scene, evidence: Evidence): readonly LockOption[] {
  * Returns the child tables that need their own lock. The foreign key makes an insert of a child wait for the parent's lock, but not an
  * update or a delete.
  */
-function childrenToLock({ trace: { other, evidence }, table, reads }: Guard, guards: readonly Guard[]): readonly string[] {
+function childrenToLock({ trace: { other, evidence }, table, reads }: LockGuard, guards: readonly LockGuard[]): readonly string[] {
   if (guards.some(({ trace }) => trace.call === other) || other.steps.some((step) => writesTo(step, table))) return [];
   return [...new Set(reads)].filter((child) => {
     const { references = {}, changed = {} } = evidence.tables[child] ?? {};
@@ -98,11 +101,11 @@ function childrenToLock({ trace: { other, evidence }, table, reads }: Guard, gua
   });
 }
 
-function draftOf(scene: Scene, guards: readonly GuardWithChildren[], cost: number, mode: LockMode): Draft | undefined {
+function draftOf(scene: RaceProject, guards: readonly GuardWithChildren[], cost: number, mode: LockMode): Draft | undefined {
   const built = [...groupBy(guards, (guard) => guard.clause.def).values()].map((some) => addLocksToFunction(some, mode));
   if (built.includes(undefined)) return undefined;
   const moved = built.flatMap((each) => (each?.movesEffect ? each.name : []));
-  const tables = [...new Set(guards.flatMap(({ table }) => (table === noTable ? [] : `\`${table}\``)))];
+  const tables = [...new Set(guards.flatMap(({ table }) => (table === advisoryLockTarget ? [] : `\`${table}\``)))];
   const rows = `the ${joinWithAnd(tables)} row${tables.length > 1 ? 's' : ''}`;
   const where = `in ${joinWithAnd(built.flatMap((each) => each?.name ?? []))}`;
   const isKeyless = !scene.isSqlite && guards.some(({ lock }) => lock.by === 'name' && !lock.key);
@@ -114,7 +117,7 @@ function draftOf(scene: Scene, guards: readonly GuardWithChildren[], cost: numbe
   const reloading = guards.filter(({ lock }) => lock.by === 'heads' || lock.by === 'reload');
   const onRows = `${reloading.length > 0 ? 'Reload' : 'Lock'} ${rows} with ${mode}`;
   const how = tables.length > 0 ? onRows : 'Check and write under an advisory lock';
-  const harmAt = ({ file, call, table }: Guard) =>
+  const harmAt = ({ file, call, table }: LockGuard) =>
     harmOfReload(scene.project.code, file, call, schemaOfTable(scene, table.replace(/^.*\./, ''), file));
   return {
     kind: 'row-lock',
@@ -128,20 +131,20 @@ function draftOf(scene: Scene, guards: readonly GuardWithChildren[], cost: numbe
       ...(reloading.length > 0 ? [reloadCaveat] : []),
     ],
     edits: [...built, ...ordered].flatMap((each) => each?.edits ?? []),
-    cost: cost + (moved.length > 0 ? costs.movesEffect : 0),
+    cost: cost + (moved.length > 0 ? draftCosts.movesEffect : 0),
   };
 }
 
 /** Returns edits that lock the rows of all iterations, in key order, before the loop. */
-function lockBeforeLoop(scene: Scene, guard: Guard, { link, statement, keys }: LoopKeys, mode: LockMode): readonly FileEdit[] {
+function lockBeforeLoop(scene: RaceProject, guard: LockGuard, { link, statement, keys }: LoopKeys, mode: LockMode): readonly FileEdit[] {
   const { file } = link;
   const setting = transactionContextOf([link]);
   if (!setting || !schemaOfTable(scene, guard.table, file)) return [];
   const needed: FileEdit[] = [];
   const ids = freshName(file, statement, 'ids');
-  const locks = lockWriter(setting, { ...guard, ...link, children: [] }, mode, needed).allOf(ids);
+  const locks = lockCodeGenerator(setting, { ...guard, ...link, children: [] }, mode, needed).allOf(ids);
   return [
-    ...editsIn(file, [insertAbove(file, statement.range.start, [lockOrderComment, `${ids} = ${keys}`, ...locks, ''].join('\n'))]),
+    ...toFileEdits(file, [insertAbove(file, statement.range.start, [lockOrderComment, `${ids} = ${keys}`, ...locks, ''].join('\n'))]),
     ...needed,
   ];
 }
@@ -164,7 +167,7 @@ function addLocksToFunction(guards: readonly GuardWithChildren[], mode: LockMode
   if (!setting) return undefined;
   const { file } = setting;
   const needed: FileEdit[] = [];
-  const writer = (guard: GuardWithChildren) => lockWriter(setting, guard, mode, needed);
+  const writer = (guard: GuardWithChildren) => lockCodeGenerator(setting, guard, mode, needed);
 
   const heads = guards.find(({ lock }) => lock.by === 'heads');
   const wrapped = heads?.lock.by === 'heads' ? [wrapClauses(setting, first.clause.def, heads.lock.indexes, writer(heads).reloads)] : [];
@@ -189,7 +192,7 @@ function addLocksToFunction(guards: readonly GuardWithChildren[], mode: LockMode
   });
   const parts = [...wrapped, ...enclosed];
   if (parts.includes(undefined)) return undefined;
-  const edits = [...parts.flatMap((part) => editsIn(file, part?.edits ?? [])), ...needed];
+  const edits = [...parts.flatMap((part) => toFileEdits(file, part?.edits ?? [])), ...needed];
   return { name: functionLabelOf(first), edits, movesEffect: parts.some((part) => part?.movesEffect) };
 }
 
@@ -199,17 +202,17 @@ interface LockPlacement {
 }
 
 /** Generates the statements that take a guard's lock. Appends edits for the imports and helper functions that they use to `needed`. */
-function lockWriter({ scene, repo }: TransactionContext, guard: GuardWithChildren, mode: LockMode, needed: FileEdit[]) {
+function lockCodeGenerator({ scene, repo }: TransactionContext, guard: GuardWithChildren, mode: LockMode, needed: FileEdit[]) {
   const { file, call: near, lock } = guard;
   const use = ({ name, edits }: Callable): string => {
-    needed.push(...editsIn(file, edits));
+    needed.push(...toFileEdits(file, edits));
     return name;
   };
   const macro = (name: 'from' | 'lock') => use(queryMacro(file, near, name));
   const key = guard.trace.evidence.tables[guard.table]?.key ?? 'id';
   const module = schemaOfTable(scene, guard.table.replace(/^.*\./, ''), file);
   const schema = module && aliasedModuleName(file, near, module);
-  const { get, merge } = reloadCode('row', key, guard.table.includes('.') || usesPrefixes(scene.project.code));
+  const { get, merge } = reloadCode('row', key, guard.table.includes('.') || usesQueryPrefixes(scene.project.code));
   const locking = (source: string) => (scene.isSqlite ? source : `${macro('lock')}(${source}, "${mode}")`);
 
   const reload = (name: string) => elixir`
@@ -255,9 +258,9 @@ function lockWriter({ scene, repo }: TransactionContext, guard: GuardWithChildre
     if (lock.by === 'heads') return undefined;
     if (lock.by === 'callee' || (scene.isSqlite && (lock.by === 'read' || lock.by === 'name'))) return { prelude: [], edits: [] };
     if (lock.by === 'read') {
-      const { edit, directives } = lockedRead(lock.file, lock.read, mode);
+      const { edit, directives } = addLockToQuery(lock.file, lock.read, mode);
       const isHere = lock.file === file && statements.some(({ range }) => contains(range, lock.read.range));
-      needed.push(...editsIn(lock.file, [...directives, ...(isHere ? [] : [edit])]));
+      needed.push(...toFileEdits(lock.file, [...directives, ...(isHere ? [] : [edit])]));
       return { prelude: [], edits: isHere ? [edit] : [] };
     }
     if (lock.by === 'reload') {
@@ -273,7 +276,7 @@ function lockWriter({ scene, repo }: TransactionContext, guard: GuardWithChildre
     }
     if (!schema) return undefined;
     const values = lock.keys.map((each) => keyCode(guard, each));
-    const narrowing = lock.narrowing.filter((each) => !isOptional(file, each.key));
+    const narrowing = lock.narrowing.filter((each) => !isFromUncheckedLookup(file, each.key));
     const more = narrowing.map((each) => `${each.column} == ^${keyCode(guard, each.key)}`);
     const locks = byKeys(lock.column, values.length > 1 ? `[${values.join(', ')}]` : values.join(), lock.isList || values.length > 1, more);
     if (locks.length === 0) return { prelude: [], edits: [] };
@@ -339,7 +342,7 @@ function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): bool
  * Whether the lock needs a `nil` check on its key, since Ecto raises on a `nil` key. True if the original query may be skipped, or the key
  * is an optional value or a field other than `id`.
  */
-function needsNilTest(guard: Guard, key: RowKey, statements: readonly Expr[]): boolean {
+function needsNilTest(guard: LockGuard, key: RowKey, statements: readonly Expr[]): boolean {
   const { call, pathTo } = guard.trace;
   const bound = bindingOf(guard.file, key.root)?.at ?? key.root;
   const isLocked = ({ id, range }: Expr) => id > bound.id && statements.some((each) => contains(each.range, range));
@@ -347,11 +350,11 @@ function needsNilTest(guard: Guard, key: RowKey, statements: readonly Expr[]): b
     conditionsOf(each.file, each.call).some(([test]) => each.clause !== guard.clause || isLocked(test));
   const maySkip = call.steps.some((step) => step.does === 'read' && pathTo(step).slice(guard.at).some(branches));
   if (key.fields.join() === 'id' && structOf(parentOf(guard.file, bound))) return false;
-  return maySkip || (key.fields.at(-1) ?? 'id') !== 'id' || isOptional(guard.file, key);
+  return maySkip || (key.fields.at(-1) ?? 'id') !== 'id' || isFromUncheckedLookup(guard.file, key);
 }
 
 /** Whether the key comes from an unchecked lookup such as `params["id"]`, and so may be `nil`. */
-function isOptional(file: FileFacts, { root, fields }: RowKey): boolean {
+function isFromUncheckedLookup(file: FileFacts, { root, fields }: RowKey): boolean {
   const source = bindingOf(file, root)?.source;
   if (fields.length > 0 || source?.from !== 'value' || !/\[|\.get\(/.test(codeOf(file, source.expr.range))) return false;
   const isKey = (test?: Expr) => test && [root, source.expr].some(({ range }) => textOf(file, range) === textOf(file, test.range));

@@ -4,35 +4,35 @@ import { definitionOf } from '../analysis/values/data-flow';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorPairsOf, ancestorsOf, exprsIn, type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import { type Alias, bothOrders, descendants, type Expr, isAtom, type Variable } from '../elixir/ir';
-import { isRepo } from '../rules/race/analysis/commits';
+import { isRepoCall } from '../rules/race/analysis/commits';
 import { contains } from '../text/positions';
 import type { Evidence, ObservedCall, ObservedStep } from '../text/race-evidence';
 import { isByKey, isRead, type KeyCondition, keyConditionsOf, otherCallOf, staleReadsOf } from './conflicts';
-import { type CallPathLink, entryOf, pathOf } from './paths';
-import { type Scene, schemaNamed } from './scene';
+import { type CallPathLink, callPathToStep, entryFunctionOf } from './paths';
+import { type RaceProject, schemaNamed } from './scene';
 
 /** One call of a failing run, with the call path to each of its steps. */
 export interface Trace {
-  readonly scene: Scene;
+  readonly scene: RaceProject;
   readonly evidence: Evidence;
   readonly call: ObservedCall;
   /** The call that it races with. */
   readonly other: ObservedCall;
   readonly staleReads: readonly ObservedStep[];
-  pathTo(step: ObservedStep): readonly Frame[];
+  pathTo(step: ObservedStep): readonly TraceFrame[];
 }
 
 /** One function on a call path of a trace. `at` is its index in `path`. */
-export interface Frame extends CallPathLink {
+export interface TraceFrame extends CallPathLink {
   readonly trace: Trace;
-  readonly path: readonly Frame[];
+  readonly path: readonly TraceFrame[];
   readonly at: number;
 }
 
-export function traceOf(scene: Scene, evidence: Evidence, call: ObservedCall): Trace {
+export function traceOf(scene: RaceProject, evidence: Evidence, call: ObservedCall): Trace {
   const pathTo = onceFor((step: ObservedStep) => {
-    const path: Frame[] = [];
-    for (const link of pathOf(scene, call, step)) path.push({ ...link, trace, path, at: path.length });
+    const path: TraceFrame[] = [];
+    for (const link of callPathToStep(scene, call, step)) path.push({ ...link, trace, path, at: path.length });
     return path;
   });
   const trace: Trace = { scene, evidence, call, other: otherCallOf(call, evidence), staleReads: staleReadsOf(call, evidence), pathTo };
@@ -40,7 +40,7 @@ export function traceOf(scene: Scene, evidence: Evidence, call: ObservedCall): T
 }
 
 /** The calls of a frame's function that lead to these steps. */
-export const callsLeadingTo = ({ trace, clause }: Frame, steps: readonly ObservedStep[]): readonly Expr[] =>
+export const callsLeadingTo = ({ trace, clause }: TraceFrame, steps: readonly ObservedStep[]): readonly Expr[] =>
   steps.flatMap((step) => trace.pathTo(step).find((link) => link.clause === clause)?.call ?? []);
 
 /**
@@ -49,12 +49,12 @@ export const callsLeadingTo = ({ trace, clause }: Frame, steps: readonly Observe
  */
 export function isPreload({ call, pathTo }: Trace, read: ObservedStep): boolean {
   const query = pathTo(read).at(-1)?.call;
-  if (query?.kind === 'call' && isRepo(query) && query.name === 'preload') return true;
+  if (query?.kind === 'call' && isRepoCall(query) && query.name === 'preload') return true;
   return call.steps.find((step) => pathTo(step).at(-1)?.call === query)?.tables[0] !== read.tables[0];
 }
 
 /** Returns the name of the private helper that an edit adds to reload a row. */
-export const reloadFunctionOf = (scene: Scene): string => (scene.isSqlite ? 'reload_row!' : 'lock_row!');
+export const reloadFunctionOf = (scene: RaceProject): string => (scene.isSqlite ? 'reload_row!' : 'lock_row!');
 
 export function structOf(pattern: Expr | undefined): Alias | undefined {
   if (pattern?.kind === 'match') return structOf(pattern.pattern) ?? structOf(pattern.value);
@@ -62,7 +62,7 @@ export function structOf(pattern: Expr | undefined): Alias | undefined {
 }
 
 /** The table of the row that a function on the path gets as a parameter. */
-export function tableOfParameter({ trace, path, at, file, clause }: Frame, index: number): string | undefined {
+export function tableOfParameter({ trace, path, at, file, clause }: TraceFrame, index: number): string | undefined {
   const { scene, call } = trace;
   const pattern = clause.clause.patterns[index];
   const struct = structOf(pattern);
@@ -74,10 +74,10 @@ export function tableOfParameter({ trace, path, at, file, clause }: Frame, index
     return loop?.kind === 'call' && index === 0 ? tableOfValue(caller, loop.args[0]) : undefined;
   }
   const loads = call.steps.filter(({ argument }) => argument?.index === index);
-  const table = clause.def === entryOf(scene, call)?.def && loads.length === 1 ? loads[0]?.tables[0] : undefined;
+  const table = clause.def === entryFunctionOf(scene, call)?.def && loads.length === 1 ? loads[0]?.tables[0] : undefined;
   // The argument may only contain the row, as a list or a Phoenix scope does.
   const uses = wholeValueVariables(pattern).flatMap((variable) => usesOfPattern(file, variable));
-  if (table === undefined || !pattern || uses.some((use) => holdsRows(file, use, table))) return undefined;
+  if (table === undefined || !pattern || uses.some((use) => isUsedAsRowContainer(file, use, table))) return undefined;
   const isTakenOut = (e: Expr) => e.kind === 'list' || (e.kind === 'atom' && isNamedAfter(e.value, table));
   return [...descendants(pattern)].some(isTakenOut) ? undefined : table;
 }
@@ -93,15 +93,15 @@ const tableInField = (trace: Trace, field: string): string | undefined =>
 const isToOnePreload = (trace: Trace, step: ObservedStep): boolean =>
   isRead(step) && isByKey(step, trace.evidence) && isPreload(trace, step);
 
-function holdsRows(file: FileFacts, use: Variable, table: string): boolean {
+function isUsedAsRowContainer(file: FileFacts, use: Variable, table: string): boolean {
   const around = parentOf(file, use);
   if (around?.kind === 'field') return isNamedAfter(around.name, table);
   return around?.kind === 'call' && around.module === 'Enum';
 }
 
 /** The table of the row, or of the rows, that an expression of a function on the path holds. */
-export function tableOfValue(frame: Frame, e: Expr | undefined): string | undefined {
-  if (e?.kind === 'call' && (isRepo(e) ? e.name === 'preload' : e.name === reloadFunctionOf(frame.trace.scene)))
+export function tableOfValue(frame: TraceFrame, e: Expr | undefined): string | undefined {
+  if (e?.kind === 'call' && (isRepoCall(e) ? e.name === 'preload' : e.name === reloadFunctionOf(frame.trace.scene)))
     return tableOfValue(frame, e.args[0]);
   if (e?.kind === 'call' && e.module === 'Ecto.Multi') return undefined;
   if (e?.kind === 'field') return tableInField(frame.trace, e.name);
@@ -109,7 +109,7 @@ export function tableOfValue(frame: Frame, e: Expr | undefined): string | undefi
   return binding ? tableOfBinding(frame, binding) : e && readsIn(frame, e)[0]?.tables[0];
 }
 
-export function tableOfBinding(frame: Frame, { source, at: variable }: Binding): string | undefined {
+export function tableOfBinding(frame: TraceFrame, { source, at: variable }: Binding): string | undefined {
   const around = parentOf(frame.file, variable);
   const struct = around?.kind === 'match' && structOf(around);
   if (struct) return schemaNamed(frame.trace.scene, struct.name)?.table;
@@ -121,7 +121,7 @@ export function tableOfBinding(frame: Frame, { source, at: variable }: Binding):
 }
 
 /** The reads that ran within an expression. */
-export const readsIn = (frame: Frame, e: Expr): readonly ObservedStep[] =>
+export const readsIn = (frame: TraceFrame, e: Expr): readonly ObservedStep[] =>
   frame.trace.call.steps.filter((step) => isRead(step) && callsLeadingTo(frame, [step]).some(({ range }) => contains(e.range, range)));
 
 /** Returns the function's accesses to the wanted columns: `row.column` outside a query, or `%{column: _}` in a pattern. */
@@ -151,7 +151,12 @@ export interface RowKey {
 }
 
 /** Returns the value that a read compares a column with, in terms of the function at index `at` of its call path. */
-export function keyOf({ evidence, pathTo }: Trace, read: ObservedStep, { table, column }: KeyCondition, at: number): RowKey | undefined {
+export function comparedKeyOf(
+  { evidence, pathTo }: Trace,
+  read: ObservedStep,
+  { table, column }: KeyCondition,
+  at: number,
+): RowKey | undefined {
   for (const frame of pathTo(read).slice(at).reverse()) {
     const compared = comparedValueIn(frame, column, evidence.tables[table]?.key === column);
     if (compared) return keyInCaller(frame, at, { root: compared, fields: [] });
@@ -160,8 +165,8 @@ export function keyOf({ evidence, pathTo }: Trace, read: ObservedStep, { table, 
 }
 
 /** The literal that a read compares a column with. */
-export const literalOf = (trace: Trace, read: ObservedStep, condition: KeyCondition): Expr | undefined =>
-  [...trace.pathTo(read).keys()].flatMap((at) => keyOf(trace, read, condition, at)?.root ?? []).find(isLiteral);
+export const comparedLiteralOf = (trace: Trace, read: ObservedStep, condition: KeyCondition): Expr | undefined =>
+  [...trace.pathTo(read).keys()].flatMap((at) => comparedKeyOf(trace, read, condition, at)?.root ?? []).find(isLiteral);
 
 /**
  * Whether a read looks like an overlap check across the whole table: it has several column tests other than equality, and its equality
@@ -169,12 +174,12 @@ export const literalOf = (trace: Trace, read: ObservedStep, condition: KeyCondit
  */
 export function comparesOnlyRanges(trace: Trace, read: ObservedStep): boolean {
   const bounds = read.conditions?.filter(({ test }) => test === 'other') ?? [];
-  const isFixed = (condition: KeyCondition) => literalOf(trace, read, condition);
+  const isFixed = (condition: KeyCondition) => comparedLiteralOf(trace, read, condition);
   return bounds.length > 1 && bounds.every(({ column }) => column !== undefined) && keyConditionsOf(read).every(isFixed);
 }
 
 function comparedValueIn({ file, clause, call }: CallPathLink, column: string, isKey: boolean): Expr | undefined {
-  if (isKey && call.kind === 'call' && isRepo(call) && /^get!?$/.test(call.name)) return call.args[1];
+  if (isKey && call.kind === 'call' && isRepoCall(call) && /^get!?$/.test(call.name)) return call.args[1];
   const unpinned = (e: Expr) => (e.kind === 'unary' && e.operator === '^' ? e.operand : undefined);
   const found = exprsIn(file, clause).flatMap((e) => {
     if (e.range.start >= call.range.end) return [];
@@ -186,7 +191,7 @@ function comparedValueIn({ file, clause, call }: CallPathLink, column: string, i
 }
 
 /** Rewrites a key of the frame's function in terms of the caller at index `to`. Returns undefined if it cannot be traced that far. */
-export function keyInCaller(from: Frame, to: number, { root, fields }: RowKey): RowKey | undefined {
+export function keyInCaller(from: TraceFrame, to: number, { root, fields }: RowKey): RowKey | undefined {
   const { file, path, at } = from;
   if (root.kind === 'field') return keyInCaller(from, to, { root: root.subject, fields: [root.name, ...fields] });
   const source = bindingOf(file, root)?.source;
@@ -194,7 +199,7 @@ export function keyInCaller(from: Frame, to: number, { root, fields }: RowKey): 
   if (isLiteral(defined)) return { root: defined, fields };
   if (at === to) return source && { root, fields };
   if (source?.from === 'value') return source.path.length === 0 ? keyInCaller(from, to, { root: source.expr, fields }) : undefined;
-  const caller = path[at - 1] as Frame;
+  const caller = path[at - 1] as TraceFrame;
   const given = source?.from === 'parameter' && caller.call.kind === 'call' ? caller.call.args[source.index] : undefined;
   const keys = source?.from === 'parameter' ? source.path.map((step) => (step.step === 'key' ? step.key : '')) : [];
   return given && !keys.includes('') ? keyInCaller(caller, to, { root: given, fields: [...keys, ...fields] }) : undefined;

@@ -4,10 +4,10 @@ import { lastPart } from '../analysis/sources/project-sources';
 import { type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor, parentOf } from '../elixir/facts';
 import { type Call, type Capture, type Expr, isAtom, keywordValue } from '../elixir/ir';
 import { isDependencyOlderThan, type ProjectFacts } from '../project/project';
-import { isRepo } from '../rules/race/analysis/commits';
+import { isRepoCall } from '../rules/race/analysis/commits';
 import { schemasDefinedIn } from '../rules/race/analysis/schemas';
 
-export interface Scene {
+export interface RaceProject {
   readonly project: ProjectFacts;
   /** The paths of all files in the project. */
   readonly paths: readonly string[];
@@ -22,10 +22,10 @@ export interface Scene {
   readonly isSqlite?: boolean;
 }
 
-const fileCache = onceFor((_: Scene) => new Map<string, FileFacts | undefined>());
+const fileCache = onceFor((_: RaceProject) => new Map<string, FileFacts | undefined>());
 
 /** Returns the facts of a file. They are cached per scene, so that expressions can be compared by identity. */
-export function fileAt(scene: Scene, path: string): FileFacts | undefined {
+export function fileAt(scene: RaceProject, path: string): FileFacts | undefined {
   const files = fileCache(scene);
   if (!files.has(path)) files.set(path, scene.project.sources.at(path)?.facts());
   return files.get(path);
@@ -36,7 +36,7 @@ export interface Definition {
   readonly def: FunctionDef;
 }
 
-export function definitionNamed(scene: Scene, module: string | undefined, name: string, arity: number): Definition | undefined {
+export function definitionNamed(scene: RaceProject, module: string | undefined, name: string, arity: number): Definition | undefined {
   for (const { path } of module === undefined ? [] : scene.project.sources.homesOf(module)) {
     const file = fileAt(scene, path);
     const found = file && findModule(file, module);
@@ -46,15 +46,16 @@ export function definitionNamed(scene: Scene, module: string | undefined, name: 
   return undefined;
 }
 
-export const definitionCalled = (scene: Scene, e: Call | Capture): Definition | undefined =>
+export const definitionCalled = (scene: RaceProject, e: Call | Capture): Definition | undefined =>
   definitionNamed(scene, e.module, e.name, e.kind === 'call' ? e.args.length : e.arity);
 
-const schemasIn = onceFor(({ project }: Scene) => project.code.gather(['schema'], schemasDefinedIn));
+const schemasIn = onceFor(({ project }: RaceProject) => project.code.gather(['schema'], schemasDefinedIn));
 
-export const schemaNamed = (scene: Scene, module: string | undefined) => schemasIn(scene).find((each) => each.module === module)?.data;
+export const schemaNamed = (scene: RaceProject, module: string | undefined) =>
+  schemasIn(scene).find((each) => each.module === module)?.data;
 
 /** Returns the schema module of a table. If there are several, prefers one that the file mentions. */
-export function schemaOfTable(scene: Scene, table: string, { text }: FileFacts): string | undefined {
+export function schemaOfTable(scene: RaceProject, table: string, { text }: FileFacts): string | undefined {
   const all = schemasIn(scene).flatMap(({ module, data }) => (data.table === table ? (module ?? []) : []));
   return all.find((module) => text.includes(lastPart(module))) ?? all[0];
 }
@@ -68,26 +69,27 @@ export function aliasedModuleName(file: FileFacts, near: Expr, module: string): 
 }
 
 /** Returns the writable Repo that the call names. Falls back to the file's only writable Repo, and then to the project's. */
-export function repoOf(scene: Scene, file: FileFacts, call: Expr): string | undefined {
-  const named = (all: readonly Expr[]) => all.flatMap((e) => (e.kind === 'call' && isRepo(e) && !isReadOnly(scene, e) && e.module) || []);
+export function repoOf(scene: RaceProject, file: FileFacts, call: Expr): string | undefined {
+  const named = (all: readonly Expr[]) =>
+    all.flatMap((e) => (e.kind === 'call' && isRepoCall(e) && !isReadOnly(scene, e) && e.module) || []);
   const sole = (names: readonly string[]) => (new Set(names).size === 1 ? names[0] : undefined);
   return named([call])[0] ?? sole(named(file.exprs)) ?? sole(reposOf(scene).flatMap(({ name, isReadOnly }) => (isReadOnly ? [] : name)));
 }
 
-const reposOf = onceFor(({ project }: Scene) => project.code.gather(['Ecto.Repo'], reposIn));
+const reposOf = onceFor(({ project }: RaceProject) => project.code.gather(['Ecto.Repo'], reposIn));
 
 const reposIn = ({ modules }: FileFacts) =>
   modules.flatMap(({ name, uses }) =>
     uses.flatMap((use) => (use.module === 'Ecto.Repo' ? { name, isReadOnly: isAtom(keywordValue(use.options, 'read_only'), 'true') } : [])),
   );
 
-const isReadOnly = (scene: Scene, { module }: Call | Capture): boolean =>
+const isReadOnly = (scene: RaceProject, { module }: Call | Capture): boolean =>
   reposOf(scene).some((repo) => repo.isReadOnly && repo.name === module);
 
 /** Whether a query goes to a `read_only` Repo, or to a dynamically chosen one, as in `Repo.replica().all(…)`. */
-export const isOnReplica = (scene: Scene, file: FileFacts, call: Call | Capture): boolean =>
+export const isOnReplica = (scene: RaceProject, file: FileFacts, call: Call | Capture): boolean =>
   isReadOnly(scene, call) ||
-  [call, parentOf(file, call)].some((e) => e?.kind === 'call' && e.receiver?.kind === 'call' && isRepo(e.receiver));
+  [call, parentOf(file, call)].some((e) => e?.kind === 'call' && e.receiver?.kind === 'call' && isRepoCall(e.receiver));
 
 /** Ecto 2 has neither `on_conflict: {:replace, fields}` nor `:stale_error_field`. */
-export const isEcto2 = ({ project }: Scene): boolean => isDependencyOlderThan(project, 'ecto', '3') === true;
+export const isEcto2 = ({ project }: RaceProject): boolean => isDependencyOlderThan(project, 'ecto', '3') === true;

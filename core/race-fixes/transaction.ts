@@ -6,9 +6,9 @@ import { type Call, descendants, type Expr, statementsOf } from '../elixir/ir';
 import { appendArgument, insertAt, replace } from '../lint/edits/basic';
 import { assignmentCode, codeOf, elixir, indented, replaceCode, spanOf, withCommentsAbove } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
-import { sectionOf } from '../lint/edits/sections';
+import { criticalStatementsOf } from '../lint/edits/sections';
 import { isDependencyOlderThan } from '../project/project';
-import { isRepo } from '../rules/race/analysis/commits';
+import { isRepoCall } from '../rules/race/analysis/commits';
 import { isTransaction, transactionCall } from '../rules/race/edits/row-lock';
 import { contains, indentationAt, overlaps, type Range, type TextEdit } from '../text/positions';
 import { mayRunInTransaction } from './callers';
@@ -16,12 +16,12 @@ import { ensurePrivateFunction } from './draft';
 import { splitOffEffects } from './effect-split';
 import { effectsSeenIn, hasEffect, transactionAround, transactionHelperNames } from './effects';
 import { ignoresFailure, isError, mayAbort, type ResultKind, writesAndFails } from './results';
-import type { Frame } from './rows';
-import { aliasedModuleName, repoOf, type Scene } from './scene';
+import type { TraceFrame } from './rows';
+import { aliasedModuleName, type RaceProject, repoOf } from './scene';
 
 /** The information about a function that is needed to add a transaction to it. */
 export interface TransactionContext {
-  readonly scene: Scene;
+  readonly scene: RaceProject;
   readonly file: FileFacts;
   /** The Repo's name as written in the function, with aliases applied. */
   readonly repo: string;
@@ -32,8 +32,8 @@ export interface TransactionContext {
 }
 
 /** Builds the context for the function that all `frames` belong to. Returns undefined if its Repo is unknown. */
-export function transactionContextOf(frames: readonly Frame[]): TransactionContext | undefined {
-  const { trace, path, file, call } = frames[0] as Frame;
+export function transactionContextOf(frames: readonly TraceFrame[]): TransactionContext | undefined {
+  const { trace, path, file, call } = frames[0] as TraceFrame;
   const { scene } = trace;
   const [repo, seen] = [repoOf(scene, file, path.at(-1)?.call ?? call), frames.flatMap(effectsSeenIn)];
   if (repo === undefined) return undefined;
@@ -58,7 +58,7 @@ export interface TransactionEdits {
 }
 
 export const statementsAround = (file: FileFacts, operations: readonly Expr[]): readonly Expr[] | undefined =>
-  sectionOf(file, operations, Number.POSITIVE_INFINITY)?.statements;
+  criticalStatementsOf(file, operations, Number.POSITIVE_INFINITY)?.statements;
 
 export function wrapInTransaction(enclosure: TransactionPlan): TransactionEdits | undefined {
   const { file, operations, prelude, edits } = enclosure;
@@ -73,7 +73,7 @@ export function wrapInTransaction(enclosure: TransactionPlan): TransactionEdits 
   const inner = transactionAround(file, lastOf(operations));
   if (
     inner &&
-    isRepo(inner.call) &&
+    isRepoCall(inner.call) &&
     prelude.length === 0 &&
     edits.length > 0 &&
     edits.every(({ range }) => contains(inner.body.range, range))
@@ -86,7 +86,7 @@ export function wrapInTransaction(enclosure: TransactionPlan): TransactionEdits 
 }
 
 function immediateModeEdits({ scene, file }: TransactionContext, call: Call): readonly TextEdit[] {
-  if (!scene.isSqlite || !isRepo(call) || call.args.length > 1) return [];
+  if (!scene.isSqlite || !isRepoCall(call) || call.args.length > 1) return [];
   return (
     appendArgument(file, call, 'mode: :immediate', '')?.edits ?? (call.parens ? [insertAt(call.parens.end, ', mode: :immediate')] : [])
   );
@@ -120,7 +120,8 @@ function joinTransaction(enclosure: TransactionPlan, statements: readonly Expr[]
   const { file, operations, prelude, edits, acts } = enclosure;
   const [earlier, last] = [statements.slice(0, -1), statements.at(-1) as Expr];
   const found = transactionAround(file, lastOf(operations));
-  if (!found || !isRepo(found.call) || found.call.range.start !== (last.kind === 'match' ? last.value : last).range.start) return undefined;
+  if (!found || !isRepoCall(found.call) || found.call.range.start !== (last.kind === 'match' ? last.value : last).range.start)
+    return undefined;
   const moved = { start: rangeWithComments(file, statements).start, end: rangeWithComments(file, [last]).start };
   const body = rangeWithComments(file, statementsOf(found.body));
   const isLeftBehind = (e: Expr) => e.kind === 'variable' && !contains(body, e.range) && usesVariableBoundIn(file, e, moved);

@@ -4,30 +4,30 @@ import { schemaOf } from '../analysis/stores/queries';
 import { bindingOf } from '../analysis/values/bindings';
 import { conditionsAt } from '../analysis/values/control-dependence';
 import { bodiesOf, definitionOf, dependenciesInFileOf, onlyCallOf } from '../analysis/values/data-flow';
-import { type Use, usesOfValue } from '../analysis/values/result-branches';
+import { type ResultUse, usesOfValue } from '../analysis/values/result-branches';
 import { ancestorPairsOf, callsTo, exprsIn, type FileFacts, findFunction, findModule, moduleOf, textOf } from '../elixir/facts';
 import { calledName, descendants, type Expr, isEmptyList, isUnderscored, keywordValue, statementsOf, stringValue } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { wrapArgumentInCall, wrapInCall } from '../lint/edits/pipes';
-import { isRepo } from '../rules/race/analysis/commits';
+import { isRepoCall } from '../rules/race/analysis/commits';
 import { atomListCode, upsertOptions } from '../rules/race/edits/upsert';
 import { elixirString } from '../text/elixir';
 import { contains } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { joinWithAnd } from '../text/words';
-import { callsOf } from './callers';
+import { callSitesOfFunction } from './callers';
 import { type DuplicateInsert, duplicateInsertsOf, keyConditionsOf } from './conflicts';
-import { costs, type Draft, editsIn, type FileEdit } from './draft';
+import { type Draft, draftCosts, type FileEdit, toFileEdits } from './draft';
 import { callersHandleChangesetError } from './new-answer';
 import { type CallPathLink, lastSharedIndex } from './paths';
 import { functionLabelOf } from './row-lock';
-import { isLiteral, isPreload, literalOf, type Trace, traceOf } from './rows';
-import { aliasedModuleName, definitionCalled, fileAt, isEcto2, repoOf, type Scene, schemaNamed, schemaOfTable } from './scene';
-import { type Write, withOptions, writeOf } from './writes';
+import { comparedLiteralOf, isLiteral, isPreload, type Trace, traceOf } from './rows';
+import { aliasedModuleName, definitionCalled, fileAt, isEcto2, type RaceProject, repoOf, schemaNamed, schemaOfTable } from './scene';
+import { type ChangesetWrite, withOptions, writeOf } from './writes';
 
-interface Index {
+interface UniqueIndexPlan {
   readonly table: string;
   readonly columns: readonly string[];
   /** The SQL condition of a partial index. */
@@ -40,7 +40,7 @@ interface Index {
 /** PostgreSQL truncates longer names, and Ecto would then not recognise the constraint. */
 const maxIndexNameLength = 63;
 
-export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
+export function uniqueIndexDrafts(scene: RaceProject, failures: readonly Evidence[]): readonly Draft[] {
   const all = failures.flatMap((evidence) =>
     duplicateInsertsOf(evidence).flatMap((duplicate) => {
       const trace = traceOf(scene, evidence, duplicate.call);
@@ -62,7 +62,7 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
     const refused = uniqueConstraintEdits(scene, write, first.index);
     const { file, clause } = write.link;
     const unchecked = mayHaveOtherCallers(way)
-      ? callsOf(scene, file, clause.def).filter(([e]) => mayHaveOtherCallers(way.slice(0, -1)) || e !== way.at(-2)?.call)
+      ? callSitesOfFunction(scene, file, clause.def).filter(([e]) => mayHaveOtherCallers(way.slice(0, -1)) || e !== way.at(-2)?.call)
       : [];
     const failing = call.isRefusedSecond ? [[write.call, file] as const] : unchecked;
     if (!failing.every((each) => refused && callersHandleChangesetError(scene, each))) return undefined;
@@ -92,13 +92,13 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
       ],
       edits: edits.flatMap((each) => each ?? []),
       created,
-      cost: (long.length > 0 ? costs.longValues : costs.index) + (first.read.isBlamed ? 0 : 2 * costs.laterGuess),
+      cost: (long.length > 0 ? draftCosts.longValues : draftCosts.index) + (first.read.isBlamed ? 0 : 2 * draftCosts.laterGuess),
     },
   ];
 }
 
 /** Whether a write outside the race can violate the index, and would then raise or return an error that a caller does not handle. */
-function breaksOtherWriter(scene: Scene, raced: readonly Write[], index: Index): boolean {
+function breaksOtherWriter(scene: RaceProject, raced: readonly ChangesetWrite[], index: UniqueIndexPlan): boolean {
   const repo = raced[0] && repoOf(scene, raced[0].link.file, raced[0].call);
   // Whether an updated row falls under a partial index depends on runtime values, so such updates are only mentioned in the caveat.
   const verbs = ['insert', 'insert_or_update', ...(index.where ? [] : ['update'])];
@@ -121,7 +121,7 @@ function breaksOtherWriter(scene: Scene, raced: readonly Write[], index: Index):
  * Plans the unique index for a duplicate insert, or returns undefined if none fits, as when the code seems to allow duplicates. A column
  * that is compared with a literal makes the index partial.
  */
-function indexFor(trace: Trace, { read, insert, table }: DuplicateInsert): Index | undefined {
+function indexFor(trace: Trace, { read, insert, table }: DuplicateInsert): UniqueIndexPlan | undefined {
   const path = trace.pathTo(read);
   const isList = /^(?:all|all_by|stream|preload)$/.test(path.at(-1)?.call.name ?? '') || isPreload(trace, read);
   const check = path.slice(Math.max(0, lastSharedIndex(path, trace.pathTo(insert))));
@@ -129,7 +129,7 @@ function indexFor(trace: Trace, { read, insert, table }: DuplicateInsert): Index
   const asking = check.reverse().find(({ file, call }) => usesOfRows(file, call).some(({ kind }) => kind !== 'returned'));
   if (asking ? !usesOfRows(asking.file, asking.call).every((use) => asksOnlyForPresence(use, isList)) : isList) return undefined;
   const compared = keyConditionsOf(read).map((condition) => {
-    const value = literalOf(trace, read, condition);
+    const value = comparedLiteralOf(trace, read, condition);
     return { ...condition, sql: value && `"${condition.column}" ${value.kind === 'list' ? 'IN' : '='} ${sqlOf(value)}` };
   });
   const keys = compared.filter(({ sql }) => sql === undefined);
@@ -160,20 +160,20 @@ function allowsDuplicate(check: readonly CallPathLink[], insert: CallPathLink | 
     const passed = asked.map((e) => bindingOf(file, e)?.source).map((e) => e?.from === 'parameter' && e.clause === clause && e.index);
     const isSwitch = (pattern: Expr, at: number) => !passed.includes(at) && !isUnderscored(pattern);
     if (own?.kind !== 'call') return depth > 0 && clause.def.clauses.some((each) => each.clause.patterns.some(isSwitch));
-    const targetOf = (e: Expr) => calledName(e) + (e.kind === 'call' && isRepo(e) ? schemaOf(file, e.args[0]) : '');
+    const targetOf = (e: Expr) => calledName(e) + (e.kind === 'call' && isRepoCall(e) ? schemaOf(file, e.args[0]) : '');
     const repeats = (home: typeof clause, e: Expr) => exprsIn(file, home).some((other) => other !== e && targetOf(other) === targetOf(e));
     return (refuses ? [...file.owners.values()] : clause.def.clauses).some((home) => repeats(home, own) && !repeats(home, call));
   });
 }
 
 /** Returns the uses of a query's result, looking through `Repo.preload`. */
-const usesOfRows = (file: FileFacts, e: Expr): readonly Use[] =>
+const usesOfRows = (file: FileFacts, e: Expr): readonly ResultUse[] =>
   usesOfValue(file, e).flatMap((use) =>
-    use.kind === 'operand' && use.by.kind === 'call' && isRepo(use.by) && use.by.name === 'preload' ? usesOfRows(file, use.by) : use,
+    use.kind === 'operand' && use.by.kind === 'call' && isRepoCall(use.by) && use.by.name === 'preload' ? usesOfRows(file, use.by) : use,
   );
 
 /** Whether the use only tests that a row exists. Code that counts or inspects the rows may allow duplicates. */
-function asksOnlyForPresence(use: Use, isList: boolean): boolean {
+function asksOnlyForPresence(use: ResultUse, isList: boolean): boolean {
   if (use.kind === 'matched') {
     const isPlain = (e: Expr) => (e.kind === 'list' ? e.items.length <= 1 : !isList || isUnderscored(e));
     const testsField = (e: Expr) => [...descendants(e)].some((part) => part.kind === 'pair' && part.value.kind !== 'variable');
@@ -196,11 +196,15 @@ function sqlOf(e: Expr): string {
   return `'${(e.kind === 'atom' ? e.value : (stringValue(e) ?? '')).replaceAll("'", "''")}'`;
 }
 
-function upsertEdits(write: Write, way: readonly CallPathLink[], { columns, where }: Index): readonly FileEdit[] | undefined {
+function upsertEdits(
+  write: ChangesetWrite,
+  way: readonly CallPathLink[],
+  { columns, where }: UniqueIndexPlan,
+): readonly FileEdit[] | undefined {
   const options = upsertOptions(columns, where && `{:unsafe_fragment, ${sqlString(`("${columns.join('", "')}") WHERE ${where}`)}}`);
   if (mayHaveOtherCallers(way)) return passOptionsFromCaller(write, way, options);
   const edit = withOptions(write, options);
-  return edit && editsIn(write.link.file, [edit]);
+  return edit && toFileEdits(write.link.file, [edit]);
 }
 
 /** Whether the insert may have other callers, which do not check for the row first. */
@@ -208,7 +212,11 @@ const mayHaveOtherCallers = (way: readonly CallPathLink[]): boolean =>
   way.slice(1).some(({ file, clause }) => !onlyCallOf(file, clause.def));
 
 /** Adds an optional `opts` parameter to the inserting function. Only the caller that checks for the row passes the upsert options. */
-function passOptionsFromCaller(write: Write, way: readonly CallPathLink[], options: readonly string[]): readonly FileEdit[] | undefined {
+function passOptionsFromCaller(
+  write: ChangesetWrite,
+  way: readonly CallPathLink[],
+  options: readonly string[],
+): readonly FileEdit[] | undefined {
   const { file, clause } = write.link;
   const { def } = clause;
   const caller = way.at(-2);
@@ -221,14 +229,16 @@ function passOptionsFromCaller(write: Write, way: readonly CallPathLink[], optio
   const name = freshName(file, write.call, 'opts');
   const taken = withOptions(write, [name]);
   const given = withOptions({ link: caller, call: caller.call, index: def.arity - 1 }, options);
-  return taken && given && [...editsIn(file, [insertAt(last.range.end, `, ${name} \\\\ []`), taken]), ...editsIn(caller.file, [given])];
+  return (
+    taken && given && [...toFileEdits(file, [insertAt(last.range.end, `, ${name} \\\\ []`), taken]), ...toFileEdits(caller.file, [given])]
+  );
 }
 
-const constraintArgumentsOf = ({ columns, constraint }: Index): string =>
+const constraintArgumentsOf = ({ columns, constraint }: UniqueIndexPlan): string =>
   `${columns.length > 1 ? atomListCode(columns) : `:${columns[0]}`}, name: :${constraint}`;
 
 /** Whether a changeset step sets an indexed column, or may make the row match the condition of a partial index. */
-function mayAffectIndex(file: FileFacts, e: Expr, { columns, where = '' }: Index): boolean {
+function mayAffectIndex(file: FileFacts, e: Expr, { columns, where = '' }: UniqueIndexPlan): boolean {
   if (e.kind !== 'call') return false;
   const enters = (field: Expr | undefined, value?: Expr) => {
     if (field?.kind !== 'atom') return false;
@@ -248,7 +258,12 @@ function mayAffectIndex(file: FileFacts, e: Expr, { columns, where = '' }: Index
 }
 
 /** Adds `unique_constraint` to the schema's other functions that set an indexed column. Their duplicates would otherwise raise. */
-function constrainOtherChangesets(scene: Scene, { link }: Write, index: Index, done: readonly FileEdit[]): readonly FileEdit[] {
+function constrainOtherChangesets(
+  scene: RaceProject,
+  { link }: ChangesetWrite,
+  index: UniqueIndexPlan,
+  done: readonly FileEdit[],
+): readonly FileEdit[] {
   const schema = schemaOfTable(scene, index.table, link.file);
   const [home] = schema === undefined ? [] : scene.project.sources.homesOf(schema);
   const file = home && fileAt(scene, home.path);
@@ -259,11 +274,15 @@ function constrainOtherChangesets(scene: Scene, { link }: Write, index: Index, d
       ({ def, clause }) => def.module === module && !done.some(({ path, range }) => path === file.path && contains(clause.range, range)),
     )
     .flatMap((clause) => exprsIn(file, clause).find((e) => mayAffectIndex(file, e, index)) ?? [])
-    .flatMap((cast) => editsIn(file, [wrapInCall(file, cast, constraintFunctionAt(file, cast), constraintArgumentsOf(index))]));
+    .flatMap((cast) => toFileEdits(file, [wrapInCall(file, cast, constraintFunctionAt(file, cast), constraintArgumentsOf(index))]));
 }
 
 /** Adds `unique_constraint` to the write's changeset: in the schema's changeset function if possible, otherwise at the write. */
-function uniqueConstraintEdits(scene: Scene, { link: { file }, call, index }: Write, unique: Index): readonly FileEdit[] | undefined {
+function uniqueConstraintEdits(
+  scene: RaceProject,
+  { link: { file }, call, index }: ChangesetWrite,
+  unique: UniqueIndexPlan,
+): readonly FileEdit[] | undefined {
   const changeset = call.args[index] && definitionOf(file, call.args[index]);
   if (changeset?.kind !== 'call' || call.name.endsWith('!')) return undefined;
   const rest = constraintArgumentsOf(unique);
@@ -271,10 +290,10 @@ function uniqueConstraintEdits(scene: Scene, { link: { file }, call, index }: Wr
   const [clause, ...more] = maker?.def.clauses ?? [];
   const result = clause && statementsOf(clause.clause.body).at(-1);
   if (maker && result?.kind === 'call' && result.piped && more.length === 0) {
-    return editsIn(maker.file, [wrapInCall(maker.file, result, constraintFunctionAt(maker.file, result), rest)]);
+    return toFileEdits(maker.file, [wrapInCall(maker.file, result, constraintFunctionAt(maker.file, result), rest)]);
   }
   const edit = wrapArgumentInCall(file, call, index, constraintFunctionAt(file, call), rest);
-  return edit && editsIn(file, [edit]);
+  return edit && toFileEdits(file, [edit]);
 }
 
 function constraintFunctionAt(file: FileFacts, near: Expr): string {
@@ -286,7 +305,7 @@ function constraintFunctionAt(file: FileFacts, near: Expr): string {
  * Creates the index's migration, with a version after all existing ones. Prefers the folder of a migration that mentions the table. Returns
  * undefined if the project has no migrations.
  */
-function migrationOf({ project, paths, now }: Scene, { table, columns, where, name }: Index): Draft['created'] {
+function migrationOf({ project, paths, now }: RaceProject, { table, columns, where, name }: UniqueIndexPlan): Draft['created'] {
   const migrations = paths.flatMap((path) => {
     const [, folder, version] = /^(.*migrations\/)(\d+)_[^/]+\.exs$/.exec(path) ?? [];
     return folder && version ? [{ folder, version: BigInt(version), text: project.textOf(path) ?? '' }] : [];

@@ -6,14 +6,14 @@ import { callsTo } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { appendArgument, appendItem } from '../lint/edits/basic';
 import { codeOf, spliceArguments } from '../lint/edits/code';
-import { isRepo } from '../rules/race/analysis/commits';
+import { isRepoCall } from '../rules/race/analysis/commits';
 import type { TextEdit } from '../text/positions';
 import type { ObservedStep } from '../text/race-evidence';
 import type { CallPathLink } from './paths';
 import { type Trace, tableOfValue } from './rows';
 import { schemaNamed } from './scene';
 
-export interface Write {
+export interface ChangesetWrite {
   readonly link: CallPathLink;
   /** `Repo.update`, or the `Ecto.Multi.update` that a transaction ran. */
   readonly call: Call;
@@ -21,9 +21,9 @@ export interface Write {
   readonly index: number;
 }
 
-export function writeOf(trace: Trace, step: ObservedStep): Write | undefined {
+export function writeOf(trace: Trace, step: ObservedStep): ChangesetWrite | undefined {
   const link = trace.pathTo(step).at(-1);
-  if (link?.call.kind !== 'call' || !isRepo(link.call)) return undefined;
+  if (link?.call.kind !== 'call' || !isRepoCall(link.call)) return undefined;
   if (link.call.name.replace('!', '') === step.does) return { link, call: link.call, index: 0 };
   const isOfTable = (changeset: Expr | undefined): boolean => {
     const made = changeset && definitionOf(link.file, changeset);
@@ -36,7 +36,7 @@ export function writeOf(trace: Trace, step: ObservedStep): Write | undefined {
 }
 
 /** Appends keyword options to the write. Returns undefined if its options are not a literal list, or already have one of the keys. */
-export function withOptions({ link: { file }, call, index }: Write, options: readonly string[]): TextEdit | undefined {
+export function withOptions({ link: { file }, call, index }: ChangesetWrite, options: readonly string[]): TextEdit | undefined {
   const given = call.args[index + 1];
   const text = options.join(', ');
   if (!given) return appendArgument(file, call, text, '')?.edits[0] ?? spliceArguments(file, call, index + 1, 0, [text]);

@@ -8,7 +8,7 @@ import type { CheckId } from '../project/formation/model';
 import { capitalize, lowercaseFirst, splitProse } from '../text/words';
 import type { FileLine } from './analysed-project';
 import { mayRunAlone, outgrowsMesh, scaleText } from './answers/clustering';
-import { overlayAdvice, type SortedFindings } from './answers/recommendations';
+import { largeMeshAdvice, type SortedFindings } from './answers/recommendations';
 import { hazardsIn, isCoveredByFindings } from './answers/split-brain';
 import { concernOf, isOwnProtocol, partsWithConcerns } from './concerns';
 import type { ReviewedCheck, ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
@@ -151,7 +151,7 @@ function prioritiesForPerNodePart(part: ReviewedPart): readonly Priority[] {
 function actionsForLargeMesh({ cluster }: ReviewFacts): readonly Action[] {
   if (cluster.evidence !== 'signs' || !cluster.scale || !outgrowsMesh(cluster)) return [];
   const why = `${scaleText(cluster.scale)}, and a full mesh suits up to ${fullMeshLimit}.`;
-  return [{ title: 'Reconsider the full mesh', why, fix: overlayAdvice, at: placeOf(cluster.scale) }];
+  return [{ title: 'Reconsider the full mesh', why, fix: largeMeshAdvice, at: placeOf(cluster.scale) }];
 }
 
 function actionsForMissingTopology({ cluster: { evidence, package: itself, topologies, discovery } }: ReviewFacts): readonly Action[] {

@@ -1,6 +1,6 @@
 /** One project that a review analyses: the reviewed project itself, or one of its path dependencies. */
 
-import { isForProduction } from '../project/environment';
+import { isProductionDependency } from '../project/environment';
 import type { ProjectFacts } from '../project/project';
 import { lineStarts, type Place, positionAt } from '../text/positions';
 
@@ -26,7 +26,7 @@ export function createLineLocator(textOf: (path: string) => string | undefined, 
 export function productionDependencies(readings: readonly AnalysedProject[]) {
   const all = readings.flatMap(({ project, spotOf }) =>
     [...project.dependencies.values()].flatMap(({ name, locked, requirement, only, place }) =>
-      place && isForProduction(only) ? { name, version: locked ?? requirement, at: spotOf(place) } : [],
+      place && isProductionDependency(only) ? { name, version: locked ?? requirement, at: spotOf(place) } : [],
     ),
   );
   return all.filter(({ name }, at) => all.findIndex((each) => each.name === name) === at);

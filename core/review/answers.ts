@@ -3,8 +3,8 @@
 import { type Action, prioritiesOf } from './actions';
 import { clusteringAnswer } from './answers/clustering';
 import { consistencyAnswer } from './answers/consistency';
-import { failureModes } from './answers/failure-modes';
-import { recommendations } from './answers/recommendations';
+import { failureModesAnswer } from './answers/failure-modes';
+import { recommendationsAnswer } from './answers/recommendations';
 import { isSplitBrainCause, splitBrainAnswer } from './answers/split-brain';
 import type { ReviewFacts, ReviewFinding } from './facts';
 import { withoutUnusedItems } from './parts';
@@ -30,7 +30,7 @@ export function conclusionsOf(all: ReviewFacts): Conclusions {
   const causes = isCluster ? serious.filter(isCause) : [];
   const minor = findings.filter((finding) => !isSerious(finding));
   const sorted = { causes, others: serious.filter((finding) => !causes.includes(finding)), minor };
-  const recommended = recommendations(facts, sorted);
+  const recommended = recommendationsAnswer(facts, sorted);
   const priorities = prioritiesOf(facts, sorted);
   const first = { verdict: verdictOf(facts, priorities[0]), actions: priorities.map(({ action }) => action) };
   if (!isCluster) return { ...first, answers: [clusteringAnswer(facts), recommended] };
@@ -40,7 +40,7 @@ export function conclusionsOf(all: ReviewFacts): Conclusions {
       all.parts.some(({ unused }) => unused),
     ),
     clusteringAnswer(facts),
-    failureModes(facts, findings),
+    failureModesAnswer(facts, findings),
     splitBrainAnswer(facts, causes, minor.filter(isCause), all.parts),
     recommended,
   ];

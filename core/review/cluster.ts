@@ -6,7 +6,7 @@ import { stringValue } from '../elixir/ir';
 import { fullMeshLimit, meshConnections } from '../libraries/erlang';
 import { packageOf } from '../libraries/functions';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
-import { settingOf } from '../project/config';
+import { effectiveSettingOf } from '../project/config';
 import { runsSingleInstance } from '../project/evidence';
 import { formationOf } from '../project/formation/formation';
 import type { ProjectFacts } from '../project/project';
@@ -37,7 +37,7 @@ export function clusterOf(
   ];
   const signs = found.filter(({ what }, at) => found.findIndex((sign) => sign.what === what) === at);
   const isCluster = declared ?? (signs.length > 0 && !runsSingleInstance(project));
-  const notMeshed = settingsOf(project).find(
+  const notMeshed = nodeReleaseSettingsOf(project).find(
     ({ name, value }) => name === '-hidden' || (name.endsWith('connect_all') && value === 'false'),
   );
   const [regions] = project.code.gather([regionVariable], regionsIn);
@@ -54,7 +54,7 @@ export function clusterOf(
     discovery,
     topologies: readings.flatMap(topologiesOf),
     connects: signs.flatMap(({ what, path, line }) => (connectFunctionPattern.test(what) ? { path, line } : [])),
-    distribution: settingsOf(project)
+    distribution: nodeReleaseSettingsOf(project)
       .filter(({ name }) => distributionSettings.test(name))
       .map(({ name, value, ...place }) => ({ ...spotOf(place), name, ...(!/cookie/i.test(name) && value !== '' && { value }) })),
     ...(notMeshed && { notMeshed: { ...spotOf(notMeshed), name: `${notMeshed.name} ${notMeshed.value}`.trim() } }),
@@ -66,12 +66,12 @@ export function clusterOf(
       kind,
       ...(name !== undefined && { name }),
     })),
-    ...sizesOf(own, declared === true),
+    ...sizeAndScaleOf(own, declared === true),
   };
 }
 
 /** Returns the release settings, except those of `remote.vm.args`, which configures the remote shell rather than the node. */
-const settingsOf = ({ release }: ProjectFacts) => release.filter(({ path }) => !path.includes('remote.vm.args'));
+const nodeReleaseSettingsOf = ({ release }: ProjectFacts) => release.filter(({ path }) => !path.includes('remote.vm.args'));
 
 const regionVariable = /\b(?:FLY|PRIMARY)_REGION\b/;
 
@@ -84,19 +84,19 @@ const regionsIn = (file: FileFacts) =>
  * Returns the exact `size` used for quorums, and the `scale` of the largest deployment. A size that the project declares wins for `size`,
  * even if the manifests run more nodes.
  */
-function sizesOf({ project, spotOf }: AnalysedProject, isDeclared: boolean): Pick<ReviewedCluster, 'size' | 'scale'> {
+function sizeAndScaleOf({ project, spotOf }: AnalysedProject, isDeclared: boolean): Pick<ReviewedCluster, 'size' | 'scale'> {
   const listed = isDeclared && project.clusterSize?.size === 1 ? undefined : project.clusterSize;
   const fixed = listed && { ...spotOf(listed), least: listed.size, most: listed.size, isOpen: false };
   const deployed = replicasOf(project);
   const scale = deployed && deployed.most > (fixed?.most ?? 0) ? deployed : fixed;
   const exact = fixed ?? (deployed && !deployed.isOpen && deployed.least === deployed.most ? deployed : undefined);
-  return { ...(exact && { size: { path: exact.path, line: exact.line, ...sizeOf(exact.most) } }), ...(scale && { scale }) };
+  return { ...(exact && { size: { path: exact.path, line: exact.line, ...quorumFiguresFor(exact.most) } }), ...(scale && { scale }) };
 }
 
 function tickTimeOf({ project, spotOf }: AnalysedProject): Pick<ReviewedCluster, 'tickSeconds' | 'setsTick'> {
-  const set = settingOf(project.config, 'kernel', ['net_ticktime']);
+  const set = effectiveSettingOf(project.config, 'kernel', ['net_ticktime']);
   const settings = [
-    ...settingsOf(project).flatMap((each) =>
+    ...nodeReleaseSettingsOf(project).flatMap((each) =>
       each.name === '-kernel net_ticktime' ? { at: spotOf(each), seconds: Number(each.value) } : [],
     ),
     ...(set ? [{ at: spotOf(set), seconds: set.value.kind === 'integer' ? set.value.value : Number.NaN }] : []),
@@ -121,7 +121,7 @@ const connectFunctionPattern = /^(?:Node\.(?:connect|ping)|:net_kernel\.connect_
 const distributionSettings =
   /^(?:-name|-sname|-setcookie|cookie|-proto_dist|-start_epmd|-kernel (?:prevent_overlapping_partitions|net_ticktime|inet_dist_listen_m\w+|dist_auto_connect|connect_all)|RELEASE_(?:DISTRIBUTION|NODE|COOKIE))$/;
 
-function sizeOf(nodes: number): Omit<NonNullable<ReviewedCluster['size']>, keyof FileLine> {
+function quorumFiguresFor(nodes: number): Omit<NonNullable<ReviewedCluster['size']>, keyof FileLine> {
   const half = Math.ceil(nodes / 2);
   return {
     nodes,

@@ -11,7 +11,7 @@ import { labelOf, mainPlacesOf } from './labels';
 import { withoutUnusedItems } from './parts';
 import { caveatOf } from './prose';
 
-export interface CutRow {
+export interface PartitionTableRow {
   readonly label: string;
   readonly at: readonly FileLine[];
   /** The behaviour on the larger side, on the smaller side, and after the partition heals. */
@@ -20,13 +20,13 @@ export interface CutRow {
   readonly caveats: readonly string[];
 }
 
-export interface Cut {
+export interface PartitionTable {
   readonly caption: string;
   readonly nodes: readonly [larger: number, smaller: number];
   readonly head: readonly string[];
-  readonly rows: readonly CutRow[];
+  readonly rows: readonly PartitionTableRow[];
   /** Node-local components, such as ETS tables and caches, which get no row in the table. */
-  readonly others: readonly Pick<CutRow, 'label' | 'at'>[];
+  readonly others: readonly Pick<PartitionTableRow, 'label' | 'at'>[];
 }
 
 /** The example cluster size, used if the files specify none. */
@@ -34,7 +34,7 @@ const defaultNodeCount = 3;
 
 const isNodeLocalPart = ({ kind }: ReviewedPart): boolean => isOneOf(kind, 'ets', 'local-cache', 'local-rate-limit', 'node-events');
 
-export function cutOf({ cluster, parts: all }: ReviewFacts): Cut {
+export function partitionTableOf({ cluster, parts: all }: ReviewFacts): PartitionTable {
   const { scale } = cluster;
   const known = scale && scale.most > 1 && !scale.isOpen && scale.least === scale.most ? scale : undefined;
   const count = known?.most ?? Math.max(scale?.least ?? 0, scale?.most === 2 && !scale.isOpen ? 2 : defaultNodeCount);
@@ -90,7 +90,7 @@ const tonesByKind: Readonly<Record<string, Tones>> = {
   pg: recoveringTones,
 };
 
-function rowOf(part: ReviewedPart, isEven: boolean): CutRow {
+function rowOf(part: ReviewedPart, isEven: boolean): PartitionTableRow {
   const { kind, consistency, glance, sides, items } = part;
   const tones = tonesByKind[kind] ?? (consistency ? tonesByConsistency[consistency] : degradedTones);
   // With two nodes neither side has a majority, so both behave like the minority.

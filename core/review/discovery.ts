@@ -3,11 +3,11 @@
 import { packageOf } from '../libraries/functions';
 import { application, supervisor } from '../libraries/libcluster';
 import { dnsClusterChild, dnsClusterPackage } from '../libraries/phoenix';
-import { isForProduction, isInProduction } from '../project/environment';
+import { isInProduction, isProductionDependency } from '../project/environment';
 import { isOwnDnsCluster } from '../project/formation/discovery-sites';
 import { formationOf } from '../project/formation/formation';
 import { isDependencyOlderThan } from '../project/project';
-import { code } from '../text/markdown';
+import { backtickedName } from '../text/markdown';
 import { lowercaseFirst } from '../text/words';
 import { type AnalysedProject, type FileLine, productionDependencies } from './analysed-project';
 import { unusedTexts, whyCodeIsUnused } from './unused';
@@ -39,7 +39,7 @@ function startOf(readings: readonly AnalysedProject[], module: string) {
   const child = children.find((each) => !whyCodeIsUnused(each, reading)) ?? children[0];
   const isStartedByCall = reading.project.code.mayCall(`${module}.start_link`);
   const unused = child && !isStartedByCall ? whyCodeIsUnused(child, reading) : undefined;
-  const idle = unused && `The start of ${code(module)} does not count: ${lowercaseFirst(unusedTexts[unused])}.`;
+  const idle = unused && `The start of ${backtickedName(module)} does not count: ${lowercaseFirst(unusedTexts[unused])}.`;
   return { dependency: reading.dependency, at: child && reading.spotOf(child), idle };
 }
 
@@ -48,7 +48,7 @@ function libclusterIn(readings: readonly AnalysedProject[]): readonly FoundDisco
   const start = startOf(readings, supervisor);
   const at = start?.at ?? topologies[0]?.at ?? productionDependencies(readings).find(({ name }) => name === application)?.at;
   const declared = readings.flatMap(({ project }) => project.dependencies.get(application) ?? []);
-  if (!at || (declared.length > 0 && !declared.some(({ only }) => isForProduction(only)))) return [];
+  if (!at || (declared.length > 0 && !declared.some(({ only }) => isProductionDependency(only)))) return [];
   const found = (state: FoundDiscovery['state'], ...notes: readonly (string | false | undefined)[]): readonly FoundDiscovery[] => {
     const note = notes.filter(Boolean).join(' ');
     return [{ ...at, library: application, state, ...(start?.dependency && { dependency: start.dependency }), ...(note && { note }) }];
@@ -56,14 +56,14 @@ function libclusterIn(readings: readonly AnalysedProject[]): readonly FoundDisco
   if (start?.idle) return found('not started', start.idle);
   // Before version 3, libcluster starts its supervisor automatically.
   if (!start && !readings.some(({ project }) => isDependencyOlderThan(project, application, '3')))
-    return found('not started', `No code that starts ${code(supervisor)} was found.`);
+    return found('not started', `No code that starts ${backtickedName(supervisor)} was found.`);
   const deployed = topologies.filter(isInProduction);
   const modelled = readings.flatMap(({ project }) => formationOf(project).deployments.flatMap(({ discovery }) => discovery));
   const own = modelled.filter(({ library }) => library === application);
   const isConditional = own.length > 0 && own.every(({ enabled }) => enabled.kind === 'unknown');
   return found(
     deployed.length > 0 && !isConditional ? 'started' : 'conditional',
-    start?.dependency && `The path dependency ${code(start.dependency)} starts libcluster.`,
+    start?.dependency && `The path dependency ${backtickedName(start.dependency)} starts libcluster.`,
     deployed.length === 0 && 'No libcluster topology for production could be read from the files.',
     new Set(deployed.map(({ name }) => name)).size > 1 && 'Run-time settings may choose among the topologies.',
   );
@@ -82,11 +82,11 @@ function dnsClusterIn(readings: readonly AnalysedProject[], declared: FileLine):
   const [library, module] = [dnsClusterPackage, dnsClusterChild];
   const start = startOf(readings, module);
   if (!start && ownDnsClustersIn(readings).length > 0) return [];
-  if (!start) return [{ ...declared, library, state: 'not started', note: `No code that starts ${code(module)} was found.` }];
+  if (!start) return [{ ...declared, library, state: 'not started', note: `No code that starts ${backtickedName(module)} was found.` }];
   const modelled = readings.flatMap(({ project }) => formationOf(project).deployments.flatMap(({ discovery }) => discovery));
   const isOn = modelled.some((each) => each.library === library && each.enabled.kind !== 'unknown' && each.enabled.value);
   const found = { ...(start.at ?? declared), library, ...(start.dependency && { dependency: start.dependency }) };
   if (start.idle) return [{ ...found, state: 'not started', note: start.idle }];
   if (isOn) return [{ ...found, state: 'started' }];
-  return [{ ...found, state: 'conditional', note: `${code(module)} connects nodes only if it is given a query at run time.` }];
+  return [{ ...found, state: 'conditional', note: `${backtickedName(module)} connects nodes only if it is given a query at run time.` }];
 }

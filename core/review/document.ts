@@ -3,10 +3,10 @@
  */
 
 import { clusterSignDescriptions } from '../project/evidence';
-import { code } from '../text/markdown';
+import { backtickedName } from '../text/markdown';
 import { capitalize, countWithNoun, joinWithAnd, lowercaseFirst } from '../text/words';
 import type { Conclusions } from './answers';
-import { type Cut, cutOf } from './cut';
+import { type PartitionTable, partitionTableOf } from './cut';
 import type { ReviewedCluster, ReviewedDeployment, ReviewedPart, ReviewFinding } from './facts';
 import { formatFindingCounts, type Point, placeOf, pointOf } from './points';
 import { signText } from './prose';
@@ -16,7 +16,7 @@ import { unusedTexts } from './unused';
 
 export interface ReviewDocument extends Conclusions {
   readonly title: string;
-  readonly cut: Cut;
+  readonly cut: PartitionTable;
   /** The partition behaviour of every component, including those without a row in `cut`. */
   readonly sides: { readonly head: readonly string[]; readonly rows: readonly (readonly string[])[]; readonly note?: string };
   /** The cluster formation settings of each deployment. Empty if the project is a library or not a cluster. */
@@ -35,10 +35,10 @@ export interface Section {
 export function documentOf(review: Review): ReviewDocument {
   const { project, answers, cluster, deployments, parts, clusterFindings, otherFindings, scope, unchecked } = review;
   return {
-    title: `Cluster review: ${code(project.name)}`,
+    title: `Cluster review: ${backtickedName(project.name)}`,
     verdict: review.verdict,
     actions: review.actions,
-    cut: cutOf(review),
+    cut: partitionTableOf(review),
     answers: [...answers, ...checksAnswer(review), scopeAnswer(scope), ...uncheckedAnswer(unchecked)],
     deployments,
     sides: {
@@ -60,7 +60,7 @@ function checksAnswer({ checks }: Pick<Review, 'checks'>): ReviewDocument['answe
   const points = checks.map(({ message, confirm, ...at }) => ({
     text: message,
     at: [placeOf(at)],
-    items: [{ text: `Run ${code(confirm.command)}` }, { text: `If all is well: ${lowercaseFirst(confirm.expect)}` }],
+    items: [{ text: `Run ${backtickedName(confirm.command)}` }, { text: `If all is well: ${lowercaseFirst(confirm.expect)}` }],
   }));
   return [
     {
@@ -115,16 +115,16 @@ function signsOf({ signs }: ReviewedCluster): Blocks {
 
 function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distribution, replicas, size }: ReviewedCluster): Blocks {
   const versions: readonly Point[] = [
-    ...(elixir ? [{ text: `Elixir ${code(elixir.requirement)}`, at: [placeOf(elixir)] }] : []),
+    ...(elixir ? [{ text: `Elixir ${backtickedName(elixir.requirement)}`, at: [placeOf(elixir)] }] : []),
     ...(otp ? [{ text: `Erlang/OTP ${otp.major}: the lowest that the files name or allow`, at: [placeOf(otp)] }] : []),
     ...libraries.map(({ name, version, modelled, path, line }) => ({
-      text: `${code(name)}${version === undefined ? '' : ` ${code(version)}`}${modelled ? '' : '. Its behaviour in a partition is not part of this review.'}`,
+      text: `${backtickedName(name)}${version === undefined ? '' : ` ${backtickedName(version)}`}${modelled ? '' : '. Its behaviour in a partition is not part of this review.'}`,
       ...(path !== undefined && line !== undefined && { at: [{ path, line }] }),
     })),
   ];
   const discovery: readonly Point[] = [
     ...topologies.map(({ name, strategy, environment, ...at }) => ({
-      text: `${name === '' ? 'Topology' : `Topology ${code(name)}`}: ${strategy === undefined ? 'did not find its strategy' : code(strategy)}${environment ? (environment === 'prod' ? ', only in `prod`' : ', not in production') : ''}`,
+      text: `${name === '' ? 'Topology' : `Topology ${backtickedName(name)}`}: ${strategy === undefined ? 'did not find its strategy' : backtickedName(strategy)}${environment ? (environment === 'prod' ? ', only in `prod`' : ', not in production') : ''}`,
       at: [at],
     })),
     ...(connects.length > 0 ? [{ text: 'The code connects to or pings nodes itself.', at: connects }] : []),
@@ -132,12 +132,12 @@ function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distr
   const sizes: readonly Point[] = [
     ...(size ? [{ text: countWithNoun(size.nodes, 'node'), at: [placeOf(size)] }] : []),
     ...replicas.map(({ count, kind, name, ...at }) => ({
-      text: `${countWithNoun(count, 'replica')} of ${kind}${name === undefined ? '' : ` ${code(name)}`}`,
+      text: `${countWithNoun(count, 'replica')} of ${kind}${name === undefined ? '' : ` ${backtickedName(name)}`}`,
       at: [at],
     })),
   ];
   const settings = distribution.map(({ name, value, ...at }) => ({
-    text: code(value === undefined ? name : `${name} ${value}`),
+    text: backtickedName(value === undefined ? name : `${name} ${value}`),
     at: [at],
   }));
   return [

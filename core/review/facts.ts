@@ -1,8 +1,8 @@
 /** The types of the facts from which a review's answers are derived. */
-import type { AtAGlance, Consistency, PartKind } from '../libraries/part';
+import type { Consistency, PartitionSummary, PartKind } from '../libraries/part';
 import type { Severity } from '../lint/rule';
 import type { ClusterEvidence } from '../project/evidence';
-import type { Check, Row } from '../project/formation/model';
+import type { Check, DeploymentRow } from '../project/formation/model';
 import type { Environment } from '../project/project';
 import type { FileLine } from './analysed-project';
 import type { GuardKind } from './custom/guards';
@@ -46,7 +46,7 @@ export interface ReviewedPart {
   /** Whether each node runs an independent instance, such as Horde without `members`. */
   readonly isPerNode?: true;
   readonly partition: PartKind['partition'];
-  readonly glance: AtAGlance;
+  readonly glance: PartitionSummary;
   readonly sides: Sides;
   readonly consistency?: Consistency;
   /** The prerequisites for the described behaviour, as sentences. */
@@ -127,7 +127,7 @@ export interface ReviewFacts {
 
 export interface ReviewedDeployment {
   readonly title: string;
-  readonly rows: readonly (Omit<Row, 'place'> & { readonly at?: FileLine })[];
+  readonly rows: readonly (Omit<DeploymentRow, 'place'> & { readonly at?: FileLine })[];
 }
 
 export type ReviewedCheck = FileLine & Pick<Check, 'id' | 'message' | 'confirm'>;

@@ -3,7 +3,7 @@
 import { formationOf } from '../project/formation/formation';
 import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
 import type { ProjectFacts } from '../project/project';
-import { code } from '../text/markdown';
+import { backtickedName } from '../text/markdown';
 import { contains } from '../text/positions';
 import { joinWithAnd } from '../text/words';
 import type { AnalysedProject } from './analysed-project';
@@ -17,12 +17,14 @@ import { placeOf } from './points';
  */
 export function deploymentsOf(project: ProjectFacts, discovery: readonly FoundDiscovery[]): readonly ReviewedDeployment[] {
   const found = discovery.flatMap(({ library, state, dependency, note, path, line }): ReviewedDeployment['rows'] => {
-    const origin = dependency === undefined ? (note ?? 'its settings were not read') : `the path dependency ${code(dependency)}`;
-    return state === 'not started' ? [] : [{ label: 'Discovery', value: code(library), kind: 'known', note: origin, at: { path, line } }];
+    const origin = dependency === undefined ? (note ?? 'its settings were not read') : `the path dependency ${backtickedName(dependency)}`;
+    return state === 'not started'
+      ? []
+      : [{ label: 'Discovery', value: backtickedName(library), kind: 'known', note: origin, at: { path, line } }];
   });
   const idle = discovery.flatMap(({ library, state, note, path, line }): ReviewedDeployment['rows'] =>
     state === 'not started'
-      ? [{ label: 'Discovery', value: `${code(library)}, not started`, kind: 'known', note: note ?? '', at: { path, line } }]
+      ? [{ label: 'Discovery', value: `${backtickedName(library)}, not started`, kind: 'known', note: note ?? '', at: { path, line } }]
       : [],
   );
   const others = found.length > 0 ? found : idle;

@@ -3,7 +3,7 @@
 import { capitalize, lowercaseFirst } from '../text/words';
 import type { FileLine } from './analysed-project';
 import type { ReviewedPart } from './facts';
-import { placesOf } from './points';
+import { placesOfPart } from './points';
 
 /** Replacements for long headings, by kind id. */
 const shortLabels: Readonly<Record<string, string>> = {
@@ -44,4 +44,4 @@ const isOutsideAppCode = ({ path }: FileLine): boolean => !/^(?:lib|apps)\//.tes
 
 /** Returns the part's locations, with the application's own code before path dependencies and benchmarks. */
 export const mainPlacesOf = (part: ReviewedPart): readonly FileLine[] =>
-  [...placesOf(part)].sort((a, b) => Number(isOutsideAppCode(a)) - Number(isOutsideAppCode(b)));
+  [...placesOfPart(part)].sort((a, b) => Number(isOutsideAppCode(a)) - Number(isOutsideAppCode(b)));

@@ -2,7 +2,7 @@
 import { bullets, codeSpan, joinLines, numberedList, proseMarkdown, table } from '../text/markdown';
 import type { Action } from './actions';
 import type { FileLine } from './analysed-project';
-import type { Cut } from './cut';
+import type { PartitionTable } from './cut';
 import type { ReviewDocument, Section } from './document';
 import type { ReviewedDeployment } from './facts';
 import type { Answer, Point } from './points';
@@ -19,7 +19,7 @@ export function reviewMarkdown(
   document: ReviewDocument,
   whole: boolean,
   place: ShowPlace = plainPlace,
-  terminalRows?: (cut: Cut) => readonly string[],
+  terminalRows?: (cut: PartitionTable) => readonly string[],
 ): string {
   const { title, cut, answers } = document;
   const others = cut.others.map(({ label }) => label).join(', ');
@@ -63,7 +63,7 @@ function verdictAndActionLines({ verdict, actions }: ReviewDocument, place: Show
   return [`**${proseMarkdown(verdict.text)}**`, '', ...(actions.length > 0 ? ['## Do first', '', ...numberedList(actions.map(item))] : [])];
 }
 
-function cutTable({ head, rows }: Cut, place: ShowPlace): readonly string[] {
+function cutTable({ head, rows }: PartitionTable, place: ShowPlace): readonly string[] {
   return table(
     head,
     rows.map(({ label, at, cells }) => [

@@ -1,8 +1,8 @@
 /** Collects a project's distributed components, groups them by kind, and adjusts each kind's partition behaviour to the project. */
 
 import { groupBy } from '../elixir/facts';
-import { declaredKinds, partKinds } from '../libraries/kinds';
-import { type PartKind, purposes } from '../libraries/part';
+import { kindsWithDerivedPatterns, partKinds } from '../libraries/kinds';
+import { type PartKind, partPurposes } from '../libraries/part';
 import { localStoreCommentAt } from '../lint/local-on-purpose';
 import { anyConditionHolds, definerOf, fillTemplate, findParts, type Part } from '../project/parts';
 import { contains, type Place } from '../text/positions';
@@ -17,7 +17,7 @@ import { isNeverStarted, isOnlyStarted, type UnusedReason, unusedTexts, whyCodeI
 
 /** All library and custom kinds, in display order. */
 export const reviewKinds: readonly PartKind[] = [...partKinds, ...customKinds].sort(
-  (a, b) => purposes.indexOf(a.purpose) - purposes.indexOf(b.purpose),
+  (a, b) => partPurposes.indexOf(a.purpose) - partPurposes.indexOf(b.purpose),
 );
 
 /** One occurrence of a distributed component in the code. */
@@ -53,7 +53,7 @@ export function componentsOf(
   const guards: ReviewFacts['guards'][number][] = [];
   const components = readings.flatMap((reading) => {
     const { project, spotOf } = reading;
-    const parts = declaredKinds.flatMap((kind) => findParts(kind, { project }));
+    const parts = kindsWithDerivedPatterns.flatMap((kind) => findParts(kind, { project }));
     const found = findCustomComponents(project.code);
     for (const search of found.stopped) stopped.add(search);
     for (const guard of found.guards) if (!whyCodeIsUnused(guard, reading)) guards.push({ kind: guard.kind, ...spotOf(guard) });

@@ -79,7 +79,7 @@ export function placeOf({ path, line }: FileLine): FileLine {
 }
 
 /** Returns the first location of each item, or the findings' locations if the part has no items. */
-export function placesOf({ items, findings }: ReviewedPart): readonly FileLine[] {
+export function placesOfPart({ items, findings }: ReviewedPart): readonly FileLine[] {
   const all = items.length > 0 ? items.flatMap(({ places }) => places.slice(0, 1)) : findings.map(placeOf);
   return [...new Map(all.map((at) => [`${at.path}:${at.line}`, at])).values()];
 }

@@ -1,9 +1,9 @@
 /** Helpers for review text, in which backticks enclose code and everything else is rendered as plain text. */
 
-import { code } from '../text/markdown';
+import { backtickedName } from '../text/markdown';
 
 /** Wraps a sign of a cluster in backticks, unless it is a phrase of plain words. */
-export const signText = (what: string): string => (/^\w+(?: \w+)+$/.test(what) ? what : code(what));
+export const signText = (what: string): string => (/^\w+(?: \w+)+$/.test(what) ? what : backtickedName(what));
 
 /** Prefixes the note with the item's name, if that name starts with code. */
 export const caveatOf = (name: string, note: string): string => (name.startsWith('`') ? `${name}. ${note}` : note);

@@ -20,7 +20,7 @@ import { isOnlyLogged } from './logged';
 import { componentSignsOf, componentsOf, partOf, reviewKinds } from './parts';
 import { sortBySeverity } from './points';
 import { scopeOf } from './scope';
-import { wrappersOf } from './wrapped';
+import { wrappingDependenciesOf } from './wrapped';
 
 /** A finding with the path of its file. */
 export interface ProjectFinding {
@@ -76,7 +76,7 @@ export function reviewProject(input: ReviewInput): Review {
       found ? [{ project: found.project, dependency, spotOf: createLineLocator(found.project.textOf, found.folder) }] : [],
     ),
   ];
-  const wrappers = wrappersOf(readings);
+  const wrappers = wrappingDependenciesOf(readings);
   const wrappedKinds = wrappers.flatMap(({ requires }) => requires.flatMap((each) => packageOf(each)?.file.parts ?? []));
   const mayUse = ({ id }: PartKind): boolean =>
     pathDependencies.some(({ found }) => !found) ||

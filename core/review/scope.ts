@@ -4,7 +4,7 @@ import { groupBy } from '../elixir/facts';
 import { packageOf } from '../libraries/functions';
 import { coordinating } from '../libraries/others';
 import { redisModules } from '../libraries/redis';
-import { code } from '../text/markdown';
+import { backtickedName } from '../text/markdown';
 import { joinWithAnd } from '../text/words';
 import { type AnalysedProject, productionDependencies } from './analysed-project';
 import { hasRedisClient, onlyParsesRedis } from './custom/redis-use';
@@ -42,7 +42,7 @@ export function isModelled(dependency: string): boolean {
   return Boolean(discovery ?? transport ?? file?.parts ?? file?.functions?.some(([, does]) => does === 'runs on other nodes'));
 }
 
-const namesOf = (all: readonly NamedDependency[]): string => joinWithAnd(all.map(({ name }) => code(name)));
+const namesOf = (all: readonly NamedDependency[]): string => joinWithAnd(all.map(({ name }) => backtickedName(name)));
 
 /** Returns a sentence naming unanalysed code that could change an answer, or an empty string if there is none. */
 export function coverageGapText({ scope, unchecked }: ReviewFacts): string {
@@ -50,7 +50,7 @@ export function coverageGapText({ scope, unchecked }: ReviewFacts): string {
     .filter(mayHoldState)
     .map(
       ({ name, requires, isPresumed }) =>
-        `${joinWithAnd(requires.map(code))} (through ${isPresumed ? 'a Git dependency, if still used' : code(name)})`,
+        `${joinWithAnd(requires.map(backtickedName))} (through ${isPresumed ? 'a Git dependency, if still used' : backtickedName(name)})`,
     );
   const unread = [...scope.uncovered, ...scope.pathDependencies.filter(({ isRead }) => !isRead)];
   const gaps = [
@@ -65,7 +65,7 @@ export function coverageGapText({ scope, unchecked }: ReviewFacts): string {
 export function wrapperPoints(wrappers: readonly WrappingDependency[]): readonly Point[] {
   const groups = groupBy(wrappers, ({ requires, isPresumed }) => `${isPresumed} ${requires}`);
   return [...groups.values()].map((all) => {
-    const libraries = joinWithAnd(all[0]?.requires.map(code) ?? []);
+    const libraries = joinWithAnd(all[0]?.requires.map(backtickedName) ?? []);
     const text = all[0]?.isPresumed
       ? `\`mix.lock\` has ${libraries}, which may be left over or come from Git dependencies that were not read: ${namesOf(all)}.`
       : `\`mix.lock\` shows ${libraries} behind ${namesOf(all)}, whose code was not read.`;
@@ -84,7 +84,7 @@ export function scopeAnswer({ wrappers, uncovered, unrecognised, services, pathD
     ...unread,
     ...wrappers.filter((each) => mayHoldState(each) && !each.isPresumed),
   ];
-  const names = joinWithAnd([...new Set(unrated.map(({ name }) => code(name))), ...stopped]);
+  const names = joinWithAnd([...new Set(unrated.map(({ name }) => backtickedName(name))), ...stopped]);
   return {
     id: 'scope',
     title: 'Scope',

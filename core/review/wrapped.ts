@@ -1,7 +1,7 @@
 /** Finds distributed libraries that the project depends on transitively, according to `mix.lock`. */
 
 import { packageOf } from '../libraries/functions';
-import { readRequirements } from '../libraries/versions';
+import { readLockedDependencies } from '../libraries/versions';
 import { type AnalysedProject, type FileLine, productionDependencies } from './analysed-project';
 
 /** A direct dependency that pulls in distributed libraries, located at its entry in `mix.exs`. */
@@ -20,9 +20,9 @@ function isDistributed(name: string): boolean {
   return Boolean(cluster ?? discovery ?? file?.parts?.some(({ consistency }) => consistency === 'one-per-side'));
 }
 
-export function wrappersOf(readings: readonly AnalysedProject[]): readonly WrappingDependency[] {
+export function wrappingDependenciesOf(readings: readonly AnalysedProject[]): readonly WrappingDependency[] {
   const locks = readings[0]?.project.deploymentFiles.filter(({ kind, path }) => kind === 'lock' && !path.startsWith('../')) ?? [];
-  const locked = new Map(locks.flatMap(({ text }) => [...readRequirements(text)]));
+  const locked = new Map(locks.flatMap(({ text }) => [...readLockedDependencies(text)]));
   const behind = (wrapper: string): readonly string[] => {
     const reached = new Set(locked.get(wrapper));
     for (const name of reached) if (!isDistributed(name)) for (const next of locked.get(name) ?? []) reached.add(next);

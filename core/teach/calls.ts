@@ -7,7 +7,7 @@ import type { Call, Expr, Tuple } from '../elixir/ir';
 import { argumentOf, injectsFunctionsOnUse, splitName } from '../libraries/functions';
 import type { Hover } from '../libraries/hover';
 import { libraries } from '../libraries/index';
-import { declaredKinds } from '../libraries/kinds';
+import { kindsWithDerivedPatterns } from '../libraries/kinds';
 import { majority, toleratedFailures } from '../libraries/quorum';
 import { remoteCall, remoteSend } from '../libraries/rpc';
 import { anyConditionHolds, findParts } from '../project/parts';
@@ -44,7 +44,7 @@ export function callLessonAt(file: FileFacts, offset: number, project: ProjectFa
   }
   for (const e of file.exprs) {
     if (e.kind !== 'tuple' || !isHere(e.range)) continue;
-    const found = childAt(place, e, offset) ?? nameAt(place, e, offset);
+    const found = childSpecLessonAt(place, e, offset) ?? processNameLessonAt(place, e, offset);
     if (found) return found;
   }
   return undefined;
@@ -103,7 +103,7 @@ function hoverAt(place: HoverContext, name: string, range: Range, args: readonly
 
 /** Returns the kind ids of the parts that a site refers to: those created there, else those named by its first argument, else all. */
 function kindsAt(place: HoverContext, { path, range, given }: Site, id: string | undefined): readonly string[] {
-  const kind = declaredKinds.find((each) => [each, ...(each.variants ?? [])].some((variant) => variant.id === id));
+  const kind = kindsWithDerivedPatterns.find((each) => [each, ...(each.variants ?? [])].some((variant) => variant.id === id));
   // Skip fallback patterns: they match mere uses, which do not show how the part was created.
   const parts = kind ? findParts({ ...kind, found: (kind.found ?? []).filter(({ isFallback }) => !isFallback) }, place) : [];
   const here = parts.filter((part) => part.path === path && part.range.start === range.start);
@@ -121,7 +121,7 @@ function quorumSizeLines(file: FileFacts, call: Call): readonly string[] {
 }
 
 /** Returns the hover for a child spec such as `{Horde.Registry, options}`, if `offset` is on its module. */
-function childAt(place: HoverContext, tuple: Tuple, offset: number): Lesson | undefined {
+function childSpecLessonAt(place: HoverContext, tuple: Tuple, offset: number): Lesson | undefined {
   const [module, options] = tuple.items;
   if (module?.kind !== 'alias' || !options || tuple.items.length !== 2 || module.range.end < offset) return undefined;
   const primitive = hoverAt(place, `${module.name}.child_spec`, module.range, [options]);
@@ -129,10 +129,10 @@ function childAt(place: HoverContext, tuple: Tuple, offset: number): Lesson | un
 }
 
 /** Returns the hover for a process name such as `{:global, term}` or `{:via, Horde.Registry, term}`, unless `offset` is inside `term`. */
-function nameAt(place: HoverContext, tuple: Tuple, offset: number): Lesson | undefined {
+function processNameLessonAt(place: HoverContext, tuple: Tuple, offset: number): Lesson | undefined {
   const { file } = place;
   const name = clusterNameOf(file, tuple);
-  if (!name || name.at !== tuple || name.term.range.start < offset || !isName(file, tuple)) return undefined;
+  if (!name || name.at !== tuple || name.term.range.start < offset || !isUsedAsProcessName(file, tuple)) return undefined;
   const primitive = hoverAt(place, registerFunctions.find((full) => splitName(full).module === name.registry) ?? '', tuple.range);
   return primitive && lesson(`A name registered in \`${name.registry}\``, tuple.range, primitive);
 }
@@ -140,7 +140,7 @@ function nameAt(place: HoverContext, tuple: Tuple, offset: number): Lesson | und
 /**
  * Whether the tuple is used as a process name. `{:via, …}` always is. `{:global, name}` counts only as a `name:` option or a call's target.
  */
-function isName(file: FileFacts, tuple: Tuple): boolean {
+function isUsedAsProcessName(file: FileFacts, tuple: Tuple): boolean {
   if (tuple.items.length === 3) return true;
   const parent = parentOf(file, tuple);
   if (parent?.kind === 'pair') return parent.key.kind === 'atom' && parent.key.value === 'name';

@@ -3,7 +3,7 @@
 import { countsAbsent, isNodeQuorum } from '../analysis/nodes/counted-nodes';
 import { actualTotal, alwaysRequires, describeForMessage, namedQuorumsIn, quorumComparisonsIn } from '../analysis/nodes/quorum';
 import type { HalfThreshold, QuorumRequirement } from '../analysis/nodes/quorum-comparison';
-import { visibleNodesOf } from '../analysis/nodes/visible-nodes';
+import { visibleNodeCountOriginsOf } from '../analysis/nodes/visible-nodes';
 import { numberOf } from '../analysis/values/evaluation/evaluate';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
@@ -49,7 +49,8 @@ export function quorumLessonAt(file: FileFacts, offset: number, project: Project
  * to the rules, since their correctness depends on what is counted.
  */
 function verdictOn(file: FileFacts, total: Expr, { need }: Quorum): string {
-  if (visibleNodesOf(file, total).length > 0) return ': this counts the visible nodes, so each side of a partition has its own quorum.';
+  if (visibleNodeCountOriginsOf(file, total).length > 0)
+    return ': this counts the visible nodes, so each side of a partition has its own quorum.';
   return need === 'majority' ? ': this requires a majority, so at most one side of a partition has a quorum.' : '';
 }
 
@@ -64,16 +65,16 @@ function quorumAt(file: FileFacts, offset: number): Quorum | undefined {
   const comparisons = quorumComparisonsIn(file);
   const comparedAt = (at: 'expr' | 'bound'): Quorum | undefined => {
     const found = comparisons.find((comparison) => holds(comparison[at].range) && isNodeQuorum(file, comparison));
-    return found && { range: found[at].range, half: found, ...(countsAbsent(found) ? {} : needOf(found)) };
+    return found && { range: found[at].range, half: found, ...(countsAbsent(found) ? {} : requirementFieldOf(found)) };
   };
   const namedHere = (): Quorum | undefined => {
     const found = namedQuorumsIn(file).find(({ value }) => holds(enclosingAssignment(file, value).range));
-    return found && { range: enclosingAssignment(file, found.value).range, half: found, ...needOf(found) };
+    return found && { range: enclosingAssignment(file, found.value).range, half: found, ...requirementFieldOf(found) };
   };
   return comparedAt('expr') ?? namedHere() ?? comparedAt('bound');
 }
 
-function needOf(half: HalfThreshold): { readonly need?: QuorumRequirement } {
+function requirementFieldOf(half: HalfThreshold): { readonly need?: QuorumRequirement } {
   const [need] = half.needs;
   return need !== undefined && alwaysRequires(half, need) ? { need } : {};
 }

@@ -14,7 +14,7 @@ import { codeFenceIn } from './code-fence';
 import { limits } from './limits';
 
 /** A path into a value, as keys and array indices. */
-type Segments = readonly (string | number)[];
+type PathSegments = readonly (string | number)[];
 
 /** A parsed value, with a lookup for source offsets. */
 export interface ParsedData {
@@ -35,7 +35,7 @@ export interface DataError {
 interface ParsedDocument {
   readonly value: unknown;
   /** Returns the offset of the entry at a path (for an object member, of its key), or undefined if it does not exist. */
-  offsetOf(segments: Segments): number | undefined;
+  offsetOf(segments: PathSegments): number | undefined;
 }
 
 type ParseResult = ParsedDocument | { readonly errors: readonly DataError[] };
@@ -93,12 +93,12 @@ const parsers: Readonly<Record<string, (text: string) => ParseResult>> = {
 };
 
 /** `steps[2].node` → `steps`, 2, `node`. */
-function segmentsOf(errorPath: string): Segments {
+function segmentsOf(errorPath: string): PathSegments {
   return [...errorPath.matchAll(/\[(\d+)\]|[^.[\]]+/g)].map((match) => (match[1] === undefined ? match[0] : Number(match[1])));
 }
 
 /** Returns the offset of the entry at a path, or of its nearest existing ancestor. */
-function nearestOffset({ offsetOf }: ParsedDocument, segments: Segments): number {
+function nearestOffset({ offsetOf }: ParsedDocument, segments: PathSegments): number {
   for (let length = segments.length; length > 0; length--) {
     const offset = offsetOf(segments.slice(0, length));
     if (offset !== undefined) return offset;

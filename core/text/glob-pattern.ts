@@ -40,13 +40,13 @@ type ParsedStep = readonly [step: MatchStep, length: number];
 
 function parseWildcardOrLiteral(text: string, at: number): ParsedStep {
   const [token = ''] = /^(?:\*\*\/|\*+(?!\()|[^*?@+!([{]+|.)/s.exec(text.slice(at)) ?? [];
-  if (token === '?') return [character(() => true), 1];
+  if (token === '?') return [characterStep(() => true), 1];
   if (!token.startsWith('*')) return [literal(token), token.length];
   const startsName = at === 0 || text[at - 1] === '/';
-  if (token === '**/') return startsName ? [anyFolders, 3] : [star, 2];
+  if (token === '**/') return startsName ? [anyFolders, 3] : [starStep, 2];
   // A glob such as `**.exs` matches in every folder.
   const crossesFolders = token === '**' && ((startsName && at + 2 === text.length) || /^\*\*\.\w+$/.test(text));
-  return [crossesFolders ? anything : star, token.length];
+  return [crossesFolders ? anyCharactersStep : starStep, token.length];
 }
 
 function parseGroup(text: string, at: number): ParsedStep | undefined {
@@ -54,21 +54,21 @@ function parseGroup(text: string, at: number): ParsedStep | undefined {
   const end = opening === undefined ? undefined : closingOffset(text, at + opening.length - 1);
   if (opening === undefined || end === undefined) return undefined;
   const inner = text.slice(at + opening.length, end);
-  const step = cached(anyOf(splitAt('|', inner.replace(/^\?:/, '')).map(parse)));
+  const step = cachedStep(anyOf(splitAt('|', inner.replace(/^\?:/, '')).map(parse)));
   const length = end + 1 - at;
-  if (operator === '!') return [cached(except(step, inner.includes('*'))), length];
-  if (operator) return [quantified(step, operator), length];
+  if (operator === '!') return [cachedStep(negatedStep(step, inner.includes('*'))), length];
+  if (operator) return [quantifiedStep(step, operator), length];
   const suffix = /^[?+](?!\()/.exec(text.slice(end + 1, end + 3))?.[0];
   // Also match the parentheses literally, since a file name may contain them.
-  return suffix ? [quantified(step, suffix), length + 1] : [anyOf([step, literal(`(${inner})`)]), length];
+  return suffix ? [quantifiedStep(step, suffix), length + 1] : [anyOf([step, literal(`(${inner})`)]), length];
 }
 
-function quantified(step: MatchStep, operator: string): MatchStep {
-  const some = operator === '*' || operator === '+' ? repeated(step) : step;
+function quantifiedStep(step: MatchStep, operator: string): MatchStep {
+  const some = operator === '*' || operator === '+' ? repeatedStep(step) : step;
   return operator === '*' || operator === '?' ? anyOf([literal(''), some]) : some;
 }
 
-const maxRange = 1000;
+const maxBraceExpansions = 1000;
 
 function parseBraces(text: string, at: number): ParsedStep | undefined {
   const end = text[at] === '{' ? closingOffset(text, at) : undefined;
@@ -77,7 +77,7 @@ function parseBraces(text: string, at: number): ParsedStep | undefined {
   const isRange = /^-?\w+\.\.-?\w+(?:\.\.-?\d+)?$/.test(inner);
   const alternatives = splitAt(',', inner);
   if (!isRange && alternatives.length < 2) return undefined;
-  return [anyOf(isRange ? expand(`{${inner}}`, { max: maxRange }).map(literal) : alternatives.map(parse)), end + 1 - at];
+  return [anyOf(isRange ? expand(`{${inner}}`, { max: maxBraceExpansions }).map(literal) : alternatives.map(parse)), end + 1 - at];
 }
 
 const posixClasses: Readonly<Record<string, string>> = {
@@ -104,10 +104,10 @@ function parseCharacterClass(text: string, at: number): ParsedStep | undefined {
     Object.hasOwn(posixClasses, name) ? (posixClasses[name] ?? all) : all,
   );
   const ranges = [...listed.matchAll(/(.)(?:-(.))?/gs)].map(([, first = '', last = first]) => ({ first, last }));
-  const step = character((one) => ranges.some(({ first, last }) => first <= one && one <= last) === !negation);
+  const step = characterStep((one) => ranges.some(({ first, last }) => first <= one && one <= last) === !negation);
   // Also match the brackets literally, since a file name may contain them.
   const one = anyOf([step, literal(whole)]);
-  return /^\+(?!\()/.test(text.slice(at + whole.length)) ? [repeated(one), whole.length + 1] : [one, whole.length];
+  return /^\+(?!\()/.test(text.slice(at + whole.length)) ? [repeatedStep(one), whole.length + 1] : [one, whole.length];
 }
 
 /** The offset of the parenthesis or brace that closes the one at `open`. */
@@ -138,7 +138,7 @@ function literal(text: string): MatchStep {
   return (starts, { path }) => new Set([...starts].filter((at) => path.startsWith(text, at)).map((at) => at + text.length));
 }
 
-function character(accepts: (character: string) => boolean): MatchStep {
+function characterStep(accepts: (character: string) => boolean): MatchStep {
   return (starts, { path }) =>
     new Set([...starts].filter((at) => at < path.length && path[at] !== '/' && accepts(path.charAt(at))).map((at) => at + 1));
 }
@@ -152,15 +152,15 @@ function anyCharactersExcept(stop?: string): MatchStep {
   };
 }
 
-const star = anyCharactersExcept('/');
-const anything = anyCharactersExcept();
-const anyFolders: MatchStep = (starts, subject) => new Set([...starts, ...literal('/')(anything(starts, subject), subject)]);
+const starStep = anyCharactersExcept('/');
+const anyCharactersStep = anyCharactersExcept();
+const anyFolders: MatchStep = (starts, subject) => new Set([...starts, ...literal('/')(anyCharactersStep(starts, subject), subject)]);
 
 function anyOf(steps: readonly MatchStep[]): MatchStep {
   return (starts, subject) => new Set(steps.flatMap((step) => [...step(starts, subject)]));
 }
 
-function repeated(step: MatchStep): MatchStep {
+function repeatedStep(step: MatchStep): MatchStep {
   return (starts, subject) => {
     const ends = new Set(step(starts, subject));
     for (const at of ends) for (const end of step(new Set([at]), subject)) ends.add(end);
@@ -172,15 +172,15 @@ function repeated(step: MatchStep): MatchStep {
  * Implements `!(…)`: matches text within one path segment, unless `step` matches at its start. With `whole`, rejects only text that `step`
  * matches entirely. Must be called with a single start offset.
  */
-function except(step: MatchStep, whole: boolean): MatchStep {
+function negatedStep(step: MatchStep, whole: boolean): MatchStep {
   return (start, subject) => {
     const matched = step(start, subject);
-    return new Set([...star(start, subject)].filter((end) => (whole ? !matched.has(end) : matched.size === 0)));
+    return new Set([...starStep(start, subject)].filter((end) => (whole ? !matched.has(end) : matched.size === 0)));
   };
 }
 
 /** Caches the step's result for each start offset, which keeps nested groups polynomial. */
-function cached(step: MatchStep): MatchStep {
+function cachedStep(step: MatchStep): MatchStep {
   return (starts, subject) => {
     const known = subject.known.get(step) ?? new Map<number, Offsets>();
     subject.known.set(step, known);

@@ -14,11 +14,11 @@ export interface Limit {
 
 const mebibyte = 1024 * 1024;
 const maxTextFileBytes = 2 * mebibyte;
-const notLinted = 'The file is not linted.';
+const notLintedMessage = 'The file is not linted.';
 
 export const limits = {
-  sourceFile: { of: 'A source file, also on standard input', most: maxTextFileBytes, unit: 'bytes', past: notLinted },
-  manifest: { of: 'Kubernetes or Compose YAML', most: 500_000, unit: 'bytes', past: notLinted },
+  sourceFile: { of: 'A source file, also on standard input', most: maxTextFileBytes, unit: 'bytes', past: notLintedMessage },
+  manifest: { of: 'Kubernetes or Compose YAML', most: 500_000, unit: 'bytes', past: notLintedMessage },
   nesting: { of: 'Levels of nested expressions; each step of a pipeline is one', most: 200, past: 'The deeper code is not checked.' },
   dataFile: { of: 'Answers, a scenario, or `.netsplit.json`', most: maxTextFileBytes, unit: 'bytes' },
   dataEntries: { of: 'Keys and list items in answers or a scenario', most: 20_000 },
@@ -47,7 +47,7 @@ export const limits = {
   jobs: { of: '`check --jobs`', least: 1, most: 9999 },
 } as const satisfies Record<string, Limit>;
 
-const scales = {
+const unitScales = {
   bytes: [
     [mebibyte, ' MiB'],
     [1e6, ' MB'],
@@ -60,7 +60,7 @@ const scales = {
 } as const;
 
 /** An amount in the largest unit that divides it: `2 MiB`, `24h`, `100`. */
-export function amountOf({ unit, most }: Limit, amount = most): string {
-  const [size, name] = (unit && scales[unit].find(([size]) => amount % size === 0)) || [1, ''];
+export function formatLimitAmount({ unit, most }: Limit, amount = most): string {
+  const [size, name] = (unit && unitScales[unit].find(([size]) => amount % size === 0)) || [1, ''];
   return `${amount / size}${name}`;
 }

@@ -29,7 +29,7 @@ export function codeSpan(text: string): string {
 /** Returns the lines of a table, or none if there are no rows. In cells, pipes are escaped and line breaks become spaces. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
   if (rows.length === 0) return [];
-  const line = (cells: readonly string[]) => `| ${cells.map(cell).join(' | ')} |`;
+  const line = (cells: readonly string[]) => `| ${cells.map(escapeTableCell).join(' | ')} |`;
   return [line(head), `|${head.map(() => ' --- |').join('')}`, ...rows.map(line), ''];
 }
 
@@ -62,12 +62,12 @@ export function joinLines(lines: readonly string[]): string {
     .trimEnd()}\n`;
 }
 
-function cell(text: string): string {
+function escapeTableCell(text: string): string {
   return text.replace(/[\r\n]+/g, ' ').replace(/(?<!\\)\|/g, '\\|');
 }
 
 /** Wraps a name in backticks. Backticks inside it become `'`, since they would end the span. */
-export function code(name: string): string {
+export function backtickedName(name: string): string {
   return `\`${name.replaceAll('`', "'").replace(/\s+/g, ' ')}\``;
 }
 

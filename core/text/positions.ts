@@ -101,7 +101,7 @@ export function dedent(text: string): string {
 }
 
 /** Returns the smallest single edit that turns `before` into `after`. */
-export function difference(before: string, after: string): TextEdit {
+export function minimalEditBetween(before: string, after: string): TextEdit {
   const limit = Math.min(before.length, after.length);
   let start = 0;
   while (start < limit && before.charCodeAt(start) === after.charCodeAt(start)) start++;

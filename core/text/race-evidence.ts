@@ -40,14 +40,14 @@ export interface ObservedStep {
   /** Set if the step runs before the call, to load the argument at `index`. `fields` are the fields of it that the call uses. */
   readonly argument?: { readonly index: number; readonly fields: readonly string[] };
   /** The `AND`-joined conditions in a read's `WHERE` clause. */
-  readonly conditions?: readonly Condition[];
+  readonly conditions?: readonly WhereCondition[];
   /** The query counts, sums or ranks the matching rows, so it is not a uniqueness check. */
   readonly expectsSeveral?: true;
   /** Marks the read at which the failure is reported, or after a crash, the writes that must be atomic. */
   readonly isBlamed?: true;
 }
 
-export type Condition =
+export type WhereCondition =
   /** A column is compared with one parameter, or with a list of them. */
   | { readonly test: 'parameter' | 'list'; readonly table: string; readonly column: string }
   /** A column is compared with a literal. `sql` is the whole test, such as `status = 'open'`. */

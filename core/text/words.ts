@@ -20,7 +20,7 @@ export function lowercaseFirst(text: string): string {
 }
 
 /** Formats milliseconds as seconds: `1.5 s`. */
-export function seconds(ms: number): string {
+export function formatSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }
 

@@ -5,7 +5,7 @@ import type { LintFinding } from '../lint/linter';
 import type { Safety } from '../lint/rule';
 import type { PreparedSuggestion } from '../lint/suggestion';
 import { codeOf } from '../text/livebook';
-import { applyEdits, difference, editsConflict, type TextEdit } from '../text/positions';
+import { applyEdits, editsConflict, minimalEditBetween, type TextEdit } from '../text/positions';
 import type { LintedFile } from './linting';
 
 /** Returns whether a finding's fix is safe or needs review; undefined if it has no fix. */
@@ -101,7 +101,7 @@ export async function fixAll(first: ReadonlyMap<string, LintedFile>, { isWanted,
       fixes.set(
         file,
         known
-          ? { before: known.before, after, edits: [difference(known.before, after)], count: known.count + fixed.length }
+          ? { before: known.before, after, edits: [minimalEditBetween(known.before, after)], count: known.count + fixed.length }
           : { before: text, after, edits, count: fixed.length },
       );
       changed.set(file, after);

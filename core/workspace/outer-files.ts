@@ -27,7 +27,7 @@ const deploymentMarks = [
   ...['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'],
 ];
 const homeMarks = ['.profile', '.bashrc', '.zshrc', '.gitconfig', 'Library', 'AppData'];
-const levelLimit = 3;
+const maxAncestorLevels = 3;
 
 /**
  * For a project outside any repository, such as an unpacked archive, extends `folders` up to the nearest ancestor that looks like a
@@ -39,7 +39,7 @@ async function extendToLikelyRoot(files: FileSystem, folders: readonly string[])
   const top = folders.at(-1);
   if (top === undefined || top.includes('://') || (await has(top, rootMarks))) return folders;
   const outer: string[] = [];
-  for (let folder = folderOf(top); folder !== undefined && folders.length + outer.length <= levelLimit; folder = folderOf(folder)) {
+  for (let folder = folderOf(top); folder !== undefined && folders.length + outer.length <= maxAncestorLevels; folder = folderOf(folder)) {
     if (folderOf(folderOf(folder) ?? folder) === undefined || /^(?:home|Users)$/.test(nameOf(folderOf(folder) ?? ''))) break;
     if (await has(folder, homeMarks)) break;
     outer.push(folder);

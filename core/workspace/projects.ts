@@ -12,7 +12,7 @@ import { type FileSystem, textOf } from './files';
 import { findOuterFiles, nonDeploymentFolder, type OuterFiles } from './outer-files';
 import { folderOf, nameOf, pathWithin, placeIn } from './places';
 import { appsPathOf } from './umbrella';
-import { type Walk, walk } from './walk';
+import { type WalkResult, walk } from './walk';
 
 const maxConcurrentReads = 16;
 
@@ -27,7 +27,7 @@ interface Project {
   /** Paths whose text may have changed. */
   readonly stale: Set<string>;
   /** The last directory scan. Undefined before the first, and whenever the set of files may have changed. */
-  walk?: Walk;
+  walk?: WalkResult;
   /** The repository's deployment files outside the project, refreshed together with `walk`. */
   above?: OuterFiles;
   /** The cached project facts, reset on every change. */
@@ -122,7 +122,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
 
   const isKept = (project: Project): boolean => projects.get(project.root) === project;
 
-  async function scan(project: Project): Promise<Walk> {
+  async function scan(project: Project): Promise<WalkResult> {
     const { root } = project;
     const limit = await maxFiles?.(root);
     const mix = await mixOf(root);

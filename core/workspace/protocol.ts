@@ -98,14 +98,14 @@ export interface ReproduceArguments extends LabFile {
 export const racesInFile = 'netsplit/racesInFile';
 
 /** A race or a drill in its file. Lines count from 0. */
-export interface Declaration {
+export interface RaceOrDrillDeclaration {
   readonly name: string;
   readonly line: number;
   readonly endLine: number;
 }
 
 export interface RacesInFile {
-  readonly races: readonly Declaration[];
+  readonly races: readonly RaceOrDrillDeclaration[];
   /** Whether the file has a syntax error, so races may be missing. */
   readonly isBroken: boolean;
 }
@@ -114,7 +114,7 @@ export interface RacesInFile {
 export const drillsInFile = 'netsplit/drillsInFile';
 
 export interface DrillsInFile {
-  readonly drills: readonly Declaration[];
+  readonly drills: readonly RaceOrDrillDeclaration[];
   /** Whether the file has a syntax error, so drills may be missing. */
   readonly isBroken: boolean;
 }
@@ -206,7 +206,7 @@ export const lintedDocuments = [
 ] as const;
 
 /** Request to the server: returns the descriptions and findings of selected rules. `EvidenceParams` → `Evidence`. */
-export const evidence = 'netsplit/evidence';
+export const evidenceRequest = 'netsplit/evidence';
 
 export interface EvidenceParams {
   /** Rule ids. Unknown ids are ignored, and rules that are off by default run as well. */
@@ -222,7 +222,7 @@ export interface Evidence {
 }
 
 /** Request to the server: returns the facts about a file's project that a diagnosis needs. `ClusterFactsParams` → `ClusterFacts`. */
-export const clusterFacts = 'netsplit/clusterFacts';
+export const clusterFactsRequest = 'netsplit/clusterFacts';
 
 export interface ClusterFactsParams extends FileParams {
   /** Ids of the rules to run on its files. */

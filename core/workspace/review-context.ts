@@ -2,7 +2,7 @@
 
 import type { FileFacts } from '../elixir/facts';
 import { stringValue } from '../elixir/ir';
-import { isForProduction } from '../project/environment';
+import { isProductionDependency } from '../project/environment';
 import { readMix } from '../project/mix';
 import type { ProjectFacts } from '../project/project';
 import { createLineLocator } from '../review/analysed-project';
@@ -36,12 +36,12 @@ async function pathDependenciesOf({ projects, around }: Workspace, own: ProjectF
     const spotOf = createLineLocator(project.textOf, relativePath(own.root, project.root));
     for (const { root } of project.apps) {
       const path = root === '' ? 'mix.exs' : `${root}/mix.exs`;
-      for (const { name, range, folders, isOptional } of project.code.gatherIn(path, declarationsIn)) {
+      for (const { name, range, folders, isOptional } of project.code.gatherIn(path, pathDependencyDeclarationsIn)) {
         if (seen.has(name)) continue;
         const base = placeIn(project.root, root);
         const found = await read(
           name,
-          folders.flatMap((folder) => resolve(base, folder) ?? []),
+          folders.flatMap((folder) => resolveRelativeFolder(base, folder) ?? []),
         );
         if (!found && isOptional) continue;
         seen.add(name);
@@ -58,19 +58,19 @@ async function pathDependenciesOf({ projects, around }: Workspace, own: ProjectF
  * Returns the path dependencies in a `mix.exs`. For a computed path, the candidates are each path-like string in the file, with and without
  * the dependency's name appended.
  */
-function declarationsIn(file: FileFacts) {
+function pathDependencyDeclarationsIn(file: FileFacts) {
   const all = readMix(file)?.dependencies ?? [];
   const written = [...new Set(file.exprs.flatMap((e) => (e.kind === 'string' ? (stringValue(e) ?? e.parts[0]) : undefined) ?? []))];
   const named = written.filter((text): text is string => typeof text === 'string' && /^[\w./-]+$/.test(text));
   return all.flatMap(({ name, folder, isFolderOptional, only, range }) => {
-    if (folder === undefined || !isForProduction(only)) return [];
+    if (folder === undefined || !isProductionDependency(only)) return [];
     const folders = folder === '' ? named.flatMap((each) => [each, `${each}/${name}`]) : [folder];
     // The folder is optional if another branch takes the dependency from Hex or Git.
     return { name, range, folders, isOptional: isFolderOptional || all.some((other) => other.name === name && other.folder === undefined) };
   });
 }
 
-function resolve(base: string, path: string): string | undefined {
+function resolveRelativeFolder(base: string, path: string): string | undefined {
   if (path.startsWith('/')) return undefined;
   const step = (at: string | undefined, part: string) => at && (part === '..' ? folderOf(at) : placeIn(at, part === '.' ? '' : part));
   return path.split('/').reduce(step, base);

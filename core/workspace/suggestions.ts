@@ -2,7 +2,7 @@
 import { defaultWidth, loadLayout } from '../elixir/layout/layout';
 import { withBudget } from '../elixir/step-budget';
 import type { Refusal } from '../lint/gate/change';
-import { type Failure, type LintFinding, ruleBudget } from '../lint/linter';
+import { type LintFinding, type RuleFailure, ruleBudget } from '../lint/linter';
 import type { SuggestedEdit, Suggestion } from '../lint/rule';
 import { type PreparedSuggestion, prepareSuggestion, type SuggestionContext } from '../lint/suggestion';
 import { isElixir } from '../project/manifests';
@@ -35,7 +35,7 @@ export function prepareAllSuggestions(
   formatting: SuggestionFormatting,
   finding: LintFinding,
   { settings, text, project, gate }: LintedFile,
-  onFailure: (failure: Failure) => void,
+  onFailure: (failure: RuleFailure) => void,
   onRefusal?: (refusal: Refusal, index: number) => void,
 ): readonly PreparedSuggestion[] {
   let suggestions: readonly Suggestion[] = [];

@@ -16,7 +16,7 @@ export interface WalkOptions {
   isCancelled?(): boolean;
 }
 
-export interface Walk {
+export interface WalkResult {
   /** Sorted by name, with files reached through symlinks last. */
   readonly files: readonly FoundFile[];
   /** Folders that could not be listed. */
@@ -47,10 +47,10 @@ interface IgnoreFile {
 const ignoreFilesOf = onceFor((_: FileSystem) => new Map<string, IgnoreFile>());
 
 /** Lists the wanted files below `start`. Follows a symlink only if its target is below `start` and has not been visited. */
-export async function walk(files: FileSystem, around: AncestorLookup, start: string, options: WalkOptions): Promise<Walk> {
+export async function walk(files: FileSystem, around: AncestorLookup, start: string, options: WalkOptions): Promise<WalkResult> {
   const { wanted, enter = () => true, limit = Number.POSITIVE_INFINITY, isCancelled = () => false } = options;
   const found: FoundFile[] = [];
-  const unreadable: Walk['unreadable'][number][] = [];
+  const unreadable: WalkResult['unreadable'][number][] = [];
   const links: { readonly place: string; readonly ignores: readonly IgnoreFile[] }[] = [];
   const refused: string[] = [];
   const seen = new Set<string>();

@@ -9,7 +9,7 @@ import { type ConfigurationFile, type Configurations, createConfigurations } fro
 import type { FileSystem } from './files';
 import { folderOf, nameOf, pathWithin } from './places';
 import { createProjects, type Projects, type ProjectsOptions } from './projects';
-import { type Walk, type WalkOptions, walk } from './walk';
+import { type WalkOptions, type WalkResult, walk } from './walk';
 
 export interface WorkspaceOptions extends Omit<ProjectsOptions, 'around'> {
   /** The folders that the user has opened or named. */
@@ -28,7 +28,7 @@ export interface Workspace {
   readonly projects: Projects;
   readonly configurations: Configurations;
   /** Lists the lintable files below a folder: Elixir, notebooks and project manifests. */
-  filesBelow(folder: string, options?: Pick<WalkOptions, 'limit' | 'isCancelled'>): Promise<Walk>;
+  filesBelow(folder: string, options?: Pick<WalkOptions, 'limit' | 'isCancelled'>): Promise<WalkResult>;
   /** Returns the settings for a file. `layered` applies the user's overrides on top of its configuration. */
   settingsOf(file: string, layered?: ConfigurationOverride): Promise<FileSettings>;
 }

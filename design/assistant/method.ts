@@ -9,18 +9,19 @@ const sectionBodies = new Map(
     .map((section) => [section.slice(0, section.indexOf('\n')), section.slice(section.indexOf('\n')).trim()]),
 );
 
-function bodyOf(heading: string): string {
+function sectionBodyOf(heading: string): string {
   const body = sectionBodies.get(heading);
   if (body === undefined) throw new Error(`method.md has no section "${heading}".`);
   return body;
 }
 
-const sections = (...headings: readonly string[]): string => headings.map((heading) => `## ${heading}\n\n${bodyOf(heading)}`).join('\n\n');
+const joinSections = (...headings: readonly string[]): string =>
+  headings.map((heading) => `## ${heading}\n\n${sectionBodyOf(heading)}`).join('\n\n');
 
 /** The method without its examples, because some MCP clients truncate a server's instructions at 2 KB. */
-export const shortMethod: string = sections('Tools', 'Method');
+export const shortMethod: string = joinSections('Tools', 'Method');
 
-const method = `${shortMethod}\n\n${sections('Run', 'Reproduce', 'Fix')}`;
+const fullMethod = `${shortMethod}\n\n${joinSections('Run', 'Reproduce', 'Fix')}`;
 
 export interface Task {
   readonly title: string;
@@ -49,7 +50,7 @@ export const tasks = {
 
 /** Builds the prompt for a task. `subject` is Markdown, in which the caller has already quoted all code and logs. */
 export function promptOf({ title }: Task, subject?: string): string {
-  return [bodyOf(title), ...(subject ? [subject] : []), method].join('\n\n');
+  return [sectionBodyOf(title), ...(subject ? [subject] : []), fullMethod].join('\n\n');
 }
 
 /** The skill is written to both paths: Codex reads only the first, and Claude Code only the second. */
@@ -62,18 +63,18 @@ export const agentsSection: Section = {
   body: `This code runs on several nodes. For a bug, review or design across nodes or concurrent calls, first read
 \`${skillPaths[0]}\`.
 
-${bodyOf('Tools')}`,
+${sectionBodyOf('Tools')}`,
 };
 
 /** Quotes the description as JSON, since a JSON string is also a valid YAML string. */
 const frontMatter = (name: string, description: string): string => `---\nname: ${name}\ndescription: ${JSON.stringify(description)}\n---`;
 
 /** Returns `SKILL.md` in the Agent Skills format. An assistant decides from the description alone whether to load it. */
-export function skill(): string {
+export function skillMarkdown(): string {
   const description =
     'Reproduces bugs of distributed Elixir on real nodes, and verifies their fixes. Use it for two leaders, lost updates, duplicate jobs, races, nodes that disagree, or state lost in a partition or deploy, and to review or design clustered code.';
-  const requests = Object.values(tasks).map(({ title }) => `### ${title}\n\n${bodyOf(title)}`);
-  return `${[frontMatter('netsplit', description), '# Netsplit', method, '## Tasks', 'Do the one that the user asked for.', ...requests].join('\n\n')}\n`;
+  const requests = Object.values(tasks).map(({ title }) => `### ${title}\n\n${sectionBodyOf(title)}`);
+  return `${[frontMatter('netsplit', description), '# Netsplit', fullMethod, '## Tasks', 'Do the one that the user asked for.', ...requests].join('\n\n')}\n`;
 }
 
 /** VS Code's prompt files, by file name. The chat adds what the user types after the slash command. */

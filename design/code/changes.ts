@@ -1,5 +1,5 @@
 /** Compares generated code with the existing files, to tell the host which to create and which to edit. */
-import type { Code, CodeFile } from './types';
+import type { CodeFile, GeneratedCode } from './types';
 
 export interface Change extends CodeFile {
   /** The text that the file has now. */
@@ -14,7 +14,7 @@ export interface Changes {
   readonly differing: readonly Change[];
 }
 
-export async function changesFor({ files }: Code, read: (path: string) => Promise<string | undefined>): Promise<Changes> {
+export async function changesFor({ files }: GeneratedCode, read: (path: string) => Promise<string | undefined>): Promise<Changes> {
   const compared = await Promise.all(files.map(async (file) => ({ file, before: await read(file.path) })));
   const changed = compared.flatMap(({ file, before }) =>
     before === undefined || before.replaceAll('\r\n', '\n') === file.text.replaceAll('\r\n', '\n') ? [] : [{ ...file, before }],

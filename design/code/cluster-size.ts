@@ -1,10 +1,10 @@
 /** Templates are written for three nodes; this fits their lists of nodes and their tests to the size of a design. */
 
-const sampleNodes = /^( *)(config .*,) (\w+: )\[:(\w+)@a, :\4@b, :\4@c\]$/gm;
+const sampleNodeListPattern = /^( *)(config .*,) (\w+: )\[:(\w+)@a, :\4@b, :\4@c\]$/gm;
 
 /** Replaces the sample list `[:shop@a, :shop@b, :shop@c]` in a config template with `count` nodes. */
 export function withMembers(text: string, count: number): string {
-  return text.replace(sampleNodes, (_line, outer: string, call: string, key: string, app: string) => {
+  return text.replace(sampleNodeListPattern, (_line, outer: string, call: string, key: string, app: string) => {
     const names = [...'abcdefg'].slice(0, count).map((host) => `:${app}@${host}`);
     const nodes = count > 7 ? `for(i <- 1..${count}, do: :"${app}@node#{i}")` : `[${names.join(', ')}]`;
     return `${outer}${call} ${key}${nodes}`;

@@ -17,10 +17,10 @@ import { recipeLimitationOf } from './limits';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
 import { recipes } from './recipes';
 import { recipeCoverage } from './tested';
-import type { Code, ProjectFacts } from './types';
+import type { GeneratedCode, ProjectFacts } from './types';
 
 /** The files for the option that the user chose, or else for the recommended one. */
-export function codeFor({ situation, recommended, chosen = recommended }: Decision, project: ProjectFacts): Code {
+export function codeForDecision({ situation, recommended, chosen = recommended }: Decision, project: ProjectFacts): GeneratedCode {
   const { kind = '', app = 'my_app', name: given = kind } = situation;
   const isSpelled = snakeCase(given) !== undefined;
   const name = isSpelled ? nonCollidingName(given, kind, { app, ...project }) : kind;
@@ -31,7 +31,7 @@ export function codeFor({ situation, recommended, chosen = recommended }: Decisi
   const { recipe = kind } = known ? optionFor(known, option, answers) : {};
   const limit = known && recipeLimitationOf(kind as KindId, option);
   if (limit && 'none' in limit) return { ...noCode(name, { app, ...project }), none: limit.none };
-  const code = codeOf(option, recipe, name, { app, ...project }, answers);
+  const code = codeForOption(option, recipe, name, { app, ...project }, answers);
   if (code.files.length === 0) return code;
   if (limit?.instead && chosen === recommended) return { ...noCode(name, { app, ...project }), none: limit.instead };
   const isRenamed =
@@ -41,7 +41,7 @@ export function codeFor({ situation, recommended, chosen = recommended }: Decisi
 }
 
 /** Generates the files for an option. `kind` selects the recipe, and may be empty. */
-export function codeOf(option: OptionId, kind: string, name: string, project: ProjectFacts, answers: Answers = {}): Code {
+export function codeForOption(option: OptionId, kind: string, name: string, project: ProjectFacts, answers: Answers = {}): GeneratedCode {
   const absent = missingInfrastructureFor(options[option], answers);
   const key =
     [...(Object.hasOwn(kinds, kind) ? [] : [kind]), ...[...absent].reverse(), kind].find((one) => Object.hasOwn(recipes[option], one)) ??
@@ -91,13 +91,13 @@ function meshNotes({ dependencies, files }: ProjectFacts, { network }: Answers):
   return ['No package in mix.exs connects the nodes. Add libcluster or dns_cluster, or each node works alone on its own data.'];
 }
 
-function noCode(name: string, project: ProjectFacts): Code {
+function noCode(name: string, project: ProjectFacts): GeneratedCode {
   const { module, repo } = namesOf(project);
   return { module: `${module}.${camelCase(snakeCase(name) ?? 'thing')}`, repo, files: [], dependencies: [], configuration: [], notes: [] };
 }
 
 /** Returns a sentence that lists the children to add to the supervision tree, or undefined if there are none. */
-export function childrenToStartText({ children = [] }: Pick<Code, 'children'>): string | undefined {
+export function childrenToStartText({ children = [] }: Pick<GeneratedCode, 'children'>): string | undefined {
   return children.length === 0 ? undefined : `Your supervision tree must start ${children.map((child) => `\`${child}\``).join(', ')}.`;
 }
 

@@ -1,5 +1,5 @@
 /** Writes a recipe into a project: its files and settings, and the packages, the repo, the PubSub and the children that it needs. */
-import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/text/ignore-filter';
+import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { Configuration } from './config-file';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
@@ -8,7 +8,7 @@ import { callbackModuleOf, withCallbackModule, withExtraApplication } from './mi
 import { addPackages } from './packages';
 import type { InstallTarget, Recipe, RecipeFile } from './recipe';
 import { applicationModule, isStarted, withChildren } from './supervision';
-import type { Code, ProjectFacts } from './types';
+import type { GeneratedCode, ProjectFacts } from './types';
 
 const pubsubChild = '{Phoenix.PubSub, name: MyApp.PubSub}';
 
@@ -34,7 +34,7 @@ end
   ],
 ];
 
-type InstallResult = Pick<Code, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes'>;
+type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes'>;
 
 /** Applies a recipe to a draft of the project. `write` renders a template with the project's names. */
 export function install(general: Recipe, project: ProjectFacts, app: string, write: (template: string) => string): InstallResult {
@@ -52,27 +52,27 @@ export function install(general: Recipe, project: ProjectFacts, app: string, wri
   if (first?.[0].startsWith('lib/')) draft.create(write(first[0]), write(first[1]), first[2]);
   const recipe = general.adapt?.(general, target) ?? general;
 
-  const services = servicesFor(recipe, target);
+  const services = repoAndPubSubNeedsOf(recipe, target);
   const { usesRepo, usesPubSub, lacksRepo } = services;
-  const configuration = [...recipe.pieces, ...(lacksRepo ? repoSettings : [])].flatMap((piece) => addPiece(piece, target));
+  const configuration = [...recipe.pieces, ...(lacksRepo ? repoSettings : [])].flatMap((piece) => addRecipeFile(piece, target));
   if (lacksRepo && project.repo === undefined) draft.create(`lib/${app}/repo.ex`, write(repoModule), 'The repo.');
   const needs = packagesFor(recipe, services, target);
   const children = childrenFor(recipe, services);
   const unstarted = children.filter((child) => !starts(child));
   if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths[0], target);
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
-  for (const name of recipe.applications ?? []) addApplication(name, draft);
+  for (const name of recipe.applications ?? []) addExtraApplication(name, draft);
 
   addNotes(recipe, services, children, target);
   return { files: draft.files, children: unstarted.map(write), dependencies, configuration, notes: [...new Set(draft.notes)] };
 }
 
-const mentions = ({ pieces }: Recipe, pattern: RegExp): boolean => pieces.some(([, template]) => pattern.test(template));
+const anyTemplateMatches = ({ pieces }: Recipe, pattern: RegExp): boolean => pieces.some(([, template]) => pattern.test(template));
 const hasMixFile = ({ files }: ProjectFacts): boolean => files.has('mix.exs');
 const isOnPostgres = ({ database }: ProjectFacts): boolean => (database ?? 'PostgreSQL') === 'PostgreSQL';
 
 /** Whether a recipe uses the repo and the PubSub, and whether they must be added to the project. */
-interface Services {
+interface RepoAndPubSubNeeds {
   readonly usesRepo: boolean;
   readonly usesPubSub: boolean;
   readonly hasOwnRepo: boolean;
@@ -80,9 +80,9 @@ interface Services {
   readonly lacksPubSub: boolean;
 }
 
-function servicesFor(recipe: Recipe, { project, app, draft, starts, write }: InstallTarget): Services {
-  const usesRepo = recipe.needs.includes('oban') || mentions(recipe, /\bMyApp\.Repo\b/);
-  const usesPubSub = mentions(recipe, /\bMyApp\.PubSub\b/);
+function repoAndPubSubNeedsOf(recipe: Recipe, { project, app, draft, starts, write }: InstallTarget): RepoAndPubSubNeeds {
+  const usesRepo = recipe.needs.includes('oban') || anyTemplateMatches(recipe, /\bMyApp\.Repo\b/);
+  const usesPubSub = anyTemplateMatches(recipe, /\bMyApp\.PubSub\b/);
   // A generated repo that nothing starts does not count: an earlier run created its file but skipped the edits.
   const hasOwnRepo = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
   const lacksRepo = usesRepo && hasMixFile(project) && !hasOwnRepo && isOnPostgres(project);
@@ -90,10 +90,10 @@ function servicesFor(recipe: Recipe, { project, app, draft, starts, write }: Ins
   return { usesRepo, usesPubSub, hasOwnRepo, lacksRepo, lacksPubSub };
 }
 
-function packagesFor(recipe: Recipe, { usesRepo, usesPubSub }: Services, { project, settings }: InstallTarget): Recipe['needs'] {
+function packagesFor(recipe: Recipe, { usesRepo, usesPubSub }: RepoAndPubSubNeeds, { project, settings }: InstallTarget): Recipe['needs'] {
   const lacksDriver = isOnPostgres(project) && project.locked?.postgrex === undefined;
   // Postgrex encodes JSON with Jason by default, but does not pull Jason in. A generated Phoenix project already lists Jason.
-  const storesJson = recipe.needs.includes('oban') || mentions(recipe, /, :map\b|\bjsonb\b/);
+  const storesJson = recipe.needs.includes('oban') || anyTemplateMatches(recipe, /, :map\b|\bjsonb\b/);
   const hasJson =
     project.dependencies.includes('phoenix') || project.locked?.jason !== undefined || settings.find('postgrex', 'json_library').length > 0;
   return [
@@ -105,11 +105,14 @@ function packagesFor(recipe: Recipe, { usesRepo, usesPubSub }: Services, { proje
   ];
 }
 
-function childrenFor(recipe: Recipe, { lacksRepo, lacksPubSub }: Services): readonly string[] {
+function childrenFor(recipe: Recipe, { lacksRepo, lacksPubSub }: RepoAndPubSubNeeds): readonly string[] {
   return [...(lacksRepo ? ['MyApp.Repo'] : []), ...(lacksPubSub ? [pubsubChild] : []), ...(recipe.children ?? [])];
 }
 
-function serviceNotes({ usesRepo, usesPubSub, hasOwnRepo, lacksRepo }: Services, { project, starts }: InstallTarget): readonly string[] {
+function repoAndPubSubNotes(
+  { usesRepo, usesPubSub, hasOwnRepo, lacksRepo }: RepoAndPubSubNeeds,
+  { project, starts }: InstallTarget,
+): readonly string[] {
   const notes: string[] = [];
   if (usesPubSub && !hasMixFile(project))
     notes.push(`The code needs \`${pubsubChild}\` in the supervision tree, as a Phoenix application has it.`);
@@ -123,18 +126,20 @@ function serviceNotes({ usesRepo, usesPubSub, hasOwnRepo, lacksRepo }: Services,
 }
 
 /** Adds a note for each step that is left to the user. */
-function addNotes(recipe: Recipe, services: Services, children: readonly string[], target: InstallTarget): void {
+function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readonly string[], target: InstallTarget): void {
   const { project, draft, write } = target;
   const { lacksRepo } = services;
   const note = (text: string) => draft.notes.push(write(text));
-  for (const text of serviceNotes(services, target)) note(text);
+  for (const text of repoAndPubSubNotes(services, target)) note(text);
   if (draft.files.some(({ path }) => path.includes('/migrations/')))
     note(`Run \`mix ecto.migrate\` before the application starts${lacksRepo ? ', also with `MIX_ENV=test`' : ''}.`);
   if (children.some((child) => child.includes('{Agent, fn -> :the_work end}')))
     note('Replace `{Agent, fn -> :the_work end}` in the supervision tree with your own child.');
   const advice = recipe.pieces.some(([path]) => path === drillPath) && ignoreFilterAdviceFor(draft.read('mix.exs') ?? '', 'drill');
   if (advice && hasMixFile(project))
-    note(`On Elixir 1.19 and later, add \`${ignoreFilter}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`);
+    note(
+      `On Elixir 1.19 and later, add \`${testIgnoreFiltersOption}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`,
+    );
   for (const text of recipe.notes ?? []) note(text);
 }
 
@@ -144,7 +149,10 @@ function isInUmbrella({ configFolder }: ProjectFacts): boolean {
 }
 
 /** Adds one template to the draft. Returns its settings if it is a config template, otherwise nothing. */
-function addPiece([path, template, what]: RecipeFile, { project, draft, settings, write }: InstallTarget): Code['configuration'] {
+function addRecipeFile(
+  [path, template, what]: RecipeFile,
+  { project, draft, settings, write }: InstallTarget,
+): GeneratedCode['configuration'] {
   const name = write(path.slice(path.lastIndexOf('/') + 1));
   if (path.startsWith('config/')) return [settings.add(name, write(template), write(what))].filter(({ text }) => text !== '');
   const existing = [...project.files.keys(), ...draft.files.map((file) => file.path)];
@@ -179,7 +187,7 @@ function addChildren(children: readonly string[], found: string | undefined, { a
   else draft.edit('mix.exs', withModule, 'Starts the application.');
 }
 
-function addApplication(name: string, draft: Draft): void {
+function addExtraApplication(name: string, draft: Draft): void {
   const edited = withExtraApplication(draft.read('mix.exs') ?? '', name);
   if (edited === undefined) draft.notes.push(`Add \`:${name}\` to \`extra_applications\` in mix.exs.`);
   else draft.edit('mix.exs', edited, `Starts :${name}.`);

@@ -48,7 +48,7 @@ const lockLimitations = {
   log: starterCode('events', 'a producer and a consumer', 'Publish each command with its key, and do the work in the consumer.'),
 };
 
-const limits: Readonly<Partial<Record<KindId, LimitationsByOption>>> = {
+const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> = {
   inventory: {
     'raft-groups': stockStarter,
     'key-value': stockStarter,
@@ -178,5 +178,5 @@ const limits: Readonly<Partial<Record<KindId, LimitationsByOption>>> = {
 };
 
 export function recipeLimitationOf(kind: KindId, option: OptionId): RecipeLimitation | undefined {
-  return limits[kind]?.[option];
+  return limitationsByKind[kind]?.[option];
 }

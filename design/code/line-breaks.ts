@@ -11,11 +11,11 @@ const keywordKey = /^\w+[?!]?: /;
 const hangingOpener = /^(?:\[(?!\])|%[\w.]*\{|fn\b.*?->)/;
 
 const newline = (indent: number): string => `\n${' '.repeat(indent)}`;
-const fits = (text: string, column: number): boolean => column + text.length <= lineLength;
+const fitsOnLine = (text: string, column: number): boolean => column + text.length <= lineLength;
 
 /** Wraps long lines in otherwise formatted code. Lines that are also in `original` belong to the user and are left alone. */
 export function withLineBreaks(text: string, original = ''): string {
-  const isTooLong = (line: string) => !fits(line, 0) && !original.includes(line.trim().replace(/,$/, ''));
+  const isTooLong = (line: string) => !fitsOnLine(line, 0) && !original.includes(line.trim().replace(/,$/, ''));
   if (!text.split('\n').some(isTooLong)) return text;
   const lines = wrapClauses(text, isTooLong).split('\n');
   const code = maskLiterals(lines.join('\n'));
@@ -43,7 +43,7 @@ export function withLineBreaks(text: string, original = ''): string {
 /** If one of several consecutive `->` clauses is too long, moves the body of each to a new line. */
 function wrapClauses(text: string, isTooLong: (line: string) => boolean): string {
   return text.replace(/(?:^ *#.*\n|^.* -> .*\n)+/gm, (block) => {
-    const arrowIn = (line: string) => outlineOf(line).indexOf(' -> ');
+    const arrowIn = (line: string) => maskNestedCode(line).indexOf(' -> ');
     if (!block.split('\n').some((line) => isTooLong(line) && arrowIn(line) >= 0)) return block;
     const broken = block.replace(/^( *).+/gm, (line, indentation: string) => {
       const at = arrowIn(line);
@@ -65,29 +65,29 @@ function wrapLine(line: string): string {
 
 /** Lays out an expression that starts at `column`. Its further lines are indented from `indent`. */
 function layout(text: string, indent: number, column = indent, hasComma = false): string {
-  if (fits(text, column + Number(hasComma && !keywordKey.test(text)))) return text;
-  const outline = outlineOf(text);
+  if (fitsOnLine(text, column + Number(hasComma && !keywordKey.test(text)))) return text;
+  const outline = maskNestedCode(text);
   const [key] = keywordKey.exec(outline) ?? [];
-  if (key) return withOperand(key, text.slice(key.length), indent, column);
+  if (key) return layoutRightOperand(key, text.slice(key.length), indent, column);
   const [head] = /^fn\b.*?->(?=.* end$)/.exec(text) ?? [];
   if (head) return `${head}${onePerLine([text.slice(head.length + 1, -' end'.length)], indent + 2)}${newline(indent)}end`;
   const [name] = /^@?[a-z]\w* (?![=<|+-])/.exec(outline) ?? [];
-  if (name) return callWithoutParentheses(name, itemsOf(text.slice(name.length)), indent, column);
+  if (name) return layoutCallWithoutParentheses(name, splitAtCommas(text.slice(name.length)), indent, column);
   const operator = operators.find((one) => outline.includes(one));
   if (operator === ' |> ') return text.replace(/ (?=\|> )/g, (space, at: number) => (outline[at] === ' ' ? newline(indent) : space));
   if (operator) {
     const end = outline.indexOf(operator) + operator.length;
-    return withOperand(text.slice(0, end), text.slice(end), indent, column);
+    return layoutRightOperand(text.slice(0, end), text.slice(end), indent, column);
   }
   const [, before, inside = '', after = ''] = /^(.*[([{])(_+)([)\]}][\w.]*)$/.exec(outline) ?? [];
   if (before === undefined) return text;
-  const items = itemsOf(text.slice(before.length, before.length + inside.length));
-  if (before === '{') return `{${tupleItems(items, indent + 1, column + 1, hasComma ? '},' : '}')}}`;
+  const items = splitAtCommas(text.slice(before.length, before.length + inside.length));
+  if (before === '{') return `{${layoutTupleItems(items, indent + 1, column + 1, hasComma ? '},' : '}')}}`;
   return layoutBracketed(text.slice(0, before.length), items, indent, column) + after;
 }
 
 /** Masks the contents of brackets and functions with `_`, which leaves the outermost operators. */
-function outlineOf(text: string): string {
+function maskNestedCode(text: string): string {
   const code = maskLiterals(text);
   let outline = '';
   for (const { index, 0: opener } of code.matchAll(/[([{]|\bfn\b/g)) {
@@ -98,7 +98,7 @@ function outlineOf(text: string): string {
   return outline + code.slice(outline.length);
 }
 
-function itemsOf(text: string): readonly string[] {
+function splitAtCommas(text: string): readonly string[] {
   return splitTopLevel(maskLiterals(text), { start: 0, end: text.length }).map((range) => slice(text, range));
 }
 
@@ -112,21 +112,21 @@ function onePerLine(items: readonly string[], indent: number): string {
   return items.map((item, index) => newline(indent) + layout(item, indent, indent, index < items.length - 1)).join(',');
 }
 
-function canHang(text: string, column: number): boolean {
+function canOpenOnSameLine(text: string, column: number): boolean {
   const [opener] = hangingOpener.exec(text) ?? [];
-  return opener !== undefined && fits(opener, column) && !outlineOf(text).includes(' ');
+  return opener !== undefined && fitsOnLine(opener, column) && !maskNestedCode(text).includes(' ');
 }
 
-function withOperand(left: string, right: string, indent: number, column: number): string {
+function layoutRightOperand(left: string, right: string, indent: number, column: number): string {
   const start = column + left.length;
-  return canHang(right, start) ? left + layout(right, indent, start) : left.trimEnd() + onePerLine([right], indent + 2);
+  return canOpenOnSameLine(right, start) ? left + layout(right, indent, start) : left.trimEnd() + onePerLine([right], indent + 2);
 }
 
-function callWithoutParentheses(name: string, items: readonly string[], indent: number, column: number): string {
+function layoutCallWithoutParentheses(name: string, items: readonly string[], indent: number, column: number): string {
   const [positional, keywords] = argumentsOf(items);
   const head = name + positional.join(', ');
   const alignsKeywords = name === 'for ' || name === 'with ';
-  if (keywords.length > 0 && !alignsKeywords && fits(head, column)) return `${head},${onePerLine(keywords, indent + 2)}`;
+  if (keywords.length > 0 && !alignsKeywords && fitsOnLine(head, column)) return `${head},${onePerLine(keywords, indent + 2)}`;
   return name + onePerLine(items, column + name.length).trimStart();
 }
 
@@ -135,25 +135,25 @@ function layoutBracketed(open: string, items: readonly string[], indent: number,
   if (open.endsWith('(')) {
     const [positional, keywords] = argumentsOf(items);
     // `mix format` does not count the closing parenthesis after keyword arguments towards the line length.
-    if (keywords.length > 0 && fits(open + items.join(', '), column)) return open + items.join(', ');
+    if (keywords.length > 0 && fitsOnLine(open + items.join(', '), column)) return open + items.join(', ');
     const head = `${open}${positional.join(', ')},`;
-    if (keywords.length > 0 && positional.length > 0 && fits(head, column))
+    if (keywords.length > 0 && positional.length > 0 && fitsOnLine(head, column))
       return head + onePerLine(keywords, indent + 2) + newline(indent);
     const last = items.at(-1) ?? '';
     const leading = open + [...items.slice(0, -1), ''].join(', ');
-    if (canHang(last, column + leading.length)) return leading + layout(last, indent, column + leading.length);
+    if (canOpenOnSameLine(last, column + leading.length)) return leading + layout(last, indent, column + leading.length);
   }
   return open + onePerLine(items, indent + 2) + newline(indent);
 }
 
 /** Lays out tuple items, as many per line as fit. Trailing keywords wrap as one group. */
-function tupleItems(items: readonly string[], indent: number, column: number, end: string): string {
+function layoutTupleItems(items: readonly string[], indent: number, column: number, end: string): string {
   const [[first = '', ...rest], keywords] = argumentsOf(items);
   let text = layout(first, indent, column);
   for (const item of [...rest, ...(keywords.length > 0 ? [keywords.join(', ')] : [])]) {
     const line = (' '.repeat(column) + text).split('\n').at(-1) ?? '';
-    if (fits(`${line}, ${item}${item.endsWith(items.at(-1) ?? '') ? end : ','}`, 0)) text += `, ${item}`;
-    else text += `,${onePerLine(fits(item, indent) ? [item] : itemsOf(item), indent)}`;
+    if (fitsOnLine(`${line}, ${item}${item.endsWith(items.at(-1) ?? '') ? end : ','}`, 0)) text += `, ${item}`;
+    else text += `,${onePerLine(fitsOnLine(item, indent) ? [item] : splitAtCommas(item), indent)}`;
   }
   return text;
 }

@@ -1,7 +1,7 @@
 /** Reads the application and dependencies from a mix.exs, and makes the edits that generated code needs. */
-import { applyEdits, difference, indentationAt, lineEnding, type Range, type TextEdit } from '../../core/text/positions';
+import { applyEdits, indentationAt, lineEnding, minimalEditBetween, type Range, type TextEdit } from '../../core/text/positions';
 import { closingOffset, keywordIn, type List, listAt, maskLiterals, slice, withItems } from './source';
-import type { Code } from './types';
+import type { GeneratedCode } from './types';
 
 export interface DependenciesEdit {
   /** Adds the packages that are missing; absent when none is. */
@@ -54,7 +54,7 @@ export function mixDependenciesIn(text: string): readonly MixDependency[] {
 }
 
 /** Appends packages to the list literal in `deps/0`, `deps:` or `@deps`. Returns undefined if there is no such list. */
-export function dependenciesEdit(text: string, dependencies: Code['dependencies']): DependenciesEdit | undefined {
+export function dependenciesEdit(text: string, dependencies: GeneratedCode['dependencies']): DependenciesEdit | undefined {
   const plain = lineEnding(text) === '\r\n' ? text.replaceAll('\r\n', '\n') : text;
   const list = returnedList(plain, 'deps') ?? listAfter(maskLiterals(plain), /(?:\bdeps:|@deps)\s*\[/);
   if (!list) return undefined;
@@ -62,11 +62,11 @@ export function dependenciesEdit(text: string, dependencies: Code['dependencies'
   const present = dependencies.map(({ name }) => name).filter((name) => listed.includes(name));
   const missing = dependencies.filter(({ name }) => !listed.includes(name)).map(dependencyText);
   if (missing.length === 0) return { present };
-  return { edit: difference(text, withItems(plain, list, missing).replaceAll('\n', lineEnding(text))), present };
+  return { edit: minimalEditBetween(text, withItems(plain, list, missing).replaceAll('\n', lineEnding(text))), present };
 }
 
 /** Formats a dependency, such as `{:ra, "~> 3.1"}`. */
-export function dependencyText({ name, requirement }: Code['dependencies'][number]): string {
+export function dependencyText({ name, requirement }: GeneratedCode['dependencies'][number]): string {
   return `{:${name}, ${JSON.stringify(requirement)}}`;
 }
 

@@ -5,7 +5,7 @@ import { compareVersions } from '../../core/libraries/versions';
 import { applyEdits } from '../../core/text/positions';
 import type { Draft } from './draft';
 import { dependenciesEdit, dependencyText, mixDependenciesIn } from './mix-file';
-import type { Code, ProjectFacts } from './types';
+import type { GeneratedCode, ProjectFacts } from './types';
 
 /** Maps a package to another that always pulls it in as a dependency. */
 const parentPackageOf: Readonly<Record<string, string>> = { phoenix_pubsub: 'phoenix', ecto: 'ecto_sql' };
@@ -19,7 +19,7 @@ export function addPackages(
   needs: readonly string[],
   project: ProjectFacts,
   requirements: Readonly<Record<string, string>> = {},
-): Code['dependencies'] {
+): GeneratedCode['dependencies'] {
   const wanted = [...new Set(needs)].map((name) => ({
     name,
     requirement: requirements[name] ?? packageOf(name)?.requirement ?? '>= 0.0.0',
@@ -35,7 +35,7 @@ export function addPackages(
   return missing;
 }
 
-function checkVersion(draft: Draft, { name, requirement }: Code['dependencies'][number], locked: string | undefined): void {
+function checkVersion(draft: Draft, { name, requirement }: GeneratedCode['dependencies'][number], locked: string | undefined): void {
   const mix = draft.read('mix.exs') ?? '';
   const listed = mixDependenciesIn(mix).find((one) => one.name === name);
   if (listed?.notInProduction) draft.notes.push(`mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);

@@ -1,6 +1,6 @@
 /** Reads the facts that code generation needs from a Mix project's files. */
 import { byAddress } from '../../core/libraries/libcluster';
-import { readLock } from '../../core/libraries/versions';
+import { readLockedVersions } from '../../core/libraries/versions';
 import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
 import { readDefinedNames } from './defined';
@@ -34,7 +34,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const appsPath = pathUnder('apps_path');
   const module = /\bdefmodule\s+([A-Z][\w.]*)\.(?:MixProject|Mixfile)\b/.exec(maskLiterals(mix))?.[1];
   const dependencies = [...new Set(mixDependenciesIn(mix).map(({ name }) => name))];
-  const lock = readLock((await read(pathUnder('lockfile') ?? 'mix.lock')) ?? '');
+  const lock = readLockedVersions((await read(pathUnder('lockfile') ?? 'mix.lock')) ?? '');
   const configFolder = pathUnder('config_path')?.replace(/\/[^/]*$/, '') ?? 'config';
   for (const name of configFiles) await keep(`${configFolder}/${name}`);
   const settings = [...files].flatMap(([path, text]) =>

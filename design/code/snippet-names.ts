@@ -10,30 +10,30 @@ const appNamePartsPattern = `${pathPrefixPattern}|^(.+)|(?:_web|_umbrella)?/.*|(
   slash === '/' ? String.raw`[\/\\]` : String.raw`[^\/\\]`,
 );
 
-const transform = (sample: string, word: string, separator: string): string =>
+const pathTransformVariable = (sample: string, word: string, separator: string): string =>
   `\${TM_FILEPATH/${appNamePartsPattern}/\${1:+${sample}}\${2:/${word}}${separator && `\${3:+${separator}}`}/gi}`;
 
-const transforms: Readonly<Record<string, string>> = {
-  my_app: transform('my_app', 'downcase', '_'),
-  'my-app': transform('my-app', 'downcase', '-'),
-  MyApp: transform('MyApp', 'capitalize', ''),
+const variableBySampleName: Readonly<Record<string, string>> = {
+  my_app: pathTransformVariable('my_app', 'downcase', '_'),
+  'my-app': pathTransformVariable('my-app', 'downcase', '-'),
+  MyApp: pathTransformVariable('MyApp', 'capitalize', ''),
 };
 
 /** Replaces the sample names in the body of a snippet with variables that the editor resolves. */
 export function withNamesFromPath(body: string): string {
-  return body.replace(/my[_-]app|MyApp/g, (sample) => transforms[sample] ?? sample);
+  return body.replace(/my[_-]app|MyApp/g, (sample) => variableBySampleName[sample] ?? sample);
 }
 
 /** The reverse of `withNamesFromPath`. */
 export function withSampleNames(body: string): string {
-  return Object.entries(transforms).reduce((text, [sample, variable]) => text.replaceAll(variable, sample), body);
+  return Object.entries(variableBySampleName).reduce((text, [sample, variable]) => text.replaceAll(variable, sample), body);
 }
 
 /** Skips the folders up to `lib` or `test`, or else all folders. Captures a word of the module's name, and a slash after it. */
 const modulePartsPattern = String.raw`^(?:.*?[\/\\])??(?:lib|test[\/\\]support|test)[\/\\]|^.*[\/\\]|([^_.\-\/\\]+)(?:[_\-]|\.exs?$|$)?([\/\\])?`;
 
 /** A snippet variable: `MyApp.Inventory.Machine`, from the path of the file that the snippet is inserted into. */
-export const moduleFromPath = `\${RELATIVE_FILEPATH/${modulePartsPattern}/\${1:/capitalize}\${2:+.}/g}`;
+export const moduleNameVariable = `\${RELATIVE_FILEPATH/${modulePartsPattern}/\${1:/capitalize}\${2:+.}/g}`;
 
 /** Returns the value that the editor gives `moduleNameVariable` for a path. */
 export function moduleInPath(path: string): string {

@@ -1,6 +1,6 @@
 /** Reads the shipped snippets, and fills them with the names that a project declares. */
 import { camelCase, fillProjectNames, namesOf } from './names';
-import { moduleFromPath, moduleInPath, withSampleNames } from './snippet-names';
+import { moduleInPath, moduleNameVariable, withSampleNames } from './snippet-names';
 import { closingOffset, maskLiterals } from './source';
 import type { ProjectFacts } from './types';
 
@@ -58,7 +58,7 @@ export function bodyFor(snippet: Snippet, { project, path, after = '', sources =
   if (path === undefined) return text;
   // Use the declared namespace, because a path loses capitalization such as `MyAPI`.
   const own = moduleInPath(path).replace(new RegExp(`^${camelCase(app)}(?=(?:Web)?(?:\\.|$))`), module);
-  return text.replace(moduleFromPath, () => own.replace(/[$}\\]/g, '\\$&'));
+  return text.replace(moduleNameVariable, () => own.replace(/[$}\\]/g, '\\$&'));
 }
 
 /** Whether the snippet refers to an existing module, which `bodyFor` then looks for in `sources`. */

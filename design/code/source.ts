@@ -7,7 +7,7 @@ import { applyEdits, indentationAt, type Range } from '../../core/text/positions
 /** The formatter's default line length. */
 export const lineLength = 98;
 
-const closers: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}', '<': '>' };
+const sigilClosingDelimiters: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}', '<': '>' };
 
 /** Replaces comments with spaces, and string, character and sigil literals with `x`. Offsets are preserved. */
 export function maskLiterals(text: string): string {
@@ -27,7 +27,7 @@ function nextLiteral(text: string, from: number): Range | undefined {
   if (!found) return undefined;
   const opener = found[2] ?? found[3];
   if (opener === undefined) return { start: found.index, end: pattern.lastIndex };
-  const closer = closers[opener] ?? opener;
+  const closer = sigilClosingDelimiters[opener] ?? opener;
   const interpolates = !/[A-Z]/.test(found[1] ?? '');
   let at = pattern.lastIndex;
   while (at < text.length && !text.startsWith(closer, at)) {

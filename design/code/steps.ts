@@ -3,12 +3,12 @@ import { joinWithAnd } from '../../core/text/words';
 import type { KindId, OptionId } from '../decide/ids';
 import type { Recommendation } from '../decide/types';
 import { recipeLimitationOf } from './limits';
-import type { Code } from './types';
+import type { GeneratedCode } from './types';
 
 /** Matches an unqualified function or attribute in backticks, which refers to the generated module. */
 const unqualifiedNamePattern = /`(?:[a-z_]+[?!]?(?:\/\d|\([a-z_, ]*\))|@\w+)`/g;
 
-export function withStepsFor(code: Code, kind: KindId, selected: Recommendation): Recommendation {
+export function withStepsFor(code: GeneratedCode, kind: KindId, selected: Recommendation): Recommendation {
   if (code.files.length > 0 || code.exists) return selected;
   const text = selected.steps.join(' ');
   const names = [...new Set(text.match(unqualifiedNamePattern))];

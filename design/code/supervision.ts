@@ -11,13 +11,13 @@ function identityOf(child: string): string {
   return singletonLibraries.includes(module) ? module : (/(?:\bname:|_env!?\(:\w+,) ([A-Z][\w.]*)/.exec(child)?.[1] ?? module);
 }
 
-function mentions(code: string, module: string): boolean {
+function mentionsModule(code: string, module: string): boolean {
   return new RegExp(`(?<![\\w.]|defmodule )${module.replaceAll('.', '\\.')}(?:\\.child_spec\\b|(?![\\w.]))`).test(code);
 }
 
 /** Whether the source of any of these supervisors mentions the child, directly or through an alias. */
 export function isStarted(supervisors: readonly string[], child: string): boolean {
-  return supervisors.some((text) => mentions(withoutAliases(maskLiterals(text)), identityOf(child)));
+  return supervisors.some((text) => mentionsModule(withoutAliases(maskLiterals(text)), identityOf(child)));
 }
 
 /** The name of the `Phoenix.PubSub` that a supervisor starts. */
@@ -45,12 +45,12 @@ export function withChildren(text: string, children: readonly string[], after: r
   if (!value) return undefined;
 
   const expanded = (range: Range) => withoutAliases(slice(code, range), code);
-  const isNeeded = (range: Range) => after.some((child) => mentions(expanded(range), identityOf(child)));
+  const isNeeded = (range: Range) => after.some((child) => mentionsModule(expanded(range), identityOf(child)));
   const isServer = (range: Range) => /Endpoint\b|\bBandit\b|\bPlug\.Cowboy\b/.test(expanded(range));
   const lists = splitTopLevel(code, value, '++').flatMap((operand) => leadingListOf(code, operand) ?? []);
   const list = lists.filter(isNeeded).at(-1) ?? lists.find(isServer) ?? lists.at(-1);
   // A prerequisite child may be added by a function. Then only the end of the whole list is certain to come after it.
-  const isElsewhere = (child: string) => isStarted([text], child) && !lists.some((one) => mentions(expanded(one), identityOf(child)));
+  const isElsewhere = (child: string) => isStarted([text], child) && !lists.some((one) => mentionsModule(expanded(one), identityOf(child)));
   if (list && !after.some(isElsewhere)) {
     const needed = list.items.map(isNeeded).lastIndexOf(true);
     const server = list.items.findIndex(isServer);

@@ -14,7 +14,7 @@ export interface TestCoverage {
 }
 
 /** The versions used for the test runs outside CI. */
-export const versions = {
+export const testedVersions = {
   Elixir: '1.18.4',
   'Erlang/OTP': '27',
   Phoenix: '1.8.9',
@@ -49,111 +49,121 @@ const onRaWithoutCut: TestCoverage = {
 };
 const onPostgres: TestCoverage = { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL.' };
 const onSingleRaNode: TestCoverage = { level: 'nodes', text: 'Netsplit’s CI runs it with an older `:ra` (2.2), only on one node.' };
-const cachedSql: TestCoverage = { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL, with a stand-in for Cachex.' };
+const onPostgresWithFakeCache: TestCoverage = {
+  level: 'postgres',
+  text: 'Netsplit’s CI runs its SQL on PostgreSQL, with a stand-in for Cachex.',
+};
 const onRedis: TestCoverage = { level: 'library', text: 'Netsplit’s CI runs its commands on Redis.' };
-const withStandIn: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI runs it with stand-ins for its libraries.' };
+const runWithStandIns: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI runs it with stand-ins for its libraries.' };
 const compiledOnly: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI only compiles it.' };
 const settingsOnly: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI only reads its settings.' };
-const withStubs: TestCoverage = { level: 'compiled', text: 'Only compiled, against stubs of its libraries.' };
+const compiledAgainstStubs: TestCoverage = { level: 'compiled', text: 'Only compiled, against stubs of its libraries.' };
 
 /**
  * Records a one-off test outside CI: the recipe was generated into a new Phoenix application, which was compiled, migrated, rolled back and
  * tested, and its functions were called.
  */
-function testedInPhoenix(ci: TestCoverage, library: keyof typeof versions, where = 'on one node'): TestCoverage {
-  return withOneOffTest(ci, `in a Phoenix app with ${library} ${versions[library]}, ${where}`);
+function testedInPhoenix(ci: TestCoverage, library: keyof typeof testedVersions, where = 'on one node'): TestCoverage {
+  return withOneOffTest(ci, `in a Phoenix app with ${library} ${testedVersions[library]}, ${where}`);
 }
 
 /** Records a one-off test with the real library, outside CI and without a Phoenix application. */
-function testedWithLibrary(ci: TestCoverage, library: keyof typeof versions, where = 'on one node'): TestCoverage {
-  return withOneOffTest(ci, `with ${library} ${versions[library]}, ${where}`);
+function testedWithLibrary(ci: TestCoverage, library: keyof typeof testedVersions, where = 'on one node'): TestCoverage {
+  return withOneOffTest(ci, `with ${library} ${testedVersions[library]}, ${where}`);
 }
 
 function withOneOffTest(ci: TestCoverage, how: string): TestCoverage {
   return { level: ci.level === 'compiled' ? 'library' : ci.level, text: `Tested once ${how}. ${ci.text}` };
 }
 
-const horde = testedWithLibrary(compiledOnly, 'Horde', 'on three nodes');
-const syn = testedWithLibrary(compiledOnly, 'syn', 'across a partition');
-const partisan = testedWithLibrary(
+const hordeCoverage = testedWithLibrary(compiledOnly, 'Horde', 'on three nodes');
+const synCoverage = testedWithLibrary(compiledOnly, 'syn', 'across a partition');
+const partisanCoverage = testedWithLibrary(
   { level: 'compiled', text: 'Netsplit’s CI runs only its broadcast handler.' },
   'Partisan',
   'on 12 nodes',
 );
-const sql = testedInPhoenix(onPostgres, 'Ecto');
-const cachex = testedInPhoenix(withStandIn, 'Cachex');
-const sharedCachex = testedInPhoenix(withStandIn, 'Cachex', 'on three nodes');
-const crdt = testedInPhoenix(compiledOnly, 'delta_crdt', 'across a partition');
-const etcd = testedInPhoenix(compiledOnly, 'eetcd');
-const oban = testedInPhoenix(compiledOnly, 'Oban');
-const redis = testedInPhoenix(onRedis, 'Redix');
-const flags = testedInPhoenix(settingsOnly, 'FunWithFlags');
+const sqlCoverage = testedInPhoenix(onPostgres, 'Ecto');
+const cachexCoverage = testedInPhoenix(runWithStandIns, 'Cachex');
+const clusteredCachexCoverage = testedInPhoenix(runWithStandIns, 'Cachex', 'on three nodes');
+const crdtCoverage = testedInPhoenix(compiledOnly, 'delta_crdt', 'across a partition');
+const etcdCoverage = testedInPhoenix(compiledOnly, 'eetcd');
+const obanCoverage = testedInPhoenix(compiledOnly, 'Oban');
+const redisCoverage = testedInPhoenix(onRedis, 'Redix');
+const featureFlagsCoverage = testedInPhoenix(settingsOnly, 'FunWithFlags');
 
 /** Keyed by option, then by recipe name as in `recipes.ts`. Change an entry only after running the test that it describes. */
 export const recipeCoverage: Readonly<Partial<Record<OptionId, Readonly<Record<string, TestCoverage>>>>> = {
-  batches: { presence: sql, counter: sql, 'rate-limit': sql, measurements: sql, other: sql },
-  claim: { queue: onPostgres, concurrency: sql, inventory: sql, other: sql },
-  'counters-per-node': { 'rate-limit': onNodes, other: testedInPhoenix(withStandIn, 'Phoenix.PubSub', 'across a partition') },
+  batches: { presence: sqlCoverage, counter: sqlCoverage, 'rate-limit': sqlCoverage, measurements: sqlCoverage, other: sqlCoverage },
+  claim: { queue: onPostgres, concurrency: sqlCoverage, inventory: sqlCoverage, other: sqlCoverage },
+  'counters-per-node': { 'rate-limit': onNodes, other: testedInPhoenix(runWithStandIns, 'Phoenix.PubSub', 'across a partition') },
   'delta-crdt': {
     counter: testedWithLibrary(compiledOnly, 'delta_crdt', 'across a partition'),
-    revocation: withStandIn,
-    leaderboard: withStandIn,
-    idempotency: withStandIn,
-    session: withStandIn,
-    cart: crdt,
-    other: crdt,
+    revocation: runWithStandIns,
+    leaderboard: runWithStandIns,
+    idempotency: runWithStandIns,
+    session: runWithStandIns,
+    cart: crdtCoverage,
+    other: crdtCoverage,
   },
-  etcd: { leader: etcd, lock: etcd, other: etcd },
+  etcd: { leader: etcdCoverage, lock: etcdCoverage, other: etcdCoverage },
   'every-node': { entity: onNodes, other: { level: 'nodes', text: 'Netsplit’s CI only boots it, on one Erlang node.' } },
   followers: { other: onRa },
-  'fun-with-flags': { 'no-database': flags, 'no-cluster': flags, other: flags },
+  'fun-with-flags': { 'no-database': featureFlagsCoverage, 'no-cluster': featureFlagsCoverage, other: featureFlagsCoverage },
   global: { entity: onNodes, lock: onNodes, other: onNodes },
   gossip: { other: onNodes },
   'hash-ring': { cache: onNodes, lock: onNodes, 'rate-limit': onNodes, always: onNodes, other: onNodes },
-  horde: { job: horde, leader: horde, other: testedInPhoenix(withStandIn, 'Horde', 'across a partition') },
+  horde: { job: hordeCoverage, leader: hordeCoverage, other: testedInPhoenix(runWithStandIns, 'Horde', 'across a partition') },
   ids: { 'no-database': onOneNode, snowflake: onOneNode, other: testedInPhoenix(compiledOnly, 'Ecto') },
-  'key-value': { files: withStubs, lock: withStubs, leader: withStubs, other: withStubs },
+  'key-value': { files: compiledAgainstStubs, lock: compiledAgainstStubs, leader: compiledAgainstStubs, other: compiledAgainstStubs },
   khepri: { other: testedInPhoenix(compiledOnly, 'Khepri', 'across a partition') },
   libcluster: {
     other: {
       level: 'compiled',
-      text: `Booted once in a Phoenix app with libcluster ${versions.libcluster}, without forming a cluster. ${settingsOnly.text}`,
+      text: `Booted once in a Phoenix app with libcluster ${testedVersions.libcluster}, without forming a cluster. ${settingsOnly.text}`,
     },
   },
-  'local-cache': { other: cachex },
-  'local-process': { always: sql, other: sql },
-  log: { other: withStubs },
+  'local-cache': { other: cachexCoverage },
+  'local-process': { always: sqlCoverage, other: sqlCoverage },
+  log: { other: compiledAgainstStubs },
   mnesia: { other: onNodes },
-  oban: { leader: oban, events: oban, other: oban },
+  oban: { leader: obanCoverage, events: obanCoverage, other: obanCoverage },
   'one-instance': { other: onOneNode },
-  partisan: { open: partisan, other: partisan },
-  polling: { other: testedInPhoenix(withStandIn, 'Req') },
+  partisan: { open: partisanCoverage, other: partisanCoverage },
+  polling: { other: testedInPhoenix(runWithStandIns, 'Req') },
   postgres: {
-    counter: sql,
-    'last-seen': sql,
-    measurements: sql,
-    presence: sql,
-    files: sql,
-    inventory: sql,
-    'rate-limit': sql,
-    money: sql,
-    cart: sql,
-    cache: sql,
-    ids: sql,
+    counter: sqlCoverage,
+    'last-seen': sqlCoverage,
+    measurements: sqlCoverage,
+    presence: sqlCoverage,
+    files: sqlCoverage,
+    inventory: sqlCoverage,
+    'rate-limit': sqlCoverage,
+    money: sqlCoverage,
+    cart: sqlCoverage,
+    cache: sqlCoverage,
+    ids: sqlCoverage,
     place: onPostgres,
     leaderboard: onPostgres,
     revocation: onPostgres,
     idempotency: onPostgres,
-    other: sql,
+    other: sqlCoverage,
   },
-  'postgres-lock': { long: sql, lock: sql, job: sql, other: sql },
+  'postgres-lock': { long: sqlCoverage, lock: sqlCoverage, job: sqlCoverage, other: sqlCoverage },
   presence: { place: testedWithLibrary(compiledOnly, 'Phoenix'), other: testedInPhoenix(compiledOnly, 'Phoenix') },
   pubsub: {
-    events: testedInPhoenix(withStandIn, 'Phoenix.PubSub'),
-    cache: sharedCachex,
+    events: testedInPhoenix(runWithStandIns, 'Phoenix.PubSub'),
+    cache: clusteredCachexCoverage,
     other: testedInPhoenix(compiledOnly, 'Phoenix.PubSub'),
   },
-  'pubsub-cache': { revocation: cachedSql, scores: cachedSql, cache: sharedCachex, stale: sharedCachex, 'no-cluster': cachex, other: sql },
+  'pubsub-cache': {
+    revocation: onPostgresWithFakeCache,
+    scores: onPostgresWithFakeCache,
+    cache: clusteredCachexCoverage,
+    stale: clusteredCachexCoverage,
+    'no-cluster': cachexCoverage,
+    other: sqlCoverage,
+  },
   ra: {
     inventory: onRa,
     revocation: onSingleRaNode,
@@ -165,32 +175,32 @@ export const recipeCoverage: Readonly<Partial<Record<OptionId, Readonly<Record<s
   'raft-groups': { other: onRa },
   'read-replicas': { other: testedInPhoenix(compiledOnly, 'Ecto', 'without a real replica') },
   redis: {
-    cart: redis,
-    counter: redis,
-    ids: redis,
+    cart: redisCoverage,
+    counter: redisCoverage,
+    ids: redisCoverage,
     leaderboard: onRedis,
     revocation: onRedis,
     idempotency: onRedis,
-    lock: redis,
-    leader: redis,
-    events: redis,
-    concurrency: redis,
-    entity: redis,
-    always: redis,
-    'rate-limit': redis,
-    presence: redis,
-    other: redis,
+    lock: redisCoverage,
+    leader: redisCoverage,
+    events: redisCoverage,
+    concurrency: redisCoverage,
+    entity: redisCoverage,
+    always: redisCoverage,
+    'rate-limit': redisCoverage,
+    presence: redisCoverage,
+    other: redisCoverage,
   },
   relay: {
     other: testedInPhoenix({ level: 'nodes', text: 'Netsplit’s CI runs it on real nodes, with a stand-in for PubSub.' }, 'Phoenix.PubSub'),
   },
   'ring-copies': { other: onNodes },
-  shards: { other: sql },
+  shards: { other: sqlCoverage },
   'share-per-node': { concurrency: onOneNode, other: onOneNode },
-  'stored-messages': { 'no-cluster': sql, other: sql },
+  'stored-messages': { 'no-cluster': sqlCoverage, other: sqlCoverage },
   syn: {
-    presence: syn,
-    metadata: syn,
+    presence: synCoverage,
+    metadata: synCoverage,
     pinned: testedInPhoenix(compiledOnly, 'syn'),
     other: testedInPhoenix(compiledOnly, 'syn', 'across a partition'),
   },

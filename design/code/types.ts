@@ -3,7 +3,7 @@
 import type { Database } from '../decide/project';
 import type { TestCoverage } from './tested';
 
-export interface Code {
+export interface GeneratedCode {
   /** The name of the main generated module, such as `Shop.SeatReservations`. Set even if there are no files. */
   readonly module: string;
   /** The Ecto repo that the code uses, or would use: `Shop.Repo`. */

@@ -76,11 +76,11 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const next = decisiveQuestions.find(({ id }) => known[id] === undefined);
   return {
     situation: known,
-    recommended: withTableGrowthWarning(recommendedFor(use, first), use, answers),
+    recommended: withTableGrowthWarning(bestRecommendationFor(use, first), use, answers),
     ...(!isGoodFit(first) && {
       nothingFits: { relax: relaxations(assumed, (changed) => rank(kind, withAssumedAnswers(kind, { ...answers, ...changed }))[0]) },
     }),
-    ...(chosen && { chosen: withTableGrowthWarning(recommendation(chosen, use), use, answers) }),
+    ...(chosen && { chosen: withTableGrowthWarning(toRecommendation(chosen, use), use, answers) }),
     others: others.map((other) => toConsideredOption(other, use)),
     assumed: decisiveQuestions.map(({ id, likeliest }) => ({
       question: id,
@@ -101,8 +101,8 @@ function capChoiceOf(kind: Kind, answers: Answers, selected: OptionId): CapChoic
 }
 
 /** Returns the best option. Skips the search for the next question, which makes `decide` about thirty times as expensive. */
-export function recommendedFor(use: UseCase, first = rank(kinds[use.kind], use.answers)[0]): Recommendation {
-  return { ...recommendation(first, use), ...(!isGoodFit(first) && { sentence: 'Nothing fits well here.', why: first.why }) };
+export function bestRecommendationFor(use: UseCase, first = rank(kinds[use.kind], use.answers)[0]): Recommendation {
+  return { ...toRecommendation(first, use), ...(!isGoodFit(first) && { sentence: 'Nothing fits well here.', why: first.why }) };
 }
 
 /**
@@ -162,7 +162,7 @@ function toConsideredOption({ reason: _, drawbacks: __, ...scored }: RankedOptio
   return { ...scored, guarantee: optionFor(kinds[use.kind], scored.option, use.answers).guarantee(use) };
 }
 
-function recommendation(ranked: RankedOption, use: UseCase): Recommendation {
+function toRecommendation(ranked: RankedOption, use: UseCase): Recommendation {
   const option = optionFor(kinds[use.kind], ranked.option, use.answers);
   const { sentence, steps, watch, references } = option;
   const partition = partitionOf(option, option.guarantee(use), use.answers);
@@ -210,7 +210,7 @@ export function irrelevantAnswers(situation: Situation): readonly QuestionId[] {
   const outcome = (changed: Situation) => {
     const answers = withAssumedAnswers(kind, answersOf({ ...situation, ...changed }));
     return JSON.stringify(
-      rank(kind, answers).map((one) => [one, recommendation(one, { ...use, answers }), optionFor(kind, one.option, answers)]),
+      rank(kind, answers).map((one) => [one, toRecommendation(one, { ...use, answers }), optionFor(kind, one.option, answers)]),
     );
   };
   const given = outcome({});

@@ -2,7 +2,7 @@
 import { fullMeshEnd, fullMeshLimit } from '../../core/libraries/erlang';
 import { quorumDefect } from '../../core/libraries/horde';
 import { majority, recommendedVoters } from '../../core/libraries/quorum';
-import type { Facts } from '../shared/prose';
+import type { TemplateVariables } from '../shared/prose';
 import type { NamedUseCase } from './assessment';
 import { missingInfrastructureFor, type Option } from './option';
 import type { Answers } from './questions';
@@ -16,10 +16,10 @@ export function stopsWhenIdle(kind: string | undefined, lives: Answers['lives'] 
  * Returns the template variables for a use case, which may be partial: an option's `sentence` passes no kind, and only its assessment
  * passes `module` and `repo`.
  */
-export function factsOf(
+export function templateVariablesOf(
   option: Pick<Option, 'on' | 'mostVoters'>,
   { kind, it = '', module = '', repo = '', answers = {} }: Partial<NamedUseCase>,
-): Facts {
+): TemplateVariables {
   const { nodes = 3, network, lives } = answers;
   const voters = option.mostVoters === undefined ? recommendedVoters(nodes) : Math.min(option.mostVoters, nodes);
   return {

@@ -1,7 +1,7 @@
 /** Builds an option or a kind from its TypeScript logic and its texts, which are in a Markdown file in `options` or `kinds`. */
 import { type Document, Prose, type Section } from '../shared/prose';
 import type { Assessment, NamedUseCase } from './assessment';
-import { factsOf } from './facts';
+import { templateVariablesOf } from './facts';
 import type { OptionId } from './ids';
 import type { Kind, MissingInfrastructure, Option, OptionOverrides } from './option';
 import shared from './shared-texts.md';
@@ -10,7 +10,7 @@ import { consistencyLevels, type Guarantee, type PartitionAccess } from './types
 /** The Markdown fields of an option's outline. Only `Decision` can depend on the answers. A kind's page may override any of them. */
 export const outlineLabels = ['Decision', 'Majority side', 'Minority side', 'After healing', 'Steps', 'Watch', 'References'] as const;
 export const guaranteeLabels = ['CAP', 'Consistency', 'Scope', 'Partition cost', 'Latency', 'Service', 'Sides'] as const;
-const designLabels = [
+const behaviourLabels = [
   'Pros',
   'Cons',
   'Reads',
@@ -22,7 +22,7 @@ const designLabels = [
   'Clocks',
   'Ignores skew',
 ] as const;
-export const assessmentLabels = [...designLabels, 'Migration', 'Testing', 'Staging', 'Monitoring', 'Debugging', 'Rollback'] as const;
+export const assessmentLabels = [...behaviourLabels, 'Migration', 'Testing', 'Staging', 'Monitoring', 'Debugging', 'Rollback'] as const;
 
 /** Titles of the Markdown sections that override outline fields when a cluster, database or second node is missing. */
 export const fallbackSectionTitles: Readonly<Record<MissingInfrastructure, string>> = {
@@ -51,8 +51,8 @@ export function optionFrom(page: Document, logic: OptionLogic): Option {
     name: page.title,
     ...(outlineOf(page, logic, page) as Omit<Outline, 'references'>),
     ...(Object.keys(without).length > 0 && { without }),
-    guarantee: (use) => guaranteeOf(page, new Prose(page, shared, factsOf(logic, use))),
-    assessment: (use) => assessmentOf(new Prose(page, shared, factsOf(logic, use))),
+    guarantee: (use) => guaranteeOf(page, new Prose(page, shared, templateVariablesOf(logic, use))),
+    assessment: (use) => assessmentOf(new Prose(page, shared, templateVariablesOf(logic, use))),
   };
 }
 
@@ -74,7 +74,7 @@ export function kindFrom(page: Document, kind: Omit<Kind, 'text'>): Kind {
 /** Reads the outline fields: all of them from the top level of the page, or only those that a subsection overrides. */
 function outlineOf(page: Document, logic: Partial<OptionLogic>, section: Section): Partial<Outline> {
   type Label = (typeof outlineLabels)[number];
-  const proseFor = (use: Partial<NamedUseCase>) => new Prose<Label>(page, shared, factsOf(logic, use), section);
+  const proseFor = (use: Partial<NamedUseCase>) => new Prose<Label>(page, shared, templateVariablesOf(logic, use), section);
   const prose = proseFor({});
   const states = (label: Label): boolean => section === page || prose.has(label);
   const hasSide = prose.has('Majority side') || prose.has('Minority side') || prose.has('After healing');

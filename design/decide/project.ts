@@ -17,7 +17,7 @@ interface Project {
 }
 
 /** Infers answers from the facts in mix.exs and the deployment manifests, such as the dependencies and the node count. */
-export function situationOf(project: Project): Situation {
+export function situationFromProject(project: Project): Situation {
   const packages = [...project.dependencies].flatMap((name) => packageOf(name) ?? []);
   const listed = services.filter((one) => packages.some(({ service }) => service === one));
   const runs =
@@ -40,8 +40,8 @@ export type AnswerSources = Readonly<Partial<Record<QuestionId, string>>>;
  * Returns the evidence for the inferred `runs`, `network` and `disks` answers. Saved answers do not record their origin, so an answer
  * counts as inferred if it equals the one inferred now.
  */
-export function sourcesOf(situation: Situation, project: Project): AnswerSources {
-  const inferred = situationOf(project);
+export function inferredAnswerSourcesOf(situation: Situation, project: Project): AnswerSources {
+  const inferred = situationFromProject(project);
   const discovery = [...project.dependencies].find((name) => packageOf(name)?.discovery);
   const sources: AnswerSources = {
     runs: 'the dependencies',

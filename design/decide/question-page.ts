@@ -27,11 +27,11 @@ export const questionLabels = ['Id', 'Help', 'Kind', 'Usual', 'Yes', 'No', 'Unit
 export const choiceLabels = ['Id', 'Detail', 'Clause', 'Alone'] as const;
 
 /** Parses the questions, keyed by id, in document order. */
-export function questionsOf(page: Document): Readonly<Record<string, QuestionDefinition>> {
-  return Object.fromEntries(page.sections.map((section) => entryOf(page, section)));
+export function parseQuestions(page: Document): Readonly<Record<string, QuestionDefinition>> {
+  return Object.fromEntries(page.sections.map((section) => parseQuestion(page, section)));
 }
 
-function entryOf(page: Document, section: Section): readonly [id: string, question: QuestionDefinition] {
+function parseQuestion(page: Document, section: Section): readonly [id: string, question: QuestionDefinition] {
   const prose = new Prose<(typeof questionLabels)[number]>(page, page, {}, section);
   const kind = prose.choice('Kind', ['one', 'many', 'yes-no', 'number'] as const);
   const usual = prose.list('Usual').map((item) => {

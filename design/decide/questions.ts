@@ -1,5 +1,5 @@
 /** The design questions other than the kind. Their ids are the keys in answers files. */
-import { type QuestionDefinition, questionsOf } from './question-page';
+import { parseQuestions, type QuestionDefinition } from './question-page';
 import page from './questions.md';
 import type { AnswerValue, CapAnswer, Question, Situation } from './types';
 
@@ -47,7 +47,7 @@ export interface Answers {
 export type QuestionId = keyof Answers;
 export type NumericQuestionId = 'nodes' | 'writesPerSecond' | 'count' | 'gigabytes';
 
-export const questions = questionsOf(page) as Readonly<Record<QuestionId, QuestionDefinition>>;
+export const questions = parseQuestions(page) as Readonly<Record<QuestionId, QuestionDefinition>>;
 
 /** The answers of a situation, without those that are `unknown`. */
 export function answersOf(situation: Situation): Answers {

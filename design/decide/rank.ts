@@ -29,10 +29,10 @@ interface Candidate {
   readonly fit: number;
   readonly reason: string;
   /** The penalty for running in several regions. */
-  readonly distance: Objection | undefined;
+  readonly distance: ScorePenalty | undefined;
 }
 
-type Objection = readonly [points: number, why: string];
+type ScorePenalty = readonly [points: number, why: string];
 
 /** The lowest score that counts as a good fit. If no option reaches it, the decision reports that nothing fits. */
 export const minFitScore = 5;
@@ -59,17 +59,18 @@ export function rank(kind: Kind, answers: Answers): Ranking {
   const ranked = scoreAndSort(candidates, answers);
   if (!answers.regions) return ranked;
   // If nothing fits, rank again without the penalty for unavoidable cross-region latency. It is still listed as a drawback.
-  const waived = (one: Candidate): Candidate => (one.distance && isCentral(one.option) ? { ...one, distance: [0, one.distance[1]] } : one);
+  const waived = (one: Candidate): Candidate =>
+    one.distance && usesCentralServiceOrQuorum(one.option) ? { ...one, distance: [0, one.distance[1]] } : one;
   return withoutSharedLatency(ranked[0].score >= minFitScore ? ranked : scoreAndSort(candidates.map(waived), answers), candidates);
 }
 
 /** Whether requests go to a service or a quorum, which cannot be local to every region. */
-const isCentral = ({ on, decides }: Option): boolean => on !== undefined || decides === 'majority';
+const usesCentralServiceOrQuorum = ({ on, decides }: Option): boolean => on !== undefined || decides === 'majority';
 
 /** Returns the multi-region penalty. It is the same for all service-backed options, unless they respond near the caller. */
-function regionPenaltyOf({ background }: Kind, option: Option, { regions, reads }: Answers): Objection | undefined {
+function regionPenaltyOf({ background }: Kind, option: Option, { regions, reads }: Answers): ScorePenalty | undefined {
   const { far, on, local } = option;
-  if (!regions || (background && isCentral(option))) return undefined;
+  if (!regions || (background && usesCentralServiceOrQuorum(option))) return undefined;
   if (far !== undefined) return [3, far];
   if (!on || local === 'requests' || (local === 'reads' && reads === 'often')) return undefined;
   return [3, `A call from another region waits for ${serviceNamesOf(option)}: 50 to 200 ms.`];
@@ -77,19 +78,20 @@ function regionPenaltyOf({ background }: Kind, option: Option, { regions, reads 
 
 /** If the winner also has cross-region latency, a loser whose worst drawback is that latency is explained by its next drawback instead. */
 function withoutSharedLatency([first, ...others]: Ranking, candidates: readonly Candidate[]): Ranking {
-  const latencyOf = (one: RankedOption) => candidates.find(({ id, option }) => id === one.option && isCentral(option))?.distance?.[1];
+  const latencyOf = (one: RankedOption) =>
+    candidates.find(({ id, option }) => id === one.option && usesCentralServiceOrQuorum(option))?.distance?.[1];
   const explained = (one: RankedOption) =>
     latencyOf(one) !== undefined && one.drawbacks[0] === latencyOf(one) ? { ...one, why: one.drawbacks[1] ?? one.reason } : one;
   return [first, ...(latencyOf(first) === undefined ? others : others.map(explained))];
 }
 
 function scoreAndSort(candidates: readonly Candidate[], answers: Answers): Ranking {
-  const lighter = lighterOption(candidates, answers);
+  const lighter = simplerSufficientOptionName(candidates, answers);
   const running = bestOnExistingService(candidates, answers) ?? inMemoryOption(candidates, answers);
   const ranked = candidates
     .map((candidate) => {
       const one = scoreCandidate(candidate, answers, needsServiceOrQuorum(candidate.option, answers) ? lighter : undefined);
-      const yields = running !== undefined && one.score >= running.score && addsCluster(candidate.option, answers);
+      const yields = running !== undefined && one.score >= running.score && addsStatefulCluster(candidate.option, answers);
       return { one: yields ? demoteBelow(running, one) : one, last: one.ruledOut ? 2 : Number(yields) };
     })
     .sort((first, second) => second.one.score - first.one.score || first.last - second.last)
@@ -118,7 +120,7 @@ function inMemoryOption(candidates: readonly Candidate[], answers: Answers): Ran
 }
 
 /** Whether an option is a stateful cluster that the team does not run yet. */
-function addsCluster({ decides, on }: Option, { runs = [] }: Answers): boolean {
+function addsStatefulCluster({ decides, on }: Option, { runs = [] }: Answers): boolean {
   return on ? on.every((service) => service !== 'postgres' && service !== 'store' && !runs.includes(service)) : decides === 'majority';
 }
 
@@ -130,14 +132,14 @@ function demoteBelow(running: RankedOption, one: RankedOption): RankedOption {
 /** Scores one option. `lighter` is the name of a simpler option that would suffice, for which this one loses points. */
 function scoreCandidate({ id, option, fit, reason, distance }: Candidate, answers: Answers, lighter?: string): RankedOption {
   const { name } = option;
-  const ruledOut = ruleOut(option, answers);
+  const ruledOut = ruleOutReason(option, answers);
   if (ruledOut !== undefined) return { option: id, name, score: 0, why: ruledOut, reason, drawbacks: [ruledOut], ruledOut: true };
-  const excess: readonly Objection[] =
+  const excess: readonly ScorePenalty[] =
     lighter === undefined ? [] : [[3, `Duplicates are harmless and nothing must survive a deploy, so “${lighter}” is enough.`]];
   const unmet = unmetRequirements(option, answers);
   const against = [
     ...unmet,
-    ...[...objections(option, answers), ...(distance ? [distance] : []), ...excess].sort(([one], [other]) => other - one),
+    ...[...penaltiesFor(option, answers), ...(distance ? [distance] : []), ...excess].sort(([one], [other]) => other - one),
   ];
   const drawbacks = against.map(([, why]) => why);
   const score = against.reduce((left, [points]) => left - points, fit);
@@ -150,7 +152,7 @@ function scoreCandidate({ id, option, fit, reason, distance }: Candidate, answer
  * Returns the name of the best-fitting option without a service, quorum or in-memory replicas, provided that duplicates are harmless and
  * data may be lost.
  */
-function lighterOption(candidates: readonly Candidate[], answers: Answers): string | undefined {
+function simplerSufficientOptionName(candidates: readonly Candidate[], answers: Answers): string | undefined {
   if (answers.twice !== 'harmless' || answers.survives !== false) return undefined;
   const light = candidates
     .filter(({ option }) => !needsServiceOrQuorum(option, answers) && option.keeps !== 'copies')
@@ -165,7 +167,7 @@ function needsServiceOrQuorum({ on, decides, keeps }: Option, { runs = [] }: Ans
 }
 
 /** Returns why an option cannot be used at all, or undefined if it can. */
-function ruleOut(option: Option, answers: Answers): string | undefined {
+function ruleOutReason(option: Option, answers: Answers): string | undefined {
   if (option.connected && answers.network === 'none') return 'It needs connections between the nodes, and yours cannot connect.';
   if (option.connected === 'trusted' && answers.network === 'open') {
     return 'It runs over distributed Erlang, where any connected peer controls every node, and others can reach your nodes.';
@@ -188,10 +190,10 @@ function ruleOut(option: Option, answers: Answers): string | undefined {
 }
 
 /** Returns the requirements that an option fails. Any of them caps its score below `minFitScore`. */
-function unmetRequirements(option: Option, answers: Answers): readonly Objection[] {
+function unmetRequirements(option: Option, answers: Answers): readonly ScorePenalty[] {
   const { decides, keeps, late, unordered } = option;
   const { runs = [], survives, ordered, offline } = answers;
-  return applicableObjections([
+  return applicablePenalties([
     [keeps === 'memory' && survives, 6, 'It saves nothing, and here the data must survive a deploy.'],
     [keeps === 'copies' && survives && !answers.rolling, 2, 'It is in memory only, and here it must survive a stop of all nodes.'],
     [runs.includes('mysql'), 5, option.postgresOnly],
@@ -212,11 +214,11 @@ export const needsNewService = ({ on }: Option, { runs = [] }: Answers): boolean
   on !== undefined && !on.some((service) => runs.includes(service));
 
 /** Returns the score penalties that apply to an option for these answers. */
-function objections(option: Option, answers: Answers): readonly Objection[] {
+function penaltiesFor(option: Option, answers: Answers): readonly ScorePenalty[] {
   const { on, decides, keeps, near, apart, least } = option;
   const { runs = [], twice, survives, regions, alone, reads, held } = answers;
   const isMissing = needsNewService(option, answers);
-  return applicableObjections([
+  return applicablePenalties([
     [
       isMissing,
       Math.min(...(on ?? []).map((service) => services[service].effort)),
@@ -253,10 +255,10 @@ function objections(option: Option, answers: Answers): readonly Objection[] {
   ]);
 }
 
-function applicableObjections(
+function applicablePenalties(
   found: readonly (readonly [applies: boolean | undefined, points: number, why: string | undefined])[],
-): readonly Objection[] {
-  const against: Objection[] = [];
+): readonly ScorePenalty[] {
+  const against: ScorePenalty[] = [];
   for (const one of found) if (one[0] && one[2] !== undefined) against.push([one[1], one[2]]);
   return against;
 }

@@ -3,7 +3,7 @@ import { type Answers, answersOf, clauseOf, type QuestionId } from './questions'
 import { minFitScore, type RankedOption } from './rank';
 import type { AnswerValue, Relaxation } from './types';
 
-type Change = readonly [QuestionId, AnswerValue];
+type AnswerChange = readonly [QuestionId, AnswerValue];
 
 /** Less demanding answers to each question, the smallest concession first. */
 const weakerAnswers: Readonly<Partial<Record<QuestionId, readonly AnswerValue[]>>> = {
@@ -36,10 +36,10 @@ const weakerAnswers: Readonly<Partial<Record<QuestionId, readonly AnswerValue[]>
  * `bestWith` returns the best option with the given answers replaced.
  */
 export function relaxations(answers: Answers, bestWith: (changed: Answers) => RankedOption): readonly Relaxation[] {
-  const byQuestion = (Object.keys(weakerAnswers) as QuestionId[]).map((id) => changesOf(id, answers));
-  const best = (changes: readonly Change[]) => bestWith(answersOf(Object.fromEntries(changes)));
-  const helps = (changes: readonly Change[]) => best(changes).score >= minFitScore;
-  const relaxation = (changes: readonly Change[]): Relaxation => {
+  const byQuestion = (Object.keys(weakerAnswers) as QuestionId[]).map((id) => relaxedAnswersFor(id, answers));
+  const best = (changes: readonly AnswerChange[]) => bestWith(answersOf(Object.fromEntries(changes)));
+  const helps = (changes: readonly AnswerChange[]) => best(changes).score >= minFitScore;
+  const relaxation = (changes: readonly AnswerChange[]): Relaxation => {
     const { option, name, score, reason } = best(changes);
     const condition = changes.map(([id, value]) => (id === 'runs' ? addedServiceClause(value) : clauseOf(id, value))).join(', and ');
     return { answers: Object.fromEntries(changes), condition, option, name, score, why: reason };
@@ -64,7 +64,7 @@ export function relaxations(answers: Answers, bestWith: (changed: Answers) => Ra
   return helps(needed) ? [relaxation(needed)] : [];
 }
 
-function changesOf(id: QuestionId, answers: Answers): readonly Change[] {
+function relaxedAnswersFor(id: QuestionId, answers: Answers): readonly AnswerChange[] {
   const [now, values = []] = [answers[id], weakerAnswers[id]];
   if (now === undefined) return [];
   // Neither CAP answer is weaker than the other, so always try the opposite one.

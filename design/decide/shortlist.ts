@@ -21,7 +21,7 @@ function obviousLosers(decision: Decision): readonly Loser[] {
 }
 
 /** Explains why the obvious options lost. Options with the same reason share an entry, such as `:global or Horde`. */
-export function whyNot(decision: Decision): readonly Omit<Loser, 'option'>[] {
+export function obviousLoserReasons(decision: Decision): readonly Omit<Loser, 'option'>[] {
   const names = new Map<string, readonly string[]>();
   for (const { name, why } of obviousLosers(decision)) names.set(why, [...(names.get(why) ?? []), name]);
   return [...names].map(([why, all]) => ({ name: all.join(' or '), why }));

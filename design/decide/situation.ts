@@ -13,7 +13,7 @@ export interface SituationError {
 }
 
 /** The answer to a question that somebody was asked and cannot answer: it is not asked again. */
-export const unknown = 'unknown';
+export const unknownAnswer = 'unknown';
 
 /** Every question, starting with the kind. */
 export const allQuestions: readonly Question[] = [kindQuestion, ...(Object.keys(questions) as QuestionId[]).map(questionOf)];
@@ -55,7 +55,7 @@ export function readFields(
 }
 
 /** Returns the parser for the answer to a question. */
-export function fieldOf(question: Question): FieldParser {
+export function fieldParserFor(question: Question): FieldParser {
   // Accept `1.234` as a decimal for a size or a time. With a trailing zero (`1.200`) or another unit, the dot may be a thousands separator.
   const isMeasure = question.range?.unit === 'GB' || question.range?.unit === 'ms';
   return (value, source) => {
@@ -114,7 +114,7 @@ const situationFields: Readonly<Record<string, FieldParser>> = {
       ? { value: matchId(value, Object.keys(options)) ?? value }
       : { expected: 'the id of an option, such as ra.' };
   },
-  ...Object.fromEntries(allQuestions.map((question) => [question.id, fieldOf(question)])),
+  ...Object.fromEntries(allQuestions.map((question) => [question.id, fieldParserFor(question)])),
   version(value) {
     if (isBlank(value)) return undefined;
     return numberIn(value) === 2 ? { value: 2 } : { expected: '1 or 2. A later format needs a newer version of Netsplit.' };
@@ -129,7 +129,7 @@ export type ParseResult = { readonly value: AnswerValue } | { readonly expected:
 
 /** Reads the answer to a question. */
 export function parseAnswer(question: Question, value: unknown): ParseResult {
-  if (matchId(value, [unknown]) && question.id !== 'kind') return { value: unknown };
+  if (matchId(value, [unknownAnswer]) && question.id !== 'kind') return { value: unknownAnswer };
   switch (question.kind) {
     case 'yes-no': {
       const answer = booleanIn(value);
@@ -166,7 +166,7 @@ function unambiguousDecimal(text: string): string {
 
 /** Formats an answer for display, using the question's choice labels or unit. */
 export function answerText({ id: question, kind, choices = [] }: Question, value: AnswerValue | undefined): string {
-  if (value === undefined || value === unknown) return 'Not known';
+  if (value === undefined || value === unknownAnswer) return 'Not known';
   if (typeof value === 'boolean') return value ? 'Yes' : 'No';
   if (kind === 'number') return amountOf(question as QuestionId, Number(value));
   const texts = [value].flat().map((id) => choices.find((choice) => choice.id === id)?.text ?? String(id));

@@ -16,7 +16,7 @@ export function cookieScopePenalty({ shared, offline, twice }: Answers): Partial
 }
 
 /** Overrides for a local cache that holds the only copy, with no source to reload from. */
-export const stickyMemory: Partial<Option> = {
+export const soleCopyCacheOverrides: Partial<Option> = {
   partition: {
     majority: 'Each node keeps its own entries.',
     minority: 'Users who are routed to another node start over.',

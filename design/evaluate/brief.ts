@@ -1,6 +1,6 @@
 /** Short, design-specific texts that replace the evaluation's general ones in a saved decision. */
 import { joinWithAnd } from '../../core/text/words';
-import type { Code } from '../code/types';
+import type { GeneratedCode } from '../code/types';
 import { consistencyLevels } from '../decide/types';
 import type { LabelledText } from '../shared/labelled';
 import type { EvaluationSubject } from './evaluate';
@@ -15,7 +15,7 @@ export interface EvaluationSummary {
   readonly debugging: readonly string[];
 }
 
-export function evaluationSummaryOf(subject: EvaluationSubject, code: Code): EvaluationSummary {
+export function evaluationSummaryOf(subject: EvaluationSubject, code: GeneratedCode): EvaluationSummary {
   return {
     consistency: consistencyOf(subject),
     testing: testingOf(subject, code),
@@ -36,12 +36,12 @@ function consistencyOf({ use, selected: { guarantee } }: EvaluationSubject): rea
   ];
 }
 
-function testingOf(subject: EvaluationSubject, code: Code): readonly string[] {
+function testingOf(subject: EvaluationSubject, code: GeneratedCode): readonly string[] {
   const { testing, staging } = subject.assessment;
   const { service, sides } = subject.selected.guarantee;
   const commands = generatedTests(code).map(({ command }) => command);
   const cuts = onlyStrings([
-    isMesh(subject) && 'from its peers with `iptables`',
+    usesDistributedErlang(subject) && 'from its peers with `iptables`',
     service !== undefined && `from ${service} through a proxy (\`toxiproxy-cli toxic add --type timeout PROXY\`)`,
   ]);
   const refuses = sides?.minority.writes === 'fail' && sides.majority.writes === 'accepted';
@@ -53,7 +53,7 @@ function testingOf(subject: EvaluationSubject, code: Code): readonly string[] {
   ]);
 }
 
-function gotchasOf(subject: EvaluationSubject, { module }: Code): readonly string[] {
+function gotchasOf(subject: EvaluationSubject, { module }: GeneratedCode): readonly string[] {
   const { selected, assessment, use } = subject;
   const hasVoters = majorityOf(subject) > 1;
   const keepsValues = hasVoters && use.kind !== 'leader' && use.kind !== 'lock';
@@ -69,13 +69,13 @@ function gotchasOf(subject: EvaluationSubject, { module }: Code): readonly strin
   ]);
 }
 
-function debuggingOf(subject: EvaluationSubject, { module }: Code): readonly string[] {
+function debuggingOf(subject: EvaluationSubject, { module }: GeneratedCode): readonly string[] {
   const { debugging, clocks, ignoresSkew } = subject.assessment;
   const majority = majorityOf(subject);
   const skew = clocks !== undefined && !ignoresSkew ? ' Expiry follows the leader’s clock, so also watch each voter’s NTP offset.' : '';
   return onlyStrings([
     debugging,
-    isMesh(subject) &&
+    usesDistributedErlang(subject) &&
       'If a peer keeps leaving, `:net_kernel.monitor_nodes(true, [:nodedown_reason])` reports why, and `Node.ping/1` tests the link.',
     majority > 1 &&
       `\`Logger.metadata(trace_id: id)\` does not reach the voters, so log the results of \`${module}\` in the caller. \`:observer.start()\` on a connected hidden node shows a slow voter’s mailbox.`,
@@ -83,7 +83,7 @@ function debuggingOf(subject: EvaluationSubject, { module }: Code): readonly str
   ]);
 }
 
-function isMesh({ option, use: { answers } }: EvaluationSubject): boolean {
+function usesDistributedErlang({ option, use: { answers } }: EvaluationSubject): boolean {
   return (option.connected === 'trusted' || option.sends !== undefined) && answers.nodes !== 1 && answers.network !== 'none';
 }
 

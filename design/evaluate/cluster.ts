@@ -3,13 +3,18 @@ import { fullMeshLimit } from '../../core/libraries/erlang';
 import { packageOf } from '../../core/libraries/functions';
 import type { ProjectFacts } from '../code/types';
 import type { UseCase } from '../decide/assessment';
-import { recommendedFor, useCaseOf } from '../decide/decide';
+import { bestRecommendationFor, useCaseOf } from '../decide/decide';
 import type { Option } from '../decide/option';
 import { amountOf } from '../decide/questions';
 import type { LabelledText } from '../shared/labelled';
 import { assumedNodes } from './requirements';
 
-export function clusterOf({ kind, answers }: UseCase, id: string, option: Option, project: ProjectFacts): readonly LabelledText[] {
+export function describeClusterSetup(
+  { kind, answers }: UseCase,
+  id: string,
+  option: Option,
+  project: ProjectFacts,
+): readonly LabelledText[] {
   const { nodes = assumedNodes, network = 'private', regions = false } = answers;
   const size = amountOf('nodes', nodes);
   if (network === 'none' || id === 'no-cluster') {
@@ -34,7 +39,8 @@ export function clusterOf({ kind, answers }: UseCase, id: string, option: Option
   const links = ((nodes * (nodes - 1)) / 2).toLocaleString('en');
   const side = nodes > fullMeshLimit ? 'above' : 'within';
   const scale = `${size}: ${side} the usual limit of a full mesh, about ${fullMeshLimit} nodes.${nodes > fullMeshLimit ? ` A full mesh has ${links} connections.` : ''}`;
-  const topology = kind === 'cluster' ? id : recommendedFor(useCaseOf({ kind: 'cluster', nodes, network, regions }) as UseCase).option;
+  const topology =
+    kind === 'cluster' ? id : bestRecommendationFor(useCaseOf({ kind: 'cluster', nodes, network, regions }) as UseCase).option;
   const usesPartisan = topology === 'partisan' && option.connected !== 'trusted';
   if (option.connected === undefined && option.sends === undefined && !project.dependencies.some((name) => packageOf(name)?.discovery)) {
     return [

@@ -1,21 +1,21 @@
 /** Builds a decision's full evaluation from the options' Markdown, the answers, the project and the generated code. */
 import { fullMeshLimit } from '../../core/libraries/erlang';
-import type { Code, ProjectFacts } from '../code/types';
+import type { GeneratedCode, ProjectFacts } from '../code/types';
 import type { Assessment, NamedUseCase } from '../decide/assessment';
 import { rivalIn, selectedOptionOf, useCaseOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import type { Option } from '../decide/option';
-import { sourcesOf } from '../decide/project';
+import { inferredAnswerSourcesOf } from '../decide/project';
 import { amountOf, type NumericQuestionId, thousandsFormat } from '../decide/questions';
 import { optionFor, rank } from '../decide/rank';
 import type { Decision, Recommendation } from '../decide/types';
 import type { LabelledText } from '../shared/labelled';
 import { algorithmsFor } from './algorithms';
-import { clusterOf } from './cluster';
+import { describeClusterSetup } from './cluster';
 import { consistencyFitText, consistencyModels } from './consistency';
 import { capLabel } from './guarantee';
-import { configurationOf, generatedTests, operationsOf } from './listings';
+import { configurationOf, exampleCallsOf, generatedTests } from './listings';
 import { commonMistakes, debuggingOf, stagingTests } from './operating';
 import { quorumOf, voterFailures } from './quorum';
 import { currentStateOf, requirementsOf } from './requirements';
@@ -31,7 +31,7 @@ export interface EvaluationSubject {
 }
 
 /** Collects the selected option, its use case and its assessment. Throws if the decision has no kind yet. */
-export function subjectOf(decision: Decision, code: Code): EvaluationSubject {
+export function subjectOf(decision: Decision, code: GeneratedCode): EvaluationSubject {
   const { situation, recommended } = decision;
   const [known, selected] = [useCaseOf(situation), selectedOptionOf(decision)];
   if (!known || !recommended || !selected) throw new Error('A decision without a kind has no evaluation.');
@@ -41,7 +41,7 @@ export function subjectOf(decision: Decision, code: Code): EvaluationSubject {
 }
 
 /** Evaluates the selected option, whose code is `code`. */
-export function evaluate(decision: Decision, code: Code, project: ProjectFacts): Evaluation {
+export function evaluate(decision: Decision, code: GeneratedCode, project: ProjectFacts): Evaluation {
   const { situation, others } = decision;
   const { use, recommended, selected, option, assessment } = subjectOf(decision, code);
   const optionOf = (id: string) => optionFor(kinds[use.kind], id as OptionId, use.answers);
@@ -52,17 +52,17 @@ export function evaluate(decision: Decision, code: Code, project: ProjectFacts):
     const { pros, cons } = optionOf(id).assessment(use);
     return { option: id, name, score, why, guarantee: own, ...(ruledOut && { ruledOut }), pros, cons };
   });
-  const operations = operationsOf(code);
+  const operations = exampleCallsOf(code);
   const machine = code.files.some(({ path }) => path.endsWith('/machine.ex'));
   return {
     option: selected.option,
     currentState: currentStateOf(project, code.module),
-    requirements: requirementsOf(use, situation, sourcesOf(situation, project)),
+    requirements: requirementsOf(use, situation, inferredAnswerSourcesOf(situation, project)),
     options,
     rationale: rationaleOf(use, decision, selected),
     algorithms: algorithmsFor(use, options),
     consistency: consistencyModels(guarantee),
-    design: labelled({
+    design: toLabelledTexts({
       'State machine': machine
         ? `\`${code.module}\` holds the rules, and \`${code.module}.Machine\` applies each command once.`
         : undefined,
@@ -71,13 +71,13 @@ export function evaluate(decision: Decision, code: Code, project: ProjectFacts):
     }),
     quorum,
     failures: [...voterFailures(quorum), ...assessment.failures],
-    partitionHandling: labelled({
+    partitionHandling: toLabelledTexts({
       Strategy: `${capLabel(guarantee)}. ${guarantee.partitionCost}`,
       'Split brain': assessment.splitBrain,
       Detection: assessment.detection,
       Clocks: assessment.clocks,
     }),
-    cluster: clusterOf(use, selected.option, option, project),
+    cluster: describeClusterSetup(use, selected.option, option, project),
     plan: {
       implementation: [...manualModuleStep(code, assessment), ...selected.steps, ...assessment.migration],
       testing: [
@@ -104,7 +104,7 @@ function rationaleOf(use: NamedUseCase, decision: Decision, selected: Recommenda
   return [
     `${consistencyFitText(use, guarantee)} ${guarantee.scope}`,
     ...(ranked ? [ranked.reason, ...ranked.drawbacks.map((drawback) => `${ranked.ruledOut ? 'Ruled out' : 'Drawback'}: ${drawback}`)] : []),
-    ...headroom(optionFor(kinds[use.kind], selected.option as OptionId, use.answers), use),
+    ...withinLimitsSentences(optionFor(kinds[use.kind], selected.option as OptionId, use.answers), use),
     ...(rival
       ? [
           `It scores ${selected.score} of 10. The ${decision.chosen ? 'recommendation' : 'runner-up'} is ${rival.name}, with ${rival.score}: ${rival.why}`,
@@ -114,7 +114,7 @@ function rationaleOf(use: NamedUseCase, decision: Decision, selected: Recommenda
 }
 
 /** Returns a sentence that compares the loads with the option's limits, or nothing if any limit is exceeded. */
-function headroom({ most = {}, connected }: Option, { answers }: NamedUseCase): readonly string[] {
+function withinLimitsSentences({ most = {}, connected }: Option, { answers }: NamedUseCase): readonly string[] {
   const loads = (Object.keys(most) as NumericQuestionId[]).flatMap((id) => {
     const [value, limit = 0] = [answers[id], most[id]?.[0]];
     return value === undefined
@@ -127,11 +127,11 @@ function headroom({ most = {}, connected }: Option, { answers }: NamedUseCase): 
 }
 
 /** Returns a "write it yourself" step if the assessment mentions a module that is not generated. */
-function manualModuleStep({ files, module, none }: Code, assessment: Assessment): readonly string[] {
+function manualModuleStep({ files, module, none }: GeneratedCode, assessment: Assessment): readonly string[] {
   if (files.length > 0 || none === undefined || !JSON.stringify(assessment).includes(module)) return [];
   return [`Write \`${module}\` yourself: the functions, limits and log messages in this evaluation describe what it must do.`];
 }
 
-function labelled(texts: Readonly<Record<string, string | undefined>>): readonly LabelledText[] {
+function toLabelledTexts(texts: Readonly<Record<string, string | undefined>>): readonly LabelledText[] {
   return Object.entries(texts).flatMap(([label, text]) => (text === undefined ? [] : [{ label, text }]));
 }

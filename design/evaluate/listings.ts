@@ -1,10 +1,10 @@
 /** Extracts listings from generated code for the evaluation: setup, test commands and public calls. */
 
-import type { Code } from '../code/types';
+import type { GeneratedCode } from '../code/types';
 import type { Listing } from './types';
 
 /** Returns listings of the dependencies, settings and supervisor children to add. */
-export function configurationOf({ dependencies, configuration, children = [] }: Code, app: string): readonly Listing[] {
+export function configurationOf({ dependencies, configuration, children = [] }: GeneratedCode, app: string): readonly Listing[] {
   return [
     { path: 'mix.exs', text: dependencies.map(({ name, requirement }) => `{:${name}, ${JSON.stringify(requirement)}}`).join(',\n') },
     ...configuration,
@@ -13,7 +13,7 @@ export function configurationOf({ dependencies, configuration, children = [] }: 
 }
 
 /** Returns the command, in backticks, that runs each generated test or drill. */
-export function generatedTests({ files }: Code): readonly { readonly command: string; readonly what: string }[] {
+export function generatedTests({ files }: GeneratedCode): readonly { readonly command: string; readonly what: string }[] {
   const run = (program: string, suffix: string) =>
     files.filter(({ path }) => path.endsWith(suffix)).map(({ path, what }) => ({ command: `\`${program} ${path}\``, what }));
   return [...run('mix test', '_test.exs'), ...run('netsplit drill', '.drill.exs')];
@@ -26,7 +26,7 @@ const lifecycleFunctionPattern = /^(?:start_link|child_spec|setup|init|terminate
  * Lists an example call of each public function in the main module, except callbacks and `@doc false`, under the first paragraph of its
  * `@doc`.
  */
-export function operationsOf({ files: [main] }: Code): Listing | undefined {
+export function exampleCallsOf({ files: [main] }: GeneratedCode): Listing | undefined {
   const module = main && /^defmodule (\S+) do$/m.exec(main.text)?.[1];
   if (!main || module === undefined) return undefined;
   const calls = new Map<string, string>();
@@ -38,7 +38,7 @@ export function operationsOf({ files: [main] }: Code): Listing | undefined {
     const attributes = attributesAtEnd(parts[index] ?? '');
     const isHidden = /^ {2}@(?:impl|doc false)/m.test(attributes) || lifecycleFunctionPattern.test(name);
     if (!isHidden && !seen.has(name))
-      calls.set(name, `${summaryIn(attributes)}${module}.${name}(${parametersOf(part.slice(name.length))})`);
+      calls.set(name, `${docSummaryComment(attributes)}${module}.${name}(${parametersOf(part.slice(name.length))})`);
     seen.add(name);
   });
   return calls.size === 0 ? undefined : { path: main.path, text: [...calls.values()].join('\n\n') };
@@ -49,7 +49,7 @@ function attributesAtEnd(text: string): string {
   return text.slice(Math.max(0, text.lastIndexOf('\n  defp ')));
 }
 
-function summaryIn(attributes: string): string {
+function docSummaryComment(attributes: string): string {
   const start = attributes.lastIndexOf('\n  @doc "');
   if (start < 0) return '';
   const doc = attributes.slice(start + '\n  @doc '.length);

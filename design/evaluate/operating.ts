@@ -3,13 +3,19 @@ import type { Assessment } from '../decide/assessment';
 import type { Option } from '../decide/option';
 import type { Guarantee } from '../decide/types';
 import type { LabelledText } from '../shared/labelled';
-import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../shared/tools';
+import {
+  clockSkewAdvice,
+  iptablesPartitionAdvice,
+  remoteObserverAdvice,
+  toxiproxyPartitionAdvice,
+  traceCorrelationAdvice,
+} from '../shared/tools';
 import type { Quorum } from './types';
 
 /** Returns instructions for creating a partition in staging. */
 export function stagingTests({ connected }: Option, { service }: Guarantee, nodes: number | undefined): readonly string[] {
-  const between = nodes === 1 ? 'Tests with several nodes apply before you add a second, or let deploys overlap.' : iptablesPartition;
-  return [...(connected === 'trusted' ? [between] : []), ...(service === undefined ? [] : [toxiproxyPartition(service)])];
+  const between = nodes === 1 ? 'Tests with several nodes apply before you add a second, or let deploys overlap.' : iptablesPartitionAdvice;
+  return [...(connected === 'trusted' ? [between] : []), ...(service === undefined ? [] : [toxiproxyPartitionAdvice(service)])];
 }
 
 export function debuggingOf(
@@ -22,7 +28,7 @@ export function debuggingOf(
   const group = typeof quorum === 'string' ? '' : quorum.of;
   const tools: readonly (readonly [applies: boolean, label: string, text: string])[] = [
     [true, 'Look first', debugging],
-    [true, 'Trace correlation', traceCorrelation],
+    [true, 'Trace correlation', traceCorrelationAdvice],
     [
       connected === 'trusted',
       'Cluster size',
@@ -33,8 +39,8 @@ export function debuggingOf(
       'Quorum health',
       `For ${group}, alert when ${visible} contains fewer than ${majority} of the configured voters.`,
     ],
-    [connected === 'trusted', 'Remote observer', remoteObserver(app)],
-    [clocks !== undefined && !ignoresSkew, 'Clock skew', clockSkew],
+    [connected === 'trusted', 'Remote observer', remoteObserverAdvice(app)],
+    [clocks !== undefined && !ignoresSkew, 'Clock skew', clockSkewAdvice],
   ];
   return tools.flatMap(([applies, label, text]) => (applies ? [{ label, text }] : []));
 }

@@ -29,7 +29,7 @@ export interface UpsertResult {
 }
 
 /** The default path of the knowledge base, followed by an alternative that is used instead if that file exists. */
-export const knowledgeBases: readonly string[] = ['.claude/project-learnings.md', 'project-learnings.md'];
+export const knowledgeBasePaths: readonly string[] = ['.claude/project-learnings.md', 'project-learnings.md'];
 
 /**
  * Writes a section into a Markdown text. The last intact section with the same id is replaced in place; if there is none, the section is
@@ -41,7 +41,7 @@ export function upsert(text: string, section: Section): UpsertResult {
   const found = sectionsOf(text).filter((one) => one.id === section.id);
   const intact = found.filter((one) => one.intact);
   const last = intact[intact.length - 1];
-  const notes = notesOn(text, section, found.length - intact.length, intact.length);
+  const notes = upsertWarnings(text, section, found.length - intact.length, intact.length);
   const block = render(section, eol);
   const withHeading = `${section.heading}${eol}${eol}${block}`;
   if (last !== undefined) {
@@ -112,7 +112,7 @@ export function readEmbeddedData(content: string, label: EmbeddedDataLabel): rea
 }
 
 /** The comment that embeds data in a section; readable by `readEmbeddedData`, invisible when rendered. */
-export function embed(label: EmbeddedDataLabel, data: object): string {
+export function embeddedDataComment(label: EmbeddedDataLabel, data: object): string {
   // Escape `--`, `<` and `>`, which could end the HTML comment. In JSON they occur only inside strings.
   const json = JSON.stringify(data)
     .replace(/-(?=-)|-$/g, '\\u002d')
@@ -176,7 +176,7 @@ function headingAbove(text: string, at: number, heading: string): number | undef
   return start === 0 || before === '\n' || before === '\r' ? start : undefined;
 }
 
-function notesOn(text: string, { id, heading }: Section, damaged: number, intact: number): readonly string[] {
+function upsertWarnings(text: string, { id, heading }: Section, damaged: number, intact: number): readonly string[] {
   const notes: string[] = [];
   const title = heading.replace(/^#+\s*/, '');
   if (damaged > 0) {
@@ -202,13 +202,13 @@ function escapeRegExp(text: string): string {
  */
 function insertionPointFor(text: string, { parent }: Section, eol: string): { readonly at: number; readonly lead: string } {
   const inside = parent === undefined ? undefined : endOfHeadingSection(text, parent);
-  if (inside !== undefined && inside < text.length) return { at: inside, lead: spaceAfter(text.slice(0, inside), eol) };
+  if (inside !== undefined && inside < text.length) return { at: inside, lead: paragraphBreakAfter(text.slice(0, inside), eol) };
   const newParent = parent !== undefined && inside === undefined ? `${parent}${eol}${eol}` : '';
-  return { at: text.length, lead: `${spaceAfter(text, eol)}${newParent}` };
+  return { at: text.length, lead: `${paragraphBreakAfter(text, eol)}${newParent}` };
 }
 
 /** Returns the line breaks to append to `before` so that a new paragraph starts. */
-function spaceAfter(before: string, eol: string): string {
+function paragraphBreakAfter(before: string, eol: string): string {
   if (before === '' || before === '\uFEFF' || /(?:\r\n|\n|\r)[ \t]*(?:\r\n|\n|\r)$/.test(before)) return '';
   return /[\r\n]$/.test(before) ? eol : eol + eol;
 }

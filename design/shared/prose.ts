@@ -29,10 +29,10 @@ export type Field = readonly [line: number, content: string | readonly Item[], l
 export type Item = readonly [text: string, detail?: string];
 
 /** The variables that placeholders and conditions can refer to. */
-export type Facts = Readonly<Record<string, string | number | boolean>>;
+export type TemplateVariables = Readonly<Record<string, string | number | boolean>>;
 
 export const placeholderPattern = /\{\{([a-z][\w -]*)\}\}/;
-export const itemPrefix = /^\*(?:If ([\w -]+)|Otherwise):\* /;
+export const conditionalItemPattern = /^\*(?:If ([\w -]+)|Otherwise):\* /;
 export const conditionOf = ({ title }: Pick<Section, 'title'>): string | undefined => /^If ([\w -]+)$/.exec(title)?.[1];
 export const isNamedTextLabel = (label: string): boolean => /^[a-z]/.test(label);
 
@@ -45,7 +45,7 @@ export class Prose<Label extends string> {
   constructor(
     private readonly document: Document,
     private readonly shared: Document,
-    private readonly facts: Facts,
+    private readonly facts: TemplateVariables,
     private readonly section: Section = document,
   ) {
     this.collect(section);
@@ -98,7 +98,7 @@ export class Prose<Label extends string> {
     const items: readonly Item[] = typeof content !== 'string' ? content : content === 'none' ? [] : [[content]];
     let applies = true;
     return items.flatMap(([written, detail]): readonly Item[] => {
-      const [prefix = '', condition] = itemPrefix.exec(written) ?? [];
+      const [prefix = '', condition] = conditionalItemPattern.exec(written) ?? [];
       applies = condition === undefined ? prefix === '' || !applies : this.holds(condition);
       if (!applies) return [];
       const text = written.slice(prefix.length);
@@ -122,12 +122,12 @@ export class Prose<Label extends string> {
   }
 
   private holds(condition: string): boolean {
-    return termsOf(condition).some((terms) => terms.every(([name, wanted]) => (this.facts[name] === true) === wanted));
+    return parseCondition(condition).some((terms) => terms.every(([name, wanted]) => (this.facts[name] === true) === wanted));
   }
 
   private collect({ fields, sections }: Section): void {
     this.applying.unshift(fields);
-    for (const section of sections) if (this.holds(conditionIn(section.title))) this.collect(section);
+    for (const section of sections) if (this.holds(cachedConditionOfTitle(section.title))) this.collect(section);
   }
 
   private find(label: string): Field | undefined {
@@ -143,8 +143,8 @@ function memoize<Parts>(parse: (text: string) => Parts): (text: string) => Parts
 
 const splitAtPlaceholders = memoize((text) => text.split(placeholderPattern));
 /** Returns the condition of an `If …` heading. Other headings get the empty condition, which is always false. */
-const conditionIn = memoize((title) => conditionOf({ title }) ?? '');
-const termsOf = memoize((condition) =>
+const cachedConditionOfTitle = memoize((title) => conditionOf({ title }) ?? '');
+const parseCondition = memoize((condition) =>
   condition
     .split(' or ')
     .map((terms) => terms.split(' and ').map((term) => [term.replace(/^not /, ''), !term.startsWith('not ')] as const)),

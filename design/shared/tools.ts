@@ -1,7 +1,7 @@
 /** How to inspect a running cluster and how to partition it in staging. Plans and investigations share these texts. */
 
 /** Returns instructions for opening Observer on a production node. `app` is the OTP application, which a release uses as its node name. */
-export function remoteObserver(app: string): string {
+export function remoteObserverAdvice(app: string): string {
   return (
     'Start a hidden node with `iex --name observer@YOUR_HOST --hidden --cookie COOKIE` (`--sname` if the cluster uses short names): it does not appear in `Node.list()`, so it does not count towards a quorum. ' +
     `Run \`Node.connect(:"${app}@HOST")\` and \`:observer.start()\`, then choose the node in the Nodes menu. ` +
@@ -9,12 +9,12 @@ export function remoteObserver(app: string): string {
   );
 }
 
-export const traceCorrelation: string =
+export const traceCorrelationAdvice: string =
   'Call `Logger.metadata(trace_id: id)` where a request enters, and add `:trace_id` to the `metadata:` list of the log formatter. ' +
   'Logger metadata belongs to one process, so send the id with each message or remote call and set it again in the receiver (Netsplit’s editor snippet `trace-correlation`). ' +
   'A search for one id in the logs of all nodes then shows the whole operation.';
 
-export const iptablesPartition: string =
+export const iptablesPartitionAdvice: string =
   'In staging, cut two nodes apart by running `iptables -I INPUT -s PEER_IP -j DROP` and `iptables -I OUTPUT -d PEER_IP -j DROP` as root on one of their hosts, once for each peer on the other side. ' +
   'Packets are dropped silently, so Distributed Erlang reports `:nodedown` only after 45 to 75 s with the default `net_ticktime`. ' +
   'Heal the partition with `iptables -D INPUT -s PEER_IP -j DROP` and `iptables -D OUTPUT -d PEER_IP -j DROP`.';
@@ -25,7 +25,7 @@ const defaultPorts: Readonly<Record<string, number>> = { postgres: 5432, postgre
  * Returns instructions for cutting one node off from a service such as `Postgres`. Links between nodes need iptables instead, because nodes
  * choose their own distribution ports.
  */
-export function toxiproxyPartition(service: string): string {
+export function toxiproxyPartitionAdvice(service: string): string {
   const proxy = service
     .toLowerCase()
     .replace(/^the (?:\w+’s )?/, '')
@@ -41,6 +41,6 @@ export function toxiproxyPartition(service: string): string {
   );
 }
 
-export const clockSkew: string =
+export const clockSkewAdvice: string =
   'Export the NTP offset of every host (`chronyc tracking`, or `node_timex_offset_seconds` from the Prometheus node exporter). ' +
   'Alert when `node_timex_sync_status` is 0, or when the offset nears the smallest margin that your leases and timestamps allow.';

@@ -1,9 +1,9 @@
 /** Renders the one-screen summary of a decision as Markdown, as shown in the terminal. */
 import { bullets, codeSpan, fencedCodeLines, joinLines, languageOf, numberedList, proseMarkdown } from '../../core/text/markdown';
-import type { Code } from '../code/types';
+import type { GeneratedCode } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
 import { isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
-import { whyNot } from '../decide/shortlist';
+import { obviousLoserReasons } from '../decide/shortlist';
 import type { ConsideredOption, Decision } from '../decide/types';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
 import { excerpt, shownCode } from './code';
@@ -19,7 +19,7 @@ export function answerMarkdown(report: Report): string {
   for (let most = maxQuestionsAsked - 1; most > 0 && text.split(/\s+/).length > maxWords; most--) text = renderSummary(report, code, most);
   const { kept = [] } = report.decision.situation;
   if (kept.length === 0) return text;
-  return joinLines([text, `**${keptTitle}**: ${keptExplanation}`, '', ...bullets(kept.map(codeSpan))]);
+  return joinLines([text, `**${unmigratedAnswersTitle}**: ${unmigratedAnswersExplanation}`, '', ...bullets(kept.map(codeSpan))]);
 }
 
 /** Renders the "nothing fits" explanation, or returns undefined if an option fits or was picked. */
@@ -43,8 +43,8 @@ export const nothingFitsText = 'No option that Netsplit knows is sound for these
 export const relaxTitle = 'Relax a requirement';
 export const obstaclesTitle = 'What stands in the way';
 
-export const keptTitle = 'Kept from answers format 1';
-export const keptExplanation =
+export const unmigratedAnswersTitle = 'Kept from answers format 1';
+export const unmigratedAnswersExplanation =
   'These answers have no exact equivalent today. The closest one was used where there is one, so check the decision against them.';
 
 function renderSummary({ decision, selected }: Report, code: readonly string[], most: number): string {
@@ -57,7 +57,7 @@ function renderSummary({ decision, selected }: Report, code: readonly string[], 
     `**Score**: ${scoreLine(selected)}`,
     '',
     ...(rival ? [`**${chosen ? 'Recommended instead' : 'Runner-up'}**: ${scoreLine(rival)}`, ''] : []),
-    ...whyNot(decision).flatMap(({ name, why }) => [`**Why not ${proseMarkdown(name)}**: ${proseMarkdown(why)}`, '']),
+    ...obviousLoserReasons(decision).flatMap(({ name, why }) => [`**Why not ${proseMarkdown(name)}**: ${proseMarkdown(why)}`, '']),
     ...(nothingFits ? ['**Not recommended**: no option fits these answers well.', ''] : []),
     `**CAP**: ${capLabel(guarantee)}. ${proseMarkdown(guarantee.scope)}`,
     '',
@@ -79,7 +79,7 @@ function renderSummary({ decision, selected }: Report, code: readonly string[], 
   ]);
 }
 
-function codeLines(code: Code): readonly string[] {
+function codeLines(code: GeneratedCode): readonly string[] {
   const shown = shownCode(code);
   if (!shown) return [];
   if ('none' in shown) return [`**Code**: ${proseMarkdown(shown.none)}`, ''];

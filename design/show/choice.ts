@@ -34,11 +34,11 @@ export function choiceIn(record: string, situation: Situation): SavedChoice {
   const line = first(/^\*\*(?:Decision|Topology)\*\*: (.+)/);
   const sentence = /^Nothing fits well here\.(?: No option that|$)/.test(line ?? '') ? undefined : line;
   const name = first(/^(?:Recommended|Chosen, [^:]+): \*\*(.+?)\*\*/) ?? first(/^\*\*Score\*\*: (.+?), \d+ of 10/);
-  const recorded = isMapping(stored.assumed) ? readSituation(stored.assumed).situation : assumptionsIn(text, situation);
+  const recorded = isMapping(stored.assumed) ? readSituation(stored.assumed).situation : parseLegacyAssumptions(text, situation);
   const usual = assumptionsOf(situation);
   const assumed = Object.fromEntries(Object.entries(recorded).filter(([id, value]) => String(value) !== String(usual[id])));
-  const offered = optionsOf({ ...assumed, ...situation });
-  const option = stored.option ?? situation.option ?? (sentence && optionIn(sentence, name, offered));
+  const offered = optionIdentitiesOf({ ...assumed, ...situation });
+  const option = stored.option ?? situation.option ?? (sentence && identifySavedOption(sentence, name, offered));
   return {
     option: offered.find(({ id }) => id === option)?.id,
     sentence,
@@ -58,7 +58,7 @@ export function assumptionsOf(situation: Situation): Situation {
 }
 
 /** Parses the assumptions of an older record from its sentences, such as `Duplicates do no harm. If …`. */
-function assumptionsIn(text: string, situation: Situation): Situation {
+function parseLegacyAssumptions(text: string, situation: Situation): Situation {
   const listed = (Object.keys(assumptionsOf(situation)) as QuestionId[]).flatMap((id) =>
     questions[id].usual.filter(([value]) => text.includes(` ${capitalize(clauseOf(id, value))}. If `)).map(([value]) => [id, value]),
   );
@@ -71,7 +71,7 @@ interface OptionIdentity {
   readonly names: readonly string[];
 }
 
-function optionsOf(situation: Situation): readonly OptionIdentity[] {
+function optionIdentitiesOf(situation: Situation): readonly OptionIdentity[] {
   const use = useCaseOf(situation);
   if (!use) return [];
   const kind = kinds[use.kind];
@@ -84,7 +84,7 @@ function optionsOf(situation: Situation): readonly OptionIdentity[] {
 /**
  * Identifies a saved option by its sentence. Falls back to its current or former name, since sentences get reworded more often than names.
  */
-function optionIn(sentence: string, name: string | undefined, offered: readonly OptionIdentity[]): OptionId | undefined {
+function identifySavedOption(sentence: string, name: string | undefined, offered: readonly OptionIdentity[]): OptionId | undefined {
   const worded = offered.filter((one) => lettersOf(sentence).startsWith(lettersOf(one.sentence)));
   if (worded.length === 1) return worded[0]?.id;
   // Answers format 1 wrote `NAME for CLASS. SUMMARY`.

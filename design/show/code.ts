@@ -1,12 +1,12 @@
 /** Selects the excerpt of generated code that is shown with a decision. */
 import { childrenToStartText } from '../code/code';
-import type { Code } from '../code/types';
+import type { GeneratedCode } from '../code/types';
 
 /** The one piece of code that is shown, or why there is none. */
 export type ShownCode = { readonly path: string; readonly text: string; readonly start: string | undefined } | { readonly none: string };
 
 /** Returns the first generated file without its `@doc` and `@moduledoc`, since the decision already explains its purpose. */
-export function shownCode(code: Code): ShownCode | undefined {
+export function shownCode(code: GeneratedCode): ShownCode | undefined {
   const { files, none } = code;
   const [file] = files;
   if (!file) return none === undefined ? undefined : { none };

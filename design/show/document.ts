@@ -2,13 +2,13 @@
 import { escapeMarkdown, joinLines, proseMarkdown } from '../../core/text/markdown';
 import { isUndecided } from '../decide/decide';
 import type { Situation } from '../decide/types';
-import { embed, type Section, slug } from '../shared/learnings';
+import { embeddedDataComment, type Section, slug } from '../shared/learnings';
 import { nothingFitsMarkdown } from './answer';
 import { assumptionsOf } from './choice';
 import {
   coreSections,
+  decisionLines,
   operationsSections,
-  outcome,
   prosAndCons,
   recommendation,
   requirements,
@@ -20,11 +20,11 @@ import { type Report, titleOf } from './report';
 /** The whole document. Its headings begin at `level`. */
 export function documentMarkdown(report: Report, level = 2): string {
   if (report.verbatim !== undefined) return `${report.verbatim}\n`;
-  const context = contextOf(report, level);
+  const context = contextSections(report, level);
   const nothingFits = nothingFitsMarkdown(report.decision);
   if (nothingFits !== undefined) return joinLines([nothingFits, ...context]);
   return joinLines([
-    ...outcome(report),
+    ...decisionLines(report),
     ...context,
     ...section(level, 'Options considered', prosAndCons(report.evaluation, level + 1)),
     ...section(level, 'Recommendation', recommendation(report)),
@@ -33,7 +33,7 @@ export function documentMarkdown(report: Report, level = 2): string {
   ]);
 }
 
-function contextOf(report: Report, level: number): readonly string[] {
+function contextSections(report: Report, level: number): readonly string[] {
   return [
     ...section(level, 'Current state', [proseMarkdown(report.evaluation.currentState), '']),
     ...section(level, 'Requirements', requirements(report)),
@@ -41,15 +41,15 @@ function contextOf(report: Report, level: number): readonly string[] {
 }
 
 /** The document for the knowledge base: one page, with the rest of the evaluation folded below it. */
-function pageMarkdown(report: Report, level: number): string {
+function knowledgeBaseMarkdown(report: Report, level: number): string {
   if (report.verbatim !== undefined) return `${report.verbatim}\n`;
   const { date, replaces } = report;
   const nothingFits = nothingFitsMarkdown(report.decision);
   const head = [
-    ...(nothingFits === undefined ? outcome(report) : [nothingFits]),
+    ...(nothingFits === undefined ? decisionLines(report) : [nothingFits]),
     ...(date === undefined ? [] : [`**Date**: ${date}`, '']),
     ...(replaces === undefined ? [] : [`**Replaces**: ${replaces}`, '']),
-    ...contextOf(report, level),
+    ...contextSections(report, level),
   ];
   if (nothingFits !== undefined) return joinLines(head);
   return joinLines([
@@ -71,15 +71,15 @@ function pageMarkdown(report: Report, level: number): string {
  * reject unknown keys among the answers.
  */
 function dataComments({ decision, selected, verbatim }: Report): string {
-  const answers = embed('answers', { ...decision.situation, option: decision.chosen?.option });
+  const answers = embeddedDataComment('answers', { ...decision.situation, option: decision.chosen?.option });
   if (verbatim !== undefined || isUndecided(decision)) return answers;
-  return `${answers}\n${embed('decision', { option: selected.option, assumed: assumptionsOf(decision.situation) })}`;
+  return `${answers}\n${embeddedDataComment('decision', { option: selected.option, assumed: assumptionsOf(decision.situation) })}`;
 }
 
 /** The section for the knowledge base. It carries its answers, option and assumptions, so that it reopens as the same decision. */
 export function decisionSection(first: Report, ...others: readonly Report[]): Section {
   const { situation } = first.decision;
-  const part = (report: Report) => `${dataComments(report)}\n\n${partMarkdown(report, 3, pageMarkdown)}`;
+  const part = (report: Report) => `${dataComments(report)}\n\n${partMarkdown(report, 3, knowledgeBaseMarkdown)}`;
   return {
     id: sectionIdOf(situation),
     heading: `## Distributed design: ${escapeMarkdown(situation.design ?? titleOf(situation))}`,
@@ -93,7 +93,7 @@ export function sectionIdOf(situation: Situation): string {
 }
 
 /** The document of a decision, under its own heading if it is a part of a design. */
-export function partMarkdown(report: Report, level: number, write: typeof pageMarkdown = documentMarkdown): string {
+export function partMarkdown(report: Report, level: number, write: typeof knowledgeBaseMarkdown = documentMarkdown): string {
   const { situation } = report.decision;
   if (situation.design === undefined) return write(report, level);
   return `${'#'.repeat(level)} ${escapeMarkdown(titleOf(situation))}\n\n${write(report, level + 1)}`;
@@ -124,7 +124,7 @@ export function decisionRecord(report: Report): { readonly fileName: string; rea
       ]),
       ...section(2, 'Decision Drivers', requirements(report)),
       ...section(2, 'Considered Options', shortlistNames(evaluation)),
-      ...section(2, 'Decision Outcome', nothingFits ? [nothingFits] : [...outcome(report), ...recommendation(report)]),
+      ...section(2, 'Decision Outcome', nothingFits ? [nothingFits] : [...decisionLines(report), ...recommendation(report)]),
       ...section(2, 'Pros and Cons of the Options', prosAndCons(evaluation, 3)),
       ...section(2, 'More Information', nothingFits ? [] : [...coreSections(report, 3), ...operationsSections(report, 3)]),
     ]),

@@ -1,7 +1,7 @@
 /**
  * Renders the sections of a saved decision as Markdown. They are abridged; the design page and the JSON output have the whole evaluation.
  */
-import { ignoreFilter } from '../../core/text/ignore-filter';
+import { testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { bullets, codeSpan, fencedCodeLines, languageOf, links, numberedList, proseMarkdown } from '../../core/text/markdown';
 import { capChoiceText } from '../decide/cap-choice';
 import { isGoodFit, maxQuestionsAsked, rivalIn } from '../decide/decide';
@@ -12,7 +12,7 @@ import { capLabel, sidesOf } from '../evaluate/guarantee';
 import { loadQuestions } from '../evaluate/requirements';
 import type { ComparedOption, Evaluation, Listing } from '../evaluate/types';
 import type { LabelledText } from '../shared/labelled';
-import { keptExplanation, keptTitle } from './answer';
+import { unmigratedAnswersExplanation, unmigratedAnswersTitle } from './answer';
 import type { Report } from './report';
 
 type Lines = readonly string[];
@@ -34,11 +34,11 @@ function withoutLabels(labels: Lines, items: readonly LabelledText[]): readonly 
   return items.filter(({ label }) => !labels.includes(label));
 }
 
-export function fitOf({ score, ruledOut }: ComparedOption): string {
+export function scoreLabel({ score, ruledOut }: ComparedOption): string {
   return ruledOut ? '0/10, ruled out' : `${score}/10`;
 }
 
-export function outcome({ decision: { chosen, recommended, nothingFits }, selected }: Report): Lines {
+export function decisionLines({ decision: { chosen, recommended, nothingFits }, selected }: Report): Lines {
   const instead = chosen && recommended && !nothingFits ? [`**Recommended instead**: ${proseMarkdown(recommended.name)}.`, ''] : [];
   return [`**Decision**: ${proseMarkdown(selected.sentence)}`, '', ...instead];
 }
@@ -60,7 +60,7 @@ export function requirements({ decision: { assumed, situation, capChoice }, eval
             : { label: 'Assumed', text: `${text} ${otherwise}` },
         ),
     ]),
-    ...(kept.length === 0 ? [] : [`**${keptTitle}**: ${keptExplanation}`, '', ...bullets(kept.map(codeSpan))]),
+    ...(kept.length === 0 ? [] : [`**${unmigratedAnswersTitle}**: ${unmigratedAnswersExplanation}`, '', ...bullets(kept.map(codeSpan))]),
   ];
 }
 
@@ -87,7 +87,7 @@ export function prosAndCons(evaluation: Evaluation, level: number): Lines {
         level,
         `${proseMarkdown(one.name)} (${capLabel(one.guarantee)})`,
         proseBullets([
-          `Fit score: ${fitOf(one)}. ${one.why}`,
+          `Fit score: ${scoreLabel(one)}. ${one.why}`,
           `Pro: ${firstNonRedundant(one.why, one.pros)}`,
           `Con: ${firstNonRedundant(one.why, one.cons)}`,
         ]),
@@ -97,7 +97,7 @@ export function prosAndCons(evaluation: Evaluation, level: number): Lines {
       level,
       'Others',
       labelledBullets([
-        ...others.map((one) => ({ label: one.name, text: `${fitOf(one)}. ${one.why}` })),
+        ...others.map((one) => ({ label: one.name, text: `${scoreLabel(one)}. ${one.why}` })),
         ...unlisted.map(({ name, verdict }) => ({ label: name, text: verdict })),
       ]),
     ),
@@ -134,7 +134,7 @@ export function coreSections({ selected, evaluation: { partitionHandling, plan }
     ...section(
       level,
       'Network partition handling',
-      labelledBullets([...partition(selected), ...withoutLabels(['Strategy', 'Clocks'], partitionHandling)]),
+      labelledBullets([...partitionHandlingItems(selected), ...withoutLabels(['Strategy', 'Clocks'], partitionHandling)]),
     ),
     ...section(level, 'Implementation', numberedList(plan.implementation.map(proseMarkdown))),
   ];
@@ -155,8 +155,8 @@ export function operationsSections({ decision, code, evaluation }: Report, level
     ...section(level, 'Monitoring', bullets(signals)),
     ...section(level, 'Rollback', numberedList(plan.rollback.map(proseMarkdown))),
     ...section(level, 'Configuration', [
-      ...settings(configuration).flatMap(listing),
-      ...proseBullets(code.notes.filter((note) => !note.includes(ignoreFilter))),
+      ...mergeListingsByFile(configuration).flatMap(listing),
+      ...proseBullets(code.notes.filter((note) => !note.includes(testIgnoreFiltersOption))),
     ]),
     ...section(level, 'Common operations', [
       ...(operations ? listing(operations) : []),
@@ -169,7 +169,7 @@ export function operationsSections({ decision, code, evaluation }: Report, level
 }
 
 /** Describes each side of a partition or, if both behave alike, the partition's cost. */
-function partition(selected: Report['selected']): readonly LabelledText[] {
+function partitionHandlingItems(selected: Report['selected']): readonly LabelledText[] {
   const { guarantee } = selected;
   const sides = sidesOf(selected).map(([label, text]) => ({ label, text }));
   const isAlike = selected.partition.majority === selected.partition.minority;
@@ -180,7 +180,7 @@ function partition(selected: Report['selected']): readonly LabelledText[] {
 }
 
 /** Merges the listings per file. Omits comments and drill-only settings, which remain in the generated files. */
-function settings(all: readonly Listing[]): readonly Listing[] {
+function mergeListingsByFile(all: readonly Listing[]): readonly Listing[] {
   return [...new Set(all.map(({ path }) => path))].flatMap((path) => {
     const texts = all.filter((one) => one.path === path && !one.text.includes('netsplit drill')).map(({ text }) => text);
     const lines = texts

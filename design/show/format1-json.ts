@@ -9,7 +9,7 @@ import { capLabel } from '../evaluate/guarantee';
 import { type Report, reportJson, titleOf } from './report';
 
 /** The number of peers that HyParView keeps by default. */
-const activeView = 6;
+const hyParViewPeerCount = 6;
 
 export function format1Json(design: Format1, reports: readonly Report[]): object {
   const classes = reports.filter(({ decision }) => decision.situation.kind !== 'cluster');
@@ -45,7 +45,7 @@ function clusterJson({ nodes, network, regions }: Situation): object {
     ...(typeof nodes === 'number' && {
       nodes,
       meshConnections: (nodes * (nodes - 1)) / 2,
-      hyparviewConnections: Math.floor((nodes * Math.min(activeView, nodes - 1)) / 2),
+      hyparviewConnections: Math.floor((nodes * Math.min(hyParViewPeerCount, nodes - 1)) / 2),
     }),
     alternatives: decision.others.map(({ option, name, why, ruledOut }) => ({
       topology: topologyOf(option),

@@ -2,7 +2,7 @@
 import { joinWithAnd } from '../../core/text/words';
 import type { ProjectFacts } from '../code/types';
 import { decide, selectedOptionOf } from '../decide/decide';
-import { situationOf } from '../decide/project';
+import { situationFromProject } from '../decide/project';
 import { answersOf, clauseOf, type QuestionId } from '../decide/questions';
 import type { Decision, Situation } from '../decide/types';
 import { assumptionsOf, type SavedChoice } from './choice';
@@ -18,7 +18,7 @@ export interface ReopenedReport extends Report {
  * choice.
  */
 export function reopen(situation: Situation, choice: SavedChoice | undefined, project: ProjectFacts): ReopenedReport {
-  const today = decide(situation, situationOf(project));
+  const today = decide(situation, situationFromProject(project));
   if (!choice) return reportOf(today, project);
   const usual = assumptionsOf(today.situation);
   const changed = (Object.keys(usual) as QuestionId[]).filter((id) => String(choice.assumed[id] ?? usual[id]) !== String(usual[id]));
@@ -44,7 +44,7 @@ export function reopen(situation: Situation, choice: SavedChoice | undefined, pr
   const sentences = [
     `${title} was saved as “${report.selected.name}”. Today’s advice differs: ${advice}.`,
     ...(changed.length > 0 ? [`The decision assumes that ${clauses(restored)}; today’s default is that ${clauses(usual)}.`] : []),
-    ...objectionIn(picked, changed.length > 0 ? 'That rules out the saved option' : 'The saved option is ruled out'),
+    ...ruledOutSentences(picked, changed.length > 0 ? 'That rules out the saved option' : 'The saved option is ruled out'),
   ];
   return { ...report, notice: sentences.join(' ') };
 }
@@ -54,7 +54,7 @@ export function withHistory(report: Report, { date, state, replaces }: SavedChoi
   return { ...report, date, replaces, evaluation: { ...report.evaluation, ...(state !== undefined && { currentState: state }) } };
 }
 
-function objectionIn(decision: Decision, lead: string): readonly string[] {
+function ruledOutSentences(decision: Decision, lead: string): readonly string[] {
   const selected = [decision.recommended, ...decision.others].find((one) => one?.option === selectedOptionOf(decision)?.option);
   return selected?.ruledOut ? [`${lead}: ${selected.why}`] : [];
 }

@@ -1,9 +1,9 @@
 /** Combines a decision with its generated code and evaluation, for display and saving. */
 
 import { capitalize } from '../../core/text/words';
-import { codeFor } from '../code/code';
+import { codeForDecision } from '../code/code';
 import { withStepsFor } from '../code/steps';
-import type { Code, ProjectFacts } from '../code/types';
+import type { GeneratedCode, ProjectFacts } from '../code/types';
 import { isUndecided, kindQuestion, optionFor, selectedOptionOf, useCaseOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
@@ -15,7 +15,7 @@ export interface Report {
   readonly decision: Decision;
   /** The option that was picked, or else the recommended one: the code and the evaluation are about it. */
   readonly selected: Recommendation;
-  readonly code: Code;
+  readonly code: GeneratedCode;
   readonly evaluation: Evaluation;
   /** The day of the decision in UTC: `2026-03-14`. Older records have none. */
   readonly date?: string | undefined;
@@ -40,13 +40,13 @@ export function reportOf(decided: Decision, project: ProjectFacts): Report {
 }
 
 /** Generates the selected option's code, with a note on any work left to the user. Has no files if nothing fits and nothing was picked. */
-export function codeForSelection(decision: Decision, project: ProjectFacts): Code {
+export function codeForSelection(decision: Decision, project: ProjectFacts): GeneratedCode {
   const { situation } = decision;
   if (isUndecided(decision)) {
     const none = 'Nothing fits these answers. Relax a requirement, or pick an option.';
-    return { ...codeFor({ situation, others: [], assumed: [] }, project), none };
+    return { ...codeForDecision({ situation, others: [], assumed: [] }, project), none };
   }
-  const [code, use, selected] = [codeFor(decision, project), useCaseOf(situation), selectedOptionOf(decision)];
+  const [code, use, selected] = [codeForDecision(decision, project), useCaseOf(situation), selectedOptionOf(decision)];
   const unwritten = use && selected && optionFor(kinds[use.kind], selected.option as OptionId, use.answers).unwritten;
   return unwritten && code.files.length > 0 ? { ...code, notes: [unwritten, ...code.notes] } : code;
 }

@@ -4,7 +4,7 @@ import { escapeMarkdown } from '../../core/text/markdown';
 import type { ProjectFacts } from '../code/types';
 import { type ParsedAnswers, readAnswers } from '../decide/answers';
 import { isUndecided } from '../decide/decide';
-import { restore } from '../decide/format1/migrate';
+import { restoreFormat1 } from '../decide/format1/migrate';
 import type { Situation } from '../decide/types';
 import { type FoundSection, readEmbeddedData, type Section, sectionsOf } from '../shared/learnings';
 import { choiceIn, type SavedChoice } from './choice';
@@ -31,7 +31,7 @@ export function savedDecisions(text: string): readonly SavedDecision[] {
     const choices = read.flatMap((one) =>
       one.situations.map((situation) => choiceIn(recordOf(situation, one.record, one.design !== undefined), situation)),
     );
-    const design = read[0]?.design ?? (situations[0]?.design === undefined ? undefined : restore(situations));
+    const design = read[0]?.design ?? (situations[0]?.design === undefined ? undefined : restoreFormat1(situations));
     return { id, situations, choices, ...(design && { design }), errors: read.flatMap(({ errors }) => errors) };
   });
 }
@@ -57,11 +57,11 @@ export interface SavePlan {
  */
 export function planSaveOne(report: Report, text: string, project: ProjectFacts): SavePlan {
   const { situation } = report.decision;
-  const saved = savedFor(report, text);
+  const saved = savedDecisionFor(report, text);
   if (!saved?.design) return planSaveAll([report], text);
   // A new decision with the same name as a saved multi-part design becomes a part of that design.
   const own = { ...report, decision: { ...report.decision, situation: { ...situation, design: saved.design.name } } };
-  const at = indexIn(saved, situation);
+  const at = savedPartIndex(saved, situation);
   const reports = saved.situations.flatMap((part, index) => {
     if (index === at) return [own];
     return part.kind === undefined ? [] : [reopen(part, saved.choices[index], project)];
@@ -72,10 +72,10 @@ export function planSaveOne(report: Report, text: string, project: ProjectFacts)
 
 /** Builds a section from these decisions alone, replacing any other parts saved under its id. */
 export function planSaveAll(reports: readonly [Report, ...Report[]], text: string): SavePlan {
-  const saved = savedFor(reports[0], text);
+  const saved = savedDecisionFor(reports[0], text);
   const replaced = new Set(saved?.choices);
   const continued = (report: Report): Report => {
-    const before = saved?.choices[indexIn(saved, report.decision.situation)];
+    const before = saved?.choices[savedPartIndex(saved, report.decision.situation)];
     if (!before) return report;
     const isSame = isUndecided(report.decision) ? before.sentence === undefined : before.option === report.selected.option;
     if (report.verbatim === undefined ? !isSame : report.verbatim !== before.text) return { ...report, replaces: before.sentence };
@@ -86,12 +86,12 @@ export function planSaveAll(reports: readonly [Report, ...Report[]], text: strin
   return { section, replaced: [...replaced].flatMap(({ sentence }) => sentence ?? []) };
 }
 
-function savedFor({ decision }: Report, text: string): SavedDecision | undefined {
+function savedDecisionFor({ decision }: Report, text: string): SavedDecision | undefined {
   return savedDecisions(text).find(({ id }) => id === sectionIdOf(decision.situation));
 }
 
 /** Returns the index of the saved part that `situation` replaces, or -1. */
-function indexIn({ situations, design }: SavedDecision, situation: Situation): number {
+function savedPartIndex({ situations, design }: SavedDecision, situation: Situation): number {
   if (!design) return situations.findIndex(({ kind }) => kind === situation.kind);
   const byName = situations.findIndex(({ name }) => name !== undefined && name === situation.name);
   return byName >= 0 ? byName : situations.findIndex((part) => titleOf(part) === titleOf(situation));

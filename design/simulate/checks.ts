@@ -1,6 +1,6 @@
 /** Checks of a simulation's history. Each reports whether its guarantee held, citing nodes, keys and times. */
 
-import { seconds } from '../../core/text/words';
+import { formatSeconds } from '../../core/text/words';
 import { describeOffset, listOf } from './describe';
 import { describeCuts, frameAt } from './links';
 import type { ClientCommand, Hold, NodeName, Operation, Trace } from './types';
@@ -29,8 +29,10 @@ export function checkExclusive(had: (key: string) => string): Check {
       const lead = index === 0 ? '' : `The same happened with ${key}. `;
       if (!holders.every(isNode))
         return `${lead}The requests of ${listOf(overlapping.map((hold) => describeHold(trace, hold)))} were accepted.`;
-      const starts = listOf(overlapping.map((hold, number) => `${hold.holder} ${number === 0 ? 'began ' : ''}at ${seconds(hold.from)}`));
-      return `${lead}${starts}; they ${to < until ? `overlapped until ${seconds(to)}` : 'still overlap at the end'}.`;
+      const starts = listOf(
+        overlapping.map((hold, number) => `${hold.holder} ${number === 0 ? 'began ' : ''}at ${formatSeconds(hold.from)}`),
+      );
+      return `${lead}${starts}; they ${to < until ? `overlapped until ${formatSeconds(to)}` : 'still overlap at the end'}.`;
     });
     return {
       failure: `${listOf(first.holders)} ${first.holders.length === 2 ? 'both' : 'all'} ${had(first.key)}.`,
@@ -54,7 +56,7 @@ function describeOwners(trace: Trace, key: string, had: string): string {
 /** Formats a holder as `Bob (n5, 4.5 s)` or, for a node, `n5 (4.5 s)`. */
 function describeHold({ operations }: Trace, { key, holder, from }: Hold): string {
   const asked = operations.filter(({ request }) => request.key === key && request.value === holder && request.at <= from).at(-1);
-  return `${holder} (${asked && !isNode(holder) ? nodeAndTime(asked) : seconds(from)})`;
+  return `${holder} (${asked && !isNode(holder) ? nodeAndTime(asked) : formatSeconds(from)})`;
 }
 
 /** Checks that every replica has every confirmed item. With `transient`, an item may vanish if the node that accepted it crashes. */
@@ -128,13 +130,13 @@ export function checkValue(key: string, latest: boolean): Check {
     const end = `At the end ${describeValues(nodes, ({ data }) => data[key] ?? 'no value')}`;
     if (values.size > 1) return { failure: `The nodes disagree about the ${key}.`, facts: `${end}.` };
     const source = writeOf(trace, final);
-    const origin = source ? `, written on ${source.request.node} at ${seconds(source.request.at)}` : '';
+    const origin = source ? `, written on ${source.request.node} at ${formatSeconds(source.request.at)}` : '';
     const lost = latest ? writesAfter(trace, source).at(-1) : undefined;
     if (lost === undefined) return { facts: `${end}${origin}.` };
     const { value, node, at } = lost.request;
     return {
       failure: `The last change of the ${key}, to ${value}, was lost.`,
-      facts: joinSentences(`${node} confirmed it at ${seconds(at)}.`, `${end}${origin}.`, describeFaults(trace, at)),
+      facts: joinSentences(`${node} confirmed it at ${formatSeconds(at)}.`, `${end}${origin}.`, describeFaults(trace, at)),
     };
   };
 }
@@ -152,7 +154,7 @@ export const checkReads: Check = (trace) => {
     return {
       failure: `${node} returned a stale ${key}.`,
       facts: joinSentences(
-        `It returned ${read.value} at ${seconds(at)}, after ${request.node} had confirmed ${request.value} at ${seconds(missed.answeredAt)}.`,
+        `It returned ${read.value} at ${formatSeconds(at)}, after ${request.node} had confirmed ${request.value} at ${formatSeconds(missed.answeredAt)}.`,
         describeFaults(trace, at),
       ),
     };
@@ -188,7 +190,7 @@ export function describeFaults({ frames }: Trace, at: number): string {
     return offset === 0 ? [] : [`the clock of ${name} was ${describeOffset(offset)}`];
   });
   const faults = [...(frame.cut.length > 0 ? [`the network was cut (${describeCuts(frame)})`] : []), ...clocks];
-  return faults.length === 0 ? '' : `At ${seconds(at)} ${listOf(faults)}.`;
+  return faults.length === 0 ? '' : `At ${formatSeconds(at)} ${listOf(faults)}.`;
 }
 
 export interface ReplicaData {
@@ -212,7 +214,7 @@ export function describeValues(nodes: readonly ReplicaData[], read: (node: Repli
 
 /** Formats a request's node and time: `n5, 4.5 s`. */
 export function nodeAndTime({ request: { node, at } }: Operation): string {
-  return `${node}, ${seconds(at)}`;
+  return `${node}, ${formatSeconds(at)}`;
 }
 
 export function joinSentences(...parts: readonly string[]): string {
@@ -220,7 +222,7 @@ export function joinSentences(...parts: readonly string[]): string {
 }
 
 function nodesAndTimes(operations: readonly Operation[]): string {
-  return listOf(operations.map(({ request: { node, at } }) => `${node} at ${seconds(at)}`)) || 'none';
+  return listOf(operations.map(({ request: { node, at } }) => `${node} at ${formatSeconds(at)}`)) || 'none';
 }
 
 function confirmedOperations({ operations }: Trace, what: ClientCommand['do']): readonly Operation[] {

@@ -1,6 +1,6 @@
 /** Formats simulation events as text. */
 
-import { seconds } from '../../core/text/words';
+import { formatSeconds } from '../../core/text/words';
 import type { Fault, NodeView, Operation, Request } from './types';
 
 /** The response that a client received. */
@@ -50,7 +50,7 @@ function describeRate(rate: number): string {
 /** Formats a clock offset: `2.6 s ahead`. */
 export function describeOffset(offset: number): string {
   const size = Math.abs(offset);
-  return `${size < 100 ? `${size} ms` : seconds(size)} ${offset > 0 ? 'ahead' : 'behind'}`;
+  return `${size < 100 ? `${size} ms` : formatSeconds(size)} ${offset > 0 ? 'ahead' : 'behind'}`;
 }
 
 /** The rate of a drifting clock, else the offset of a wrong one; empty for a clock that is right. */

@@ -1,6 +1,6 @@
 /** Draws a run as SVG: the cluster at one instant, and a timeline. Colour is never the only cue: a shape or label repeats it. */
-import { clockFace, escapeXml, group, round, text, widthOf } from '../../core/text/svg';
-import { seconds } from '../../core/text/words';
+import { clockFace, escapeXml, group, roundToTenth, text, widthOf } from '../../core/text/svg';
+import { formatSeconds } from '../../core/text/words';
 import { describeAnswer, describeClock, describeRequest } from './describe';
 import { describeCuts, isBlocked, isCut } from './links';
 import { titleOf } from './text';
@@ -9,7 +9,7 @@ import type { Frame, NodeName, NodeView, Operation, Scenario, Trace } from './ty
 /** Wide enough for the longest labels on both sides. */
 const clusterWidth = 560;
 const clusterHeight = 350;
-const circle = 100;
+const nodeRingRadius = 100;
 
 interface Point {
   readonly x: number;
@@ -19,26 +19,26 @@ interface Point {
 /** The nodes in a circle, with their roles, their copies, and the links that are cut. */
 export function clusterSvg(scenario: Scenario, frame: Frame): string {
   const { at, nodes } = frame;
-  const place = (node: number, radius = circle): Point => {
+  const place = (node: number, radius = nodeRingRadius): Point => {
     const angle = (2 * Math.PI * node) / nodes.length - Math.PI / 2;
-    return { x: round(clusterWidth / 2 + radius * Math.cos(angle)), y: round(clusterHeight / 2 + radius * Math.sin(angle)) };
+    return { x: roundToTenth(clusterWidth / 2 + radius * Math.cos(angle)), y: roundToTenth(clusterHeight / 2 + radius * Math.sin(angle)) };
   };
   const links = nodes.flatMap((a, i) => nodes.slice(i + 1).map((b, j) => link(frame, a.name, b.name, place(i), place(i + 1 + j))));
-  return svg(clusterWidth, clusterHeight, `${titleOf(scenario)} at ${seconds(at)}`, nodes.map(describeNode).join('. '), [
+  return svg(clusterWidth, clusterHeight, `${titleOf(scenario)} at ${formatSeconds(at)}`, nodes.map(describeNode).join('. '), [
     ...links,
     ...nodes.map((node, index) => {
       const { x, y } = place(index);
-      const words = place(index, circle + 34);
-      const anchor = Math.abs(words.x - clusterWidth / 2) < circle / 3 ? 'middle' : words.x > clusterWidth / 2 ? 'start' : 'end';
+      const words = place(index, nodeRingRadius + 34);
+      const anchor = Math.abs(words.x - clusterWidth / 2) < nodeRingRadius / 3 ? 'middle' : words.x > clusterWidth / 2 ? 'start' : 'end';
       const status = [roleOf(node), describeClock(node)].filter((line) => line !== '');
       const lines = [...status, ...lastWrappedLines(describeData(node)).slice(status.length - 3)].filter((line) => line !== '');
       // Labels grow away from the ring: upwards for nodes at the top, downwards for those at the bottom.
-      const top = words.y + 4 - (lineHeight * (lines.length - 1) * (clusterHeight / 2 + circle - y)) / (2 * circle);
+      const top = words.y + 4 - (lineHeight * (lines.length - 1) * (clusterHeight / 2 + nodeRingRadius - y)) / (2 * nodeRingRadius);
       return group(describeNode(node), [
         `<circle class="${roleClass(node)}" cx="${x}" cy="${y}" r="24"/>`,
         text(x, y + 4, node.name, 'label', 'middle'),
         ...(node.clock ? [clockFace(x + 19, y - 19)] : []),
-        ...lines.map((line, number) => text(words.x, round(top + lineHeight * number), line, 'small', anchor)),
+        ...lines.map((line, number) => text(words.x, roundToTenth(top + lineHeight * number), line, 'small', anchor)),
       ]);
     }),
   ]);
@@ -58,8 +58,8 @@ function link(frame: Frame, a: NodeName, b: NodeName, from: Point, to: Point): s
 
 /** An arrow that runs into a bar: packets in this direction are dropped. */
 function blockedArrow(from: Point, to: Point): string {
-  const angle = round((Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI);
-  const middle = `${round((from.x + to.x) / 2)} ${round((from.y + to.y) / 2)}`;
+  const angle = roundToTenth((Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI);
+  const middle = `${roundToTenth((from.x + to.x) / 2)} ${roundToTenth((from.y + to.y) / 2)}`;
   return `<path class="blocked" transform="translate(${middle}) rotate(${angle})" d="M-8 -6l11 6l-11 6zM4 -8h3v16h-3z"/>`;
 }
 
@@ -98,26 +98,26 @@ export function timelineSvg(scenario: Scenario, { until, frames, operations, cla
   const top = 24;
   const bottom = top + lanes.length * laneHeight;
   const height = bottom + (clashes.length > 0 ? 54 : 30);
-  const x = (at: number): number => round(leftMargin + ((width - leftMargin - rightMargin) * at) / until);
+  const x = (at: number): number => roundToTenth(leftMargin + ((width - leftMargin - rightMargin) * at) / until);
   const lane = (node: NodeName): number => top + lanes.indexOf(node) * laneHeight + laneHeight / 2;
   const [clash] = clashes;
   const secondsPerLabel = Math.ceil(until / 20_000);
   return svg(width, height, titleOf(scenario), operations.map(describeOperation).join('. '), [
     ...intervalsOf(frames, until, (frame) => (frame.cut.length > 0 ? describeCuts(frame) : undefined)).map(({ from, to, value }) =>
       group(`The network is cut: ${value}`, [
-        `<rect class="partition" x="${x(from)}" y="${top - 22}" width="${round(x(to) - x(from))}" height="${bottom - top + 22}"/>`,
+        `<rect class="partition" x="${x(from)}" y="${top - 22}" width="${roundToTenth(x(to) - x(from))}" height="${bottom - top + 22}"/>`,
         ...(widthOf(value) < x(to) - x(from) ? [text(x(from) + 3, top - 8, value, 'small')] : []),
       ]),
     ),
     ...lanes.flatMap((name, index) => [
       text(4, lane(name) + 4, name, 'label'),
       ...intervalsOf(frames, until, ({ nodes }) => laneLabel(nodes[index] as NodeView)).map(({ from, to, value, frame }) =>
-        bar(frame.nodes[index] as NodeView, value, x(from), x(to), lane(name)),
+        roleBarSvg(frame.nodes[index] as NodeView, value, x(from), x(to), lane(name)),
       ),
     ]),
     ...clashes.map(({ from, to, key, holders }) =>
       group(`${holders.join(' and ')}: ${key}`, [
-        `<rect class="overlap" x="${x(from)}" y="${bottom + 2}" width="${round(Math.max(2, x(to) - x(from)))}" height="6"/>`,
+        `<rect class="overlap" x="${x(from)}" y="${bottom + 2}" width="${roundToTenth(Math.max(2, x(to) - x(from)))}" height="6"/>`,
       ]),
     ),
     // Label only the first clash, because several labels would overlap.
@@ -170,10 +170,10 @@ function roleOf({ role, frozen, deposed }: NodeView): string {
   return frozen ? 'frozen' : deposed ? 'deposed: cannot commit' : role;
 }
 
-function bar(node: NodeView, role: string, from: number, to: number, y: number): string {
+function roleBarSvg(node: NodeView, role: string, from: number, to: number, y: number): string {
   const height = isCurrentLeader(node) ? 16 : 8;
   return group(`${node.name}: ${role}`, [
-    `<rect class="${roleClass(node)}" x="${from}" y="${y - height / 2}" width="${round(to - from)}" height="${height}"/>`,
+    `<rect class="${roleClass(node)}" x="${from}" y="${y - height / 2}" width="${roundToTenth(to - from)}" height="${height}"/>`,
     ...(to - from > widthOf(role) ? [text(from + 3, y + (isCurrentLeader(node) ? 20 : 17), role, 'small')] : []),
   ]);
 }

@@ -12,7 +12,7 @@ export interface RequestSlot {
 export type FaultScript = (nodes: readonly NodeName[], all: readonly NodeName[]) => readonly (Fault | RequestSlot)[];
 
 /** Splits the network, sends requests to both sides, then heals it. */
-export function split({ inTheMiddle = false, startsOnLarger = false, restarts = false } = {}): FaultScript {
+export function splitAndHealScript({ inTheMiddle = false, startsOnLarger = false, restarts = false } = {}): FaultScript {
   return (nodes, all) => {
     const smaller = nodes.slice(0, Math.max(1, Math.floor((nodes.length - (inTheMiddle ? 0 : 1)) / 2)));
     const larger = all.slice(smaller.length);

@@ -57,7 +57,7 @@ function setWorkload(guarantee: string, things: readonly string[], text: (thing:
   };
 }
 
-const numbered = (thing: string): readonly string[] => Array.from({ length: 6 }, (_, index) => `${thing} ${index + 1}`);
+const numberedItems = (thing: string): readonly string[] => Array.from({ length: 6 }, (_, index) => `${thing} ${index + 1}`);
 
 function counterWorkload(guarantee: string, key: string, text: (who: string) => string): Workload {
   return {
@@ -88,7 +88,7 @@ function roleWorkload(guarantee: string, verb: Verb, first: string, wanted: stri
 }
 
 /** A value that is written first on one side of a partition, then read on the other. */
-const reading: Workload = {
+const readAfterWriteWorkload: Workload = {
   guarantee: 'Every read returns the last confirmed write.',
   check: checkReads,
   ask(before) {
@@ -99,7 +99,7 @@ const reading: Workload = {
 };
 
 /** Keyed by the ids in `design/decide/kinds`. `payments` and `reading` exist only to demonstrate mistakes. */
-export const kinds: Readonly<Record<string, Workload>> = {
+export const workloadsByKind: Readonly<Record<string, Workload>> = {
   inventory: exclusiveWorkload('Nothing is sold twice.', ['buys the last', 'bought the last'], 'hat', 'socks'),
   money: exclusiveWorkload('No money is spent twice.', ['spends', 'spent'], 'the first €50', 'the last €50'),
   ids: exclusiveWorkload('No name is given away twice.', ['registers as', 'registered as'], 'sunshine', 'moonlight'),
@@ -148,8 +148,8 @@ export const kinds: Readonly<Record<string, Workload>> = {
   place: exclusiveWorkload('No room is overfilled.', ['takes the last place in', 'took the last place in'], 'room 4', 'room 5'),
   concurrency: exclusiveWorkload('No slot is given out twice.', ['takes the last', 'took the last'], 'import slot', 'export slot'),
   'best-effort-lock': roleWorkload('One node at a time builds each report.', ['locks', 'held the lock on'], 'report 4', 'report 5'),
-  revocation: setWorkload('No revocation is lost.', numbered('token'), (token, who) => `${who} revokes ${token}`),
-  files: setWorkload('No upload is lost.', numbered('photo'), (photo, who) => `${who} uploads ${photo}`),
+  revocation: setWorkload('No revocation is lost.', numberedItems('token'), (token, who) => `${who} revokes ${token}`),
+  files: setWorkload('No upload is lost.', numberedItems('photo'), (photo, who) => `${who} uploads ${photo}`),
   measurements: counterWorkload('Every reading is counted.', 'readings', () => 'the sensor sends a reading'),
   leaderboard: counterWorkload('Every point is counted.', 'points', () => 'Ann scores a point'),
   payments: {
@@ -157,7 +157,7 @@ export const kinds: Readonly<Record<string, Workload>> = {
     check: checkPaidOnce,
     ask: () => ({ do: 'add', key: 'payments', value: '', text: 'Ann pays for her order' }),
   },
-  reading,
+  reading: readAfterWriteWorkload,
 };
 
 const simulatorOnlyTitles: Readonly<Record<string, string>> = { payments: 'Payments', reading: 'A read after a change' };

@@ -5,8 +5,8 @@ import { kinds as decisionKinds } from '../decide/kinds/index';
 import type { Kind } from '../decide/option';
 import { options as designOptions } from '../decide/options/index';
 import { type Plan, run } from './engine';
-import { clockDrift, type FaultScript, lostAnswer, oneWayCut, slowLeader, split, wrongClock } from './fault-scripts';
-import { kinds } from './kinds';
+import { clockDrift, type FaultScript, lostAnswer, oneWayCut, slowLeader, splitAndHealScript, wrongClock } from './fault-scripts';
+import { workloadsByKind } from './kinds';
 import type { Options, Protocol } from './protocol';
 import { database } from './protocols/database';
 import { deltaCrdt } from './protocols/delta-crdt';
@@ -14,7 +14,7 @@ import { election } from './protocols/election';
 import { horde } from './protocols/horde';
 import { lease } from './protocols/lease';
 import { mnesia } from './protocols/mnesia';
-import { names } from './protocols/names';
+import { nameRegistryProtocol } from './protocols/names';
 import { raft } from './protocols/raft';
 import { register } from './protocols/register';
 import { ring } from './protocols/ring';
@@ -47,7 +47,7 @@ export function defineModel<Message, Disk>(
 ): SimulationModel {
   return {
     nodes: 5,
-    story: split(),
+    story: splitAndHealScript(),
     eachSide: false,
     ...words,
     database: protocol.database ?? false,
@@ -103,11 +103,11 @@ const optionModels: readonly (readonly [OptionId, SimulationModel])[] = [
     about: 'Each side has an owner among the nodes that it sees. Afterwards, one of the two stops.',
     ...processModelSettings,
   }),
-  modelForOption('global', names, {
+  modelForOption('global', nameRegistryProtocol, {
     about: `${restartDescription} Afterwards, :global kills one of the two, with its state.`,
     ...processModelSettings,
   }),
-  modelForOption('syn', names, {
+  modelForOption('syn', nameRegistryProtocol, {
     options: { keeps: 'newest' },
     about: `${restartDescription} Afterwards, :syn kills the older one, with its state, unless your conflict handler chooses.`,
     ...processModelSettings,
@@ -119,7 +119,7 @@ const optionModels: readonly (readonly [OptionId, SimulationModel])[] = [
   modelForOption('mnesia', mnesia, {
     options: { majority: 'true' },
     about: 'The side with most of the nodes goes on. The others keep their old tables until they are restarted.',
-    story: split({ restarts: true }),
+    story: splitAndHealScript({ restarts: true }),
   }),
 ];
 
@@ -134,7 +134,8 @@ function modelForOption<Message, Disk>(
 ): readonly [OptionId, SimulationModel] {
   const considered = Object.entries(decisionKinds as Readonly<Record<string, Kind>>)
     .filter(
-      ([id, { fits }]) => fits[option] && kinds[id] && id !== without && (asks === undefined || asks.includes(kinds[id].ask(0, 'n1').do)),
+      ([id, { fits }]) =>
+        fits[option] && workloadsByKind[id] && id !== without && (asks === undefined || asks.includes(workloadsByKind[id].ask(0, 'n1').do)),
     )
     .sort(([, a], [, b]) => (b.fits[option]?.[0] ?? 0) - (a.fits[option]?.[0] ?? 0));
   // Put the generic kind `state` last: any specific use case is a better demonstration.
@@ -160,7 +161,7 @@ const mistakeModels: Readonly<Record<string, SimulationModel>> = {
     about: 'The network splits in the middle: both sides have div(n, 2) nodes, and both have a leader.',
     kinds: ['inventory'],
     nodes: 4,
-    story: split({ inTheMiddle: true }),
+    story: splitAndHealScript({ inTheMiddle: true }),
     options: { quorum: 'half' },
   }),
   'even-split': defineModel(raft, {
@@ -168,7 +169,7 @@ const mistakeModels: Readonly<Record<string, SimulationModel>> = {
     about: 'The network splits in the middle: neither side has a majority, and nobody can change anything.',
     kinds: ['inventory'],
     nodes: 4,
-    story: split({ inTheMiddle: true }),
+    story: splitAndHealScript({ inTheMiddle: true }),
   }),
   'raft-local-reads': defineModel(raft, {
     title: 'Raft with local reads',
@@ -237,7 +238,7 @@ const mistakeModels: Readonly<Record<string, SimulationModel>> = {
     kinds: ['counter'],
     options: { keys: 'one' },
   }),
-  'global-default-resolver': defineModel(names, {
+  'global-default-resolver': defineModel(nameRegistryProtocol, {
     title: ':global with its default resolver',
     about: `${restartDescription} Afterwards, one of the two is killed without notice, and what it knew is gone.`,
     kinds: ['entity'],
@@ -252,7 +253,7 @@ const mistakeModels: Readonly<Record<string, SimulationModel>> = {
     title: 'UniformQuorumDistribution with members: :auto',
     about: 'The list of members shrinks with the network, so the smaller side has a quorum of its own.',
     kinds: ['entity'],
-    story: split({ startsOnLarger: true }),
+    story: splitAndHealScript({ startsOnLarger: true }),
     options: { distribution: 'quorum', members: 'auto' },
   }),
   'horde-conflict-swallowed': defineModel(horde, {

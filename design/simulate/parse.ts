@@ -38,9 +38,9 @@ export function readScenario(input: unknown): Scenario | undefined {
 
 function protocolShape(input: Fields): Shape {
   const protocol = lookUp(protocols, input.protocol);
-  const key = text;
+  const key = nonEmptyStringValidator;
   const all: Readonly<Record<string, Shape>> = {
-    write: { key, value: text },
+    write: { key, value: nonEmptyStringValidator },
     add: { key, by: integerBetween(-1e6, 1e6) },
     remove: { key },
     read: { key },
@@ -60,7 +60,7 @@ function protocolShape(input: Fields): Shape {
 
 function modelShape(input: Fields): Shape {
   const way = lookUp(simulationModels, input.way);
-  const anyText = check('a string', (value) => typeof value === 'string');
+  const anyText = predicateValidator('a string', (value) => typeof value === 'string');
   const request = { key: anyText, value: anyText, text: anyText };
   return {
     way: oneOf(Object.keys(simulationModels)),
@@ -75,15 +75,15 @@ function commonShape(input: Fields, machines: readonly string[], requests: Reado
   const valid = (value: unknown, high: number): number => (integerBetween(1, high)(value, '').length === 0 ? Number(value) : high);
   const node = oneOf([...nodeNames(valid(input.nodes, limits.simulatedNodes.most)), ...machines]);
   const link = chainValidators(
-    check('two different nodes, as [n1, n2]', (value) => Array.isArray(value) && value.length === 2 && value[0] !== value[1]),
+    predicateValidator('two different nodes, as [n1, n2]', (value) => Array.isArray(value) && value.length === 2 && value[0] !== value[1]),
     list(node),
   );
   const groups = chainValidators(
     list(list(node)),
-    check('each node in one group only', (value) => isUnique((value as readonly unknown[]).flat())),
+    predicateValidator('each node in one group only', (value) => isUnique((value as readonly unknown[]).flat())),
   );
   const actions: Readonly<Record<string, Shape>> = {
-    cut: { link, oneWay: optional(flag) },
+    cut: { link, oneWay: optional(booleanValidator) },
     split: { groups },
     heal: { link: optional(link) },
     crash: { node },
@@ -106,18 +106,21 @@ function commonShape(input: Fields, machines: readonly string[], requests: Reado
   const network = {
     latency: chainValidators(
       list(duration),
-      check('the shortest and the longest time, as [1, 10]', (value) => Array.isArray(value) && value.length === 2 && value[0] <= value[1]),
+      predicateValidator(
+        'the shortest and the longest time, as [1, 10]',
+        (value) => Array.isArray(value) && value.length === 2 && value[0] <= value[1],
+      ),
     ),
     loss: between(0, 1),
     duplicate: between(0, 1),
     tick: duration,
     reconnect: integerBetween(0, maxRunMs),
-    preventOverlapping: flag,
+    preventOverlapping: booleanValidator,
     timeout: duration,
   };
   return {
-    name: optional(text),
-    description: optional(text),
+    name: optional(nonEmptyStringValidator),
+    description: optional(nonEmptyStringValidator),
     seed: optional(integerBetween(0, largestSeed)),
     until: optional(duration),
     network: optional(record(Object.fromEntries(Object.entries(network).map(([name, validator]) => [name, optional(validator)])))),
@@ -125,22 +128,25 @@ function commonShape(input: Fields, machines: readonly string[], requests: Reado
   };
 }
 
-const text = check('a string that is not empty (put a number in quotes)', (value) => typeof value === 'string' && value !== '');
-const flag = check('true or false', (value) => typeof value === 'boolean');
+const nonEmptyStringValidator = predicateValidator(
+  'a string that is not empty (put a number in quotes)',
+  (value) => typeof value === 'string' && value !== '',
+);
+const booleanValidator = predicateValidator('true or false', (value) => typeof value === 'boolean');
 
 function integerBetween(low: number, high: number): Validator {
-  return check(
+  return predicateValidator(
     `a whole number from ${low} to ${high}`,
     (value) => Number.isInteger(value) && Number(value) >= low && Number(value) <= high,
   );
 }
 
 function between(low: number, high: number): Validator {
-  return check(`a number from ${low} to ${high}`, (value) => typeof value === 'number' && value >= low && value <= high);
+  return predicateValidator(`a number from ${low} to ${high}`, (value) => typeof value === 'number' && value >= low && value <= high);
 }
 
 function oneOf(choices: readonly string[]): Validator {
-  return check(`one of ${choices.join(', ')}`, (value) => choices.some((choice) => choice === value));
+  return predicateValidator(`one of ${choices.join(', ')}`, (value) => choices.some((choice) => choice === value));
 }
 
 function optional(validator: Validator): Validator {
@@ -177,7 +183,7 @@ function record(shape: Shape): Validator {
   };
 }
 
-function check(what: string, accepts: (value: unknown) => boolean): Validator {
+function predicateValidator(what: string, accepts: (value: unknown) => boolean): Validator {
   return (value, path) => (accepts(value) ? [] : expectedError(what, value, path));
 }
 

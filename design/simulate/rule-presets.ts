@@ -1,6 +1,6 @@
 /** Maps a rule id to the simulation model that demonstrates its bug. Only some rules have one. */
 
-export const presets: Readonly<Record<string, string>> = {
+export const modelIdByRule: Readonly<Record<string, string>> = {
   'clock-wall-conflict-winner': 'wall-clock-timestamps',
   'clock-wall-lease': 'lease-by-wall-clock',
   'crdt-one-way-neighbours': 'one-way-neighbours',
@@ -21,6 +21,6 @@ export const presets: Readonly<Record<string, string>> = {
 };
 
 /** The id of the scenario for a rule. */
-export function presetOf(rule: string): string | undefined {
-  return Object.hasOwn(presets, rule) ? presets[rule] : undefined;
+export function modelIdOfRule(rule: string): string | undefined {
+  return Object.hasOwn(modelIdByRule, rule) ? modelIdByRule[rule] : undefined;
 }

@@ -5,7 +5,7 @@ import { faultScripts } from './fault-scripts';
 import { fromFile } from './file/format';
 import { presetNamed } from './file/presets';
 import { fileKind, protocols } from './file/protocols';
-import { kinds } from './kinds';
+import { workloadsByKind } from './kinds';
 import { type SimulationModel, simulationModels } from './models';
 import { isRequest, type NodeName, nodeNames, type Request, type Scenario } from './types';
 
@@ -31,7 +31,7 @@ export function scenarioOfDecision(decision: Decision): Scenario | undefined {
 }
 
 /** Returns the scenario of the model with this id, using the kind that demonstrates it best. */
-export function scenarioNamed(id: string): Scenario | undefined {
+export function scenarioOfModel(id: string): Scenario | undefined {
   const kind = modelById(id)?.kinds[0];
   return kind === undefined ? undefined : buildScenario(id, kind);
 }
@@ -39,7 +39,7 @@ export function scenarioNamed(id: string): Scenario | undefined {
 /** Returns the scenario of the model with this id, or else of the preset. */
 export function scenarioOrPreset(id: string): Scenario | undefined {
   const preset = presetNamed(id);
-  return scenarioNamed(id) ?? (preset && fromFile(preset.scenario));
+  return scenarioOfModel(id) ?? (preset && fromFile(preset.scenario));
 }
 
 function modelById(id: string): SimulationModel | undefined {
@@ -72,7 +72,7 @@ export function nextRequest({ kind, steps }: Scenario, at: number, node: NodeNam
 }
 
 function requestAt(kind: string, at: number, node: NodeName, before: number): Request {
-  const ask = kinds[kind]?.ask(before, node);
+  const ask = workloadsByKind[kind]?.ask(before, node);
   if (ask === undefined) throw new Error(`There is no kind ${kind}.`);
   return { at, node, ...ask };
 }

@@ -1,6 +1,6 @@
 /** A run as text, for a terminal. */
 
-import { seconds } from '../../core/text/words';
+import { formatSeconds } from '../../core/text/words';
 import { faultScripts } from './fault-scripts';
 import { fileKind } from './file/protocols';
 import { kindTitle } from './kinds';
@@ -30,7 +30,9 @@ export function renderText(scenario: Scenario, trace: Trace, verdict: Verdict): 
     titleOf(scenario),
     descriptionOf(scenario),
     '',
-    ...trace.frames.flatMap(({ at, events }) => events.map((event, index) => `${(index === 0 ? seconds(at) : '').padStart(6)}  ${event}`)),
+    ...trace.frames.flatMap(({ at, events }) =>
+      events.map((event, index) => `${(index === 0 ? formatSeconds(at) : '').padStart(6)}  ${event}`),
+    ),
     '',
     headlineOf(verdict),
     verdict.text,

@@ -1,9 +1,9 @@
 /** Runs a scenario, and judges whether its guarantee held. */
 import { type Check, finalReplicas } from './checks';
 import { listOf } from './describe';
-import { checkKeys } from './file/check';
+import { checkScenarioFileRun } from './file/check';
 import { fileKind } from './file/protocols';
-import { kinds, type Workload } from './kinds';
+import { type Workload, workloadsByKind } from './kinds';
 import { describeCuts, frameAt } from './links';
 import { modelForScenario } from './scenario-for';
 import { endAfter, type Frame, type Scenario, type Trace } from './types';
@@ -27,8 +27,9 @@ export interface Verdict {
 }
 
 export function judge(scenario: Scenario, trace: Trace): Verdict {
-  const service = serviceDuringCut(trace);
-  const kind: Omit<Workload, 'ask'> = scenario.kind === fileKind ? keysKind(scenario) : (kinds[scenario.kind] as Workload);
+  const service = describeAvailabilityDuringCut(trace);
+  const kind: Omit<Workload, 'ask'> =
+    scenario.kind === fileKind ? scenarioFileWorkload(scenario) : (workloadsByKind[scenario.kind] as Workload);
   const { failure, facts } = kind.check(trace);
   const unsettled = whyUnsettled(trace.frames.at(-1) as Frame);
   // These models allow one holder on each side of a partition by design.
@@ -47,8 +48,8 @@ export function judge(scenario: Scenario, trace: Trace): Verdict {
   return failure === undefined ? verdict('kept', guarantee, facts) : verdict('broken', failure, facts);
 }
 
-function keysKind(scenario: Scenario): Omit<Workload, 'ask'> {
-  const check: Check = (trace) => checkKeys(scenario, trace);
+function scenarioFileWorkload(scenario: Scenario): Omit<Workload, 'ask'> {
+  const check: Check = (trace) => checkScenarioFileRun(scenario, trace);
   return { guarantee: 'No confirmed write is lost, no read is stale, and no two nodes lead at once.', check };
 }
 
@@ -59,7 +60,7 @@ function whyUnsettled(last: Frame): string | undefined {
   return frozen && `${frozen.name} is still frozen at the end.`;
 }
 
-function serviceDuringCut({ frames, operations }: Trace): string {
+function describeAvailabilityDuringCut({ frames, operations }: Trace): string {
   const during = operations.filter(({ request }) => frameAt(frames, request.at).cut.length > 0);
   const served = new Set(during.filter(({ outcome }) => outcome !== 'failed').map(({ request }) => request.node));
   const failed = new Set(during.filter(({ outcome }) => outcome === 'failed').map(({ request }) => request.node));

@@ -36,7 +36,7 @@ const controlCodePattern =
 const timestamp = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.,]{0,10}(?:Z|[+-]\d\d:?\d\d)?`;
 
 /** Patterns for log collector prefixes. Each captures at most the source. They can nest, as in `kubectl logs --prefix --timestamps`. */
-const prefixes: readonly string[] = [
+const collectorPrefixPatterns: readonly string[] = [
   // A quotation in Markdown
   '>',
   // Fly, Heroku
@@ -55,7 +55,7 @@ const prefixes: readonly string[] = [
   String.raw`\{"log":"`,
 ];
 
-const prefix = new RegExp(`(?:${prefixes.join('|')})[ \\t]{0,255}`, 'y');
+const anyCollectorPrefix = new RegExp(`(?:${collectorPrefixPatterns.join('|')})[ \\t]{0,255}`, 'y');
 const dockerSuffix = '","stream":"std';
 
 export function cleanLine(line: string): CleanLine {
@@ -66,11 +66,11 @@ export function cleanLine(line: string): CleanLine {
   let source: string | undefined;
   let start = 0;
   for (let depth = 0; depth < 4; depth++) {
-    prefix.lastIndex = start;
-    const match = prefix.exec(text);
+    anyCollectorPrefix.lastIndex = start;
+    const match = anyCollectorPrefix.exec(text);
     if (!match) break;
     source ??= match.find((group, index) => index > 0 && group !== undefined);
-    start = prefix.lastIndex;
+    start = anyCollectorPrefix.lastIndex;
   }
   return { text: text.slice(start), source };
 }

@@ -3,7 +3,7 @@ import type { Log, LogLine, LogMatch } from './log-line';
 import { hostOf, isShell, nonDistributedName } from './node-names';
 
 /** The name of the node on which something was typed or logged: a prompt, Logger metadata, or the value of `node()`. */
-const ownName: LogLine = {
+const ownNodeNameLine: LogLine = {
   forms: ['iex(<self>)', 'node=<self>', 'node": <self>', 'RELEASE_NODE=<self>', 'node() <node>', 'Node.self() <node>', 'Mnesia(<self>)'],
 };
 
@@ -11,13 +11,13 @@ export const connectedLine: LogLine = { forms: ['[libcluster:<word>] connected t
 
 export const disconnectedLine: LogLine = { forms: ['[libcluster:<word>] disconnected from <peer>'] };
 
-export const nodeDown: LogLine = { forms: ['nodedown', 'Node down', 'node down', 'noconnection'] };
+export const nodeDownMessageLine: LogLine = { forms: ['nodedown', 'Node down', 'node down', 'noconnection'] };
 
 export const sigtermLine: LogLine = { forms: ['SIGTERM received'] };
 
-export const gossip: LogLine = { forms: ['Strategy.Gossip', '[libcluster:gossip'] };
+export const gossipStrategyLine: LogLine = { forms: ['Strategy.Gossip', '[libcluster:gossip'] };
 
-export const heardGossip: LogLine = { forms: ['received heartbeat from <peer>'] };
+export const gossipHeartbeatLine: LogLine = { forms: ['received heartbeat from <peer>'] };
 
 /** The command that opens a remote shell or makes a remote call. */
 export const shellCommand: LogLine = {
@@ -38,9 +38,9 @@ export const epmdNames: LogLine = {
 /** Matches a cookie that starts with a sign. Only the sign is captured, never the cookie. */
 export const cookieWithSign: LogLine = { forms: ['RELEASE_COOKIE=<sign>', 'setcookie <sign>', '--cookie <sign>'] };
 
-export const setCookie: LogLine = { forms: ['Node.set_cookie', 'erlang:set_cookie', 'erlang.set_cookie'] };
+export const setCookieCallLine: LogLine = { forms: ['Node.set_cookie', 'erlang:set_cookie', 'erlang.set_cookie'] };
 
-export const allowList: LogLine = { forms: ['net_kernel.allow', 'net_kernel:allow'] };
+export const allowNodesCallLine: LogLine = { forms: ['net_kernel.allow', 'net_kernel:allow'] };
 
 export const otpVersion: LogLine = { forms: ['Erlang/OTP <number> ['] };
 
@@ -98,14 +98,14 @@ export const shellFailedForms: readonly string[] = [
 
 export const shellFailure: LogLine = { forms: shellFailedForms };
 
-export const nameKind: LogLine = { forms: ['longnames', 'shortnames'] };
+export const longOrShortNamesLine: LogLine = { forms: ['longnames', 'shortnames'] };
 
 /** Stack frames and commands which show that the VM has not started the application. */
 export const releaseTask: LogLine = {
   forms: ['Ecto.Migrator.', 'Ecto.Migration.Runner.', 'bin/<word> eval', '.Release.', '--no-start'],
 };
 
-export const childStart: LogLine = { forms: ['failed to start child', 'failed_to_start_child'] };
+export const childStartFailureLine: LogLine = { forms: ['failed to start child', 'failed_to_start_child'] };
 
 /** Signs that an error and its caller were on different nodes. */
 export const remoteCaller: LogLine = {
@@ -121,7 +121,7 @@ export const remoteCaller: LogLine = {
 };
 
 /** Frames of libraries whose tables exist only while their supervisor runs. */
-export const tableOfLibrary: LogLine = {
+export const libraryTableFrameLine: LogLine = {
   forms: [
     'Phoenix.Tracker.',
     'Phoenix.PubSub.',
@@ -140,11 +140,11 @@ export const databaseDown: LogLine = {
 };
 
 /** Matches the detail of a PostgreSQL deadlock on a row or an advisory lock. */
-export const rowWait: LogLine = { forms: ['transaction', 'tuple', 'advisory lock'].map((on) => `waits for <word> on ${on}`) };
-export const tableWait: LogLine = { forms: ['relation', 'virtual transaction'].map((on) => `waits for <word> on ${on}`) };
+export const rowLockWaitLine: LogLine = { forms: ['transaction', 'tuple', 'advisory lock'].map((on) => `waits for <word> on ${on}`) };
+export const tableLockWaitLine: LogLine = { forms: ['relation', 'virtual transaction'].map((on) => `waits for <word> on ${on}`) };
 
 /** Functions that raise `system_limit` for a value that is too large. */
-export const largeValue: LogLine = {
+export const oversizedValueFrameLine: LogLine = {
   forms: ['binary_to_atom', 'list_to_atom', 'String.to_atom', 'binary_to_integer', ':erlang.bsl', ':erlang.*'],
 };
 
@@ -153,31 +153,31 @@ export const crashReport: LogLine = { forms: ['terminating **', 'CRASH REPORT'],
 export const contextLines: readonly LogLine[] = [
   crashReport,
   shellFailure,
-  nameKind,
+  longOrShortNamesLine,
   releaseTask,
-  childStart,
+  childStartFailureLine,
   remoteCaller,
-  tableOfLibrary,
+  libraryTableFrameLine,
   databaseDown,
-  rowWait,
-  tableWait,
-  largeValue,
+  rowLockWaitLine,
+  tableLockWaitLine,
+  oversizedValueFrameLine,
   httpsListener,
   tlsAlert,
-  ownName,
+  ownNodeNameLine,
   connectedLine,
   disconnectedLine,
-  nodeDown,
+  nodeDownMessageLine,
   sigtermLine,
   otpVersion,
-  gossip,
-  heardGossip,
+  gossipStrategyLine,
+  gossipHeartbeatLine,
   shellCommand,
   clusterIp,
   epmdNames,
   cookieWithSign,
-  setCookie,
-  allowList,
+  setCookieCallLine,
+  allowNodesCallLine,
   rejectedName,
   evaluatedFunction,
   nxdomain,
@@ -196,7 +196,7 @@ export interface NamedNode {
 }
 
 const namesIn = (log: Log): readonly NamedNode[] =>
-  log.all(ownName).map((seen) => ({ name: seen.values.self ?? seen.values.node ?? '', seen }));
+  log.all(ownNodeNameLine).map((seen) => ({ name: seen.values.self ?? seen.values.node ?? '', seen }));
 
 /** Returns the names that the logging nodes report for themselves, excluding remote shells and unnamed nodes. */
 export const ownNames = (log: Log): readonly NamedNode[] =>

@@ -82,7 +82,7 @@ export interface Suspicion {
   readonly placeholders?: Placeholders;
 }
 
-const suspect =
+const suspicionFactory =
   (likelihood: Likelihood) =>
   (cause: string, ...support: readonly (LogMatch | undefined)[]): Suspicion => ({
     cause,
@@ -90,9 +90,9 @@ const suspect =
     with: support.filter((sighting) => sighting !== undefined),
   });
 
-export const certain = suspect('certain');
-export const likely = suspect('likely');
-export const possible = suspect('possible');
+export const certain = suspicionFactory('certain');
+export const likely = suspicionFactory('likely');
+export const possible = suspicionFactory('possible');
 
 export const withDistinguishingValue = (detail: string | undefined, suspicion: Suspicion): Suspicion => ({ ...suspicion, detail });
 

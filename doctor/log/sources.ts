@@ -3,14 +3,14 @@ import { peerOf } from './context';
 import type { Log } from './log-line';
 import { hostOf, isShell } from './node-names';
 
-interface Names {
+interface NodeNamesInSource {
   readonly own: ReadonlySet<string>;
   readonly peers: ReadonlySet<string>;
 }
 
-const cache = new WeakMap<Log['bySource'], ReadonlyMap<string, Names>>();
+const cache = new WeakMap<Log['bySource'], ReadonlyMap<string, NodeNamesInSource>>();
 
-function namesBySource({ bySource }: Log): ReadonlyMap<string, Names> {
+function namesBySource({ bySource }: Log): ReadonlyMap<string, NodeNamesInSource> {
   const nodes = (names: readonly (string | undefined)[]) =>
     new Set(names.flatMap((name) => (name && hostOf(name) && !isShell(name) ? name : [])));
   const names =

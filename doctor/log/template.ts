@@ -34,37 +34,37 @@ type Hole = (isLast: boolean) => string;
 
 /** Matches an unquoted node name, allowing a line break before or right after the `@`. */
 const bareNode: Hole = (isLast) => `[\\w-]{1,255}(?:\\n[\\w-]{0,255})?@\\n?${unquotedRun(String.raw`\w.:%-`, isLast)}`;
-const name: Hole = (isLast) =>
+const nameHole: Hole = (isLast) =>
   `${quotedTextPattern}|:?\\n?(?:${allowingLineBreaks('nonode@nohost')}|${bareNode(isLast)}|${unquotedRun(String.raw`\w.@:%/-`, isLast)})`;
-const word: Hole = (isLast) => `${quotedTextPattern}|:?${unquotedRun(String.raw`\w.-`, isLast)}`;
-const number: Hole = (isLast) => unquotedRun(String.raw`\d`, isLast);
+const wordHole: Hole = (isLast) => `${quotedTextPattern}|:?${unquotedRun(String.raw`\w.-`, isLast)}`;
+const numberHole: Hole = (isLast) => unquotedRun(String.raw`\d`, isLast);
 
 const holes: Readonly<Record<string, Hole>> = {
-  peer: name,
-  self: name,
+  peer: nameHole,
+  self: nameHole,
   /** A name that may be invalid. */
-  name: (isLast) => `'[^']{0,255}'|${name(isLast)}`,
-  host: name,
-  service: name,
-  account: word,
+  name: (isLast) => `'[^']{0,255}'|${nameHole(isLast)}`,
+  host: nameHole,
+  service: nameHole,
+  account: wordHole,
   /** Only a node name written as an Elixir atom. Use it for wordings that other programs log too. */
   node: (isLast) => `:\\n?(?: ?${quotedNode}|${allowingLineBreaks('nonode@nohost')}|${bareNode(isLast)})`,
   /** A node name in Elixir or Erlang notation. */
   erlang: (isLast) => `:?\\n?(?:${quotedNode}|${bareNode(isLast)})`,
-  word,
-  reason: word,
+  word: wordHole,
+  reason: wordHole,
   /** An atom but never a string, which could be a secret token. */
   module: (isLast) => `(?::\\n?"|')[^"' ]{0,255}["']|:?${unquotedRun(String.raw`\w.`, isLast)}`,
   /** Only an Elixir alias or atom. Use it for wordings that other programs log too. */
   alias: () => String.raw`[A-Z:][\w.]{0,255}`,
-  resource: word,
-  namespace: word,
-  number,
-  port: number,
+  resource: wordHole,
+  namespace: wordHole,
+  number: numberHole,
+  port: numberHole,
   sign: () => `["']?[-+]`,
   /** A pid or reference of another node: on its own node, the first number is 0. */
   remote: () => String.raw`(?:#[\nA-Za-z]{3,12})?<\n?[1-9][\n\d.]{4,60}>`,
-  amount: number,
+  amount: numberHole,
   version: () => String.raw`\d[\n\w.+-]{2,60}`,
 };
 

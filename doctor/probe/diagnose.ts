@@ -19,7 +19,7 @@ import { reachabilityClues } from './reach';
 import type { Report } from './report';
 import { settingClues } from './settings';
 import { stallClues } from './stalls';
-import { openQuestions, viewsOf } from './views';
+import { nodeConnectionsOf, openQuestions } from './views';
 
 export interface ProbeDiagnosis {
   readonly suspects: readonly Suspect[];
@@ -54,7 +54,7 @@ export function diagnoseReports(reports: readonly Report[], formation?: Formatio
     // A negative order ranks these before equally likely causes from logs, because the probe shows the current state.
     suspects: groups.map(([id, all], index) => suspectOf(id, leastConnectedFirst(all, cluster), index - groups.length)),
     unknown: openQuestions(cluster, formation).map(mask),
-    nodes: viewsOf(cluster),
+    nodes: nodeConnectionsOf(cluster),
     cluster,
     present: {
       names: cluster.names,

@@ -4,7 +4,7 @@ import { certain, groupBy, likely, namesOf, type ProbeClue } from './clue';
 import { areLinked, type Cluster, type Member, pairsOf, reaches } from './cluster';
 
 /** Detects a node without epmd whose fixed dial port differs from the port that the peer listens on. */
-export function wrongPort({ node, epmd }: Member, peer: Member): readonly ProbeClue[] {
+export function portMismatchClues({ node, epmd }: Member, peer: Member): readonly ProbeClue[] {
   const [dialled, listening] = [epmd?.dials, peer.epmd?.listens ?? peer.epmd?.dials];
   if (dialled === undefined || listening === undefined || dialled === listening) return [];
   const text = `${node} runs without epmd and dials port ${dialled}, but ${peer.node} listens on port ${listening}.`;

@@ -4,7 +4,7 @@ import { wrongCookie } from '../log/known/handshake';
 import type { Log } from '../log/log-line';
 import type { Suspect } from '../log/suspects';
 import { areLinked, type Cluster, dialResultOf, pairsOf, reaches } from './cluster';
-import { absentFrom } from './views';
+import { expectedButAbsentNodes } from './views';
 import { causesInEpmd, runsWithoutEpmd } from './without-epmd';
 
 /** Causes that the probe itself would report for any node that responded. */
@@ -61,7 +61,7 @@ export function demoteUnloggedCookieMismatch(probed: readonly Suspect[], log: Lo
 /** Removes the causes that the probe disproves. A cause that the probe could not fully check may be demoted to `possible` instead. */
 export function withoutDisproved(suspects: readonly Suspect[], probed: readonly Suspect[], cluster: Cluster): readonly Suspect[] {
   const { names, members, member } = cluster;
-  const hasAll = members.length > 1 && members.length === names.length && absentFrom(cluster).length === 0;
+  const hasAll = members.length > 1 && members.length === names.length && expectedButAbsentNodes(cluster).length === 0;
   const isMeshed = hasAll && pairsOf(names).every(([a, b]) => areLinked(cluster, a, b));
   return suspects.flatMap((suspect) => {
     const { id, likelihood, evidence, placeholders } = suspect;

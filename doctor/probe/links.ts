@@ -2,7 +2,7 @@
 import { nonDistributedName } from '../log/node-names';
 import { certain, groupBy, likely, listOf, namesOf, type ProbeClue } from './clue';
 import { areLinked, type Cluster, linkCountOf, type Member, pairsOf, raNodesOf, sidesOf } from './cluster';
-import { whyAbsent, whyAlone, whyMisnamed, whyNotConnected, whyUnlinked } from './reasons';
+import { whyAbsent, whyAlone, whyMisnamed, whyNotConnected, whyNotConnectedToUnprobed } from './reasons';
 
 export function linkClues(cluster: Cluster): readonly ProbeClue[] {
   const signs = [
@@ -89,8 +89,8 @@ function partitionClues(cluster: Cluster): readonly ProbeClue[] {
       signs.push(
         ...(linkCountOf(cluster, first) < linkCountOf(cluster, second) ? whyNotConnected(b, a, cluster) : whyNotConnected(a, b, cluster)),
       );
-    else if (a) signs.push(...whyUnlinked(a, second, cluster));
-    else if (b) signs.push(...whyUnlinked(b, first, cluster));
+    else if (a) signs.push(...whyNotConnectedToUnprobed(a, second, cluster));
+    else if (b) signs.push(...whyNotConnectedToUnprobed(b, first, cluster));
   }
   return signs;
 }

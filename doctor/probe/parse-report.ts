@@ -17,11 +17,11 @@ import type {
 type Fields = Readonly<Record<string, unknown>>;
 
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value);
-const fields = (value: unknown): Fields => (isFields(value) ? value : {});
-const list = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-const number = (value: unknown): number | undefined => (typeof value === 'number' && Number.isFinite(value) ? value : undefined);
-const text = (value: unknown): string | undefined => (typeof value === 'string' ? decode(value) : undefined);
-const texts = (value: unknown): readonly string[] => [...new Set(list(value).flatMap((item) => text(item) ?? []))].sort();
+const asFields = (value: unknown): Fields => (isFields(value) ? value : {});
+const asArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const asNumber = (value: unknown): number | undefined => (typeof value === 'number' && Number.isFinite(value) ? value : undefined);
+const asText = (value: unknown): string | undefined => (typeof value === 'string' ? decode(value) : undefined);
+const asSortedTexts = (value: unknown): readonly string[] => [...new Set(asArray(value).flatMap((item) => asText(item) ?? []))].sort();
 
 /** Decodes percent-encoded text. Replaces control and format characters, because the result is printed to a terminal. */
 function decode(encoded: string): string {
@@ -36,7 +36,7 @@ function decode(encoded: string): string {
 
 function mapOf<Value>(value: unknown, read: (item: unknown) => Value | undefined): ReadonlyMap<string, Value> {
   const map = new Map<string, Value>();
-  for (const [key, item] of Object.entries(fields(value))) {
+  for (const [key, item] of Object.entries(asFields(value))) {
     const known = read(item);
     if (known !== undefined) map.set(decode(key), known);
   }
@@ -47,18 +47,18 @@ function mapOf<Value>(value: unknown, read: (item: unknown) => Value | undefined
 export function parseReport(records: readonly unknown[]): Report | undefined {
   const byNode = new Map<string, Map<string, Fields>>();
   let node: string | undefined;
-  for (const record of records.map(fields)) {
-    const [name, part] = [text(record.node), text(record.part)];
+  for (const record of records.map(asFields)) {
+    const [name, part] = [asText(record.node), asText(record.part)];
     if (name === undefined || part === undefined) return undefined;
     byNode.set(name, (byNode.get(name) ?? new Map()).set(part, record));
     if (part === 'probe') node = name;
   }
   const own = node === undefined ? undefined : byNode.get(node);
-  const header = fields(own?.get('probe')?.value);
-  const [time, timeout] = [number(header.time), number(header.timeout)];
+  const header = asFields(own?.get('probe')?.value);
+  const [time, timeout] = [asNumber(header.time), asNumber(header.timeout)];
   if (node === undefined || time === undefined || timeout === undefined) return undefined;
   const answers = [...byNode].map(([name, parts]) => parseAnswer(name, parts));
-  return { node, time, timeout, otherCookieFor: texts(own?.get('other_cookie_for')?.value), answers };
+  return { node, time, timeout, otherCookieFor: asSortedTexts(own?.get('other_cookie_for')?.value), answers };
 }
 
 function parseAnswer(node: string, parts: ReadonlyMap<string, Fields>): NodeResponse {
@@ -73,65 +73,68 @@ function parseAnswer(node: string, parts: ReadonlyMap<string, Fields>): NodeResp
     node,
     unread: [...parts].flatMap(([name, { error }]) => (error === undefined ? [] : [{ part: name, timedOut: error === 'timeout' }])),
     isAtProcessLimit: [...parts.values()].some(({ error }) => error === 'no_process'),
-    ...part('distribution', (value) => parseDistribution(fields(value))),
-    ...part('epmd', (value) => parseEpmd(fields(value))),
-    ...part('settings', (value) => mapOf(value, text)),
-    ...part('limits', (value) => mapOf(value, number)),
-    ...part('load', (value) => list(value).map(fields).map(parseLoad)),
-    ...part('processes', (value) => list(value).map((sample) => list(sample).map(fields).flatMap(parseProcess))),
-    ...part('applications', (value) => mapOf(value, text)),
-    ...part('clock', (value) => ({ os: parseSample(fields(value).os), erlang: parseSample(fields(value).erlang) })),
-    ...part('global', (value) => ({ count: number(fields(value).count) ?? 0, names: list(fields(value).names).flatMap(parseGlobalName) })),
-    ...part('mnesia', (value) => parseMnesia(fields(value))),
-    ...part('ra', (value) => list(value).map(fields).map(parseRaServer)),
-    ...part('reach', (value) => list(value).map(fields).flatMap(parseReach)),
+    ...part('distribution', (value) => parseDistribution(asFields(value))),
+    ...part('epmd', (value) => parseEpmd(asFields(value))),
+    ...part('settings', (value) => mapOf(value, asText)),
+    ...part('limits', (value) => mapOf(value, asNumber)),
+    ...part('load', (value) => asArray(value).map(asFields).map(parseLoad)),
+    ...part('processes', (value) => asArray(value).map((sample) => asArray(sample).map(asFields).flatMap(parseProcess))),
+    ...part('applications', (value) => mapOf(value, asText)),
+    ...part('clock', (value) => ({ os: parseSample(asFields(value).os), erlang: parseSample(asFields(value).erlang) })),
+    ...part('global', (value) => ({
+      count: asNumber(asFields(value).count) ?? 0,
+      names: asArray(asFields(value).names).flatMap(parseGlobalName),
+    })),
+    ...part('mnesia', (value) => parseMnesia(asFields(value))),
+    ...part('ra', (value) => asArray(value).map(asFields).map(parseRaServer)),
+    ...part('reach', (value) => asArray(value).map(asFields).flatMap(parseReach)),
     ...part('discovery', (value) => ({
-      complete: fields(value).complete === true,
-      topologies: list(fields(value).topologies).map(fields).map(parseTopology),
+      complete: asFields(value).complete === true,
+      topologies: asArray(asFields(value).topologies).map(asFields).map(parseTopology),
     })),
   };
 }
 
 function parseDistribution(value: Fields): Distribution {
   return {
-    visible: texts(value.visible),
-    hidden: texts(value.hidden),
+    visible: asSortedTexts(value.visible),
+    hidden: asSortedTexts(value.hidden),
     isHidden: value.is_hidden === true,
     isShell: value.is_shell === true,
     longNames: typeof value.long_names === 'boolean' ? value.long_names : undefined,
-    protocol: text(value.protocol) ?? 'inet_tcp',
-    listensOn: text(value.interface),
-    allowed: texts(value.allowed),
+    protocol: asText(value.protocol) ?? 'inet_tcp',
+    listensOn: asText(value.interface),
+    allowed: asSortedTexts(value.allowed),
     // While the tick time is being changed, the value is `{:ongoing_change_to, seconds}`.
-    tickTime: number(value.tick_time) ?? number(list(value.tick_time)[1]),
+    tickTime: asNumber(value.tick_time) ?? asNumber(asArray(value.tick_time)[1]),
     preventsOverlap: value.prevent_overlap === true,
     connectsAll: value.connect_all !== false && value.global_groups !== true,
-    autoConnect: text(value.auto_connect),
-    otp: text(value.otp),
-    release: text(value.release),
-    creation: number(value.creation),
-    uptime: number(value.uptime) ?? 0,
+    autoConnect: asText(value.auto_connect),
+    otp: asText(value.otp),
+    release: asText(value.release),
+    creation: asNumber(value.creation),
+    uptime: asNumber(value.uptime) ?? 0,
   };
 }
 
 function parseEpmd(value: Fields): Epmd {
-  const names = isFields(value.names) ? mapOf(value.names, number) : undefined;
+  const names = isFields(value.names) ? mapOf(value.names, asNumber) : undefined;
   return {
     isUsed: value.used === true,
-    port: text(value.port) ?? '4369',
+    port: asText(value.port) ?? '4369',
     names,
-    listens: number(value.listens),
-    dials: number(value.dials),
+    listens: asNumber(value.listens),
+    dials: asNumber(value.dials),
   };
 }
 
 function parseLoad(value: Fields): Load {
-  const lock = list(list(value.lock)[0]);
-  const [holder, id] = [text(lock[0]), number(lock[1])];
+  const lock = asArray(asArray(value.lock)[0]);
+  const [holder, id] = [asText(lock[0]), asNumber(lock[1])];
   return {
-    runQueue: number(value.run_queue) ?? 0,
-    schedulers: number(value.schedulers) || 1,
-    unsent: mapOf(value.unsent, (link) => ({ bytes: number(fields(link).bytes) ?? 0, sent: number(fields(link).sent) ?? 0 })),
+    runQueue: asNumber(value.run_queue) ?? 0,
+    schedulers: asNumber(value.schedulers) || 1,
+    unsent: mapOf(value.unsent, (link) => ({ bytes: asNumber(asFields(link).bytes) ?? 0, sent: asNumber(asFields(link).sent) ?? 0 })),
     lock: holder === undefined || id === undefined ? undefined : { holder, id },
   };
 }
@@ -139,63 +142,66 @@ function parseLoad(value: Fields): Load {
 const formatAtom = (atom: string): string => (atom.startsWith('Elixir.') ? atom.slice('Elixir.'.length) : `:${atom}`);
 
 function parseProcess(value: Fields): readonly ProcessState[] {
-  const [name, at] = [text(value.name), list(value.at)];
+  const [name, at] = [asText(value.name), asArray(value.at)];
   if (name === undefined) return [];
-  const module = text(at[0]);
+  const module = asText(at[0]);
   return [
     {
       name: formatAtom(name),
-      status: text(value.status) ?? 'unknown',
-      at: module === undefined ? 'an unknown function' : `${formatAtom(module)}.${text(at[1])}/${number(at[2])}`,
-      queue: number(value.queue) ?? 0,
+      status: asText(value.status) ?? 'unknown',
+      at: module === undefined ? 'an unknown function' : `${formatAtom(module)}.${asText(at[1])}/${asNumber(at[2])}`,
+      queue: asNumber(value.queue) ?? 0,
     },
   ];
 }
 
 function parseReach(value: Fields): readonly DialResult[] {
-  const peer = text(value.peer);
+  const peer = asText(value.peer);
   const failed = (['dns', 'epmd', 'name', 'port'] as const).find((step) => step === value.failed);
   return peer === undefined
     ? []
-    : [{ peer, failed, reason: text(value.reason), port: number(value.port), names: mapOf(value.names, number) }];
+    : [{ peer, failed, reason: asText(value.reason), port: asNumber(value.port), names: mapOf(value.names, asNumber) }];
 }
 
 function parseSample(value: unknown): ClockSample {
-  return { offset: number(fields(value).offset) ?? 0, error: number(fields(value).error) ?? Number.POSITIVE_INFINITY };
+  return { offset: asNumber(asFields(value).offset) ?? 0, error: asNumber(asFields(value).error) ?? Number.POSITIVE_INFINITY };
 }
 
 function parseGlobalName(value: unknown): readonly GlobalName[] {
-  const [name, hash, holder] = [text(fields(value).name), number(fields(value).hash), text(fields(value).holder)];
+  const [name, hash, holder] = [asText(asFields(value).name), asNumber(asFields(value).hash), asText(asFields(value).holder)];
   if (name === undefined || hash === undefined || holder === undefined) return [];
   return [{ name: name.replace(/"" <> \.\.\.|(?:''|~c"") \+\+ \.\.\./g, '"…"'), hash, holder }];
 }
 
 function parseMnesia(value: Fields): Mnesia {
   return {
-    status: text(value.status) ?? 'stopped',
-    members: texts(value.members),
-    running: texts(value.running),
-    tables: texts(value.tables),
-    unreadable: texts(value.unreadable),
+    status: asText(value.status) ?? 'stopped',
+    members: asSortedTexts(value.members),
+    running: asSortedTexts(value.running),
+    tables: asSortedTexts(value.tables),
+    unreadable: asSortedTexts(value.unreadable),
   };
 }
 
 function parseRaServer(value: Fields): RaServer {
-  const members = list(value.members).map((member) => ({ name: text(list(member)[0]) ?? '', node: text(list(member)[1]) ?? '' }));
+  const members = asArray(value.members).map((member) => ({
+    name: asText(asArray(member)[0]) ?? '',
+    node: asText(asArray(member)[1]) ?? '',
+  }));
   return {
-    name: text(value.name) ?? '',
-    state: text(value.state) ?? 'unknown',
+    name: asText(value.name) ?? '',
+    state: asText(value.state) ?? 'unknown',
     isVoter: value.membership !== 'non_voter' && value.membership !== 'promotable',
     members: members.length > 0 ? members : undefined,
-    term: number(value.term),
+    term: asNumber(value.term),
   };
 }
 
 function parseTopology(value: Fields): Topology {
   return {
-    strategy: (text(value.strategy) ?? '').replace(/^Elixir\./, ''),
-    query: text(value.query),
-    nodes: Array.isArray(value.nodes) ? texts(value.nodes) : undefined,
+    strategy: (asText(value.strategy) ?? '').replace(/^Elixir\./, ''),
+    query: asText(value.query),
+    nodes: Array.isArray(value.nodes) ? asSortedTexts(value.nodes) : undefined,
     retries: value.retries !== false,
     isSuspended: value.suspended === true,
   };

@@ -2,7 +2,7 @@
 import { baseOf, hostOf } from '../log/node-names';
 import { certain, likely, type ProbeClue } from './clue';
 import { areLinked, type Cluster, dialResultOf, listensElsewhere, type Member, usesIpv6 } from './cluster';
-import { wrongPort } from './differences';
+import { portMismatchClues } from './differences';
 import type { DialResult } from './report';
 import { schedulerSaturationClues } from './stalls';
 
@@ -30,7 +30,7 @@ function failedDialClues(member: Member, reach: DialResult, cluster: Cluster): r
   // An IPv4/IPv6 mismatch is reported as its own cause, and a hidden node may deliberately not listen.
   if (!failed || (peer && (usesIpv6(peer) !== usesIpv6(member) || peer.distribution.isHidden))) return [];
   if (reach.reason === 'timeout' && schedulerSaturationClues(member, cluster).length > 0) return [];
-  const mismatch = peer && failed !== 'dns' ? wrongPort(member, peer) : [];
+  const mismatch = peer && failed !== 'dns' ? portMismatchClues(member, peer) : [];
   if (mismatch.length > 0) return mismatch;
   const back = peer && dialResultOf(peer, member.node);
   const oneWay = back && !back.failed ? ' The other direction works.' : '';

@@ -2,15 +2,15 @@
 import { baseOf, hostOf, isAddress, isIpv6, isLoopback, isShell } from '../log/node-names';
 import { certain, likely, listOf, type ProbeClue, possible } from './clue';
 import { type Cluster, dialResultOf, listensElsewhere, type Member, reaches, runSameApplication, usesIpv6 } from './cluster';
-import { differingSettings, wrongPort } from './differences';
+import { differingSettings, portMismatchClues } from './differences';
 import { describeDialResult } from './reach';
 
 /** Explains a missing link between two probed nodes. `b` is the outlier, which the confirming commands target. */
 export function whyNotConnected(a: Member, b: Member, cluster: Cluster): readonly ProbeClue[] {
   const obstacles = [
-    ...mismatches(a, b),
-    ...wrongPort(a, b),
-    ...wrongPort(b, a),
+    ...protocolMismatchClues(a, b),
+    ...portMismatchClues(a, b),
+    ...portMismatchClues(b, a),
     ...obstaclesTo(a, b.node, cluster),
     ...obstaclesTo(b, a.node, cluster),
     ...wrongInterface(a),
@@ -39,7 +39,7 @@ export function whyNotConnected(a: Member, b: Member, cluster: Cluster): readonl
 }
 
 /** Explains a missing link to `name`, which is connected to another node but was not probed. */
-export function whyUnlinked(member: Member, name: string, cluster: Cluster): readonly ProbeClue[] {
+export function whyNotConnectedToUnprobed(member: Member, name: string, cluster: Cluster): readonly ProbeClue[] {
   const obstacles = obstaclesTo(member, name, cluster);
   const text = `${name} runs, and ${member.node} is not connected to it.`;
   const guesses = ['cookies-differ', ...(reaches(member, name) ? [] : ['port-blocked'])];
@@ -52,7 +52,7 @@ export function whyAbsent(member: Member, name: string, cluster: Cluster): reado
   if (obstacles.some(({ likelihood }) => likelihood === 'certain')) return obstacles;
   const signs = [...obstacles, ...(cluesFromDialling(member, name, cluster) ?? cluesFromEpmd(name, cluster))];
   const isRunning = !signs.some(({ cause }) => cause === 'peer-not-running');
-  return isRunning && obstacles.every(({ likelihood }) => likelihood === 'possible') ? [...neverRetries([member]), ...signs] : signs;
+  return isRunning && obstacles.every(({ likelihood }) => likelihood === 'possible') ? [...noRetryClues([member]), ...signs] : signs;
 }
 
 /** Reports that `member` dials `name`, while the intended node runs as `node`. */
@@ -69,7 +69,7 @@ export function whyAlone(member: Member): readonly ProbeClue[] {
   return [...idleDiscovery(member), ...noAutoConnect(member)];
 }
 
-function mismatches(a: Member, b: Member): readonly ProbeClue[] {
+function protocolMismatchClues(a: Member, b: Member): readonly ProbeClue[] {
   const signs: ProbeClue[] = [];
   const each = (read: (member: Member) => string | undefined) => `${read(a)} on ${a.node}, and ${read(b)} on ${b.node}`;
   const [first, second] = [a.distribution, b.distribution];
@@ -226,7 +226,7 @@ function whyNotDialled(a: Member, b: Member, { members }: Cluster): readonly Pro
     // Discovery connects explicitly, so `dist_auto_connect` does not affect it.
     ...(keepsDialling(a, b) || keepsDialling(b, a) ? [] : [a, b].flatMap(noAutoConnect)),
   ];
-  if (a.dials.has(b.node) || b.dials.has(a.node)) return [...signs, ...neverRetries([a, b])];
+  if (a.dials.has(b.node) || b.dials.has(a.node)) return [...signs, ...noRetryClues([a, b])];
   const isKnown = ({ topologies, discovery }: Member) => discovery?.complete && topologies?.every(({ nodes }) => nodes !== undefined);
   const idle = [a, b].flatMap(idleDiscovery);
   if (idle.length > 0 || !isKnown(a) || !isKnown(b)) return [...signs, ...idle];
@@ -249,7 +249,7 @@ const noAutoConnect = ({ node, distribution: { autoConnect } }: Member): readonl
     ? [likely('auto-connect-off', `dist_auto_connect is ${autoConnect} on ${node}.`, node)]
     : [];
 
-function neverRetries(members: readonly Member[]): readonly ProbeClue[] {
+function noRetryClues(members: readonly Member[]): readonly ProbeClue[] {
   const topologies = members.flatMap(({ topologies = [] }) => topologies);
   if (topologies.length === 0 || topologies.some(({ retries }) => retries)) return [];
   return members

@@ -8,7 +8,7 @@ import { deploymentsOf } from './formation';
 import { formerMnesiaNodes } from './links';
 import { maxProbedRaServers } from './ra';
 
-export function viewsOf(cluster: Cluster): readonly NodeView[] {
+export function nodeConnectionsOf(cluster: Cluster): readonly NodeView[] {
   const skews = skewsOf(cluster);
   const present = cluster.names.map((name): NodeView => {
     const member = cluster.member(name);
@@ -22,10 +22,10 @@ export function viewsOf(cluster: Cluster): readonly NodeView[] {
     ];
     return { name, sees: member && cluster.names.filter((other) => member.peers.has(other)), notes };
   });
-  return [...present, ...absentFrom(cluster).map((name) => ({ name, sees: undefined, notes: ['expected, but absent'] }))];
+  return [...present, ...expectedButAbsentNodes(cluster).map((name) => ({ name, sees: undefined, notes: ['expected, but absent'] }))];
 }
 
-export function absentFrom(cluster: Cluster): readonly string[] {
+export function expectedButAbsentNodes(cluster: Cluster): readonly string[] {
   const others = new Set([...cluster.names, ...cluster.tools, ...cluster.misnamed.keys(), ...formerMnesiaNodes(cluster)]);
   const expected = cluster.members.flatMap((member) => [...member.dials, ...(member.mnesia?.members ?? []), ...raNodesOf(member)]);
   return [...new Set(expected)].filter((name) => !others.has(name)).sort();
@@ -45,7 +45,7 @@ export function openQuestions(cluster: Cluster, formation: Formation | undefined
   };
   const nodes = (test: (member: (typeof members)[number]) => unknown) => members.filter(test).map(({ node }) => node);
 
-  const unseen = [...names.filter((name) => !cluster.member(name)), ...absentFrom(cluster)];
+  const unseen = [...names.filter((name) => !cluster.member(name)), ...expectedButAbsentNodes(cluster)];
   say(unseen, (list) => `This is only part of the cluster: there is no answer from ${list}. ${probeEachNodeAdvice}`);
   if (unseen.length === 0 && names.length > 0 && !members.some(({ dials }) => dials.size > 0)) {
     const found = names.length === 1 ? 'one node' : `${names.length} nodes`;

@@ -1,5 +1,5 @@
 /** The log lines of a symptom: the :ra group does not form, or stops. */
-import { nodeDown } from '../log/context';
+import { nodeDownMessageLine } from '../log/context';
 import { findNearby, likely, possible } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
@@ -13,7 +13,7 @@ export const consensusGroupStops: Symptom = symptomOf(page, [
     forms: ['cluster_not_formed', 'ra: failed to form a new cluster', 'ra: failed to form new cluster', 'ra: a member of cluster'],
     isVague: true,
     suggests(seen, log) {
-      const down = findNearby(seen, nodeDown, log);
+      const down = findNearby(seen, nodeDownMessageLine, log);
       if (down) return [likely('ra-members-unreachable', down)];
       return [possible('ra-members-unreachable'), possible('ra-system-not-started'), possible('ra-api-mismatch')];
     },

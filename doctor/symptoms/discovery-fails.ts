@@ -1,5 +1,5 @@
 /** The log lines of a symptom: node discovery fails or finds no nodes. */
-import { connectedLine, heardGossip, noEndpoints, nxdomain, sslMissing } from '../log/context';
+import { connectedLine, gossipHeartbeatLine, noEndpoints, nxdomain, sslMissing } from '../log/context';
 import { certain, findNearby, likely, possible } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
@@ -78,7 +78,7 @@ export const discoveryFails: Symptom = symptomOf(page, [
     causes: ['gossip-gets-no-packets', 'peer-not-running'],
     forms: ['[libcluster:<word>] heartbeat'],
     suggests: ({ count }, log) =>
-      count > 1 && log.all(heardGossip).length + log.all(connectedLine).length === 0 ? [likely('gossip-gets-no-packets')] : [],
+      count > 1 && log.all(gossipHeartbeatLine).length + log.all(connectedLine).length === 0 ? [likely('gossip-gets-no-packets')] : [],
   },
   {
     origin: 'libcluster: lib/strategy',

@@ -1,5 +1,5 @@
 /** The log lines of a symptom: the node exits at boot because the distribution does not start. */
-import { nameKind, rejectedName, shellCommand } from '../log/context';
+import { longOrShortNamesLine, rejectedName, shellCommand } from '../log/context';
 import { certain, findAdjacent, findNearby, type Log, type LogMatch, likely, possible, type Suspicion } from '../log/log-line';
 import { baseOf, hostOf } from '../log/node-names';
 import type { Symptom } from '../symptom';
@@ -19,7 +19,7 @@ function causesOfName(seen: LogMatch, log: Log, otherwise: readonly Suspicion[])
   if (baseOf(name) === '' || host === '') return [certain('name-variable-empty', report)];
   if (/[^\w-]/.test(baseOf(name)) || /\s/.test(name)) return [certain('name-has-invalid-character', report)];
   if (host === undefined && seen.text.includes('long node name')) return [certain('host-has-no-domain', report)];
-  const kind = report && findAdjacent(report, nameKind, log, 0, 6);
+  const kind = report && findAdjacent(report, longOrShortNamesLine, log, 0, 6);
   if (host?.includes('.') && kind?.text.includes('short')) return [certain('short-name-with-dots', report)];
   // The name is well formed, so prefer the causes that are not about a malformed name.
   const others = otherwise.filter(({ cause }) => !['name-variable-empty', 'name-has-invalid-character'].includes(cause));

@@ -1,5 +1,5 @@
 /** The log lines of a symptom: :global kills a process because two nodes registered its name. */
-import { disconnectedLine, nodeDown } from '../log/context';
+import { disconnectedLine, nodeDownMessageLine } from '../log/context';
 import { overlappingPartitions, tickTimeout } from '../log/known/lost-connection';
 import { certain, likely, mayPrecede, possible, withDistinguishingValue } from '../log/log-line';
 import type { Symptom } from '../symptom';
@@ -13,7 +13,7 @@ export const globalNameConflict: Symptom = symptomOf(page, [
     forms: ['Name conflict terminating {<module>,', 'Name conflict terminating'],
     suggests(seen, log) {
       if (seen.values.module?.includes('Swoosh.')) return [withDistinguishingValue(seen.values.module, certain('swoosh-local-storage'))];
-      const lost = [tickTimeout, overlappingPartitions, disconnectedLine, nodeDown]
+      const lost = [tickTimeout, overlappingPartitions, disconnectedLine, nodeDownMessageLine]
         .flatMap((line) => log.all(line))
         .find((other) => mayPrecede(other, seen));
       return lost

@@ -1,5 +1,5 @@
 /** The log lines of a symptom: a registry, table or process is missing while a node starts or stops. */
-import { childStart, releaseTask, remoteCaller, sigtermLine, tableOfLibrary } from '../log/context';
+import { childStartFailureLine, libraryTableFrameLine, releaseTask, remoteCaller, sigtermLine } from '../log/context';
 import { findAdjacent, type Log, type LogMatch, likely, possible, type Suspicion, withRemainingCauses } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
@@ -8,10 +8,10 @@ import page from './process-is-not-running.md';
 const causes = ['children-in-wrong-order', 'application-not-started', 'process-not-in-tree'] as const;
 
 /** All these causes log the same error, so distinguish them by the stack trace and the preceding lines. */
-function suggests(seen: LogMatch, log: Log): readonly Suspicion[] {
+function missingProcessSuspicions(seen: LogMatch, log: Log): readonly Suspicion[] {
   const caller = findAdjacent(seen, remoteCaller, log, 2, 12);
   if (caller) return withRemainingCauses(causes, possible('peer-not-ready', caller), possible('peer-has-other-role', caller));
-  const start = findAdjacent(seen, childStart, log, 6, 0);
+  const start = findAdjacent(seen, childStartFailureLine, log, 6, 0);
   if (start) return [possible('children-in-wrong-order', start), possible('process-not-in-tree')];
   const task = findAdjacent(seen, releaseTask, log, 3, 16);
   if (task) return withRemainingCauses(causes, likely('application-not-started', task));
@@ -19,7 +19,7 @@ function suggests(seen: LogMatch, log: Log): readonly Suspicion[] {
   return withRemainingCauses(causes, stop && likely('children-in-wrong-order', stop));
 }
 
-const leavesOpen =
+const missingProcessAdvice =
   'The error does not say why the process was missing. Add the lines before it, and compare its time with the start and stop of the node.';
 
 export const processIsNotRunning: Symptom = symptomOf(page, [
@@ -38,8 +38,8 @@ export const processIsNotRunning: Symptom = symptomOf(page, [
       'invalid_scope, <module>}, [{:syn',
       'Erlang error: {:invalid_scope,',
     ],
-    suggests,
-    leavesOpen,
+    suggests: missingProcessSuspicions,
+    leavesOpen: missingProcessAdvice,
   },
   {
     origin: 'OTP: erl_stdlib_errors.erl; Elixir: Exception.format_exit/1',
@@ -59,10 +59,10 @@ export const processIsNotRunning: Symptom = symptomOf(page, [
     suggests: (seen, log) =>
       seen.values.module !== 'pg' &&
       !seen.text.includes('ProcessesSupervisor, :normal') &&
-      (findAdjacent(seen, tableOfLibrary, log, 0, 8) || suggests(seen, log)[0]?.with.length)
-        ? suggests(seen, log)
+      (findAdjacent(seen, libraryTableFrameLine, log, 0, 8) || missingProcessSuspicions(seen, log)[0]?.with.length)
+        ? missingProcessSuspicions(seen, log)
         : [],
-    leavesOpen,
+    leavesOpen: missingProcessAdvice,
   },
   {
     origin: 'Horde: dynamic_supervisor_impl.ex',
@@ -70,7 +70,12 @@ export const processIsNotRunning: Symptom = symptomOf(page, [
     forms: ['ProcessesSupervisor, :normal, :infinity)…(EXIT) no process'],
     suggests: (seen, log) => [likely('horde-stops-twice', findAdjacent(seen, sigtermLine, log, 40, 0))],
   },
-  { origin: 'Cachex: Cachex.Error', causes: ['peer-not-ready', ...causes], forms: ['Specified cache not running'], leavesOpen },
+  {
+    origin: 'Cachex: Cachex.Error',
+    causes: ['peer-not-ready', ...causes],
+    forms: ['Specified cache not running'],
+    leavesOpen: missingProcessAdvice,
+  },
   {
     origin: 'OTP: pg.erl',
     causes: ['pg-scope-not-started'],

@@ -1,5 +1,5 @@
 /** The log lines of a symptom: queries deadlock, wait for a pool or fail during a deploy. */
-import { databaseDown, rowWait, tableWait } from '../log/context';
+import { databaseDown, rowLockWaitLine, tableLockWaitLine } from '../log/context';
 import { certain, findAdjacent, type KnownLine, likely, possible, withRemainingCauses } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
@@ -10,9 +10,9 @@ const deadlock: KnownLine = {
   causes: ['locks-in-different-order', 'deadlock-with-migration'],
   forms: ['(deadlock_detected) deadlock detected', '(deadlock_detected)', 'code: :deadlock_detected', 'ERROR: deadlock detected'],
   suggests(seen, log) {
-    const table = findAdjacent(seen, tableWait, log, 0, 12);
+    const table = findAdjacent(seen, tableLockWaitLine, log, 0, 12);
     if (table) return withRemainingCauses(deadlock.causes, likely('deadlock-with-migration', table));
-    const row = findAdjacent(seen, rowWait, log, 0, 12);
+    const row = findAdjacent(seen, rowLockWaitLine, log, 0, 12);
     return [(row ? certain : likely)('locks-in-different-order', row)];
   },
   leavesOpen: 'The log of PostgreSQL has the statements of both transactions.',

@@ -6,7 +6,7 @@ import { symptomOf } from '../symptom-page';
 import page from './remote-call-fails.md';
 
 /** Builds the templates for a failed call to each target, both as Elixir's exit message and as a raw term. */
-const failedCall = (reason: 'noproc' | 'timeout', ...targets: readonly string[]): readonly string[] =>
+const failedCallForms = (reason: 'noproc' | 'timeout', ...targets: readonly string[]): readonly string[] =>
   targets.flatMap((target) => [
     ...['GenServer.call', 'GenServer.stop', 'gen_server.call', 'gen_statem.call'].map(
       (call) => `${call}(${target}…(EXIT) ${reason === 'noproc' ? 'no process' : 'time out'}`,
@@ -14,7 +14,7 @@ const failedCall = (reason: 'noproc' | 'timeout', ...targets: readonly string[])
     `${reason}, {<word>, :call, [${target}`,
   ]);
 
-const onNode = '{<module>, <erlang>}';
+const nameOnNodeTarget = '{<module>, <erlang>}';
 const globalName = ['{:global,', '{:via, :global,'];
 const replicatedName = ['{:via, Horde.Registry,', '{:via, :syn,', '{:via, :swarm,'];
 
@@ -43,14 +43,14 @@ export const remoteCallFails: Symptom = symptomOf(page, [
   {
     origin: 'Elixir: Exception.format_exit/1; OTP: gen.erl',
     causes: ['stale-pid', 'pid-of-restarted-node'],
-    forms: failedCall('noproc', '<remote>'),
+    forms: failedCallForms('noproc', '<remote>'),
     suggests: () => [likely('stale-pid')],
   },
   {
     origin: 'Elixir: Exception.format_exit/1; OTP: gen.erl; Quantum: check_node/3',
     causes: ['peer-not-ready', 'peer-has-other-role'],
     forms: [
-      ...failedCall('noproc', onNode),
+      ...failedCallForms('noproc', nameOnNodeTarget),
       'badrpc, {:EXIT, {:noproc,',
       "badrpc, {'EXIT', {noproc,",
       'exception, {:noproc,',
@@ -60,7 +60,7 @@ export const remoteCallFails: Symptom = symptomOf(page, [
   {
     origin: 'Elixir: Exception.format_exit/1; OTP: gen.erl',
     causes: ['name-has-no-owner', 'name-not-yet-visible'],
-    forms: failedCall('noproc', ...globalName, ...replicatedName),
+    forms: failedCallForms('noproc', ...globalName, ...replicatedName),
   },
   {
     origin: 'OTP: gen.erl',
@@ -86,7 +86,11 @@ export const remoteCallFails: Symptom = symptomOf(page, [
   {
     origin: 'Elixir: Exception.format_exit/1; OTP: gen.erl, erpc.erl, rpc.erl',
     causes: ['remote-process-slow', 'link-drops-packets', 'peer-frozen'],
-    forms: [...failedCall('timeout', '<remote>', onNode, ...globalName, ...replicatedName), 'erpc, :timeout}', 'badrpc, :timeout}'],
+    forms: [
+      ...failedCallForms('timeout', '<remote>', nameOnNodeTarget, ...globalName, ...replicatedName),
+      'erpc, :timeout}',
+      'badrpc, :timeout}',
+    ],
     isVague: true,
     leavesOpen:
       'A timeout does not say whether the call ran. If the node or the link was dead, `not responding` follows within 75 s by default.',

@@ -3,15 +3,15 @@ import { excerpt, LabError } from '../error';
 import type { Run } from '../nodes/run';
 import { AgentError, type Vm } from '../nodes/vm';
 import type { Columns, CreatedObject, Row, Scratch, Table, UncomparedTable } from './database';
-import type { RepoGroup, Target } from './plan';
+import type { DatabaseTarget, RepoGroup } from './plan';
 
 /** Redirects the connections of some Repos from their configured databases (`sources`) to a scratch database. */
 export interface DatabaseRoute {
   /** The Repo whose user created the database. */
   readonly owner: string;
   readonly repos: readonly string[];
-  readonly sources: readonly Target[];
-  readonly scratch: Target & { readonly database: string };
+  readonly sources: readonly DatabaseTarget[];
+  readonly scratch: DatabaseTarget & { readonly database: string };
   /** The most connections that the pool of a Repo may have. */
   readonly pool_limit?: number;
 }
@@ -54,7 +54,7 @@ export function routeOf(group: RepoGroup, database: string): DatabaseRoute {
 }
 
 /** Finds the route of the same database in another version of the project, which may have renamed either the Repo or the database. */
-export function counterpartOf({ repos, sources }: DatabaseRoute, others: readonly DatabaseRoute[]): DatabaseRoute | undefined {
+export function findMatchingRoute({ repos, sources }: DatabaseRoute, others: readonly DatabaseRoute[]): DatabaseRoute | undefined {
   return (
     others.find((other) => other.repos.some((repo) => repos.includes(repo))) ??
     others.find((other) => other.sources[0]?.database === sources[0]?.database)

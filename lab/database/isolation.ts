@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { LabError } from '../error';
-import { missingVariable } from '../nodes/explain';
+import { missingVariableAdvice } from '../nodes/explain';
 import { prepareVm } from '../nodes/node';
 import type { Project } from '../nodes/project';
 import { event, type NoArgument, request } from '../nodes/protocol';
@@ -13,22 +13,22 @@ import { type CreateScratch, type DatabaseRoute, rethrowWithAdvice, type Unmigra
 import { ScratchDatabases } from './contents';
 import type { Database, Snapshot } from './database';
 import { type MigrationPlan, type MigrationResult, migrationNotes, planMigrations } from './migrations';
-import { adapters, planDatabases, type Repo, type RepoGroup, serverOf, type Target, unsupportedAdapter } from './plan';
+import { adapters, type DatabaseTarget, planDatabases, type Repo, type RepoGroup, serverOf, unsupportedAdapter } from './plan';
 import { connectionsOf, createDatabase, templateOf } from './postgres/server';
 import { createFile } from './sqlite/file';
 
-type Refusal = { readonly repo?: string; readonly target: Target } | { readonly repo: string; readonly adapter: string };
+type RefusedConnection = { readonly repo?: string; readonly target: DatabaseTarget } | { readonly repo: string; readonly adapter: string };
 
 const describeRepos = request<{ applications: readonly string[] }, readonly Repo[]>('Netsplit.Database', 'repos');
-const missingLoader = request<MigrationPlan, string | null>('Netsplit.Database.Migrations', 'missing_loader');
+const findMissingDumpLoader = request<MigrationPlan, string | null>('Netsplit.Database.Migrations', 'missing_loader');
 const migrate = request<MigrationPlan, MigrationResult>('Netsplit.Database.Migrations', 'run');
 const migrateOne = request<{ repo: string; prefix: string | null; file: string; text: string; up: boolean }, null>(
   'Netsplit.Database.Migrations',
   'step',
 );
-const install = request<{ routes: readonly DatabaseRoute[]; sandbox: boolean }, null>('Netsplit.Database.Guard', 'install');
-const verify = request<NoArgument, null>('Netsplit.Database.Guard', 'verify');
-const connectionRefused = event<Refusal>('database_refused');
+const installGuardRequest = request<{ routes: readonly DatabaseRoute[]; sandbox: boolean }, null>('Netsplit.Database.Guard', 'install');
+const verifyGuardRequest = request<NoArgument, null>('Netsplit.Database.Guard', 'verify');
+const connectionRefused = event<RefusedConnection>('database_refused');
 
 const migrationTimeoutMs = 60_000;
 
@@ -87,7 +87,7 @@ export async function isolateDatabases(
   initial?: Snapshot,
 ): Promise<Isolation> {
   const routes: DatabaseRoute[] = [];
-  const guard = guardOf(run, routes);
+  const guard = createConnectionGuard(run, routes);
 
   const libraries = [...project.applications.map(({ ebin }) => ebin), ...project.dependencies];
   if (!libraries.some((ebin) => existsSync(path.join(ebin, 'Elixir.Ecto.Repo.beam')))) return { database: undefined, guard };
@@ -126,7 +126,7 @@ export async function isolateDatabases(
   const template = await templateOf(run, keeper, parts);
   const copy = async (poolLimit: number, former?: DatabaseCopy): Promise<DatabaseCopy> => {
     const copied = await template.copy(poolLimit, former?.routes ?? []);
-    return { ...copied, guard: guardOf(run, copied.routes), migrate: () => migrateCopy(run, project, groups, copied.routes) };
+    return { ...copied, guard: createConnectionGuard(run, copied.routes), migrate: () => migrateCopy(run, project, groups, copied.routes) };
   };
   return { database: undefined, guard, template: { ...template, copy } };
 }
@@ -141,7 +141,7 @@ async function migrateCopy(
   const vm = run.startVm('the process that runs the new migrations', command);
   try {
     await loadInto(vm);
-    await guardOf(run, routes)(vm, 'node');
+    await createConnectionGuard(run, routes)(vm, 'node');
     for (const repo of groups.flat().filter(({ readOnly }) => !readOnly))
       await vm.call(migrate, { ...planMigrations(repo, project.aliases, project.mixEnv, false), structure: null }, migrationTimeoutMs);
     return undefined;
@@ -184,7 +184,7 @@ async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readon
     for (const repo of group.filter(({ readOnly }) => !readOnly)) {
       run.progress(`Migrating ${repo.name}`);
       const plan = planMigrations(repo, project.aliases, project.mixEnv, repo === group[0]);
-      const missing = plan.structure && (await keeper.call(missingLoader, plan));
+      const missing = plan.structure && (await keeper.call(findMissingDumpLoader, plan));
       const unloaded = `\`${missing}\` is not on the PATH, so the structure dump of ${repo.name} is not loaded`;
       const needsLoader = missing && `${unloaded}, and its migrations alone do not build the database. Install \`${missing}\`.`;
       const migrated = await keeper
@@ -199,7 +199,7 @@ async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readon
   }
 }
 
-function guardOf(run: Run, routes: readonly DatabaseRoute[]): Isolation['guard'] {
+function createConnectionGuard(run: Run, routes: readonly DatabaseRoute[]): Isolation['guard'] {
   const reported = new Set<string>();
   return async (vm, kind) => {
     vm.on(connectionRefused, (refusal) => {
@@ -208,8 +208,8 @@ function guardOf(run: Run, routes: readonly DatabaseRoute[]): Isolation['guard']
       else if (!reported.has(error.message)) run.progress(`In mix test, ${error.message}`);
       reported.add(error.message);
     });
-    await vm.call(install, { routes, sandbox: kind === 'mix test' });
-    await vm.call(verify, {});
+    await vm.call(installGuardRequest, { routes, sandbox: kind === 'mix test' });
+    await vm.call(verifyGuardRequest, {});
   };
 }
 
@@ -217,12 +217,12 @@ function migrationAdvice(repo: string, reason: string, mixEnv: string): string {
   if (/permission denied|must be (?:superuser|owner)/.test(reason))
     return `the database user of ${repo} lacks a right that the migrations need. Grant it, or use another user.`;
   return (
-    missingVariable(reason) ??
+    missingVariableAdvice(reason) ??
     `the migrations of ${repo} fail on an empty database. Fix them so that \`MIX_ENV=${mixEnv} mix ecto.migrate\` succeeds on one.`
   );
 }
 
-function refusalError(refusal: Refusal): LabError {
+function refusalError(refusal: RefusedConnection): LabError {
   if ('adapter' in refusal) return unsupportedAdapter(refusal.repo, refusal.adapter);
   const { repo = 'the application', target } = refusal;
   const database = target.database ?? '(none)';

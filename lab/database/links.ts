@@ -8,7 +8,10 @@ import type { Run } from '../nodes/run';
 import type { DatabaseCopy } from './isolation';
 import type { Address } from './plan';
 
-const install = request<{ detours: readonly { server: Address; relay: Address }[] }, null>('Netsplit.Database.Relay', 'install');
+const installRelayRequest = request<{ detours: readonly { server: Address; relay: Address }[] }, null>(
+  'Netsplit.Database.Relay',
+  'install',
+);
 const sessionOpened = event<number>('database_session');
 
 export class DatabaseLinks {
@@ -25,7 +28,7 @@ export class DatabaseLinks {
       .map(async (server) => ({ server, relay: await this.#open(node.label, server) }));
     if (detours.length === 0) return;
     node.on(sessionOpened, (pid) => this.#sessions.set(pid, node.label));
-    await node.call(install, { detours: await Promise.all(detours) });
+    await node.call(installRelayRequest, { detours: await Promise.all(detours) });
   }
 
   async #open(label: string, { host, port }: Address): Promise<Address> {

@@ -4,7 +4,7 @@ import type { Aliases } from '../nodes/aliases';
 import type { Repo } from './plan';
 
 /** One `mix ecto.migrate`. */
-export interface Step {
+export interface MigrationStep {
   readonly paths: readonly string[];
   readonly prefix: string | null;
 }
@@ -16,11 +16,11 @@ export interface MigrationPlan {
   readonly priv: string;
   /** Set if an alias runs `ecto.load`: the task's working directory and its `--dump-path`. */
   readonly structure: { readonly directory: string; readonly file: string | null } | null;
-  readonly steps: readonly Step[];
+  readonly steps: readonly MigrationStep[];
 }
 
 type CommandWords = readonly string[];
-type Project = Aliases['projects'][number];
+type ProjectAliases = Aliases['projects'][number];
 
 /** Splits one entry of an alias into Mix tasks, including those nested in `do` and `cmd`. */
 function tasksIn(words: CommandWords): readonly CommandWords[] {
@@ -43,7 +43,7 @@ function tasksIn(words: CommandWords): readonly CommandWords[] {
  * Otherwise its last task gets them.
  */
 function expandAlias(
-  aliases: Project['aliases'],
+  aliases: ProjectAliases['aliases'],
   [name = '', ...args]: CommandWords,
   open: readonly string[] = [],
 ): readonly CommandWords[] {
@@ -68,7 +68,7 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
   const directoryOf = (application: string | null | undefined) =>
     application && Object.hasOwn(directories, application) ? (directories[application] ?? '.') : '.';
   const priv = path.join(directoryOf(repo.application), repo.priv ?? 'priv/repo');
-  const standard: Step = { paths: [path.join(priv, 'migrations')], prefix: null };
+  const standard: MigrationStep = { paths: [path.join(priv, 'migrations')], prefix: null };
   const preferred = mixEnv === 'test' ? ['test', ...setupAliases] : [...setupAliases, 'test'];
 
   const found = projects.map(({ application, aliases }) => {
@@ -81,7 +81,7 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
         return words[0] === wanted && (named.length > 0 ? named.includes(repo.name) : isListed);
       });
     const stepsOf = (name: string) =>
-      runs(name, 'ecto.migrate').map((words): Step => {
+      runs(name, 'ecto.migrate').map((words): MigrationStep => {
         const paths = flagValues(words, '--migrations-path').map((file) => path.normalize(`${located(file)}/.`));
         return { paths: paths.length > 0 ? paths : standard.paths, prefix: flagValues(words, '--prefix').at(-1) ?? null };
       });
@@ -90,7 +90,7 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
     const isWhole = (name: string) =>
       name === 'ecto.migrate' ||
       runs(name, 'ecto.create').length > 0 ||
-      stepsOf(name).some((step) => step.paths.length > 1 && covers(step, standard));
+      stepsOf(name).some((step) => step.paths.length > 1 && coversStep(step, standard));
     const names = [
       ...preferred,
       ...['ecto.migrate', ...Object.keys(aliases)].filter((name) => Object.hasOwn(aliases, name) && isWhole(name)),
@@ -106,7 +106,7 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
 
   const all = found.flatMap(({ steps }) => steps);
   // Drop a step whose directories another step covers: migration versions may interleave across directories, so they must run together.
-  const steps = all.filter((step, index) => !all.some((other, at) => covers(other, step) && (at < index || !covers(step, other))));
+  const steps = all.filter((step, index) => !all.some((other, at) => coversStep(other, step) && (at < index || !coversStep(step, other))));
   return {
     repo: repo.name,
     priv,
@@ -115,7 +115,8 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
   };
 }
 
-const covers = (step: Step, other: Step) => step.prefix === other.prefix && other.paths.every((file) => step.paths.includes(file));
+const coversStep = (step: MigrationStep, other: MigrationStep) =>
+  step.prefix === other.prefix && other.paths.every((file) => step.paths.includes(file));
 
 /** The result of `Netsplit.Database.Migrations.run/1`. */
 export interface MigrationResult {

@@ -1,6 +1,6 @@
 /** Decides, from the Repos' configuration alone, which scratch databases are needed, and refuses what cannot be isolated. */
 import { excerpt, LabError } from '../error';
-import { missingVariable } from '../nodes/explain';
+import { missingVariableAdvice } from '../nodes/explain';
 
 /** The host of a Unix socket is its path, and its port is 0. */
 export interface Address {
@@ -9,7 +9,7 @@ export interface Address {
 }
 
 /** The database that a Repo connects to. For SQLite, `addresses` is empty and `database` is the file's real path or `:memory:`. */
-export interface Target {
+export interface DatabaseTarget {
   readonly addresses: readonly Address[];
   readonly database: string | null;
 }
@@ -30,25 +30,25 @@ export interface Repo {
   readonly application?: string;
   readonly priv?: string;
   readonly readOnly?: boolean;
-  readonly target?: Target | null;
+  readonly target?: DatabaseTarget | null;
   readonly versionsTable?: string;
 }
 
 export const adapters = { postgres: 'Ecto.Adapters.Postgres', sqlite: 'Ecto.Adapters.SQLite3' } as const;
 
-type UsedRepo = Repo & { readonly target: Target };
+type UsedRepo = Repo & { readonly target: DatabaseTarget };
 
 /** The Repos that share one scratch database. The first one creates it. */
 export type RepoGroup = readonly [UsedRepo, ...UsedRepo[]];
 
 const isLoopback = (host: string) => /^(?:localhost|127(?:\.\d{1,3}){3}|::1)$/i.test(host);
 
-export function serverOf({ addresses }: Target): string {
+export function serverOf({ addresses }: DatabaseTarget): string {
   return addresses.map(({ host, port }) => (port === 0 ? host : `${host}:${port}`)).join(', ');
 }
 
 /** Returns a key that identifies the database. `localhost`, `127.0.0.1` and `::1` count as one server. */
-function keyOf({ addresses, database }: Target): string {
+function databaseKeyOf({ addresses, database }: DatabaseTarget): string {
   return JSON.stringify([
     database,
     addresses.map(({ host, port }) => [/^(?:127\.0\.0\.1|::1)$/.test(host) ? 'localhost' : host.toLowerCase(), port]),
@@ -68,7 +68,7 @@ export function planDatabases(repos: readonly Repo[], allowedHosts: readonly str
   for (const repo of repos) {
     const { name, adapter, listed, error, configured, target } = repo;
     if (error !== undefined && listed)
-      throw new LabError(`${missingVariable(error) ?? `the configuration of ${name} cannot be read. Fix it.`}${excerpt(error)}`);
+      throw new LabError(`${missingVariableAdvice(error) ?? `the configuration of ${name} cannot be read. Fix it.`}${excerpt(error)}`);
     if (adapter !== adapters.postgres && adapter !== adapters.sqlite && (listed || configured)) throw unsupportedAdapter(name, adapter);
     if (target?.database) used.push({ ...repo, target });
     else if (listed) throw new LabError(`${name} has no database in this Mix environment. Set its :database or :url.`);
@@ -86,10 +86,10 @@ export function planDatabases(repos: readonly Repo[], allowedHosts: readonly str
   const primaries = used.filter((repo) => !repo.readOnly);
   for (const repo of [...primaries, ...used.filter((other) => other.readOnly)]) {
     // A replica must see its primary's rows.
-    const isReplica = repo.readOnly && !groups.has(keyOf(repo.target));
+    const isReplica = repo.readOnly && !groups.has(databaseKeyOf(repo.target));
     const primary = isReplica ? primaries.find(({ target }) => target.database === repo.target.database) : undefined;
     // Each `:memory:` Repo has its own database.
-    const key = repo.target.database === ':memory:' ? repo.name : keyOf((primary ?? repo).target);
+    const key = repo.target.database === ':memory:' ? repo.name : databaseKeyOf((primary ?? repo).target);
     const group = groups.get(key);
     if (group) group.push(repo);
     else groups.set(key, [repo]);

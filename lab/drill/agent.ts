@@ -1,13 +1,13 @@
 /** The requests that a drill sends to a node's agent, and the events that it receives. */
 
-import type { DrillHistory, Invariant, Label, Look, Observation, ObservedValue, Report } from '../history/drill';
+import type { DrillHistory, Invariant, Label, Look, NodeReport, Observation, ObservedValue } from '../history/drill';
 import type { Place } from '../history/place';
 import type { CallOutcome } from '../history/traffic';
 import type { Clause, Version } from '../history/versions';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import type { DrillSpec, Expression } from './spec';
 
-export interface Program extends Pick<DrillSpec, 'prelude' | 'setup' | 'observe' | 'write' | 'invariants'> {
+export interface DrillProgram extends Pick<DrillSpec, 'prelude' | 'setup' | 'observe' | 'write' | 'invariants'> {
   readonly steps?: Expression;
   /** The drill's calls that apply to this node's version, each with its index in the full list. */
   readonly traffic?: readonly { readonly index: number; readonly expression: Expression }[];
@@ -56,7 +56,7 @@ export interface WriteOutcome {
 }
 
 /** Compiles the expressions and enables `reportEvent`. Call before the application starts. `labels` maps node names to labels. */
-export const prepare = request<{ program: Program; labels: ReadonlyMap<string, Label> }, PreparedProgram>('Netsplit.Drill', 'prepare');
+export const prepare = request<{ program: DrillProgram; labels: ReadonlyMap<string, Label> }, PreparedProgram>('Netsplit.Drill', 'prepare');
 /**
  * Polls the node's state. Returns within about two seconds even if a registry hangs; `patient` allows two seconds more.
  * With `observe`, also evaluates the observe expression and each `eventually` invariant, which may take longer. The observed value's
@@ -73,4 +73,4 @@ export const listHandlerClauses = request<NoArgument, readonly Omit<Clause, 'ver
 export const prepareClock = request<NoArgument, readonly string[]>('Netsplit.Drill.Clock', 'prepare');
 export const shiftClock = request<{ offsetMs: number }, null>('Netsplit.Drill.Clock', 'shift');
 
-export const reportEvent = event<Report>('drill_report');
+export const reportEvent = event<NodeReport>('drill_report');

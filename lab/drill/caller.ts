@@ -9,7 +9,7 @@ export type KeyedCall = Pick<CallOutcome, 'call' | 'key'>;
 
 const replyTimeoutMs = 60_000;
 
-export class Caller {
+export class DrillCaller {
   /** The results of `start` calls, keyed by call index and key. */
   readonly #started = new Map<string, StartResult & { readonly on: Member }>();
   readonly #lastReads = new WeakMap<Member, string>();

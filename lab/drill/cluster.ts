@@ -1,6 +1,6 @@
 /** One cluster of a drill: starts, stops and cuts its nodes, and records all of that in its timeline. */
 import type { NodeGroup } from '../group';
-import { consoleLabel, type EventOf, type Label, type NodeState, type Report } from '../history/drill';
+import { consoleLabel, type EventOf, type Label, type NodeReport, type NodeState } from '../history/drill';
 import type { Version } from '../history/versions';
 import { type LabNode, start, startTimeoutMs } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
@@ -9,7 +9,7 @@ import { look, reportEvent, shiftClock } from './agent';
 import { Discovery, discoveryStarted, joinPeers } from './discovery';
 import { applicationMembers, type ExitCause, ignoreNodeExit, isAlive, type Member } from './member';
 import { Recorder } from './recorder';
-import { checkNoUnknownNodes, explainFailedBoot, whileLoadingModules } from './startup';
+import { checkNoUnknownNodes, explainFailedBoot, untilBootEndsOrStalls } from './startup';
 import { defaultTickMs, tickMsOn } from './tick-time';
 import type { ProjectTraits } from './traits';
 
@@ -17,7 +17,7 @@ const permanentApplications = request<NoArgument, readonly string[]>('Netsplit.N
 
 /** Kubernetes' default grace period. */
 const stopTimeoutMs = 30_000;
-const lastLookMs = 2500;
+const hungStopLookTimeoutMs = 2500;
 
 export interface ClusterOptions {
   /** The Erlang node name of each label that may be used. */
@@ -128,7 +128,7 @@ export class Cluster extends Recorder {
     if (!isAlive(member)) return;
     this.#set(member, 'stopping');
     const timer = setTimeout(async () => {
-      const seen = await member.node.call(look, { observe: false }, lastLookMs).catch(() => undefined);
+      const seen = await member.node.call(look, { observe: false }, hungStopLookTimeoutMs).catch(() => undefined);
       if (member.state !== 'stopping') return;
       // A supervisor stops its children in the reverse order of their start, so the newest process that is left holds up the others.
       const left = Object.entries(seen?.processes ?? {}).sort(([a], [b]) => b.localeCompare(a, 'en', { numeric: true }));
@@ -242,13 +242,13 @@ export class Cluster extends Recorder {
   }
 
   async #untilBootedOrStalled(member: Member): Promise<void> {
-    await whileLoadingModules(member, this.signal);
+    await untilBootEndsOrStalls(member, this.signal);
     if (member.state === 'booting') await this.#discovery.keepConnected(member);
     else await member.booted;
   }
 
   /** Records the report. If one of the `fatal` (permanent) applications exited, terminates the node, as a release would. */
-  #onReport(member: Member, report: Report, fatal: readonly string[]): void {
+  #onReport(member: Member, report: NodeReport, fatal: readonly string[]): void {
     if (!isAlive(member)) return;
     this.record({ type: 'report', node: member.node.label, report });
     if (report.kind !== 'application-exit' || !fatal.includes(report.application.replace(/^:/, ''))) return;

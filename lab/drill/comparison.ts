@@ -1,22 +1,22 @@
 /** Diffs the observed values element by element. Values can be large, so the history stores only a sample of the relevant elements. */
 import { createHash } from 'node:crypto';
 import { truncateLine } from '../../core/text/words';
-import type { Elements, Label, Look, ObservedValue } from '../history/drill';
+import type { ElementSample, Label, Look, ObservedValue } from '../history/drill';
 import type { AgentLook } from './agent';
 
 const maxShownElements = 10;
 const maxElementLength = 120;
 
-interface Value {
+interface ObservedElements {
   readonly elements: readonly string[];
   readonly nodes: ObservedValue['nodes'];
 }
 
-export class Comparison {
+export class ObservationDiffer {
   /** The digest of the value after the setup. */
   expected: string | undefined;
   /** The expected value and those of the latest look that observed any, keyed by digest. */
-  #values = new Map<string, Value>();
+  #values = new Map<string, ObservedElements>();
 
   /** `hide` masks secrets. It runs before truncation, which could remove the prefix that identifies a secret. */
   constructor(
@@ -33,7 +33,7 @@ export class Comparison {
    * Takes all nodes' replies to one look, and replaces each element list with its differences from the other nodes and the expected value.
    */
   compare(looks: readonly (AgentLook | undefined)[]): readonly (Look | undefined)[] {
-    const values = new Map<string, Value>();
+    const values = new Map<string, ObservedElements>();
     for (const observed of looks.map((look) => look?.observed)) {
       if (!observed || !('digest' in observed) || values.has(observed.digest)) continue;
       const { digest, elements = [] } = observed;
@@ -61,7 +61,7 @@ export class Comparison {
     return { lost: this.#shown(lost, added), added: this.#shown(added, lost) };
   }
 
-  #shown(elements: readonly string[], others: readonly string[]): Elements {
+  #shown(elements: readonly string[], others: readonly string[]): ElementSample {
     const rivals = others.slice(0, 10 * maxShownElements).map(this.hide);
     return {
       count: elements.length,

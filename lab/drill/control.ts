@@ -4,17 +4,17 @@ import type { DrillHistory, Timeline } from '../history/drill';
 import { writesBeforeOutages } from '../oracles/drill/availability';
 import type { Stage } from './stage';
 
-type History = Pick<DrillHistory, 'clusters'> & { control: Timeline };
+type ControlHistory = Pick<DrillHistory, 'clusters'> & { control: Timeline };
 
 /** How long the control runs before the first cluster when the two cannot run concurrently. */
-const firstRunMs = 5000;
+const soloRunMs = 5000;
 /** The control node may have booted a little later than the cluster. */
-const marginMs = 3000;
-const catchUpMs = 20_000;
+const bootLagMarginMs = 3000;
+const catchUpTimeoutMs = 20_000;
 /** The rounds of changes that the control makes if it runs before the clusters. Exceeds those of a default chain of scenarios. */
 const defaultChangeRounds = 16;
 
-export class Control {
+export class ControlRun {
   /**
    * Resolves when the node's boot has ended or is waiting for other nodes. With `runsAlone`, resolves only after the control has closed.
    */
@@ -31,14 +31,14 @@ export class Control {
     private readonly onStep: (text: string) => void,
   ) {}
 
-  start(history: History): Promise<Stage> {
+  start(history: ControlHistory): Promise<Stage> {
     this.ready = this.open().then(async (stage) => {
       history.control = stage.timeline;
       await this.#boot(stage);
       if (!this.runsAlone) return stage;
       this.onStep('one node runs alone, as a control');
       if (stage.traffic && stage.cluster.up.length > 0) await this.#exercised;
-      await stage.hold(stage.traits.warmUpMs + firstRunMs);
+      await stage.hold(stage.traits.warmUpMs + soloRunMs);
       await this.#changeUpTo(stage, defaultChangeRounds);
       await stage.cluster.close();
       return stage;
@@ -47,13 +47,13 @@ export class Control {
   }
 
   /** Runs the control until its uptime exceeds the time of each crash seen only in a cluster, since a timer may have caused the crash. */
-  async outlastCrashes(history: History): Promise<void> {
+  async outlastCrashes(history: ControlHistory): Promise<void> {
     let stage = await this.ready;
     const known = new Set(crashesOf(history.control).map(({ place }) => place));
     const ages = new Map<string, number>();
     for (const { place, at } of history.clusters.flatMap(crashesOf))
       if (!known.has(place)) ages.set(place, Math.min(at, ages.get(place) ?? at));
-    const neededMs = Math.max(...ages.values()) + marginMs;
+    const neededMs = Math.max(...ages.values()) + bootLagMarginMs;
     if (!stage || neededMs <= (history.control.events.at(-1)?.at ?? 0) || stage.cluster.up.length === 0) return;
     this.onStep('one node runs alone, to see whether it crashes without a fault too');
     if (this.runsAlone) stage = await this.#boot(await this.open());
@@ -66,7 +66,7 @@ export class Control {
     const count = this.runsAlone ? 0 : writesBeforeOutages(history);
     if (count === 0) return;
     this.onStep('one node runs alone, to see whether writes fail without a fault too');
-    await (await this.ready)?.writeUpTo(count, catchUpMs);
+    await (await this.ready)?.writeUpTo(count, catchUpTimeoutMs);
   }
 
   /**
@@ -83,7 +83,7 @@ export class Control {
     if (!traffic?.round) return;
     await this.#exercised;
     stage.step('the changes are repeated');
-    for (const end = cluster.now() + catchUpMs; traffic.round < rounds && cluster.now() < end; ) await traffic.change();
+    for (const end = cluster.now() + catchUpTimeoutMs; traffic.round < rounds && cluster.now() < end; ) await traffic.change();
     await traffic.compare();
     if (await traffic.remove()) await stage.hold(500);
   }
@@ -97,7 +97,7 @@ export class Control {
     const [[first], [alone]] = [cluster.members, control?.cluster.members ?? []];
     if (!control || !first || !alone) return;
     const hasFailed = () => alone.state !== 'up' && alone.state !== 'booting';
-    if (!this.runsAlone && !hasFailed()) await control.until(hasFailed, marginMs);
+    if (!this.runsAlone && !hasFailed()) await control.until(hasFailed, bootLagMarginMs);
     // A node that waits for a quorum never finishes booting alone.
     const isWaiting = alone.state === 'booting' || alone.state === 'boot-hung';
     if (alone.state === 'up' || (isWaiting && first.state !== 'boot-hung' && !(this.runsAlone && first.bootError))) return;

@@ -12,7 +12,7 @@ import { mustSurvive } from '../oracles/drill/observed';
 import { ownCodeOf, reachesOwnCode } from '../oracles/drill/own-code';
 import { checkedByScript } from '../oracles/drill/script';
 import { isRole, stateOf } from '../oracles/drill/state';
-import { calledFunctionName, listOf, nodesText } from '../oracles/drill/text';
+import { calledFunctionName, joinTruncated, nodesText } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
 import type { DrillResult, ScenarioOutcome } from './result';
 import { trafficCoverage } from './traffic-coverage';
@@ -28,7 +28,7 @@ export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage' | 'ca
 
 /** A line of the report, or a falsy value if the line does not apply. */
 type OptionalLine = string | false | undefined;
-type Writes = NonNullable<Coverage['watched']['writes']>;
+type WriteCounts = NonNullable<Coverage['watched']['writes']>;
 type Observations = ReturnType<typeof observationsOf>;
 type OwnCoverage = ReturnType<typeof ownCoverageOf>;
 
@@ -61,7 +61,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     traffic.caveat,
     ...watchedLines(seen, ownCoverage),
     ...invariantLines(history),
-    ...writeLines(seen, writes),
+    ...writeCoverageLines(seen, writes),
     observedValueLine(seen),
     ...traffic.lines,
     ...missingOptionLines(history, ownCoverage),
@@ -104,20 +104,20 @@ function observationsOf(history: DrillHistory, baseline: Baseline) {
     records,
     judged,
     sharedViews,
-    names: unique([...records.filter(({ registry }) => registry !== 'role').map(subjectOf), ...baseline.singletons.keys()]),
-    lasting: unique([...judged.map(subjectOf), ...baseline.singletons.keys()]),
-    views: unique(sharedViews.map(viewText)),
-    unshared: unique(allViews.filter((view) => view.kind !== 'pg' && view.kind !== 'tracker' && !isShared(view)).map(viewText)),
+    names: sortedUnique([...records.filter(({ registry }) => registry !== 'role').map(subjectOf), ...baseline.singletons.keys()]),
+    lasting: sortedUnique([...judged.map(subjectOf), ...baseline.singletons.keys()]),
+    views: sortedUnique(sharedViews.map(viewText)),
+    unshared: sortedUnique(allViews.filter((view) => view.kind !== 'pg' && view.kind !== 'tracker' && !isShared(view)).map(viewText)),
     attempts: states.flatMap((state) => state.writes),
-    unread: unique(looks.flatMap((look) => look.unread)),
-    tooling: unique(looks.flatMap((look) => look.tooling ?? [])),
+    unread: sortedUnique(looks.flatMap((look) => look.unread)),
+    tooling: sortedUnique(looks.flatMap((look) => look.tooling ?? [])),
     wasRead: looks.some(({ observed }) => observed && (expressions.write ? 'values' in observed : !('error' in observed))),
     survives: states.some(({ expected }) => mustSurvive({ history, baseline }, expected)),
     traffic: trafficCoverage(history),
   };
 }
 
-function countWrites({ attempts }: Observations, examinations: readonly Examination[]): Writes {
+function countWrites({ attempts }: Observations, examinations: readonly Examination[]): WriteCounts {
   const acknowledged = attempts.filter(({ outcome }) => outcome === 'acknowledged').length;
   const total = (kind: 'lost' | 'duplicated' | 'unchecked') => examinations.reduce((sum, examination) => sum + examination[kind].size, 0);
   return {
@@ -146,8 +146,8 @@ function ownCoverageOf({ history, baseline, looks, records, judged, sharedViews,
     ...invariants.filter((each) => each.kind !== 'unique-name' && !ownInvariants.includes(each)).map(({ name }) => `"${name}"`),
   ];
   const own = {
-    names: unique([...judged.filter(ownCode.isName).map(subjectOf), ...baseline.singletons.keys()]),
-    views: unique(sharedViews.filter((view) => ownCode.isView(view)).map(viewText)),
+    names: sortedUnique([...judged.filter(ownCode.isName).map(subjectOf), ...baseline.singletons.keys()]),
+    views: sortedUnique(sharedViews.filter((view) => ownCode.isView(view)).map(viewText)),
     expressions: [
       ...(wasRead && isOwnData ? data.map(({ text }) => text) : []),
       ...checkedByScript(history),
@@ -182,7 +182,7 @@ function invariantDoubts({ history, records, looks }: Observations): readonly st
 }
 
 /** Returns why `--write` or `--observe` could not be checked. */
-function expressionDoubt({ history, baseline, attempts, wasRead }: Observations, { acknowledged }: Writes): string | undefined {
+function expressionDoubt({ history, baseline, attempts, wasRead }: Observations, { acknowledged }: WriteCounts): string | undefined {
   const { expressions } = history.drill;
   if (expressions.write && acknowledged === 0) {
     const answer = attempts.find((write) => write.answer)?.answer;
@@ -222,7 +222,7 @@ function invariantLines({ drill: { invariants } }: DrillHistory): readonly Optio
   ];
 }
 
-function writeLines({ history, attempts }: Observations, writes: Writes): readonly OptionalLine[] {
+function writeCoverageLines({ history, attempts }: Observations, writes: WriteCounts): readonly OptionalLine[] {
   const availability = availabilityOf(history);
   return [
     history.drill.expressions.write && attempts.length > 0 && writesText(writes),
@@ -280,7 +280,7 @@ function uncheckedInvariantAdvice(name: string, unread: readonly string[]): stri
 }
 
 /** Advises repeating `boot-together` if it passed in a single run, since boot races are intermittent. */
-export function adviceOn(scenarios: readonly ScenarioOutcome[]): readonly string[] {
+export function repeatBootAdvice(scenarios: readonly ScenarioOutcome[]): readonly string[] {
   const isCleanOnce = scenarios.some(
     ({ scenario, status, runs }) => scenario === 'boot-together' && (status === 'passed' || status === 'survived') && runs.of === 1,
   );
@@ -288,7 +288,7 @@ export function adviceOn(scenarios: readonly ScenarioOutcome[]): readonly string
 }
 
 /** Summarizes the writes, without claiming that unchecked ones survived. */
-function writesText({ acknowledged, indeterminate, lost, duplicated, unchecked }: Writes): string {
+function writesText({ acknowledged, indeterminate, lost, duplicated, unchecked }: WriteCounts): string {
   const made = `Writes: ${acknowledged} acknowledged, ${indeterminate} indeterminate`;
   const fates = `${lost} lost, ${duplicated} duplicated`;
   if (unchecked === acknowledged) return `${made}${duplicated > 0 ? `, ${duplicated} duplicated` : ''}. Whether any was lost is unknown.`;
@@ -296,11 +296,11 @@ function writesText({ acknowledged, indeterminate, lost, duplicated, unchecked }
 }
 
 const shortList = (items: readonly string[]): string =>
-  listOf(
+  joinTruncated(
     items.map((item) => truncateLine(item, 60)),
     4,
   );
 
 const presentLines = (lines: readonly OptionalLine[]): readonly string[] => lines.filter((line) => typeof line === 'string');
 
-const unique = (items: readonly string[]): readonly string[] => [...new Set(items)].sort();
+const sortedUnique = (items: readonly string[]): readonly string[] => [...new Set(items)].sort();

@@ -1,7 +1,7 @@
 /** Converts a drill given on the command line into a `.drill.exs` file. */
 
 import { elixirString, fileStemOf } from '../../core/text/elixir';
-import { clause } from '../source';
+import { formatClauseLines } from '../source';
 import type { DrillSpec } from './spec';
 
 const callsHelpComment = [
@@ -24,11 +24,11 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
   const hasRemoval = calls.some(({ role }) => role === 'remove');
   const lines = [
     ...settings,
-    ...clause('setup', setup?.text),
-    ...clause('write', write?.text),
-    ...clause('observe', observe?.text),
+    ...formatClauseLines('setup', setup?.text),
+    ...formatClauseLines('write', write?.text),
+    ...formatClauseLines('observe', observe?.text),
     ...invariants.flatMap(({ kind, name, expression }) =>
-      clause(kind.replaceAll('-', '_'), expression.text, kind === 'unique-name' ? undefined : name),
+      formatClauseLines(kind.replaceAll('-', '_'), expression.text, kind === 'unique-name' ? undefined : name),
     ),
     ...(calls.length > 0
       ? [

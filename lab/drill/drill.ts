@@ -8,15 +8,15 @@ import { isInShard, type Shard } from '../shard';
 import { interrupted, OutOfTime, stopOf } from '../stop';
 import { withOldAndNewPlaces } from './both-places';
 import { capacityOf } from './capacity';
-import { noteTime, type Timetable, timeLeft, timetableOf } from './estimate';
+import { recordScenarioTime, type Timetable, timeLeft, timetableOf } from './estimate';
 import { type ExploredCalls, type ExploreOptions, explore } from './explore';
-import { chainsOf, nodeNamesOf, outlineOf, sizeOf, withOverrides } from './outline';
+import { chainsOf, clusterSizeOf, nodeNamesOf, outlineOf, withOverrides } from './outline';
 import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
-import { labelNamed } from './script/nodes';
+import { resolveNodeLabel } from './script/nodes';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
-import { listedNodes, type ProjectTraits, traitsOf } from './traits';
+import { countConfiguredNodes, type ProjectTraits, traitsOf } from './traits';
 
 export type DrillPlanner = (lab: Lab) => Promise<readonly DrillSpec[]>;
 
@@ -52,7 +52,7 @@ export async function drill(planner: DrillPlanner, options: DrillOptions): Promi
 
 async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise<DrillRun> {
   // Validate the cluster size before compiling the project.
-  sizeOf(withOverrides({}, options.overrides), options.nodeNames?.length ?? 0);
+  clusterSizeOf(withOverrides({}, options.overrides), options.nodeNames?.length ?? 0);
   if (options.overrides.from !== undefined) await checkRef(options.cwd, options.env, options.overrides.from);
   const lab = await openLab(options, { mixEnv: drillMixEnv, inGroups: true });
   try {
@@ -63,7 +63,7 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
     const specs = options.explore ? await withExploredCalls(lab, written, options.explore, traits) : written;
     if (!specs) return { root, histories: [] };
     const drills: PlannedDrill[] = [];
-    for (const planned of specs.flatMap((spec) => plan(lab, spec, options)))
+    for (const planned of specs.flatMap((spec) => planDrill(lab, spec, options)))
       drills.push({ ...planned, previous: planned.spec.from ? await lab.previous(planned.spec.from) : undefined });
     options.onEvent({ type: 'planned', root, drills: drills.map(({ outline }) => outline) });
     return { root, specs, histories: await runDrills(lab, drills, options, traits) };
@@ -78,13 +78,13 @@ function selectDrills(specs: readonly DrillSpec[], { scenarios }: Partial<DrillS
   return scenarios?.join() === 'steps' && scripted.length > 0 ? scripted : specs;
 }
 
-function plan({ project, template }: Lab, spec: DrillSpec, { shard }: DrillOptions): readonly PlannedDrill[] {
+function planDrill({ project, template }: Lab, spec: DrillSpec, { shard }: DrillOptions): readonly PlannedDrill[] {
   const [only, other] = project.applications;
-  const named = spec.nodeNames?.length || listedNodes(configurationOf(project));
+  const named = spec.nodeNames?.length || countConfiguredNodes(configurationOf(project));
   const outline = outlineOf(spec, project.root, only && !other ? only.name : 'umbrella', named);
   const names = nodeNamesOf(spec, outline.nodes);
   if (outline.script)
-    for (const { node, line } of spec.script?.mentions ?? []) labelNamed(node, names, `${outline.script.place.path}:${line}: `);
+    for (const { node, line } of spec.script?.mentions ?? []) resolveNodeLabel(node, names, `${outline.script.place.path}:${line}: `);
   const chains = chainsOf(spec, template !== undefined).filter((_, index) => isInShard(outline.id, shard, index));
   const inShard = outline.scenarios.filter((name) => chains.flat().includes(name));
   return chains.length > 0 ? [{ spec, chains, outline: { ...outline, scenarios: inShard } }] : [];
@@ -142,10 +142,10 @@ async function runDrills(
         traits: planned.spec.nodeNames ? { ...traits, hasFixedNames: true } : traits,
         signal,
         nextValue: () => ++value,
-        onScenarioStart: (name) => noteTime(timetable, name, 'began', performance.now()),
+        onScenarioStart: (name) => recordScenarioTime(timetable, name, 'began', performance.now()),
         onScenarioEnd(name) {
           finished++;
-          noteTime(timetable, name, 'ended', performance.now());
+          recordScenarioTime(timetable, name, 'ended', performance.now());
         },
         onStep(text) {
           step = text;

@@ -21,7 +21,7 @@ export interface Timetable {
 const perNodeScenarios: readonly ScenarioName[] = ['boot', 'rolling', 'replace', 'deploy'];
 
 /** Smooths the estimate: the pace is computed as if this much time had already passed at the typical pace. */
-const priorMs = 5000;
+const paceSmoothingMs = 5000;
 
 /** A scenario that ends this quickly was skipped, and is excluded from the pace. */
 const skipThresholdMs = 100;
@@ -38,7 +38,7 @@ export function timetableOf(
 }
 
 /** Records the start or end time of a scenario, in the first chain where it is next. */
-export function noteTime({ chains }: Timetable, name: ScenarioName, what: 'began' | 'ended', now: number): void {
+export function recordScenarioTime({ chains }: Timetable, name: ScenarioName, what: 'began' | 'ended', now: number): void {
   const next = chains.map((chain) => chain.find(({ ended }) => ended === undefined));
   const slot = next.find((each) => each?.name === name && (each.began === undefined) === (what === 'began'));
   if (slot) slot[what] = now;
@@ -53,7 +53,8 @@ export function timeLeft(drills: readonly Timetable[], current: number, now: num
 /** Returns the ratio of actual to typical duration. A running scenario is included once it is slower than the finished ones. */
 function paceOf(drills: readonly Timetable[], current: number, now: number): number {
   const ratioOf = (slots: readonly ScenarioTiming[]) =>
-    slots.reduce((sum, slot) => sum + elapsedOf(slot, now), priorMs) / slots.reduce((sum, { usualMs }) => sum + usualMs, priorMs);
+    slots.reduce((sum, slot) => sum + elapsedOf(slot, now), paceSmoothingMs) /
+    slots.reduce((sum, { usualMs }) => sum + usualMs, paceSmoothingMs);
   const ended = drills
     .flatMap(({ chains }) => chains.flat())
     .filter((slot) => slot.ended !== undefined && elapsedOf(slot, now) > skipThresholdMs);

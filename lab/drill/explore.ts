@@ -4,7 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { LabError } from '../error';
 import type { NodeGroup } from '../group';
-import type { CallOutline, Exploration, Omission, Survey } from '../history/traffic';
+import type { CallOutline, Exploration, FunctionSurvey, SkippedFunction } from '../history/traffic';
 import type { Version } from '../history/versions';
 import type { Lab } from '../lab';
 import { bootGracePeriodMs, Fence } from '../nodes/fence';
@@ -22,7 +22,7 @@ export interface ExploreOptions {
   readonly added: readonly string[];
   readonly removed: readonly string[];
   /** Asks for consent before the application starts. If it resolves to false, no function is called. */
-  confirm(survey: Survey): Promise<boolean>;
+  confirm(survey: FunctionSurvey): Promise<boolean>;
 }
 
 export type ExploredCalls = Required<Pick<DrillSpec, 'calls' | 'keys' | 'explored' | 'passes'>>;
@@ -37,12 +37,12 @@ interface Rehearsal {
   })[];
   readonly wrote: boolean;
   readonly keys: number;
-  readonly dropped: readonly Omission[];
+  readonly dropped: readonly SkippedFunction[];
 }
 
 type SurveyOptions = Omit<ExploreOptions, 'confirm'> & { readonly changed: readonly string[] | undefined };
 
-const survey = request<SurveyOptions, Survey & { readonly unknown: readonly string[] }>('Netsplit.Explore', 'survey');
+const survey = request<SurveyOptions, FunctionSurvey & { readonly unknown: readonly string[] }>('Netsplit.Explore', 'survey');
 const rehearse = request<{ functions: readonly string[]; preferred: Rehearsal['calls'] }, Rehearsal>('Netsplit.Explore', 'rehearse');
 /** Sent when a trial call has broken the application. The agent then waits for a restart and `resume`. */
 const restartNeededEvent = event<null>('rehearsal_damaged');
@@ -95,7 +95,7 @@ export async function explore(
           : { calls: [], wrote: false, keys: 1, dropped: [] },
       );
     const [{ calls }, old] = rehearsals as [Rehearsal, Rehearsal?];
-    const isNeverCalled = (omission: Omission) => !rehearsals.some((each) => each.calls.some((call) => call.name === omission.name));
+    const isNeverCalled = (omission: SkippedFunction) => !rehearsals.some((each) => each.calls.some((call) => call.name === omission.name));
     const explored: Exploration = {
       seed: choice.seed,
       functions,
@@ -114,7 +114,7 @@ export async function explore(
   }
 }
 
-const uniqueByName = (omissions: readonly Omission[]): readonly Omission[] => [
+const uniqueByName = (omissions: readonly SkippedFunction[]): readonly SkippedFunction[] => [
   ...new Map(omissions.map((each) => [each.name, each])).values(),
 ];
 

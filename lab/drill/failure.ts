@@ -2,15 +2,15 @@
 
 import { isOneOf } from '../../core/text/one-of';
 import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
-import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Timeline } from '../history/drill';
+import { consoleLabel, type DrillEvent, type DrillHistory, type NodeReport, type Timeline } from '../history/drill';
 import { type Baseline, baselineOf } from '../oracles/drill/baseline';
-import { type Cause, ruleOf } from '../oracles/drill/causes';
+import { type Cause, ruleByProblemKind } from '../oracles/drill/causes';
 import type { DetectedProblem, Problem } from '../oracles/drill/index';
-import { cascadeMs, gaveUpText, isAbsentFromControl } from '../oracles/drill/lifecycle';
+import { crashCascadeMs, isAbsentFromControl, restartLimitText } from '../oracles/drill/lifecycle';
 import { nodesText } from '../oracles/drill/text';
 import { generatedCallDetails } from './made-up-calls';
 import type { DrillFailure, DrillStep } from './result';
-import { rowsOf } from './script/timeline';
+import { timelineRowsOf } from './script/timeline';
 
 const maxDetails = 12;
 const maxReports = 8;
@@ -32,10 +32,10 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   const subjects = new Set(sameKind.map(({ subject }) => subject)).size;
   const written = timeline.events.filter((event) => event.type === 'write' && event.outcome === 'acknowledged' && event.at <= first.at);
   return {
-    rule: kind === 'unknown' ? '' : ruleOf[kind],
+    rule: kind === 'unknown' ? '' : ruleByProblemKind[kind],
     severity: kind === 'crash' || problems.every(({ doubtful }) => doubtful) ? 'warning' : 'error',
     headline: headlineOf({ ...first.problem, nodes }, subjects, written.length, history.drill.expressions.observe?.text),
-    message: messageOf({ ...first.problem, nodes }, subjects, faultPhraseOf(first)),
+    message: truncatedMessageOf({ ...first.problem, nodes }, subjects, faultPhraseOf(first)),
     place,
     scenario: first.scenario,
     at: first.at,
@@ -101,11 +101,11 @@ function truncateSubject(subject: string, room: number): string {
 }
 
 /** Shortens the names until the message fits. */
-function messageOf(problem: Problem, subjects: number, occasion: string): string {
+function truncatedMessageOf(problem: Problem, subjects: number, occasion: string): string {
   let message = '';
   for (let room = 90; room >= 10; room -= 4) {
     const module = problem.module === undefined ? undefined : truncateLine(problem.module, room);
-    message = sentenceOf({ ...problem, module, subject: truncateSubject(problem.subject, room) }, subjects, occasion);
+    message = problemSentence({ ...problem, module, subject: truncateSubject(problem.subject, room) }, subjects, occasion);
     if (message.length <= maxMessageLength) break;
   }
   return truncateLine(message.replace(/^the /, 'The '), maxMessageLength);
@@ -128,12 +128,12 @@ function headlineOf(problem: Problem, subjects: number, written: number, observe
   }
   if (kind === 'assertion-fails') return `Line ${problem.place?.line}: ${subject.replaceAll('`', '')}`;
   if (kind === 'stop-hangs') return `Graceful shutdown hangs on ${nodesText(nodes)}`;
-  const [before = '', after = ''] = sentenceOf({ ...problem, subject }, subjects, '\0').split(' \0');
+  const [before = '', after = ''] = problemSentence({ ...problem, subject }, subjects, '\0').split(' \0');
   const named = [subject, problem.module].find((name) => name && after.includes(name) && !before.includes(name));
   return `${before.replace(/^the /, 'The ').replace(/\.$/, '')}${named ? `: ${named}` : ''}`;
 }
 
-function sentenceOf(problem: Problem, subjects: number, occasion: string): string {
+function problemSentence(problem: Problem, subjects: number, occasion: string): string {
   const { kind, subject, module, nodes, dead = [] } = problem;
   const on = nodesText(nodes);
   const many = subjects > 1;
@@ -186,9 +186,9 @@ function sentenceOf(problem: Problem, subjects: number, occasion: string): strin
     case 'write-lost':
       return lostWritesSentence(problem, occasion);
     case 'write-missing':
-      return `${writesAre(problem, 'acknowledged write')} missing on ${nodesMissingWritesText(nodes)} ${occasion}: the replicas do not converge.`;
+      return `${writeCountPhrase(problem, 'acknowledged write')} missing on ${nodesMissingWritesText(nodes)} ${occasion}: the replicas do not converge.`;
     case 'write-duplicated':
-      return `${writesAre(problem, 'write')} applied more than once ${occasion}.`;
+      return `${writeCountPhrase(problem, 'write')} applied more than once ${occasion}.`;
     case 'state-lost':
       return `State is lost ${occasion}: on ${on}, ${subject} no longer returns what the setup created.`;
     case 'state-unreadable':
@@ -241,13 +241,13 @@ function noHolderSentence(problem: Problem, subjects: number, occasion: string):
 }
 
 /** Returns the start of a sentence, e.g. "2 writes of Cart.add are". */
-function writesAre({ subject, count = 0 }: Problem, noun: string): string {
+function writeCountPhrase({ subject, count = 0 }: Problem, noun: string): string {
   return `${countWithNoun(count, noun)} of ${subject} ${count === 1 ? 'is' : 'are'}`;
 }
 
 function lostWritesSentence(problem: Problem, occasion: string): string {
   const { count, dead = [] } = problem;
-  const writes = writesAre(problem, 'acknowledged write');
+  const writes = writeCountPhrase(problem, 'acknowledged write');
   if (dead.length > 0) return `${writes} missing ${occasion}: no running node has ${count === 1 ? 'it' : 'them'}.`;
   return `${writes} lost ${occasion}: no node has ${count === 1 ? 'it' : 'them'}.`;
 }
@@ -267,7 +267,7 @@ function stepsOf(
   const belongs = ({ node, report, at }: Extract<DrillEvent, { type: 'report' }>) => {
     if (at < began || report.kind === 'holder-down') return false;
     if (report.kind === 'mnesia-inconsistent') return first.problem.kind === 'mnesia-split';
-    const precedesExit = isExit && first.problem.nodes.includes(node) && first.at - at <= cascadeMs;
+    const precedesExit = isExit && first.problem.nodes.includes(node) && first.at - at <= crashCascadeMs;
     if (report.kind !== 'crash' && report.kind !== 'child-exit') return isExit ? precedesExit : first.lasting;
     return (precedesExit && isAbsentFromControl(report, baseline)) || related.some(({ module }) => module === report.module);
   };
@@ -282,10 +282,10 @@ function stepsOf(
   // For an exit, also keep the earliest reports, since the first crash is the root cause.
   const all = [...reports.values()];
   const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, maxReports / 2) : [];
-  return [...rowsOf(past), ...new Set([...earliest, ...all.slice(-maxReports)])].sort((one, other) => one.at - other.at);
+  return [...timelineRowsOf(past), ...new Set([...earliest, ...all.slice(-maxReports)])].sort((one, other) => one.at - other.at);
 }
 
-function reportText(report: Report, details: readonly string[]): string {
+function reportText(report: NodeReport, details: readonly string[]): string {
   const brief = (reason: string) => truncateLine(reason, details.some((line) => line.includes(reason.slice(0, 200))) ? 80 : 200);
   switch (report.kind) {
     case 'crash':
@@ -293,7 +293,7 @@ function reportText(report: Report, details: readonly string[]): string {
     case 'child-exit':
       return `${report.module} exits: ${brief(report.reason)}`;
     case 'supervisor-gave-up':
-      return gaveUpText(report);
+      return restartLimitText(report);
     case 'application-exit':
       return `application ${report.application} exits`;
     case 'mnesia-inconsistent':

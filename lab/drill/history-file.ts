@@ -7,18 +7,16 @@ import type {
   HistoryFile,
   Invariant,
   Look,
+  NodeReport,
   Observation,
   Process,
-  Report,
   Timeline,
 } from '../history/drill';
 import type { Place } from '../history/place';
-import { Secrets } from './secrets';
+import { SecretMasker } from './secrets';
 import {
   array,
   boolean,
-  type Check,
-  Mismatch,
   number,
   object,
   oneOf,
@@ -28,14 +26,16 @@ import {
   string,
   taggedUnion,
   unionByField,
+  ValidationError,
+  type Validator,
 } from './shape';
 
-const version = 4;
+const currentFormatVersion = 4;
 
-const count = refine(number, Number.isSafeInteger, 'an integer');
-const positiveInteger = refine(count, (value) => value > 0, 'a positive integer');
+const safeInteger = refine(number, Number.isSafeInteger, 'an integer');
+const positiveInteger = refine(safeInteger, (value) => value > 0, 'a positive integer');
 const time = refine(number, (value) => value >= 0 && value < 1e10, 'a time in milliseconds');
-const place: Check<Place> = object({ path: string, line: count, old: optional(object({ path: string, line: count })) });
+const place: Validator<Place> = object({ path: string, line: safeInteger, old: optional(object({ path: string, line: safeInteger })) });
 const optionalPlace = optional(place);
 const strings = array(string);
 const scenario = oneOf(
@@ -56,8 +56,8 @@ const scenario = oneOf(
 );
 const optionalVersion = optional(oneOf('old', 'new'));
 
-const elements = optional(object({ count, some: strings }));
-const observation: Check<Observation> = unionByField<Observation>({
+const elements = optional(object({ count: safeInteger, some: strings }));
+const observation: Validator<Observation> = unionByField<Observation>({
   digest: object({
     text: string,
     digest: string,
@@ -70,7 +70,7 @@ const observation: Check<Observation> = unionByField<Observation>({
   error: object({ error: string }),
 });
 
-const process: Check<Process> = object({
+const process: Validator<Process> = object({
   module: string,
   place: optionalPlace,
   temporary: optional(boolean),
@@ -80,7 +80,7 @@ const process: Check<Process> = object({
   waits: optional(object({ id: string, on: optional(string), place: optionalPlace })),
 });
 
-const look: Check<Look> = object({
+const look: Validator<Look> = object({
   peers: strings,
   names: array(object({ registry: oneOf('global', 'horde', 'syn', 'swarm', 'oban', 'ra', 'role'), name: string, pid: string })),
   views: array(object({ kind: oneOf('pg', 'horde', 'tracker', 'mnesia', 'ra'), name: string, members: strings })),
@@ -92,7 +92,7 @@ const look: Check<Look> = object({
   unmet: optional(array(object({ name: string, answer: string }))),
 });
 
-const report = taggedUnion<Report, 'kind'>('kind', {
+const report = taggedUnion<NodeReport, 'kind'>('kind', {
   crash: object({ module: string, reason: string, place: optionalPlace, inJob: optional(boolean), message: optional(string) }),
   'child-exit': object({ module: string, reason: string, place: optionalPlace }),
   'supervisor-gave-up': object({ supervisor: string, child: optional(string), module: string, place: optionalPlace }),
@@ -114,10 +114,12 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     at: time,
     since: time,
     node: string,
-    outcomes: array(object({ call: count, key: count, error: optional(string), place: optionalPlace, isTrue: optional(boolean) })),
+    outcomes: array(
+      object({ call: safeInteger, key: safeInteger, error: optional(string), place: optionalPlace, isTrue: optional(boolean) }),
+    ),
   }),
-  disagreement: object({ at: time, call: count }),
-  spread: object({ at: time, change: count, call: count, from: string, seen: strings, unseen: strings }),
+  disagreement: object({ at: time, call: safeInteger }),
+  spread: object({ at: time, change: safeInteger, call: safeInteger, from: string, seen: strings, unseen: strings }),
   links: object({
     at: time,
     state: oneOf('silent', 'closed', 'open'),
@@ -156,17 +158,17 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     place,
     text: string,
     details: strings,
-    assertions: count,
+    assertions: safeInteger,
   }),
   judged: object({ at: time, since: time, settled: boolean }),
 });
 
-const timeline: Check<Timeline> = object({
-  repetition: count,
+const timeline: Validator<Timeline> = object({
+  repetition: safeInteger,
   events: refine(array(event), (events) => events.every(({ at }, index) => at >= (events[index - 1]?.at ?? 0)), 'in the order of time'),
 });
 
-const invariant: Check<Invariant> = object({
+const invariant: Validator<Invariant> = object({
   kind: oneOf('at-most-one', 'always', 'eventually', 'unique-name'),
   name: string,
   place: optionalPlace,
@@ -175,7 +177,7 @@ const invariant: Check<Invariant> = object({
 });
 const expression = optional(object({ text: string, target: optionalPlace, own: optional(boolean) }));
 
-const outline: Check<DrillOutline> = object({
+const outline: Validator<DrillOutline> = object({
   id: string,
   name: string,
   place: optionalPlace,
@@ -203,7 +205,7 @@ const outline: Check<DrillOutline> = object({
 
 const omissions = array(object({ name: string, reason: string }));
 
-const history: Check<DrillHistory> = object({
+const history: Validator<DrillHistory> = object({
   drill: outline,
   settle: object({ ms: time, because: string }),
   landmarks: object({
@@ -222,7 +224,7 @@ const history: Check<DrillHistory> = object({
   control: timeline,
   reference: optional(timeline),
   clusters: array(timeline),
-  explored: optional(object({ seed: count, functions: strings, leftOut: omissions, dropped: omissions, wrote: optional(boolean) })),
+  explored: optional(object({ seed: safeInteger, functions: strings, leftOut: omissions, dropped: omissions, wrote: optional(boolean) })),
   deploy: optional(
     object({
       commit: string,
@@ -233,7 +235,7 @@ const history: Check<DrillHistory> = object({
             version: oneOf('old', 'new'),
             handler: string,
             message: string,
-            pattern: count,
+            pattern: safeInteger,
             place,
             senders: array(object({ function: string, place })),
           }),
@@ -247,9 +249,9 @@ const history: Check<DrillHistory> = object({
   stopped: optional(object({ why: oneOf('interrupted', 'time-budget', 'error'), message: string })),
 });
 
-const file: Check<HistoryFile> = object({
+const file: Validator<HistoryFile> = object({
   format: oneOf('netsplit-drill-history'),
-  version: oneOf(1, 2, 3, version),
+  version: oneOf(1, 2, 3, currentFormatVersion),
   drills: array(history),
 });
 
@@ -259,14 +261,16 @@ export function parseHistoryFile(text: string): HistoryFile {
   const head: { format?: unknown; version?: unknown } = typeof json === 'object' && json !== null ? json : {};
   if (head.format !== 'netsplit-drill-history')
     throw new LabError('This is not a drill history. `netsplit drill --history PATH` writes one.');
-  if (typeof head.version === 'number' && head.version > version) {
-    throw new LabError(`This drill history has version ${head.version}, and this Netsplit reads version ${version}. Update Netsplit.`);
+  if (typeof head.version === 'number' && head.version > currentFormatVersion) {
+    throw new LabError(
+      `This drill history has version ${head.version}, and this Netsplit reads version ${currentFormatVersion}. Update Netsplit.`,
+    );
   }
   try {
     const checked = file(json);
-    return { ...checked, drills: checked.drills.map((drill) => new Secrets().hideIn(drill)) };
+    return { ...checked, drills: checked.drills.map((drill) => new SecretMasker().hideIn(drill)) };
   } catch (error) {
-    if (!(error instanceof Mismatch)) throw error;
+    if (!(error instanceof ValidationError)) throw error;
     throw new LabError(`This drill history is damaged: ${error.path.replace(/^\./, '')} must be ${error.message}. Run the drill again.`);
   }
 }

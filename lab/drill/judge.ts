@@ -6,7 +6,7 @@ import { causesOf } from '../oracles/drill/causes';
 import { type Examination, examine } from '../oracles/drill/index';
 import { judgeMixedVersions } from '../oracles/drill/mixed-versions';
 import { describeClashes } from './clash';
-import { adviceOn, type Coverage, coverageOf } from './coverage';
+import { type Coverage, coverageOf, repeatBootAdvice } from './coverage';
 import { describeFailure } from './failure';
 import { discountFenceFailures } from './fenced';
 import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './result';
@@ -42,7 +42,7 @@ export function judge(history: DrillHistory): DrillResult {
     watched: covered.watched,
     ...(covered.caveat && { caveat: covered.caveat }),
     ...(covered.splitRead && { splitRead: covered.splitRead }),
-    coverage: [...covered.coverage, ...adviceOn(scenarios)],
+    coverage: [...covered.coverage, ...repeatBootAdvice(scenarios)],
     gaps: failures.length > 0 ? history.notes : [...covered.gaps, ...history.notes],
   };
 }

@@ -33,7 +33,7 @@ function withDeploy(spec: DrillSpec): DrillSpec {
  * Returns the node count and the split, or throws if they are invalid. `named` counts the nodes named by `--node-name` or the
  * configuration.
  */
-export function sizeOf(spec: DrillSpec, named: number): Pick<DrillOutline, 'nodes' | 'split'> {
+export function clusterSizeOf(spec: DrillSpec, named: number): Pick<DrillOutline, 'nodes' | 'split'> {
   const where = spec.place ? `${spec.place.path}:${spec.place.line}: ` : '';
   const nodes = spec.nodes ?? (spec.split ? sum(spec.split) : named > 1 ? named : 3);
   const minority = Math.max(1, Math.floor((nodes - 1) / 2));
@@ -65,7 +65,7 @@ export function outlineOf(spec: DrillSpec, root: string, application: string, na
     id: place ? `${place.path}:${name}` : name,
     name,
     ...(place && { place }),
-    ...sizeOf({ ...spec, ...(place && { place }) }, named),
+    ...clusterSizeOf({ ...spec, ...(place && { place }) }, named),
     scenarios: spec.scenarios?.length ? spec.scenarios : defaultScenarios,
     repeat: spec.repeat ?? 1,
     invariants: (spec.invariants ?? []).map(({ kind, name, expression }) => ({

@@ -2,7 +2,7 @@
 import { joinWithAnd } from '../../core/text/words';
 import type { Holder, Label } from '../history/drill';
 import { invariantCovers, isExclusive, isUnanswered, overlapMs } from '../oracles/drill/invariants';
-import { longestWindowMs } from '../oracles/drill/partitions';
+import { maxDetectionGapMs } from '../oracles/drill/partitions';
 import { allAnswered, liveHolders, nameKey, stateOf } from '../oracles/drill/state';
 import type { Stage } from './stage';
 
@@ -15,7 +15,7 @@ export interface Cut {
 }
 
 /** How long a side gets to react to `:nodedown`, where no takeover is expected. */
-const reactionMs = 3000;
+const nodedownReactionMs = 3000;
 
 /** Cuts the links between `sides`, without any node noticing. */
 export async function silenceLinks(stage: Stage, sides: Cut['sides']): Promise<Cut> {
@@ -51,10 +51,10 @@ export async function letNodesNoticeCut(stage: Stage, { sides, last, held }: Cut
     cluster.setLinks('closed', sides);
   };
   // Close on a timer, so that a slow look cannot delay the last side for longer than `net_ticktime` would allow.
-  const timer = setTimeout(close, longestWindowMs(cluster.tickMs));
+  const timer = setTimeout(close, maxDetectionGapMs(cluster.tickMs));
   try {
     await stage.until(() => haveNoticed(stage, sides, others), stage.takeoverMs);
-    await stage.untilTakenOver(held, others, others.length >= last.length ? stage.takeoverMs : reactionMs);
+    await stage.untilTakenOver(held, others, others.length >= last.length ? stage.takeoverMs : nodedownReactionMs);
     if (!stage.history.drill.invariants.some(isExclusive)) await stage.hold(1000);
     await untilHoldersStable(stage);
   } finally {
@@ -66,7 +66,7 @@ export async function letNodesNoticeCut(stage: Stage, { sides, last, held }: Cut
   // Wait for each side to reconnect, since `:global` may drop connections within it, and for duplicate holders to resolve. A duplicate that
   // resolves now was caused only by the detection delay.
   const isSingle = () => exclusiveHolders(stage).every((holders) => holders.length === 1);
-  await stage.until(() => sides.every((side) => stage.watch.areConnected(side)) && isSingle(), reactionMs);
+  await stage.until(() => sides.every((side) => stage.watch.areConnected(side)) && isSingle(), nodedownReactionMs);
   stage.watch.isPatient = false;
   return isNoticed;
 }
@@ -76,14 +76,14 @@ export async function untilHandedOver(stage: Stage, cut: Cut): Promise<void> {
   const others = cut.sides.filter((side) => side !== cut.last).flat();
   const kept = new Set(cut.last.flatMap((label) => stage.heldBy(label)).map(nameKey));
   const released = cut.held.filter((holder) => !kept.has(nameKey(holder)));
-  if (released.length > 0) await stage.untilTakenOver(released, others, Math.max(reactionMs, stage.takeoverMs / 4));
+  if (released.length > 0) await stage.untilTakenOver(released, others, Math.max(nodedownReactionMs, stage.takeoverMs / 4));
 }
 
 /**
  * Isolates the nodes of a leaderless `side` from each other, so that they promote themselves again. Nodes that promote themselves
  * simultaneously can each yield to the other, which would hide an old leader that never steps down.
  */
-export async function challengeLeader(stage: Stage, side: readonly Label[]): Promise<void> {
+export async function provokeRivalLeader(stage: Stage, side: readonly Label[]): Promise<void> {
   const state = stateOf(stage.timeline);
   const unchallenged = [...liveHolders(state).values()]
     .flatMap((holders) => (holders.length === 1 ? holders : []))
@@ -93,7 +93,7 @@ export async function challengeLeader(stage: Stage, side: readonly Label[]): Pro
   stage.step(`${joinWithAnd(side)} have no leader, and are cut off from each other too`);
   stage.cluster.setLinks('closed', [...otherSides, ...side.map((label) => [label])]);
   const isChallenged = (role: Holder) => (liveHolders(stateOf(stage.timeline)).get(nameKey(role))?.length ?? 0) > 1;
-  if (await stage.until(() => unchallenged.some(isChallenged), reactionMs)) await untilHoldersStable(stage);
+  if (await stage.until(() => unchallenged.some(isChallenged), nodedownReactionMs)) await untilHoldersStable(stage);
 }
 
 /** Waits until the holders of roles and unique names have been stable for long enough to confirm that two hold one at the same time. */
@@ -111,7 +111,7 @@ export async function untilHoldersStable(stage: Stage): Promise<void> {
       if (steady?.holders !== holders) steady = { holders, since: state.at };
       return state.lookedSince - steady.since >= overlapMs;
     },
-    Math.max(stage.takeoverMs / 2, reactionMs),
+    Math.max(stage.takeoverMs / 2, nodedownReactionMs),
   );
 }
 

@@ -9,12 +9,12 @@ import { type LabNode, start } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
 import { joinPeers, usesDiscoveryLibrary } from './discovery';
 import type { Member } from './member';
-import { whileLoadingModules } from './startup';
+import { untilBootEndsOrStalls } from './startup';
 import type { ProjectTraits } from './traits';
 
 const stop = request<NoArgument, null>('Netsplit.Node', 'stop');
 
-const bootMs = 30_000;
+const bootTimeoutMs = 30_000;
 
 export class RehearsalPair {
   constructor(
@@ -34,11 +34,11 @@ export class RehearsalPair {
     const { first, second } = this;
     await this.#introduce([]);
     const member: Member = { node: first, state: 'booting' };
-    const booted = first.call(start, {}, bootMs);
+    const booted = first.call(start, {}, bootTimeoutMs);
     const end = () => void (member.state = 'up');
     member.booted = booted.then(end, end);
     if (!second) return void (await booted);
-    await whileLoadingModules(member, this.signal);
+    await untilBootEndsOrStalls(member, this.signal);
     if (member.state !== 'booting') await booted;
     await delay(this.traits.bootGapMs, undefined, { signal: this.signal });
     const joined = this.#join(second).catch(async () => {
@@ -50,7 +50,7 @@ export class RehearsalPair {
   }
 
   async restart(): Promise<void> {
-    for (const node of this.#nodes.reverse()) await node.call(stop, {}, bootMs);
+    for (const node of this.#nodes.reverse()) await node.call(stop, {}, bootTimeoutMs);
     await this.start();
   }
 
@@ -61,7 +61,7 @@ export class RehearsalPair {
   async #join(node: LabNode): Promise<void> {
     await this.#introduce([...this.names.keys()]);
     if (!(await node.call(usesDiscoveryLibrary, {}))) await joinPeers(node);
-    await node.call(start, {}, bootMs);
+    await node.call(start, {}, bootTimeoutMs);
     await joinPeers(node);
   }
 

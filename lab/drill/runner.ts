@@ -7,13 +7,13 @@ import { Fence } from '../nodes/fence';
 import { examine } from '../oracles/drill/index';
 import { type Capacity, capacityOf } from './capacity';
 import { consoleNameOf } from './console-name';
-import { Control } from './control';
+import { ControlRun } from './control';
 import { nodeNamesOf } from './outline';
 import { type MutableHistory, prepareNode } from './prepare';
 import { bootOneByOne } from './scenarios/boot';
 import { scenarios } from './scenarios/index';
 import { StepError } from './script/nodes';
-import { Secrets } from './secrets';
+import { SecretMasker } from './secrets';
 import { SingleVersionControls } from './single-versions';
 import type { DrillSpec } from './spec';
 import { ExpressionError, type Rollout, Stage } from './stage';
@@ -50,7 +50,7 @@ function firstClusterBootsSequentially(chains: PlannedDrill['chains']): boolean 
 export class Runner {
   readonly history: MutableHistory;
   readonly capacity: Capacity;
-  readonly secrets = new Secrets();
+  readonly secrets = new SecretMasker();
   /** Whether a scenario has run to its end. */
   hasResults = false;
   readonly #clusters: Timeline[] = [];
@@ -61,7 +61,7 @@ export class Runner {
   readonly #stages: Stage[] = [];
   /** The number of failed cluster boots, keyed by repetition. */
   readonly #failedBoots = new Map<number, number>();
-  readonly #control: Control;
+  readonly #control: ControlRun;
   readonly #alone: Partial<Record<Version, Timeline>> = {};
   readonly #singleVersions: SingleVersionControls;
   /** Resolves once a sequentially booted cluster has provided the baseline of normal behaviour, or has failed to. */
@@ -84,7 +84,7 @@ export class Runner {
       traits.shared ? 1 : chains.length * outline.repeat + (firstClusterBootsSequentially(chains) ? 0 : 1) + (previous ? 2 : 0),
       lab.template,
     );
-    this.#control = new Control(() => this.#open(1, 'control'), traits.shared !== undefined, options.onStep);
+    this.#control = new ControlRun(() => this.#open(1, 'control'), traits.shared !== undefined, options.onStep);
     this.history = {
       drill: outline,
       settle: spec.settleMs === undefined ? traits.settle : { ms: spec.settleMs, because: '`settle`' },

@@ -9,7 +9,7 @@ const unmaskedFields = new Set(['id', 'path', 'pid', 'on', 'digest', 'commit']);
 const nonSecretPattern = /^(?:\*\*\*\d*…?|:"?[\w-]+@(?:127\.0\.0\.1|localhost)"?|#(?:PID|Reference|Port)<.*>)$/;
 
 /** Numbers the secrets of one drill, as `***1` and `***2`, so that texts are equal after masking only if they were before. */
-export class Secrets {
+export class SecretMasker {
   readonly #numbers = new Map<string, number>();
 
   readonly hide = (text: string): string =>

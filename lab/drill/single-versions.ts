@@ -4,7 +4,7 @@
  */
 import type { DrillHistory } from '../history/drill';
 import type { Version } from '../history/versions';
-import { suspectsOf } from '../oracles/drill/mixed-versions';
+import { suspectedClashesOf } from '../oracles/drill/mixed-versions';
 import type { Rollout } from './stage';
 
 export class SingleVersionControls {
@@ -45,7 +45,7 @@ export class SingleVersionControls {
   }
 
   #review(): void {
-    const suspects = this.history.clusters.flatMap((timeline) => suspectsOf(this.history, timeline));
+    const suspects = this.history.clusters.flatMap((timeline) => suspectedClashesOf(this.history, timeline));
     // A lasting problem may depend on where a process happens to run, so the controls get the full number of replacements to reproduce it.
     if (suspects.length > this.#suspects || suspects.some(({ lasting }) => lasting)) this.#needed = this.#replaced;
     this.#suspects = suspects.length;

@@ -1,6 +1,6 @@
 /** Compares the results of a drill's reads across nodes: whether they agree, and to which nodes a change propagates. */
 import type { Label } from '../history/drill';
-import type { Caller } from './caller';
+import type { DrillCaller } from './caller';
 import type { Cluster } from './cluster';
 import type { Member } from './member';
 
@@ -8,7 +8,7 @@ import type { Member } from './member';
 type ReadDigests = ReadonlyMap<number, ReadonlyMap<Label, string>>;
 
 /** The pauses between the reads that wait for a change to reach every node. */
-const pausesMs = [20, 80, 300, 600];
+const pollDelaysMs = [20, 80, 300, 600];
 
 export class PropagationProbe {
   /** Change/read pairs that did not propagate even to a node of the same version. They are node-local, and not awaited again. */
@@ -16,7 +16,7 @@ export class PropagationProbe {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly caller: Caller,
+    private readonly caller: DrillCaller,
   ) {}
 
   async compare(keys: readonly number[]): Promise<void> {
@@ -40,7 +40,7 @@ export class PropagationProbe {
           const unseen = [...answers.keys()].filter((label) => !seen.includes(label));
           return seen.includes(from) && !this.#local.has(`${change} ${call}`) ? [{ change, call, from, seen, unseen }] : [];
         });
-      for (const pause of pausesMs) {
+      for (const pause of pollDelaysMs) {
         await this.cluster.sleep(pause);
         now = await this.#answers([key]);
         if (shown().every(({ unseen }) => unseen.length === 0)) break;

@@ -12,10 +12,10 @@ import { failingCalls } from '../oracles/drill/no-longer-works';
 import { isRole, liveHolders, nameKey, stateOf } from '../oracles/drill/state';
 import { bind, setup } from './agent';
 import { Cluster, type ClusterOptions } from './cluster';
-import { Comparison } from './comparison';
+import { ObservationDiffer } from './comparison';
 import { Traffic } from './traffic';
 import { defaultSettleMs, type ProjectTraits } from './traits';
-import { Watch } from './watch';
+import { ClusterPoller } from './watch';
 import { Workload } from './workload';
 
 /** Thrown when a drill expression fails even on a healthy cluster. */
@@ -50,13 +50,13 @@ const settleThreshold = { ms: 1500, looks: 4 };
 /** If looks average longer than this, a wait's time limit is extended, up to threefold. */
 const slowLookMs = 750;
 /** How long a restarted process gets to restore its state, unless `settle` is set. */
-const restoreMs = 6000;
+const stateRestoreMs = 6000;
 const setupTimeoutMs = 60_000;
-const firstAnswerMs = 8000;
+const firstSuccessTimeoutMs = 8000;
 
 export class Stage {
   readonly cluster: Cluster;
-  readonly watch: Watch;
+  readonly watch: ClusterPoller;
   readonly timeline: Timeline;
   readonly history: DrillHistory;
   readonly traits: ProjectTraits;
@@ -68,7 +68,7 @@ export class Stage {
   /** Problems that already outlasted a wait, by `problemGroupKey`. A deploy continues despite them, and does not wait for them again. */
   readonly #outlasted = new Set<string>();
   readonly #workload: Workload;
-  readonly #comparison: Comparison;
+  readonly #comparison: ObservationDiffer;
   #variables: string | undefined;
   #isSetUp = false;
   #isAbandoned = false;
@@ -89,8 +89,8 @@ export class Stage {
     this.roll = options.roll;
     this.cluster.version = options.roll?.from;
     this.timeline = { repetition: options.repetition, events: this.cluster.events };
-    this.#comparison = new Comparison(options.names, options.hide);
-    this.watch = new Watch(this.cluster, this.#comparison, options.isControl ? 400 : 300);
+    this.#comparison = new ObservationDiffer(options.names, options.hide);
+    this.watch = new ClusterPoller(this.cluster, this.#comparison, options.isControl ? 400 : 300);
     this.#workload = new Workload(this.cluster, options.nextValue, options.isControl ? 500 : 150);
     this.traffic = this.history.drill.calls && new Traffic(this.cluster, this.watch, this.history, this.timeline, options.keys);
     const loops = [this.watch.run(), this.traffic?.run(), ...(this.history.drill.expressions.write ? [this.#workload.run()] : [])];
@@ -332,7 +332,7 @@ export class Stage {
   async #startWorkload(): Promise<void> {
     const workload = this.#workload;
     workload.resume();
-    if (await this.until(() => workload.acknowledged.size > 0 || this.isDamaged, firstAnswerMs)) return;
+    if (await this.until(() => workload.acknowledged.size > 0 || this.isDamaged, firstSuccessTimeoutMs)) return;
     throw new ExpressionError(
       `no write is acknowledged, even without a fault. Correct \`write\`, or make it return :ok.${excerpt(workload.lastAnswer ?? '')}`,
     );
@@ -341,7 +341,10 @@ export class Stage {
   async #checkObserve(): Promise<void> {
     await this.#workload.pause();
     this.watch.isObserving = true;
-    const works = await this.until(() => this.#observations().some((observed) => !('error' in observed)) || this.isDamaged, firstAnswerMs);
+    const works = await this.until(
+      () => this.#observations().some((observed) => !('error' in observed)) || this.isDamaged,
+      firstSuccessTimeoutMs,
+    );
     this.watch.isObserving = false;
     this.#workload.resume();
     if (works) return;
@@ -368,7 +371,7 @@ export class Stage {
       takenOverAt = isTakenOver ? Math.min(takenOverAt, now) : Infinity;
       // Wait at least twice the takeover time, since a problem counts only if it spans the second half of the wait.
       const restoredBy =
-        this.history.settle === this.traits.settle ? Math.max(2 * (takenOverAt - since), takenOverAt - since + restoreMs) : Infinity;
+        this.history.settle === this.traits.settle ? Math.max(2 * (takenOverAt - since), takenOverAt - since + stateRestoreMs) : Infinity;
       if (this.watch.isConnected && problems.length === 0) {
         if (++clean.looks >= settleThreshold.looks && now - clean.since >= settleThreshold.ms) return true;
       } else if (hasTimedOut(now - since, looks, Math.min(restoredBy, this.history.settle.ms))) return false;

@@ -1,7 +1,7 @@
 /** Monitors the application's start on a node: detects a stalled boot, and explains a failed one. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { consoleLabel, type Label } from '../history/drill';
-import { isPortTaken, missingNodesError, missingVariable, startError, startTimeoutError } from '../nodes/explain';
+import { isPortTaken, missingNodesError, missingVariableAdvice, startError, startTimeoutError } from '../nodes/explain';
 import { listUnknownNodes, startTimeoutMs } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
 import { AgentError, TimeoutError } from '../nodes/vm';
@@ -15,7 +15,7 @@ const stallMs = 2500;
 const pollIntervalMs = 250;
 
 /** Resolves when the boot has finished or stalled. */
-export async function whileLoadingModules(member: Member, signal: AbortSignal): Promise<void> {
+export async function untilBootEndsOrStalls(member: Member, signal: AbortSignal): Promise<void> {
   let [modules, unchanged] = [0, 0];
   while (member.state === 'booting' && unchanged < stallMs / pollIntervalMs) {
     await Promise.race([member.booted, delay(pollIntervalMs)]);
@@ -45,7 +45,7 @@ export async function explainFailedBoot(
   const log = node.vm.output();
   const isHung = failure instanceof TimeoutError;
   await checkNoUnknownNodes([member], names);
-  const isInput = isPortTaken(failure.message) || missingVariable(failure.message) !== undefined;
+  const isInput = isPortTaken(failure.message) || missingVariableAdvice(failure.message) !== undefined;
   member.bootError = isHung
     ? startTimeoutError(log, node.label, startTimeoutMs)
     : startError(failure.message, log, node.label, !isInput, mixEnv);

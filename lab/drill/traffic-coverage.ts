@@ -1,13 +1,13 @@
 /** Summarizes which of a drill's calls were checked, and which functions `--explore` skipped. */
 import { countWithNoun, truncateLine } from '../../core/text/words';
 import type { DrillHistory } from '../history/drill';
-import type { Exploration, Omission } from '../history/traffic';
+import type { Exploration, SkippedFunction } from '../history/traffic';
 import { exclusiveReadRecords } from '../oracles/drill/exclusive-reads';
-import { isRepeated, workingCalls } from '../oracles/drill/no-longer-works';
+import { isRepeatedCall, workingCalls } from '../oracles/drill/no-longer-works';
 import { reachesOwnCode } from '../oracles/drill/own-code';
 import { namesWithState } from '../oracles/drill/reset';
 import { stateOf } from '../oracles/drill/state';
-import { calledFunctionName, listOf } from '../oracles/drill/text';
+import { calledFunctionName, joinTruncated } from '../oracles/drill/text';
 
 export interface TrafficCoverage {
   /** The source text of the calls into the user's code that had to work after each fault. */
@@ -21,7 +21,7 @@ export interface TrafficCoverage {
 const maxReasons = 4;
 
 /** Lists skipped functions: one line for each of the first few reasons, and one for all the rest. */
-function omissionLines(title: string, omissions: readonly Omission[] = []): readonly string[] {
+function omissionLines(title: string, omissions: readonly SkippedFunction[] = []): readonly string[] {
   const all = [...new Set(omissions.map(({ reason }) => reason))];
   const reasons = all.length > maxReasons + 1 ? all.slice(0, maxReasons) : all;
   const namesOf = (has: (reason: string) => boolean) => omissions.flatMap(({ name, reason }) => (has(reason) ? name : []));
@@ -29,12 +29,12 @@ function omissionLines(title: string, omissions: readonly Omission[] = []): read
   return [
     ...reasons.map(
       (reason) =>
-        `${title}: ${listOf(
+        `${title}: ${joinTruncated(
           namesOf((each) => each === reason),
           4,
         )} (${truncateLine(reason, 140)}).`,
     ),
-    ...(others.length > 0 ? [`${title}: ${listOf(others, 30)} (other reasons, which --format json lists).`] : []),
+    ...(others.length > 0 ? [`${title}: ${joinTruncated(others, 30)} (other reasons, which --format json lists).`] : []),
   ];
 }
 
@@ -54,7 +54,7 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
   const works = (index: number) =>
     worked.has(index) ||
     ((calls[index]?.only || calls[index]?.role === 'remove') && outcomes.some(({ call, error }) => call === index && !error));
-  const checked = calls.filter((call, index) => works(index) && isRepeated(call) && reachesOwnCode(call)).map(({ text }) => text);
+  const checked = calls.filter((call, index) => works(index) && isRepeatedCall(call) && reachesOwnCode(call)).map(({ text }) => text);
   const broken = calls.flatMap(({ text }, index) => {
     const error = works(index) ? undefined : outcomes.find(({ call }) => call === index)?.error;
     return error ? [`${text} never worked, so it was not checked: ${truncateLine(error, 200)}`] : [];
@@ -70,8 +70,8 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
       `Explored ${countWithNoun(explored.functions.length, 'function')} with seed ${explored.seed}, and kept ${countWithNoun(calls.length, 'call')}.`,
     ...omissionLines('Left out', explored?.leftOut),
     ...omissionLines('Dropped in the rehearsal', explored?.dropped),
-    checked.length > 0 && `Watched for raises and exits: ${listOf([...new Set(checked.map(calledFunctionName))], 6)}.`,
-    exclusive.length > 0 && `Watched for two leaders that outlast a fault: ${listOf(exclusive, 4)}.`,
+    checked.length > 0 && `Watched for raises and exits: ${joinTruncated([...new Set(checked.map(calledFunctionName))], 6)}.`,
+    exclusive.length > 0 && `Watched for two leaders that outlast a fault: ${joinTruncated(exclusive, 4)}.`,
     outcomes.length > 0 &&
       (states > 0
         ? `Watched for a return to the first state: ${countWithNoun(states, 'cluster-wide name')}. A partial loss needs --write and --observe.`

@@ -2,24 +2,24 @@
 import { type DrillHistory, type Label, removalStep, type Timeline } from '../history/drill';
 import { failingCalls } from '../oracles/drill/no-longer-works';
 import { isRole, liveHolders, stateOf } from '../oracles/drill/state';
-import { Caller } from './caller';
+import { DrillCaller } from './caller';
 import type { Cluster } from './cluster';
 import type { Member } from './member';
 import { PropagationProbe } from './spread';
-import type { Watch } from './watch';
+import type { ClusterPoller } from './watch';
 
-export const defaultKeys = 6;
+export const defaultKeyCount = 6;
 
 const readIntervalMs = 700;
 /** How long the application gets to fail a process over by itself before a call restarts it. */
 const takeoverMs = 2000;
 /** How long a registry gets to propagate a new name to the other nodes. */
-const registryMs = 3000;
+const registrySyncMs = 3000;
 
 export class Traffic {
   /** Counts the rounds of changes. Passed to the calls as `i`. */
   round = 0;
-  readonly #caller: Caller;
+  readonly #caller: DrillCaller;
   readonly #spread: PropagationProbe;
   readonly #keys: readonly number[];
   /** Maps each on-demand name to the index of the call that first started its holder. */
@@ -31,12 +31,12 @@ export class Traffic {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly watch: Watch,
+    private readonly watch: ClusterPoller,
     private readonly history: DrillHistory,
     private readonly timeline: Timeline,
-    keys = defaultKeys,
+    keys = defaultKeyCount,
   ) {
-    this.#caller = new Caller(cluster, history.drill.calls ?? []);
+    this.#caller = new DrillCaller(cluster, history.drill.calls ?? []);
     this.#spread = new PropagationProbe(cluster, this.#caller);
     this.#keys = Array.from({ length: keys }, (_, index) => index + 1);
     this.#lastKey = keys;
@@ -95,7 +95,7 @@ export class Traffic {
   async recover(): Promise<void> {
     const missing = () => [...this.#origins].filter(([name]) => !liveHolders(stateOf(this.timeline)).has(name));
     this.#isReading = true;
-    await this.#until(() => this.watch.isConnected, registryMs);
+    await this.#until(() => this.watch.isConnected, registrySyncMs);
     await this.#readAll();
     await this.#until(() => missing().length === 0, takeoverMs);
     if (missing().length === 0) return;
@@ -183,7 +183,7 @@ export class Traffic {
   async #untilRegistered(): Promise<void> {
     const names = () => [...this.watch.latest.values()].map((look) => look.names.flatMap((each) => (isRole(each) ? [] : each.name)).join());
     const agree = () => new Set(names()).size <= 1;
-    await this.#until(() => this.#registriesDiffer || agree(), registryMs);
+    await this.#until(() => this.#registriesDiffer || agree(), registrySyncMs);
     this.#registriesDiffer = !agree();
   }
 

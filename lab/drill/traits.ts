@@ -2,7 +2,7 @@
 import type { DrillHistory } from '../history/drill';
 import { type Lab, labelOf, maxNodes } from '../lab';
 import type { Environment } from '../nodes/child';
-import { packagesOf, sharedStoreOf, sourcesOf, variablesIn } from '../nodes/shared-stores';
+import { envVariablesIn, packagesOf, readProjectSourceText, sharedStoreOf } from '../nodes/shared-stores';
 import { releaseTickMs } from './tick-time';
 
 export interface ProjectTraits {
@@ -23,7 +23,7 @@ export interface ProjectTraits {
 export const defaultSettleMs = 12_000;
 
 export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[], serial = false): ProjectTraits {
-  const sources = sourcesOf(lab.project);
+  const sources = readProjectSourceText(lab.project);
   const packages = packagesOf(lab.project, sources);
   const [slowest] = packages.filter(({ recoversInMs }) => recoversInMs).sort((a, b) => (b.recoversInMs ?? 0) - (a.recoversInMs ?? 0));
   const secondName = lab.nameOf(1, 'b');
@@ -37,12 +37,12 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
     hasFixedNames:
       nodeNames.length > 0 ||
       sources.includes('NETSPLIT_NODES') ||
-      [sources, ...variablesIn(sources).map((name) => env[name])].some((text) => text?.includes(secondName)),
+      [sources, ...envVariablesIn(sources).map((name) => env[name])].some((text) => text?.includes(secondName)),
   };
 }
 
 /** Counts the consecutive default node names (`a@127.0.0.1`, `b@127.0.0.1`, …) that appear in the configuration. */
-export function listedNodes(configuration: string): number {
+export function countConfiguredNodes(configuration: string): number {
   const listed = new Set(configuration.match(/(?<![\w.-])[a-z]@127\.0\.0\.1\b/g));
   let count = 0;
   while (count < maxNodes && listed.has(`${labelOf(count)}@127.0.0.1`)) count++;

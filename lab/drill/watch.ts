@@ -4,11 +4,11 @@ import type { Holder, Label, Look } from '../history/drill';
 import { AgentError } from '../nodes/vm';
 import { look } from './agent';
 import type { Cluster } from './cluster';
-import type { Comparison } from './comparison';
+import type { ObservationDiffer } from './comparison';
 
 const lookTimeoutMs = 20_000;
 
-export class Watch {
+export class ClusterPoller {
   /** Whether looks evaluate `observe` and `eventually`. */
   isObserving = false;
   /** Whether looks wait 3 s instead of 1 s for an invariant, which may first have to time out on silent peers. */
@@ -22,7 +22,7 @@ export class Watch {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly comparison: Comparison,
+    private readonly comparison: ObservationDiffer,
     private readonly intervalMs: number,
   ) {}
 

@@ -4,12 +4,20 @@ import { limits } from '../../core/text/limits';
 import type { Invariant, ScenarioName } from '../history/drill';
 import type { LabNode } from '../nodes/node';
 import { request } from '../nodes/protocol';
-import { type FileArgument, filesIn, findFiles, type OnMisnamed, type ParsedSource, type ParseResult, readScenarioFile } from '../written';
+import {
+  type FileArgument,
+  findProjectScenarioFiles,
+  type OnMisnamed,
+  type ParsedSource,
+  type ParseResult,
+  readScenarioFile,
+  scenarioFilesIn,
+} from '../written';
 import type { DrillPlanner } from './drill';
 import { scenarioNames } from './scenarios/index';
 import type { Call, DrillSpec, Expression, Script } from './spec';
 
-interface Drill
+interface ParsedDrill
   extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repeat' | 'keys' | 'from'>,
     Partial<Record<'setup' | 'observe' | 'write', ParsedSource>> {
   readonly name: string;
@@ -24,13 +32,13 @@ interface Drill
   readonly invariants: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: ParsedSource })[];
 }
 
-const parse = request<{ text: string; scenarios: readonly ScenarioName[]; limits: typeof limits }, ParseResult<Drill>>(
+const parse = request<{ text: string; scenarios: readonly ScenarioName[]; limits: typeof limits }, ParseResult<ParsedDrill>>(
   'Netsplit.Drill.DrillFile',
   'parse',
 );
 
-export const findDrillFiles = (root: string, onMisnamed?: OnMisnamed) => findFiles('drill', root, onMisnamed);
-export const drillFilesIn = (directory: string, onMisnamed?: OnMisnamed) => filesIn('drill', directory, onMisnamed);
+export const findDrillFiles = (root: string, onMisnamed?: OnMisnamed) => findProjectScenarioFiles('drill', root, onMisnamed);
+export const drillFilesIn = (directory: string, onMisnamed?: OnMisnamed) => scenarioFilesIn('drill', directory, onMisnamed);
 
 /** Plans a command-line drill as is. Its expressions are validated when the first node compiles them, before the application starts. */
 export function planExpressions(spec: DrillSpec): DrillPlanner {
@@ -56,7 +64,7 @@ export function planDrillFiles(files: readonly FileArgument[]): DrillPlanner {
 }
 
 function specOf(
-  { line, settle, console_name, node_names, accept_unavailable, steps, setup, observe, write, invariants, calls, ...settings }: Drill,
+  { line, settle, console_name, node_names, accept_unavailable, steps, setup, observe, write, invariants, calls, ...settings }: ParsedDrill,
   prelude: ParsedSource,
   path: string,
 ): DrillSpec {

@@ -52,7 +52,7 @@ export interface Holder {
 }
 
 /** A membership that all nodes must agree on: a `:pg` group, Horde's members, a tracker, Mnesia's running nodes, or a `:ra` cluster. */
-export interface View {
+export interface MembershipView {
   readonly kind: 'pg' | 'horde' | 'tracker' | 'mnesia' | 'ra';
   readonly name: string;
   /** The members, in sorted order. */
@@ -60,7 +60,7 @@ export interface View {
 }
 
 /** Parts of a value (list and set items, or scalar fields), each prefixed with its key path. `some` has the first few, shortened. */
-export interface Elements {
+export interface ElementSample {
   readonly count: number;
   readonly some: readonly string[];
 }
@@ -71,10 +71,10 @@ export interface ObservedValue {
   readonly text: string;
   readonly digest: string;
   /** The elements that this node has and another lacks. Set only if the nodes disagree at this look. */
-  readonly unshared?: Elements;
+  readonly unshared?: ElementSample;
   /** `lost` and `added` are the difference from the `expected` value. Set only if there is one. */
-  readonly lost?: Elements;
-  readonly added?: Elements;
+  readonly lost?: ElementSample;
+  readonly added?: ElementSample;
   /** The elements that mention a node's name, keyed by that node. */
   readonly nodes?: Readonly<Record<Label, { readonly text: string; readonly digest: string }>>;
 }
@@ -91,7 +91,7 @@ export interface Look {
   readonly peers: readonly Label[];
   /** The registered names and roles. A holder may be dead: it is alive if its own node lists it in `processes`. */
   readonly names: readonly Holder[];
-  readonly views: readonly View[];
+  readonly views: readonly MembershipView[];
   /** Local processes that run the user's modules, hold or held a name, or are blocked in a watched library. */
   readonly processes: Readonly<Record<Pid, Process>>;
   /** The names of the `always` invariants that returned `false` or `nil`. */
@@ -107,7 +107,7 @@ export interface Look {
 }
 
 /** An event on a node, from OTP's log or a process monitor. */
-export type Report =
+export type NodeReport =
   /**
    * `place` is the innermost frame in the user's code, or else the location of the user's module that crashed. Only a deploy reports failed
    * jobs (`inJob`) and the `message` that no clause matched.
@@ -193,7 +193,7 @@ export type DrillEvent = { readonly at: number } & (
       readonly answered: readonly Label[];
       readonly changed: Readonly<Record<Label, Look>>;
     }
-  | { readonly type: 'report'; readonly node: Label; readonly report: Report }
+  | { readonly type: 'report'; readonly node: Label; readonly report: NodeReport }
   /** The fence blocked an access, such as `run git`. `blocksCalls` means that it may have come from a user-written call. */
   | { readonly type: 'fence'; readonly node: Label; readonly target: string; readonly blocksCalls: boolean }
   /** The `setup` event marks the end of the setup. The later `expected` event holds the result of `observe` once the nodes agreed. */
@@ -293,7 +293,7 @@ export interface DrillHistory {
    * Fallback locations for failures with no process to blame: the application's `start/2`, and the user's first setup call for each
    * library.
    */
-  readonly landmarks: { readonly application: Place } & Readonly<Partial<Record<View['kind'] | Holder['registry'], Place>>>;
+  readonly landmarks: { readonly application: Place } & Readonly<Partial<Record<MembershipView['kind'] | Holder['registry'], Place>>>;
   /** One node alone, without faults. */
   readonly control: Timeline;
   /** A sequentially booted cluster, added if the first scenario may not provide one. It only feeds the baseline, and is not judged. */

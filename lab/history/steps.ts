@@ -2,7 +2,7 @@
 import type { Place } from './place';
 
 /** The node that serves a step. The test process itself runs on `a`. */
-export type Server = 'a' | 'b';
+export type ServingNode = 'a' | 'b';
 
 /**
  * `table` is ETS, DETS, `:counters` or `:atomics`; `term` is `:persistent_term` or the application environment; `library` is what a dependency
@@ -28,7 +28,7 @@ export interface StoreAccess {
   readonly key?: number | null;
   /** A hash of the result's shape: its atoms, small numbers and sizes. */
   readonly saw?: number | null;
-  readonly node: Server;
+  readonly node: ServingNode;
   readonly place?: Place | null;
   /** Whether the access came from a telemetry handler. */
   readonly measures?: boolean;
@@ -41,7 +41,7 @@ export interface Step {
   readonly kind: StepKind;
   /** `POST /codes`, or `Shop.Codes.issue/1`. */
   readonly text: string;
-  readonly node: Server;
+  readonly node: ServingNode;
   /** The step's result: a status such as `401`, or the start of a value. */
   readonly answer?: string | null;
   /** The step's location in the test. */

@@ -33,21 +33,21 @@ export interface CallOutcome {
 export type ProcessState = readonly { readonly field: string; readonly text: string; readonly digest: string }[];
 
 /** A function, as `Shop.add/2`, and why it is not called. */
-export interface Omission {
+export interface SkippedFunction {
   readonly name: string;
   readonly reason: string;
 }
 
 /** The functions that `--explore` selects or excludes by reading the code, before calling any. */
-export interface Survey {
+export interface FunctionSurvey {
   readonly functions: readonly string[];
-  readonly leftOut: readonly Omission[];
+  readonly leftOut: readonly SkippedFunction[];
 }
 
-export interface Exploration extends Survey {
+export interface Exploration extends FunctionSurvey {
   readonly seed: number;
   /** The functions that were dropped because their trial calls failed. */
-  readonly dropped: readonly Omission[];
+  readonly dropped: readonly SkippedFunction[];
   /** Whether any trial call started a process or changed state. Absent in histories from older releases. */
   readonly wrote?: boolean;
 }

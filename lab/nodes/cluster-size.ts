@@ -2,7 +2,7 @@
 import type { Project } from './project';
 import { request } from './protocol';
 import type { Run } from './run';
-import { sourcesOf } from './shared-stores';
+import { readProjectSourceText } from './shared-stores';
 import type { Vm } from './vm';
 
 const putSize = request<{ size: string }, null>('Netsplit.Cluster', 'put_size');
@@ -16,7 +16,7 @@ export const setClusterSize = (run: Run, vm: Vm, nodes: number): Promise<null> =
  * Notes in the report that the lab set `CLUSTER_SIZE`, if the project mentions it: a pass does not hold for a deployment that lacks the
  * variable.
  */
-export function noticeClusterSize(run: Run, project: Project): void {
-  if (!run.env.CLUSTER_SIZE && /["']CLUSTER_SIZE["']/.test(sourcesOf(project)))
+export function reportClusterSizeDefault(run: Run, project: Project): void {
+  if (!run.env.CLUSTER_SIZE && /["']CLUSTER_SIZE["']/.test(readProjectSourceText(project)))
     run.notice('The lab sets CLUSTER_SIZE to the number of nodes in each cluster. Set it in your deployment too.');
 }

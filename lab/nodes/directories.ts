@@ -33,7 +33,7 @@ function linkTarget(link: string): string | undefined {
 const machineId = () => digest(hostname(), linkTarget('/proc/self/ns/pid') ?? '').slice(0, 8);
 const ownerId = () => `${machineId()}-${process.pid}`;
 
-function isDead(name: string): boolean {
+function isOwnerDead(name: string): boolean {
   const [host, pid] = name.split('-');
   if (host !== machineId()) return false;
   try {
@@ -60,7 +60,7 @@ export function createRunDirectory(parent: string): string {
     const stat = lstatSync(directory, { throwIfNoEntry: false });
     if (!stat || stat.uid !== process.getuid?.()) continue;
     const isAbandoned = !name.startsWith(runDirectoryPrefix + machineId()) && Date.now() - stat.mtimeMs > abandonedAfterMs;
-    if (isAbandoned || isDead(name.slice(runDirectoryPrefix.length))) remove(directory);
+    if (isAbandoned || isOwnerDead(name.slice(runDirectoryPrefix.length))) remove(directory);
   }
   return realpathSync(mkdtempSync(path.join(parent, `${runDirectoryPrefix}${ownerId()}-`)));
 }
@@ -77,10 +77,10 @@ function processStartToken(pid: number): string | undefined {
   }
 }
 
-function isHeld(holder: string, sinceMs: number): boolean {
+function isLockHeld(holder: string, sinceMs: number): boolean {
   const [host, pid, start] = holder.split('-');
   // Treat a lock from another machine or container as stale: it cannot be checked, and a restored CI cache may contain one.
-  if (host !== machineId() || isDead(holder)) return false;
+  if (host !== machineId() || isOwnerDead(holder)) return false;
   const present = start === undefined ? undefined : processStartToken(Number(pid));
   return present === undefined ? sinceMs > Date.now() - (uptime() + 1) * 1000 : present === start;
 }
@@ -97,7 +97,7 @@ export function tryLock(file: string): boolean {
   const holder = linkTarget(file);
   const stat = lstatSync(file, { throwIfNoEntry: false });
   // A lock that is not a symlink is stale: a tool that copied the cache left it.
-  if (!stat || (stat.isSymbolicLink() && (holder === undefined || isHeld(holder, stat.mtimeMs)))) return false;
+  if (!stat || (stat.isSymbolicLink() && (holder === undefined || isLockHeld(holder, stat.mtimeMs)))) return false;
   remove(file);
   return tryLock(file);
 }

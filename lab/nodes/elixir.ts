@@ -67,7 +67,7 @@ function findOnPath(name: string, env: Environment, cwd: string): string | undef
  * Returns a cache validator that changes after an in-place upgrade, or with the `ERL_*` and `ELIXIR_*` variables, which can keep a VM from
  * starting.
  */
-function stampOf(found: Elixir, env: Environment): string {
+function installationFingerprint(found: Elixir, env: Environment): string {
   const files = [...programsOf(found), path.join(found.libraries, 'elixir/ebin/elixir.app'), path.resolve(found.erl, '../../releases')];
   const variables = Object.entries(env).filter(([name]) => /^(?:ERL|ELIXIR)_/.test(name));
   return digest(JSON.stringify([found, files.map((file) => statSync(file).ctimeMs), variables.sort()]));
@@ -76,7 +76,7 @@ function stampOf(found: Elixir, env: Environment): string {
 function readCachedElixir(file: string, env: Environment): Elixir | undefined {
   try {
     const { stamp, found }: { stamp: string; found: Elixir } = JSON.parse(readFileSync(file, 'utf8'));
-    return stamp === stampOf(found, env) ? found : undefined;
+    return stamp === installationFingerprint(found, env) ? found : undefined;
   } catch {
     return undefined;
   }
@@ -85,7 +85,7 @@ function readCachedElixir(file: string, env: Environment): Elixir | undefined {
 function cacheElixir(file: string, found: Elixir, env: Environment): void {
   try {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    writeFileSync(file, JSON.stringify({ stamp: stampOf(found, env), found }));
+    writeFileSync(file, JSON.stringify({ stamp: installationFingerprint(found, env), found }));
   } catch {
     // Caching is optional: the next run detects Elixir again.
   }

@@ -2,14 +2,15 @@
 import { excerpt, LabError } from '../error';
 
 /** Returns advice if the output reports a missing environment variable, as `System.fetch_env!/1` and Phoenix's `runtime.exs` do. */
-export function missingVariable(output: string): string | undefined {
+export function missingVariableAdvice(output: string): string | undefined {
   const [, fetched, missing] = /could not fetch environment variable "(\w+)"|variable (\w+) is (?:missing|not set)/.exec(output) ?? [];
   const name = fetched ?? missing;
   return name && `the application needs the environment variable ${name}. Set it and run the command again.`;
 }
 
 export function configurationError(reason: string): LabError {
-  const cause = missingVariable(reason) ?? 'the configuration cannot be loaded. Fix it, or set the environment variables that it reads.';
+  const cause =
+    missingVariableAdvice(reason) ?? 'the configuration cannot be loaded. Fix it, or set the environment variables that it reads.';
   return new LabError(`${cause}${excerpt(reason)}`);
 }
 
@@ -26,7 +27,7 @@ export function startError(reason: string, log: string, node: string, isAlone: b
     if (isAlone) return `the application does not start on one node. Fix it so that \`MIX_ENV=${mixEnv} mix run\` succeeds.`;
     return `the application starts on one node, but not on node ${node} beside it. Check for a global name or a file that only one node can hold.`;
   };
-  return new LabError(`${missingVariable(reason) ?? explain()}${excerpt(reason)}`);
+  return new LabError(`${missingVariableAdvice(reason) ?? explain()}${excerpt(reason)}`);
 }
 
 export function startTimeoutError(log: string, node: string, timeoutMs: number): LabError {
@@ -62,14 +63,14 @@ export function missingNodesError(names: readonly string[], own: readonly string
 export function diskError(error: unknown): unknown {
   const { code = '', message = '' } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   if (!['ENOSPC', 'EDQUOT', 'EROFS', 'EACCES', 'ENOTDIR'].includes(code)) return error;
-  return cannotWrite(message);
+  return cannotWriteError(message);
 }
 
 /** Returns an error if the compiler's output reports a full disk. */
 export function fullDiskIn(output: string): LabError | undefined {
   const [cause] = /no space left on device|dis[ck] quota exceeded|\b(?:enospc|edquot)\b/i.exec(output) ?? [];
-  return cause === undefined ? undefined : cannotWrite(cause);
+  return cause === undefined ? undefined : cannotWriteError(cause);
 }
 
-const cannotWrite = (cause: string): LabError =>
+const cannotWriteError = (cause: string): LabError =>
   new LabError(`the lab cannot write its files (${cause}). Set TMPDIR and XDG_CACHE_HOME to writable directories with free space.`);

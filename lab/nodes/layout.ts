@@ -32,7 +32,7 @@ export interface Layout {
   readonly sibling?: string;
 }
 
-export function foreignDirectories({ env, cache, directory }: Run, { erl, libraries }: Toolchain): readonly string[] {
+export function toolAndCacheDirectories({ env, cache, directory }: Run, { erl, libraries }: Toolchain): readonly string[] {
   const home = env.HOME ?? homedir();
   const tools = [env.MIX_HOME ?? path.join(home, '.mix'), env.HEX_HOME ?? path.join(home, '.hex'), env.MIX_ARCHIVES, env.TMPDIR];
   return [cache, directory, path.resolve(erl, '../..'), libraries, ...tools].flatMap((each) =>
@@ -51,7 +51,7 @@ export function layoutOf(mirror: Mirror, root: string, build: string, repository
 }
 
 /** Returns the environment variables for a VM that runs in `tree`, which is the mirror or a node's copy. */
-export function variablesOf(layout: Layout, tree: string): Environment {
+export function layoutEnvOf(layout: Layout, tree: string): Environment {
   const lazy = tree === layout.mirror ? [] : layout.lazy;
   return {
     ...unsetGitEnv,

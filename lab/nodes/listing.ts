@@ -59,7 +59,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
     const all = await readdir(directory, { withFileTypes: true }).catch(fallbackIfUnreadable([]));
     const has = (name: string) => all.some((each) => each.name === name);
     const isWhole = inherited === 'whole' || selection.isWhole(directory);
-    const rules = isWhole ? 'whole' : [...(has('.gitignore') ? rulesIn(directory, '.gitignore') : []), ...inherited];
+    const rules = isWhole ? 'whole' : [...(has('.gitignore') ? readIgnoreRules(directory, '.gitignore') : []), ...inherited];
     // Skip `deps` directories: the one that the project uses is listed as its own root.
     const isOfTool = (child: Dirent) =>
       toolOutputPattern.test(child.name) || (child.name === 'deps' && child.isDirectory() && has('mix.exs'));
@@ -81,7 +81,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
   }
 
   async function add(file: string, rules: readonly IgnoreRules[] | 'whole'): Promise<void> {
-    const stat = attempt(() => lstatSync(file));
+    const stat = tryOrUndefined(() => lstatSync(file));
     if (stat?.isFile()) entries.set(file, { kind: 'file', size: stat.size, mtimeMs: stat.mtimeMs });
     else if (stat?.isSymbolicLink()) addLink(file);
     else if (stat?.isDirectory()) {
@@ -107,7 +107,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
     // A symlink's target is not part of the repository, so omit it if it is large, like an ignored directory.
     const isHeavy = linked.includes(root) && !selection.isWhole(root) && isLarge(measureDiskUsage(root));
     if (isHeavy) leftOut.add(root);
-    if (!isHeavy) await add(root, rulesAbove(root));
+    if (!isHeavy) await add(root, inheritedIgnoreRules(root));
     else if (statSync(root).isDirectory()) entries.set(root, { kind: 'directory' });
   }
   return { entries, roots, leftOut: [...leftOut] };
@@ -127,7 +127,7 @@ export function fallbackIfUnreadable<T>(otherwise: T): (error: unknown) => T {
   };
 }
 
-function attempt<T>(read: () => T): T | undefined {
+function tryOrUndefined<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {
@@ -135,17 +135,17 @@ function attempt<T>(read: () => T): T | undefined {
   }
 }
 
-function rulesIn(directory: string, file: string): readonly IgnoreRules[] {
-  const text = attempt(() => readFileSync(path.join(directory, file), 'utf8'));
+function readIgnoreRules(directory: string, file: string): readonly IgnoreRules[] {
+  const text = tryOrUndefined(() => readFileSync(path.join(directory, file), 'utf8'));
   return text === undefined ? [] : [{ directory, matches: ignoreFileMatcher(text) }];
 }
 
 /** Returns the ignore rules that `root` inherits, innermost first. An ignore file that matches `root` itself is dropped. */
-function rulesAbove(root: string): readonly IgnoreRules[] {
+function inheritedIgnoreRules(root: string): readonly IgnoreRules[] {
   const directories = selfAndAncestors(root);
   const top = directories.findIndex((directory) => existsSync(path.join(directory, '.git')));
-  const files = directories.slice(1, top + 1).flatMap((directory) => rulesIn(directory, '.gitignore'));
-  const all = [...files, ...rulesIn(directories[top] ?? root, '.git/info/exclude'), defaultIgnoreRules];
+  const files = directories.slice(1, top + 1).flatMap((directory) => readIgnoreRules(directory, '.gitignore'));
+  const all = [...files, ...readIgnoreRules(directories[top] ?? root, '.git/info/exclude'), defaultIgnoreRules];
   return all.filter((rules) => !isIgnored(root, true, [rules]));
 }
 
@@ -167,10 +167,10 @@ const isLarge = ({ files, bytes }: DiskUsage): boolean => files > copySizeLimits
 
 /** Adds the file count and size of `file` to `weight`, recursively. Stops early once a limit is exceeded. */
 function measureDiskUsage(file: string, weight: DiskUsage = { files: 0, bytes: 0 }): DiskUsage {
-  const stat = attempt(() => lstatSync(file));
+  const stat = tryOrUndefined(() => lstatSync(file));
   weight.files++;
   weight.bytes += stat?.isFile() ? stat.size : 0;
-  for (const name of (stat?.isDirectory() && attempt(() => readdirSync(file))) || []) {
+  for (const name of (stat?.isDirectory() && tryOrUndefined(() => readdirSync(file))) || []) {
     if (isLarge(weight)) break;
     measureDiskUsage(path.join(file, name), weight);
   }

@@ -12,15 +12,15 @@ import { applyOverlay, type Overlay } from './overlay';
 import { resolveSymlinks, stripTreePrefix } from './paths';
 
 /** The locations of a project's dependencies, as the user's real paths. */
-export interface Sources {
+export interface DependencyLocations {
   /** The directory of the fetched dependencies. */
   readonly deps: string;
   /** The directories of the path dependencies. */
   readonly paths: readonly string[];
 }
 
-interface State {
-  sources: Sources;
+interface MirrorState {
+  sources: DependencyLocations;
   /** For change detection: the size and mtime of each copied file and of its copy. */
   stamps: Record<string, string>;
   /** Files that compilation created among the sources, such as a NIF. */
@@ -49,7 +49,7 @@ export interface MirrorOptions {
 /** The cached copy of a project. Use an instance only while holding the project's lock. */
 export class Mirror {
   readonly tree: string;
-  readonly #state: State;
+  readonly #state: MirrorState;
   #written = '';
   #listing: Listing = { entries: new Map(), roots: [], leftOut: [] };
 
@@ -62,7 +62,7 @@ export class Mirror {
     this.#state = stored ?? { sources: { deps: options.deps, paths: [] }, stamps: {}, products: [], seen: {} };
   }
 
-  get sources(): Sources {
+  get sources(): DependencyLocations {
     return this.#state.sources;
   }
 
@@ -81,7 +81,7 @@ export class Mirror {
    * Returns the sources to pass to `update`, or `undefined` if they are unchanged. Omits path dependencies that were already copied as part
    * of another root.
    */
-  changedSources({ deps, paths }: Sources): Sources | undefined {
+  changedSources({ deps, paths }: DependencyLocations): DependencyLocations | undefined {
     const { roots, leftOut } = this.#listing;
     const holds = (directories: readonly string[], file: string) =>
       directories.some((directory) => isWithin(directory, resolveSymlinks(file)));
@@ -92,7 +92,7 @@ export class Mirror {
   }
 
   /** Syncs the mirror with the user's files, keeping the files that compilation created. */
-  async update(sources: Sources): Promise<void> {
+  async update(sources: DependencyLocations): Promise<void> {
     const { root, whole, skipped, overlay, signal } = this.options;
     const state = this.#state;
     state.sources = sources;
@@ -186,9 +186,9 @@ export class Mirror {
   }
 
   /** Returns `undefined` if the state file, or the build that it describes, is missing or damaged. */
-  #readState(): State | undefined {
+  #readState(): MirrorState | undefined {
     try {
-      const state: State = JSON.parse(readFileSync(path.join(this.options.home, 'state.json'), 'utf8'));
+      const state: MirrorState = JSON.parse(readFileSync(path.join(this.options.home, 'state.json'), 'utf8'));
       const isWhole =
         (state.modules ?? this.#modules()) === this.#modules() && state.products.every((file) => existsSync(this.tree + file));
       return isWhole && state.sources.paths && state.stamps && state.seen ? state : undefined;

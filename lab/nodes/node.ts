@@ -5,8 +5,8 @@ import { type Command, killGroup } from './child';
 import { clusterSizeOf } from './cluster-size';
 import { configurationError, nodeNamesError, startError, startTimeoutError } from './explain';
 import type { Fence } from './fence';
-import { variablesOf } from './layout';
-import { watchLeftOut } from './notices';
+import { layoutEnvOf } from './layout';
+import { watchUncopiedPaths } from './notices';
 import { stripTreePrefix } from './paths';
 import type { Project } from './project';
 import { type Event, type NoArgument, type Request, request } from './protocol';
@@ -14,7 +14,7 @@ import type { Run } from './run';
 import { AgentError, noBusyWaitFlags, TimeoutError, type Vm } from './vm';
 import { WorkingCopy } from './working-copy';
 
-interface Sources {
+interface LoadArguments {
   readonly paths: readonly string[];
   readonly applications: readonly string[];
   readonly root: string;
@@ -23,13 +23,13 @@ interface Sources {
   readonly cache: string;
 }
 
-const load = request<Sources, null>('Netsplit.Node', 'load');
+const load = request<LoadArguments, null>('Netsplit.Node', 'load');
 export const start = request<NoArgument, null>('Netsplit.Node', 'start');
 const stop = request<NoArgument, null>('Netsplit.Node', 'stop');
 const filesRemoved = request<NoArgument, null>('Netsplit.Node', 'files_removed');
 const evaluate = request<{ code: string }, string>('Netsplit.Node', 'eval');
 const listeningPort = request<NoArgument, number>('Netsplit.Cluster', 'port');
-export const introduce = request<{ ports: ReadonlyMap<string, number | null> }, null>('Netsplit.Cluster', 'introduce');
+export const setPeersRequest = request<{ ports: ReadonlyMap<string, number | null> }, null>('Netsplit.Cluster', 'introduce');
 const connect = request<NoArgument, null>('Netsplit.Cluster', 'connect');
 export const listUnknownNodes = request<NoArgument, readonly string[]>('Netsplit.Cluster', 'strangers');
 const listSubprocesses = request<NoArgument, readonly number[]>('Netsplit.Control', 'programs');
@@ -86,7 +86,7 @@ export async function prepareVm(
     trees: [copy.tree, layout.mirror, ...(layout.sibling ? [layout.sibling] : [])],
     env: {
       ...run.env,
-      ...variablesOf(layout, copy.tree),
+      ...layoutEnvOf(layout, copy.tree),
       // Unset these variables: they may hold the node name and cookie of a real cluster.
       ERL_FLAGS: undefined,
       ERL_AFLAGS: undefined,
@@ -102,7 +102,7 @@ export async function prepareVm(
       NETSPLIT_NODES: identity?.members?.join(','),
     },
   };
-  const sources: Sources = {
+  const sources: LoadArguments = {
     paths: [project.consolidated, ...project.applications.map(({ ebin }) => inCopy(ebin)), ...project.dependencies],
     applications: project.applications.map(({ name }) => name),
     root: project.compiledIn,
@@ -112,7 +112,7 @@ export async function prepareVm(
   };
   /** Loads the code and the configuration, and starts no application. */
   const loadInto = (vm: Vm) => {
-    watchLeftOut(run, project.root, vm);
+    watchUncopiedPaths(run, project.root, vm);
     return vm
       .call(load, sources)
       .catch((error) => Promise.reject(error instanceof AgentError ? configurationError(error.withFrames) : error));
@@ -121,7 +121,7 @@ export async function prepareVm(
 }
 
 /** The files of a node, and how to start its VM. A node that restarts keeps them. */
-export type Installation = Awaited<ReturnType<typeof prepareVm>>;
+export type PreparedVm = Awaited<ReturnType<typeof prepareVm>>;
 
 export class LabNode {
   #isRunning = false;
@@ -143,7 +143,7 @@ export class LabNode {
     project: Project,
     label: string,
     name: string,
-    { copy, command, loadInto }: Installation,
+    { copy, command, loadInto }: PreparedVm,
     fence?: Fence,
   ): Promise<LabNode> {
     const vm = run.startVm(`node ${label}`, command);
@@ -172,7 +172,7 @@ export class LabNode {
 
   /** Sets the nodes that this one can reach, and drops its connections to others. A port may be that of a relay. */
   async introduce(peers: readonly Pick<LabNode, 'name' | 'port'>[]): Promise<void> {
-    await this.call(introduce, { ports: new Map(peers.map(({ name, port }) => [name, port])) });
+    await this.call(setPeersRequest, { ports: new Map(peers.map(({ name, port }) => [name, port])) });
   }
 
   /** Connects to the peers set by `introduce`, and waits for `:global` to sync. */

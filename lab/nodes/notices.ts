@@ -13,8 +13,8 @@ const maxPathsShown = 4;
 /** Copying takes a second or more once a project is this many times `copySizeLimits`. */
 const slowCopyFactor = 10;
 
-export function noticeCopy(run: Run, root: string, { listing, sources }: Mirror): void {
-  noticeLeftOut(run, root, listing.leftOut);
+export function reportCopyProblems(run: Run, root: string, { listing, sources }: Mirror): void {
+  reportUncopiedPaths(run, root, listing.leftOut);
   const deps = resolveSymlinks(sources.deps);
   const byFolder = new Map<string, number>();
   for (const [file, entry] of listing.entries) {
@@ -30,11 +30,11 @@ export function noticeCopy(run: Run, root: string, { listing, sources }: Mirror)
 }
 
 /** Reports large directories above the project that the application listed and the VM did not copy. */
-export function watchLeftOut(run: Run, root: string, vm: Vm): void {
-  vm.on(event<string>('left_out'), (directory) => noticeLeftOut(run, root, [directory]));
+export function watchUncopiedPaths(run: Run, root: string, vm: Vm): void {
+  vm.on(event<string>('left_out'), (directory) => reportUncopiedPaths(run, root, [directory]));
 }
 
-function noticeLeftOut(run: Run, root: string, files: readonly string[]): void {
+function reportUncopiedPaths(run: Run, root: string, files: readonly string[]): void {
   if (files.length === 0) return;
   const paths = files.map((file) => path.relative(root, file) || '.').sort();
   const shown = paths.length > maxPathsShown ? [...paths.slice(0, maxPathsShown - 1), `${paths.length - maxPathsShown + 1} more`] : paths;

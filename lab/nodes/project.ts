@@ -5,10 +5,10 @@ import { excerpt, LabError } from '../error';
 import type { Aliases } from './aliases';
 import type { Command, Environment } from './child';
 import { digest, withLock } from './directories';
-import { fullDiskIn, missingVariable } from './explain';
-import { foreignDirectories, type Layout, layoutOf, variablesOf } from './layout';
-import { Mirror, type Sources } from './mirror';
-import { noticeCopy, watchLeftOut } from './notices';
+import { fullDiskIn, missingVariableAdvice } from './explain';
+import { type Layout, layoutEnvOf, layoutOf, toolAndCacheDirectories } from './layout';
+import { type DependencyLocations, Mirror } from './mirror';
+import { reportCopyProblems, watchUncopiedPaths } from './notices';
 import type { Overlay } from './overlay';
 import { resolveSymlinks } from './paths';
 import { event, type NoArgument, request } from './protocol';
@@ -16,7 +16,7 @@ import { cloneRepository, repositoryOf } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 import { removeUnusedBuilds } from './unused';
-import { followUserBuild, userBuildOf } from './user-build';
+import { syncWithUserBuild, userBuildOf } from './user-build';
 import { noBusyWaitFlags, type Vm } from './vm';
 
 export interface Application {
@@ -42,7 +42,7 @@ interface BuildDescription {
   readonly projectFile: string | null;
 }
 
-interface Location {
+interface BuildLocation {
   /** The directory of `mix.exs`, or the umbrella root for an umbrella child. */
   readonly root: string;
   /** `root` in the mirror. The paths in compiled code start with it. */
@@ -54,7 +54,7 @@ interface Location {
   readonly toolchain: Toolchain;
 }
 
-export interface Project extends BuildDescription, Location {
+export interface Project extends BuildDescription, BuildLocation {
   /** Where the agent keeps the modules that it has rewritten. They are keyed by their code, so they stay valid in a new build. */
   readonly cache: string;
   /** The absolute paths given with `--copy`, which are copied in full. */
@@ -80,9 +80,9 @@ export interface BuildVariant {
   explain(output: string, compiledIn: string): LabError;
 }
 
-type Build = Pick<Project, 'root' | 'mixEnv' | 'toolchain' | 'whole' | 'exclusively'>;
+type BuildOptions = Pick<Project, 'root' | 'mixEnv' | 'toolchain' | 'whole' | 'exclusively'>;
 
-const sourcesFound = event<Sources>('sources');
+const sourcesFound = event<DependencyLocations>('sources');
 const buildFinished = event<
   Omit<BuildDescription, 'dependencySources'> & { readonly paths: readonly Application[]; readonly waits: boolean }
 >('built');
@@ -119,7 +119,7 @@ export function mixEnvOf(env: Environment, fallback: string): string {
  * Returns the command that runs one of the agent's Mix tasks in the mirror. The process starts in the user's directory, where a version
  * manager selects the project's Elixir.
  */
-export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }: Location, args: readonly string[]): Command {
+export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }: BuildLocation, args: readonly string[]): Command {
   return {
     program: 'elixir',
     args: ['--erl', noBusyWaitFlags, '-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
@@ -127,7 +127,7 @@ export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }:
     trees: [layout.mirror],
     env: {
       ...run.env,
-      ...variablesOf(layout, layout.mirror),
+      ...layoutEnvOf(layout, layout.mirror),
       MIX_ENV: mixEnv,
       MIX_BUILD_PATH: build,
       ERL_CRASH_DUMP_SECONDS: '0',
@@ -157,7 +157,7 @@ export async function buildProject(
 /** The directory of a build in the cache. */
 export function buildDirectoryOf(
   run: Run,
-  { root, mixEnv, toolchain }: Pick<Build, 'root' | 'mixEnv' | 'toolchain'>,
+  { root, mixEnv, toolchain }: Pick<BuildOptions, 'root' | 'mixEnv' | 'toolchain'>,
   ...variant: string[]
 ): string {
   return path.join(resolveSymlinks(run.cache), 'builds', digest(root, mixEnv, toolchain.elixir, toolchain.otp, ...variant));
@@ -168,11 +168,11 @@ export function buildVariant(run: Run, project: Project, home: string, variant: 
   return buildIn(run, home, { ...project, exclusively: (work) => work() }, false, variant);
 }
 
-async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean, variant?: BuildVariant): Promise<Project> {
+async function buildIn(run: Run, home: string, wanted: BuildOptions, runsTests: boolean, variant?: BuildVariant): Promise<Project> {
   const { root, mixEnv, toolchain, whole, exclusively } = wanted;
   writeFileSync(path.join(home, 'project'), root);
   const [build, deps] = [path.join(root, '_build', mixEnv), path.resolve(root, run.env.MIX_DEPS_PATH || 'deps')];
-  const foreign = foreignDirectories(run, toolchain);
+  const foreign = toolAndCacheDirectories(run, toolchain);
   const repository = repositoryOf(root);
   const skipped = [...foreign, path.dirname(build), path.join(repository ?? root, '.git')];
   const mirror = new Mirror({ home, root, build, deps, whole, skipped, overlay: variant?.overlay, signal: run.signal });
@@ -183,7 +183,7 @@ async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean
     if (repository) await cloneRepository(run, mirror, repository, variant?.commit);
     const layout = { ...layoutOf(mirror, root, build, repository, foreign), ...variant?.layout };
     const location = { root, compiledIn: mirror.tree + root, mixEnv, toolchain, layout, build: mirror.tree + build };
-    await followUserBuild(run, mirror, location, variant?.rebuilt);
+    await syncWithUserBuild(run, mirror, location, variant?.rebuilt);
     const { needs, description, output, waiting } = await compile(run, location, mirror, flags)
       .then(async (result) => {
         if (result.description) await variant?.finish(mirror.tree);
@@ -194,7 +194,7 @@ async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean
       sources = needs;
       continue;
     }
-    noticeCopy(run, root, mirror);
+    reportCopyProblems(run, root, mirror);
     if (!description) throw fullDiskIn(output) ?? variant?.explain(output, location.compiledIn) ?? compileError(output, mixEnv);
     let mix = waiting;
     const isUntouched = () => mirror.isUntouched();
@@ -211,13 +211,13 @@ async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean
 
 async function compile(
   run: Run,
-  location: Location,
+  location: BuildLocation,
   mirror: Mirror,
   flags: readonly string[],
-): Promise<{ needs?: Sources; description?: BuildDescription; output: string; waiting?: Vm }> {
+): Promise<{ needs?: DependencyLocations; description?: BuildDescription; output: string; waiting?: Vm }> {
   const mix = run.startVm('mix', mixCommand(run, location, ['netsplit.build', ...flags]));
-  watchLeftOut(run, location.root, mix);
-  const result: { needs?: Sources; description?: BuildDescription; waiting?: Vm } = {};
+  watchUncopiedPaths(run, location.root, mix);
+  const result: { needs?: DependencyLocations; description?: BuildDescription; waiting?: Vm } = {};
   mix.on(sourcesFound, (found) => {
     const needs = mirror.changedSources(found);
     if (!needs) return void mix.call(resume, {}).catch(() => {});
@@ -271,7 +271,7 @@ function compileError(output: string, mixEnv: string): LabError {
     if (output.includes('could not read file') && output.includes(`config/${mixEnv}.exs`))
       return `the project has no config/${mixEnv}.exs. Create it, or set MIX_ENV to an environment that the project has.`;
     return (
-      missingVariable(output) ??
+      missingVariableAdvice(output) ??
       `the project does not compile. Fix it so that \`MIX_ENV=${mixEnv} mix compile\` succeeds, or set MIX_ENV to another environment.`
     );
   };

@@ -17,10 +17,15 @@ const serverWideStatePattern = /Postgrex\.ReplicationConnection|_replication_slo
  * Returns a description of the first shared store found, such as `redix`. `hasScratch` means that each instance has its own PostgreSQL
  * database.
  */
-export function sharedStoreOf(project: Project, env: Environment, hasScratch: boolean, sources = sourcesOf(project)): string | undefined {
+export function sharedStoreOf(
+  project: Project,
+  env: Environment,
+  hasScratch: boolean,
+  sources = readProjectSourceText(project),
+): string | undefined {
   const isLocation = (name: string) =>
     !/^(?:HOME|TMPDIR|PWD|PATH)$/.test(name) && /^(?:\/|(?!ecto|postgres)\w+:\/\/)/.test(env[name] ?? '');
-  const location = variablesIn(sources).find(isLocation);
+  const location = envVariablesIn(sources).find(isLocation);
   return (
     packagesOf(project, sources).find(({ service }) => service && !(service === 'postgres' && hasScratch))?.name ??
     absolutePathPattern.exec(sources)?.[1] ??
@@ -40,25 +45,25 @@ export function packagesOf({ dependencies }: Project, sources: string): (NonNull
 }
 
 /** The environment variables that the sources read. */
-export const variablesIn = (sources: string): readonly string[] =>
+export const envVariablesIn = (sources: string): readonly string[] =>
   [...sources.matchAll(/(?:get|fetch)_env!?\( ?"(\w{1,80})"/g)].map(([, name = '']) => name);
 
 /** The configuration of this Mix environment, without comment lines. */
 export function configurationOf({ config, mixEnv }: Project): string {
-  return textOf([config, ...[`${mixEnv}.exs`, 'runtime.exs'].map((name) => path.join(path.dirname(config), name))]);
+  return readWithoutComments([config, ...[`${mixEnv}.exs`, 'runtime.exs'].map((name) => path.join(path.dirname(config), name))]);
 }
 
 /** The user's code and configuration, without comment lines. */
-export function sourcesOf(project: Project): string {
+export function readProjectSourceText(project: Project): string {
   const code = project.applications.flatMap(({ directory }) => {
     const lib = path.join(directory, 'lib');
     const names = readOrDefault(() => readdirSync(lib, { recursive: true, encoding: 'utf8' }), []);
     return names.filter((name) => name.endsWith('.ex')).map((name) => path.join(lib, name));
   });
-  return `${configurationOf(project)}\n${textOf(code)}`;
+  return `${configurationOf(project)}\n${readWithoutComments(code)}`;
 }
 
-function textOf(files: readonly string[]): string {
+function readWithoutComments(files: readonly string[]): string {
   return files.map((file) => readOrDefault(() => readFileSync(file, 'utf8'), '').replace(/^[ \t]*#.*/gm, '')).join('\n');
 }
 

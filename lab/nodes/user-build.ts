@@ -27,7 +27,7 @@ export const userBuildOf = ({ env }: Run, root: string, mixEnv: string): string 
  * Mix misses. Seeds each fetched dependency from the user's build, so that even the first run need not compile it, unless `rebuilt` lists
  * another version of it. `Netsplit.UserBuild` seeds the other applications.
  */
-export async function followUserBuild(
+export async function syncWithUserBuild(
   run: Run,
   mirror: Mirror,
   { root, mixEnv, build }: Location,
@@ -40,7 +40,7 @@ export async function followUserBuild(
     const other = rebuilt?.get(name);
     const modules = other ? [] : entriesOf(path.join(source, 'ebin')).map((file) => path.join(source, 'ebin', file));
     const isFetched = other !== undefined || existsSync(path.join(mirror.sources.deps, name));
-    const hasChanged = mirror.hasChanged(`build of ${name}`, other ?? versionOf(modules));
+    const hasChanged = mirror.hasChanged(`build of ${name}`, other ?? oldestModuleTime(modules));
     return { source, target: path.join(build, 'lib', name), modules, isFetched, hasChanged };
   });
   // Mix notices a new version of a dependency only when it compiles that dependency itself, so force the other applications to rebuild.
@@ -58,7 +58,7 @@ export async function followUserBuild(
 }
 
 /** The time of the oldest module, which changes only when all are compiled again. Empty without modules. */
-function versionOf(files: readonly string[]): string {
+function oldestModuleTime(files: readonly string[]): string {
   const times = files.flatMap((file) => (file.endsWith('.beam') && statSync(file, { throwIfNoEntry: false })?.mtimeMs) || []);
   return times.length === 0 ? '' : String(times.reduce((a, b) => Math.min(a, b)));
 }

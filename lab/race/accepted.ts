@@ -12,9 +12,9 @@ function acceptedKinds({ accept, a }: Pick<Scenario, 'accept' | 'a'>): readonly 
   return accept ?? (a.kind === 'recorded' ? ['hangs', 'raises', 'answers'] : []);
 }
 
-type Calls = Pick<Scenario, 'accept' | 'a' | 'b' | 'derived'>;
+type ScenarioCalls = Pick<Scenario, 'accept' | 'a' | 'b' | 'derived'>;
 
-export function isAccepted(scenario: Calls, failed: FailedVerdict): boolean {
+export function isAccepted(scenario: ScenarioCalls, failed: FailedVerdict): boolean {
   return (
     acceptedKinds(scenario).includes(failed.kind) &&
     !isDoubleSuccessJudged('harmful', scenario, failed) &&
@@ -25,12 +25,12 @@ export function isAccepted(scenario: Calls, failed: FailedVerdict): boolean {
 /**
  * Returns the other failure kinds, with reasons, that a race file for a `reported` failure must accept. A race file cannot accept `state`.
  */
-export function reasonsFor(accepted: readonly FailedVerdict[], reported: FailureKind): AcceptedFailures {
+export function acceptedFailuresFor(accepted: readonly FailedVerdict[], reported: FailureKind): AcceptedFailures {
   const needed = accepted.filter(({ kind }) => kind !== reported && kind !== 'state');
-  return new Map(needed.map((failed) => [failed.kind, reasonFor(failed)]));
+  return new Map(needed.map((failed) => [failed.kind, acceptanceReasonOf(failed)]));
 }
 
-function reasonFor({ kind, bothSucceed, run }: FailedVerdict): string {
+function acceptanceReasonOf({ kind, bothSucceed, run }: FailedVerdict): string {
   if (kind === 'hangs') return 'a call can wait forever in another schedule';
   if (kind === 'answers') return `${bothSucceed ? 'both calls can succeed' : 'the answers can differ'}, but the state is sound`;
   const [name] = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [answer.raised] : []));
@@ -46,7 +46,7 @@ const mockErrorPattern = /UnexpectedCall|\b(?:mock|stub)s?\b/i;
  * Whether a call raises and its valid request is lost, as when two new rows get the same slug. False for retryable or mock errors, with an
  * explicit `accept`, and for a double delete or submit, where a serial order also keeps only one call's rows.
  */
-function failsValidRequest({ accept }: Calls, { losesRequest, run }: FailedVerdict): boolean {
+function failsValidRequest({ accept }: ScenarioCalls, { losesRequest, run }: FailedVerdict): boolean {
   const exceptions = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [`${answer.raised} ${answer.message}`] : []));
   return (
     accept === undefined &&
@@ -57,7 +57,7 @@ function failsValidRequest({ accept }: Calls, { losesRequest, run }: FailedVerdi
 
 /** Judges the harm when both recorded calls succeed although every serial order rejects one. Returns `undefined` for other failures. */
 export function judgeDoubleSuccess(
-  { a, b, derived }: Calls,
+  { a, b, derived }: ScenarioCalls,
   { bothSucceed, excuse }: FailedVerdict,
 ): ReturnType<typeof judgeSuccesses> | undefined {
   return bothSucceed && a.kind === 'recorded' && b.kind === 'recorded'
@@ -69,12 +69,15 @@ export function judgeDoubleSuccess(
  * Whether this is an `answers` failure whose double success has the given judgement. Always false with an explicit `accept`, which takes
  * precedence.
  */
-export const isDoubleSuccessJudged = (judgement: ReturnType<typeof judgeSuccesses>, scenario: Calls, failed: FailedVerdict): boolean =>
-  scenario.accept === undefined && failed.kind === 'answers' && judgeDoubleSuccess(scenario, failed) === judgement;
+export const isDoubleSuccessJudged = (
+  judgement: ReturnType<typeof judgeSuccesses>,
+  scenario: ScenarioCalls,
+  failed: FailedVerdict,
+): boolean => scenario.accept === undefined && failed.kind === 'answers' && judgeDoubleSuccess(scenario, failed) === judgement;
 
 /**
  * Whether recorded calls leave a wrong but harmless state. Never true for a race that the user wrote, which should fail on any wrong state.
  */
-export function isHarmlessFailure(scenario: Calls, failed: FailedVerdict): boolean {
+export function isHarmlessFailure(scenario: ScenarioCalls, failed: FailedVerdict): boolean {
   return failed.excuse !== undefined && scenario.a.kind === 'recorded' && judgeDoubleSuccess(scenario, failed) !== 'harmful';
 }

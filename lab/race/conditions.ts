@@ -1,5 +1,5 @@
 /** Parses SQL queries that Ecto generates, for their `WHERE` conditions and whether they expect several rows. */
-import type { Condition } from '../../core/text/race-evidence';
+import type { WhereCondition } from '../../core/text/race-evidence';
 
 const sqlTokenPattern = /'(?:[^']|'')*'|(?:"[^"]*"|\w+)(?:\.(?:"[^"]*"|\w+))*|\$\d+|::|[<>!=]+|\S/g;
 const clauseAfterWherePattern = /^(?:ORDER|GROUP|HAVING|LIMIT|OFFSET|FOR|UNION|WINDOW)$/i;
@@ -15,7 +15,7 @@ export function expectsSeveralRows(source: string): boolean {
 }
 
 /** Parses the `AND`-ed conditions of the `WHERE` clause. `source` must include the query's first `FROM` and everything after it. */
-export function conditionsOf(source: string): readonly Condition[] {
+export function conditionsOf(source: string): readonly WhereCondition[] {
   const parts = groupByParentheses(source.match(sqlTokenPattern) ?? []);
   const where = parts.findIndex((part) => isWord(part, /^WHERE$/i));
   if (where < 0) return [];
@@ -61,7 +61,7 @@ const constantTestPattern = new RegExp(
   'i',
 );
 
-function conditionOf(parts: readonly TokenTree[], tables: ReadonlyMap<string, string>): Condition {
+function conditionOf(parts: readonly TokenTree[], tables: ReadonlyMap<string, string>): WhereCondition {
   const isNegated = isWord(parts[0], /^NOT$/i);
   const [subject, ...rest] = isNegated ? parts.slice(1).flat(1) : parts;
   const [column, alias = ''] = typeof subject === 'string' ? subject.replaceAll('"', '').split('.').reverse() : [];

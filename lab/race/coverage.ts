@@ -1,6 +1,6 @@
 /** How much of the application's own code a run has raced, and whether that is enough to call it a pass. */
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
-import type { Coverage, ScenarioResult, Writes } from './result';
+import type { Coverage, ScenarioResult, WriteCoverage } from './result';
 import type { ApplicationCode, Plan, WriteGroup } from './scenario';
 
 export interface RunResults {
@@ -19,7 +19,7 @@ export function coverageOf(plan: Plan, writers: ApplicationCode['writers'], exam
   const functions = [...new Set(examined.results.filter(isJudged).flatMap(({ scenario }) => examined.functionsOf(scenario.id)))].sort();
   // Ignore arity: a call that uses default arguments runs the function of a higher arity.
   const raced = new Set(functions.map(withoutArity));
-  const writes = plan.writes && writesOf(plan.writes, examined.results);
+  const writes = plan.writes && writeCoverageOf(plan.writes, examined.results);
   const unchecked = whyUnchecked(plan, examined, functions, writes);
   return {
     functions,
@@ -34,12 +34,12 @@ export function coverageOf(plan: Plan, writers: ApplicationCode['writers'], exam
  * Drops raced functions from the plan's `unexercised` list: a function whose call was rejected in its test may still have written in a
  * scenario.
  */
-export function unexercisedOf({ unexercised }: Plan, { functions }: Coverage): Pick<Plan, 'unexercised'> {
+export function remainingUnexercised({ unexercised }: Plan, { functions }: Coverage): Pick<Plan, 'unexercised'> {
   const raced = new Set(functions.map(withoutArity));
   return unexercised ? { unexercised: unexercised.filter(({ name }) => !raced.has(withoutArity(name))) } : {};
 }
 
-function writesOf(groups: readonly WriteGroup[], results: readonly ScenarioResult[]): Writes {
+function writeCoverageOf(groups: readonly WriteGroup[], results: readonly ScenarioResult[]): WriteCoverage {
   const byId = new Map(results.map((result) => [result.scenario.id, result]));
   const rest = groups.flatMap(({ scenarios = [], ...group }): WriteGroup[] => {
     if (scenarios.length === 0) return [group];
@@ -75,7 +75,12 @@ const nameCallsAdvice = 'Name the calls with --call, or in a race file.';
  * Returns why the run checked too little to count as a pass. Skips runs that failed, were inconclusive or ended early, which report their
  * own reason.
  */
-function whyUnchecked(plan: Plan, { results, stopped }: RunResults, functions: readonly string[], writes?: Writes): string | undefined {
+function whyUnchecked(
+  plan: Plan,
+  { results, stopped }: RunResults,
+  functions: readonly string[],
+  writes?: WriteCoverage,
+): string | undefined {
   const judged = results.filter(isJudged);
   if (results.some(({ status }) => status === 'failed' || status === 'inconclusive')) return undefined;
   if (stopped && (stopped !== 'time-budget' || judged.length === 0)) return undefined;

@@ -3,11 +3,11 @@ import { effectKindOf, effectNameOf, effectNoun } from '../history/effects';
 import type { Place } from '../history/place';
 import type { Frame, Step } from '../history/race';
 import { isNumber, isValueChange, referencedTable } from '../oracles/race/changes';
-import { differences, shownValue, withoutReferenceChanges } from '../oracles/race/differences';
+import { differenceLines, shownValue, withoutReferenceChanges } from '../oracles/race/differences';
 import { type DurableStep, durableSteps, involvesTable } from '../oracles/race/durable';
 import type { Outcome } from '../oracles/race/outcome';
 import type { Damage, RetryFailure } from '../oracles/race/retry';
-import type { Harm } from '../oracles/race/retry-harm';
+import type { RatedDamage } from '../oracles/race/retry-harm';
 import { createSecretMasker, maskSource, secretPlaceholder } from '../oracles/race/secrets';
 import { causeOf } from './culprit';
 import { raceFileFields, shownStep } from './failure';
@@ -18,7 +18,7 @@ import { isOperation } from './search';
 type RedactSecrets = (text: string) => string;
 
 /** Builds the failure report. Both sides of `scenario` are the same call: `a` is killed and `b` is its retry. */
-export function describeCrash(damaged: RetryFailure, harm: Harm, scenario: Scenario, name: string): RaceFailure {
+export function describeCrash(damaged: RetryFailure, harm: RatedDamage, scenario: Scenario, name: string): RaceFailure {
   const { run, whole } = damaged;
   const { damage, severity, weight } = harm;
   const hide = createSecretMasker([run, whole]);
@@ -31,7 +31,7 @@ export function describeCrash(damaged: RetryFailure, harm: Harm, scenario: Scena
     rule: `race-${damage.fault}`,
     severity,
     kind: 'state',
-    message: `${problemText(calls.a, damaged, damage, blame, hide)}: ${consequenceText(damaged, damage, hide)}. ${advice(damaged, harm, blame)}`,
+    message: `${problemText(calls.a, damaged, damage, blame, hide)}: ${consequenceText(damaged, damage, hide)}. ${crashAdvice(damaged, harm, blame)}`,
     place,
     ...((write.path !== place.path || write.line !== place.line) && { write }),
     nodes: run.nodes,
@@ -89,11 +89,11 @@ function problemText(call: string, { run, actual }: RetryFailure, { fault }: Dam
 function retryAnswer(answer: string, kind: string, hide: RedactSecrets): string {
   const raised = /^\*\* \((.*)\)$/.exec(answer)?.[1];
   if (raised) return raised === 'exit' || raised === 'throw' ? `${raised}s` : `raises ${raised}`;
-  const shown = [answer, kind.replace(', %{}', ', _')].map(hide).find(isReadable);
+  const shown = [answer, kind.replace(', %{}', ', _')].map(hide).find(isShortPlainText);
   return shown === undefined || shown === '%{}' ? 'returns' : `returns \`${shown}\``;
 }
 
-const isReadable = (text: string): boolean => text.length <= 30 && !text.includes(secretPlaceholder) && !/[\n<`]/.test(text);
+const isShortPlainText = (text: string): boolean => text.length <= 30 && !text.includes(secretPlaceholder) && !/[\n<`]/.test(text);
 
 function consequenceText({ actual, expected }: RetryFailure, { table, changes, total }: Damage, hide: RedactSecrets): string {
   const telling = withoutReferenceChanges(changes);
@@ -104,7 +104,7 @@ function consequenceText({ actual, expected }: RetryFailure, { table, changes, t
   if (isValueChange(change)) {
     const [got = '', wanted = ''] = [change.got, change.wanted].map((value) => shownValue(table, change.column, value, hide));
     const name = `\`${table}.${change.column}\``;
-    if (isReadable(got) && isReadable(wanted) && !referencedTable(change.got) && !referencedTable(change.wanted))
+    if (isShortPlainText(got) && isShortPlainText(wanted) && !referencedTable(change.got) && !referencedTable(change.wanted))
       return `${name} is ${got} where one whole run leaves ${wanted}`;
     return change.got === 'NULL' ? `${name} is never set` : `${name} has another value than after one whole run`;
   }
@@ -117,9 +117,9 @@ function consequenceText({ actual, expected }: RetryFailure, { table, changes, t
   return `${things(change.got - earlier)} instead of ${change.wanted - earlier || 'none'}`;
 }
 
-function advice(
+function crashAdvice(
   { run }: RetryFailure,
-  { damage: { fault, table = '', total, changes }, resumedBy }: Harm,
+  { damage: { fault, table = '', total, changes }, resumedBy }: RatedDamage,
   { durable, missed }: Blame,
 ): string {
   if (resumedBy) return `This is a bug unless something resumes the work through \`${effectNameOf(resumedBy)}\`.`;
@@ -152,5 +152,5 @@ function differencesOf({ damages, actual, expected }: RetryFailure, hide: Redact
   const isObserved = damages.some(({ table }) => table === undefined);
   const shown = (outcome: Outcome) => ({ ...outcome, kinds: actual.kinds, observed: isObserved ? outcome.observed.slice(-1) : [] });
   const changes = damages.flatMap((damage) => damage.changes);
-  return differences({ actual: shown(actual), expected: shown(expected), changes, hide }, 'after one whole run');
+  return differenceLines({ actual: shown(actual), expected: shown(expected), changes, hide }, 'after one whole run');
 }

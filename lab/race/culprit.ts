@@ -14,7 +14,7 @@ const mayWrite = (step: Step): boolean => step.effect === 'message' && !endsTran
  * Orders the steps so that the write most likely to act on stale data is first. With `byRows`, SQL writes rank above steps such as a later
  * broadcast or restart.
  */
-export function writesFirst(steps: readonly Step[], byRows: boolean): readonly Step[] {
+export function rankStepsByBlame(steps: readonly Step[], byRows: boolean): readonly Step[] {
   const statements = byRows ? steps.filter(({ store }) => store === 'sql') : [];
   return [...staleWritesFirst(statements).filter(isWrite), ...staleWritesFirst(steps)];
 }
@@ -91,7 +91,7 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
   return read && { read, write: writeAfter(read), sequel: writeAfter(read) ?? ownLater(read).at(-1) ?? read };
 }
 
-export function runsTransaction({ path, line }: Frame, steps: readonly Step[]): boolean {
+export function isTransactionCallSite({ path, line }: Frame, steps: readonly Step[]): boolean {
   return steps.some((step) => endsTransaction(step) && step.stack[0]?.path === path && step.stack[0].line === line);
 }
 
@@ -101,14 +101,14 @@ export function touchSameState(x: Step, y: Step): boolean {
   return x.target === null || y.target === null || x.target === y.target;
 }
 
-export interface Cause {
+export interface StaleReadCause {
   readonly frame: Frame;
   /** Set if the read loads an argument that `frame` uses. `field` is the field used, if it is known and has changed. */
   readonly argument?: { readonly field: string | undefined };
 }
 
 /** Finds the stack frame to blame for a stale read. `written` are the row changes that the calls made. */
-export function causeOf({ read, sequel }: StaleRead, written: readonly Change[]): Cause | undefined {
+export function causeOf({ read, sequel }: StaleRead, written: readonly Change[]): StaleReadCause | undefined {
   const isChanged = (field: string | null) =>
     written.some(
       ({ table, column }) => column === field && read.tables?.some((name) => name.split('.').at(-1) === table.split('.').at(-1)),

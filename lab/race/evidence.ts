@@ -15,7 +15,7 @@ interface EvidenceContext {
 
 export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subject: EvidenceContext, lostIn?: string): Evidence {
   const stale = staleReadOf(run.steps, lostIn)?.read;
-  const calls = sides.map((side) => callOf(side, run, runs, subject, (step) => step === stale));
+  const calls = sides.map((side) => callEvidence(side, run, runs, subject, (step) => step === stale));
   return { calls, tables: tablesOf(calls, [run, ...runs], subject), isCrash: false, ...(subject.isSqlite && { isSqlite: true }) };
 }
 
@@ -25,11 +25,17 @@ export function evidenceOfCrash({ run, whole }: { readonly run: Run; readonly wh
   const together = durableSteps(whole.steps)
     .slice(Math.max(0, done - 1))
     .flatMap(({ writes }) => writes);
-  const calls = [callOf('a', whole, [whole], subject, (step) => run.diedAfter !== undefined && together.includes(step))];
+  const calls = [callEvidence('a', whole, [whole], subject, (step) => run.diedAfter !== undefined && together.includes(step))];
   return { calls, tables: tablesOf(calls, [whole], subject), isCrash: true, ...(subject.isSqlite && { isSqlite: true }) };
 }
 
-function callOf(side: Side, run: Run, serial: readonly Run[], { names }: EvidenceContext, isBlamed: (step: Step) => boolean): ObservedCall {
+function callEvidence(
+  side: Side,
+  run: Run,
+  serial: readonly Run[],
+  { names }: EvidenceContext,
+  isBlamed: (step: Step) => boolean,
+): ObservedCall {
   const stepsIn = ({ steps }: Run) => steps.filter((step) => step.side === side);
   const refused = serial.filter(({ answers }) => isError(answers[side]));
   return {
@@ -86,7 +92,8 @@ function tableEvidence({ name, primaryKey, foreignKeys, unbounded }: Table, runs
     const earlier = new Map(before[name]?.map((row) => [keyOf(row), row]));
     for (const row of rows[name] ?? []) {
       const old = earlier.get(keyOf(row)) ?? row;
-      for (const [column, value] of Object.entries(row)) if (value !== old[column]) changed[column] = kindOf(value ?? old[column] ?? '');
+      for (const [column, value] of Object.entries(row))
+        if (value !== old[column]) changed[column] = valueKindOf(value ?? old[column] ?? '');
     }
     return rows[name]?.filter((row) => !earlier.has(keyOf(row))) ?? [];
   });
@@ -104,7 +111,7 @@ function tableEvidence({ name, primaryKey, foreignKeys, unbounded }: Table, runs
   };
 }
 
-const kindOf = (value: string) => (/^-?\d+(?:\.\d+)?$/.test(value) ? 'number' : /^\d{4}-\d\d-\d\d/.test(value) ? 'time' : 'other');
+const valueKindOf = (value: string) => (/^-?\d+(?:\.\d+)?$/.test(value) ? 'number' : /^\d{4}-\d\d-\d\d/.test(value) ? 'time' : 'other');
 
 /** Only this many inserted rows are searched for duplicates. A call that inserts more is a bulk import, with no single duplicate pair. */
 const maxRowsToPair = 40;

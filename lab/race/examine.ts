@@ -1,19 +1,19 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and keeps the failures to report. */
 import type { NodeCount, Run, Step, Store, Term } from '../history/race';
 import { earlyReadOf } from '../oracles/race/early-read';
-import { isHarmless, tiesOf } from '../oracles/race/harm';
+import { isHarmless, orderingTiesOf } from '../oracles/race/harm';
 import { nodesAgree } from '../oracles/race/nodes-agree';
-import { outcomesOf, sides, tagOf } from '../oracles/race/outcome';
+import { outcomeNormalizerOf, sides, tagOf } from '../oracles/race/outcome';
 import { createSecretMasker } from '../oracles/race/secrets';
 import type { FailedVerdict, FailureKind } from '../oracles/race/verdict';
-import { isAccepted, isDoubleSuccessJudged, isHarmlessFailure, reasonsFor } from './accepted';
+import { acceptedFailuresFor, isAccepted, isDoubleSuccessJudged, isHarmlessFailure } from './accepted';
 import { findEarlyRead } from './early-read';
 import { evidenceOfRace } from './evidence';
 import { describeFailure, describeTie, describeUnclearDoubleSuccess } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
 import { ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
-import { firstSchedules, isMirrored, isOperation, type Schedule, sharesState, successors } from './search';
+import { isMirrored, isOperation, type Schedule, schedulesWithOneMoreSwitch, schedulesWithOneSwitch, sharesState } from './search';
 import { describeEarlyRead, describeLockLeak } from './single-call-failure';
 import { LockLeakError, serialOrders, Trials } from './trials';
 
@@ -60,7 +60,7 @@ export class Examination {
   }
 
   get summary(): Pick<ScenarioResult, 'failures' | 'accepted' | 'schedules' | 'switches' | 'nodes' | 'notes' | 'returned'> {
-    const { masked } = outcomesOf(this.#trials.history);
+    const { masked } = outcomeNormalizerOf(this.#trials.history);
     const notes = [
       ...this.#trials.notes,
       ...(masked.length > 0 ? [`Not compared, because they differ from run to run: ${masked.join(', ')}.`] : []),
@@ -119,7 +119,7 @@ export class Examination {
       );
     // A call that counts failed attempts returns an error and still writes.
     const mayWrite = ({ effect }: Step) => effect === 'write' || (effect === 'message' && this.scenario.observe !== undefined);
-    if (serial.every((run) => isRefusedFirst(run) && !run.steps.some(mayWrite)))
+    if (serial.every((run) => firstCallReturnsError(run) && !run.steps.some(mayWrite)))
       throw new NoSharedStateError('both calls return an error even when they run first. Use a setup in which they succeed.');
   }
 
@@ -130,7 +130,9 @@ export class Examination {
       if (this.#worst && earlyReadOf(this.#worst.run)) return;
       const early = await findEarlyRead(run, this.stage, this.beforeRun);
       if (early)
-        this.failures.unshift(describeEarlyRead(early, this.scenario, this.stage, reasonsFor([...this.#accepted.values()], 'state')));
+        this.failures.unshift(
+          describeEarlyRead(early, this.scenario, this.stage, acceptedFailuresFor([...this.#accepted.values()], 'state')),
+        );
     }
   }
 
@@ -151,7 +153,7 @@ export class Examination {
         .join();
     // Both rounds stay in the history, where they reveal nondeterministic values.
     const second = await this.#serial(nodes);
-    this.#trials.keepsMemory = shapeOf(first) === shapeOf(second) && !first.some(isRefusedFirst);
+    this.#trials.keepsMemory = shapeOf(first) === shapeOf(second) && !first.some(firstCallReturnsError);
     if (this.#trials.keepsMemory) return second;
     this.#trials.forget();
     this.#schedules = 0;
@@ -200,7 +202,7 @@ export class Examination {
     const areNodesAlike = nodes === 1 || !this.#trials.touchesMemory || (a.kind === 'recorded' && isMirrored(serial));
     const isSymmetric = JSON.stringify(a) === JSON.stringify(b) && areNodesAlike;
     this.#explored.push(nodes);
-    let level = firstSchedules(isSymmetric ? serial.slice(0, 1) : serial);
+    let level = schedulesWithOneSwitch(isSymmetric ? serial.slice(0, 1) : serial);
     let switches = 0;
     const most = asked ?? (optional ? 1 : 2);
     while (switches < most && !this.#isHarmFound() && (asked !== undefined || switches === 0 || level.length <= maxOptionalSchedules)) {
@@ -214,7 +216,7 @@ export class Examination {
         const run = await this.#trials.run({ nodes, prefix: schedule.prefix });
         if (run.followed) this.#schedules++;
         else this.#unfollowed++;
-        if (run.followed && switches + 1 < most) next.push(...successors(schedule, run.steps));
+        if (run.followed && switches + 1 < most) next.push(...schedulesWithOneMoreSwitch(schedule, run.steps));
         await this.#consider(run);
         // Stop early: each hang is slow, and without a database wrong states cannot be ranked.
         if (this.#worst?.kind === 'hangs' || (this.#worst?.kind === 'state' && !this.stage.hasDatabase)) return;
@@ -277,7 +279,7 @@ export class Examination {
    * any.
    */
   #ignoreTies(failed: FailedVerdict): boolean {
-    const ties = tiesOf(this.#trials.history, failed.run);
+    const ties = orderingTiesOf(this.#trials.history, failed.run);
     for (const tie of ties) {
       const name = `${tie.table}.${tie.column}`;
       this.failures.push(describeTie(tie, failed, this.scenario, this.stage.names));
@@ -313,7 +315,7 @@ function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded
   }
 }
 
-function isRefusedFirst({ order, answers }: Run): boolean {
+function firstCallReturnsError({ order, answers }: Run): boolean {
   const answer = answers[order === 'ab' ? 'a' : 'b'];
   return answer !== undefined && 'value' in answer && /^(?:\{"tuple":\[)?\{"atom":":error"\}/.test(JSON.stringify(answer.value));
 }

@@ -8,9 +8,17 @@ import { sides } from '../oracles/race/outcome';
 import { createSecretMasker, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { FailedVerdict } from '../oracles/race/verdict';
 import type { HarmlessReason } from '../oracles/race/weigh';
-import { isHarmlessFailure, judgeDoubleSuccess, reasonsFor } from './accepted';
+import { acceptedFailuresFor, isHarmlessFailure, judgeDoubleSuccess } from './accepted';
 import { conflictsOf } from './conflicts';
-import { type Cause, causeOf, localWritesFirst, runsTransaction, type StaleRead, staleReadOf, writesFirst } from './culprit';
+import {
+  causeOf,
+  isTransactionCallSite,
+  localWritesFirst,
+  rankStepsByBlame,
+  type StaleRead,
+  type StaleReadCause,
+  staleReadOf,
+} from './culprit';
 import { isAshAction } from './own-code';
 import { type AcceptedFailures, raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './reported';
@@ -32,19 +40,19 @@ export function describeFailure(
   accepted: readonly FailedVerdict[] = [],
 ): RaceFailure {
   const { run, kind, harm } = failed;
-  const { cause, ...evidence } = evidenceOf(oracle, failed, scenario, names);
+  const { cause, ...evidence } = commonFailureFields(oracle, failed, scenario, names);
   const { message, ...problem } =
     oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, qualifyCallNames(evidence.calls, scenario));
   const failure = {
     ...problem,
-    ...(isMinor(failed, scenario) && { severity: 'warning' as const }),
+    ...(isOnlyExtraMail(failed, scenario) && { severity: 'warning' as const }),
     message: message + cause,
     rank: -harm,
     ...(hasWrongAmount(harm) && { differsInAmount: true as const }),
     ...evidence,
     ...(failed.bothSucceed && { conflicts: { ...evidence.conflicts, bothSucceed: true as const } }),
     differences: [...failed.differences, ...exceptionLines(run)],
-    ...raceFileFields(scenario, evidence.calls, run, reasonsFor(accepted, kind)),
+    ...raceFileFields(scenario, evidence.calls, run, acceptedFailuresFor(accepted, kind)),
   };
   if (failed.excuse && isHarmlessFailure(scenario, failed))
     return downgradeToInfo({ ...failure, message }, harmlessReasonTexts[failed.excuse]);
@@ -93,7 +101,7 @@ export function raceFileFields(
 }
 
 /** Whether the failure is only an extra mail, and so a warning. False if both calls succeeding is itself an error. */
-function isMinor(failed: FailedVerdict, scenario: Scenario): boolean {
+function isOnlyExtraMail(failed: FailedVerdict, scenario: Scenario): boolean {
   if (!failed.isOnlyMail) return false;
   return !failed.bothSucceed || (scenario.accept === undefined && /harmless|unclear/.test(judgeDoubleSuccess(scenario, failed) ?? ''));
 }
@@ -105,7 +113,7 @@ export function describeTie(
   scenario: Scenario,
   names: CallNames,
 ): RaceFailure {
-  const { cause, ...evidence } = evidenceOf('schedule', failed, scenario, names);
+  const { cause, ...evidence } = commonFailureFields('schedule', failed, scenario, names);
   return {
     rule: 'race-ordering-tie',
     severity: 'info',
@@ -118,7 +126,7 @@ export function describeTie(
 
 /** Reports as `info` that both calls succeed when the harm is unknown. There is no race file, because the scenario passes. */
 export function describeUnclearDoubleSuccess(failed: FailedVerdict, scenario: Scenario, names: CallNames): RaceFailure {
-  const { cause, ...evidence } = evidenceOf('schedule', failed, scenario, names);
+  const { cause, ...evidence } = commonFailureFields('schedule', failed, scenario, names);
   const { rule, message } = scheduleProblem(failed, evidence.calls);
   return {
     rule,
@@ -130,10 +138,10 @@ export function describeUnclearDoubleSuccess(failed: FailedVerdict, scenario: Sc
   };
 }
 
-function evidenceOf(oracle: Oracle, { run, kind, written, lostIn }: FailedVerdict, scenario: Scenario, names: CallNames) {
+function commonFailureFields(oracle: Oracle, { run, kind, written, lostIn }: FailedVerdict, scenario: Scenario, names: CallNames) {
   const steps = run.steps.filter(isOperation);
   const isRecorded = scenario.a.kind === 'recorded';
-  const frames = (oracle === 'nodes' ? localWritesFirst(steps) : writesFirst(steps, isRecorded && run.nodes === 2)).flatMap(
+  const frames = (oracle === 'nodes' ? localWritesFirst(steps) : rankStepsByBlame(steps, isRecorded && run.nodes === 2)).flatMap(
     ({ stack }) => stack,
   );
   const frame = frames.find(({ own }) => own) ?? frames[0];
@@ -153,7 +161,7 @@ function evidenceOf(oracle: Oracle, { run, kind, written, lostIn }: FailedVerdic
   };
 }
 
-function causeText({ read, write }: StaleRead, { frame, argument }: Cause, steps: readonly Step[], isRecorded: boolean): string {
+function causeText({ read, write }: StaleRead, { frame, argument }: StaleReadCause, steps: readonly Step[], isRecorded: boolean): string {
   const when = write ? `by the time of \`${write.label}\`` : 'before the call returns';
   if (!argument && read.effect !== 'read') {
     const next = write ? `\`${write.label}\`` : 'step';
@@ -161,17 +169,17 @@ function causeText({ read, write }: StaleRead, { frame, argument }: Cause, steps
   }
   if (!argument && isAshAction(frame.function)) return `In this action, \`${read.label}\` is stale ${when}.`;
   // The steps of an `Ecto.Multi` all point to the line that runs the transaction.
-  if (!argument && runsTransaction(frame, steps)) return `This line runs a transaction whose \`${read.label}\` is stale ${when}.`;
+  if (!argument && isTransactionCallSite(frame, steps)) return `This line runs a transaction whose \`${read.label}\` is stale ${when}.`;
   if (!argument) return `What is read here is stale ${when}.`;
   const loader = isRecorded ? 'Netsplit loads it before the call, as a caller would' : 'it is loaded before the call';
   return `This ${isAshAction(frame.function) && !argument.field ? 'action' : 'line'} uses ${argument.field ? `\`${argument.field}\` of ` : ''}an argument that is stale ${when}: ${loader}.`;
 }
 
-type Problem = Pick<RaceFailure, 'rule' | 'severity' | 'message'>;
+type FailureHeadline = Pick<RaceFailure, 'rule' | 'severity' | 'message'>;
 
 const racesWithText = ({ a, b }: CallNames): string => `${a} races with ${a === b ? 'itself' : b}`;
 
-function nodesProblem({ a, b }: CallNames): Problem {
+function nodesProblem({ a, b }: CallNames): FailureHeadline {
   const subject = a === b ? `${a} behaves` : `${a} and ${b} behave`;
   return {
     rule: 'race-nodes-differ',
@@ -180,8 +188,8 @@ function nodesProblem({ a, b }: CallNames): Problem {
   };
 }
 
-function scheduleProblem({ kind, bothSucceed, effect, run }: FailedVerdict, names: CallNames): Problem {
-  const problem = (rule: string, severity: Problem['severity'], what: string): Problem => ({
+function scheduleProblem({ kind, bothSucceed, effect, run }: FailedVerdict, names: CallNames): FailureHeadline {
+  const problem = (rule: string, severity: FailureHeadline['severity'], what: string): FailureHeadline => ({
     rule,
     severity,
     message: `${racesWithText(names)}: ${what}.`,

@@ -20,7 +20,7 @@ const listPublicFunctions = request<NoArgument, { modules: readonly string[]; fu
   'code',
 );
 
-export async function readCode(node: Pick<Vm, 'call'>): Promise<ApplicationCode> {
+export async function listModulesAndWriters(node: Pick<Vm, 'call'>): Promise<ApplicationCode> {
   const { modules, functions } = await node.call(listPublicFunctions, {});
   return { modules, writers: listInSourceOrder(functions.filter(({ writes }) => writes)) };
 }
@@ -49,7 +49,7 @@ export function functionsIn({ steps }: Run, modules: ReadonlySet<string>): reado
  * Resolves the function that a scenario calls directly, which a tail call would hide from stack traces. `name` is as written, so it may
  * start with an alias.
  */
-export function functionCalled(name: string, { prelude }: Scenario, modules: ReadonlySet<string>): readonly string[] {
+export function resolveCalledFunction(name: string, { prelude }: Scenario, modules: ReadonlySet<string>): readonly string[] {
   const written = moduleOf(name);
   if (modules.has(written)) return [name];
   const [alias = ''] = written.split('.');

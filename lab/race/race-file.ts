@@ -2,7 +2,7 @@
 
 import { elixirString, fileStemOf } from '../../core/text/elixir';
 import type { Side } from '../history/race';
-import { clause } from '../source';
+import { formatClauseLines } from '../source';
 import type { FailureKind, Scenario } from './scenario';
 
 /** The kinds of failure that a run saw and did not report, each with the reason. */
@@ -23,10 +23,10 @@ export function raceFileOf(
   const isCrash = scenario.crashes === 'only';
   const version = isCrash || scenario.hasEffects ? 2 : 1;
   const lines = [
-    ...clause('setup', setupText),
-    ...clause(isCrash ? 'crash' : 'a', a.text),
-    ...clause('b', isCrash || b.text === a.text ? undefined : b.text),
-    ...clause('observe', observe?.text),
+    ...formatClauseLines('setup', setupText),
+    ...formatClauseLines(isCrash ? 'crash' : 'a', a.text),
+    ...formatClauseLines('b', isCrash || b.text === a.text ? undefined : b.text),
+    ...formatClauseLines('observe', observe?.text),
     ...(ignore.length > 0 ? [`  ignore [${ignore.map(elixirString).join(', ')}]`] : []),
     ...[...accepted].map(([kind, reason]) => `  accept :${kind}, ${elixirString(reason)}`),
     ...(nodes.length === 1 ? [`  nodes ${nodes[0]}`] : []),

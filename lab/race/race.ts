@@ -6,10 +6,10 @@ import type { LabNode } from '../nodes/node';
 import { findProjectRoot, mixEnvOf } from '../nodes/project';
 import { isInShard, type Shard } from '../shard';
 import { watchChanges } from './changes';
-import { coverageOf, unexercisedOf } from './coverage';
+import { coverageOf, remainingUnexercised } from './coverage';
 import { Lanes } from './lanes';
 import { addLanes } from './more-lanes';
-import { functionCalled, functionsIn, readCode } from './own-code';
+import { functionsIn, listModulesAndWriters, resolveCalledFunction } from './own-code';
 import { fixRaces, type RaceTarget } from './proof/fix';
 import type { FinishedRun } from './proof/judge';
 import { ObservationLog } from './proof/observations';
@@ -107,7 +107,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const functionsOf = (id: string) => [...(ran.get(id) ?? [])];
     if (scenarios.length === 0) {
       const checked = coverageOf(plan, plan.code?.writers ?? [], { results: [], functionsOf });
-      return { root, ...unexercisedOf(plan, checked), results: [], notes: [...(plan.notes ?? []), ...lab.notices], checked };
+      return { root, ...remainingUnexercised(plan, checked), results: [], notes: [...(plan.notes ?? []), ...lab.notices], checked };
     }
 
     const dependencies = dependenciesToPause(lab, new Set(scenarios.flatMap(({ pauseIn = [] }) => pauseIn)));
@@ -115,7 +115,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const runner = await boot();
     const unpaused = await (warming ?? runner.instrument(dependencies));
     await watchChanges(runner.nodes[0], lab);
-    const code = plan.code ?? (await readCode(runner.nodes[0]));
+    const code = plan.code ?? (await listModulesAndWriters(runner.nodes[0]));
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownObanNote);
     const lanes = new Lanes(runner);
@@ -141,7 +141,15 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const results = withSharedCauses(examined.results).map(
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
     );
-    const report = { root, ...unexercisedOf(plan, checked), notes, ...examined, results, checked, hasDatabase: Boolean(lab.database) };
+    const report = {
+      root,
+      ...remainingUnexercised(plan, checked),
+      notes,
+      ...examined,
+      results,
+      checked,
+      hasDatabase: Boolean(lab.database),
+    };
     if (!examined.stopped) await options.afterwards?.({ lanes, results, sightings });
     const targets = await options.toFix?.(report);
     return targets ? { ...report, ...(await fixRaces(targets, { lanes, results, sightings }, options)) } : report;
@@ -160,7 +168,7 @@ function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: R
 
 /** Adds to `ran` the functions of `modules` that the scenario runs. */
 function trackFunctionsRun(stage: Stage, scenario: Scenario, modules: ReadonlySet<string>, ran: Set<string>): Stage {
-  for (const name of Object.values(stage.names).flatMap((call) => functionCalled(call, scenario, modules))) ran.add(name);
+  for (const name of Object.values(stage.names).flatMap((call) => resolveCalledFunction(call, scenario, modules))) ran.add(name);
   const run: Stage['run'] = async (request) => {
     const done = await stage.run(request);
     for (const name of functionsIn(done, modules)) ran.add(name);

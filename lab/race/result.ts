@@ -2,7 +2,7 @@
 import type { NodeCount, Side } from '../history/race';
 import type { Fix } from './proof/edit';
 import type { RaceFailure } from './reported';
-import type { Change, FailureKind, Plan, Scenario, WriteGroup } from './scenario';
+import type { ChangedSinceSummary, FailureKind, Plan, Scenario, WriteGroup } from './scenario';
 
 export type { RaceFailure, ShownStep } from './reported';
 
@@ -45,7 +45,7 @@ export type RaceEvent =
   | { readonly type: 'finished'; readonly result: ScenarioResult };
 
 /** The statements that changed rows while the tests ran. `total` is `raced` plus the statements in `leftOut` and `fixtures`. */
-export interface Writes {
+export interface WriteCoverage {
   readonly total: number;
   readonly raced: number;
   readonly leftOut: readonly WriteGroup[];
@@ -57,8 +57,8 @@ export interface Coverage {
   readonly functions: readonly string[];
   /** How many of the application's public writing functions were raced. */
   readonly writers: { readonly raced: number; readonly total: number };
-  readonly writes?: Writes;
-  readonly change?: Change;
+  readonly writes?: WriteCoverage;
+  readonly change?: ChangedSinceSummary;
   /** Why a run without a failure is not a pass, and what to do. */
   readonly unchecked?: string;
 }

@@ -12,7 +12,7 @@ import { sides } from '../oracles/race/outcome';
 import { collectEffects, dropMailerFrames, missingStubMessage, watchEffects, withEffects } from './outside';
 import { withArity } from './own-code';
 import type { Call, Limits, Scenario, Source } from './scenario';
-import { Tables } from './tables';
+import { TableStateReader } from './tables';
 
 /** An error that prevents judging one scenario. The run continues with the others. */
 export class ScenarioError extends LabError {}
@@ -93,21 +93,21 @@ const init = request('Netsplit.Race', 'init');
 const instrument = request<{ dependencies: readonly string[] }, readonly UninstrumentedModule[]>('Netsplit.Race.Instrument', 'load');
 const enableObanLock = request<NoArgument, boolean>('Netsplit.Race.UniqueJobs', 'enable_lock');
 const watchJobs = request('Netsplit.Race.Retry', 'watch_jobs');
-const clean = request<NoArgument, { dirty: boolean; down: boolean }>('Netsplit.Race', 'clean');
-const begin = request<{ run: number; local_pauses: boolean; has_effects: boolean; by_line: boolean }>('Netsplit.Race', 'begin');
-const restore = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
+const cleanUpAfterRun = request<NoArgument, { dirty: boolean; down: boolean }>('Netsplit.Race', 'clean');
+const beginRun = request<{ run: number; local_pauses: boolean; has_effects: boolean; by_line: boolean }>('Netsplit.Race', 'begin');
+const restoreRecordedEnvironment = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
 const syntaxError = request<{ text: string }, string | null>('Netsplit.Source', 'syntax_error');
 const compile = request<
   { prelude: SourceText; setup: SourceText; parts: object; file: string },
   { code: string; names: CallNames } | { error: string }
 >('Netsplit.Race.Program', 'compile');
-const load = request<{ code: string; file: string | undefined }>('Netsplit.Race.Program', 'load');
+const loadScenarioCode = request<{ code: string; file: string | undefined }>('Netsplit.Race.Program', 'load');
 const setup = request<{ compiled: boolean; recorded: object; timeout: number }, Answer | null>('Netsplit.Race.Program', 'setup');
 const observe = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Program', 'observe');
 const observeMemory = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Memory', 'observe');
 const repeatCall = request<{ most: number; timeout: number; within: number | null }, RepeatResult>('Netsplit.Race.Program', 'repeat');
 const runSchedule = request<ScheduleRequest, ScheduleResult>('Netsplit.Race.Conductor', 'run');
-const lockWaits = request<{ count: number }>('Netsplit.Race.Conductor', 'lock_waits');
+const reportLockWaits = request<{ count: number }>('Netsplit.Race.Conductor', 'lock_waits');
 const lockWaitsRequested = event<null>('race_lock_waits');
 
 /** The minimum timeout for a setup. Fixtures may hash passwords and load a lot of code. */
@@ -141,7 +141,7 @@ export class Runner {
     first.on(lockWaitsRequested, () => {
       // Ignore errors: if the database or the node is gone, the run fails anyway.
       const count = lab.database?.lockWaits().catch(() => 0) ?? Promise.resolve(0);
-      count.then((waits) => first.call(lockWaits, { count: waits })).catch(() => {});
+      count.then((waits) => first.call(reportLockWaits, { count: waits })).catch(() => {});
     });
     return new Runner(lab, nodes);
   }
@@ -172,7 +172,7 @@ export class Runner {
 
   /** Stops the application. The next run starts it again. */
   async stop(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.call(clean, {})));
+    await Promise.all(this.nodes.map((node) => node.call(cleanUpAfterRun, {})));
     this.#running = 0;
     await this.lab.stop();
   }
@@ -209,14 +209,14 @@ export class Runner {
       }),
     );
     const [first] = this.nodes;
-    const tables = new Tables(this.lab.database, scenario.setup?.kind !== 'source');
+    const tables = new TableStateReader(this.lab.database, scenario.setup?.kind !== 'source');
     const { hasEffects = false, ignore = [] } = scenario;
     let isRestored = false;
     let wroteMemory = false;
 
     const prepare = async ({ nodes: count, restart, keepsMemory, localPauses, spansEdit }: Omit<RunRequest, 'lingerMs'>): Promise<void> => {
       const live = this.nodes.slice(0, count);
-      const left = await Promise.all(this.nodes.map((node) => node.call(clean, {})));
+      const left = await Promise.all(this.nodes.map((node) => node.call(cleanUpAfterRun, {})));
       const dirty = left.some((node) => node.dirty);
       wroteMemory ||= dirty && isRestored;
       // To avoid a restart, keep the second node running during a one-node run.
@@ -224,11 +224,13 @@ export class Runner {
       if (left.slice(0, running.length).some((node) => node.down)) this.#running = 0;
       const restarted = await this.#reset(running, scenario.restart !== false && !keepsMemory && (restart || dirty), snapshot);
       if (state && (restarted || !isRestored))
-        await Promise.all(running.map((node) => node.call(restore, { code: state.codeDirectory, environment: state.environmentFile })));
+        await Promise.all(
+          running.map((node) => node.call(restoreRecordedEnvironment, { code: state.codeDirectory, environment: state.environmentFile })),
+        );
       isRestored = true;
       const id = ++this.#runs;
       await Promise.all(
-        live.map((node) => node.call(begin, { run: id, local_pauses: localPauses, has_effects: hasEffects, by_line: !spansEdit })),
+        live.map((node) => node.call(beginRun, { run: id, local_pauses: localPauses, has_effects: hasEffects, by_line: !spansEdit })),
       );
       const setupMs = Math.max(limits.callMs, minSetupTimeoutMs);
       const failed = await first.call(setup, { compiled: names !== undefined, recorded, timeout: setupMs });
@@ -251,7 +253,7 @@ export class Runner {
       const { nodes: count, order, prefix = [], isRetry = false, crashAfter = null, lingerMs } = asked;
       const nodes = this.nodes.slice(0, count).map(({ name }) => name);
       await prepare(asked);
-      checkSize(await tables.afterSetup(), limits);
+      assertWithinRowLimit(await tables.afterSetup(), limits);
 
       const calls = [...(order ?? 'ab')];
       const serial = order !== undefined;
@@ -284,7 +286,7 @@ export class Runner {
             rows: withEffects(stored.rows, effects.rows, ignore, tables.keys),
           }
         : stored;
-      checkSize(found.rows, limits);
+      assertWithinRowLimit(found.rows, limits);
       const locks = done.left_locks.length > 0 && { leftLocks: done.left_locks.map((lock) => this.#located(lock)) };
       const death = done.died && crashAfter !== null && { diedAfter: crashAfter };
       return {
@@ -319,7 +321,7 @@ export class Runner {
     return {
       history,
       hasDatabase: this.lab.database !== undefined,
-      names: { a: nameOf(scenario.a, names?.a), b: nameOf(scenario.b, names?.b) },
+      names: { a: callDisplayName(scenario.a, names?.a), b: callDisplayName(scenario.b, names?.b) },
       isSqlite: this.lab.database?.isEmbedded ?? false,
       tables: () => this.lab.database?.tables ?? [],
       wroteMemory: () => wroteMemory,
@@ -348,7 +350,7 @@ export class Runner {
     const file = written && path.resolve(this.lab.project.compiledIn, written.path);
     const compiled = await this.nodes[0].call(compile, { prelude, setup, parts: rest, file: file ?? 'nofile' });
     if ('error' in compiled) throw new ScenarioError(`the scenario does not compile: ${compiled.error}`);
-    await Promise.all(this.nodes.map((node) => node.call(load, { code: compiled.code, file })));
+    await Promise.all(this.nodes.map((node) => node.call(loadScenarioCode, { code: compiled.code, file })));
     return compiled.names;
   }
 
@@ -388,12 +390,12 @@ export class Runner {
   }
 }
 
-function checkSize(rows: Rows, limits: Limits): void {
+function assertWithinRowLimit(rows: Rows, limits: Limits): void {
   if (Object.values(rows).reduce((sum, { length }) => sum + length, 0) > limits.rows)
     throw new ScenarioError(`the database has more than ${limits.rows} rows. Use a smaller setup, or raise --max-rows.`);
 }
 
-function nameOf(call: Call, compiled: string | null | undefined): string {
+function callDisplayName(call: Call, compiled: string | null | undefined): string {
   if (call.kind === 'recorded') return withArity(`${call.module}.${call.function}`, call.arity);
   return compiled ?? `\`${truncateLine(call.text.trim(), 30)}\``;
 }

@@ -180,7 +180,7 @@ export interface WriteGroup {
 }
 
 /** The tests and scenarios that `--changed-since` selected or left out. Paths are relative to the project root. */
-export interface Change {
+export interface ChangedSinceSummary {
   readonly since: string;
   /** The merge base. */
   readonly commit: string;
@@ -203,7 +203,7 @@ export interface Plan {
   readonly writes?: readonly WriteGroup[];
   /** Functions that can write but changed no row in the tests, for the summary. */
   readonly unexercised?: readonly (Place & { readonly name: string })[];
-  readonly change?: Change;
+  readonly change?: ChangedSinceSummary;
   /** More sentences for the summary, on what was and was not covered. */
   readonly notes?: readonly string[];
 }

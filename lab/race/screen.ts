@@ -6,7 +6,7 @@ import { countWithNoun } from '../../core/text/words';
 import type { History, Run, Side } from '../history/race';
 import type { LabOptions } from '../lab';
 import { changesOf, isValueChange, rowChangesIn } from '../oracles/race/changes';
-import { outcomesOf, sides } from '../oracles/race/outcome';
+import { outcomeNormalizerOf, sides } from '../oracles/race/outcome';
 import { defaultLimits } from './examine';
 import type { Lanes } from './lanes';
 import type { RunOptions } from './run-scenarios';
@@ -22,7 +22,7 @@ export interface ScreeningResult {
 /** Screening may take this fraction of the time budget. Like recording, it is not deducted from the budget. */
 const shareOfBudget = 0.25;
 /** The time limit for repeating one call. A call can be slow with few statements, as when it hashes a password. */
-const repeatMs = 3000;
+const repeatTimeLimitMs = 3000;
 
 export async function screenDerivedPairs(
   all: readonly Scenario[],
@@ -68,7 +68,7 @@ export async function screenDerivedPairs(
   return { scenarios, notes };
 }
 
-const nodesOf = (scenario: Scenario) => (scenario.nodes?.includes(2) === false ? 1 : 2);
+const nodeCountOf = (scenario: Scenario) => (scenario.nodes?.includes(2) === false ? 1 : 2);
 
 async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise<boolean> {
   const limits = { ...defaultLimits, ...scenario.limits };
@@ -77,15 +77,15 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
   if (scenario.derived === 'copy') {
     // The two calls are symmetric, so one serial order is enough.
     for (const order of ['b', 'ab'] as const) {
-      const run = await trials.run({ nodes: nodesOf(scenario), order });
+      const run = await trials.run({ nodes: nodeCountOf(scenario), order });
       trials.add([run]);
       if (!firstSucceeds(trials.history, run)) return false;
     }
-    return dependsOnFirst(trials.history);
+    return secondCallDependsOnFirst(trials.history);
   }
   // Start with `b`, which has never run on these rows and so is more likely to fail.
   for (const order of ['ba', 'ab'] as const) {
-    const run = await trials.run({ nodes: nodesOf(scenario), order });
+    const run = await trials.run({ nodes: nodeCountOf(scenario), order });
     trials.add([run]);
     if (!firstSucceeds(trials.history, run)) return false;
   }
@@ -100,28 +100,29 @@ async function scenarioBelowLimit({ repeats: _, ...scenario }: Scenario, most: n
   const { setup } = scenario;
   const { repeat } = await runner.stage(scenario, { ...defaultLimits, ...scenario.limits });
   if (!repeat || setup?.kind !== 'recorded' || !setup.withRows) return false;
-  const { successes, ending } = await repeat(nodesOf(scenario), most, repeatMs);
+  const { successes, ending } = await repeat(nodeCountOf(scenario), most, repeatTimeLimitMs);
   // If only one call succeeds, the ordinary race of the call with itself already tests the limit.
   if (ending !== 'refused' || successes < 2) return false;
-  const again = await repeat(nodesOf(scenario), successes - 1);
+  const again = await repeat(nodeCountOf(scenario), successes - 1);
   const rows = again.ending === 'bound' && (await runner.lab.database?.snapshot());
   // A rejection on the second pass suggests a limit in memory, such as a rate limiter. Restart, or it would reject other scenarios' calls.
   if (!rows) await runner.stop();
   return rows ? { ...scenario, setup: setup.withRows(rows) } : false;
 }
 
-const firstOf = ({ order }: Run): Side => (order === 'ab' ? 'a' : 'b');
+const firstSideOf = ({ order }: Run): Side => (order === 'ab' ? 'a' : 'b');
 
 export function firstSucceeds(history: History, run: Run): boolean {
-  const kind = outcomesOf(history).of(run).kinds[firstOf(run)];
+  const kind = outcomeNormalizerOf(history).of(run).kinds[firstSideOf(run)];
   return (
-    !/^(?:\*\* |(?:\{:ok, )?\{?:error\b)/.test(kind) && run.steps.some(({ side, effect }) => side === firstOf(run) && effect === 'write')
+    !/^(?:\*\* |(?:\{:ok, )?\{?:error\b)/.test(kind) &&
+    run.steps.some(({ side, effect }) => side === firstSideOf(run) && effect === 'write')
   );
 }
 
 /** Whether the kind of result that a call returns depends on the order. `history` must contain both serial orders. */
 export function dependsOnOrder(history: History): boolean {
-  const outcomes = outcomesOf(history);
+  const outcomes = outcomeNormalizerOf(history);
   const [ab, ba] = ['ab', 'ba'].map((order) => history.runs.find((run) => run.order === order));
   if (!ab || !ba) return false;
   const asSecond = { a: ba, b: ab };
@@ -135,10 +136,10 @@ export function dependsOnOrder(history: History): boolean {
 }
 
 /** Whether call `b` returns or writes something different after `a` than alone. `history` must contain both runs. */
-export function dependsOnFirst(history: History): boolean {
+export function secondCallDependsOnFirst(history: History): boolean {
   const [alone, second] = ['b', 'ab'].map((order) => history.runs.find((run) => run.order === order));
   if (!alone || !second) return false;
-  const { of } = outcomesOf(history);
+  const { of } = outcomeNormalizerOf(history);
   const writesOf = ({ steps }: Run) =>
     steps.flatMap(({ side, effect, label, changed }) => (side === 'b' && effect === 'write' ? `${label} ${changed}` : [])).join();
   if (of(alone).kinds.b !== of(second).kinds.b || writesOf(alone) !== writesOf(second)) return true;

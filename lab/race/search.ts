@@ -8,7 +8,7 @@ export interface Schedule {
 }
 
 /** The schedules with one more switch than `schedule`, whose run took these steps. */
-export function successors(schedule: Schedule, steps: readonly Step[]): readonly Schedule[] {
+export function schedulesWithOneMoreSwitch(schedule: Schedule, steps: readonly Step[]): readonly Schedule[] {
   const actors = steps.map(({ actor }) => actor);
   return steps.flatMap(({ actor, alternatives }, index) => {
     const previous = steps[index - 1];
@@ -20,8 +20,10 @@ export function successors(schedule: Schedule, steps: readonly Step[]): readonly
 }
 
 /** The schedules with one switch. */
-export function firstSchedules(serial: readonly Run[]): readonly Schedule[] {
-  return serial.flatMap(({ steps }) => successors({ prefix: steps.slice(0, 1).map(({ actor }) => actor), switches: 0 }, steps));
+export function schedulesWithOneSwitch(serial: readonly Run[]): readonly Schedule[] {
+  return serial.flatMap(({ steps }) =>
+    schedulesWithOneMoreSwitch({ prefix: steps.slice(0, 1).map(({ actor }) => actor), switches: 0 }, steps),
+  );
 }
 
 /** Whether `ba` is `ab` with the calls and their nodes exchanged. It is not if one node has a role of its own, such as running a singleton. */

@@ -12,7 +12,7 @@ import type { Scenario } from './scenario';
 import { isOperation } from './search';
 
 export function describeLockLeak({ side, stack, waiter }: LockLeak, run: Run, scenario: Scenario, { names }: Stage): RaceFailure {
-  const shown = shownRun(run, stack, scenario, names);
+  const shown = runReportFields(run, stack, scenario, names);
   const harm = waiter ? 'a later call waits for it until it times out' : 'no other connection can take it';
   return {
     rule: 'race-call-fails',
@@ -35,7 +35,7 @@ export function describeEarlyRead(early: EarlyRead, scenario: Scenario, { names 
     .slice(0, woken < 0 ? undefined : woken)
     .filter(({ actor, store, effect }) => actor === commit.actor && store !== 'sql' && effect === 'message')
     .at(-1);
-  const shown = shownRun(run, [...(message?.stack ?? []), ...read.stack], scenario, names, accepted);
+  const shown = runReportFields(run, [...(message?.stack ?? []), ...read.stack], scenario, names, accepted);
   const reader = read.process === 'Task' ? 'a Task' : read.process;
   return {
     rule: 'race-not-serializable',
@@ -49,7 +49,7 @@ export function describeEarlyRead(early: EarlyRead, scenario: Scenario, { names 
   };
 }
 
-function shownRun(run: Run, stack: readonly Frame[], scenario: Scenario, names: Stage['names'], accepted?: AcceptedFailures) {
+function runReportFields(run: Run, stack: readonly Frame[], scenario: Scenario, names: Stage['names'], accepted?: AcceptedFailures) {
   const { path, line } = stack.find(({ own }) => own) ?? stack[0] ?? scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 };
   const calls = { a: maskSource(names.a), b: maskSource(names.b) };
   const steps = run.steps.filter(isOperation).map(shownStep);

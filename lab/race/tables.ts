@@ -3,7 +3,7 @@ import type { CreatedObject, Database, UncomparedTable } from '../database/datab
 import { stableNames } from '../database/generated-names';
 import type { Rows, Run, Step } from '../history/race';
 
-export class Tables {
+export class TableStateReader {
   /** Each table's primary key column, for `History.keys`. Grows as runs create tables. */
   readonly keys: Record<string, string> = {};
   /** The relations that the calls wrote to but that the lab neither compares nor restores, by name. */

@@ -5,7 +5,7 @@
 import type { History, NodeCount, Run } from '../history/race';
 import { type LockLeak, lockLeakOf } from '../oracles/race/left-lock';
 import { nodesAgree } from '../oracles/race/nodes-agree';
-import { outcomesOf, sides } from '../oracles/race/outcome';
+import { outcomeNormalizerOf, sides } from '../oracles/race/outcome';
 import { serializable } from '../oracles/race/serializable';
 import type { FailedVerdict, Verdict } from '../oracles/race/verdict';
 import { type RunRequest, ScenarioError, type Stage } from './runner';
@@ -15,7 +15,7 @@ export const serialOrders = ['ab', 'ba'] as const;
 
 const confirmationReplays = 3;
 /** How long a replay waits for timers, so that eventually consistent state is not reported as a failure. */
-const lingerMs = 200;
+const timerWaitMs = 200;
 
 /** Thrown when a run leaks a session lock. Such a run cannot be compared with others, but is a failure in itself. */
 export class LockLeakError extends ScenarioError {
@@ -74,7 +74,7 @@ export class Trials {
     const restart = this.#restarts || (careful && !optional);
     const lingers = this.#lingers || (careful && (this.touchesMemory || observe !== undefined));
     const memory = { keepsMemory: this.keepsMemory, localPauses: this.localPauses };
-    const run = await this.stage.run({ ...request, ...memory, spansEdit: this.spansEdit, restart, lingerMs: lingers ? lingerMs : 0 });
+    const run = await this.stage.run({ ...request, ...memory, spansEdit: this.spansEdit, restart, lingerMs: lingers ? timerWaitMs : 0 });
     const leak = lockLeakOf(run);
     if (leak) throw new LockLeakError(this.stage.names[leak.side], leak, run);
     const stuck = request.order !== undefined && sides.find((side) => 'timeout' in (run.answers[side] ?? {}));
@@ -146,7 +146,7 @@ export class Trials {
     this.add(rounds.flat());
     const verdict = nodesAgree(this.#history);
     if (verdict.status === 'unknown') this.doubt = verdict.reason;
-    const outcomes = outcomesOf(this.#history);
+    const outcomes = outcomeNormalizerOf(this.#history);
     const careful = new Set(this.#history.runs.map((run) => outcomes.of(run).state));
     if (verdict.status === 'pass' && quick.some((run) => run.order?.length === 2 && !careful.has(outcomes.of(run).state)))
       this.#beCareful();
@@ -160,6 +160,6 @@ export class Trials {
   #beCareful(): void {
     this.#restarts ||= !this.scenario.optional;
     this.#lingers = this.touchesMemory || this.scenario.observe !== undefined;
-    if (this.#lingers) this.notes.add(`The state was read ${lingerMs} ms after the last step; at once, it differed.`);
+    if (this.#lingers) this.notes.add(`The state was read ${timerWaitMs} ms after the last step; at once, it differed.`);
   }
 }

@@ -3,17 +3,25 @@
 import { limits } from '../../core/text/limits';
 import { request } from '../nodes/protocol';
 import { maskSource } from '../oracles/race/secrets';
-import { type FileArgument, filesIn, findFiles, type OnMisnamed, type ParsedSource, type ParseResult, readScenarioFile } from '../written';
+import {
+  type FileArgument,
+  findProjectScenarioFiles,
+  type OnMisnamed,
+  type ParsedSource,
+  type ParseResult,
+  readScenarioFile,
+  scenarioFilesIn,
+} from '../written';
 import type { Planner } from './race';
 import type { FailureKind, Scenario, Source } from './scenario';
 
-export interface Calls {
+export interface CommandLineCalls {
   readonly setup?: string | undefined;
   readonly calls: readonly string[];
   readonly observe?: string | undefined;
 }
 
-interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe', ParsedSource>> {
+interface ParsedRaceBlock extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe', ParsedSource>> {
   readonly name: string;
   readonly line: number;
   readonly version: 1 | 2;
@@ -27,7 +35,7 @@ interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe',
   readonly pause_in?: readonly string[];
 }
 
-const parse = request<{ text: string; limits: typeof limits }, ParseResult<Race>>('Netsplit.Race.RaceFile', 'parse');
+const parse = request<{ text: string; limits: typeof limits }, ParseResult<ParsedRaceBlock>>('Netsplit.Race.RaceFile', 'parse');
 
 const oneLine = ({ text }: Source): string => maskSource(text.trim().replace(/\s+/g, ' '));
 
@@ -49,7 +57,7 @@ const crashSettingOf = (a: Source, b: Source, isOfList: boolean): Pick<Scenario,
   isOfList && a.text !== b.text ? {} : { crashes: 'also' };
 
 /** Plans scenarios for command-line calls. One call races with itself, two race with each other, and three or more race in all pairs. */
-export function planCalls({ setup, calls, observe }: Calls): Planner {
+export function planCalls({ setup, calls, observe }: CommandLineCalls): Planner {
   const source = (text: string): Source => ({ kind: 'source', text });
   const [a, b = a, ...more] = calls.map(source);
   const pairs = a && b && more.length === 0 ? [[a, b] as const] : allPairs(calls.map(source));
@@ -62,8 +70,8 @@ export function planCalls({ setup, calls, observe }: Calls): Planner {
   return async () => ({ scenarios: withDistinctIds(scenarios) });
 }
 
-export const findRaceFiles = (root: string, onMisnamed?: OnMisnamed) => findFiles('race', root, onMisnamed);
-export const raceFilesIn = (directory: string, onMisnamed?: OnMisnamed) => filesIn('race', directory, onMisnamed);
+export const findRaceFiles = (root: string, onMisnamed?: OnMisnamed) => findProjectScenarioFiles('race', root, onMisnamed);
+export const raceFilesIn = (directory: string, onMisnamed?: OnMisnamed) => scenarioFilesIn('race', directory, onMisnamed);
 
 export function planFiles(files: readonly FileArgument[]): Planner {
   return async ({ lab, node }) => {
@@ -79,7 +87,7 @@ export function planFiles(files: readonly FileArgument[]): Planner {
   };
 }
 
-function scenariosOf(race: Race, prelude: ParsedSource, file: string): readonly Scenario[] {
+function scenariosOf(race: ParsedRaceBlock, prelude: ParsedSource, file: string): readonly Scenario[] {
   const source = ({ line, ...code }: ParsedSource): Source => ({ kind: 'source', ...code, place: { path: file, line } });
   const { setup, crash, a = crash, b = a, calls = [], observe, ignore, accept, nodes, switches, pause_in: pauseIn } = race;
   const { version, crashes = version > 1 } = race;

@@ -1,7 +1,7 @@
 /** Plans trials from a test's single-node run. Each separates a write from a read of the same store, by node or by a restart. */
 import type { Placement, Step, TestRun } from '../history/steps';
-import { type Crossing, isReader, isSubscription, mayAccessSameEntry } from '../oracles/steps/crossings';
-import { changesRows, isGet, isServed, type StoreUsage, siteOf } from '../oracles/steps/usage';
+import { type Crossing, isSubscription, mayAccessSameEntry, mustSeeRemoteWrites } from '../oracles/steps/crossings';
+import { changesRows, isGet, isRequestSocketOrJob, type StoreUsage, siteOf } from '../oracles/steps/usage';
 
 export interface Attempt {
   readonly placement: Placement;
@@ -9,7 +9,7 @@ export interface Attempt {
   readonly crossings: readonly Crossing[];
 }
 
-type Layout = Pick<Placement, 'onB' | 'restartAt' | 'repeats'>;
+type PartialPlacement = Pick<Placement, 'onB' | 'restartAt' | 'repeats'>;
 
 const maxStepIndex = 2 ** 30;
 const maxRepeatedSteps = 4;
@@ -19,18 +19,19 @@ export const routeOf = ({ kind, text }: Step): string =>
   kind === 'call' || kind === 'job' ? text : text.replace(/(?<=[/:#])(?!v\d\b)(?:[\w.-]*\d[\w.-]*|[\w.-]{22,})/g, '…');
 
 /** Counts how many of the crossing's two steps are requests, mounts, events or jobs rather than direct calls. */
-export const servedStepCount = ({ write, read }: Crossing): number => Number(isServed(write.step)) + Number(isServed(read.step));
+export const servedStepCount = ({ write, read }: Crossing): number =>
+  Number(isRequestSocketOrJob(write.step)) + Number(isRequestSocketOrJob(read.step));
 
 export function attemptsFor(run: TestRun, usage: StoreUsage, rolling: boolean): readonly Attempt[] {
   const accesses = usage.accessesIn(run);
-  const readers = accesses.filter(isReader);
+  const readers = accesses.filter(mustSeeRemoteWrites);
   const changes = accesses.filter((access) => usage.isChange(access));
   const everywhere = accesses.flatMap(({ step, does, index }) =>
     step.kind === 'look' && does === 'write' && !changesRows(step) ? [index] : [],
   );
   const attempts = new Map<string, { placement: Placement; crossings: Crossing[] }>();
   const seen = new Set<string>();
-  const add = (way: string, layout: Layout, crossing: Crossing) => {
+  const add = (way: string, layout: PartialPlacement, crossing: Crossing) => {
     // Deduplicate, since a loop produces the same pair many times.
     const pair = [way, siteOf(crossing.write), routeOf(crossing.write.step), routeOf(crossing.read.step)].join();
     if (seen.has(pair)) return;

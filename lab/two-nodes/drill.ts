@@ -4,11 +4,11 @@ import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import { openLab } from '../lab';
 import { findProjectRoot, mixEnvOf } from '../nodes/project';
-import { ChangeSelection, planWithoutCode } from '../race/from-tests/changed/selection';
+import { ChangeSelection, planForDocsOnlyChange } from '../race/from-tests/changed/selection';
 import { resolveTestFile } from '../race/from-tests/plan';
 import { interrupted } from '../stop';
 import { failureOf } from './failure';
-import { Prover } from './proof';
+import { EditProver } from './proof';
 import type { StoreFailure, TestDrillOptions, TestDrillReport } from './result';
 import { runSession } from './session';
 
@@ -20,7 +20,7 @@ export async function drillFromTests(options: TestDrillOptions): Promise<TestDri
   const mixEnv = mixEnvOf(options.env, 'test');
   if (mixEnv !== 'test') throw new LabError(`--from-tests runs mix test, so it cannot use MIX_ENV=${mixEnv}. Unset MIX_ENV.`);
   const empty = { root, failures: [], stores: [], tests: { ran: 0, onTwoNodes: 0, failing: [], inconclusive: [], notRun: 0 }, notes: [] };
-  if (changes && planWithoutCode(changes, root)) return empty;
+  if (changes && planForDocsOnlyChange(changes, root)) return empty;
 
   const lab = await openLab(options, { mixEnv, inGroups: false, runsTests: true });
   try {
@@ -32,7 +32,7 @@ export async function drillFromTests(options: TestDrillOptions): Promise<TestDri
     });
     if (!session) return empty;
     const { survey } = session;
-    const prover = new Prover(lab, options, files, survey);
+    const prover = new EditProver(lab, options, files, survey);
     const failures: StoreFailure[] = [];
     for (const cause of [...survey.causes.values()].sort((one, other) => survey.rankOf(one) - survey.rankOf(other))) {
       const failure = maskStrings(failureOf(cause, survey.usage));

@@ -1,5 +1,5 @@
 /** Turns a confirmed cause into a reported failure. */
-import { capitalize, joinWithAnd, seconds } from '../../core/text/words';
+import { capitalize, formatSeconds, joinWithAnd } from '../../core/text/words';
 import type { Step } from '../history/steps';
 import type { StoreUsage } from '../oracles/steps/usage';
 import { routeOf } from './attempts';
@@ -32,7 +32,7 @@ export function failureOf(cause: Cause, usage: StoreUsage): StoreFailure {
     steps: stepsOf(cause, store.kind === 'broadcast'),
     details: [
       symptom.text,
-      `Waiting ${seconds(replicationMs)} does not help. ${symptom.repeated ? 'The answers agree' : 'The test passes'} when ${experiment}${beside}.`,
+      `Waiting ${formatSeconds(replicationMs)} does not help. ${symptom.repeated ? 'The answers agree' : 'The test passes'} when ${experiment}${beside}.`,
     ],
   };
 }

@@ -21,7 +21,7 @@ const compile = request<{ directory: string; files: readonly { file: string; tex
   'compile_into',
 );
 
-export class Prover {
+export class EditProver {
   /** The file contents after all proven edits, keyed by path. */
   readonly texts = new Map<string, string>();
   #turn = 0;

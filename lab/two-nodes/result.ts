@@ -1,7 +1,7 @@
 /** The options and results of `netsplit drill --from-tests`. Types only. Secrets in the results are masked. */
 import type { Severity } from '../../core/lint/rule';
 import type { Place } from '../history/place';
-import type { Server, Store, Test } from '../history/steps';
+import type { ServingNode, Store, Test } from '../history/steps';
 import type { LabOptions } from '../lab';
 import type { Changes } from '../race/from-tests/changed/code';
 import type { Edit, Fix } from '../race/proof/edit';
@@ -25,7 +25,7 @@ export interface TestDrillOptions extends LabOptions {
 
 export interface ShownStep {
   /** Absent for the restart of both nodes. */
-  readonly node?: Server;
+  readonly node?: ServingNode;
   /** The step's description, e.g. `POST /sessions reads the ETS table :codes, and answers 401`. */
   readonly text: string;
   readonly place?: Place;

@@ -1,7 +1,7 @@
 /** Reruns on two nodes the tests whose steps share a store, and gives each store a verdict. */
 import type { Placement, Test, TestRun, Trial } from '../history/steps';
 import type { Crossing } from '../oracles/steps/crossings';
-import { isServed, type StoreUsage, siteOf } from '../oracles/steps/usage';
+import { isRequestSocketOrJob, type StoreUsage, siteOf } from '../oracles/steps/usage';
 import { isInShard } from '../shard';
 import { type Attempt, attemptsFor, routeOf, servedStepCount } from './attempts';
 import { type Cause, examine, type Outcome } from './examine';
@@ -15,7 +15,7 @@ const maxInconclusiveTests = 3;
 type ConclusiveOutcome = Exclude<Outcome, { inconclusive: string }>;
 type RunTrial = (test: Test, placement: Placement) => Promise<Trial>;
 
-const pairOf = ({ write, read }: Crossing): string => `${siteOf(write)} ${siteOf(read)}`;
+const sitePairKey = ({ write, read }: Crossing): string => `${siteOf(write)} ${siteOf(read)}`;
 
 export class StoreSurvey {
   /** The confirmed causes, keyed by `keyOf`. */
@@ -78,7 +78,7 @@ export class StoreSurvey {
     for (const { placement, crossings } of attempts) {
       const open = crossings.filter((crossing) => !this.#isKnown(crossing));
       if (open.length === 0) continue;
-      const isVain = open.every((crossing) => (this.#vain.get(pairOf(crossing)) ?? 0) >= maxInconclusiveTests);
+      const isVain = open.every((crossing) => (this.#vain.get(sitePairKey(crossing)) ?? 0) >= maxInconclusiveTests);
       const doubted = isVain ? [] : open;
       const obstacle = spoiled ?? (isVain ? `${maxInconclusiveTests} tests like it proved nothing` : undefined);
       if (obstacle) {
@@ -105,7 +105,7 @@ export class StoreSurvey {
   }
 
   #countInconclusiveTest(crossings: readonly Crossing[]): void {
-    for (const crossing of crossings) this.#vain.set(pairOf(crossing), (this.#vain.get(pairOf(crossing)) ?? 0) + 1);
+    for (const crossing of crossings) this.#vain.set(sitePairKey(crossing), (this.#vain.get(sitePairKey(crossing)) ?? 0) + 1);
   }
 
   #recordOutcome(outcome: ConclusiveOutcome, placement: Placement): void {
@@ -131,7 +131,7 @@ export class StoreSurvey {
     return [...usage.stores.values()].flatMap((store): StoreResult[] => {
       const own = writes.filter((write) => write.store === store.name);
       const changes = own.filter((write) => usage.isChange(write));
-      const first = changes.find(({ step }) => isServed(step)) ?? changes[0] ?? own[0];
+      const first = changes.find(({ step }) => isRequestSocketOrJob(step)) ?? changes[0] ?? own[0];
       if (!first?.place || !isInShard(store.name, this.options.shard)) return [];
       const result = { ...store, written: first.place };
       const doubt = waiting.has(store.name) ? 'the run stopped before its tests' : this.#doubts.get(store.name);
@@ -151,7 +151,7 @@ export class StoreSurvey {
       if (store.kind === 'cluster' && !this.options.rolling) return [];
       const purpose = usage.purposeOf(first);
       if (purpose) return [{ ...result, status: 'local', reason: purpose }];
-      return isServed(first.step) || !usage.hasWeb ? [{ ...result, status: 'not-crossed' }] : [];
+      return isRequestSocketOrJob(first.step) || !usage.hasWeb ? [{ ...result, status: 'not-crossed' }] : [];
     });
   }
 }

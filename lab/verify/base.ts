@@ -24,7 +24,7 @@ export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Pr
   if (commits.ok && commits.output === '')
     throw new LabError(`the git repository has no commit yet. ${needs}: commit the faulty code, and then make your fix.`);
   const { repository, commit } = await checkRef(root, env, ref);
-  const listed = await git.read(['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--', ...ignoredInputs]);
+  const listed = await git.read(['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--', ...ignoredInputPathspecs]);
   const ignored = listed.split('\0').flatMap((name) => (name ? path.join(root, name) : []));
   const run = new Run(env, path.join(cache, 'lab'), () => {});
   try {
@@ -38,7 +38,7 @@ export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Pr
   }
 }
 
-const ignoredInputs = [
+const ignoredInputPathspecs = [
   ...['config/**', '.env*', '*.ex', '*.exs', '*.erl'].map((pattern) => `:(glob)**/${pattern}`),
   ...['deps', '_build', 'node_modules', '.elixir_ls'].map((directory) => `:(glob,exclude)**/${directory}/**`),
 ];

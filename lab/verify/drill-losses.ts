@@ -1,5 +1,5 @@
 /** Detects a change that passes a drill by giving up availability. Refusals on the minority side of a cut do not count. */
-import type { BehaviourChanges, Check, Reason } from './result';
+import type { BehaviourChanges, Check, VerdictReason } from './result';
 import { newRefusal } from './script-refusals';
 
 /**
@@ -11,7 +11,7 @@ export function drillLosses(old: Check, now: Check): BehaviourChanges {
   if (dead && now.status !== 'skipped')
     return { losses: [], others: [{ kind: 'worse', message: `no node ${dead.what} any more, even without a fault.` }] };
   const losses: string[] = [];
-  const others: Reason[] = [];
+  const others: VerdictReason[] = [];
   for (const what of new Set(old.services?.flatMap((service) => (service.isProvided ? service.what : [])))) {
     const seen = now.services?.filter((service) => service.what === what) ?? [];
     if (seen.some(({ isProvided }) => isProvided)) continue;

@@ -10,7 +10,7 @@ import { changeOfBehaviour } from '../race/proof/behaviour';
 import type { FailureKind } from '../race/scenario';
 import { isFalse, isNonSuccessTag, isRefusal, isSuccess } from './answers';
 import { type Effect, effectOf } from './race-effects';
-import type { BehaviourChanges, Check, Reason } from './result';
+import type { BehaviourChanges, Check, VerdictReason } from './result';
 
 /** The effect of one call on one version, when run alone and when run after the other call. `second` is undefined in a crash-only race. */
 interface CallEffects {
@@ -18,14 +18,14 @@ interface CallEffects {
   readonly second: Effect | undefined;
 }
 
-interface Change {
-  readonly kind: 'loss' | Reason['kind'];
+interface BehaviourChange {
+  readonly kind: 'loss' | VerdictReason['kind'];
   readonly message: string;
 }
 
 export function raceChanges(old: Check, now: Check): BehaviourChanges {
   const [before, after] = [old.inTurn, now.inTurn];
-  const only = (kind: Reason['kind'], message: string): BehaviourChanges => ({ losses: [], others: [{ kind, message }] });
+  const only = (kind: VerdictReason['kind'], message: string): BehaviourChanges => ({ losses: [], others: [{ kind, message }] });
   if (typeof before === 'object' && typeof after === 'string') return only('worse', `the calls no longer run alone: ${after}`);
   if (typeof before !== 'object' || typeof after !== 'object') {
     const seemsFixed = old.status === 'failed' && now.status === 'passed' && typeof before !== 'string';
@@ -35,7 +35,7 @@ export function raceChanges(old: Check, now: Check): BehaviourChanges {
   }
   const losses: string[] = [];
   const hangs = old.status === 'inconclusive' ? [] : (now.hangs ?? []).filter((hang) => !old.hangs?.includes(hang));
-  const others = hangs.map((hang): Reason => ({ kind: 'worse', message: `${hang}, which did not happen before.` }));
+  const others = hangs.map((hang): VerdictReason => ({ kind: 'worse', message: `${hang}, which did not happen before.` }));
   for (const side of sides) {
     const [was, is] = [callEffectsOf(before, side), callEffectsOf(after, side)];
     const change = was && is && (changeWhenRunAlone(side, was, is, old) ?? changeWhenRunSecond(side, was, is, old));
@@ -68,7 +68,7 @@ function changeWhenRunAlone(
   { alone: was, second: formerSecond }: CallEffects,
   { alone: is, second }: CallEffects,
   old: Check,
-): Change | undefined {
+): BehaviourChange | undefined {
   // With no state to compare, a renamed success (`:acquired`) can be told from a refusal (`:busy`) only by a second call returning
   // something else.
   const isRenamed = !is.hasState && !isRefusal(is.answer) && !isFalse(is.answer) && second !== undefined && isNewlyRefused(is, second);
@@ -91,10 +91,10 @@ const serialReferenceRules: readonly string[] = ['race-not-serializable', 'race-
  * Compares a call's behaviour after the other call. The oracle uses the serial orders as its reference, so a race would also pass if a
  * change put the bug in them.
  */
-function changeWhenRunSecond(side: Side, former: CallEffects, present: CallEffects, old: Check): Change | undefined {
+function changeWhenRunSecond(side: Side, former: CallEffects, present: CallEffects, old: Check): BehaviourChange | undefined {
   const [was, is] = [former.second, present.second];
   if (!was || !is || !old.failures.every(({ rule }) => serialReferenceRules.includes(rule))) return undefined;
-  const change = (kind: Change['kind'], predicate: string): Change => ({
+  const change = (kind: BehaviourChange['kind'], predicate: string): BehaviourChange => ({
     kind,
     message: `after the other call, call ${side} ${predicate}`,
   });
@@ -128,7 +128,7 @@ function changeWhenRunSecond(side: Side, former: CallEffects, present: CallEffec
 
 function lostWrite(was: Effect, is: Effect): string | undefined {
   if (was.changesObserved && !is.changesObserved) return 'changes what `observe` returns';
-  const part = lostPart(was, is);
+  const part = lostObservedPart(was, is);
   if (part) return `changes \`${part}\` of what \`observe\` returns`;
   const tableOf = (column: string) => column.slice(0, column.lastIndexOf('.'));
   const [former, present] = [was.written.map(tableOf), is.written.map(tableOf)];
@@ -144,7 +144,7 @@ function lostWrite(was: Effect, is: Effect): string | undefined {
  * Returns a part of the observed value that the call no longer changes. Undefined if it now changes a new part, because the work may have
  * moved there.
  */
-function lostPart({ parts: former }: Effect, { parts: present }: Effect): string | undefined {
+function lostObservedPart({ parts: former }: Effect, { parts: present }: Effect): string | undefined {
   if ([...present].some(([path, isChanged]) => isChanged && !former.get(path))) return undefined;
   return [...former].find(([path, isChanged]) => isChanged && present.get(path) === false)?.[0];
 }

@@ -1,6 +1,6 @@
 /** Derives a call's return value and state changes from the serial runs of a race. */
 import type { History, Run, Side, Term } from '../history/race';
-import { type Outcome, outcomesOf } from '../oracles/race/outcome';
+import { type Outcome, outcomeNormalizerOf } from '../oracles/race/outcome';
 import { createSecretMasker } from '../oracles/race/secrets';
 
 /** The return value and state changes of the last call in a serial run. */
@@ -29,9 +29,9 @@ export function effectOf(history: History, side: Side, isSecond: boolean): Effec
   const [bases, runs] = [runsOf(first), runsOf(first + side)];
   const [base, run] = [bases[0], runs[0]];
   if (!base || !run) return undefined;
-  const { of } = outcomesOf(history);
+  const { of } = outcomeNormalizerOf(history);
   const [from, to] = [of(base), of(run)];
-  const [former, present] = [columnsOf(from), columnsOf(to)];
+  const [former, present] = [valuesByColumn(from), valuesByColumn(to)];
   const columns = [...new Set([...former.keys(), ...present.keys()])];
   const written = columns.filter((column) => !column.endsWith('.updated_at') && former.get(column) !== present.get(column));
   const changesObserved = from.observed.join('\n') !== to.observed.join('\n');
@@ -44,7 +44,7 @@ export function effectOf(history: History, side: Side, isSecond: boolean): Effec
 }
 
 /** The values of each `table.column`, as one text. */
-function columnsOf({ tables }: Outcome): ReadonlyMap<string, string> {
+function valuesByColumn({ tables }: Outcome): ReadonlyMap<string, string> {
   return new Map(
     Object.entries(tables).flatMap(([table, rows]) =>
       Object.keys(rows[0] ?? {}).map((column) => [`${table}.${column}`, JSON.stringify(rows.map((row) => row[column]).sort())] as const),

@@ -2,7 +2,7 @@
 import { mask } from '../../core/text/mask';
 import { runSerially } from '../race/proof/behaviour';
 import type { FinishedRun } from '../race/proof/judge';
-import { isStuck } from '../race/proof/observations';
+import { isDeadlockOrHang } from '../race/proof/observations';
 import { type Planner, type RaceOptions, race } from '../race/race';
 import { type Runner, ScenarioError } from '../race/runner';
 import type { Scenario } from '../race/scenario';
@@ -14,7 +14,7 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
   const behaviour = new Map<string, Pick<Check, 'inTurn' | 'hangs'>>();
   const afterwards = async ({ lanes, results, sightings }: FinishedRun) => {
     await lanes.map(results, async ({ scenario, failures }, runner) => {
-      const hangs = [...sightings.of(scenario).mishaps].filter(isStuck);
+      const hangs = [...sightings.of(scenario).mishaps].filter(isDeadlockOrHang);
       // After `race-nodes-differ`, use one node: serial runs on two nodes would have the bug themselves.
       const sound: Scenario = failures.some(({ rule }) => rule === 'race-nodes-differ') ? { ...scenario, nodes: [1] } : scenario;
       behaviour.set(scenario.id, { hangs, inTurn: await serialHistoryOf(runner, sound, deadline) });

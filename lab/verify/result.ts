@@ -9,7 +9,7 @@ import type { Stop } from '../stop';
 export type Failure = RaceFailure | DrillFailure;
 
 /** A capability, such as accepting writes, and whether the majority side provided it during a fault in one run. */
-export interface Service {
+export interface CapabilityStatus {
   /** A verb phrase such as `accepts writes`, which completes "the larger side no longer …". */
   readonly what: string;
   readonly isProvided: boolean;
@@ -46,8 +46,8 @@ export interface Check {
   /** Drills only: whether the drill monitored any expression, registered name or process group from the user's code. */
   readonly watchesOwnCode?: boolean;
   /** Drills only: whether any node ever provided each service, with or without a fault. */
-  readonly basics?: readonly Service[];
-  readonly services?: readonly Service[];
+  readonly basics?: readonly CapabilityStatus[];
+  readonly services?: readonly CapabilityStatus[];
   /** Scripted drills only: the calls of each run. */
   readonly calls?: readonly (readonly ScriptCall[])[];
   /** Races only: the history of running the calls serially, or the error that prevented it. */
@@ -58,7 +58,7 @@ export interface Check {
   readonly hangs?: readonly string[];
 }
 
-export interface Suite {
+export interface SuiteResult {
   readonly results: readonly TestResult[];
   /** The ids of the skipped and excluded tests. */
   readonly skipped?: readonly string[];
@@ -70,7 +70,7 @@ export interface Suite {
 
 export interface VersionResults {
   readonly checks: readonly Check[];
-  readonly tests?: Suite;
+  readonly tests?: SuiteResult;
 }
 
 export interface Comparison {
@@ -95,7 +95,7 @@ export interface VerifyRun extends Comparison {
   readonly stopped?: Stop['why'] | undefined;
 }
 
-export interface Reason {
+export interface VerdictReason {
   /** `accepted` and `note` do not affect the verdict. */
   readonly kind: 'worse' | 'not-fixed' | 'unknown' | 'accepted' | 'note';
   readonly message: string;
@@ -109,7 +109,7 @@ export interface Verdict {
   /** One sentence that starts with the verdict. */
   readonly conclusion: string;
   /** Sorted with the most serious first. */
-  readonly reasons: readonly Reason[];
+  readonly reasons: readonly VerdictReason[];
 }
 
 export interface VerifyProgress {
@@ -125,5 +125,5 @@ export interface VerifyProgress {
 export interface BehaviourChanges {
   /** Losses of availability, as sentences. A file can allow these with `accept_unavailable`. */
   readonly losses: readonly string[];
-  readonly others: readonly Reason[];
+  readonly others: readonly VerdictReason[];
 }

@@ -4,10 +4,10 @@ import { invariantCovers, isExclusive, isUnanswered } from '../oracles/drill/inv
 import { largerSidesOf } from '../oracles/drill/larger-side';
 import { liveHolders, replay } from '../oracles/drill/state';
 import { calledFunctionName } from '../oracles/drill/text';
-import type { ScriptCall, Service } from './result';
+import type { CapabilityStatus, ScriptCall } from './result';
 
 /** Returns the services of the majority side during a scenario's faults. Omits those that the drill could not determine. */
-export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: ScenarioName): readonly Service[] {
+export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: ScenarioName): readonly CapabilityStatus[] {
   const partitions = largerSidesOf({ ...history, clusters: [timeline] }).filter((side) => side.scenario === scenario);
   const seen = partitions.flatMap(({ roles, acceptedWrites }, index) => {
     const when = index === 0 ? '' : ` after fault ${index + 1}`;
@@ -25,7 +25,7 @@ export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: 
  * Returns whether any node ever held each exclusive role or accepted a write. Without this a total outage would go unnoticed: it only makes
  * a drill inconclusive, and a scenario without a cut has no majority side.
  */
-export function servicesEverProvided({ drill, clusters, stopped }: DrillHistory): readonly Service[] {
+export function servicesEverProvided({ drill, clusters, stopped }: DrillHistory): readonly CapabilityStatus[] {
   if (stopped) return [];
   const seen = new Map<string, boolean>();
   const note = (what: string, isProvided: boolean) => seen.set(what, seen.get(what) || isProvided);

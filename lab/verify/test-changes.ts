@@ -1,8 +1,8 @@
 /** Compares the test suites of two versions. */
 import type { TestResult } from '../race/proof/suite';
-import type { Reason, Suite } from './result';
+import type { SuiteResult, VerdictReason } from './result';
 
-export function testChanges(before: Suite | undefined, after: Suite | undefined, ref: string): readonly Reason[] {
+export function testChanges(before: SuiteResult | undefined, after: SuiteResult | undefined, ref: string): readonly VerdictReason[] {
   if (!before || !after) return [];
   const broken = after.blocked ? 'unknown' : 'worse';
   const blocked = after.blocked ? ` During the tests ${after.blocked}.` : '';
@@ -28,7 +28,7 @@ export function testChanges(before: Suite | undefined, after: Suite | undefined,
  * Splits the formerly passing tests that no longer run into `gone` and `replaced`. A deleted test is replaced if its file has a new test,
  * or another module has a new one of the same name.
  */
-function missingTests(before: Suite, after: Suite): Record<'gone' | 'replaced', readonly TestResult[]> {
+function missingTests(before: SuiteResult, after: SuiteResult): Record<'gone' | 'replaced', readonly TestResult[]> {
   const [former, present] = [new Set(before.results.map(({ id }) => id)), new Set(after.results.map(({ id }) => id))];
   const added = after.results.filter(({ id }) => !former.has(id));
   const nameOf = ({ id }: TestResult) => id.slice(id.indexOf(' '));
@@ -44,5 +44,5 @@ function missingTests(before: Suite, after: Suite): Record<'gone' | 'replaced', 
   return { gone, replaced };
 }
 
-const reasonsForTests = (tests: readonly TestResult[], kind: Reason['kind'], predicate: string): readonly Reason[] =>
+const reasonsForTests = (tests: readonly TestResult[], kind: VerdictReason['kind'], predicate: string): readonly VerdictReason[] =>
   tests.map(({ id, path, line }) => ({ kind, message: `${id}: it ${predicate}`, place: { path, line } }));

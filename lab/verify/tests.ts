@@ -10,7 +10,7 @@ import { event } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
 import { Rejection } from '../race/proof/rejection';
 import { runSuite } from '../race/proof/suite';
-import type { Suite } from './result';
+import type { SuiteResult } from './result';
 
 const testsStart = event<null>('tests_start');
 const testSkipped = event<string>('test_skipped');
@@ -27,7 +27,7 @@ export function hasTests(root: string): boolean {
 }
 
 /** Opens a lab and runs `mix test` in it. `deadline` is a `performance.now()` timestamp. */
-export async function runTests(options: LabOptions, deadline: number, onOpen: (lab: Lab) => void): Promise<Suite> {
+export async function runTests(options: LabOptions, deadline: number, onOpen: (lab: Lab) => void): Promise<SuiteResult> {
   const lab = await openLab({ ...options, env: { ...options.env, MIX_ENV: 'test' } });
   try {
     onOpen(lab);
@@ -44,7 +44,7 @@ export async function runTests(options: LabOptions, deadline: number, onOpen: (l
       return lab.encloseTests(vm, lab.temporaryDirectory());
     };
     const suite = await runSuite(lab, { args: ['--formatter', 'Netsplit.TestStart'], deadline, beforeGuard }).then(
-      (results): Suite => ({ results, skipped }),
+      (results): SuiteResult => ({ results, skipped }),
       (error) => (error instanceof Rejection ? { results: [], error: mask(error.message) } : Promise.reject(error)),
     );
     return { ...suite, ...(met.length > 0 && { blocked: blockedAccessText(met) }) };

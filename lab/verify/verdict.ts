@@ -2,13 +2,13 @@
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import { drillLosses } from './drill-losses';
 import { raceChanges } from './race-changes';
-import type { Check, Comparison, Failure, Reason, Verdict } from './result';
+import type { Check, Comparison, Failure, Verdict, VerdictReason } from './result';
 import { testChanges } from './test-changes';
 
 /** A drill must pass this many times, because its result depends on timing. */
 export const minDrillRuns = 3;
 
-const kindsBySeverity: readonly Reason['kind'][] = ['worse', 'not-fixed', 'unknown', 'accepted', 'note'];
+const kindsBySeverity: readonly VerdictReason['kind'][] = ['worse', 'not-fixed', 'unknown', 'accepted', 'note'];
 
 interface Context {
   readonly ref: string;
@@ -30,19 +30,19 @@ export function verdictOf({ ref, before, after, problems, edited = [] }: Compari
   const reasons = [
     ...pairs.flatMap(({ now, old }) =>
       [...statusReasons(old, now, context), ...(old ? behaviourReasons(old, now) : [])].map(
-        (reason): Reason => ({ ...reason, message: `${now.name}: ${reason.message}`, place: now.place }),
+        (reason): VerdictReason => ({ ...reason, message: `${now.name}: ${reason.message}`, place: now.place }),
       ),
     ),
     ...edited.map(
-      (file): Reason => ({ kind: 'note', message: `${file} was changed or deleted since ${ref}; its old version did not run.` }),
+      (file): VerdictReason => ({ kind: 'note', message: `${file} was changed or deleted since ${ref}; its old version did not run.` }),
     ),
     ...testChanges(before.tests, after.tests, ref),
     ...[...problems, ...missed.map(({ name }) => `${name}: it did not run again.`)].map(
-      (message): Reason => ({ kind: 'unknown', message }),
+      (message): VerdictReason => ({ kind: 'unknown', message }),
     ),
   ].sort((x, y) => kindsBySeverity.indexOf(x.kind) - kindsBySeverity.indexOf(y.kind));
 
-  const has = (wanted: Reason['kind']) => reasons.some(({ kind }) => kind === wanted);
+  const has = (wanted: VerdictReason['kind']) => reasons.some(({ kind }) => kind === wanted);
   const conclude = (verdict: Verdict['verdict'], conclusion: string): Verdict => ({ verdict, conclusion, reasons });
   if (has('worse')) return conclude('worse', `Worse: something that worked at ${ref} no longer does.`);
   if (has('not-fixed')) return conclude('not-fixed', 'Not fixed: it still fails.');
@@ -61,7 +61,7 @@ const failuresWithSameRule = ({ rule }: Failure, check: Check | undefined): read
 const hasFixedFailure = (old: Check, now: Check): boolean =>
   (now.status === 'passed' || now.status === 'failed') && old.failures.some((failure) => failuresWithSameRule(failure, now).length === 0);
 
-function statusReasons(old: Check | undefined, now: Check, context: Context): readonly Reason[] {
+function statusReasons(old: Check | undefined, now: Check, context: Context): readonly VerdictReason[] {
   const { ref, hasFixedFailure } = context;
   const isDefault = now.kind === 'default';
   if (now.status === 'failed') return [isDefault ? defaultScenarioFailureReason(old, now, ref) : fileFailureReason(old, now, context)];
@@ -81,7 +81,7 @@ function statusReasons(old: Check | undefined, now: Check, context: Context): re
     : [];
 }
 
-function defaultScenarioFailureReason(old: Check | undefined, now: Check, ref: string): Reason {
+function defaultScenarioFailureReason(old: Check | undefined, now: Check, ref: string): VerdictReason {
   const added = now.failures.find((failure) => failuresWithSameRule(failure, old).length === 0);
   const message = (added ?? now.failures[0])?.message;
   if (old?.status === 'passed') return { kind: 'worse', message: `it passed at ${ref}, and now fails: ${message}` };
@@ -90,7 +90,7 @@ function defaultScenarioFailureReason(old: Check | undefined, now: Check, ref: s
   return { kind: 'note', message: `it fails as it did at ${ref}: ${message}` };
 }
 
-function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, hasFixedFailure }: Context): Reason {
+function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, hasFixedFailure }: Context): VerdictReason {
   const message = now.failures[0]?.message;
   if (old?.status === 'passed') return { kind: 'worse', message: `it passed at ${ref}, and now fails: ${message}` };
   const reported = now.failures.find((failure) => !silenced.has(failure));
@@ -103,12 +103,12 @@ function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, 
   return { kind: hasFixedFailure ? 'note' : 'not-fixed', message: `it fails, and is silenced as it was at ${ref}: ${message}` };
 }
 
-function behaviourReasons(old: Check, now: Check): readonly Reason[] {
+function behaviourReasons(old: Check, now: Check): readonly VerdictReason[] {
   const { losses, others } = now.kind === 'race' ? raceChanges(old, now) : drillLosses(old, now);
   const why = now.acceptUnavailable;
   return [
     ...losses.map(
-      (loss): Reason =>
+      (loss): VerdictReason =>
         why ? { kind: 'accepted', message: `${loss} The file says: ${why}` } : { kind: 'worse', message: loss, isAcceptable: true },
     ),
     ...others,

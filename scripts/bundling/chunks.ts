@@ -24,7 +24,7 @@ export async function splitIntoChunks(entryPoints: string[]): Promise<{ chunks: 
   const { metafile, outputFiles = [] } = await bundle({
     ...universalOptions,
     entryPoints,
-    plugins: [...universalOptions.plugins, requiredExternals, protocolTypesAsCommonjs],
+    plugins: [...universalOptions.plugins, externalsViaRequirePlugin, protocolTypesAsCommonjs],
     banner: {},
     format: 'esm',
     splitting: true,
@@ -82,7 +82,7 @@ function refuseLiveBindings(inputs: Metafile['inputs']): void {
 }
 
 /** Replaces imports of Node and VS Code modules with `require` calls, which, unlike `import`, are allowed inside a function. */
-const requiredExternals: Plugin = {
+const externalsViaRequirePlugin: Plugin = {
   name: 'required-externals',
   setup(build) {
     build.onResolve({ filter: /^[a-z_:/0-9]+$/ }, ({ path: name, kind }) => {

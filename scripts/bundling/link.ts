@@ -14,7 +14,7 @@ export interface Bundle {
 }
 
 /** Returns the source of each bundle by its `outfile`. */
-export function link(bundles: readonly Bundle[], chunks: readonly Chunk[]): ReadonlyMap<string, string> {
+export function linkBundles(bundles: readonly Bundle[], chunks: readonly Chunk[]): ReadonlyMap<string, string> {
   const byId = new Map(chunks.map((chunk) => [chunk.id, chunk]));
   const idOf = (entry: string): string => {
     const chunk = chunks.find((candidate) => candidate.entry === entry);

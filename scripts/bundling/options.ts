@@ -6,8 +6,8 @@ import type { BuildOptions } from 'esbuild';
 import { root } from '../root';
 import {
   agentSources,
-  decoders,
   embeddedText,
+  gzipDecoderSources,
   gzippedWasm,
   markdownLoader,
   rulePages,
@@ -28,7 +28,7 @@ const baseOptions = {
   target: 'es2022',
   mainFields: ['module', 'main'],
   define,
-  plugins: [gzippedWasm(decoders.node), agentSources, rulePages(decoders.node), markdownLoader, embeddedText],
+  plugins: [gzippedWasm(gzipDecoderSources.node), agentSources, rulePages(gzipDecoderSources.node), markdownLoader, embeddedText],
   logLevel: 'warning',
   legalComments: 'none',
 } satisfies BuildOptions;
@@ -47,7 +47,7 @@ export const browserOptions = {
   ...baseOptions,
   platform: 'browser',
   external: ['node:zlib'],
-  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages(decoders.anywhere), markdownLoader, embeddedText],
+  plugins: [gzippedWasm(gzipDecoderSources.anywhere), agentSources, rulePages(gzipDecoderSources.anywhere), markdownLoader, embeddedText],
   mainFields: ['browser', 'module', 'main'],
   define: { ...define, 'import.meta.url': '"file:///"' },
 } satisfies BuildOptions;

@@ -23,7 +23,7 @@ function cachedConversion(file: string, make: () => string): string {
 }
 
 /** Returns the generated module. An exception, such as for malformed Markdown, becomes a build error. */
-function moduleOf(make: () => string): OnLoadResult {
+function moduleOrBuildError(make: () => string): OnLoadResult {
   try {
     return { contents: make(), resolveDir: root };
   } catch (error) {
@@ -37,7 +37,7 @@ const gzipBase64 = (data: string | Buffer): string => gzipSync(data, { level: 9 
  * Source code for `decode`, which turns base64-encoded gzip into bytes. The portable fallback for browsers is ten times slower than Node's
  * zlib.
  */
-export const decoders = {
+export const gzipDecoderSources = {
   node: `import { gunzipSync } from 'node:zlib';
 const decode = (base64) => gunzipSync(Buffer.from(base64, 'base64'));`,
   anywhere: `import { gunzipSync } from 'fflate/browser';
@@ -151,7 +151,7 @@ export const rulePages = (decoder: string): Plugin => ({
   setup(build) {
     build.onResolve({ filter: /^netsplit:rule-pages$/ }, () => ({ path: 'rule-pages', namespace: 'netsplit' }));
     build.onLoad({ filter: /^rule-pages$/, namespace: 'netsplit' }, () =>
-      moduleOf(() => {
+      moduleOrBuildError(() => {
         const pages = cachedConversion('docs/rules', () => gzipBase64(JSON.stringify(readRulePages())));
         return `${decoder}\nexport default () => JSON.parse(new TextDecoder().decode(decode("${pages}")));`;
       }),
@@ -179,7 +179,7 @@ export const markdownLoader: Plugin = {
       suffix === '?raw' ? { contents: readText(file), loader: 'text' } : undefined,
     );
     build.onLoad({ filter: /\.md$/ }, ({ path: file }) =>
-      moduleOf(() =>
+      moduleOrBuildError(() =>
         cachedConversion(
           file,
           () => `export default ${JSON.stringify(readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readText(file)))};`,

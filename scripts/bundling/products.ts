@@ -4,7 +4,7 @@ import path from 'node:path';
 import { root } from '../root';
 import { bundle } from './bundle';
 import { splitIntoChunks } from './chunks';
-import { type Bundle, link } from './link';
+import { type Bundle, linkBundles } from './link';
 import { commonjsOptions } from './options';
 import { buildIfStale } from './stamp';
 import { readText } from './text-files';
@@ -27,7 +27,7 @@ const loaders = [
 
 /** Builds `dist/`, unless it is up to date, and returns its files, relative to the repository. */
 export async function buildProducts(): Promise<readonly string[]> {
-  const outputs = [...[...loaders, ...bundles].map(({ outfile }) => outfile), licenses];
+  const outputs = [...[...loaders, ...bundles].map(({ outfile }) => outfile), licensesFile];
   await buildIfStale(outputs, build);
   return outputs;
 }
@@ -36,11 +36,11 @@ async function build(): Promise<void> {
   const { chunks, inputs } = await splitIntoChunks(bundles.map(({ entry }) => entry));
   await Promise.all(loaders.map((loader) => bundle({ ...commonjsOptions, ...loader, minify: true })));
   chmodSync(path.join(root, 'dist/cli.js'), 0o755);
-  for (const [file, source] of link(bundles, chunks)) writeFileSync(path.join(root, file), source);
-  writeFileSync(path.join(root, licenses), licensesOf(inputs));
+  for (const [file, source] of linkBundles(bundles, chunks)) writeFileSync(path.join(root, file), source);
+  writeFileSync(path.join(root, licensesFile), licensesOf(inputs));
 }
 
-const licenses = 'dist/licenses.txt';
+const licensesFile = 'dist/licenses.txt';
 
 /** Concatenates the licenses of the packages that these files come from. They must be distributed with the bundled code. */
 function licensesOf(files: readonly string[]): string {

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { root } from '../root';
 
 const sourceFolders = ['cli', 'client', 'core', 'design', 'docs/rules', 'doctor', 'host', 'lab', 'scripts', 'server', 'snippets'];
-const files = ['package.json', 'tsconfig.json', 'package-lock.json'];
+const rootConfigFiles = ['package.json', 'tsconfig.json', 'package-lock.json'];
 
 /** Calls `build` unless neither the sources nor the `outputs` have changed since it last ran. */
 export async function buildIfStale(outputs: readonly string[], build: () => Promise<void>): Promise<void> {
@@ -20,7 +20,7 @@ export async function buildIfStale(outputs: readonly string[], build: () => Prom
 
 /** A hash that changes when a source, or one of the files and folders in `more`, is edited, added or removed. */
 export function stampOfSources(more: readonly string[] = []): string {
-  return stampOf([...sourceFolders, ...files, ...more].flatMap(filesAt));
+  return stampOf([...sourceFolders, ...rootConfigFiles, ...more].flatMap(filesAt));
 }
 
 function filesAt(name: string): readonly string[] {

@@ -15,11 +15,11 @@ import { cliPage } from './cli-page';
 import { designPage } from './design-page';
 import { fileSyntaxSource } from './file-syntax';
 import { formatWithBiome } from './formatted';
-import { namesSource } from './known-names';
+import { knownNamesJson } from './known-names';
 import { indexFiles } from './lists';
 import { qualityPage } from './quality-page';
 import { rulesPage } from './rules-page';
-import { schema, withSetting } from './settings';
+import { schema, withRulesSetting } from './settings';
 import { readSnippets, snippetsFile } from './snippets/index';
 import { wrapMarkdown } from './wrap';
 
@@ -41,10 +41,10 @@ const files = new Map<string, string>([
   ...indexFiles(),
   ...promptFiles().map(([name, text]) => [`client/prompts/${name}`, text] as const),
   ...[...pages].map(([file, page]) => [file, wrapMarkdown(page)] as const),
-  ['cli/src/options/known-names.json', formatWithBiome('names.json', namesSource())],
+  ['cli/src/options/known-names.json', formatWithBiome('names.json', knownNamesJson())],
   ['cli/src/lab/file-syntax.json', formatWithBiome('syntax.json', fileSyntaxSource())],
   ['snippets/elixir.code-snippets', formatWithBiome('snippets.json', snippetsFile(snippets))],
-  ['package.json', withSetting(read('package.json') ?? '')],
+  ['package.json', withRulesSetting(read('package.json') ?? '')],
   ['client/netsplit.schema.json', formatWithBiome('client/netsplit.schema.json', schema())],
 ]);
 

@@ -5,7 +5,7 @@ import { formatNames } from '../../cli/src/format/formats';
 import { flagsAndExitStatusHelp, sharedFlags } from '../../cli/src/options/shared-flags';
 import { limitsSection } from './limits';
 
-const sharedPart = /^Flags of check, doctor, race and drill:\n[\s\S]+?^Exit status: .+/m;
+const sharedFlagsHelpPattern = /^Flags of check, doctor, race and drill:\n[\s\S]+?^Exit status: .+/m;
 
 export function cliPage(): string {
   const shared = sharedFlags(formatNames, 'pretty; for check outside a terminal or GitHub, concise', 'warning; for doctor, info');
@@ -19,7 +19,7 @@ ${fenced(help)}
 
 ## Shared flags
 
-${fenced(sharedPart.exec(flagsAndExitStatusHelp({}, shared))?.[0] ?? '')}
+${fenced(sharedFlagsHelpPattern.exec(flagsAndExitStatusHelp({}, shared))?.[0] ?? '')}
 
 ${readFileSync('scripts/generated/cli-page.md', 'utf8')}
 ${limitsSection()}`;

@@ -5,16 +5,22 @@
 import { bullets, joinLines } from '../../core/text/markdown';
 import { capitalize } from '../../core/text/words';
 import { decide } from '../../design/decide/decide';
-import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../../design/shared/tools';
+import {
+  clockSkewAdvice,
+  iptablesPartitionAdvice,
+  remoteObserverAdvice,
+  toxiproxyPartitionAdvice,
+  traceCorrelationAdvice,
+} from '../../design/shared/tools';
 import { section } from '../../design/show/evaluation';
 import { reportOf } from '../../design/show/report';
 
-const tools = {
-  'Cut nodes apart': iptablesPartition,
-  'Cut a node from a service': toxiproxyPartition('Postgres'),
-  'Follow a request across nodes': traceCorrelation,
-  'Observe a remote node': remoteObserver('my_app'),
-  'Watch the clocks': clockSkew,
+const clusterToolGuides = {
+  'Cut nodes apart': iptablesPartitionAdvice,
+  'Cut a node from a service': toxiproxyPartitionAdvice('Postgres'),
+  'Follow a request across nodes': traceCorrelationAdvice,
+  'Observe a remote node': remoteObserverAdvice('my_app'),
+  'Watch the clocks': clockSkewAdvice,
 };
 
 export function conceptsSections(): string {
@@ -32,7 +38,7 @@ export function conceptsSections(): string {
     ...section(
       2,
       'Tools for a real cluster',
-      Object.entries(tools).flatMap(([title, text]) => section(3, title, [text, ''])),
+      Object.entries(clusterToolGuides).flatMap(([title, text]) => section(3, title, [text, ''])),
     ),
   ]);
 }

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { root } from '../root';
 
-export type Row = Readonly<Record<string, string | undefined>>;
+export type TsvRow = Readonly<Record<string, string | undefined>>;
 
 export const corpusFolder = path.join(root, 'test/corpus');
 
 /** Reads a TSV file into objects keyed by its header row. */
-export function readTsv(name: string, folder = corpusFolder): readonly Row[] {
+export function readTsv(name: string, folder = corpusFolder): readonly TsvRow[] {
   const [head = '', ...lines] = readFileSync(path.join(folder, name), 'utf8')
     .replace(/^\uFEFF|\r?\n$/g, '')
     .split(/\r?\n/);
@@ -18,4 +18,5 @@ export function readTsv(name: string, folder = corpusFolder): readonly Row[] {
 
 export const verdicts = ['right', 'minor', 'wrong'];
 /** Returns the less favourable of a row's two labels. */
-export const stricterVerdict = ({ first = '', second = '' }: Row) => verdicts[Math.max(verdicts.indexOf(first), verdicts.indexOf(second))];
+export const stricterVerdict = ({ first = '', second = '' }: TsvRow) =>
+  verdicts[Math.max(verdicts.indexOf(first), verdicts.indexOf(second))];

@@ -5,7 +5,7 @@
 import { commands } from '../../cli/src/commands/index';
 import { hypotheses } from '../../doctor/causes';
 
-export function namesSource(): string {
+export function knownNamesJson(): string {
   const flags = Object.fromEntries(Object.entries(commands).map(([name, command]) => [name, Object.keys(command.flags)]));
   return JSON.stringify({ causeIds: [...hypotheses.keys()].sort(), flagsOfCommands: flags });
 }

@@ -1,8 +1,9 @@
 /** The manual's table of limits. */
-import { amountOf, type Limit, limits } from '../../core/text/limits';
+import { formatLimitAmount, type Limit, limits } from '../../core/text/limits';
 
 function rowOf(limit: Limit): string {
-  const range = limit.least === undefined ? amountOf(limit) : `${amountOf(limit, limit.least)} to ${amountOf(limit)}`;
+  const range =
+    limit.least === undefined ? formatLimitAmount(limit) : `${formatLimitAmount(limit, limit.least)} to ${formatLimitAmount(limit)}`;
   return `| ${limit.of} | ${range} | ${limit.past ?? 'Refused'} |`;
 }
 

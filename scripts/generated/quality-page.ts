@@ -3,15 +3,15 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isErrorOrWarning, keyOf, readScore } from '../quality/tables';
 import { root } from '../root';
-import { corpusFolder, type Row, readTsv, verdicts } from './corpus';
+import { corpusFolder, readTsv, type TsvRow, verdicts } from './corpus';
 
 export function qualityPage(): string {
   const sampled = readTsv('sampled-findings.tsv');
   const sampledWarnings = sampled.filter(({ severity }) => severity !== 'info');
-  const added = latest('new-findings.tsv', 'sample');
-  const edits = latest('edits.tsv', 'sample');
-  const decided = latest('decisions.tsv', 'round');
-  const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
+  const added = latestSampleRows('new-findings.tsv', 'sample');
+  const edits = latestSampleRows('edits.tsv', 'sample');
+  const decided = latestSampleRows('decisions.tsv', 'round');
+  const share = (rows: readonly TsvRow[], column: string, value: string) => `${countRowsWith(rows, column, value)} of ${rows.length}`;
   const heldBack = readTsv('incidents.tsv').filter(({ half }) => half === 'held back');
   const score = readScore(corpusFolder);
   const warnings = new Set(score.filter(isErrorOrWarning).map(keyOf));
@@ -19,22 +19,25 @@ export function qualityPage(): string {
   const remaining = [...sampledWarnings, ...added].filter(({ repository = '', rule = '', ...at }) =>
     warnings.has(keyOf({ repository, rule, place: `${at.path}:${at.line}` })),
   );
-  const reviews = latest('reviews.tsv', 'sample');
+  const reviews = latestSampleRows('reviews.tsv', 'sample');
   const statements = (label: string) => sum(reviews.map((one) => Number(one[label])));
   const figures: Readonly<Record<string, string | number>> = {
     sampled: verdictCells(sampledWarnings),
     added: verdictCells(added),
     remaining: verdictCells(remaining),
     information: verdictCells(sampled.filter(({ severity }) => severity === 'info')),
-    repositories: latest('repositories.tsv', 'round').length,
+    repositories: latestSampleRows('repositories.tsv', 'round').length,
     planted: `${planted.filter(({ severity }) => severity !== 'none').length} of ${planted.length}`,
     plantedWarnings: planted.filter(isErrorOrWarning).length,
     heldBack: recall(heldBack),
     audited: recall(readTsv('audit.tsv')),
     edits: edits.length,
-    editVerdicts: [tally(edits, 'verdict', 'merge'), ...['harmless', 'worse'].map((harm) => tally(edits, 'harm', harm))].join(' | '),
+    editVerdicts: [
+      countRowsWith(edits, 'verdict', 'merge'),
+      ...['harmless', 'worse'].map((harm) => countRowsWith(edits, 'harm', harm)),
+    ].join(' | '),
     editRepositories: new Set(edits.map(({ repository }) => repository)).size,
-    infoEdits: tally(edits, 'severity', 'info'),
+    infoEdits: countRowsWith(edits, 'severity', 'info'),
     decidedRight: share(decided, 'right', 'yes'),
     expressible: share(decided, 'expressible', 'yes'),
     reviews: reviews.length,
@@ -47,19 +50,19 @@ export function qualityPage(): string {
 }
 
 const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
-const tally = (rows: readonly Row[], column: string, value: string) => rows.filter((one) => one[column] === value).length;
+const countRowsWith = (rows: readonly TsvRow[], column: string, value: string) => rows.filter((one) => one[column] === value).length;
 
-const recall = (bugs: readonly Row[]): string => `${bugs.filter(({ rule }) => rule).length} of ${bugs.length}`;
+const recall = (bugs: readonly TsvRow[]): string => `${bugs.filter(({ rule }) => rule).length} of ${bugs.length}`;
 
 /** Returns the rows of a table's most recent sample: those whose `column` equals that of the last row. */
-function latest(name: string, column: string): readonly Row[] {
+function latestSampleRows(name: string, column: string): readonly TsvRow[] {
   const rows = readTsv(name);
   return rows.filter((row) => row[column] === rows.at(-1)?.[column]);
 }
 
-function verdictCells(findings: readonly Row[]): string {
+function verdictCells(findings: readonly TsvRow[]): string {
   const shares = verdicts.map((verdict) => {
-    const count = tally(findings, 'verdict', verdict);
+    const count = countRowsWith(findings, 'verdict', verdict);
     return `${count} (${Math.round((count / Math.max(findings.length, 1)) * 100)} %)`;
   });
   return [findings.length, ...shares].join(' | ');

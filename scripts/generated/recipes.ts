@@ -1,12 +1,12 @@
 /** The manual's section on the code that `decide` generates. The wizard itself says how far each recipe was tested. */
 import { recipes } from '../../design/code/recipes';
-import { recipeCoverage, versions } from '../../design/code/tested';
+import { recipeCoverage, testedVersions } from '../../design/code/tested';
 import type { OptionId } from '../../design/decide/ids';
 import { options } from '../../design/decide/options/index';
 
 export function recipesSection(): string {
-  const items = (Object.keys(recipes) as OptionId[]).flatMap(itemOf);
-  const used = Object.entries(versions).map(([name, version]) => `${name} ${version}`);
+  const items = (Object.keys(recipes) as OptionId[]).flatMap(optionListItem);
+  const used = Object.entries(testedVersions).map(([name, version]) => `${name} ${version}`);
   return `## Generated code
 
 \`netsplit decide --option ID\` has code for these options. Your use case and answers select the recipe.
@@ -37,7 +37,7 @@ boots only if \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\` is an absol
 `;
 }
 
-function itemOf(option: OptionId): readonly string[] {
+function optionListItem(option: OptionId): readonly string[] {
   const names = Object.entries(recipes[option]).flatMap(([name, recipe]) => (typeof recipe === 'string' ? [] : name));
   const unstated = names.find((name) => recipeCoverage[option]?.[name] === undefined);
   if (unstated) throw new Error(`Say in design/code/tested.ts how far the recipe ${unstated} of ${option} was tested.`);

@@ -17,20 +17,20 @@ export function rulesPage(): string {
     '[Quality](quality.md) says how often the rules are right.',
     '',
     ...categories.flatMap((name) =>
-      list(capitalize(name.replace('-', ' ')), rules.filter(({ category }) => category === name).map(itemOf)),
+      bulletSection(capitalize(name.replace('-', ' ')), rules.filter(({ category }) => category === name).map(ruleListItem)),
     ),
     ...['race', 'drill'].flatMap((command) =>
-      list(`Reported by a ${command}`, labRules.filter(({ id }) => id.startsWith(command)).map(link)),
+      bulletSection(`Reported by a ${command}`, labRules.filter(({ id }) => id.startsWith(command)).map(link)),
     ),
-    ...list('Retired', retiredRules.map(link)),
+    ...bulletSection('Retired', retiredRules.map(link)),
   ]);
 }
 
-const list = (title: string, items: readonly string[]) => [`## ${title}`, '', ...bullets(items)];
+const bulletSection = (title: string, items: readonly string[]) => [`## ${title}`, '', ...bullets(items)];
 
 const link = ({ id }: { readonly id: string }) => `[${id}](${id}.md)`;
 
-function itemOf(rule: Rule): string {
+function ruleListItem(rule: Rule): string {
   const marks = [
     rule.severity,
     ...(rule.onlyInCluster && rule.severity !== 'info' ? ['cluster'] : []),

@@ -1,22 +1,22 @@
 // Generates the list of rules in the `netsplit.rules` setting, and the JSON schema of `.netsplit.json`.
 import { applyEdits, modify } from 'jsonc-parser';
-import { baselinePath, levels, profiles } from '../../core/lint/configuration';
+import { baselinePathPattern, levels, profiles } from '../../core/lint/configuration';
 import { labRules } from '../../core/lint/lab-rules';
-import { retiredRules, retirementOf } from '../../core/lint/retired';
+import { retiredRules, retirementNoticeOf } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
 import { formatWithBiome } from './formatted';
 
 /** package.json with every rule listed in the setting `netsplit.rules`, which is in the first group of settings. */
-export function withSetting(text: string): string {
+export function withRulesSetting(text: string): string {
   const place = ['contributes', 'configuration', 0, 'properties', 'netsplit.rules', 'properties'];
   return formatWithBiome(
     'package.json',
-    applyEdits(text, modify(text, place, levelProperties(), { formattingOptions: { insertSpaces: true, tabSize: 2 } })),
+    applyEdits(text, modify(text, place, ruleSeveritySchemas(), { formattingOptions: { insertSpaces: true, tabSize: 2 } })),
   );
 }
 
-function levelProperties(): object {
-  const retired = retiredRules.map((rule) => [rule.id, { type: 'string', enum: levels, description: retirementOf(rule) }]);
+function ruleSeveritySchemas(): object {
+  const retired = retiredRules.map((rule) => [rule.id, { type: 'string', enum: levels, description: retirementNoticeOf(rule) }]);
   return Object.fromEntries([
     ...[...rules, ...labRules].map((rule) => [
       rule.id,
@@ -50,7 +50,7 @@ export function schema(): string {
         description:
           'A baseline, relative to this file. Its findings are hidden in the editor and in all commands. `netsplit check --write-baseline netsplit-baseline.json` writes one.',
         type: 'string',
-        pattern: baselinePath.source,
+        pattern: baselinePathPattern.source,
         examples: ['netsplit-baseline.json'],
       },
       rules: severities,
@@ -79,7 +79,7 @@ export function schema(): string {
         description: 'Severity of each rule, or `off`.',
         type: 'object',
         additionalProperties: false,
-        properties: levelProperties(),
+        properties: ruleSeveritySchemas(),
       },
     },
   });

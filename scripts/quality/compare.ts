@@ -1,7 +1,7 @@
 // Compares a run with the committed score and with the labels.
 import { groupBy } from '../../core/elixir/facts';
 import { verdicts } from '../generated/corpus';
-import { type Entry, isErrorOrWarning, keyOf, type Label } from './tables';
+import { isErrorOrWarning, keyOf, type Label, type ScoreEntry } from './tables';
 
 export interface Comparison {
   /** Each of these fails the run. */
@@ -12,13 +12,13 @@ export interface Comparison {
   readonly summary: readonly string[];
 }
 
-const isReported = ({ severity }: Entry): boolean => severity !== 'none';
-const isPlantedBug = ({ rule }: Entry): boolean => rule === 'planted';
+const isReported = ({ severity }: ScoreEntry): boolean => severity !== 'none';
+const isPlantedBug = ({ rule }: ScoreEntry): boolean => rule === 'planted';
 
 /** 0: not reported; 1: `info` or `hint`; 2: an error or a warning. */
-const weightOf = (entry: Entry): number => Number(isReported(entry)) + Number(isErrorOrWarning(entry));
+const severityRankOf = (entry: ScoreEntry): number => Number(isReported(entry)) + Number(isErrorOrWarning(entry));
 
-export function compare(entries: readonly Entry[], score: readonly Entry[], labels: readonly Label[]): Comparison {
+export function compare(entries: readonly ScoreEntry[], score: readonly ScoreEntry[], labels: readonly Label[]): Comparison {
   const scored = new Map(score.map((entry) => [keyOf(entry), entry]));
   const labelled = new Map(labels.map((label) => [keyOf(label), label]));
   const regressions: string[] = [];
@@ -28,7 +28,7 @@ export function compare(entries: readonly Entry[], score: readonly Entry[], labe
     const [old, label] = [scored.get(keyOf(entry)), labelled.get(keyOf(entry))];
     const line = (title: string, was = old?.severity ?? 'none'): string =>
       [`${title}: ${keyOf(entry)} (${was} -> ${entry.severity})`, label?.table, entry.detail].filter(Boolean).join('\t');
-    const change = old ? weightOf(entry) - weightOf(old) : 0;
+    const change = old ? severityRankOf(entry) - severityRankOf(old) : 0;
     if (isPlantedBug(entry)) {
       if (change < 0) regressions.push(line('planted bug lost'));
       if (!isReported(entry)) disagreements.push(line('planted, not found'));
@@ -46,8 +46,8 @@ export function compare(entries: readonly Entry[], score: readonly Entry[], labe
   return { regressions: regressions.sort(), newWarnings: newWarnings.sort(), disagreements: disagreements.sort(), summary };
 }
 
-function summaryOf(entries: readonly Entry[], labelled: ReadonlyMap<string, Label>): readonly string[] {
-  const share = (all: readonly Entry[]): string =>
+function summaryOf(entries: readonly ScoreEntry[], labelled: ReadonlyMap<string, Label>): readonly string[] {
+  const share = (all: readonly ScoreEntry[]): string =>
     `${all.filter(isReported).length} of ${all.length} (${all.filter(isErrorOrWarning).length})`;
   const byTable = [...groupBy(entries, (entry) => labelled.get(keyOf(entry))?.table)].flatMap(([name, all]) => {
     const shares = verdicts.map((verdict) => `${verdict} ${share(all.filter((one) => labelled.get(keyOf(one))?.verdict === verdict))}`);

@@ -1,17 +1,17 @@
 // Lints one checkout as it is, and again with each planted bug. Bugs are planted in memory: the checkout is never written.
 import path from 'node:path';
-import { createDisk } from '../../cli/src/files/disk-snapshot';
+import { createCachingDisk } from '../../cli/src/files/disk-snapshot';
 import { lintPaths } from '../../cli/src/lint/lint-paths';
 import { openWorkspace } from '../../cli/src/lint/open-workspace';
-import { describeNote, findingsOf, foldedByCause, regionOf, severities, suggestionsOf } from '../../cli/src/output/report';
+import { describeNote, findingsOf, mergeResultsByCause, regionOf, severities, suggestionsOf } from '../../cli/src/output/report';
 import { mergedFindingsOf } from '../../core/lint/causes';
 import type { Range } from '../../core/text/positions';
 import { withForwardSlashes } from '../../host/disk';
-import type { Row } from '../generated/corpus';
+import type { TsvRow } from '../generated/corpus';
 import { plantBug } from './plant';
-import { type Entry, isErrorOrWarning, keyOf, type Label, type Repository } from './tables';
+import { isErrorOrWarning, keyOf, type Label, type Repository, type ScoreEntry } from './tables';
 
-interface MeasuredFinding extends Entry {
+interface MeasuredFinding extends ScoreEntry {
   /**
    * All keys by which a label may refer to this finding: its merged locations and duplicates, the other end of a wrapper, and its former
    * rule id.
@@ -20,7 +20,7 @@ interface MeasuredFinding extends Entry {
 }
 
 /** Returns an entry for each label and planted bug, and for each unlabelled error, warning or refused edit. */
-export async function measure(checkout: string, { name, labels, plants }: Repository): Promise<readonly Entry[]> {
+export async function measure(checkout: string, { name, labels, plants }: Repository): Promise<readonly ScoreEntry[]> {
   const found = await findingsIn(checkout, name);
   const labelled = new Set(labels.map(keyOf));
   const unlabelled = found.filter(({ keys }) => !keys.some((key) => labelled.has(key)));
@@ -39,7 +39,7 @@ export async function measure(checkout: string, { name, labels, plants }: Reposi
   return entries.filter((entry, at) => entries.findIndex((other) => keyOf(other) === keyOf(entry)) === at);
 }
 
-function entryOf(label: Label, found: readonly MeasuredFinding[]): Entry {
+function entryOf(label: Label, found: readonly MeasuredFinding[]): ScoreEntry {
   const { repository, place, rule } = label;
   const same = found.find(({ keys }) => keys.includes(keyOf(label)));
   if (same) return { ...same, place, rule };
@@ -50,10 +50,10 @@ function entryOf(label: Label, found: readonly MeasuredFinding[]): Entry {
 }
 
 /** The findings of a project in the checkout, the most severe first. */
-async function findingsIn(checkout: string, repository: string, project = '', plant?: Row): Promise<readonly MeasuredFinding[]> {
+async function findingsIn(checkout: string, repository: string, project = '', plant?: TsvRow): Promise<readonly MeasuredFinding[]> {
   const cwd = path.join(checkout, project);
   // Disable `release`: a released file would be reread from disk, without its planted bug.
-  const disk = { ...createDisk(), release: () => {} };
+  const disk = { ...createCachingDisk(), release: () => {} };
   if (plant) {
     const file = withForwardSlashes(path.join(checkout, plant.path ?? ''));
     const source = disk.read(file);
@@ -64,7 +64,7 @@ async function findingsIn(checkout: string, repository: string, project = '', pl
   const { before, notes } = await lintPaths([cwd], { suggesting: !plant }, { cwd, note: () => {} }, workspace);
   const fatal = notes.find((note) => note.fatal);
   if (fatal) throw new Error(describeNote(fatal));
-  return [...findingsOf(foldedByCause(before))]
+  return [...findingsOf(mergeResultsByCause(before))]
     .sort((a, b) => severities.indexOf(a.finding.severity) - severities.indexOf(b.finding.severity))
     .map(({ path: file, finding }) => {
       const placeOf = (range: Range): string => `${file}:${regionOf(before, file, range).start.line}`;

@@ -1,13 +1,13 @@
 // Applies a row of planted.tsv to the text of a file.
 import { createHash } from 'node:crypto';
 import { lineStarts } from '../../core/text/positions';
-import type { Row } from '../generated/corpus';
+import type { TsvRow } from '../generated/corpus';
 
 /**
  * Returns the text with the bug planted. Keeps the line count, so that other findings do not move. Throws if the text's hash is not the
  * expected one.
  */
-export function plantBug(text: string, { id, path, sha256, edits = '' }: Row): string {
+export function plantBug(text: string, { id, path, sha256, edits = '' }: TsvRow): string {
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
   if (hash !== sha256) throw new Error(`${id}: ${path} has the hash ${hash}, not ${sha256}. Check out the listed commit.`);
   const starts = lineStarts(text);

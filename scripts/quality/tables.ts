@@ -1,13 +1,13 @@
 // Reads the repositories, labels and planted bugs of a corpus, and reads and writes its score.
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { type Row, readTsv, stricterVerdict } from '../generated/corpus';
+import { readTsv, stricterVerdict, type TsvRow } from '../generated/corpus';
 
 const labelTables = ['verdicts.tsv', 'information.tsv', 'new-findings.tsv', 'classic-bugs.tsv', 'sampled-findings.tsv'];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 
 /** One row of score.tsv. For a planted bug, `place` is its id and `rule` is `planted`. */
-export interface Entry {
+export interface ScoreEntry {
   readonly repository: string;
   readonly place: string;
   readonly rule: string;
@@ -19,7 +19,7 @@ export interface Entry {
   readonly detail?: string;
 }
 
-export interface Label extends Omit<Entry, 'edit'> {
+export interface Label extends Omit<ScoreEntry, 'edit'> {
   readonly verdict: string;
   readonly table: string;
 }
@@ -28,16 +28,16 @@ export interface Repository {
   readonly name: string;
   readonly commit: string;
   readonly labels: readonly Label[];
-  readonly plants: readonly Row[];
+  readonly plants: readonly TsvRow[];
 }
 
-export const keyOf = ({ repository, place, rule }: Omit<Entry, 'severity' | 'edit'>): string => `${repository} ${place} ${rule}`;
+export const keyOf = ({ repository, place, rule }: Omit<ScoreEntry, 'severity' | 'edit'>): string => `${repository} ${place} ${rule}`;
 
-export const isErrorOrWarning = ({ severity }: Pick<Entry, 'severity'>): boolean => severity === 'error' || severity === 'warning';
+export const isErrorOrWarning = ({ severity }: Pick<ScoreEntry, 'severity'>): boolean => severity === 'error' || severity === 'warning';
 
-const rowsOf = (folder: string, name: string): readonly Row[] => (existsSync(path.join(folder, name)) ? readTsv(name, folder) : []);
+const rowsOf = (folder: string, name: string): readonly TsvRow[] => (existsSync(path.join(folder, name)) ? readTsv(name, folder) : []);
 
-function labelOf(row: Row, name: string): Label {
+function labelOf(row: TsvRow, name: string): Label {
   const { repository = '', rule = '', severity = '', verdict = stricterVerdict(row) ?? '' } = row;
   return { repository, place: `${row.path}:${row.line}`, rule, severity, verdict, table: name };
 }
@@ -57,11 +57,11 @@ export function readRepositories(folder: string): readonly Repository[] {
   }));
 }
 
-export function readScore(folder: string): readonly Entry[] {
+export function readScore(folder: string): readonly ScoreEntry[] {
   return rowsOf(folder, 'score.tsv').map((row) => ({ repository: '', place: '', rule: '', severity: 'none', edit: 'no', ...row }));
 }
 
-export function writeScore(folder: string, entries: readonly Entry[]): void {
+export function writeScore(folder: string, entries: readonly ScoreEntry[]): void {
   const file = path.join(folder, 'score.tsv');
   const lines = entries.map((entry) => scoreColumns.map((column) => entry[column]).join('\t')).sort();
   writeFileSync(`${file}.new`, `${[scoreColumns.join('\t'), ...lines].join('\n')}\n`);

@@ -32,10 +32,10 @@ import {
   type ClusterFacts,
   type ClusterFactsParams,
   caveatCommand,
-  clusterFacts,
+  clusterFactsRequest,
   drillsInFile,
   type EvidenceParams,
-  evidence,
+  evidenceRequest,
   type FileParams,
   fileStatus,
   lintWorkspace,
@@ -45,24 +45,24 @@ import {
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
 import { createWorkspace } from '../../core/workspace/workspace';
-import { createConfigurationErrors } from './diagnostics/configuration-errors';
-import { createDiagnostics } from './diagnostics/open-documents';
+import { createConfigurationErrorPublisher } from './diagnostics/configuration-errors';
+import { createDiagnosticsService } from './diagnostics/open-documents';
 import { createPullRegistration, pullOptions } from './diagnostics/pull-registration';
-import { createLinting } from './document/linting';
+import { createLintService } from './document/linting';
 import { createDocumentHandlers, isElixir } from './document/requests';
 import { semanticTokensOf } from './document/semantic-tokens';
 import * as convert from './document/to-protocol';
-import { createFiles } from './files/open-files';
+import { createOverlayFileSystem } from './files/open-files';
 import { createWorkspaceFiles } from './files/workspace-files';
 import { drillsIn, racesIn } from './lab-files/test-items';
 import { clusterFactsAt } from './project/cluster-facts';
 import { reviewAt } from './project/review';
-import { createEvidence } from './project/rule-evidence';
+import { createEvidenceHandler } from './project/rule-evidence';
 import { supportOf } from './protocol/client-capabilities';
-import { detailOf, logRejection } from './protocol/logged-failures';
+import { errorStackOrMessage, logRejection } from './protocol/logged-failures';
 import { parseSettings, pulledSettings, pushedSettings } from './protocol/settings';
-import { afterShutdown } from './protocol/shutdown';
-import { placeOf, uriOf } from './protocol/uris';
+import { afterShutdownMethod } from './protocol/shutdown';
+import { normalizedPathOf, uriOf } from './protocol/uris';
 
 /** The version from package.json, substituted by the bundler. */
 declare const NETSPLIT_VERSION: string;
@@ -101,7 +101,7 @@ export function startServer(connection: Connection, place: ServerHost): void {
       ? new ResponseError(ErrorCodes.MethodNotFound, `Netsplit does not support ${method}.`)
       : new ResponseError(ErrorCodes.ServerNotInitialized, 'The first request must be initialize.'),
   );
-  connection.onRequest(afterShutdown, () => new ResponseError(ErrorCodes.InvalidRequest, 'The server has been shut down.'));
+  connection.onRequest(afterShutdownMethod, () => new ResponseError(ErrorCodes.InvalidRequest, 'The server has been shut down.'));
   connection.onInitialize(async (params) => {
     session = startSession(connection, place, params, await extractor);
     return session.result;
@@ -122,13 +122,13 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   let folders = foldersOf(params);
 
   const documents = new TextDocuments(TextDocument);
-  const files = createFiles({
+  const files = createOverlayFileSystem({
     connection,
     documents,
     hasClientFiles: support.options.files === true,
     ...(place.disk && { disk: place.disk }),
   });
-  const errors = createConfigurationErrors(connection, files);
+  const errors = createConfigurationErrorPublisher(connection, files);
   const settings = support.configuration ? pulledSettings(connection) : pushedSettings(support.options.settings);
   const settingsOf = (uri: string) => settings.of(uri);
   const workspace = createWorkspace({
@@ -144,8 +144,8 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   const { projects, configurations } = workspace;
   const workspaceFiles = createWorkspaceFiles({ documents, workspace, settings, folders: () => folders, log });
   const lintingOptions = { rules, workspace, settingsOf, folders: () => folders, log };
-  const linting = createLinting({ ...lintingOptions, onLate: () => diagnostics.refresh() });
-  const evidenceOf = createEvidence({ linting: lintingOptions, filesBelow: workspaceFiles.findBelow });
+  const linting = createLintService({ ...lintingOptions, onLate: () => diagnostics.refresh() });
+  const evidenceOf = createEvidenceHandler({ linting: lintingOptions, filesBelow: workspaceFiles.findBelow });
   const answers = createDocumentHandlers({
     rules,
     documents,
@@ -157,13 +157,13 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     log,
   });
   const { diagnose } = answers;
-  const diagnostics = createDiagnostics({ connection, support, documents, files, diagnose, settingsOf, workspaceFiles });
+  const diagnostics = createDiagnosticsService({ connection, support, documents, files, diagnose, settingsOf, workspaceFiles });
   const updatePullRegistration = createPullRegistration(connection, async () => (await workspaceFiles.scope()) !== 'off');
   const registerPull = async () => (support.dynamicPull ? updatePullRegistration() : undefined);
 
   /** Invalidates the caches for a file that changed on disk or in the editor. Returns whether other diagnostics may need a refresh. */
   function fileChanged(uri: string): boolean {
-    const file = placeOf(URI.parse(uri));
+    const file = normalizedPathOf(URI.parse(uri));
     const folder = innermostFolderOf(folders, file);
     if (folder !== undefined && isFetchedOrBuilt(pathWithin(folder, file) ?? '')) return false;
     const affected = configurations.affectedBy(file);
@@ -177,7 +177,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
    * unsaved changes.
    */
   async function refreshIfDiscarded(closed: TextDocument): Promise<void> {
-    if ((await textOf(files, placeOf(URI.parse(closed.uri)))) !== closed.getText()) diagnostics.refresh();
+    if ((await textOf(files, normalizedPathOf(URI.parse(closed.uri)))) !== closed.getText()) diagnostics.refresh();
   }
 
   documents.onDidOpen(({ document }) => diagnostics.opened(document));
@@ -246,10 +246,10 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     return summary;
   });
   // Let errors reach the client here: an empty result would look as if nothing was found.
-  connection.onRequest(evidence, (request: EvidenceParams, token: CancellationToken) =>
+  connection.onRequest(evidenceRequest, (request: EvidenceParams, token: CancellationToken) =>
     evidenceOf(request, () => token.isCancellationRequested),
   );
-  connection.onRequest<ClusterFacts, void>(clusterFacts, (request: ClusterFactsParams, token: CancellationToken) =>
+  connection.onRequest<ClusterFacts, void>(clusterFactsRequest, (request: ClusterFactsParams, token: CancellationToken) =>
     clusterFactsAt(request, workspace, evidenceOf, token),
   );
   connection.onShutdown(() => diagnostics.stop());
@@ -302,7 +302,8 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   };
 }
 
-const placesOf = (folders: readonly { readonly uri: string }[]): readonly string[] => folders.map(({ uri }) => placeOf(URI.parse(uri)));
+const placesOf = (folders: readonly { readonly uri: string }[]): readonly string[] =>
+  folders.map(({ uri }) => normalizedPathOf(URI.parse(uri)));
 
 function foldersOf({ workspaceFolders, rootUri }: InitializeParams): readonly string[] {
   return placesOf(workspaceFolders ?? (rootUri ? [{ uri: rootUri }] : []));
@@ -320,7 +321,7 @@ async function respondWithFallback<Result, Data>(
   pending: Promise<Result>,
 ): Promise<Result | ResponseError<Data>> {
   const result = await pending.catch((error: unknown) => {
-    connection.console.error(`${method} failed: ${detailOf(error)}`);
+    connection.console.error(`${method} failed: ${errorStackOrMessage(error)}`);
     return otherwise;
   });
   return token.isCancellationRequested ? new ResponseError(LSPErrorCodes.RequestCancelled, 'Cancelled') : result;

@@ -9,7 +9,7 @@ import { parseConfiguration } from '../../core/lint/configuration';
 import { explain } from '../../core/lint/explain';
 import { rules } from '../../core/rules/index';
 import { checksum } from '../../core/text/checksum';
-import { skill, skillPaths } from '../../design/assistant/method';
+import { skillMarkdown, skillPaths } from '../../design/assistant/method';
 import {
   asProcess,
   bundle,
@@ -178,7 +178,7 @@ test('init --assistant updates what an earlier release wrote, also with CRLF and
     [skillPaths[0]]: onWindows(`${old}\n<!-- netsplit:skill sum=${checksum(old)} -->\n`),
   });
   assert.match((await netsplit(['init', '--assistant'], { cwd })).stderr, /updated.*\n.*created.*\n.*AGENTS\.md: updated/);
-  assert.ok(read(cwd, skillPaths[1]).startsWith(skill()));
+  assert.ok(read(cwd, skillPaths[1]).startsWith(skillMarkdown()));
   assert.equal(read(cwd, skillPaths[0]), onWindows(read(cwd, skillPaths[1])));
   assert.ok(read(cwd, 'AGENTS.md').includes(skillPaths[0]));
   assert.equal((await netsplit(['init', '--assistant'], { cwd })).stderr.match(/: unchanged/g)?.length, 3);

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { codeOf } from '../../design/code/code';
+import { codeForOption } from '../../design/code/code';
 import { projectFacts } from '../../design/code/project';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
@@ -61,7 +61,7 @@ test('every recipe has the name of the project, and passes check', async (t) => 
     const facts = await projectFacts({ now: 0, read: async (path) => before[path], list: async () => [] });
     for (const option of Object.keys(recipes) as OptionId[])
       for (const kind of Object.keys(recipes[option])) {
-        const files = codeOf(option, kind, 'orders', facts).files.map(({ path, text }) => [path, text]);
+        const files = codeForOption(option, kind, 'orders', facts).files.map(({ path, text }) => [path, text]);
         projects.set(`${option}-${kind}-${index}`, { ...before, ...Object.fromEntries(files) });
       }
   }

@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { createThreads } from '../../cli/src/lint/parser-threads';
+import { createParserThreads } from '../../cli/src/lint/parser-threads';
 import { type Batch, stateDone, type WorkerResult } from '../../cli/src/lint/thread-protocol';
 import { emptySources } from '../../core/analysis/sources/project-sources';
 import { summarise } from '../../core/analysis/summaries/summary';
@@ -64,7 +64,7 @@ test("a worker's summary is reused only if each `use` expands the same way on th
     ['Shop.Repo', true],
     ['Blog.Repo', false],
   ] as const) {
-    const threads = createThreads(program, 2);
+    const threads = createParserThreads(program, 2);
     t.after(threads.forget);
     const started = once(process, 'worker');
     threads.announce([web('Shop.Repo'), page]);

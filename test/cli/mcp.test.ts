@@ -9,9 +9,9 @@ import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
 import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
-import { flagOf, flagsOf, schemas } from '../../cli/src/assistant/arguments';
+import { flagNameOfArgument, toCommandLineFlags, toolInputSchemas } from '../../cli/src/assistant/arguments';
 import { serve } from '../../cli/src/assistant/server';
-import { rewordForTool, withToolWording } from '../../cli/src/assistant/wording';
+import { rewordForTool, rewordReportAdvice } from '../../cli/src/assistant/wording';
 import { flagsOfCommands } from '../../cli/src/options/known-names';
 import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
@@ -309,18 +309,14 @@ test('review_cluster returns evidence on request, and doctor returns the probe s
 test('the arguments of race, drill and verify map to CLI flags', () => {
   for (const tool of ['race', 'drill', 'verify'] as const)
     assert.deepEqual(
-      Object.keys(schemas[tool].shape).filter((name) => !flagsOfCommands[tool]?.includes(flagOf(name))),
+      Object.keys(toolInputSchemas[tool].shape).filter((name) => !flagsOfCommands[tool]?.includes(flagNameOfArgument(name))),
       ['files'],
     );
-  assert.deepEqual(flagsOf({ tests: false, offline: true, save: false, split: [3, 2], nodeNames: ['a@x', 'b@x'], rootCause: '--fix' }), [
-    '--no-tests',
-    '--offline',
-    '--split=3,2',
-    '--node-name=a@x',
-    '--node-name=b@x',
-    '--root-cause=--fix',
-  ]);
-  assert.deepEqual(flagsOf({ tests: true, setup: '' }), []);
+  assert.deepEqual(
+    toCommandLineFlags({ tests: false, offline: true, save: false, split: [3, 2], nodeNames: ['a@x', 'b@x'], rootCause: '--fix' }),
+    ['--no-tests', '--offline', '--split=3,2', '--node-name=a@x', '--node-name=b@x', '--root-cause=--fix'],
+  );
+  assert.deepEqual(toCommandLineFlags({ tests: true, setup: '' }), []);
 });
 
 test('CLI commands and flags in advice are reworded as MCP tools and arguments', () => {
@@ -355,7 +351,7 @@ test('the user’s text and the flags of other programs are not reworded', () =>
   const text = 'Use --settle.';
   const quoted = { name: text, message: text, steps: [{ text }], edits: [{ after: text }], details: [`It crashed: ${text}`] };
   assert.deepEqual(
-    withToolWording({ ...quoted, reasons: [{ message: text }] }, (each) => rewordForTool(each, 'drill')),
+    rewordReportAdvice({ ...quoted, reasons: [{ message: text }] }, (each) => rewordForTool(each, 'drill')),
     { ...quoted, reasons: [{ message: 'Use `settle`.' }] },
   );
 });

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, describe } from 'node:test';
-import { codeOf } from '../../design/code/code';
+import { codeForOption } from '../../design/code/code';
 import { fillPlaceholders, snakeCase } from '../../design/code/names';
 import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
@@ -26,7 +26,7 @@ const templates = path.resolve('design/code');
 function writeGeneratedCode(): readonly string[] {
   const recipeFiles = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
     Object.keys(recipes[option]).flatMap((kind) =>
-      codeOf(option, kind, `${option} ${kind}`, { dependencies: [], files: new Map() }).files.map(
+      codeForOption(option, kind, `${option} ${kind}`, { dependencies: [], files: new Map() }).files.map(
         ({ path: name, text }) => [path.join(folder, `${option}-${kind}`, name), text] as const,
       ),
     ),
@@ -86,7 +86,8 @@ test('generated code is formatted under short and long names', () => {
   for (const [app, name] of Object.entries({ ab: 'xy', shop: 'Concert seats', customer_support_hub_backend: 'Concert seat reservation' }))
     for (const option of Object.keys(recipes) as OptionId[])
       for (const kind of Object.keys(recipes[option]))
-        for (const file of codeOf(option, kind, name, { app, dependencies: [], files: new Map([['mix.exs', '']]) }, { nodes: 5 }).files)
+        for (const file of codeForOption(option, kind, name, { app, dependencies: [], files: new Map([['mix.exs', '']]) }, { nodes: 5 })
+          .files)
           files.set(file.text, `${app}-${option}-${kind}-${path.basename(file.path)}`);
   for (const [text, name] of files) writeFileSync(path.join(target, name), text);
   elixir(folder, supportFile('code/formatted.exs'), target, templates);

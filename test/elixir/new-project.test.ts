@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
-import { codeOf } from '../../design/code/code';
+import { codeForOption } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import { directory, netsplit, write } from '../cli/netsplit';
@@ -23,9 +23,9 @@ async function addRecipes(cwd: string, packages: readonly string[], except = '')
   let added = 0;
   for (const option of Object.keys(recipes) as OptionId[])
     for (const kind of Object.keys(recipes[option])) {
-      const { files, dependencies } = codeOf(option, kind, kind, { dependencies: [], files: new Map() });
+      const { files, dependencies } = codeForOption(option, kind, kind, { dependencies: [], files: new Map() });
       if (files.length === 0 || `${option} ${kind}` === except || dependencies.map(({ name }) => name).join() !== packages.join()) continue;
-      const code = codeOf(option, kind, `${option} ${kind}`, await mixProjectAt(cwd));
+      const code = codeForOption(option, kind, `${option} ${kind}`, await mixProjectAt(cwd));
       write(cwd, Object.fromEntries(code.files.map((file) => [file.path, file.text])));
       added++;
     }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { chmodSync, readFileSync, renameSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { codeOf } from '../../design/code/code';
+import { codeForOption } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import { writeProject } from '../support/lab';
 import { startPostgres } from '../support/postgres';
@@ -80,7 +80,7 @@ for (const [option, kind] of [
   test(`the recipe ${option} (${kind}) passes its drill file`, option === 'oban' ? withOban : {}, async () => {
     const recipe = recipes[option][kind];
     assert.ok(typeof recipe === 'object');
-    const { files } = codeOf(option, kind, 'Thing', { app: 'shop', dependencies: [], files: new Map() });
+    const { files } = codeForOption(option, kind, 'Thing', { app: 'shop', dependencies: [], files: new Map() });
     const own = files.filter((file) => /^(?:lib|priv|test)\//.test(file.path) && !file.path.includes('oban'));
     const children = (recipe.children ?? []).map((child) => (child.startsWith('{Oban') ? oban : child.replaceAll('MyApp', 'Shop')));
     const root = option === 'oban' ? project('oban') : project();

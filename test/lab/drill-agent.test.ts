@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, test } from 'node:test';
 import * as agent from '../../lab/drill/agent';
 import { findDrillFiles, planDrillFiles } from '../../lab/drill/written';
-import type { Look, Report } from '../../lab/history/drill';
+import type { Look, NodeReport } from '../../lab/history/drill';
 import type { LabNode } from '../../lab/nodes/node';
 import { request } from '../../lab/nodes/protocol';
 import { mixExs, openTestLab, writeProject } from '../support/lab';
@@ -106,8 +106,8 @@ async function lookUntil(node: LabNode, holds: (seen: Look) => unknown): Promise
 }
 
 /** Runs `action`, and collects the node's reports up to the first one that matches `isLast`. */
-async function reportsOf(node: LabNode, action: () => Promise<unknown>, isLast: (report: Report) => boolean): Promise<Report[]> {
-  const reports: Report[] = [];
+async function reportsOf(node: LabNode, action: () => Promise<unknown>, isLast: (report: NodeReport) => boolean): Promise<NodeReport[]> {
+  const reports: NodeReport[] = [];
   const done = new Promise<void>((resolve) => {
     const stop = node.on(agent.reportEvent, (report) => {
       reports.push(report);
@@ -133,7 +133,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
       const [program, defaults] = await planDrillFiles(findDrillFiles(root).map((file) => ({ file })))(lab);
       assert.ok(program);
       const labels = new Map([a, b].map(({ name, label }) => [name, label]));
-      const prepare = (node: LabNode, program: agent.Program) => node.call(agent.prepare, { program, labels });
+      const prepare = (node: LabNode, program: agent.DrillProgram) => node.call(agent.prepare, { program, labels });
       const [prepared] = await Promise.all([prepare(a, program), prepare(b, program)]);
       await lab.start([a, b]);
 
@@ -264,7 +264,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
       await t.test('a registered process that crashes is reported with its error', async () => {
         await a.eval('{:ok, pid} = GenServer.start(Shop.Worker, nil, name: {:global, :fragile})');
         await look(a);
-        const isDown = ({ kind }: Report) => kind === 'holder-down';
+        const isDown = ({ kind }: NodeReport) => kind === 'holder-down';
         const down = (await reportsOf(a, () => a.eval('GenServer.cast({:global, :fragile}, :unknown)'), isDown)).at(-1);
         assert.match(
           down && 'reason' in down ? down.reason : '',
@@ -470,7 +470,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
       await t.test('a long boot error is truncated without losing its end', async () => {
         const failing = '{Function, :identity, [{:error, {String.duplicate("x", 600), :the_cause}}]}';
         await b.eval(`Application.stop(:shop); Application.put_env(:shop, :more, [%{id: :long, start: ${failing}}])`);
-        const isExit = ({ kind }: Report) => kind === 'application-exit';
+        const isExit = ({ kind }: NodeReport) => kind === 'application-exit';
         const report = (await reportsOf(b, () => assert.rejects(b.call(start, {})), isExit)).at(-1);
         assert.match(report && 'reason' in report ? report.reason : '', /:the_cause\}$/);
       });

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { ignoreFilter, ignoreFilterAdvice } from '../../cli/src/lab/ignore-filter';
+import { ignoreFilterAdvice, testIgnoreFiltersOption } from '../../cli/src/lab/ignore-filter';
 import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
@@ -48,7 +48,7 @@ test('the advised `test_ignore_filters` line silences the mix test warning on a 
   assert.doesNotMatch(warnings(), /warning/);
   assert.equal(ignoreFilterAdvice(cwd), undefined);
 
-  writeProject({ 'mix.exs': readFileSync('examples/polls/mix.exs', 'utf8').replace(ignoreFilter, '') }, cwd);
+  writeProject({ 'mix.exs': readFileSync('examples/polls/mix.exs', 'utf8').replace(testIgnoreFiltersOption, '') }, cwd);
   assert.match(warnings(), /warning: .*test_ignore_filters[\s\S]*polls\.race\.exs/);
-  for (const text of [ignoreFilterAdvice(cwd), readFileSync('docs/lab.md', 'utf8')]) assert.ok(text?.includes(ignoreFilter));
+  for (const text of [ignoreFilterAdvice(cwd), readFileSync('docs/lab.md', 'utf8')]) assert.ok(text?.includes(testIgnoreFiltersOption));
 });

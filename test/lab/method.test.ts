@@ -3,18 +3,18 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import test from 'node:test';
-import { skill } from '../../design/assistant/method';
+import { skillMarkdown } from '../../design/assistant/method';
 import { bundle, outcomeOf } from '../cli/netsplit';
 import { labEnv, writeProject } from '../support/lab';
 
-const examples = [...skill().matchAll(/^```elixir\n([^`]+)/gm)].map(([, text = '']) => text);
+const examples = [...skillMarkdown().matchAll(/^```elixir\n([^`]+)/gm)].map(([, text = '']) => text);
 
 for (const [command, project, failure] of [
   ['race', 'polls', /one of two updates is lost/],
   ['drill', 'election', /Two leaders/],
 ] as const) {
   test(`the skill's example ${command} file finds the bug in examples/${project}`, async () => {
-    const [, line = assert.fail(), file = ''] = new RegExp(`^netsplit (${command} .* (\\S+))$`, 'm').exec(skill()) ?? [];
+    const [, line = assert.fail(), file = ''] = new RegExp(`^netsplit (${command} .* (\\S+))$`, 'm').exec(skillMarkdown()) ?? [];
     const cwd = writeProject({ [file]: examples.find((text) => text.includes(`\n${command} "`)) ?? assert.fail() });
     cpSync(`examples/${project}`, cwd, { recursive: true });
     const { status, stdout, stderr } = await outcomeOf(spawn(process.execPath, [bundle, ...line.split(' ')], { cwd, env: labEnv }));

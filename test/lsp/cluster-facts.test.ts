@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { type ClusterFacts, clusterFacts } from '../../core/workspace/protocol';
+import { type ClusterFacts, clusterFactsRequest } from '../../core/workspace/protocol';
 import { startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
@@ -26,7 +26,7 @@ end
   );
   const editor = await startEditor(t, inMemory, { folders: [uriOf(top)] });
   const ask = (uri: string) =>
-    editor.connection.sendRequest(clusterFacts, { uri, rules: ['election-without-quorum'] }) as Promise<ClusterFacts>;
+    editor.connection.sendRequest(clusterFactsRequest, { uri, rules: ['election-without-quorum'] }) as Promise<ClusterFacts>;
   const facts = await ask(uriOf(folder, 'mix.exs'));
   assert.ok('root' in facts);
   assert.deepEqual([facts.name, facts.root], ['inventory', uriOf(folder)]);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rules } from '../../core/rules/index';
-import { type Evidence, type EvidenceParams, evidence } from '../../core/workspace/protocol';
+import { type Evidence, type EvidenceParams, evidenceRequest } from '../../core/workspace/protocol';
 import { type Editor, startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 import { election } from './texts';
@@ -10,7 +10,7 @@ import { worker } from './transports';
 
 const rule = 'quorum-half-is-not-majority';
 
-const ask = (editor: Editor, params: EvidenceParams) => editor.connection.sendRequest<Evidence>(evidence, params);
+const ask = (editor: Editor, params: EvidenceParams) => editor.connection.sendRequest<Evidence>(evidenceRequest, params);
 
 for (const transport of [inMemory, worker]) {
   test(`evidence for a folder includes each finding's code before and after its fix (${transport.name})`, async (t) => {

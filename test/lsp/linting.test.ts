@@ -4,7 +4,7 @@ import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules';
 import { createWorkspace } from '../../core/workspace/workspace';
-import { createLinting } from '../../server/src/document/linting';
+import { createLintService } from '../../server/src/document/linting';
 import { noFiles } from '../../server/src/files/client-files';
 import { parseSettings } from '../../server/src/protocol/settings';
 import { rule } from '../support/rules';
@@ -19,7 +19,7 @@ test('a rule that throws is logged by name once per file, and the other rules st
   });
   const all = [broken, ...rules];
   const log: string[] = [];
-  const { linterAt } = createLinting({
+  const { linterAt } = createLintService({
     rules: all,
     workspace: createWorkspace({ files: noFiles, folders: () => [], extract: await createExtractor(), rules: all }),
     settingsOf: async () => parseSettings(undefined),

@@ -1,10 +1,10 @@
 /** Tests the built design wizard page in a browser. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
-import { isToExtension, type ProjectView } from '../../client/webview/messages';
+import { isToExtension, type SerializedProjectFacts } from '../../client/webview/messages';
 import { decide } from '../../design/decide/decide';
 import { kindChoices } from '../../design/decide/kind-search';
-import { situationOf } from '../../design/decide/project';
+import { situationFromProject } from '../../design/decide/project';
 import { shortlist } from '../../design/decide/shortlist';
 import type { Situation } from '../../design/decide/types';
 import { capLabel, tradeOffPosition } from '../../design/evaluate/guarantee';
@@ -13,7 +13,7 @@ import { closeBrowser, type DesignPage, openPage, themeNames, violations } from 
 
 after(closeBrowser);
 
-const shop: ProjectView = { app: 'shop', dependencies: ['ecto_sql', 'postgrex'], files: [] };
+const shop: SerializedProjectFacts = { app: 'shop', dependencies: ['ecto_sql', 'postgrex'], files: [] };
 const seats = { kind: 'inventory', name: 'seat reservations' };
 const cart = { kind: 'cart', runs: ['none'], offline: true };
 
@@ -52,8 +52,8 @@ async function show({ page }: DesignPage, answers: Situation): Promise<void> {
   );
 }
 
-function reportFor(answers: Situation, project: ProjectView = { dependencies: [], files: [] }) {
-  return reportOf(decide(answers, situationOf(project)), { ...project, files: new Map(project.files) });
+function reportFor(answers: Situation, project: SerializedProjectFacts = { dependencies: [], files: [] }) {
+  return reportOf(decide(answers, situationFromProject(project)), { ...project, files: new Map(project.files) });
 }
 
 /** Normalizes text as the page renders it: no backticks, collapsed whitespace. */

@@ -4,7 +4,7 @@ import test, { after } from 'node:test';
 import { presetNamed } from '../../design/simulate/file/presets';
 import { kindTitle } from '../../design/simulate/kinds';
 import { simulationModels } from '../../design/simulate/models';
-import { scenarioNamed } from '../../design/simulate/scenario-for';
+import { scenarioOfModel } from '../../design/simulate/scenario-for';
 import { titleOf } from '../../design/simulate/text';
 import { closeBrowser, openPage, themeNames, violations } from './browser';
 
@@ -24,7 +24,7 @@ for (const theme of themeNames) {
 test('in every scenario the network, play button, verdict and timeline fit the screen, and no label is clipped', async () => {
   const page = await openPage(editor);
   for (const id of Object.keys(simulationModels)) {
-    const scenario = scenarioNamed(id)!;
+    const scenario = scenarioOfModel(id)!;
     await page.tell({ type: 'simulation', scenario });
     await page.page.locator(`.timeline svg[aria-label="${titleOf(scenario)}"]`).waitFor();
     const outside = await page.page.evaluate(() => {

@@ -8,7 +8,7 @@ import test, { type TestContext } from 'node:test';
 import { planDatabases, type Repo } from '../../lab/database/plan';
 import { ScratchFile } from '../../lab/database/sqlite/scratch';
 import type { FileContents } from '../../lab/database/sqlite/sql';
-import { literalsOf, textOf } from '../../lab/database/sqlite/values';
+import { literalsOf, literalToRowValue } from '../../lab/database/sqlite/values';
 import { isStoredAsText, recordedRows, setupSource } from '../../lab/race/from-tests/setup-source';
 import { relativeTimes } from '../../lab/race/from-tests/times';
 import { sqliteMissing } from '../support/machine/sqlite';
@@ -120,11 +120,11 @@ test('SQLite literals are converted to the text form that the oracles compare', 
   const id = "X'00112233445566778899AABBCCDDEEFF'";
   const uuid = '00112233-4455-6677-8899-aabbccddeeff';
   assert.deepEqual(
-    literalsOf(`'a,''b',NULL,CAST(X'C3A9' AS TEXT),${id},-1.5`).map((value) => textOf(value)),
+    literalsOf(`'a,''b',NULL,CAST(X'C3A9' AS TEXT),${id},-1.5`).map((value) => literalToRowValue(value)),
     ["a,'b", null, 'é', uuid, '-1.5'],
   );
   assert.deepEqual(
-    [textOf(id, 'binary'), textOf(`CAST(${id} AS TEXT)`, 'binary_id'), textOf('0', 'boolean')],
+    [literalToRowValue(id, 'binary'), literalToRowValue(`CAST(${id} AS TEXT)`, 'binary_id'), literalToRowValue('0', 'boolean')],
     [id.toLowerCase(), uuid, 'false'],
   );
 });

@@ -2,7 +2,7 @@
 import type { DrillEvent, DrillHistory, Look, NodeState, Process, Timeline } from '../../lab/history/drill';
 import type { CallOutline } from '../../lab/history/traffic';
 import type { Version } from '../../lab/history/versions';
-import type { ruleOf } from '../../lab/oracles/drill/causes';
+import type { ruleByProblemKind } from '../../lab/oracles/drill/causes';
 import { Cluster, historyOf, listsEveryNode, type ModelConfig, type PlantedBug, placeOf, processOf } from './drill-model';
 
 export interface FailureCase {
@@ -114,7 +114,7 @@ export function deployOf(act: (cluster: Cluster, isMixed: boolean) => void): Dri
   };
 }
 
-export const failureCases: Readonly<Partial<Record<keyof typeof ruleOf, FailureCase>>> = {
+export const failureCases: Readonly<Partial<Record<keyof typeof ruleByProblemKind, FailureCase>>> = {
   'application-exits': caseWithBug(
     {
       act(cluster) {

@@ -1,6 +1,17 @@
 /** Simulates a correct application under a drill, to produce histories. A `PlantedBug` makes it misbehave in the last scenario. */
 import fc from 'fast-check';
-import type { DrillEvent, DrillHistory, Holder, Label, Look, Process, Report, ScenarioName, Timeline, View } from '../../lab/history/drill';
+import type {
+  DrillEvent,
+  DrillHistory,
+  Holder,
+  Label,
+  Look,
+  MembershipView,
+  NodeReport,
+  Process,
+  ScenarioName,
+  Timeline,
+} from '../../lab/history/drill';
 import { problemsNow } from '../../lab/oracles/drill/index';
 
 export const placeOf = (module: string) => ({ path: `lib/${module.toLowerCase()}.ex`, line: 3 });
@@ -61,7 +72,7 @@ export class Cluster {
     this.events.push({ ...event, at: ++this.at });
   }
 
-  report(node: Label, report: Report): void {
+  report(node: Label, report: NodeReport): void {
     this.emit({ type: 'report', node, report });
   }
 
@@ -123,7 +134,7 @@ export class Cluster {
     // The entry of a dead process that the registry has not dropped.
     if (registry === 'horde') names.push({ registry, name: '{:old, 1}', pid: 'z/1' });
     if (this.leaders.includes(node)) names.push({ registry: 'role', name: 'leader', pid: node });
-    const views: View[] = [
+    const views: MembershipView[] = [
       { kind: 'pg', name: ':workers', members: this.up.map((on) => this.pid(on, 'Worker')).sort() },
       { kind: 'mnesia', name: 'running', members: [...this.up].sort() },
       { kind: 'horde', name: 'Local', members: [node] },

@@ -5,7 +5,7 @@ import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { hasTabStop } from '../../core/lint/edits/markers';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
-import type { Case, Example, Page } from '../../core/lint/pages/page';
+import type { Example, Page, RuleTestCase } from '../../core/lint/pages/page';
 import { applicableRulesIn, createManifestPrefilter, createPrefilter, type Prefilter } from '../../core/lint/prefilter';
 import type { Rule, Suggestion } from '../../core/lint/rule';
 import { buildProject } from '../../core/project/build';
@@ -25,7 +25,7 @@ const maxTitleLength = 60;
  * Recomputes an example's `good` and `suggested` texts from the rule's current edits. Only the parts that the example already has are
  * returned.
  */
-export function editsOf(rule: Rule, example: Case, rules: readonly Rule[], extract: Extract): Pick<Example, 'good' | 'suggested'> {
+export function editsOf(rule: Rule, example: RuleTestCase, rules: readonly Rule[], extract: Extract): Pick<Example, 'good' | 'suggested'> {
   if (example.bad === undefined) return {};
   const bad = withoutCarets(example.bad);
   const { own } = linter(example, ruleSetOf(rule.last ? rules : [rule]), rule, extract)(bad);
@@ -46,7 +46,7 @@ const isForUsers = (suggestion: Suggestion): boolean => suggestion.class !== 'la
 /**
  * Returns the suggestions that an example must show. Pages in `docs/rules` omit lab-only suggestions; cases in `test/rules` include them.
  */
-function suggestionsIn({ file }: Case, finding: LintFinding): readonly Suggestion[] {
+function suggestionsIn({ file }: RuleTestCase, finding: LintFinding): readonly Suggestion[] {
   const all = finding.suggestions?.() ?? [];
   return file.includes('docs/rules/') ? all.filter(isForUsers) : all;
 }
@@ -61,7 +61,7 @@ const hasOverlap = (edits: readonly TextEdit[]): boolean =>
 export function defectsOf(
   rule: Rule,
   page: Page,
-  cases: readonly Case[],
+  cases: readonly RuleTestCase[],
   rules: readonly Rule[],
   extract: Extract,
   stride = 1,
@@ -70,7 +70,7 @@ export function defectsOf(
   // A `last` rule reports on the results of the other rules, so they must run too.
   const alone = rule.last ? all : ruleSetOf([rule]);
   const typed = new Map<string, Set<string>>();
-  const showsSuggestion = (example: Case): boolean => {
+  const showsSuggestion = (example: RuleTestCase): boolean => {
     if (!example.suggested?.length) return false;
     const [first] = linter(example, alone, rule, extract)(withoutCarets(example.bad ?? '')).own;
     const suggestions = first?.suggestions?.() ?? [];
@@ -106,7 +106,7 @@ export function defectsOf(
 
 interface ExampleUnderTest {
   readonly rule: Rule;
-  readonly example: Case;
+  readonly example: RuleTestCase;
   /** False if the example is a manifest, such as a Dockerfile. */
   readonly isElixir: boolean;
   /** Whether the text passes the prefilter, so that a real run would parse it. */
@@ -188,7 +188,7 @@ function projectOf(texts: ReadonlyMap<string, string>, sources: Sources): Projec
   return buildProject({ root: '', texts: new Map([...texts].filter(([path]) => isProjectFile(path))), sources });
 }
 
-function* defectsOfMetadata(rule: Rule, page: Page, cases: readonly Case[]): Iterable<string> {
+function* defectsOfMetadata(rule: Rule, page: Page, cases: readonly RuleTestCase[]): Iterable<string> {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(rule.id)) yield `The id \`${rule.id}\` is not words in lower case with dashes between.`;
   if (`Fix all ${rule.id} findings`.length > maxTitleLength) yield 'The id is too long for the menu of code actions.';
   if (!/^[A-Z`:].*\.$/.test(rule.summary)) yield 'The summary is not a sentence with a full stop.';

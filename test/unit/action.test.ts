@@ -5,11 +5,11 @@ import { annotationsOf } from '../../cli/src/action/annotations';
 import type { CommandResult } from '../../cli/src/action/execute';
 import { type CommandName, readInputs } from '../../cli/src/action/inputs';
 import { summaryOf } from '../../cli/src/action/summary';
-import { splitWords } from '../../cli/src/action/words';
+import { splitShellWords } from '../../cli/src/action/words';
 import { defaults, type StringMap } from '../action/definition';
 
 test('arguments are quoted as in a shell, and nothing is expanded', () => {
-  assert.deepEqual(splitWords(` --call='A.b("c d")' \\\n ''\n"\\"\\n" a\\ b $HOME *;`), [
+  assert.deepEqual(splitShellWords(` --call='A.b("c d")' \\\n ''\n"\\"\\n" a\\ b $HOME *;`), [
     '--call=A.b("c d")',
     '',
     '"\\n',

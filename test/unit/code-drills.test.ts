@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { changesFor, conflictIn } from '../../design/code/changes';
-import { codeOf } from '../../design/code/code';
+import { codeForOption } from '../../design/code/code';
 import { drillPath } from '../../design/code/drill/recipes';
 import { recipes } from '../../design/code/recipes';
 import { decide } from '../../design/decide/decide';
@@ -35,7 +35,7 @@ test('every drill template belongs to a recipe', () => {
 test('each generated drill file parses, has a check and a "Not promised" note, and calls only generated functions that exist', () => {
   for (const { option, kind } of recipesWithDrill) {
     const name = `${option} ${kind}`;
-    const { files } = codeOf(option, kind, 'Seat holds', shop);
+    const { files } = codeForOption(option, kind, 'Seat holds', shop);
     const text = files.find((file) => file.path === path)?.text ?? assert.fail(name);
     const facts = extract(path, text);
     const { drills, isBroken } = drillsIn(facts);
@@ -62,7 +62,7 @@ test('each generated drill file parses, has a check and a "Not promised" note, a
 });
 
 test('a drill file edited by the user is kept and causes no conflict', async () => {
-  const changes = await changesFor(codeOf('gossip', 'other', 'Seat holds', shop), async (file) =>
+  const changes = await changesFor(codeForOption('gossip', 'other', 'Seat holds', shop), async (file) =>
     file === path ? '# Mine.\n' : undefined,
   );
   assert.deepEqual([changes.differing.map((file) => file.path), changes.edited, conflictIn(changes)], [[path], [], undefined]);

@@ -1,7 +1,7 @@
 /** Pins the code template that is generated for each combination of kind and option. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { codeFor } from '../../design/code/code';
+import { codeForDecision } from '../../design/code/code';
 import { recipeLimitationOf } from '../../design/code/limits';
 import { decide } from '../../design/decide/decide';
 import type { KindId, OptionId } from '../../design/decide/ids';
@@ -312,7 +312,7 @@ const templates = new Map(
 function codeOfPair(kind: KindId, option: string, answers: Decision['situation'] = {}): string {
   const decision = decide({ kind, option, name: 'thing', app: 'my_app', ...answers });
   assert.equal((decision.chosen ?? decision.recommended)?.option, option);
-  const { files, none, notes } = codeFor(decision, { dependencies: [], files: new Map() });
+  const { files, none, notes } = codeForDecision(decision, { dependencies: [], files: new Map() });
   if (none !== undefined) return 'none';
   const limit = recipeLimitationOf(kind, option as OptionId);
   const doc = moduledoc(files.find(({ path }) => path.startsWith('lib/') && !/\/(application|repo)\.ex$/.test(path))?.text ?? '');
@@ -348,7 +348,7 @@ test('a project with only a key-value store gets no SQL, unless the option itsel
 
 test('Partisan is configured with TLS on an open network, but not on a private one', () => {
   for (const network of ['private', 'open']) {
-    const { configuration } = codeFor(decide({ kind: 'cluster', nodes: 120, network }), { dependencies: [], files: new Map() });
+    const { configuration } = codeForDecision(decide({ kind: 'cluster', nodes: 120, network }), { dependencies: [], files: new Map() });
     const settings = configuration.map(({ text }) => text).join('');
     assert.match(settings, /partisan_hyparview_peer_service_manager/);
     assert.equal(/tls: true[\s\S]*fail_if_no_peer_cert: true/.test(settings), network === 'open');

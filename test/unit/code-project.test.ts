@@ -1,13 +1,13 @@
 /** Tests code generation in projects that already have part of the setup, or lack its prerequisites. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { codeFor, codeOf } from '../../design/code/code';
+import { codeForDecision, codeForOption } from '../../design/code/code';
 import { camelCase, snakeCase } from '../../design/code/names';
 import { projectFacts } from '../../design/code/project';
 import { recipes } from '../../design/code/recipes';
 import { maskLiterals, withoutAliases } from '../../design/code/source';
 import { withChildren } from '../../design/code/supervision';
-import type { Code } from '../../design/code/types';
+import type { GeneratedCode } from '../../design/code/types';
 import { decide } from '../../design/decide/decide';
 import type { OptionId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
@@ -65,12 +65,12 @@ function factsOf(files: Files, now = Date.UTC(2026, 9, 5, 12)) {
 }
 
 async function generate(files: Files, option: OptionId, kind: string, answers: Answers = {}, now?: number) {
-  const code = codeOf(option, kind, 'mail', await factsOf(files, now), answers);
+  const code = codeForOption(option, kind, 'mail', await factsOf(files, now), answers);
   const after: Files = { ...files, ...Object.fromEntries(code.files.map(({ path, text }) => [path, text])) };
   return { code, after, text: (path: string) => after[path] ?? assert.fail(`no ${path}`), notes: code.notes.join('\n') };
 }
 
-const migrationsOf = ({ files }: Code) => files.map(({ path }) => path).filter((path) => path.includes('migrations'));
+const migrationsOf = ({ files }: GeneratedCode) => files.map(({ path }) => path).filter((path) => path.includes('migrations'));
 
 const everyRecipe = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
   Object.keys(recipes[option]).map((kind) => [option, kind] as const),
@@ -99,7 +99,7 @@ test('every alternative option of a kind generates code or explains why not', as
   const project = await factsOf(phoenix);
   for (const kind of Object.keys(kinds))
     for (const { option } of decide({ kind }).others) {
-      const { files, none } = codeFor(decide({ kind, option }), project);
+      const { files, none } = codeForDecision(decide({ kind, option }), project);
       assert.ok(files.length > 0 || none, `${option} for ${kind}`);
     }
 });
@@ -435,11 +435,15 @@ test('module references in every recipe resolve correctly whatever the project, 
   const references = (text: string) =>
     withoutAliases(maskLiterals(text).replaceAll('__MODULE__', 'Self')).match(/(?<![\w.:])[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
   const of = (option: OptionId, kind: string, module: string, repo: string, name: string) =>
-    codeOf(option, kind, name, { app: 'shop', module, repo, dependencies: [], files: new Map() }).files.map(({ text }) => references(text));
+    codeForOption(option, kind, name, { app: 'shop', module, repo, dependencies: [], files: new Map() }).files.map(({ text }) =>
+      references(text),
+    );
   for (const [option, kind] of everyRecipe) {
     const usual = of(option, kind, 'Aaa', 'Bbb.Repo', 'Ccc');
     const roots = new Set(usual.flat().map((module) => module.split('.')[0] ?? ''));
-    const hasAlias = codeOf(option, kind, 'a', { dependencies: [], files: new Map() }).files.some(({ text }) => /^ *alias /m.test(text));
+    const hasAlias = codeForOption(option, kind, 'a', { dependencies: [], files: new Map() }).files.some(({ text }) =>
+      /^ *alias /m.test(text),
+    );
     for (const [module, repo, name] of [
       ['Shop', 'Shop.MainRepo', 'Shop'],
       ['Shop', 'Shop.Storage.Main', 'Main'],
@@ -455,7 +459,7 @@ test('module references in every recipe resolve correctly whatever the project, 
 
 test('generation is refused if the module or table already exists elsewhere in the project', async () => {
   const refused = async (more: Files, name = 'orders') =>
-    codeOf('postgres', 'inventory', name, await factsOf({ ...phoenix, ...more })).refused;
+    codeForOption('postgres', 'inventory', name, await factsOf({ ...phoenix, ...more })).refused;
   const migrations = (...bodies: readonly string[]) =>
     Object.fromEntries(bodies.map((body, at) => [`priv/repo/migrations/${at + 9}_step.exs`, `defmodule M do\n  ${body}\nend\n`]));
   const change = (body: string) => `def change do\n    ${body}\n  end`;
@@ -505,7 +509,7 @@ test('design names are transliterated into module names, with a note if letters 
     ['2024', 'Inventory', true],
     ['Склад api', 'Api', true],
   ] as const) {
-    const code = codeFor(decide({ kind: 'inventory', name }), project);
+    const code = codeForDecision(decide({ kind: 'inventory', name }), project);
     assert.deepEqual([code.module, code.notes.some((note) => note.includes('Latin letters'))], [`Shop.${module}`, isNoted]);
   }
 });

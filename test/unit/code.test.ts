@@ -7,7 +7,7 @@ import { lint } from '../../core/lint/linter';
 import { levelOf } from '../../core/lint/severity';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
-import { codeFor, codeOf } from '../../design/code/code';
+import { codeForDecision, codeForOption } from '../../design/code/code';
 import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
 import { recipeCoverage } from '../../design/code/tested';
@@ -37,7 +37,7 @@ function decisionFor(option: string, situation: Decision['situation'] = {}): Dec
 
 test('generated code uses the project and design names, and lists only missing dependencies', () => {
   const project: ProjectFacts = { ...emptyProject, app: 'shop', repo: 'Shop.Storage.Repo', dependencies: ['postgrex'] };
-  const { files, dependencies } = codeFor(decisionFor('postgres', { kind: 'inventory', name: 'Seat reservations' }), project);
+  const { files, dependencies } = codeForDecision(decisionFor('postgres', { kind: 'inventory', name: 'Seat reservations' }), project);
   assert.equal(files[0]?.path, 'lib/shop/seat_reservations.ex');
   assert.match(files[0].text, /^defmodule Shop\.Storage\.SeatReservations do/);
   for (const { path, text } of files) assert.doesNotMatch(path + text, /my_app|MyApp|\bthing|Thing/);
@@ -48,13 +48,13 @@ test('generated code uses the project and design names, and lists only missing d
 });
 
 test('no code is generated without a recommendation', () => {
-  const { files, dependencies } = codeFor({ situation: {}, others: [], assumed: [] }, emptyProject);
+  const { files, dependencies } = codeForDecision({ situation: {}, others: [], assumed: [] }, emptyProject);
   assert.deepEqual([files, dependencies], [[], []]);
 });
 
 test('code is generated for the chosen option, with its module, repo, test level and config', () => {
   const decision = decisionFor('postgres', { kind: 'inventory', name: 'Seat reservations', app: 'shop' });
-  const code = codeFor({ ...decision, chosen: decisionFor('ra').recommended ?? assert.fail() }, emptyProject);
+  const code = codeForDecision({ ...decision, chosen: decisionFor('ra').recommended ?? assert.fail() }, emptyProject);
   assert.deepEqual([code.module, code.repo, code.tested?.level], ['Shop.SeatReservations', 'Shop.Repo', 'nodes']);
   assert.match(code.configuration[0]?.text ?? '', /config :shop, Shop\.SeatReservations\.Raft/);
 });
@@ -69,7 +69,7 @@ test('the `tested` table has exactly one entry per recipe', () => {
 
 test('generated code uses a Repo only if the project has a database or the option adds one', () => {
   const textFor = (option: string, runs: string | readonly string[]) =>
-    codeFor(decisionFor(option, { kind: 'entity', runs }), emptyProject)
+    codeForDecision(decisionFor(option, { kind: 'entity', runs }), emptyProject)
       .files.map(({ text }) => text)
       .join('');
   // State that may be lost is not persisted.
@@ -100,7 +100,7 @@ function findingsIn(files: readonly CodeFile[]): readonly string[] {
 for (const option of Object.keys(recipes) as OptionId[]) {
   test(`the code for ${option} has no placeholder names and no findings`, () => {
     for (const kind of Object.keys(recipes[option])) {
-      const { files } = codeOf(option, kind, 'Größe & Menge: “Lager” 2', { ...emptyProject, app: 'shop' });
+      const { files } = codeForOption(option, kind, 'Größe & Menge: “Lager” 2', { ...emptyProject, app: 'shop' });
       for (const { path, text } of files) assert.doesNotMatch(path + text, /my_app|MyApp|(?<![a-z])thing(?![a-z])|Thing(?![a-z])/);
       assert.deepEqual(findingsIn(files), []);
     }
@@ -133,7 +133,7 @@ test('a decision without code explains why', () => {
     for (const [kind, { fits }] of Object.entries(kinds)) {
       if (!(option in fits)) continue;
       for (const runs of ['postgres', 'store', 'none']) {
-        const { files, none } = codeFor(decisionFor(option, { kind, runs: [runs] }), emptyProject);
+        const { files, none } = codeForDecision(decisionFor(option, { kind, runs: [runs] }), emptyProject);
         assert.ok(files.length > 0 || /^\S.{10,}\.$/.test(none ?? ''), `${option} for ${kind} with ${runs}`);
       }
     }
@@ -141,14 +141,14 @@ test('a decision without code explains why', () => {
 });
 
 test('a five-node decision configures five Raft voters', () => {
-  const { files } = codeFor(decisionFor('ra', { kind: 'inventory', nodes: 5 }), emptyProject);
+  const { files } = codeForDecision(decisionFor('ra', { kind: 'inventory', nodes: 5 }), emptyProject);
   assert.equal(files.find(({ path }) => path === 'config/runtime.exs')?.text.match(/@/g)?.length, 5);
 });
 
 test('only on-demand processes get an idle timeout', () => {
   for (const option of ['hash-ring', 'local-process'])
     for (const lives of ['on-demand', 'always', 'pinned']) {
-      const [file] = codeFor(decisionFor(option, { kind: 'entity', lives }), emptyProject).files;
+      const [file] = codeForDecision(decisionFor(option, { kind: 'entity', lives }), emptyProject).files;
       assert.equal(file?.text.includes('@idle :infinity'), lives !== 'on-demand');
     }
 });

@@ -1,7 +1,7 @@
 /** For any answers, the recommended option must meet the requirements. The checks use its guarantee and generated code, not its score. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { decide, irrelevantAnswers, recommendedFor, rivalIn, useCaseOf } from '../../design/decide/decide';
+import { bestRecommendationFor, decide, irrelevantAnswers, rivalIn, useCaseOf } from '../../design/decide/decide';
 import type { KindId } from '../../design/decide/ids';
 import { fallbackKind, kindHint, offeredKinds } from '../../design/decide/kind-search';
 import { kinds } from '../../design/decide/kinds/index';
@@ -228,7 +228,7 @@ test('steps mention only code that is generated, or that they first tell the use
       ]);
       if (seen.has(variant)) continue;
       seen.add(variant);
-      const recommended = recommendedFor(use, ranked);
+      const recommended = bestRecommendationFor(use, ranked);
       const decision = { situation, recommended, ...(place > 0 && { chosen: { ...recommended } }), others: [], assumed: [] };
       const code = codeForSelection(decision, project);
       const selected = code.files.length > 0 ? recommended : reportOf(decision, project).selected;

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { projectFacts } from '../../design/code/project';
 import { decide, isGoodFit } from '../../design/decide/decide';
 import { kinds } from '../../design/decide/kinds/index';
-import { situationOf } from '../../design/decide/project';
+import { situationFromProject } from '../../design/decide/project';
 import type { ConsideredOption, Situation } from '../../design/decide/types';
 import { answerMarkdown } from '../../design/show/answer';
 import { documentMarkdown } from '../../design/show/document';
@@ -82,7 +82,7 @@ test('a plan mentions an idle timeout exactly if its code has one', () => {
 test('discovery by IP address rules out Raft, until the user says that names are stable', async () => {
   const projectWith = async (strategy: string) => {
     const config = `# Not Cluster.Strategy.DNSPoll\nconfig :libcluster, topologies: [shop: [strategy: Cluster.Strategy.${strategy}]]`;
-    return situationOf(
+    return situationFromProject(
       await projectFacts({ now: 0, list: async () => [], read: async (path) => (path === 'config/runtime.exs' ? config : undefined) }),
     );
   };
@@ -103,7 +103,8 @@ test('a document separates inferred answers from given ones, and has the CAP cho
     list: async () => [],
     read: async (path) => (path === 'config/prod.exs' ? config : undefined),
   });
-  const document = (given: Situation) => documentMarkdown(reportOf(decide({ kind: 'inventory', ...given }, situationOf(project)), project));
+  const document = (given: Situation) =>
+    documentMarkdown(reportOf(decide({ kind: 'inventory', ...given }, situationFromProject(project)), project));
   assert.match(document({}), /\*\*Inferred from the project\*\*: .*`DNSPoll` in `config\/prod\.exs`/);
   assert.doesNotMatch(document({}), /\*\*Given\*\*/);
   assert.match(document({}), /\*\*CAP choice\*\*: Refuse when cut off \(assumed\)/);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { codeFor } from '../../design/code/code';
-import { decide, recommendedFor, useCaseOf } from '../../design/decide/decide';
+import { codeForDecision } from '../../design/code/code';
+import { bestRecommendationFor, decide, useCaseOf } from '../../design/decide/decide';
 import type { KindId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
 import { options } from '../../design/decide/options/index';
-import { situationOf } from '../../design/decide/project';
+import { situationFromProject } from '../../design/decide/project';
 import { type QuestionId, questions } from '../../design/decide/questions';
 import type { Decision, Situation } from '../../design/decide/types';
 import { answerMarkdown } from '../../design/show/answer';
@@ -98,7 +98,7 @@ test('an option that cannot handle the load is ruled out with its limit, and sta
 });
 
 test("questions that the project's dependencies answer are not asked", () => {
-  const project = situationOf({ dependencies: ['phoenix', 'postgrex', 'oban', 'dns_cluster'], nodes: 3 });
+  const project = situationFromProject({ dependencies: ['phoenix', 'postgrex', 'oban', 'dns_cluster'], nodes: 3 });
   assert.deepEqual(project, { runs: ['postgres'], nodes: 3, network: 'private' });
   const { recommended, next } = decide({ kind: 'cart' }, project);
   assert.equal(recommended?.option, 'postgres');
@@ -106,7 +106,7 @@ test("questions that the project's dependencies answer are not asked", () => {
 });
 
 test('the database is inferred from a direct or transitive driver, and is unknown at an umbrella root', () => {
-  const runs = (project: Parameters<typeof situationOf>[0]) => situationOf(project).runs;
+  const runs = (project: Parameters<typeof situationFromProject>[0]) => situationFromProject(project).runs;
   assert.deepEqual(runs({ app: 'shop', dependencies: ['jason'] }), ['none']);
   assert.deepEqual(runs({ app: 'shop', dependencies: ['ecto_sqlite3'], database: 'SQLite' }), ['none']);
   assert.deepEqual(runs({ app: 'shop', dependencies: ['ash_postgres', 'redix'], database: 'PostgreSQL' }), ['postgres', 'redis']);
@@ -114,7 +114,7 @@ test('the database is inferred from a direct or transitive driver, and is unknow
 });
 
 test('MySQL counts as a SQL database without advisory locks, with a note to translate the PostgreSQL statements', () => {
-  const project = situationOf({ app: 'shop', dependencies: ['myxql'], database: 'MySQL' });
+  const project = situationFromProject({ app: 'shop', dependencies: ['myxql'], database: 'MySQL' });
   assert.deepEqual(project.runs, ['mysql']);
   assert.equal(decide({ kind: 'lock' }, project).recommended?.option, 'claim');
   const stock = decide({ kind: 'inventory' }, project).recommended!;
@@ -156,12 +156,12 @@ test('no summary, step or code uses a technology that an answer rules out, for u
       const out = ruledOut.filter(([given]) => Object.entries(given).every(([id, value]) => String(answers[id]) === String(value)));
       if (out.length === 0 || Object.keys(answers).length > 3) continue;
       const situation = { kind, ...answers };
-      const decision = { situation, recommended: recommendedFor(useCaseOf(situation)!), others: [], assumed: [] };
+      const decision = { situation, recommended: bestRecommendationFor(useCaseOf(situation)!), others: [], assumed: [] };
       const { option, sentence, steps, score } = decision.recommended;
       // Skip decisions that explicitly recommend adding a missing service.
       if (/You would have to run/.test(decision.recommended.why)) continue;
       if (!fitsWell(decision)) continue;
-      const texts = [sentence, ...steps, ...codeFor(decision, nothingKnown).files.map(({ text }) => text)];
+      const texts = [sentence, ...steps, ...codeForDecision(decision, nothingKnown).files.map(({ text }) => text)];
       for (const [given, names] of out)
         for (const text of texts) {
           // Ignore `forward`: it calls another node only if connected, and otherwise returns the owner.

@@ -6,7 +6,7 @@ import { contradictionsIn } from '../../design/decide/format1/contradictions';
 import { answersOfInterview } from '../../design/decide/format1/read';
 import { readSituation } from '../../design/decide/situation';
 import type { Situation } from '../../design/decide/types';
-import { embed, upsert } from '../../design/shared/learnings';
+import { embeddedDataComment, upsert } from '../../design/shared/learnings';
 import { decisionSection } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
 import { planSaveOne, savedDecisions } from '../../design/show/saved';
@@ -108,7 +108,7 @@ const format1Design = designOf({ size: 3 }, { name: 'stock', kind: 'inventory', 
 const oldSection = {
   id: 'decision/shop',
   heading: '## Distributed design: Shop',
-  body: `${embed('answers', format1Design)}\n\nOld advice.`,
+  body: `${embeddedDataComment('answers', format1Design)}\n\nOld advice.`,
 };
 
 test('saving one class replaces the old section and keeps the other classes', () => {

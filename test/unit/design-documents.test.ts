@@ -10,7 +10,7 @@ import { upsert } from '../../design/shared/learnings';
 import { decisionSection } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
 import { type FindingFacts, gotchaOfFinding, gotchaOfRule, gotchasHeading, type RuleFacts } from '../../doctor/gotcha';
-import { investigationOf } from '../../doctor/investigation-markdown';
+import { symptomInvestigationSection } from '../../doctor/investigation-markdown';
 import { symptoms } from '../../doctor/symptoms';
 import { snippet } from '../support/snippets';
 import { storedAnswers } from '../support/stored-answers';
@@ -63,8 +63,8 @@ test('a gotcha shows the problem, the wrong code and the right code under the go
 test('an investigation ranks first the hypotheses that have findings in the project', () => {
   const symptom = symptoms.find(({ id }) => id === 'duplicate-leaders')!;
   const horde = { ...finding, rule: { ...rule, id: 'horde-quorum-with-auto-members' }, message: 'Each side keeps its quorum.' };
-  assert.match(investigationOf(symptom).body, /#### 1\. The election uses the visible nodes/);
-  const { body } = investigationOf(symptom, [horde]);
+  assert.match(symptomInvestigationSection(symptom).body, /#### 1\. The election uses the visible nodes/);
+  const { body } = symptomInvestigationSection(symptom, [horde]);
   assert.match(body, /#### 1\. Horde/);
   assert.match(body, /### Evidence\n\n- `lib\/shop\/leader\.ex`, line 12: Each side keeps its quorum\./);
   assert.match(body, /Suspected: Horde/);
@@ -84,7 +84,7 @@ test('symptoms name rules that exist, and their code parses', async () => {
 });
 
 test('investigations name snippets that exist', () => {
-  const text = symptoms.map((symptom) => investigationOf(symptom).body).join('\n');
+  const text = symptoms.map((symptom) => symptomInvestigationSection(symptom).body).join('\n');
   const prefixes = [...text.matchAll(/snippets? `([^`]+)`(?: and `([^`]+)`)?/g)].flatMap(([, ...named]) => named.filter(Boolean));
   assert.ok(prefixes.includes('crdt-pn-counter'));
   for (const prefix of prefixes) snippet(prefix);

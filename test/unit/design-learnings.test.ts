@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { applyEdits } from '../../core/text/positions';
-import { embed, type Section, sectionsOf, slug, upsert } from '../../design/shared/learnings';
+import { embeddedDataComment, type Section, sectionsOf, slug, upsert } from '../../design/shared/learnings';
 import { storedAnswers } from '../support/stored-answers';
 
 const section: Section = { id: 'decision/shop', heading: '## Distributed design: Shop', body: 'First version.\n\n- one\n- two\n' };
@@ -210,8 +210,8 @@ test('law: upsert preserves arbitrary surrounding Markdown byte for byte', () =>
 
 test('embedded answers are read back even if the end marker is missing', () => {
   const answers = { a: '-->', b: '--', c: '---', d: '<!-- netsplit:end -->' };
-  const written = upsert('', { ...section, body: embed('answers', answers) }).text;
-  assert.doesNotMatch(embed('answers', answers).slice(4, -3), /--|>/);
+  const written = upsert('', { ...section, body: embeddedDataComment('answers', answers) }).text;
+  assert.doesNotMatch(embeddedDataComment('answers', answers).slice(4, -3), /--|>/);
   for (const text of [written, written.replace(/<!-- netsplit:end .*-->/, '')])
     assert.deepEqual(storedAnswers(text), [{ id: section.id, answers }]);
   assert.deepEqual(storedAnswers('nothing here'), []);

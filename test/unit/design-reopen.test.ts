@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { decide } from '../../design/decide/decide';
 import type { Situation } from '../../design/decide/types';
-import { embed, upsert } from '../../design/shared/learnings';
+import { embeddedDataComment, upsert } from '../../design/shared/learnings';
 import { documentMarkdown } from '../../design/show/document';
 import { reopen } from '../../design/show/reopen';
 import { type Report, reportOf } from '../../design/show/report';
@@ -15,7 +15,8 @@ const digest = { kind: 'job', name: 'Digest', runs: ['none'] };
 const globalLine = 'Let a `:global` name decide which node runs Digest: the one that registers it is active, and the others stand by.';
 
 const record = (answers: object, ...paragraphs: string[]) =>
-  upsert('', { id: 'decision/digest', heading: '## Digest', body: [embed('answers', answers), ...paragraphs].join('\n\n') }).text;
+  upsert('', { id: 'decision/digest', heading: '## Digest', body: [embeddedDataComment('answers', answers), ...paragraphs].join('\n\n') })
+    .text;
 const newReport = (situation: Situation) => reportOf(decide(situation), project);
 const save = (report: Report, text = '') => upsert(text, planSaveOne(report, text, project).section).text;
 
@@ -46,7 +47,7 @@ test('an option that is ruled out today reopens and is saved again, also after r
 });
 
 test('a saved assumption that differs from the current default is restored, with a notice', () => {
-  const stored = embed('decision', { option: 'global', assumed: { twice: 'harmless' } });
+  const stored = embeddedDataComment('decision', { option: 'global', assumed: { twice: 'harmless' } });
   for (const assumption of [stored, '- **Assumed**: Duplicates do no harm. If duplicates do damage, choose “Oban”.']) {
     const { decision, notice } = reopenSaved(record(digest, assumption, `**Decision**: ${globalLine}`));
     assert.equal(decision.situation.twice, 'harmless');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { hypotheses } from '../../doctor/causes';
-import { undecidedText } from '../../doctor/diagnosis';
+import { tiedCausesWarning } from '../../doctor/diagnosis';
 import { certain, type KnownLine, type Suspicion, suspicionsOf, withDistinguishingValue } from '../../doctor/log/log-line';
 import { createScanner } from '../../doctor/log/scanner';
 import { symptoms } from '../../doctor/symptoms';
@@ -144,9 +144,9 @@ test('every known log line has an origin and refers only to existing causes', ()
 });
 
 test('the diagnosis says when several causes are equally likely', () => {
-  assert.match(undecidedText(diagnoseText(pool)) ?? '', /^3 causes fit/);
-  assert.match(undecidedText(diagnoseText('** Node a@b not responding **')) ?? '', /^3 causes fit/);
-  assert.equal(undecidedText(diagnoseText(deadlock)), undefined);
+  assert.match(tiedCausesWarning(diagnoseText(pool)) ?? '', /^3 causes fit/);
+  assert.match(tiedCausesWarning(diagnoseText('** Node a@b not responding **')) ?? '', /^3 causes fit/);
+  assert.equal(tiedCausesWarning(diagnoseText(deadlock)), undefined);
 });
 
 test('repeats of an error with different pids are counted as one piece of evidence', () => {

@@ -5,7 +5,7 @@ import type { Row, Span } from '../../core/picture/types';
 import { judge } from '../../lab/drill/judge';
 import { pictureOf } from '../../lab/drill/picture/picture';
 import type { DrillHistory } from '../../lab/history/drill';
-import { ruleOf } from '../../lab/oracles/drill/causes';
+import { ruleByProblemKind } from '../../lab/oracles/drill/causes';
 import { examine } from '../../lab/oracles/drill/index';
 import { judgeMixedVersions } from '../../lab/oracles/drill/mixed-versions';
 import { defaultModelConfig, deployOf, failureCases } from '../support/drill-headlines';
@@ -26,7 +26,7 @@ function failuresWithRedSpans(history: DrillHistory) {
   });
 }
 
-for (const kind of Object.keys(ruleOf) as (keyof typeof ruleOf)[]) {
+for (const kind of Object.keys(ruleByProblemKind) as (keyof typeof ruleByProblemKind)[]) {
   test(`the picture shows ${kind}`, () => {
     const headline = failureCases[kind];
     assert.ok(headline, 'Plant this kind in test/support/drill-headlines.ts.');
@@ -35,7 +35,7 @@ for (const kind of Object.keys(ruleOf) as (keyof typeof ruleOf)[]) {
       ? judgeMixedVersions(history, history.clusters[0]!).clashes
       : examine(history, history.clusters[0]!).sightings;
     assert.ok(sightings.some(({ problem }) => problem.kind === kind));
-    const { message, red } = failuresWithRedSpans(history).find(({ rule }) => rule === ruleOf[kind])!;
+    const { message, red } = failuresWithRedSpans(history).find(({ rule }) => rule === ruleByProblemKind[kind])!;
     const named = /(?:on|from|healthy|:) nodes? (\w(?:(?:, | and )\w)*)\b/.exec(message)?.[1]?.split(/, | and /) ?? [];
     const absent = [
       ...headline.red.filter((each) => !red.includes(each)),

@@ -4,8 +4,8 @@ import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { callsTo } from '../../core/elixir/facts';
 import { suggestFix } from '../../core/lint/edits/code';
-import type { Case, Example } from '../../core/lint/pages/page';
-import { defaultPath, readCases } from '../../core/lint/pages/read';
+import type { Example, RuleTestCase } from '../../core/lint/pages/page';
+import { defaultExamplePath, readCases } from '../../core/lint/pages/read';
 import type { Finding, Rule } from '../../core/lint/rule';
 import { tabStop } from '../../core/lint/suggestion';
 import { dedent } from '../../core/text/positions';
@@ -18,9 +18,9 @@ type ExampleSource = Pick<Example, 'title' | 'bad' | 'good'>;
 type Sample = Rule & { readonly rationale: string; readonly references: readonly string[]; readonly examples: readonly ExampleSource[] };
 
 function defectsIn(rule: Sample, others: readonly Rule[] = []): readonly string[] {
-  const place = { file: 'sample.md', line: 3, path: defaultPath, ranges: { body: { start: 0, end: 0 } } };
+  const place = { file: 'sample.md', line: 3, path: defaultExamplePath, ranges: { body: { start: 0, end: 0 } } };
   const cases = rule.examples.map(
-    ({ title, bad, good }): Case => ({ ...place, title, ...(bad && { bad: dedent(bad) }), ...(good && { good: dedent(good) }) }),
+    ({ title, bad, good }): RuleTestCase => ({ ...place, title, ...(bad && { bad: dedent(bad) }), ...(good && { good: dedent(good) }) }),
   );
   const examples = cases.map((one) => ({ ...one, markdown: '' }));
   return defectsOf(rule, { ...rule, reason: rule.rationale, sections: [], examples }, cases, others, extract);

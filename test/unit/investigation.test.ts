@@ -7,7 +7,7 @@ import { marked } from 'marked';
 import { sectionsOf, upsert } from '../../design/shared/learnings';
 import { connectionsOf, describeView } from '../../doctor/connections';
 import { investigateDiagnosis } from '../../doctor/investigation';
-import { investigationOf, investigationSection } from '../../doctor/investigation-markdown';
+import { investigationSection, symptomInvestigationSection } from '../../doctor/investigation-markdown';
 import { placeholderNames, splitAtPlaceholders } from '../../doctor/placeholders';
 import { probeScript } from '../../doctor/probe/script';
 import { probeCommands, withProbeScript } from '../../doctor/probe-commands';
@@ -51,7 +51,8 @@ test("a node known only from other nodes' views has an unknown view and unconfir
 });
 
 test('no investigation contains example names such as MyApp', () => {
-  for (const symptom of symptoms) assert.doesNotMatch(investigationOf(symptom).body, /MyApp|my[_-]app|\bapp@|bin\/app\b/, symptom.id);
+  for (const symptom of symptoms)
+    assert.doesNotMatch(symptomInvestigationSection(symptom).body, /MyApp|my[_-]app|\bapp@|bin\/app\b/, symptom.id);
 });
 
 test('placeholders are marked, and variables of the shell are not', () => {
@@ -97,7 +98,7 @@ test('a secret in the project’s code is masked in the excerpt, and other code 
   const symptom = symptoms.find(({ id }) => id === 'duplicate-leaders') ?? assert.fail();
   const rule = { id: 'election-without-quorum', summary: '', category: '', rationale: '', references: [], examples: [] };
   const saved = (path: string, before: string) =>
-    investigationOf(symptom, [{ rule, message: 'Found.', path, line: 1, before, after: before }]).body;
+    symptomInvestigationSection(symptom, [{ rule, message: 'Found.', path, line: 1, before, after: before }]).body;
   assert.doesNotMatch(saved('rel/vm.args.eex', '-name shop\n-setcookie hunter2'), /hunter2/);
   const elixir = saved('lib/shop.ex', 'Node.set_cookie(:hunter2)\nconnect(password: "hunter2")\n%{state | token: token}');
   assert.doesNotMatch(elixir, /hunter2/);

@@ -1,7 +1,7 @@
 /** Tests which tests, calls and scenarios `--changed-since` selects, and how it reports the rest. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { changeLines, describeChange } from '../../cli/src/race/change';
+import { changedSinceLines, describeChangedSinceScope } from '../../cli/src/race/change';
 import { coverageOf } from '../../lab/race/coverage';
 import type { CompiledFunction, CompiledModule, ProjectCode, SourceFile, SourceUnit } from '../../lab/race/from-tests/changed/code';
 import { editedNodes } from '../../lab/race/from-tests/changed/edits';
@@ -298,8 +298,8 @@ test('a pair runs if either call is selected, and skipped tests and scenarios ar
   const { change, writes, unchecked } = coverageOf({ ...plan, scenarios: [] }, [], { results: [], functionsOf: () => [] });
   assert.deepEqual([writes?.leftOut.map(({ reason }) => reason), unchecked], [['unchanged'], undefined]);
   assert.ok(change);
-  assert.equal(describeChange(change, true), 'only what has changed since main was raced');
-  assert.deepEqual(changeLines(change, String), [
+  assert.equal(describeChangedSinceScope(change, true), 'only what has changed since main was raced');
+  assert.deepEqual(changedSinceLines(change, String), [
     'Changed since main: Card.refund, Shop.take.',
     'Not recorded: 4 of 5 test files, which cannot reach the change: test/add_test.exs, test/ship_test.exs, test/pay_test.exs, test/field_test.exs. Their calls are in no pair.',
     'Not raced: 1 scenario without changed code: add with add.',

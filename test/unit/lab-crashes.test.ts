@@ -6,7 +6,7 @@ import { crashPoints, durableSteps } from '../../lab/oracles/race/durable';
 import { harmOfRetry } from '../../lab/oracles/race/retry-harm';
 import { describeCrash } from '../../lab/race/crash-failure';
 import { selectCrashes } from '../../lab/race/from-tests/crashes';
-import { durableStepsIn } from '../../lab/race/from-tests/durable';
+import { countDurableSteps } from '../../lab/race/from-tests/durable';
 import type { CallEvent, RecordedEvent, TimelineEvent } from '../../lab/race/from-tests/recording';
 import type { Scenario } from '../../lab/race/scenario';
 import { crashAll, type Operation, stepsOf } from '../support/crash-model';
@@ -177,7 +177,7 @@ test('a recorded call is crashed if it has two durable steps, once for each set 
     [begin, { ...commit, kind: 'rollback' as const }],
   ];
   assert.deepEqual(
-    timelines.map((timeline) => durableStepsIn(recorded('call', '11', timeline))),
+    timelines.map((timeline) => countDurableSteps(recorded('call', '11', timeline))),
     [2, 1, 2, 2, 0],
   );
   const events: RecordedEvent[] = [

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { drillDetails } from '../../cli/src/assistant/drill-answer';
 import { judge } from '../../lab/drill/judge';
-import { answerChanges } from '../../lab/drill/picture/script';
+import { scriptResultChanges } from '../../lab/drill/picture/script';
 import type { DrillResult } from '../../lab/drill/result';
-import { rowsOf } from '../../lab/drill/script/timeline';
+import { timelineRowsOf } from '../../lab/drill/script/timeline';
 import type { DrillEvent, DrillOutline, Look } from '../../lab/history/drill';
 import type { ScriptEnd } from '../../lab/history/script';
 
@@ -131,13 +131,15 @@ test('an invariant that never answers during a scripted cut is noted, or makes t
 test('repeated calls share a row until the answer changes or a step comes between', () => {
   const round = labels.map((node) => call('f()', node));
   assert.deepEqual(
-    rowsOf([...round, ...round, { at, type: 'step', text: 'the cut heals' }, ...round, call('f()', 'a', ':error')]).map(({ text }) => text),
+    timelineRowsOf([...round, ...round, { at, type: 'step', text: 'the cut heals' }, ...round, call('f()', 'a', ':error')]).map(
+      ({ text }) => text,
+    ),
     ['f() returns :ok on nodes a, b and c (6 calls)', 'the cut heals', 'f() returns :ok on nodes a, b and c', 'f() returns :error'],
   );
 });
 
 test("the picture labels a call's result with its time, since the bar outlasts the call", () => {
-  assert.equal(answerChanges([{ ...call('f()'), at: 7500 }])[0]?.value?.label, 'at 7.5 s, f() returns :ok');
+  assert.equal(scriptResultChanges([{ ...call('f()'), at: 7500 }])[0]?.value?.label, 'at 7.5 s, f() returns :ok');
 });
 
 test('a failed assertion counts as a check of the user’s code', () => {

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { Comparison } from '../../lab/drill/comparison';
+import { ObservationDiffer } from '../../lab/drill/comparison';
 import { consoleNameOf } from '../../lab/drill/console-name';
 import { parseHistoryFile } from '../../lab/drill/history-file';
 import { judge } from '../../lab/drill/judge';
-import { Secrets } from '../../lab/drill/secrets';
+import { SecretMasker } from '../../lab/drill/secrets';
 import type { Look, ObservedValue } from '../../lab/history/drill';
 import { historyOf, type ModelConfig, placeOf } from '../support/drill-model';
 
@@ -16,7 +16,7 @@ const names = new Map([...'ab'].map((label) => [label, `${label}@127.0.0.1`]));
 const shared = Array.from({ length: 5000 }, (_, index) => `"shared-${index}"`);
 
 /** Compares one observed list per node. Like the agent, omits the elements of a value whose digest is already known. */
-function compared(comparison: Comparison, ...lists: readonly (readonly string[])[]): readonly ObservedValue[] {
+function compared(comparison: ObservationDiffer, ...lists: readonly (readonly string[])[]): readonly ObservedValue[] {
   const looks = lists.map((elements) => {
     const digest = elements.join();
     return {
@@ -29,7 +29,7 @@ function compared(comparison: Comparison, ...lists: readonly (readonly string[])
 
 /** Returns the failure details when nodes b and c observe `lists` after a is killed. `before` is the value before the kill. */
 function detailsOf(before: readonly string[] | undefined, ...lists: readonly (readonly string[])[]): readonly string[] {
-  const comparison = new Comparison(names, new Secrets().hide);
+  const comparison = new ObservationDiffer(names, new SecretMasker().hide);
   if (before) comparison.expected = compared(comparison, before)[0]?.digest;
   compared(comparison, ...lists);
   const [b, c] = compared(comparison, ...lists) as [ObservedValue, ObservedValue];
@@ -54,7 +54,7 @@ test('long values are shown as the elements that differ', () => {
 });
 
 test('an observed value mentions a node only if it contains the exact node name', () => {
-  const [value] = compared(new Comparison(names, String), [
+  const [value] = compared(new ObservationDiffer(names, String), [
     ':"data@127.0.0.1"',
     ':"rem-1-a@127.0.0.1"',
     '"a@127.0.0.10"',
@@ -81,14 +81,15 @@ test('masking keeps different texts different, and is stable', () => {
     (s) => `body: "{\\"password\\":\\"${s}\\"}"`,
   );
   const property = fc.property(secret, secret, fc.constantFrom(...forms), (one, other, form) => {
-    const { hide } = new Secrets();
+    const { hide } = new SecretMasker();
     const [first, second] = [hide(form(one)), hide(form(other))];
     assert.doesNotMatch(first + second, /Zq/);
     assert.equal(first === second, one === other);
-    assert.equal(new Secrets().hide(second), second);
+    assert.equal(new SecretMasker().hide(second), second);
   });
   fc.assert(property, { seed: 1 });
-  for (const text of ['{:token_cache, :"a@127.0.0.1"}', '"https://example.com/a/long/pa…']) assert.equal(new Secrets().hide(text), text);
+  for (const text of ['{:token_cache, :"a@127.0.0.1"}', '"https://example.com/a/long/pa…'])
+    assert.equal(new SecretMasker().hide(text), text);
 });
 
 test('a history of an earlier release is masked when it is read, and keeps its verdict', () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { judge } from '../../lab/drill/judge';
-import type { DrillEvent, DrillHistory, Look, ObservedValue, Process, View } from '../../lab/history/drill';
+import type { DrillEvent, DrillHistory, Look, MembershipView, ObservedValue, Process } from '../../lab/history/drill';
 import { isDamaged } from '../../lab/oracles/drill/index';
 import { type Cluster, historyOf, listsEveryNode, type ModelConfig, type PlantedBug, placeOf, processOf } from '../support/drill-model';
 
@@ -14,7 +14,7 @@ const summaryOf = (history: DrillHistory) => {
 };
 
 test("a drill passes only if it watched the user's own names or groups, and otherwise only survives", () => {
-  const resultOf = (process: Process, what: 'name' | View['kind'], landmarks = {}) => {
+  const resultOf = (process: Process, what: 'name' | MembershipView['kind'], landmarks = {}) => {
     const only = (look: Look, label: string): Look => ({
       ...look,
       names: what === 'name' ? [{ registry: 'global', name: 'Mailbox', pid: 'c/1' }] : [],

@@ -6,7 +6,7 @@ import { tools } from '../../client/src/lab/tools';
 import { createExtractor } from '../../core/elixir/extract';
 import { raceShapesByRule } from '../../core/lint/race-shapes';
 import { rules } from '../../core/rules';
-import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/text/ignore-filter';
+import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { drillMixEnv } from '../../lab/drill/drill';
 import { draftDrillFile, drafters } from '../../server/src/lab-files/drill-draft';
 import { draftRaceFile } from '../../server/src/lab-files/race-draft';
@@ -213,9 +213,9 @@ test('racesIn lists only races, and drillsIn only drills', () => {
 
 test('test_ignore_filters is advised until mix.exs ignores that kind of file', () => {
   const onlyRaces = 'test_ignore_filters: [~r/\\.race\\.exs$/]';
-  assert.ok(ignoreFilterAdviceFor(onlyRaces, 'drill')?.endsWith(ignoreFilter));
+  assert.ok(ignoreFilterAdviceFor(onlyRaces, 'drill')?.endsWith(testIgnoreFiltersOption));
   assert.equal(ignoreFilterAdviceFor(onlyRaces, 'race'), undefined);
-  for (const mixExs of [ignoreFilter, 'apps_path: "apps"']) assert.equal(ignoreFilterAdviceFor(mixExs, 'drill'), undefined);
+  for (const mixExs of [testIgnoreFiltersOption, 'apps_path: "apps"']) assert.equal(ignoreFilterAdviceFor(mixExs, 'drill'), undefined);
 });
 
 test('the confirmation and the setting name the Mix environment that a drill uses', () => {

@@ -2,23 +2,23 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { capacityOf } from '../../lab/drill/capacity';
-import { chainsOf, sizeOf, withOverrides } from '../../lab/drill/outline';
+import { chainsOf, clusterSizeOf, withOverrides } from '../../lab/drill/outline';
 import { scenarioNames } from '../../lab/drill/scenarios/index';
-import { listedNodes } from '../../lab/drill/traits';
+import { countConfiguredNodes } from '../../lab/drill/traits';
 import { missingNodesError } from '../../lab/nodes/explain';
 import { isInShard } from '../../lab/shard';
 
 test('the default split cuts off the largest minority', () => {
-  const splits = [2, 3, 4, 5, 9].map((nodes) => sizeOf({ nodes }, 0).split.join('|'));
+  const splits = [2, 3, 4, 5, 9].map((nodes) => clusterSizeOf({ nodes }, 0).split.join('|'));
   assert.deepEqual(splits, ['1|1', '2|1', '3|1', '3|2', '5|4']);
-  assert.deepEqual([sizeOf({}, 0).nodes, sizeOf({}, 4).nodes, sizeOf({ split: [2, 2, 1] }, 0).nodes], [3, 4, 5]);
+  assert.deepEqual([clusterSizeOf({}, 0).nodes, clusterSizeOf({}, 4).nodes, clusterSizeOf({ split: [2, 2, 1] }, 0).nodes], [3, 4, 5]);
 });
 
 test("an invalid node count or split is rejected, with the drill's location", () => {
   const place = { path: 'test/netsplit/a.drill.exs', line: 3 };
-  assert.throws(() => sizeOf({ place, nodes: 3, split: [2, 2] }, 0), /a\.drill\.exs:3: the split 2,2 adds up to 4 nodes/);
-  assert.throws(() => sizeOf({ split: [5, 5] }, 0), /2 to 9 nodes, not 10/);
-  assert.throws(() => sizeOf({ split: [3] }, 0), /two or more sides/);
+  assert.throws(() => clusterSizeOf({ place, nodes: 3, split: [2, 2] }, 0), /a\.drill\.exs:3: the split 2,2 adds up to 4 nodes/);
+  assert.throws(() => clusterSizeOf({ split: [5, 5] }, 0), /2 to 9 nodes, not 10/);
+  assert.throws(() => clusterSizeOf({ split: [3] }, 0), /two or more sides/);
 });
 
 test('--nodes or --split overrides a conflicting split or node count in the drill file', () => {
@@ -58,9 +58,9 @@ test('a drill has as many nodes as the configuration lists', () => {
     'seed: :"a@127.0.0.1"',
     'hosts: [:"data@127.0.0.1", :"web@127.0.0.1"]',
     'hosts: [:"a@127.0.0.1", :"b@127.0.0.10"]',
-  ].map((configuration) => sizeOf({}, listedNodes(configuration)).nodes);
+  ].map((configuration) => clusterSizeOf({}, countConfiguredNodes(configuration)).nodes);
   assert.deepEqual(sizes, [2, 4, 3, 3, 3]);
-  assert.equal(sizeOf({ nodes: 5 }, 2).nodes, 5);
+  assert.equal(clusterSizeOf({ nodes: 5 }, 2).nodes, 5);
 });
 
 test('the error for a missing node gives the flags that add it', () => {

@@ -1,7 +1,7 @@
 /** Tests the remaining-time estimates of drills and races, on simulated runs. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { noteTime, type Timetable, timeLeft, timetableOf } from '../../lab/drill/estimate';
+import { recordScenarioTime, type Timetable, timeLeft, timetableOf } from '../../lab/drill/estimate';
 import { defaultChains } from '../../lab/drill/scenarios/index';
 import type { ScenarioName } from '../../lab/history/drill';
 import { timeLeft as raceTimeLeft } from '../../lab/race/estimate';
@@ -24,7 +24,7 @@ function simulateEstimates(drill: Timetable, durationOf: (name: ScenarioName, us
   return events
     .sort((a, b) => a[2] - b[2])
     .flatMap(([name, what, at]) => {
-      noteTime(drill, name, what, at);
+      recordScenarioTime(drill, name, what, at);
       return what === 'ended' && at < 0.8 * end ? [timeLeft([drill], 0, at) / (end - at)] : [];
     });
 }
@@ -52,7 +52,7 @@ test('the time estimate does not split a chain across clusters, adds up drills, 
 test('the time estimate counts down within a scenario, and rises once the scenario is overdue', () => {
   const drill = timetableOf(threeNodeDrill, [['cut', 'kill']], 1);
   const whole = atStart(drill);
-  noteTime(drill, 'cut', 'began', 0);
+  recordScenarioTime(drill, 'cut', 'began', 0);
   assert.equal(timeLeft([drill], 0, 3000), whole - 3000);
   assert.ok(timeLeft([drill], 0, 8 * whole) > timeLeft([drill], 0, 4 * whole));
   assert.ok(timeLeft([drill], 0, 4 * whole) > whole);
@@ -60,8 +60,8 @@ test('the time estimate counts down within a scenario, and rises once the scenar
 
 test('skipped scenarios and abandoned drills do not affect the estimated pace', () => {
   const [first, second] = [timetableOf(threeNodeDrill, [['replace', 'cut', 'kill']], 1), timetableOf(threeNodeDrill, [['cut']], 1)];
-  for (const what of ['began', 'ended'] as const) noteTime(first, 'replace', what, 0);
-  noteTime(first, 'cut', 'began', 0);
+  for (const what of ['began', 'ended'] as const) recordScenarioTime(first, 'replace', what, 0);
+  recordScenarioTime(first, 'cut', 'began', 0);
   assert.equal(timeLeft([first, second], 1, 500_000), atStart(second));
 });
 

@@ -6,7 +6,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { exportCommit } from '../../lab/nodes/previous/export';
 import { Run } from '../../lab/nodes/run';
-import { filesIn, findFiles } from '../../lab/written';
+import { findProjectScenarioFiles, scenarioFilesIn } from '../../lab/written';
 import { directory, repository, write } from '../cli/netsplit';
 
 test('race and drill files are found in subfolders and umbrella apps, and misnamed files are reported', (t) => {
@@ -28,10 +28,14 @@ test('race and drill files are found in subfolders and umbrella apps, and misnam
   symlinkSync('..', path.join(root, 'test/netsplit/votes/cycle'));
   const names = (files: readonly string[]) => files.map((file) => path.basename(file));
   const misnamed: string[] = [];
-  assert.deepEqual(names(findFiles('race', root, (file) => misnamed.push(file))), ['a.race.exs', 'b.race.exs', 'g.race.exs']);
+  assert.deepEqual(names(findProjectScenarioFiles('race', root, (file) => misnamed.push(file))), [
+    'a.race.exs',
+    'b.race.exs',
+    'g.race.exs',
+  ]);
   assert.deepEqual(names(misnamed), ['d.race.ex', 'Lost.Race.exs']);
-  assert.deepEqual(names(filesIn('drill', path.join(root, 'test'))), ['c.drill.exs']);
-  assert.deepEqual(filesIn('race', root), []);
+  assert.deepEqual(names(scenarioFilesIn('drill', path.join(root, 'test'))), ['c.drill.exs']);
+  assert.deepEqual(scenarioFilesIn('race', root), []);
 });
 
 test('exporting a commit resolves Git LFS files from the local store, and reports missing ones', async (t) => {

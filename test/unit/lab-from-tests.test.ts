@@ -1,10 +1,10 @@
 /** Tests turning a test recording into scenarios, and recorded rows into the setup of a race file. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { coverageOf, unexercisedOf } from '../../lab/race/coverage';
+import { coverageOf, remainingUnexercised } from '../../lab/race/coverage';
 import { selectPairs } from '../../lab/race/from-tests/pairs';
 import type { CallEvent, RecordedEvent } from '../../lab/race/from-tests/recording';
-import { type Context, planOf } from '../../lab/race/from-tests/scenarios';
+import { type PlanInputs, planOf } from '../../lab/race/from-tests/scenarios';
 import { isStoredAsText, setupSource } from '../../lab/race/from-tests/setup-source';
 import { relativeTimes } from '../../lab/race/from-tests/times';
 import type { PublicFunction } from '../../lab/race/own-code';
@@ -135,7 +135,7 @@ test('pair keys and their order do not depend on test order or statement ids', a
   assert.equal(new Set(first).size, 3);
 });
 
-const context: Context = {
+const context: PlanInputs = {
   functions: [],
   writes: [],
   tables: [],
@@ -195,7 +195,8 @@ test('a function that wrote, in a scenario or in a server, is not listed as neve
   }));
   const writes = [{ reason: 'process', name: 'Shop.handle_call/1', statements: 1, tables: [] }] as const;
   const plan = planOf(await select(buy(), call('retire', ['readItem'], { refusal: ':sold' })), { ...context, functions, writes });
-  const namesAfter = (status: Status) => unexercisedOf(plan, coverageWith(plan, status, 'passed')).unexercised?.map(({ name }) => name);
+  const namesAfter = (status: Status) =>
+    remainingUnexercised(plan, coverageWith(plan, status, 'passed')).unexercised?.map(({ name }) => name);
   assert.deepEqual([namesAfter('failed'), namesAfter('skipped')], [[], ['Shop.retire/1']]);
 });
 
@@ -234,7 +235,7 @@ test('raced, left-out and fixture writes add up to the total for every combinati
 
 test('a run is marked unchecked if nothing was raced, or if most writes go through a library', async () => {
   const through = (library: string, table: string) => ({ reason: 'library', library, statements: 2, tables: [table] }) as const;
-  const planned = async (writes: Context['writes'], ...calls: CallEvent[]) =>
+  const planned = async (writes: PlanInputs['writes'], ...calls: CallEvent[]) =>
     planOf(await select(...calls), { ...context, writes, tables: ['items'] });
   const plain = await planned([through('oban', 'oban_jobs')], buy());
   assert.equal(coverageWith(plain, 'passed').unchecked, undefined);

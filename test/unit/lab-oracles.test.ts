@@ -4,14 +4,14 @@ import test from 'node:test';
 import { elixirString } from '../../core/text/elixir';
 import type { Answer, History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
 import { nodesAgree } from '../../lab/oracles/race/nodes-agree';
-import { outcomesOf } from '../../lab/oracles/race/outcome';
+import { outcomeNormalizerOf } from '../../lab/oracles/race/outcome';
 import { serializable } from '../../lab/oracles/race/serializable';
 import type { FailedVerdict } from '../../lab/oracles/race/verdict';
 import { isAccepted } from '../../lab/race/accepted';
 import { describeFailure } from '../../lab/race/failure';
 import { raceFileOf } from '../../lab/race/race-file';
 import type { Scenario } from '../../lab/race/scenario';
-import { firstSchedules, isMirrored, type Schedule, sharesState, successors } from '../../lab/race/search';
+import { isMirrored, type Schedule, schedulesWithOneMoreSwitch, schedulesWithOneSwitch, sharesState } from '../../lab/race/search';
 import { isInShard } from '../../lab/shard';
 
 const startedAt = Date.UTC(2030, 0, 1);
@@ -165,11 +165,11 @@ test('values that differ between two runs of one order are masked, unless the ru
   const user = (hash: string, logins = '2'): Rows => ({ users: [{ hash, logins }] });
   const first = [run('ab', ok, ok, user('x')), run('ba', ok, ok, user('y'))];
   const noisy = history([...first, run('ab', ok, ok, user('z'))]);
-  assert.deepEqual(outcomesOf(noisy).masked, ['users.hash']);
+  assert.deepEqual(outcomeNormalizerOf(noisy).masked, ['users.hash']);
   assert.equal(verdictOf(noisy, ok, ok, user('w')), 'equal');
   assert.equal(verdictOf(noisy, ok, ok, user('w', '1')), 'state');
   const unstable = history([...first, run('ab', ok, ok, user('z'), { steps: [step('a', 'SELECT users', 'read', 1)] })]);
-  assert.deepEqual(outcomesOf(unstable).masked, []);
+  assert.deepEqual(outcomeNormalizerOf(unstable).masked, []);
   assert.equal(verdictOf(unstable, ok, ok, user('w')), 'the same serial order gave different outcomes');
 });
 
@@ -238,12 +238,12 @@ test('the schedule search tries each interleaving exactly once', () => {
   const textOf = (steps: readonly Step[]) => steps.flatMap(({ store, side }) => (store === 'none' ? [] : side)).join('');
   const orders = ['a', 'b'].map((first) => run('ab', ok, ok, {}, { steps: stepsFor([first], lengths) }));
   const seen = orders.map(({ steps }) => textOf(steps));
-  const queue: Schedule[] = [...firstSchedules(orders)];
+  const queue: Schedule[] = [...schedulesWithOneSwitch(orders)];
   assert.equal(queue.length, 2 + 3);
   for (const schedule of queue) {
     const steps = stepsFor(schedule.prefix, lengths);
     seen.push(textOf(steps));
-    queue.push(...successors(schedule, steps));
+    queue.push(...schedulesWithOneMoreSwitch(schedule, steps));
   }
   assert.deepEqual([seen.length, new Set(seen).size], [35, 35]);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { clause } from '../../lab/source';
+import { formatClauseLines } from '../../lab/source';
 
-const body = (source: string) => clause('setup', source)[1];
+const body = (source: string) => formatClauseLines('setup', source)[1];
 
 test('a heredoc is indented with its closing quotes, which keeps its text', () => {
   assert.equal(body('q(~S"""\n\'a\rb\u2028c\'\n\n d\n""")\nf()'), '    q(~S"""\n    \'a\rb\u2028c\'\n\n     d\n    """)\n    f()');

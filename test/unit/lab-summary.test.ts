@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { raceAnswer } from '../../cli/src/assistant/race-answer';
 import { createTextProgress } from '../../cli/src/lab/progress';
-import { checkedLines, jsonChecked } from '../../cli/src/race/checked';
+import { functionCoverageLines, jsonFunctionCoverage } from '../../cli/src/race/checked';
 import { stepLines } from '../../cli/src/race/failure';
 import { raceProgressFormatter } from '../../cli/src/race/progress';
 import { coverageLines } from '../../cli/src/race/text';
@@ -56,7 +56,7 @@ test('the summary lists a few locations of unraced writes, and the answer for an
     writers: { raced: 1, total: 9 },
     writes: { total: 42, raced: 2, leftOut, fixtures: [] },
   };
-  const lines = checkedLines(checked, String);
+  const lines = functionCoverageLines(checked, String);
   assert.deepEqual(lines, [
     "Raced 1 of the application's 9 functions that write. The total includes those that only these tests show to write.",
     '42 statements changed rows in the tests: 2 in raced calls, 40 left out, 0 in the tests and their fixtures.',
@@ -64,7 +64,7 @@ test('the summary lists a few locations of unraced writes, and the answer for an
     'Left out (1), because they run in a GenServer, a Task or a job: lib/web.ex:1.',
   ]);
   const report = { findings: [], summary: { suppressed: 0, scenarios: { passed: 1 } }, unexercised: [], coverage: lines };
-  const answer = raceAnswer({ ...report, ...jsonChecked(checked, String) } as never, '');
+  const answer = raceAnswer({ ...report, ...jsonFunctionCoverage(checked, String) } as never, '');
   assert.equal(answer.match(/^Left out \(1\): lib\/web\.ex:\d+ on items, because /gm)?.length, 40);
 });
 

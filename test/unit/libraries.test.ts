@@ -11,7 +11,7 @@ import { buildProject } from '../../core/project/build';
 import { reviewProject } from '../../core/review/review';
 import { rules } from '../../core/rules';
 import { lessonAt } from '../../core/teach/teach';
-import { codeOf } from '../../design/code/code';
+import { codeForOption } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import { options } from '../../design/decide/options';
 import { parsedProject } from '../support/project';
@@ -98,7 +98,7 @@ for (const [option, name, body] of [
     assert.deepEqual(options[option].partition, { ...partition, ...own });
     assert.equal(review.parts[0]?.partition, partition);
     for (const sentence of Object.values(partition)) assert.ok(hover.includes(sentence), hover);
-    const { dependencies } = codeOf(option, 'other', 'thing', { app: 'app', dependencies: [], files: new Map() });
+    const { dependencies } = codeForOption(option, 'other', 'thing', { app: 'app', dependencies: [], files: new Map() });
     assert.equal(dependencies.find((each) => each.name === name)?.requirement, requirement ?? assert.fail());
   });
 }

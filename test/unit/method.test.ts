@@ -9,18 +9,18 @@ import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { lexer } from 'marked';
 import { parse } from 'yaml';
 import { instructions, registerPrompts } from '../../cli/src/assistant/prompts';
-import { promptFiles, skill, skillPaths } from '../../design/assistant/method';
+import { promptFiles, skillMarkdown, skillPaths } from '../../design/assistant/method';
 import { quotedCode, quoteForPrompt } from '../../design/assistant/quote';
 
 const frontMatterOf = (text: string): Record<string, string> => parse(/^---\n(.*?)\n---\n/s.exec(text)?.[1] ?? assert.fail(text));
 
 test('the skill follows the Agent Skills format', () => {
-  const { name = '', description = '', ...others } = frontMatterOf(skill());
+  const { name = '', description = '', ...others } = frontMatterOf(skillMarkdown());
   assert.match(name, /^[a-z0-9]{1,64}$/);
   for (const file of skillPaths) assert.ok(file.endsWith(`/skills/${name}/SKILL.md`));
   assert.match(description, /^[^<>]{1,1024}$/);
   assert.deepEqual(others, {});
-  assert.ok(skill().includes(instructions) && skill().split('\n').length < 500);
+  assert.ok(skillMarkdown().includes(instructions) && skillMarkdown().split('\n').length < 500);
 });
 
 test('the manifest contributes each prompt file, and none has a variable or a reference that VS Code would resolve', () => {

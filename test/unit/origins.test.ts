@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { fieldWrites } from '../../core/analysis/summaries/field-writes';
+import { fieldWritesAround } from '../../core/analysis/summaries/field-writes';
 import { definitionOf, dependsOn, precedes, sameValue } from '../../core/analysis/values/data-flow';
 import { mayHaveDistinctRequester } from '../../core/analysis/values/lock-arguments';
 import { type Origin, originsOf } from '../../core/analysis/values/origins';
@@ -198,7 +198,7 @@ end`,
   );
   const anywhere = callsTo(file, ['System.os_time'])[0]!;
   assert.deepEqual(
-    fieldWrites(file, anywhere, 'seen').map((e) => file.text.slice(e.range.start, e.range.end)),
+    fieldWritesAround(file, anywhere, 'seen').map((e) => file.text.slice(e.range.start, e.range.end)),
     ['System.os_time()', 'DateTime.utc_now()', 'nil'],
   );
 });

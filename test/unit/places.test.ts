@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { URI } from 'vscode-uri';
 import { folderOf, pathWithin, placeIn } from '../../core/workspace/places';
-import { placeOf, uriOf } from '../../server/src/protocol/uris';
+import { normalizedPathOf, uriOf } from '../../server/src/protocol/uris';
 
 test('folderOf stops at the root of a disk, network share or URI authority', () => {
   const above = (place: string): readonly string[] => {
@@ -33,7 +33,7 @@ test('different spellings of a URI normalise to one path', () => {
     'file:///': '/',
   };
   for (const [uri, place] of Object.entries(places)) {
-    assert.equal(placeOf(URI.parse(uri)), place);
-    assert.equal(placeOf(uriOf(place)), place);
+    assert.equal(normalizedPathOf(URI.parse(uri)), place);
+    assert.equal(normalizedPathOf(uriOf(place)), place);
   }
 });

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { evaluate } from '../../core/analysis/values/evaluation/evaluate';
 import { lookUp, textOf, type Value } from '../../core/analysis/values/evaluation/value';
 import { createExtractor } from '../../core/elixir/extract';
-import { configIn, settingOf } from '../../core/project/config';
+import { configIn, effectiveSettingOf } from '../../core/project/config';
 import type { ConfigEntry } from '../../core/project/project';
 import { dedent } from '../../core/text/positions';
 import { parsedProject } from '../support/project';
@@ -243,7 +243,7 @@ test('settingOf returns the effective value for an environment', () => {
     'config/test.exs': 'import Config\nconfig :swarm, static_quorum_size: 1\nconfig :swarm, node: :none',
   });
   const held = (keys: readonly string[], environment?: 'dev' | 'test'): string | undefined => {
-    const value = settingOf(config, 'swarm', keys, environment)?.value;
+    const value = effectiveSettingOf(config, 'swarm', keys, environment)?.value;
     return value?.kind === 'alias' ? value.name : value?.kind === 'integer' ? String(value.value) : value?.kind;
   };
   assert.equal(held(['distribution_strategy']), 'B');

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { readLock } from '../../core/libraries/versions';
+import { readLockedVersions } from '../../core/libraries/versions';
 import { lowestVersion, otpForElixir } from '../../core/project/mix';
 import { readDockerfile } from '../../core/project/platforms/dockerfile';
 import { readFly } from '../../core/project/platforms/fly';
 import { type ReleaseSetting, readFlags, readShell, readToolVersions } from '../../core/project/platforms/release';
-import { isNamedLike, ownWorkloads, readYaml, type Workload } from '../../core/project/platforms/yaml';
+import { isWorkloadNamedAfterApp, ownWorkloads, readYaml, type Workload } from '../../core/project/platforms/yaml';
 import { dedent } from '../../core/text/positions';
 
 /** Returns `kind name count` for each workload, and asserts that its range covers the count. */
@@ -150,9 +150,9 @@ test("third-party workloads are distinguished from the project's own", () => {
   assert.equal(isOfAnotherApp(workload('cache', 'redis', 'example/sidecar'), ['shop']), false);
   assert.equal(isOfAnotherApp(workload('db', 'team/redis-cluster'), ['redis_cluster']), false);
   assert.equal(isOfAnotherApp(workload('shop'), ['shop']), false);
-  assert.equal(isNamedLike(workload('x', 'ghcr.io/team/my-shop:2'), ['my_shop']), true);
-  assert.equal(isNamedLike(workload('my-shop-web'), ['my_shop']), true);
-  assert.equal(isNamedLike(workload('shopping'), ['shop']), false);
+  assert.equal(isWorkloadNamedAfterApp(workload('x', 'ghcr.io/team/my-shop:2'), ['my_shop']), true);
+  assert.equal(isWorkloadNamedAfterApp(workload('my-shop-web'), ['my_shop']), true);
+  assert.equal(isWorkloadNamedAfterApp(workload('shopping'), ['shop']), false);
 });
 
 test('fly.toml: minimum machine counts and environment variables are read', () => {
@@ -309,7 +309,7 @@ test('the lowest version of a requirement and the minimum OTP for an Elixir vers
 test('mix.lock: Hex and Git entries are read regardless of line breaks', () => {
   assert.deepEqual(
     [
-      ...readLock(
+      ...readLockedVersions(
         '%{"a": {:hex, :a, "1.0.0"},\n  "b": {:hex, :"b", "2.0.0-rc.1", "h"}, "c": {:git, "u", "sha", [tag: "v3.1.0"]},"d": {:git, "u", "sha", []}}',
       ),
     ],

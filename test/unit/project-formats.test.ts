@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { readLock } from '../../core/libraries/versions';
+import { readLockedVersions } from '../../core/libraries/versions';
 import { manifestKindOf } from '../../core/project/manifests';
 import { manifestProblemOf } from '../../core/project/problem';
 import { lostSignals } from '../../core/project/shutdown';
@@ -82,7 +82,7 @@ test('a mix.lock rewritten by `mix format` is read', () => {
 `;
   for (const end of ['\n', '\r\n']) {
     const saved = text.replaceAll('\n', end);
-    assert.deepEqual(Object.fromEntries(readLock(saved)), { ra: '2.1.9', horde: '0.9.0', syn: '3.3.0' });
+    assert.deepEqual(Object.fromEntries(readLockedVersions(saved)), { ra: '2.1.9', horde: '0.9.0', syn: '3.3.0' });
     assert.equal(manifestProblemOf('mix.lock', saved), undefined);
   }
 });

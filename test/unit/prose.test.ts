@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { factsOf } from '../../design/decide/facts';
+import { templateVariablesOf } from '../../design/decide/facts';
 import type { KindId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
 import { assessmentLabels, fallbackSectionTitles, guaranteeLabels, outlineLabels } from '../../design/decide/option-page';
@@ -10,22 +10,22 @@ import { options } from '../../design/decide/options/index';
 import { choiceLabels, questionLabels } from '../../design/decide/question-page';
 import { type Answers, type QuestionId, questions } from '../../design/decide/questions';
 import {
+  conditionalItemPattern,
   conditionOf,
   type Document,
-  type Facts,
   isNamedTextLabel,
-  itemPrefix,
   Prose,
   placeholderPattern,
   type Section,
+  type TemplateVariables,
 } from '../../design/shared/prose';
 import { readDocument } from '../../design/shared/read-prose';
-import { causeLabels, facts as symptomFacts, symptomLabels } from '../../doctor/symptom-page';
+import { causeLabels, symptomTemplateVariables as symptomFacts, symptomLabels } from '../../doctor/symptom-page';
 import { symptoms } from '../../doctor/symptoms';
 
 interface Vocabulary {
   readonly labels: readonly string[];
-  readonly facts: Facts;
+  readonly facts: TemplateVariables;
   readonly shared: Document;
   /** Returns the vocabulary allowed in a subsection. If absent or undefined, the subsection is reported as a mistake. */
   readonly below?: (section: Section) => Vocabulary | undefined;
@@ -46,7 +46,7 @@ function mistakesIn(page: Document, { labels, facts, shared, below }: Vocabulary
   const inTag = (name: string) =>
     name.startsWith('if ') ? inCondition(name.slice(3)) : names.includes(name) ? [] : `${name} is neither a fact nor a named text`;
   const inText = (text = '') => [
-    ...inCondition(itemPrefix.exec(text)?.[1]),
+    ...inCondition(conditionalItemPattern.exec(text)?.[1]),
     ...text.split(placeholderPattern).flatMap((piece, index) => (index % 2 === 1 ? inTag(piece) : [])),
   ];
   const at = (line: number, problems: readonly string[]) => problems.map((problem) => `${page.file}:${line}: ${problem}`);
@@ -76,11 +76,11 @@ const idOf = ({ file }: Document): string => file.replace(/^.*\/|\.md$/g, '');
 const kindIds = Object.keys(kinds) as KindId[];
 const useVocabulary: Vocabulary = {
   labels: [...guaranteeLabels, ...assessmentLabels],
-  facts: { ...factsOf({}, {}), ...Object.fromEntries(kindIds.map((kind) => [kind, false])) },
+  facts: { ...templateVariablesOf({}, {}), ...Object.fromEntries(kindIds.map((kind) => [kind, false])) },
   shared: sharedTexts,
   below: (section) => (conditionOf(section) === undefined ? undefined : useVocabulary),
 };
-const outlineVocabulary: Vocabulary = { labels: outlineLabels, facts: factsOf({}, {}), shared: sharedTexts };
+const outlineVocabulary: Vocabulary = { labels: outlineLabels, facts: templateVariablesOf({}, {}), shared: sharedTexts };
 const optionVocabulary: Vocabulary = {
   ...useVocabulary,
   labels: [...outlineLabels, ...useVocabulary.labels],
@@ -152,8 +152,8 @@ test('every option has all its fields for every kind, under answers that make ea
     { numbering: '64-bit', network: 'none', outage: true, ordered: true },
     { nodes: 200, runs: ['store'], network: 'open', lives: 'pinned', regions: true },
   ];
-  const facts = variants.map((answers) => factsOf({}, { kind: 'entity', answers }));
-  const untried = Object.entries(factsOf({}, {})).filter(
+  const facts = variants.map((answers) => templateVariablesOf({}, { kind: 'entity', answers }));
+  const untried = Object.entries(templateVariablesOf({}, {})).filter(
     ([name, value]) => typeof value === 'boolean' && facts.every((each) => each[name] === value),
   );
   assert.deepEqual(untried, []);
@@ -176,7 +176,7 @@ test('prose templates select sections, items and text by condition, and substitu
     '**word:** replaced',
     '**Optional:** none',
   );
-  const filled = (facts: Facts) => {
+  const filled = (facts: TemplateVariables) => {
     const prose = new Prose(page, read('**more:**\n\n- three\n- four'), { it: 'It', ...facts });
     return [prose.text('Text'), prose.list('List').join(' '), prose.has('Optional')];
   };

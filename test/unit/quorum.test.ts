@@ -1,11 +1,17 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isNodeQuorum } from '../../core/analysis/nodes/counted-nodes';
-import { comparisonOf, halfThresholdOf, isMajorityAfter, namedQuorumsIn, quorumComparisonsIn } from '../../core/analysis/nodes/quorum';
+import {
+  halfThresholdOf,
+  isMajorityAfter,
+  namedQuorumsIn,
+  quorumComparisonOf,
+  quorumComparisonsIn,
+} from '../../core/analysis/nodes/quorum';
 import { createExtractor } from '../../core/elixir/extract';
 import { textOf } from '../../core/elixir/facts';
-import { claimsIn } from '../../core/rules/quorum/analysis/claims';
-import { pickOf } from '../../core/rules/quorum/analysis/election';
+import { leadershipClaimsIn } from '../../core/rules/quorum/analysis/claims';
+import { traceToNodePick } from '../../core/rules/quorum/analysis/election';
 import { takeoverReasonOf } from '../../core/rules/quorum/analysis/takeovers';
 
 const extract = await createExtractor();
@@ -126,7 +132,7 @@ test('isMajorityAfter predicts whether a changed comparison requires a majority'
   assert.equal(isMajorityAfter(file, comparison, { add: 1 }), true);
   assert.equal(isMajorityAfter(file, comparison, { operator: '>' }), true);
   assert.equal(isMajorityAfter(file, comparison, { operator: '>', add: 1 }), false);
-  assert.equal(comparisonOf(file, comparison.expr)?.refuses, false);
+  assert.equal(quorumComparisonOf(file, comparison.expr)?.refuses, false);
 });
 
 test('quorum values are recognised by the name of their attribute, function or key', () => {
@@ -162,7 +168,7 @@ test('variable names distinguish a node quorum from a half-full buffer', () => {
 /** Returns, for each leadership claim, the source text of the leader-loss condition that triggers it, or `none`. */
 function reasons(body: string): readonly string[] {
   const file = moduleWith(body);
-  return claimsIn(file).map((claim) => {
+  return leadershipClaimsIn(file).map((claim) => {
     const reason = takeoverReasonOf(file, claim);
     return reason ? textOf(file, reason.range) : 'none';
   });
@@ -187,7 +193,7 @@ test('pickOf recognises taking the first visible node, but not the first configu
   const picks = (expression: string) => {
     const file = moduleWith(`def f(xs), do: ${expression}\ndefp oldest(nodes), do: Enum.min(nodes)`);
     const [def] = file.modules[0]!.functions;
-    return pickOf(file, def!.clauses[0]!.clause.body) !== undefined;
+    return traceToNodePick(file, def!.clauses[0]!.clause.body) !== undefined;
   };
   assert.equal(picks('hd(Enum.sort([node() | Node.list()]))'), true);
   assert.equal(picks('oldest([node() | Node.list()])'), true);

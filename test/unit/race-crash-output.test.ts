@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { raceAnswer } from '../../cli/src/assistant/race-answer';
-import { coveredLines } from '../../cli/src/race/covered';
+import { scheduleAndCrashCoverageLines } from '../../cli/src/race/covered';
 import { jsonFailure } from '../../cli/src/race/failure';
 import { occurrencesOf } from '../../cli/src/race/findings';
-import { describeRun } from '../../cli/src/race/text';
+import { describeScenarioTotals } from '../../cli/src/race/text';
 import { rewordForEditor } from '../../client/webview/wording';
 import { raceFileOf } from '../../lab/race/race-file';
 import type { RaceFailure, RaceReport, ScenarioResult, ShownStep } from '../../lab/race/result';
@@ -28,7 +28,7 @@ const reportOf = (...results: ScenarioResult[]): RaceReport => ({
   checked: { functions: [], writers: { raced: 0, total: 0 } },
   results,
 });
-const crashLines = (results: ScenarioResult[]) => coveredLines(results, false).slice(1, -1);
+const crashLines = (results: ScenarioResult[]) => scheduleAndCrashCoverageLines(results, false).slice(1, -1);
 
 test('each call given on the command line is crashed in exactly one scenario', async () => {
   const crashed = async (...calls: string[]) =>
@@ -62,17 +62,26 @@ test('a pass says how many crash points were tried, or why none was', () => {
   ]);
   assert.equal(crashLines([racedAndCrashedResult(1), result({ hasEffects: true, isOfList: true, b: call('Shop.ship(1)') })]).length, 1);
   assert.deepEqual(crashLines([result({ a: { kind: 'recorded' } as never })]), ['Tried 0 crash points.']);
-  const off = coveredLines([result({ hasEffects: true })], true).join('\n');
+  const off = scheduleAndCrashCoverageLines([result({ hasEffects: true })], true).join('\n');
   assert.match(off, /not tried, because of --no-crashes\.\nNot covered: .*, crashes, /);
   assert.match(rewordForEditor(off, 'race'), /because of the setting `netsplit\.race\.noCrashes`\./);
 });
 
 test('the summary counts no schedules for a crash-only scenario, and keeps the coverage of the others', () => {
-  assert.equal(describeRun(reportOf(crashOnlyResult(2))), '1 scenario, 2 crash points: 1 passed.');
-  assert.equal(describeRun(reportOf(racedAndCrashedResult(0))), '1 scenario, 4 schedules: 1 passed.');
-  assert.equal(describeRun(reportOf(racedAndCrashedResult(1), crashOnlyResult(2))), '2 scenarios, 4 schedules, 3 crash points: 2 passed.');
-  assert.match(coveredLines([crashOnlyResult(2)], false).join('\n'), /^Tried 2 .*\nNot covered: .*calls that overlap, a second crash/);
-  assert.match(coveredLines([crashOnlyResult(2), racedAndCrashedResult(0)], false)[0] ?? '', /up to 1 forced switch, on two nodes\.$/);
+  assert.equal(describeScenarioTotals(reportOf(crashOnlyResult(2))), '1 scenario, 2 crash points: 1 passed.');
+  assert.equal(describeScenarioTotals(reportOf(racedAndCrashedResult(0))), '1 scenario, 4 schedules: 1 passed.');
+  assert.equal(
+    describeScenarioTotals(reportOf(racedAndCrashedResult(1), crashOnlyResult(2))),
+    '2 scenarios, 4 schedules, 3 crash points: 2 passed.',
+  );
+  assert.match(
+    scheduleAndCrashCoverageLines([crashOnlyResult(2)], false).join('\n'),
+    /^Tried 2 .*\nNot covered: .*calls that overlap, a second crash/,
+  );
+  assert.match(
+    scheduleAndCrashCoverageLines([crashOnlyResult(2), racedAndCrashedResult(0)], false)[0] ?? '',
+    /up to 1 forced switch, on two nodes\.$/,
+  );
 });
 
 const place = (line: number) => ({ path: 'lib/shop.ex', line });

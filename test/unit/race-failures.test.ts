@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Answer, Frame, History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
-import { tiesOf } from '../../lab/oracles/race/harm';
+import { orderingTiesOf } from '../../lab/oracles/race/harm';
 import { maskSource } from '../../lab/oracles/race/secrets';
 import { serializable } from '../../lab/oracles/race/serializable';
 import type { FailedVerdict } from '../../lab/oracles/race/verdict';
@@ -242,7 +242,7 @@ test('two merged delete-and-insert replacements are info, but a duplicate row or
 
 test('only a repeated integer in an ordering column is a tie', () => {
   const ties = (name: string, column: string, serial = [0, 1], actual = [0, 0]) =>
-    tiesOf(...historyOf({ serial: numbers(name, column, ...serial), actual: numbers(name, column, ...actual) })).length;
+    orderingTiesOf(...historyOf({ serial: numbers(name, column, ...serial), actual: numbers(name, column, ...actual) })).length;
   for (const name of ['items.position', 'invoice_lines.position', 'tabs.sort_order', 'cards.rank', 'images.display_order'])
     assert.equal(ties(...(name.split('.') as [string, string])), 1, name);
   for (const name of [

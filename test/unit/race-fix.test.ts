@@ -10,7 +10,7 @@ import type { Answer, History, Run } from '../../lab/history/race';
 import { changeOfBehaviour } from '../../lab/race/proof/behaviour';
 import type { EditedFile, Fix } from '../../lab/race/proof/edit';
 import { type ProofRound, withFewestEdits } from '../../lab/race/proof/fewest';
-import { isStuck, ObservationLog, refusesNeedlessly } from '../../lab/race/proof/observations';
+import { isDeadlockOrHang, ObservationLog, refusesOnlyWhenInterleaved } from '../../lab/race/proof/observations';
 import { combineEdits, hasOtherCause } from '../../lab/race/proof/second-cause';
 import type { RaceFailure } from '../../lab/race/result';
 import type { RunRequest, Stage } from '../../lab/race/runner';
@@ -52,7 +52,7 @@ test('a deadlock is distinguished from other database errors', async () => {
     await sightings.watch(stage, scenario).run({} as RunRequest);
   }
   assert.deepEqual(
-    [...sightings.of(scenario).mishaps].map((mishap) => [mishap, isStuck(mishap)]),
+    [...sightings.of(scenario).mishaps].map((mishap) => [mishap, isDeadlockOrHang(mishap)]),
     [
       ['the calls deadlock', true],
       ['a call raises Postgrex.Error (unique_violation)', false],
@@ -64,9 +64,9 @@ test('an error return counts as needless only if no serial order has one', async
   const [sightings, scenario] = [new ObservationLog(), { id: 'x' } as Scenario];
   const stage = { run: async (_: RunRequest) => run({}, { value: { tuple: [{ atom: ':error' }, { atom: ':stale' }] } }) } as Stage;
   await sightings.watch(stage, scenario).run({} as RunRequest);
-  assert.equal(refusesNeedlessly(sightings.of(scenario)), true);
+  assert.equal(refusesOnlyWhenInterleaved(sightings.of(scenario)), true);
   await sightings.watch(stage, scenario).run({ order: 'ba' } as RunRequest);
-  assert.equal(refusesNeedlessly(sightings.of(scenario)), false);
+  assert.equal(refusesOnlyWhenInterleaved(sightings.of(scenario)), false);
 });
 
 test('a race at a line shared with other races is fixed first, unless it is between two functions', () => {

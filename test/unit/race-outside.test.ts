@@ -1,7 +1,7 @@
 /** Tests how side effects (jobs, mail) are compared as pseudo-tables, and the stubs generated for a saved race. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { withoutCodes } from '../../lab/oracles/race/outside';
+import { maskKeyLikeWords } from '../../lab/oracles/race/outside';
 import { type FakeFunction, type MockResponse, stubsSource } from '../../lab/race/from-tests/stubs';
 import { withEffects } from '../../lab/race/outside';
 
@@ -29,7 +29,7 @@ test('ignore entries for oban_jobs and mail also apply to the pseudo-tables', ()
 });
 
 test('keys and codes among arguments are masked, and amounts are not', () => {
-  assert.equal(withoutCodes('"k3y-Xa9", 1250, "493817", currency: "EUR"'), '"***", 1250, "***", currency: "EUR"');
+  assert.equal(maskKeyLikeWords('"k3y-Xa9", 1250, "493817", currency: "EUR"'), '"***", 1250, "***", currency: "EUR"');
 });
 
 const rate = (answer: string | null, ...patterns: (string | null)[]): MockResponse => ({

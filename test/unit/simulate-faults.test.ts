@@ -7,7 +7,7 @@ import { reportOf } from '../../design/simulate/file/report';
 import { frameAt } from '../../design/simulate/links';
 import { simulationModels } from '../../design/simulate/models';
 import { randomFrom } from '../../design/simulate/random';
-import { buildScenario, nextRequest, scenarioNamed } from '../../design/simulate/scenario-for';
+import { buildScenario, nextRequest, scenarioOfModel } from '../../design/simulate/scenario-for';
 import { type Fault, nodeNames, type Scenario } from '../../design/simulate/types';
 import { judge, simulate } from '../../design/simulate/verdict';
 
@@ -40,7 +40,7 @@ test('Drift alone makes leases overlap, loses the later write, and makes a leade
     ['timestamps-with-clock-drift', 'The last change of the limit, to 30, was lost.'],
     ['leader-lease-with-clock-drift', 'n1 returned a stale balance.'],
   ] as const) {
-    const scenario = scenarioNamed(way)!;
+    const scenario = scenarioOfModel(way)!;
     assert.equal(verdictOf(scenario).summary, summary);
     assert.match(verdictOf(scenario).text, /the clock of n\d was 2\.6 s (ahead|behind)/);
     assert.equal(verdictOf(withoutDrift(scenario)).state, 'kept', way);
@@ -51,12 +51,12 @@ test('Drift alone makes leases overlap, loses the later write, and makes a leade
 
 test('With correct clocks a lease passes to the next node without an overlap', () => {
   const take = (at: number, node: string) => ({ at, node, do: 'take', key: 'role', value: node, text: '' }) as const;
-  const { text } = verdictOf({ ...scenarioNamed('lease-by-wall-clock')!, steps: [take(0, 'n1'), take(2000, 'n2'), take(3500, 'n2')] });
+  const { text } = verdictOf({ ...scenarioOfModel('lease-by-wall-clock')!, steps: [take(0, 'n1'), take(2000, 'n2'), take(3500, 'n2')] });
   assert.equal(text, 'n1 (0.0 s) and n2 (3.5 s) held the role one after the other.');
 });
 
 test('Raft: an entry that gets out through a one-way cut is committed by the next leader; through a full cut it is not', () => {
-  const scenario = scenarioNamed('raft-one-way-cut')!;
+  const scenario = scenarioOfModel('raft-one-way-cut')!;
   const answers = (one: Scenario) => simulate(one).operations.map(({ outcome, reason }) => reason ?? outcome);
   assert.deepEqual(answers(scenario), ['yes', 'no answer', 'Bob has it']);
   const bothWays = scenario.steps.map((step) => (step.do === 'cut' ? { ...step, oneWay: false } : step));

@@ -5,11 +5,11 @@ import { decide } from '../../design/decide/decide';
 import { kinds as decidedKinds } from '../../design/decide/kinds/index';
 import type { Kind as DecidedKind } from '../../design/decide/option';
 import { clusterSvg, timelineSvg } from '../../design/simulate/draw';
-import { kinds } from '../../design/simulate/kinds';
+import { workloadsByKind } from '../../design/simulate/kinds';
 import { simulationModels } from '../../design/simulate/models';
 import { readScenario } from '../../design/simulate/parse';
-import { presetOf, presets as rulePresets } from '../../design/simulate/rule-presets';
-import { buildScenario, nextRequest, scenarioFor, scenarioNamed, scenarioOfDecision } from '../../design/simulate/scenario-for';
+import { modelIdOfRule, modelIdByRule as rulePresets } from '../../design/simulate/rule-presets';
+import { buildScenario, nextRequest, scenarioFor, scenarioOfDecision, scenarioOfModel } from '../../design/simulate/scenario-for';
 import { headlineOf } from '../../design/simulate/text';
 import type { NodeName, Scenario, Step, Trace } from '../../design/simulate/types';
 import { judge, simulate } from '../../design/simulate/verdict';
@@ -24,7 +24,7 @@ const all: readonly Scenario[] = [
       },
     ]) => buildScenario(way, kind),
   ),
-  ...Object.keys(kinds).map((kind) =>
+  ...Object.keys(workloadsByKind).map((kind) =>
     buildScenario(Object.keys(simulationModels).find((way) => simulationModels[way]?.kinds.includes(kind)) ?? '', kind),
   ),
 ];
@@ -113,7 +113,7 @@ test('A design is simulated with its chosen option and its number of nodes', () 
 
 test('On the minority side, Raft serves no client and a CRDT serves all', () => {
   const serviceOf = (way: string) => {
-    const scenario = scenarioNamed(way) as Scenario;
+    const scenario = scenarioOfModel(way) as Scenario;
     return judge(scenario, simulate(scenario)).service;
   };
   assert.equal(serviceOf('ra'), 'While the network was cut, clients of n5 were served, those of n2 were not.');
@@ -138,7 +138,7 @@ test("Each rule's preset breaks a guarantee or leaves all clients unserved", () 
     [],
   );
   for (const rule of simulatedRules) {
-    const scenario = scenarioNamed(presetOf(rule) ?? '');
+    const scenario = scenarioOfModel(modelIdOfRule(rule) ?? '');
     assert.ok(scenario, rule);
     const { state, service } = judge(scenario, simulate(scenario));
     assert.ok(state === 'broken' || service.endsWith('nobody was served.'), `${rule}: ${state}`);
@@ -288,7 +288,7 @@ test('A node that crashed holds no role any more', () => {
 });
 
 test('Each kind has a valid text for each of 20 successive requests', () => {
-  for (const [id, { ask }] of Object.entries(kinds)) {
+  for (const [id, { ask }] of Object.entries(workloadsByKind)) {
     const texts = Array.from({ length: 20 }, (_, before) => ask(before, 'n1').text);
     assert.doesNotMatch(texts.join(), /undefined|NaN/, id);
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { configurationRow, findingsRow, limitRow, slowLintMs } from '../../client/src/status-rows';
+import { configurationRow, findingsRow, incompleteOrSlowRow, slowLintMs } from '../../client/src/status-rows';
 
 const none = { error: 0, warning: 0, info: 0, hint: 0 };
 const name = (uri: string) => uri.replace('file:///shop/', '');
@@ -44,9 +44,12 @@ test('the configuration status row shows the config file, or offers to create on
 });
 
 test('the limit status row appears only for a slow file, an oversized project or unfinished rules', () => {
-  assert.equal(limitRow({}), undefined);
-  assert.equal(limitRow({ took: slowLintMs - 1 }), undefined);
-  assert.equal(limitRow({ unfinished: ['a-rule'] })?.detail, 'did not finish: a-rule');
-  assert.deepEqual([limitRow({ took: 2345 })?.detail, limitRow({ took: 2345 })?.severity], ['linting this file takes 2.3 s', 'warning']);
-  assert.equal(limitRow({ took: 2345, projectTooLarge: true })?.command?.arguments?.[0], 'netsplit.maxFiles');
+  assert.equal(incompleteOrSlowRow({}), undefined);
+  assert.equal(incompleteOrSlowRow({ took: slowLintMs - 1 }), undefined);
+  assert.equal(incompleteOrSlowRow({ unfinished: ['a-rule'] })?.detail, 'did not finish: a-rule');
+  assert.deepEqual(
+    [incompleteOrSlowRow({ took: 2345 })?.detail, incompleteOrSlowRow({ took: 2345 })?.severity],
+    ['linting this file takes 2.3 s', 'warning'],
+  );
+  assert.equal(incompleteOrSlowRow({ took: 2345, projectTooLarge: true })?.command?.arguments?.[0], 'netsplit.maxFiles');
 });

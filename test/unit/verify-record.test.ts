@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { knowledgeBaseOf } from '../../cli/src/design/knowledge-base';
-import { git } from '../../cli/src/git/run-git';
+import { gitStdout } from '../../cli/src/git/run-git';
 import { parseArguments } from '../../cli/src/options/arguments';
 import type { Host } from '../../cli/src/terminal/host';
 import { verifyFlags } from '../../cli/src/verify/options';
@@ -52,7 +52,7 @@ function fixedProject(files: Readonly<Record<string, string>> = {}, defaults: re
       root,
       repository: root,
       ref: 'HEAD',
-      commit: String(git(root, '', ['rev-parse', 'HEAD'])).trim(),
+      commit: String(gitStdout(root, '', ['rev-parse', 'HEAD'])).trim(),
       changed: Object.keys(changes),
       isReused: false,
       problems: [],

@@ -4,7 +4,7 @@ import test from 'node:test';
 import type { DrillEvent } from '../../lab/history/drill';
 import type { History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
 import { inconclusiveIfFunctionMissing } from '../../lab/verify/missing-function';
-import type { Check, Failure, ScriptCall, Suite } from '../../lab/verify/result';
+import type { Check, Failure, ScriptCall, SuiteResult } from '../../lab/verify/result';
 import { scriptCallsIn } from '../../lab/verify/services';
 import { verdictOf } from '../../lab/verify/verdict';
 
@@ -208,11 +208,12 @@ test('a suppressed failure prevents the verdict `fixed` if the suppression is ne
 });
 
 test('`mix test` results are compared per test between the two versions', () => {
-  const suite = (all: Record<string, boolean>): Suite => ({
+  const suite = (all: Record<string, boolean>): SuiteResult => ({
     results: Object.entries(all).map(([name, passed]) => ({ id: `ShopTest ${name}`, passed, ...place })),
   });
   const before = { checks: [failed()], tests: suite({ buys: true, broken: false }) };
-  const verdictWith = (tests: Suite) => verdictOf({ ref: 'HEAD', before, after: { checks: [passed()], tests }, problems: [] }).verdict;
+  const verdictWith = (tests: SuiteResult) =>
+    verdictOf({ ref: 'HEAD', before, after: { checks: [passed()], tests }, problems: [] }).verdict;
   assert.equal(verdictWith(before.tests), 'fixed');
   assert.equal(verdictWith(suite({ renamed: true })), 'fixed');
   assert.equal(verdictWith(suite({ buys: false, broken: true })), 'worse');

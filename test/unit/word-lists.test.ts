@@ -140,7 +140,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  requesterName: {
+  requesterNamePattern: {
     cases: [
       {
         after: 'livebook-dev/livebook',
@@ -156,7 +156,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  keyName: {
+  resourceNamePattern: {
     stays: 'one project needs it',
     cases: [
       {
@@ -275,7 +275,7 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  isIdempotent: {
+  hasIdempotentName: {
     stays: 'it keeps a warning off correct code',
     cases: [
       {

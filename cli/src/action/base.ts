@@ -1,7 +1,7 @@
 /** Finds the base commit for `--changed-since`, from the action's input or the workflow's event. */
 import { readFileSync } from 'node:fs';
 import { Failure } from '../failure';
-import { CheckoutFailure, fetchFiles, fetchMergeBase, fetchSubmodules, parentsOfHead, requireCheckout } from './checkout';
+import { CheckoutFailure, fetchMergeBase, fetchPartialCloneObjects, fetchSubmodules, parentsOfHead, requireCheckout } from './checkout';
 import { requireEnv } from './runner';
 
 /** The commit to compare with. Without a commit, the run covers the whole project. */
@@ -27,7 +27,7 @@ export function findBase(changedSince: string, directory: string): ComparisonBas
     if (reference === undefined) return {};
     requireCheckout(directory);
     const commit = fetchMergeBase(directory, reference);
-    fetchFiles(directory, commit);
+    fetchPartialCloneObjects(directory, commit);
     const unread = fetchSubmodules(directory, commit).map((folder) => `\`${folder}\``);
     if (unread.length === 0) return { commit };
     return {

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { Failure } from '../failure';
 import { readMergeBaseSnapshot } from '../git/files-at-commit';
-import { git, runGit } from '../git/run-git';
+import { gitStdout, runGit } from '../git/run-git';
 import { actionInput, requireEnv } from './runner';
 
 /** Thrown when the clone cannot be compared with a base. `remedy` is advice on how to check out instead. */
@@ -18,7 +18,7 @@ export class CheckoutFailure extends Failure {
 
 const gitErrorLabel = 'the checkout';
 
-const gitOutput = (directory: string, ...args: readonly string[]) => git(directory, gitErrorLabel, args)?.toString().trim();
+const gitOutput = (directory: string, ...args: readonly string[]) => gitStdout(directory, gitErrorLabel, args)?.toString().trim();
 
 const commitOf = (directory: string, reference: string) =>
   gitOutput(directory, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${reference}^{commit}`);
@@ -62,8 +62,8 @@ export function fetchMergeBase(directory: string, reference: string): string {
   // Never make the clone shallower: a smaller `--depth` would remove history that later steps may need.
   const present = Number(gitOutput(directory, 'rev-list', '--count', head));
   for (const depth of [...[1, 50, 1000].map((more) => `--depth=${present + more}`), '--unshallow']) {
-    if (isShallow(directory)) fetch(directory, [depth, 'origin', ...wanted, head]);
-    else if (wanted.length > 0) fetch(directory, ['origin', ...wanted]);
+    if (isShallow(directory)) gitFetch(directory, [depth, 'origin', ...wanted, head]);
+    else if (wanted.length > 0) gitFetch(directory, ['origin', ...wanted]);
     const base = baseWith(fetched);
     if (base) return base;
     if (!isShallow(directory)) break;
@@ -73,7 +73,7 @@ export function fetchMergeBase(directory: string, reference: string): string {
 }
 
 /** In a partial clone, fetches the missing trees and blobs of `base`. The commands that run later have no token, and fetch nothing. */
-export function fetchFiles(directory: string, base: string): void {
+export function fetchPartialCloneObjects(directory: string, base: string): void {
   if (!gitOutput(directory, 'config', '--get-regexp', '^(extensions\\.partialclone|remote\\..*\\.promisor)$')) return;
   const advice = 'Check out without `filter` and `sparse-checkout`';
   runGitWithCredentials(directory, ['ls-tree', '-r', '-d', '--full-tree', base], advice);
@@ -97,7 +97,7 @@ export function fetchSubmodules(directory: string, base: string): readonly strin
       tried.add(folder);
       const submodule = path.join(root, folder);
       try {
-        fetch(submodule, [...(isShallow(submodule) ? ['--depth=1'] : []), 'origin', commit]);
+        gitFetch(submodule, [...(isShallow(submodule) ? ['--depth=1'] : []), 'origin', commit]);
       } catch (error) {
         if (!(error instanceof Failure)) throw error;
       }
@@ -107,7 +107,7 @@ export function fetchSubmodules(directory: string, base: string): readonly strin
 
 const isShallow = (directory: string): boolean => gitOutput(directory, 'rev-parse', '--is-shallow-repository') === 'true';
 
-function fetch(directory: string, args: readonly string[]): void {
+function gitFetch(directory: string, args: readonly string[]): void {
   runGitWithCredentials(directory, [
     'fetch',
     '--quiet',

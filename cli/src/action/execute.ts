@@ -21,7 +21,7 @@ export interface CommandResult {
 
 export const drillHtmlPath = (reports: string): string => path.join(reports, 'drill.html');
 
-export async function execute(command: PlannedCommand, { cwd, reports }: Plan, cancelled: AbortSignal): Promise<CommandResult> {
+export async function runPlannedCommand(command: PlannedCommand, { cwd, reports }: Plan, cancelled: AbortSignal): Promise<CommandResult> {
   const { name, since, shard } = command;
   const fileOf = (extension: string) => path.join(reports, `${name}.${extension}`);
   const asked = [...(since ? [`--changed-since=${since}`] : []), ...(shard ? [`--shard=${shard}`] : []), ...command.args];

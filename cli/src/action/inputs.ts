@@ -5,7 +5,7 @@ import { Failure } from '../failure';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
 import { asChoice, type ParsedArguments, parseArguments } from '../options/arguments';
 import { ownFlags as raceFlags } from '../race/options';
-import { splitWords } from './words';
+import { splitShellWords } from './words';
 
 const commandNames = ['check', 'race', 'drill'] as const;
 
@@ -42,7 +42,9 @@ export function readInputs(textOf: (input: string) => string): Inputs {
   const isOn = (input: string) => read(input, (text) => asChoice(text.toLowerCase(), ['true', 'false'], 'it') === 'true');
   // Only validate `cache`: action.yml reads it, and would treat an invalid value as `false`.
   isOn('cache');
-  const commands = commandNames.filter(isOn).map((name) => ({ name, parsed: read(`${name}-args`, (text) => argumentsOf(name, text)) }));
+  const commands = commandNames
+    .filter(isOn)
+    .map((name) => ({ name, parsed: read(`${name}-args`, (text) => parseCommandArguments(name, text)) }));
   if (commands.length === 0) throw new Failure('Nothing to run. Set the input `check`, `race` or `drill` to true.');
   const shard = read('shard', (text) => (text ? readRunOptions(parseArguments([`--shard=${text}`], raceFlags)).shard : undefined));
   const ofLab = commands.filter(({ name }) => name !== 'check');
@@ -55,8 +57,8 @@ export function readInputs(textOf: (input: string) => string): Inputs {
   };
 }
 
-function argumentsOf(name: CommandName, text: string): ParsedArguments {
-  const parsed = parseArguments(splitWords(text), flagsByCommand[name]);
+function parseCommandArguments(name: CommandName, text: string): ParsedArguments {
+  const parsed = parseArguments(splitShellWords(text), flagsByCommand[name]);
   for (const [flag, instead] of Object.entries(reservedFlags))
     if (parsed.has(flag)) throw new Failure(`the action sets \`--${flag}\` itself. Use ${instead}.`);
   return parsed;

@@ -7,7 +7,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
-import { git, runGit } from '../git/run-git';
+import { gitStdout, runGit } from '../git/run-git';
 import { readIndex } from '../git/work-tree';
 
 const gitErrorLabel = 'the checkout';
@@ -53,7 +53,7 @@ function trustWithSubmodules(root: string, file: string): void {
     );
   trust(root);
   // The origin can be a mirror on the runner's disk.
-  const origin = git(root, gitErrorLabel, ['remote', 'get-url', 'origin'])
+  const origin = gitStdout(root, gitErrorLabel, ['remote', 'get-url', 'origin'])
     ?.toString()
     .trim()
     .replace(/^file:\/\//, '');

@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { annotationsOf } from './annotations';
-import { type CommandResult, drillHtmlPath, execute } from './execute';
+import { type CommandResult, drillHtmlPath, runPlannedCommand } from './execute';
 import type { Plan } from './plan';
 import { addSummary, setOutputs, withoutWorkflowCommands } from './runner';
 import { summaryOf } from './summary';
@@ -13,7 +13,7 @@ export async function runPlan(plan: Plan): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => cancel.abort());
   const results: CommandResult[] = [];
   for (const command of plan.commands)
-    if (!cancel.signal.aborted) results.push(await withoutWorkflowCommands(() => execute(command, plan, cancel.signal)));
+    if (!cancel.signal.aborted) results.push(await withoutWorkflowCommands(() => runPlannedCommand(command, plan, cancel.signal)));
 
   const { shown, leftOut } = annotationsOf(results, plan.warning);
   for (const line of shown) console.log(line);

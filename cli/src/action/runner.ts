@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { Failure } from '../failure';
-import { escapeData } from '../format/github';
+import { escapeWorkflowMessage } from '../format/github';
 
 export function requireEnv(name: string): string {
   const value = process.env[name];
@@ -19,7 +19,8 @@ export function setOutputs(outputs: Readonly<Record<string, string>>): void {
 
 export const addSummary = (markdown: string): void => appendFileSync(requireEnv('GITHUB_STEP_SUMMARY'), markdown);
 
-export const annotation = (level: 'error' | 'warning', message: string): string => `::${level} title=netsplit::${escapeData(message)}`;
+export const annotation = (level: 'error' | 'warning', message: string): string =>
+  `::${level} title=netsplit::${escapeWorkflowMessage(message)}`;
 
 /** Disables workflow commands while `work` runs, because it prints source code, file names and the application's output. */
 export async function withoutWorkflowCommands<T>(work: () => Promise<T>): Promise<T> {

@@ -1,7 +1,7 @@
 /** Splits a text into arguments with the quoting of a POSIX shell. Nothing is expanded, and a line break is a space. */
 import { Failure } from '../failure';
 
-export function splitWords(text: string): readonly string[] {
+export function splitShellWords(text: string): readonly string[] {
   const words: string[] = [];
   let word: string | undefined;
   for (const [part, single, double, escaped] of text.matchAll(/'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|./gs)) {

@@ -8,7 +8,7 @@ import { kindQuestion } from '../../../design/decide/decide';
 import { type QuestionId, questionOf, questions } from '../../../design/decide/questions';
 import type { Question } from '../../../design/decide/types';
 
-const seconds = z.int().min(1).max(86_400);
+const secondsSchema = z.int().min(1).max(86_400);
 const optionalBoolean = (description: string) => z.boolean().optional().describe(description);
 const optionalString = (description: string) => z.string().optional().describe(description);
 const gitRef = (description: string) => z.string().min(1).optional().describe(description);
@@ -44,7 +44,7 @@ const raceSettings = {
     .optional()
     .describe('Failures of a race not to report'),
   pauseIn: optionalStringList('Dependencies inside which raced calls also interleave'),
-  callTimeout: seconds.optional().describe('Seconds that a raced call may go without a step'),
+  callTimeout: secondsSchema.optional().describe('Seconds that a raced call may go without a step'),
   maxSteps: optionalCount('Limit of steps in a schedule'),
   maxSchedules: optionalCount('Limit of schedules in a race'),
   maxRows: optionalCount('Limit of rows in a race'),
@@ -54,13 +54,13 @@ const drillSettings = {
   scenarios: z.array(z.enum(scenarioNames)).min(1).optional().describe('Run only these; see `drill`'),
   split: z.array(z.int().min(1)).min(2).optional().describe('Sizes of the sides of a cut, such as [3, 2]'),
   repeat: z.int().min(1).max(100).optional().describe('Runs of each drill, for failures that depend on timing'),
-  settle: seconds.optional().describe('Seconds that recovery may take; default: by the project’s libraries'),
+  settle: secondsSchema.optional().describe('Seconds that recovery may take; default: by the project’s libraries'),
   consoleName: optionalString('Node name in the scenario `console`; default: `rem-…`'),
 };
 
 const scenarioLines = Object.entries(drillScenarios).map(([name, meaning]) => `${name}: ${meaning.replace('--from', '`from`')}`);
 
-export const schemas = {
+export const toolInputSchemas = {
   check: z.strictObject({
     paths: z.array(z.string()).min(1).optional().describe('Files or directories; default: the whole project'),
     since: optionalString('Git ref, such as `main`: only findings new since the merge base, committed or not'),
@@ -97,7 +97,7 @@ export const schemas = {
     findFixes: optionalBoolean('Also try edits for each finding, and return the proven ones as a patch; applies none'),
     nodes: z.int().min(1).max(2).optional().describe('Default: on one node and on two'),
     ...raceSettings,
-    timeBudget: seconds.default(120).describe('Seconds for the scenarios, after compiling and `mix test`'),
+    timeBudget: secondsSchema.default(120).describe('Seconds for the scenarios, after compiling and `mix test`'),
     ...runSettings,
   }),
   drill: z.strictObject({
@@ -125,7 +125,7 @@ export const schemas = {
     fromTests: optionalBoolean('Run `mix test` with its steps on two nodes, to find node-local state'),
     since: gitRef('With `fromTests`: as in `race`'),
     findFixes: optionalBoolean('With `fromTests`: as in `race`'),
-    timeBudget: seconds.default(300).describe('Seconds for the scenarios, after compiling'),
+    timeBudget: secondsSchema.default(300).describe('Seconds for the scenarios, after compiling'),
     ...runSettings,
   }),
   verify: z.strictObject({
@@ -138,14 +138,14 @@ export const schemas = {
     nodes: z.int().min(1).max(9).optional().describe('Nodes in each drill; without drill files, in each race'),
     ...drillSettings,
     ...raceSettings,
-    timeBudget: seconds.default(1800).describe('Seconds for the whole run'),
+    timeBudget: secondsSchema.default(1800).describe('Seconds for the whole run'),
     ...runSettings,
   }),
 };
 
-export type ToolName = keyof typeof schemas;
+export type ToolName = keyof typeof toolInputSchemas;
 export type LabTool = 'race' | 'drill' | 'verify';
-export type Request<Tool extends ToolName> = z.output<(typeof schemas)[Tool]>;
+export type ToolRequest<Tool extends ToolName> = z.output<(typeof toolInputSchemas)[Tool]>;
 
 /** Maps an argument to its flag, where the flag is not simply the argument's name in kebab case. */
 const irregularFlags: Readonly<Record<string, string>> = {
@@ -158,19 +158,19 @@ const irregularFlags: Readonly<Record<string, string>> = {
   path: 'project',
 };
 
-export const flagOf = (argument: string): string =>
+export const flagNameOfArgument = (argument: string): string =>
   irregularFlags[argument] ?? argument.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
 /** Returns the value of a boolean argument for which its flag is passed. Only `tests` is inverted: false gives `--no-tests`. */
-export const valueOfSwitch = (argument: string): boolean => argument !== 'tests';
+export const valueThatSetsFlag = (argument: string): boolean => argument !== 'tests';
 
 const commaSeparatedArguments = ['split', 'accept'];
 
-export function flagsOf(settings: Readonly<Record<string, unknown>>): readonly string[] {
+export function toCommandLineFlags(settings: Readonly<Record<string, unknown>>): readonly string[] {
   return Object.entries(settings).flatMap(([argument, value]) => {
-    const flag = `--${flagOf(argument)}`;
+    const flag = `--${flagNameOfArgument(argument)}`;
     if (value === undefined || value === '') return [];
-    if (typeof value === 'boolean') return value === valueOfSwitch(argument) ? [flag] : [];
+    if (typeof value === 'boolean') return value === valueThatSetsFlag(argument) ? [flag] : [];
     return (Array.isArray(value) && !commaSeparatedArguments.includes(argument) ? value : [value]).map((each) => `${flag}=${each}`);
   });
 }

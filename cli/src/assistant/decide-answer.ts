@@ -2,7 +2,7 @@
 import { bullets, fencedCodeLines, languageOf } from '../../../core/text/markdown';
 import { childrenToStartText } from '../../../design/code/code';
 import { dependencyText } from '../../../design/code/mix-file';
-import type { Code } from '../../../design/code/types';
+import type { GeneratedCode } from '../../../design/code/types';
 import { optionFor, useCaseOf } from '../../../design/decide/decide';
 import type { OptionId } from '../../../design/decide/ids';
 import { kinds } from '../../../design/decide/kinds/index';
@@ -22,7 +22,7 @@ export function newServiceLines({ decision, selected }: Report): readonly string
 }
 
 /** Lists the new files and what to add to existing ones. Edited files are not quoted, because a configuration can hold secrets. */
-export function codeMarkdown(code: Code): string {
+export function codeMarkdown(code: GeneratedCode): string {
   if (code.refused) return code.refused;
   if (code.files.length === 0) return `There is no code for this decision. ${code.none ?? ''}`.trimEnd();
   const block = (title: string, path: string, text: string) => [`${title} \`${path}\`:`, ...fencedCodeLines(languageOf(path), text)];

@@ -6,7 +6,7 @@ import { createDoctor, diagnoseProject } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
 import { withForwardSlashes } from '../../../host/disk';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
-import { findFileMistakenForLog, readProject, summariesOf } from '../doctor/project';
+import { deploymentSummariesOf, findFileMistakenForLog, readProject } from '../doctor/project';
 import { diagnosisText, observationText } from '../doctor/text';
 import { Failure } from '../failure';
 import { projectAt } from '../options/project-argument';
@@ -24,7 +24,7 @@ export async function diagnose(cwd: string, text?: string, file?: string, probe 
   const host = { cwd, note: () => undefined };
   if (text === undefined && file === undefined) {
     const project = await readProject(await projectAt('.', cwd, run), host, run);
-    const summaries = summariesOf(project.formation).map(
+    const summaries = deploymentSummariesOf(project.formation).map(
       ({ title, rows }) => `${title}: ${rows.map(({ label, value }) => `${label}: ${value}`).join('; ')}.`,
     );
     return [...summaries.map(oneLine), briefDiagnosis(diagnoseProject(project))].join('\n');

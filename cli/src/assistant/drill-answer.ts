@@ -6,14 +6,14 @@ import type { ScriptCall } from '../../../lab/history/script';
 import { keptDrillSteps } from '../drill/kept-steps';
 import { withoutMiddle } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
-import { answerLimits, findingsAndSummary, type JsonLab, truncateLines } from './lab-answer';
+import { answerLimits, findingsAndSummary, type JsonLabReport, limitLineCount } from './lab-answer';
 
 export type JsonDrillFailure = Omit<DrillFailure, 'place' | 'steps' | 'possibleCauses'> &
   Place & {
     readonly steps: readonly (Omit<DrillStep, 'place'> & Partial<Place>)[];
   };
 
-interface JsonDrills extends JsonLab<{ readonly drill: JsonDrillFailure }> {
+interface JsonDrills extends JsonLabReport<{ readonly drill: JsonDrillFailure }> {
   readonly drills: readonly (Pick<DrillResult, 'scenarios' | 'coverage'> & {
     readonly name: string;
     readonly answers?: readonly (Pick<ScriptCall, 'node' | 'text' | 'outcome' | 'answer'> & Place)[];
@@ -33,13 +33,13 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
     );
     return [
       `${drills.length > 1 ? `${name}: ` : ''}${outcomes}.`,
-      ...truncateLines(remarks, answerLimits.lines),
+      ...limitLineCount(remarks, answerLimits.lines),
       ...withoutMiddle(returned, answerLimits.steps, String),
-      ...truncateLines(coverage, answerLimits.lines),
+      ...limitLineCount(coverage, answerLimits.lines),
     ].join('\n');
   });
   const lines = findingsAndSummary(report, notes, ({ drill: failure }) => ({ ...failure, details: drillDetails(failure) }));
-  return printableLines([...lines, ...truncateLines(summaries, answerLimits.lines)].join('\n'));
+  return printableLines([...lines, ...limitLineCount(summaries, answerLimits.lines)].join('\n'));
 }
 
 export function drillDetails({ scenario, runs, steps, details }: JsonDrillFailure): readonly string[] {
@@ -50,6 +50,6 @@ export function drillDetails({ scenario, runs, steps, details }: JsonDrillFailur
   return [
     `In ${scenario}, ${runs.failed} of ${runs.of} runs:`,
     ...keptDrillSteps(scenario, rows, answerLimits.steps, (text) => ({ text, where: '' })).map(({ text, where }) => text + where),
-    ...truncateLines(details, answerLimits.lines),
+    ...limitLineCount(details, answerLimits.lines),
   ];
 }

@@ -5,7 +5,7 @@ import type { Place } from '../../../lab/history/place';
 import { describeStatusCounts } from '../lab/text';
 import { oneLine } from '../terminal/text';
 
-export interface JsonLab<Finding> {
+export interface JsonLabReport<Finding> {
   readonly findings: readonly (Finding & { readonly rule: string; readonly severity: string })[];
   readonly summary: { readonly suppressed: number; readonly scenarios?: Readonly<Record<string, number>> };
   /** Replaces the summary line for a run that has no scenarios. */
@@ -16,7 +16,7 @@ export const answerLimits = { findings: 15, withSteps: 3, steps: 16, lines: 8 };
 
 /** Formats the findings, errors first, and a summary. `notes` is the command's stderr, which explains an inconclusive run. */
 export function findingsAndSummary<Finding>(
-  { findings, summary, verdict }: JsonLab<Finding>,
+  { findings, summary, verdict }: JsonLabReport<Finding>,
   notes: string,
   failureOf: (finding: Finding) => Place & { readonly message: string; readonly details: readonly string[] },
 ): readonly string[] {
@@ -29,12 +29,12 @@ export function findingsAndSummary<Finding>(
   const found = findings.length > 0 ? countWithNoun(findings.length, 'finding') : 'No findings';
   const suppressed = summary.suppressed > 0 ? ` (${summary.suppressed} suppressed)` : '';
   return [
-    ...truncateLines(texts, answerLimits.findings),
+    ...limitLineCount(texts, answerLimits.findings),
     verdict ?? `${found}${suppressed}. Scenarios: ${describeStatusCounts(summary.scenarios ?? {}) || 'none'}.`,
-    ...(notes === '' ? [] : truncateLines(notes.split('\n'), answerLimits.lines)),
+    ...(notes === '' ? [] : limitLineCount(notes.split('\n'), answerLimits.lines)),
   ];
 }
 
-export function truncateLines(lines: readonly string[], limit: number): readonly string[] {
+export function limitLineCount(lines: readonly string[], limit: number): readonly string[] {
   return lines.length <= limit ? lines : [...lines.slice(0, limit), `… and ${lines.length - limit} more`];
 }

@@ -2,7 +2,7 @@
 import type { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type { RequestHandlerExtra } from '@modelcontextprotocol/sdk/shared/protocol.js';
 import type { ServerNotification, ServerRequest } from '@modelcontextprotocol/sdk/types.js';
-import { type Request, schemas } from './arguments';
+import { type ToolRequest, toolInputSchemas } from './arguments';
 import { drillAnswer } from './drill-answer';
 import { runLab, type ToolCallContext } from './lab';
 import { raceAnswer } from './race-answer';
@@ -40,10 +40,10 @@ export function registerLabTools(server: McpServer, cwd: string): void {
     {
       description:
         'Runs the user’s code: interleaves calls, and crashes and retries each, on real nodes and a scratch database. Mail and HTTP are real without `offline`. Use it when you suspect a race. Default: all race files.',
-      inputSchema: schemas.race,
+      inputSchema: toolInputSchemas.race,
       annotations: { title: 'Run the project’s code to find races', ...runsCodeAnnotations },
     },
-    handler((request: Request<'race'>, call) => runLab('race', request, call, raceAnswer)),
+    handler((request: ToolRequest<'race'>, call) => runLab('race', request, call, raceAnswer)),
   );
 
   server.registerTool(
@@ -51,10 +51,10 @@ export function registerLabTools(server: McpServer, cwd: string): void {
     {
       description:
         'Runs the user’s code: partitions, kills and restarts a real local cluster, and reconnects it itself. Mail and HTTP are real without `offline`. Use it when you suspect a partition or failover bug. Default: all drill files, else all scenarios.',
-      inputSchema: schemas.drill,
+      inputSchema: toolInputSchemas.drill,
       annotations: { title: 'Run the project’s code through partitions and crashes', ...runsCodeAnnotations },
     },
-    handler((request: Request<'drill'>, call) =>
+    handler((request: ToolRequest<'drill'>, call) =>
       request.fromTests ? runLab('drill', request, call, twoNodesAnswer) : runLab('drill', request, call, drillAnswer),
     ),
   );
@@ -64,9 +64,9 @@ export function registerLabTools(server: McpServer, cwd: string): void {
     {
       description:
         'Runs the user’s code: race and drill files and tests, before and after your change, for minutes. Mail and HTTP are real without `offline`. Use it when you have a fix. Answers fixed, not fixed, worse or not reproduced.',
-      inputSchema: schemas.verify,
+      inputSchema: toolInputSchemas.verify,
       annotations: { title: 'Run the project’s code before and after a fix', ...runsCodeAnnotations },
     },
-    handler((request: Request<'verify'>, call) => runLab('verify', request, call, verifyAnswer)),
+    handler((request: ToolRequest<'verify'>, call) => runLab('verify', request, call, verifyAnswer)),
   );
 }

@@ -7,9 +7,9 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Failure } from '../failure';
-import { flagsOf, type LabTool, type Request } from './arguments';
+import { type LabTool, type ToolRequest, toCommandLineFlags } from './arguments';
 import { openProject } from './project';
-import { rewordForTool, withToolWording } from './wording';
+import { rewordForTool, rewordReportAdvice } from './wording';
 
 /** The context of one tool call. Aborting `signal` stops the nodes. */
 export interface ToolCallContext {
@@ -18,7 +18,7 @@ export interface ToolCallContext {
   progress(message: string): void;
 }
 
-type Event =
+type CommandEvent =
   | { readonly type: 'message'; readonly text: string }
   | { readonly type: 'planned' | 'started' | 'finished' }
   | {
@@ -43,13 +43,13 @@ const heartbeatMs = 10_000;
  */
 export async function runLab<Json>(
   tool: LabTool,
-  request: Request<LabTool>,
+  request: ToolRequest<LabTool>,
   { cwd, signal, progress }: ToolCallContext,
   answerOf: (report: Json, notes: string) => string,
 ): Promise<string> {
   const { assertContains: mustHold } = await openProject(cwd);
   const { path: given = '.', files = [], ...settings } = request;
-  const args = [tool, ...flagsOf(settings), '--format=events', '--', ...files];
+  const args = [tool, ...toCommandLineFlags(settings), '--format=events', '--', ...files];
   const reword = (message: string) => rewordForTool(message, tool, request);
   const directory = path.resolve(cwd, given);
   mustHold(given);
@@ -80,7 +80,7 @@ export async function runLab<Json>(
     if (last?.type === 'error') throw new Failure(reword(last.message));
     const notes = reword(stderr.replace(/^netsplit: /gm, '').trim());
     if (last?.type !== 'report') throw new Failure(notes || 'The run ended without a report.');
-    const answer = answerOf(withToolWording(last, reword) as Json, notes);
+    const answer = answerOf(rewordReportAdvice(last, reword) as Json, notes);
     if (status !== 0 && status !== 1) throw new Failure(answer);
     return answer;
   } finally {
@@ -91,10 +91,10 @@ export async function runLab<Json>(
 }
 
 /** Reads the child's JSON events, forwards its progress, and returns the last event. */
-async function readEvents(input: Readable, progress: (message: string) => void): Promise<Event | undefined> {
-  let last: Event | undefined;
+async function readEvents(input: Readable, progress: (message: string) => void): Promise<CommandEvent | undefined> {
+  let last: CommandEvent | undefined;
   for await (const line of createInterface({ input })) {
-    last = JSON.parse(line) as Event;
+    last = JSON.parse(line) as CommandEvent;
     if (last.type === 'message') progress(last.text);
     if (last.type === 'progress' && last.total === 0 && last.text) progress(last.text);
     else if (last.type === 'progress')

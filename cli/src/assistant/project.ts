@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { UnreadableEntry } from '../../../core/workspace/files';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
-import { createDisk } from '../files/disk-snapshot';
+import { createCachingDisk } from '../files/disk-snapshot';
 import type { CommitSnapshot } from '../git/files-at-commit';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 
@@ -25,7 +25,7 @@ export async function openProject(cwd: string, past?: CommitSnapshot): Promise<P
       return isWithin(root, file);
     }
   };
-  const disk = createDisk();
+  const disk = createCachingDisk();
   const own = {
     ...disk,
     list: (directory: string) => (holds(directory) ? disk.list(directory) : outsideProjectError),

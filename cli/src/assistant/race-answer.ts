@@ -7,14 +7,14 @@ import type { RaceFailure, ScenarioResult, ShownStep } from '../../../lab/race/r
 import { unifiedDiff } from '../check/patch';
 import { abbreviateSteps } from '../race/kept-steps';
 import { oneLine, printableLines } from '../terminal/text';
-import { answerLimits, findingsAndSummary, type JsonLab, truncateLines } from './lab-answer';
+import { answerLimits, findingsAndSummary, type JsonLabReport, limitLineCount } from './lab-answer';
 
 type JsonStep = Omit<ShownStep, 'place'> & Partial<Place>;
 
 export type JsonRaceFailure = Pick<RaceFailure, 'message' | 'nodes' | 'isRetry' | 'differences'> &
   Place & { readonly steps: readonly JsonStep[] };
 
-interface JsonWrites extends Partial<Place> {
+interface JsonUnracedWrites extends Partial<Place> {
   readonly statements: number;
   readonly because: string;
   readonly detail?: string;
@@ -43,12 +43,12 @@ export interface JsonEdits {
   readonly edits?: readonly { readonly path: string; readonly before: string | null; readonly after: string }[];
 }
 
-interface JsonRace extends JsonLab<{ readonly race: JsonRaceFailure & { readonly fix?: JsonFix } }>, JsonEdits {
+interface JsonRace extends JsonLabReport<{ readonly race: JsonRaceFailure & { readonly fix?: JsonFix } }>, JsonEdits {
   readonly scenarios?: readonly (Pick<ScenarioResult, 'status' | 'returned'> & { readonly name: string })[];
   readonly unexercised: readonly { readonly name: string }[];
   readonly coverage: readonly string[];
   readonly checked: { readonly nothing?: string };
-  readonly writes?: { readonly leftOut: readonly JsonWrites[] };
+  readonly writes?: { readonly leftOut: readonly JsonUnracedWrites[] };
 }
 
 export function raceAnswer(report: JsonRace, notes: string): string {
@@ -63,17 +63,19 @@ export function raceAnswer(report: JsonRace, notes: string): string {
     [
       ...(report.checked.nothing === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
       ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: raceDetails(race) })),
-      ...report.findings.flatMap(({ race }) => (race.fix ? [oneLine(fixLine(race, race.fix)), ...withheldLines(race.fix)] : [])),
+      ...report.findings.flatMap(({ race }) =>
+        race.fix ? [oneLine(describeFixResult(race, race.fix)), ...withheldFixLines(race.fix)] : [],
+      ),
       ...patchLines(report),
-      ...truncateLines(passes, answerLimits.findings),
-      ...truncateLines(coverage, answerLimits.lines + 4),
-      ...leftOut.map(leftOutLine),
+      ...limitLineCount(passes, answerLimits.findings),
+      ...limitLineCount(coverage, answerLimits.lines + 4),
+      ...leftOut.map(unracedWritesLine),
       ...(names.length > 0 ? [`Never exercised: ${names.join(', ')}`] : []),
     ].join('\n'),
   );
 }
 
-export function fixLine({ path, line }: Place, { title, proof, caveats = [], curedBy, tried, stopped, remedy }: JsonFix): string {
+export function describeFixResult({ path, line }: Place, { title, proof, caveats = [], curedBy, tried, stopped, remedy }: JsonFix): string {
   if (curedBy) return `${path}:${line}: the fix for ${curedBy.path}:${curedBy.line} cures this too.`;
   if (title) return [`${path}:${line}: proven fix: ${title}.`, proof, ...caveats].join(' ');
   const rejected = tried.map((each) => `Tried "${each.title}": ${each.reason}`);
@@ -82,7 +84,7 @@ export function fixLine({ path, line }: Place, { title, proof, caveats = [], cur
   );
 }
 
-function withheldLines({ withheld }: JsonFix): readonly string[] {
+function withheldFixLines({ withheld }: JsonFix): readonly string[] {
   if (!withheld) return [];
   const { verdict, title, caveats, hunks } = withheld;
   return [oneLine([`${verdict}, so ask the user before applying "${title}".`, ...caveats].join(' ')), hunks];
@@ -95,7 +97,7 @@ export function patchLines({ edits = [] }: JsonEdits): readonly string[] {
   return patches.length > 0 ? ['No file was changed. The proven edits:', patches.join('').replaceAll('\r\n', '\n').replace(/\n$/, '')] : [];
 }
 
-function leftOutLine({ statements, because, detail, name, path, line, tables }: JsonWrites): string {
+function unracedWritesLine({ statements, because, detail, name, path, line, tables }: JsonUnracedWrites): string {
   const where = [name, path && `${path}:${line}`, tables.length > 0 && `on ${tables.join(', ')}`].filter(Boolean).join(' ');
   return oneLine(`Left out (${statements}): ${where}, because ${because}${detail ? `: ${detail}` : '.'}`);
 }
@@ -109,6 +111,6 @@ export function raceDetails({ steps, nodes, isRetry, differences }: JsonRaceFail
     `${isRetry ? 'One call and its retry' : 'Calls a and b'}, on ${nodes === 2 ? 'nodes a and b' : 'one node'}:`,
     ...abbreviateSteps(lines, steps, answerLimits.steps, String),
     ...(isRetry && !steps.some(({ side }) => side === 'b') ? [`The retry ${idleRetryLabel}.`] : []),
-    ...truncateLines(differences, answerLimits.lines),
+    ...limitLineCount(differences, answerLimits.lines),
   ];
 }

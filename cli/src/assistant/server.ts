@@ -7,7 +7,7 @@ import type { Situation } from '../../../design/decide/types';
 import { Failure } from '../failure';
 import { fileSyntax } from '../lab/file-syntax';
 import { parseArguments } from '../options/arguments';
-import { type Request, schemas, type ToolName } from './arguments';
+import { type ToolName, type ToolRequest, toolInputSchemas } from './arguments';
 import { diagnose } from './doctor';
 import { flags } from './flags';
 import { consentNeededNotice, registerLabTools } from './lab-tools';
@@ -23,8 +23,8 @@ const readOnlyAnnotations = { readOnlyHint: true, openWorldHint: false };
  * Wraps a tool as an MCP handler, and rewords its errors. Each tool rewords its own answer, because only the tool knows which parts are the
  * user's text.
  */
-function handler<Tool extends ToolName>(tool: Tool, answer: (request: Request<Tool>) => string | Promise<string>) {
-  return async (request: Request<Tool>) => {
+function toolHandler<Tool extends ToolName>(tool: Tool, answer: (request: ToolRequest<Tool>) => string | Promise<string>) {
+  return async (request: ToolRequest<Tool>) => {
     try {
       return { content: [{ type: 'text' as const, text: await answer(request) }] };
     } catch (error) {
@@ -45,10 +45,10 @@ export async function serve(args: readonly string[], transport: Transport = new 
     {
       description:
         'Finds partition, clock and race bugs in distributed Elixir code. Use it after you change code, and when nodes disagree.',
-      inputSchema: schemas.check,
+      inputSchema: toolInputSchemas.check,
       annotations: { title: 'Check the code', ...readOnlyAnnotations },
     },
-    handler('check', ({ paths, since, noBaseline }) => check(cwd, paths, since, noBaseline)),
+    toolHandler('check', ({ paths, since, noBaseline }) => check(cwd, paths, since, noBaseline)),
   );
 
   server.registerTool(
@@ -56,20 +56,20 @@ export async function serve(args: readonly string[], transport: Transport = new 
     {
       description:
         'Explains a rule with correct code, or the syntax of race and drill files. Use it when a finding does not say enough to fix it, and before you write such a file.',
-      inputSchema: schemas.explain_rule,
+      inputSchema: toolInputSchemas.explain_rule,
       annotations: { title: 'Explain a rule or a file format', ...readOnlyAnnotations },
     },
-    handler('explain_rule', ({ rule }) => (fileSyntax.has(rule) ? consent : '') + explainRule(rule)),
+    toolHandler('explain_rule', ({ rule }) => (fileSyntax.has(rule) ? consent : '') + explainRule(rule)),
   );
 
   server.registerTool(
     'review_cluster',
     {
       description: 'Reports partition behaviour and split-brain risk of this project. Use it before you change how nodes share state.',
-      inputSchema: schemas.review_cluster,
+      inputSchema: toolInputSchemas.review_cluster,
       annotations: { title: 'Review the cluster', ...readOnlyAnnotations },
     },
-    handler('review_cluster', ({ path, evidence }) => reviewCluster(cwd, path, evidence)),
+    toolHandler('review_cluster', ({ path, evidence }) => reviewCluster(cwd, path, evidence)),
   );
 
   server.registerTool(
@@ -77,10 +77,10 @@ export async function serve(args: readonly string[], transport: Transport = new 
     {
       description:
         'Recommends where to keep shared state, or which node runs a job: database, Raft, CRDT, lock. Use it before you choose. Answer its next question from the code or ask the user, then call it again.',
-      inputSchema: schemas.decide,
+      inputSchema: toolInputSchemas.decide,
       annotations: { title: 'Recommend a design', ...readOnlyAnnotations },
     },
-    handler('decide', ({ full, code, saved, ...situation }) =>
+    toolHandler('decide', ({ full, code, saved, ...situation }) =>
       saved === undefined
         ? decide(cwd, situation as Situation, { full, code })
         : reopenDecision(cwd, saved, situation as Situation, { full, code }),
@@ -92,10 +92,10 @@ export async function serve(args: readonly string[], transport: Transport = new 
     {
       description:
         'Ranks the causes of a cluster problem, each with a confirming command and the fix. Use it when nodes do not connect or drop out. Without arguments it reads only the project’s files.',
-      inputSchema: schemas.doctor,
+      inputSchema: toolInputSchemas.doctor,
       annotations: { title: 'Diagnose a cluster problem', ...readOnlyAnnotations },
     },
-    handler('doctor', ({ text, path, probe }) => diagnose(cwd, text, path, probe)),
+    toolHandler('doctor', ({ text, path, probe }) => diagnose(cwd, text, path, probe)),
   );
 
   registerPrompts(server);

@@ -13,7 +13,7 @@ import { countWithNoun } from '../../../core/text/words';
 import { fixAsSuggestion } from '../../../core/workspace/fixing';
 import { capChoiceText } from '../../../design/decide/cap-choice';
 import { decide as decisionFor } from '../../../design/decide/decide';
-import { situationOf } from '../../../design/decide/project';
+import { situationFromProject } from '../../../design/decide/project';
 import { optionError } from '../../../design/decide/situation';
 import type { Question, Situation } from '../../../design/decide/types';
 import { capLabel, sidesOf } from '../../../design/evaluate/guarantee';
@@ -34,7 +34,7 @@ import { projectAt } from '../options/project-argument';
 import { unknownRuleMessage } from '../options/rule-levels';
 import { configuredBaselines, withoutKnownFindings } from '../output/baseline';
 import { designCommandOf } from '../output/design-command';
-import { describeCoverage, findingsOf, foldedByCause, severities, suggestionsOf } from '../output/report';
+import { describeCoverage, findingsOf, mergeResultsByCause, severities, suggestionsOf } from '../output/report';
 import { oneLine, printableLines } from '../terminal/text';
 import { codeMarkdown, newServiceLines } from './decide-answer';
 import { openProject } from './project';
@@ -55,7 +55,7 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
   const coverage = describeCoverage(run).join(', ');
   const withFindings = noBaseline ? [] : before.results.map(({ path }) => path);
   const compared = withoutKnownFindings(before, old, await configuredBaselines(project.workspace, withFindings, cwd), [], cwd);
-  const left = foldedByCause(compared.findings);
+  const left = mergeResultsByCause(compared.findings);
   const findings = severities.flatMap((severity) => findingsOf(left).filter(({ finding }) => finding.severity === severity));
   const showsEdits = findings.length <= maxFindingsWithEdits || new Set(findings.map(({ path }) => path)).size === 1;
   const lines = findings.map(({ path, finding }) => {
@@ -102,7 +102,7 @@ function rulePage(id: string): string {
   return explainBriefly(rule);
 }
 
-const reviewLimit =
+const reviewDisclaimer =
   'This review does not judge the application’s own protocol, such as its replication or consensus. Read that code, and test it with `race` or `drill`.';
 
 export async function reviewCluster(cwd: string, path = '.', evidence = false): Promise<string> {
@@ -112,7 +112,7 @@ export async function reviewCluster(cwd: string, path = '.', evidence = false): 
   const document = documentOf(review);
   const markdown = evidence ? reviewMarkdown(document, true) : answersMarkdown(document);
   // Put the disclaimer before the first section, next to the verdict that it qualifies.
-  return printableLines(rewordForTool(markdown.replace(/^## /m, `${reviewLimit}\n\n## `), 'review_cluster'));
+  return printableLines(rewordForTool(markdown.replace(/^## /m, `${reviewDisclaimer}\n\n## `), 'review_cluster'));
 }
 
 interface DecisionExtras {
@@ -126,7 +126,7 @@ interface DecisionExtras {
  */
 export async function decide(cwd: string, situation: Situation, extras: DecisionExtras = {}): Promise<string> {
   const project = await mixProjectAt(cwd);
-  const known = { ...(await projectSituation(cwd)), ...situationOf(project) };
+  const known = { ...(await projectSituation(cwd)), ...situationFromProject(project) };
   return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras);
 }
 
@@ -189,7 +189,7 @@ async function projectSituation(cwd: string): Promise<Situation> {
   const project = root === undefined ? undefined : await projects.factsOf(root);
   if (!project) return {};
   const { dependencies, clusterSize } = project;
-  return situationOf({ dependencies: dependencies.keys(), ...(clusterSize && { nodes: clusterSize.size }) });
+  return situationFromProject({ dependencies: dependencies.keys(), ...(clusterSize && { nodes: clusterSize.size }) });
 }
 
 /** Formats a question with its id and choices: "What do you already run? (`runs`: postgres, redis)". */

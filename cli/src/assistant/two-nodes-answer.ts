@@ -4,8 +4,8 @@ import type { Place } from '../../../lab/history/place';
 import type { ShownStep, StoreFailure } from '../../../lab/two-nodes/result';
 import { withoutMiddle } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
-import { answerLimits, findingsAndSummary, type JsonLab, truncateLines } from './lab-answer';
-import { fixLine, type JsonEdits, type JsonFix, patchLines } from './race-answer';
+import { answerLimits, findingsAndSummary, type JsonLabReport, limitLineCount } from './lab-answer';
+import { describeFixResult, type JsonEdits, type JsonFix, patchLines } from './race-answer';
 
 interface JsonFailure extends Place, Pick<StoreFailure, 'message' | 'details' | 'test'> {
   readonly steps: readonly (Omit<ShownStep, 'place'> & Partial<Place>)[];
@@ -14,7 +14,7 @@ interface JsonFailure extends Place, Pick<StoreFailure, 'message' | 'details' | 
   readonly fix?: JsonFix;
 }
 
-interface JsonTestDrill extends JsonLab<{ readonly twoNodes: JsonFailure }>, JsonEdits {
+interface JsonTestDrill extends JsonLabReport<{ readonly twoNodes: JsonFailure }>, JsonEdits {
   readonly coverage: readonly string[];
 }
 
@@ -22,8 +22,8 @@ export function twoNodesAnswer(report: JsonTestDrill, notes: string): string {
   return printableLines(
     [
       ...findingsAndSummary(report, notes, ({ twoNodes }) => ({ ...twoNodes, details: detailsOf(twoNodes) })),
-      ...truncateLines(report.coverage, 4 * answerLimits.lines),
-      ...report.findings.flatMap(({ twoNodes }) => (twoNodes.fix ? oneLine(fixLine(twoNodes, twoNodes.fix)) : [])),
+      ...limitLineCount(report.coverage, 4 * answerLimits.lines),
+      ...report.findings.flatMap(({ twoNodes }) => (twoNodes.fix ? oneLine(describeFixResult(twoNodes, twoNodes.fix)) : [])),
       ...patchLines(report),
     ].join('\n'),
   );
@@ -36,7 +36,7 @@ function detailsOf({ test, steps, details, remedy, hasEdit }: JsonFailure): read
   return [
     `In "${test.name}" (${test.path}:${test.line}):`,
     ...withoutMiddle(lines, answerLimits.steps, String),
-    ...truncateLines(details, answerLimits.lines),
+    ...limitLineCount(details, answerLimits.lines),
     `Remedy: ${remedy}${hasEdit ? ' `findFixes` tries an edit.' : ''}`,
   ];
 }

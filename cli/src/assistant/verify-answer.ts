@@ -1,11 +1,11 @@
 /** Formats the JSON of `netsplit verify` as the answer of the MCP tool `verify`. */
 import type { Place } from '../../../lab/history/place';
-import type { Check, Reason, Verdict } from '../../../lab/verify/result';
+import type { Check, Verdict, VerdictReason } from '../../../lab/verify/result';
 import { describeStatusCounts } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
 import { describeDefaultScenarios } from '../verify/default-scenarios';
 import { drillDetails, type JsonDrillFailure } from './drill-answer';
-import { answerLimits, truncateLines } from './lab-answer';
+import { answerLimits, limitLineCount } from './lab-answer';
 import { type JsonRaceFailure, raceDetails } from './race-answer';
 
 interface JsonResult extends Pick<Check, 'status' | 'runs'> {
@@ -13,7 +13,7 @@ interface JsonResult extends Pick<Check, 'status' | 'runs'> {
 }
 
 interface JsonVerify extends Pick<Verdict, 'verdict' | 'conclusion'> {
-  readonly reasons: readonly (Pick<Reason, 'kind' | 'message'> & Partial<Place>)[];
+  readonly reasons: readonly (Pick<VerdictReason, 'kind' | 'message'> & Partial<Place>)[];
   readonly against: { readonly ref: string };
   readonly checks: readonly (Pick<Check, 'kind' | 'name'> &
     Partial<Place> & { readonly before?: JsonResult; readonly after: JsonResult })[];
@@ -41,8 +41,8 @@ export function verifyAnswer(report: JsonVerify, notes: string): string {
   return printableLines(
     [
       conclusion,
-      ...truncateLines(reasonLines, answerLimits.findings),
-      ...truncateLines(rows, answerLimits.findings),
+      ...limitLineCount(reasonLines, answerLimits.findings),
+      ...limitLineCount(rows, answerLimits.findings),
       amounts && `Default scenarios: ${amounts}.`,
       tests ? `Tests: ${describeStatusCounts(tests.after) || 'none'}.` : 'No tests ran.',
       ...failures.map((lines) => lines.map(oneLine).join('\n  ')),

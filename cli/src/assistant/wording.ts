@@ -2,10 +2,10 @@
 import type * as z from 'zod/v4';
 import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import { flagsOfCommands } from '../options/known-names';
-import { flagOf, schemas, type ToolName, valueOfSwitch } from './arguments';
+import { flagNameOfArgument, type ToolName, toolInputSchemas, valueThatSetsFlag } from './arguments';
 
 /** A tool's name starts with its command's name: `review` maps to `review_cluster`. */
-const toolOfCommand = new Map((Object.keys(schemas) as ToolName[]).map((tool) => [tool.split('_')[0], tool]));
+const toolOfCommand = new Map((Object.keys(toolInputSchemas) as ToolName[]).map((tool) => [tool.split('_')[0], tool]));
 
 /** Matches a flag's value in prose. An ordinary lowercase word is not taken as a value, unless it is a scenario name or `none`. */
 const flagValuePattern = String.raw`'[^'\n]*'|(?:${scenarioNames.join('|')}|none)(?![\w-])|(?![a-z]+(?![\w@/-]|\.\w))\w(?:[^\s\x60]*[\w?!])?`;
@@ -43,11 +43,11 @@ export function rewordForTool(text: string, tool: ToolName, request: object = {}
     if (!/^`?(?:--[a-z]|(?:mix )?netsplit\s)/.test(found)) return found;
     const words = found.replace(/^`mix /, '').match(/'[^']*'|[^\s`]+/g) ?? ([] as string[]);
     if (words[0] === 'netsplit') return describeToolCall(words[1], words.slice(2)) ?? found;
-    const own = argumentsOf(tool, words);
+    const own = flagsAsToolArguments(tool, words);
     if (own !== undefined) return own;
     // `verify` passes on the advice of the races and drills that it runs.
     const other = tool === 'verify' ? (describeToolCall('drill', words) ?? describeToolCall('race', words)) : undefined;
-    const isOwnFlag = flagsOfCommands[tool]?.includes(words[0]?.slice(2) ?? '') && 'offline' in schemas[tool].shape;
+    const isOwnFlag = flagsOfCommands[tool]?.includes(words[0]?.slice(2) ?? '') && 'offline' in toolInputSchemas[tool].shape;
     return other ?? (isOwnFlag ? `${found} (only on the user’s command line)` : found);
   });
 }
@@ -58,28 +58,28 @@ function describeToolCall(command: string | undefined, words: readonly string[])
   if (!tool) return undefined;
   if (words.length === 0) return `\`${tool}\``;
   const positional = tool === 'explain_rule' ? '--rule' : '--files';
-  const named = argumentsOf(tool, words[0]?.startsWith('--') ? words : [positional, ...words]);
+  const named = flagsAsToolArguments(tool, words[0]?.startsWith('--') ? words : [positional, ...words]);
   return named && `\`${tool}\` with ${named}`;
 }
 
 /** Converts `--nodes 2 --offline` to `nodes: 2, offline: true`. Returns undefined if a flag has no corresponding tool argument. */
-function argumentsOf(tool: ToolName, words: readonly string[]): string | undefined {
-  const shape: Readonly<Record<string, z.ZodType>> = schemas[tool].shape;
+function flagsAsToolArguments(tool: ToolName, words: readonly string[]): string | undefined {
+  const shape: Readonly<Record<string, z.ZodType>> = toolInputSchemas[tool].shape;
   const values = new Map<string, string[]>();
   let current: string[] = [];
   for (const word of words) {
     if (word.startsWith('--')) {
       // No tool applies edits, so `--fix` maps to `findFixes` (`--diff`), which returns them as a patch.
-      const argument = Object.keys(shape).find((name) => `--${flagOf(name)}` === (word === '--fix' ? '--diff' : word));
+      const argument = Object.keys(shape).find((name) => `--${flagNameOfArgument(name)}` === (word === '--fix' ? '--diff' : word));
       if (!argument) return undefined;
       current = values.get(argument) ?? [];
       values.set(argument, current);
     } else current.push(word.replace(/^'(.*)'$/, '$1'));
   }
   const pairs = [...values].map(([argument, given]) => {
-    if (given.length === 0 && values.size === 1 && valueOfSwitch(argument)) return argument;
+    if (given.length === 0 && values.size === 1 && valueThatSetsFlag(argument)) return argument;
     const [first] = given;
-    const readings = first === undefined ? [valueOfSwitch(argument)] : [Number(first), first, given, first.split(',').map(Number)];
+    const readings = first === undefined ? [valueThatSetsFlag(argument)] : [Number(first), first, given, first.split(',').map(Number)];
     const reading = readings.find((each) => shape[argument]?.safeParse(each).success) ?? first;
     return reading === undefined ? argument : `${argument}: ${JSON.stringify(reading)}`;
   });
@@ -103,14 +103,14 @@ const adviceFields = new Set([
 ]);
 
 /** Rewords the advice in a command's JSON. */
-export function withToolWording(json: unknown, reword: (text: string) => string, field = ''): unknown {
-  if (Array.isArray(json)) return json.map((item) => withToolWording(item, reword, field));
+export function rewordReportAdvice(json: unknown, reword: (text: string) => string, field = ''): unknown {
+  if (Array.isArray(json)) return json.map((item) => rewordReportAdvice(item, reword, field));
   if (typeof json === 'string') {
     const quotesApplication = field === 'details' && json.includes(': ');
     return adviceFields.has(field) && !quotesApplication ? reword(json) : json;
   }
   if (typeof json !== 'object' || json === null) return json;
   return Object.fromEntries(
-    Object.entries(json).map(([key, item]) => [key, withToolWording(item, reword, key === 'message' ? field : key)]),
+    Object.entries(json).map(([key, item]) => [key, rewordReportAdvice(item, reword, key === 'message' ? field : key)]),
   );
 }

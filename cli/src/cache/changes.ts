@@ -1,6 +1,6 @@
 /** Finds the changes to a project since its cache was written. */
 
-import { hasUsingMacro, type Macros, type Use } from '../../../core/analysis/sources/macros';
+import { hasUsingMacro, type Macros, type UseArguments } from '../../../core/analysis/sources/macros';
 import type { SourceFile, Sources } from '../../../core/analysis/sources/project-sources';
 import { emptyStoredCache, type StoredCache } from './stored';
 
@@ -20,7 +20,7 @@ export interface Snapshot {
   readonly manifests: string;
 }
 
-export const useExpansionJson = (macros: Macros, use: Use): string => JSON.stringify(macros.broughtBy(...use) ?? null);
+export const useExpansionJson = (macros: Macros, use: UseArguments): string => JSON.stringify(macros.broughtBy(...use) ?? null);
 
 export function changesSince(stored: StoredCache, { sources, files, digests, manifests }: Snapshot): Changes {
   const paths = new Set([...digests.keys(), ...stored.files.keys()].filter((path) => digests.get(path) !== stored.files.get(path)?.digest));

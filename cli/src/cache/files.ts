@@ -18,7 +18,7 @@ export interface CacheFiles {
   evict(): void;
 }
 
-const maxSize = 256 * 1024 * 1024;
+const maxCacheFileBytes = 256 * 1024 * 1024;
 
 /** Cache folders of earlier versions, which are deleted. */
 const legacyFolders = ['runs', 'summaries'];
@@ -33,7 +33,7 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
     read(key) {
       used.add(digestOf(key));
       try {
-        const bytes = readRegularFile(path.join(userCacheFolder(env), 'check', digestOf(key)), digestLength + maxSize);
+        const bytes = readRegularFile(path.join(userCacheFolder(env), 'check', digestOf(key)), digestLength + maxCacheFileBytes);
         if ('kind' in bytes) return undefined;
         const content = bytes.subarray(digestLength);
         return bytes.toString('latin1', 0, digestLength) === checksumOf(key, content) ? deserialize(content) : undefined;
@@ -44,7 +44,7 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
     write(key, stored) {
       try {
         const bytes = serializeAtOffset(digestLength, stored);
-        if (bytes.length > digestLength + maxSize) return;
+        if (bytes.length > digestLength + maxCacheFileBytes) return;
         bytes.write(checksumOf(key, bytes.subarray(digestLength)), 'latin1');
         const named = path.join(userCacheFolder(env), 'check');
         if (mkdirSync(named, { recursive: true, mode: 0o700 }) !== undefined)

@@ -25,7 +25,7 @@ export const emptyGraph: Graph = { strings: [], cells: new Int32Array(), searche
 
 const [fileKind, searchKind, listKind] = [0, 1, 2];
 
-const cellsOf = ({ cells }: Graph, id: ReadId): Int32Array => cells.subarray(id + 2, id + 2 + (cells[id + 1] as number));
+const payloadAt = ({ cells }: Graph, id: ReadId): Int32Array => cells.subarray(id + 2, id + 2 + (cells[id + 1] as number));
 
 /** Returns the path of a file read, or undefined for another kind of read. */
 export function pathAt({ cells, strings }: Graph, id: ReadId): string | undefined {
@@ -33,18 +33,19 @@ export function pathAt({ cells, strings }: Graph, id: ReadId): string | undefine
 }
 
 export function fileReadAt(graph: Graph, id: ReadId): FileRead & { readonly answer: Hash } {
-  const [path = 0, question = 0, argument = 0, high = 0, low = 0] = cellsOf(graph, id);
+  const [path = 0, question = 0, argument = 0, high = 0, low = 0] = payloadAt(graph, id);
   const text = (index: number): string => graph.strings[index] as string;
   return { path: text(path), question: text(question), argument: text(argument), answer: [high, low] };
 }
 
 export function searchAt(graph: Graph, id: ReadId): SearchRead {
-  const [search = '', argument = '', ...paths] = Array.from(cellsOf(graph, id), (index) => graph.strings[index] as string);
+  const [search = '', argument = '', ...paths] = Array.from(payloadAt(graph, id), (index) => graph.strings[index] as string);
   return { search, argument, paths };
 }
 
 /** Returns the ids in a list of reads, or undefined for another kind of read. */
-export const listAt = (graph: Graph, id: ReadId): Int32Array | undefined => (graph.cells[id] === listKind ? cellsOf(graph, id) : undefined);
+export const listAt = (graph: Graph, id: ReadId): Int32Array | undefined =>
+  graph.cells[id] === listKind ? payloadAt(graph, id) : undefined;
 
 export interface GraphWriter {
   /** Adds a read of this run, or copies one from the old graph by id, including all nested reads. */
@@ -52,7 +53,7 @@ export interface GraphWriter {
   finish(): Graph;
 }
 
-export function writeGraph(old: Graph, answerTo: (read: FileRead) => Hash): GraphWriter {
+export function createGraphWriter(old: Graph, answerTo: (read: FileRead) => Hash): GraphWriter {
   let cells = new Int32Array(Math.max(old.cells.length, 1 << 16));
   let size = 0;
   const searches: ReadId[] = [];

@@ -13,9 +13,9 @@ import { ruleBudget } from '../../../core/lint/linter';
 import { changesSince, type Snapshot, useExpansionJson } from './changes';
 import { digestOf, type Hash, hashOf } from './digest';
 import { decode, encode } from './encoding';
-import { emptyGraph, type ReadId, searchAt, writeGraph } from './graph';
+import { createGraphWriter, emptyGraph, type ReadId, searchAt } from './graph';
 import type { CachedResult, StoredCache, StoredFile } from './stored';
-import { createValidation } from './validation';
+import { createReadValidator } from './validation';
 
 export interface ProjectCache extends Recorder {
   /** Whether there are no results from earlier runs. */
@@ -47,7 +47,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
   let stored = before;
   let snapshot: Snapshot | undefined;
   let changed: ReadonlySet<string> = new Set();
-  let validation = createValidation(emptyGraph, changed, new Map(), () => undefined);
+  let validation = createReadValidator(emptyGraph, changed, new Map(), () => undefined);
   let storedSearches = new Map<string, SearchRead>();
   /** Whether the project has changed during the run, which disables reading and writing the cache. */
   let isDisabled = false;
@@ -144,7 +144,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
         manifests: digestOf(manifests.sort().join('\n')),
       };
       ({ stored, paths: changed } = changesSince(before, snapshot));
-      validation = createValidation(stored.graph, changed, files, safeAnswerTo);
+      validation = createReadValidator(stored.graph, changed, files, safeAnswerTo);
       storedSearches = new Map(
         stored.graph.searches.map((id) => searchAt(stored.graph, id)).map((read) => [read.search + read.argument, read]),
       );
@@ -191,7 +191,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
     remember: (slot, work) => cache.find(slot) ?? cache.compute(slot, work, (value) => value),
     toStore() {
       if (isDisabled || (results.size === 0 && derived.size === 0 && changed.size === 0)) return undefined;
-      const graph = writeGraph(stored.graph, (read) => safeAnswerTo(read) ?? failedReadHash);
+      const graph = createGraphWriter(stored.graph, (read) => safeAnswerTo(read) ?? failedReadHash);
       const all = new Map<string, Map<string, CachedResult>>();
       for (const [path, kinds] of currentResults())
         for (const [kind, { key, value, read }] of kinds)

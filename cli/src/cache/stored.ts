@@ -1,6 +1,6 @@
 /** The format of a project's cache file. */
 
-import type { Use } from '../../../core/analysis/sources/macros';
+import type { UseArguments } from '../../../core/analysis/sources/macros';
 import { emptyGraph, type Graph, type ReadId } from './graph';
 
 /** Invariant: every result and read is valid for the versions in `files`. */
@@ -10,7 +10,7 @@ export interface StoredCache {
   /** A digest of all non-Elixir files. Nearly every result depends on them, so reads of them are not recorded. */
   readonly manifests: string;
   /** The expansion of each `use`, as JSON. All analysis of a file depends on these. */
-  readonly uses: readonly (readonly [use: Use, brought: string])[];
+  readonly uses: readonly (readonly [use: UseArguments, brought: string])[];
   /** The cached results, by file path and then by kind. */
   readonly results: ReadonlyMap<string, ReadonlyMap<string, CachedResult>>;
   readonly graph: Graph;

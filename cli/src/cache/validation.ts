@@ -6,19 +6,19 @@ import type { FileRead, SearchRead } from '../../../core/incremental/reads';
 import type { Hash } from './digest';
 import { fileReadAt, type Graph, listAt, pathAt, type ReadId, searchAt } from './graph';
 
-export interface Validation {
+export interface ReadValidator {
   holds(read: ReadId | undefined): boolean;
   /** Forgets which reads could not be checked, so that they are retried. Call it when more queries can be answered. */
   reconsider(): void;
 }
 
 /** `answerTo` returns undefined for a query that cannot be answered yet. */
-export function createValidation(
+export function createReadValidator(
   graph: Graph,
   changed: ReadonlySet<string>,
   files: ReadonlyMap<string, SourceFile>,
   answerTo: (read: FileRead) => Hash | undefined,
-): Validation {
+): ReadValidator {
   const present = [...changed].flatMap((path) => files.get(path) ?? []);
   const verdicts = new Map<ReadId, boolean>();
   const doubted = new Set<ReadId>();

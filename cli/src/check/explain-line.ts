@@ -1,6 +1,6 @@
 /** `--why PATH:LINE`: explains why a line has its findings, or has none. */
 
-import { type CallSite, callSiteOf, libraryOf, placeOf, stepAt, summaryAround } from '../../../core/analysis/calls/call-graph';
+import { type CallSite, callSiteOf, libraryEntryOf, placeOf, stepAt, summaryAround } from '../../../core/analysis/calls/call-graph';
 import { entryPointsOf, entryPointsOfFunction, lifetimeOf, type ProcessEntryPoint } from '../../../core/analysis/processes/entry-points';
 import { type Code, codeAround } from '../../../core/analysis/summaries/project-code';
 import type { FileFacts } from '../../../core/elixir/facts';
@@ -8,7 +8,7 @@ import type { LibraryEffect } from '../../../core/libraries/library';
 import type { RelatedPlace } from '../../../core/lint/rule';
 import { startedOnDemand } from '../../../core/project/on-demand';
 import type { ProjectFacts } from '../../../core/project/project';
-import { isOnOneNode } from '../../../core/project/single';
+import { isInSingletonWrapper } from '../../../core/project/single';
 import { placeOfClusterName } from '../../../core/project/usage/cluster-names';
 import { lessonAt } from '../../../core/teach/teach';
 import { lineAt, lineStarts, type Range } from '../../../core/text/positions';
@@ -36,7 +36,7 @@ export async function explainLine(request: LintRequest, line: number, note: (mes
     ...request,
     suggesting: true,
     watch: (target, linted) => {
-      said = explain(target, line, linted, request);
+      said = describeLineResults(target, line, linted, request);
       if (!linted.project)
         note('No `mix.exs` was found for this file, so it is checked in isolation. If it has one, run this command in that directory.');
     },
@@ -44,7 +44,12 @@ export async function explainLine(request: LintRequest, line: number, note: (mes
   return said;
 }
 
-function explain(target: Target, line: number, linted: LintedFile, { cwd, disk, rules, workspace, lowered = [] }: LintRequest): string {
+function describeLineResults(
+  target: Target,
+  line: number,
+  linted: LintedFile,
+  { cwd, disk, rules, workspace, lowered = [] }: LintRequest,
+): string {
   const { text, result, project, facts } = linted;
   const starts = lineStarts(text);
   const isHere = ({ range }: { readonly range: Range }): boolean => lineAt(starts, range.start) + 1 === line;
@@ -137,7 +142,7 @@ function processStartSites(
   return [
     ...(project.children.get(fn.module) ?? []).map((at) => ({
       ...at,
-      message: isOnOneNode(project, at) ? 'one node of the cluster starts it' : 'each node that runs this supervisor starts it',
+      message: isInSingletonWrapper(project, at) ? 'one node of the cluster starts it' : 'each node that runs this supervisor starts it',
     })),
     ...startedOnDemand(project.code)
       .filter(({ module }) => module === fn.module)
@@ -157,7 +162,7 @@ const callContextPhrases: Partial<Record<LibraryEffect, string>> = {
 function describeCall(code: Code, site: CallSite): RelatedPlace {
   const { calls, under } = stepAt(site);
   const how = under.flatMap((name) => {
-    const library = libraryOf(code, { calls: name });
+    const library = libraryEntryOf(code, { calls: name });
     return name === 'catch' ? 'and catches exits' : ((library && callContextPhrases[library.does]) ?? []);
   });
   return { ...placeOf(site), message: ['calls', calls, ...how.reverse()].join(' ') };

@@ -41,7 +41,7 @@ function nearestFirst(mutations: readonly Mutation[], line: Range): readonly Mut
 const removalMutation = (text: string, range: Range): Mutation => ({
   range,
   change: `without ${quoteCode(text, range)}`,
-  apply: () => blankWithComma(text, range),
+  apply: () => blankRangeAndComma(text, range),
 });
 
 /** Replaces a construct by its weaker form: a branch without its condition, `>=` for `>`, the wall clock for the monotonic one. */
@@ -99,7 +99,7 @@ function removableRanges(e: Expr, text: string): readonly Range[] {
 }
 
 /** Replaces a part and its separating comma by spaces. */
-function blankWithComma(text: string, part: Range): string {
+function blankRangeAndComma(text: string, part: Range): string {
   let { start, end } = part;
   const before = text.slice(0, start).trimEnd();
   if (text[end] === ',' && !/^(?:\|>|&&|(?:[-+]|and|when)\s)/.test(text.slice(start, end))) end++;

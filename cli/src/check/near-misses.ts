@@ -44,7 +44,7 @@ interface Trial extends Pick<NearMiss, 'reason' | 'place'> {
 }
 
 /** Each trial analyses the project again, so their number is limited. */
-const [maxMutations, maxFiles] = [40, 10];
+const [maxMutations, maxEmptiedFiles] = [40, 10];
 
 export function nearMissesAt(inquiry: NearMissQuery): readonly NearMiss[] {
   const { linted, line, ran } = inquiry;
@@ -58,7 +58,7 @@ export function nearMissesAt(inquiry: NearMissQuery): readonly NearMiss[] {
   const written = prefilter(file.text);
   const close = prefilter(file.text.slice(scope.start, scope.end));
   const tried = rules.filter((rule) => ran.includes(rule) || close.includes(rule));
-  const known = findingsAfter({ texts: new Map(), reason: '' }, linted, tried);
+  const known = findingsInTrial({ texts: new Map(), reason: '' }, linted, tried);
   for (const trial of trialsFor(inquiry, scope)) {
     // For a mutation on the line itself, accept findings anywhere in the file, also from newly triggered rules: the line may protect
     // another function.
@@ -66,8 +66,8 @@ export function nearMissesAt(inquiry: NearMissQuery): readonly NearMiss[] {
       trial.place !== undefined && !trial.place.path && contains(line, { ...trial.place.range, end: trial.place.range.start });
     const triggered = isOnLine ? prefilter(trial.texts.get(file.path) ?? '').filter((rule) => !written.includes(rule)) : [];
     const asked = [...new Set([...tried, ...triggered])].filter(isOpen);
-    for (const finding of asked.length > 0 ? findingsAfter(trial, linted, asked) : []) {
-      if ((isOnLine || findingOverlaps(finding, scope)) && (trial.path || isNew(finding, known)) && isOpen(finding.rule))
+    for (const finding of asked.length > 0 ? findingsInTrial(trial, linted, asked) : []) {
+      if ((isOnLine || findingOverlaps(finding, scope)) && (trial.path || isNewFinding(finding, known)) && isOpen(finding.rule))
         misses.push({ rule: finding.rule, finding, reason: trial.reason, place: trial.place });
     }
   }
@@ -96,15 +96,15 @@ function nearMissesInManifest({ linted: { project, settings, text }, line, rules
   return wordMutationsOf(text, line)
     .slice(0, maxMutations)
     .flatMap((mutation) => {
-      const { texts, reason, place } = trialOf(settings.path, mutation);
-      const added = findingsWith(texts, [...open]).filter((finding) => isNew(finding, known));
+      const { texts, reason, place } = mutationTrial(settings.path, mutation);
+      const added = findingsWith(texts, [...open]).filter((finding) => isNewFinding(finding, known));
       return added.flatMap((finding) => (open.delete(finding.rule) ? { rule: finding.rule, finding, reason, place } : []));
     });
 }
 
 type RuleAndRange = Pick<LintFinding, 'rule' | 'range'>;
 
-const isNew = ({ rule, range }: RuleAndRange, known: readonly RuleAndRange[]): boolean =>
+const isNewFinding = ({ rule, range }: RuleAndRange, known: readonly RuleAndRange[]): boolean =>
   !known.some((other) => other.rule === rule && overlaps(other.range, range));
 
 /** Names the part of a rule's triggers that the file does not meet. */
@@ -166,7 +166,7 @@ function nearMissFromLinter({ linted, line, ran }: NearMissQuery, rule: Rule, sc
   return winner && because(`It yields to ${winner.rule.id}, which covers the same defect.`, { range: winner.range });
 }
 
-const trialOf = (path: string, { range, change, apply }: Mutation): Trial => ({
+const mutationTrial = (path: string, { range, change, apply }: Mutation): Trial => ({
   texts: new Map([[path, apply()]]),
   reason: `It would be reported ${change}.`,
   place: { range },
@@ -187,15 +187,19 @@ function* trialsFor({ linted, line, parsed }: NearMissQuery, scope: Range): Iter
     };
   }
   const mutations = mutationsOf(file, line).filter(({ range }) => !contains(range, scope));
-  for (const mutation of mutations.slice(0, maxMutations)) yield trialOf(file.path, mutation);
+  for (const mutation of mutations.slice(0, maxMutations)) yield mutationTrial(file.path, mutation);
   const others = [...new Set(parsed)].filter((path) => path !== file.path && !path.endsWith('mix.exs') && linted.project?.sources.at(path));
-  for (const path of others.slice(-maxFiles)) {
+  for (const path of others.slice(-maxEmptiedFiles)) {
     const place = { path, range: { start: 0, end: 0 } };
     yield { texts: new Map([[path, '']]), reason: 'It would be reported without the code in this file.', place };
   }
 }
 
-function findingsAfter(trial: Trial, { settings, gate, project: real, facts }: LintedFile, rules: readonly Rule[]): readonly LintFinding[] {
+function findingsInTrial(
+  trial: Trial,
+  { settings, gate, project: real, facts }: LintedFile,
+  rules: readonly Rule[],
+): readonly LintFinding[] {
   const { texts, path = settings.path } = trial;
   const project = real && withClusterSetting(real.supposing(texts), settings.cluster);
   const file = (project?.sources ?? gate.sources).of(path, texts.get(path) ?? facts().text).facts();

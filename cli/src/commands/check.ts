@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { mergedFindingsOf } from '../../../core/lint/causes';
 import { rules } from '../../../core/rules/index';
-import { amountOf, limits } from '../../../core/text/limits';
+import { formatLimitAmount, limits } from '../../../core/text/limits';
 import { countWithNoun } from '../../../core/text/words';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { decode, withForwardSlashes } from '../../../host/disk';
@@ -17,7 +17,7 @@ import { patchOf } from '../check/patch';
 import { whereToStart } from '../check/where-to-start';
 import { Failure } from '../failure';
 import { removeStaleTempFiles } from '../files/atomic-write';
-import type { RunDisk } from '../files/disk-snapshot';
+import type { CachingDisk } from '../files/disk-snapshot';
 import { relativePath } from '../files/shown-paths';
 import { writeFixed } from '../files/write-fixed';
 import { formats } from '../format/formats';
@@ -26,15 +26,15 @@ import { byPath } from '../lint/collect-results';
 import { type FoundTargets, findTargets, type Target, type TargetWithoutSettings, targetOf } from '../lint/find-targets';
 import { type FixedFile, type LintRun, lintTargets } from '../lint/lint-targets';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
-import { createThreads } from '../lint/parser-threads';
+import { createParserThreads } from '../lint/parser-threads';
 import { createTimings, noTimings } from '../lint/timings';
 import type { ParsedArguments } from '../options/arguments';
 import { parseLevels } from '../options/rule-levels';
 import { applyOrWriteBaseline, reportOf } from '../output/assemble-report';
 import { baselineOfFlags, configuredBaselines } from '../output/baseline';
 import { writeOutputs } from '../output/destinations';
-import { statusOf } from '../output/exit-status';
-import { describeNote, describeSummary, type Findings, findingsOf, type Note, type Report } from '../output/report';
+import { exitStatusOf } from '../output/exit-status';
+import { describeNote, describeSummary, type Findings, findingsOf, type ProblemNote, type Report } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
 import { coloursFor, noColours, oneLine, printableLines, withMixPrefix } from '../terminal/text';
 import { defineCommand } from './command';
@@ -51,7 +51,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const configuration = parsed.value('config');
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readMergeBaseSnapshot(since, host.cwd, paths));
-  const threads = createThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
+  const threads = createParserThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
   // No cache when fixing: it covers one version of the project, and each fix makes a new one. None for `--why`, which must observe which
   // files are parsed.
   const cache =
@@ -80,7 +80,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const found: FoundTargets = input
     ? { targets: [await targetOf(input, workspace, asked, host.cwd)], excluded: 0, notes: [] }
     : await findTargets(paths.length > 0 ? paths : ['.'], workspace, asked, host.cwd);
-  const notes: Note[] = [...found.notes];
+  const notes: ProblemNote[] = [...found.notes];
   if (found.targets.length === 0) {
     for (const note of notes) host.note(oneLine(describeNote(note)));
     throw new Failure(noFilesMessage(paths, found.excluded));
@@ -110,11 +110,11 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   timings.measure('report', () => writeReport({ ...report, isAbridged }, linted, targets, options, host));
   if (parsed.has('timings')) host.note(`timings:\n${timings.describe()}`);
   if (linted.skipped === targets.length) throw new Failure('no file could be linted.');
-  return statusOf(report, options.failOn);
+  return exitStatusOf(report, options.failOn);
 }
 
 /** Reads standard input as the content of `--stdin-filename`. Returns undefined if `-` was not given. */
-async function readStdinTarget(parsed: ParsedArguments, host: Host, disk: RunDisk): Promise<TargetWithoutSettings | undefined> {
+async function readStdinTarget(parsed: ParsedArguments, host: Host, disk: CachingDisk): Promise<TargetWithoutSettings | undefined> {
   const name = parsed.value('stdin-filename');
   const asked = parsed.positionals.includes('-');
   if (name === undefined && !asked) return undefined;
@@ -124,7 +124,10 @@ async function readStdinTarget(parsed: ParsedArguments, host: Host, disk: RunDis
   const file = withForwardSlashes(path.resolve(host.cwd, name));
   const { sourceFile } = limits;
   const bytes = await host.readInput(sourceFile.most);
-  disk.put(file, bytes.length > sourceFile.most ? { kind: 'not text', reason: `larger than ${amountOf(sourceFile)}` } : decode(bytes));
+  disk.put(
+    file,
+    bytes.length > sourceFile.most ? { kind: 'not text', reason: `larger than ${formatLimitAmount(sourceFile)}` } : decode(bytes),
+  );
   return { file, shown: relativePath(host.cwd, file), named: true };
 }
 
@@ -140,8 +143,8 @@ function directoriesOf(targets: readonly Target[]): ReadonlySet<string> {
 }
 
 /** Writes the fixed files, and returns a note for each that could not be written. */
-function writeFixes(fixes: readonly FixedFile[], host: Host): readonly Note[] {
-  const notes: Note[] = [];
+function writeFixes(fixes: readonly FixedFile[], host: Host): readonly ProblemNote[] {
+  const notes: ProblemNote[] = [];
   let findings = 0;
   let files = 0;
   for (const { target, before, after, encoding, count: fixed } of fixes) {
@@ -159,7 +162,7 @@ function writeFixes(fixes: readonly FixedFile[], host: Host): readonly Note[] {
 }
 
 /** Returns the findings that remain after fixing. A file that could not be written keeps all its original findings. */
-function findingsAfterFixes({ before, after }: LintRun, unwritten: readonly Note[]): Findings {
+function findingsAfterFixes({ before, after }: LintRun, unwritten: readonly ProblemNote[]): Findings {
   if (unwritten.length === 0) return after;
   const paths = new Set(unwritten.map((note) => note.path));
   const unfixed = before.results.filter((result) => paths.has(result.path));

@@ -8,8 +8,8 @@ import { irrelevantAnswers, isUndecided } from '../../../design/decide/decide';
 import { contradictionsIn } from '../../../design/decide/format1/contradictions';
 import type { Format1 } from '../../../design/decide/format1/read';
 import { kindHint } from '../../../design/decide/kind-search';
-import { situationOf } from '../../../design/decide/project';
-import { allQuestions, nameField, optionError, parseAnswer, unknown } from '../../../design/decide/situation';
+import { situationFromProject } from '../../../design/decide/project';
+import { allQuestions, nameField, optionError, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
 import { answerMarkdown } from '../../../design/show/answer';
 import { decisionRecord, documentMarkdown, partMarkdown } from '../../../design/show/document';
@@ -18,15 +18,15 @@ import { reopen } from '../../../design/show/reopen';
 import { codeForSelection, type Report, reportJson, titleOf } from '../../../design/show/report';
 import { planSaveAll, planSaveOne } from '../../../design/show/saved';
 import { type GivenAnswers, loadAnswers } from '../design/answers-file';
-import { type KnowledgeBase, knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
+import { type KnowledgeBase, knowledgeBaseFlag, knowledgeBaseOf } from '../design/knowledge-base';
 import { mixProjectAt } from '../design/mix-project';
 import { askDecision } from '../design/prompts';
 import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
 import {
   describeFlags,
-  describeRows,
   type Flags,
+  formatHelpColumns,
   formatOf,
   helpFlag,
   type ParsedArguments,
@@ -49,7 +49,7 @@ const flags: Flags = {
     value: 'FORMAT',
     help: `${formatNames.join(', ')} (default: text; with --write: none;\nfor a saved decision or answers format 1: markdown).\ntext is a one-screen summary; markdown adds the plan, and madr is that as a decision record;\njson has the full evaluation`,
   },
-  write: writeFlag,
+  write: knowledgeBaseFlag,
   code: { value: 'DIR', help: 'write the generated code to this directory; existing files are not changed' },
   apply: { help: 'with --code: also edit mix.exs, the configuration and the supervision tree' },
   ...helpFlag,
@@ -68,7 +68,7 @@ Flags:
 ${describeFlags(flags)}
 
 Kinds:
-${describeRows((kindQuestion?.choices ?? []).map(({ id, text }) => [id, text]))}
+${formatHelpColumns((kindQuestion?.choices ?? []).map(({ id, text }) => [id, text]))}
 
 Answers in YAML; only \`kind\` is required:
   kind: inventory
@@ -85,7 +85,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const project = await mixProjectAt(root);
   const given = readGivenAnswers(parsed, host);
   const set = readSetFlags(parsed);
-  const known = { ...situationOf(project), ...set };
+  const known = { ...situationFromProject(project), ...set };
   const asked = given ? given.situations.map((one) => ({ ...known, ...one, ...set })) : [(await askDecision(known, host)).situation];
   const reports = asked.map((one, index) =>
     reopen(withNameAndOption(one, named, parsed.value('option')), given?.choices?.[index], project),
@@ -94,7 +94,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (!first) throw new Failure('the answers contain no component to decide on.');
   const design = given?.design;
   noteInputProblems(design, reports, host);
-  if (directory !== undefined) requireCode(reports);
+  if (directory !== undefined) rejectOptionsWithoutCode(reports);
   if (knowledgeBase) saveDecisions(knowledgeBase, [first, ...others], design, project, host);
   const format = chosenFormat ?? defaultFormatFor(given);
   if (chosenFormat || !knowledgeBase) host.stdout.write(renderReports([first, ...others], design, format, host));
@@ -133,7 +133,7 @@ function noteInputProblems(design: Format1 | undefined, reports: readonly Return
   for (const { notice } of reports) if (notice !== undefined) host.note(printableLines(notice));
 }
 
-function requireCode(reports: readonly Report[]): void {
+function rejectOptionsWithoutCode(reports: readonly Report[]): void {
   if (reports.some(({ verbatim }) => verbatim !== undefined))
     throw new Failure('there is no code for the saved option. Decide again with `--kind` and `--name`, or pick another with `--option`.');
 }
@@ -188,7 +188,7 @@ function terminalFooter(
 
 /** Converts the interactive answers to flags, so that the suggested command generates the same code without asking again. */
 function repliesAsFlags(situation: Situation, known: Situation): readonly string[] {
-  const replied = furtherQuestions.filter(({ id }) => known[id] === undefined && (situation[id] ?? unknown) !== unknown);
+  const replied = furtherQuestions.filter(({ id }) => known[id] === undefined && (situation[id] ?? unknownAnswer) !== unknownAnswer);
   return ['--kind', String(situation.kind), ...replied.flatMap(({ id }) => ['--set', `${id}=${situation[id]}`])];
 }
 

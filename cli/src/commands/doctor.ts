@@ -9,7 +9,7 @@ import { withForwardSlashes } from '../../../host/disk';
 import { causeRules } from '../doctor/causes';
 import { findingsFrom } from '../doctor/findings';
 import { bytesOfFile, finishReading, streamText, withByteCount } from '../doctor/input';
-import { findFileMistakenForLog, readProject, summariesOf } from '../doctor/project';
+import { deploymentSummariesOf, findFileMistakenForLog, readProject } from '../doctor/project';
 import { describeDiagnosis, diagnosisText, type FullDiagnosis, withShownPaths } from '../doctor/text';
 import { Failure } from '../failure';
 import { createPathFormatter, relativePath } from '../files/shown-paths';
@@ -19,7 +19,7 @@ import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { type Flags, formatOf, type ParsedArguments, rejectConflictingFlags } from '../options/arguments';
 import { isDirectory, isProjectDirectory, projectAt } from '../options/project-argument';
 import { flagsAndExitStatusHelp, lintProgressOf, sharedFlags, statusLineOf } from '../options/shared-flags';
-import { openConfigured, openReporter } from '../output/publish-findings';
+import { openConfiguredWorkspace, openReporter } from '../output/publish-findings';
 import { findingsOf } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
 import { printableLines, withMixPrefix } from '../terminal/text';
@@ -85,7 +85,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const project = opened && (await readProject(opened.root, host, opened, lintProgressOf(parsed, host)));
   const diagnosis: FullDiagnosis =
     project && !reader
-      ? { ...diagnoseProject(project), deployments: summariesOf(project.formation) }
+      ? { ...diagnoseProject(project), deployments: deploymentSummariesOf(project.formation) }
       : finishReading(reader ?? createDoctor(), project);
   const mistaken = await findFileMistakenForLog(diagnosis, logs, host.cwd);
   if (mistaken) {
@@ -141,7 +141,7 @@ async function findProject(
 ): Promise<(RunWorkspace & { readonly root: string }) | undefined> {
   if (parsed.has('no-project')) return undefined;
   const directory = given ?? '.';
-  const opened = await (parsed.has('config') ? openConfigured(parsed, directory, cwd) : openWorkspace(cwd, [directory]));
+  const opened = await (parsed.has('config') ? openConfiguredWorkspace(parsed, directory, cwd) : openWorkspace(cwd, [directory]));
   try {
     return { ...opened, root: await projectAt(directory, cwd, opened) };
   } catch (error) {

@@ -4,27 +4,35 @@ import { drillScenarios } from '../../../core/lint/drill-scenarios';
 import type { DrillRun } from '../../../lab/drill/result';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
-import type { Survey } from '../../../lab/history/traffic';
-import { askToExplore, surveyText } from '../drill/consent';
-import { cachePicture, historyText, readHistory, writeFileForFlag } from '../drill/files';
+import type { FunctionSurvey } from '../../../lab/history/traffic';
+import { askToExplore, describeFunctionsToExplore } from '../drill/consent';
+import { historyText, readHistory, writeFileForFlag, writeTimelineToCache } from '../drill/files';
 import { firstStopReason, judgeDrill, occurrencesOf, problemsOf, withPossibleCauses } from '../drill/findings';
 import { runFromTests } from '../drill/from-tests/run';
-import { jsonDrills } from '../drill/json';
+import { jsonDrillReport } from '../drill/json';
 import { sourceLinks } from '../drill/links';
 import { nextStep } from '../drill/next-command';
-import { checkRenderFlags, checkTestFlags, drillFilesOf, ownFlags, readExplore, readExpressions, readOverrides } from '../drill/options';
+import {
+  checkFromTestsFlags,
+  checkRenderFlags,
+  drillFilesOf,
+  ownFlags,
+  readExploreOptions,
+  readExpressions,
+  readOverrides,
+} from '../drill/options';
 import { type CauseCandidate, findCauseCandidates } from '../drill/possible-causes';
 import { drillProgressFormatter } from '../drill/progress';
-import { formatSummary, gapsOf, verdictOf } from '../drill/summary';
-import { coverageOf, describeRun, formatDrill } from '../drill/text';
+import { coverageGapsOf, formatSummary, verdictOf } from '../drill/summary';
+import { coverageOf, describeScenarioTotals, formatDrill } from '../drill/text';
 import { createPathFormatter } from '../files/shown-paths';
-import { type LabRun, labCommand, type ReportWording } from '../lab/command';
+import { type LabCommandContext, labCommand, type ReportWording } from '../lab/command';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
 import { type NextStepContext, printNextStep } from '../lab/next-command';
 import { writeEvent } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
-import { describeRows, type ParsedArguments } from '../options/arguments';
+import { formatHelpColumns, type ParsedArguments } from '../options/arguments';
 import { flagsAndExitStatusHelp } from '../options/shared-flags';
 import type { ExitStatus, Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
@@ -47,7 +55,7 @@ scratch database; mail, HTTP calls and other stores are real without --offline. 
 so far. docs/drill.md is the manual.
 
 Scenarios:
-${describeRows(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}
+${formatHelpColumns(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}
 
 ${flagsAndExitStatusHelp(ownFlags, sharedLabFlags)}
 
@@ -73,8 +81,8 @@ export const drill = labCommand({
   run,
 });
 
-async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
-  checkTestFlags(parsed);
+async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContext): Promise<ExitStatus> {
+  checkFromTestsFlags(parsed);
   if (parsed.has('from-tests')) return runFromTests(parsed, host, labRun);
   const { lab, project } = labRun;
   const { cwd } = host;
@@ -82,7 +90,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise
   if (saved !== undefined) checkRenderFlags(parsed);
   const overrides = readOverrides(parsed);
   const spec: DrillSpec = { ...readExpressions(parsed), ...overrides };
-  const choice = readExplore(parsed);
+  const choice = readExploreOptions(parsed);
   const asked = { ...readRunOptions(parsed), overrides, serial: parsed.has('serial') };
   // A history can be rendered outside its project. Its paths are then shown as they were recorded.
   if (saved !== undefined)
@@ -97,7 +105,10 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise
     withPossibleCauses(judgeDrill(history, root, lab), candidates ?? [], root, createPathFormatter(cwd, root), lab),
   );
   const result = await runInLab(parsed, host, root, narration, (options) => {
-    const explore = choice && { ...choice, confirm: (survey: Survey) => confirmExploration(survey, parsed, host, root, options.signal) };
+    const explore = choice && {
+      ...choice,
+      confirm: (survey: FunctionSurvey) => confirmExploration(survey, parsed, host, root, options.signal),
+    };
     return lab.drill(planner, { ...asked, ...options, explore });
   });
   if (parsed.has('explore-list')) return 0;
@@ -108,16 +119,16 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise
  * Prints the list for `--explore`, even with `--no-progress`, and asks for consent. Returns false for `--explore-list`, which runs nothing.
  */
 async function confirmExploration(
-  survey: Survey,
+  survey: FunctionSurvey,
   parsed: ParsedArguments,
   host: Host,
   root: string,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   const [format, onlyLists] = [parsed.value('format'), parsed.has('explore-list')];
-  if (format === 'events') writeEvent(host, { type: 'message', text: surveyText(survey) });
-  else if (onlyLists) host.stdout.write(`${format === 'json' ? JSON.stringify(survey, null, 2) : surveyText(survey)}\n`);
-  else host.note(surveyText(survey));
+  if (format === 'events') writeEvent(host, { type: 'message', text: describeFunctionsToExplore(survey) });
+  else if (onlyLists) host.stdout.write(`${format === 'json' ? JSON.stringify(survey, null, 2) : describeFunctionsToExplore(survey)}\n`);
+  else host.note(describeFunctionsToExplore(survey));
   if (!onlyLists) await askToExplore(survey, root, host, signal);
   return !onlyLists;
 }
@@ -126,7 +137,7 @@ async function reportDrills(
   { root, histories, specs = [] }: DrillRun,
   parsed: ParsedArguments,
   host: Host,
-  { lab, report: reporter }: LabRun,
+  { lab, report: reporter }: LabCommandContext,
   known?: readonly CauseCandidate[],
 ): Promise<ExitStatus> {
   const unwritten = writeFileForFlag(parsed, 'history', () => historyText(histories), host.cwd);
@@ -142,16 +153,16 @@ async function reportDrills(
     );
   const undrawn = writeFileForFlag(parsed, 'html', html, host.cwd);
   const written = undrawn.length === 0 ? parsed.value('html') : undefined;
-  const timeline = hasFailed && host.stdout.isTTY && !parsed.has('html') ? cachePicture(html(), root, host.env) : written;
+  const timeline = hasFailed && host.stdout.isTTY && !parsed.has('html') ? writeTimelineToCache(html(), root, host.env) : written;
   const pointer = timeline ? [`Timeline: ${oneLine(timeline)}`] : [];
   const long: ReportWording = {
-    ran: describeRun(results),
+    ran: describeScenarioTotals(results),
     coverage: () => [...coverageOf(results), ...pointer],
     pretty: (all, shown, colours) => formatDrill(all, results, shown, colours) + pointer.map((line) => `${line}\n`).join(''),
   };
   const short: ReportWording = {
     ran: (all) => verdictOf(all, results),
-    coverage: () => [...gapsOf(results), ...pointer],
+    coverage: () => [...coverageGapsOf(results), ...pointer],
     pretty: (all, shown, colours) => formatSummary(all, drills, shown, colours, timeline),
     next: (all) => oneLine(nextStep(all, drills, { kind: 'drill', parsed, host, root, saved: [] })),
   };
@@ -164,7 +175,7 @@ async function reportDrills(
     problems: [...problemsOf(drills, parsed.has('shard')), ...unwritten, ...undrawn],
     hasStopped: firstStopReason(drills) !== undefined,
     ...(parsed.has('verbose') ? long : short),
-    json: (all, shown) => ({ ...jsonDrills(all, drills, shown), ...(unsaved && { drillFile: lab.drillFileOf(unsaved) }) }),
+    json: (all, shown) => ({ ...jsonDrillReport(all, drills, shown), ...(unsaved && { drillFile: lab.drillFileOf(unsaved) }) }),
   });
   const saved = parsed.has('save') ? saveFiles('drill', specs.map(lab.drillFileOf), root, host) : [];
   const ending: NextStepContext = { kind: 'drill', parsed, host, root, saved };

@@ -1,5 +1,5 @@
 /** The commands by name, and the help that lists them. */
-import { describeRows } from '../options/arguments';
+import { formatHelpColumns } from '../options/arguments';
 import { check } from './check';
 import type { Command } from './command';
 import { decide } from './decide';
@@ -38,10 +38,10 @@ export const help = `Netsplit finds bugs in distributed Elixir that are triggere
 Usage: netsplit COMMAND [FLAG…]
 
 Commands:
-${describeRows(Object.entries(commands).map(([name, command]): readonly [string, string] => [name, command.summary]))}
+${formatHelpColumns(Object.entries(commands).map(([name, command]): readonly [string, string] => [name, command.summary]))}
 
 Flags:
-${describeRows([
+${formatHelpColumns([
   ['-h, --help', 'show this help; after a command, help for that command'],
   ['--version', 'show the version'],
 ])}

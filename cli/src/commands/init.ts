@@ -6,7 +6,7 @@ import { configurationName } from '../../../core/workspace/configurations';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFile } from '../files/atomic-write';
-import { instructAssistants } from '../init/assistant';
+import { writeAssistantInstructions } from '../init/assistant';
 import { describeFlags, type Flags, helpFlag, type ParsedArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 import { defineCommand } from './command';
@@ -36,12 +36,12 @@ export const init = defineCommand({
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit init\` takes no arguments, got \`${extra}\`. It writes to the working directory.`);
-  if (parsed.has('assistant')) instructAssistants(host);
-  else createConfiguration(host);
+  if (parsed.has('assistant')) writeAssistantInstructions(host);
+  else writeInitialConfiguration(host);
   return 0;
 }
 
-function createConfiguration(host: Host): void {
+function writeInitialConfiguration(host: Host): void {
   let written: boolean;
   try {
     written = writeFile(path.join(host.cwd, configurationName), initialConfiguration(rules), 'nothing', host.cwd);

@@ -8,17 +8,17 @@ import { rules } from '../../../core/rules/index';
 import { didYouMean } from '../../../core/text/nearest';
 import type { Section } from '../../../design/shared/learnings';
 import { gotchaOfFinding, gotchaOfRule } from '../../../doctor/gotcha';
-import { investigationOf } from '../../../doctor/investigation-markdown';
+import { symptomInvestigationSection } from '../../../doctor/investigation-markdown';
 import { codeForSymptom } from '../../../doctor/symptom-code';
 import { symptoms } from '../../../doctor/symptoms';
 import { withForwardSlashes } from '../../../host/disk';
-import { knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
+import { knowledgeBaseFlag, knowledgeBaseOf } from '../design/knowledge-base';
 import { mixProjectAt } from '../design/mix-project';
 import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
 import { findingFacts } from '../lint/lint-paths';
 import { openWorkspace } from '../lint/open-workspace';
-import { describeFlags, describeRows, type Flags, helpFlag, type ParsedArguments, requireCompanionFlag } from '../options/arguments';
+import { describeFlags, type Flags, formatHelpColumns, helpFlag, type ParsedArguments, requireCompanionFlag } from '../options/arguments';
 import { unknownRuleMessage } from '../options/rule-levels';
 import type { ExitStatus, Host } from '../terminal/host';
 import { printableLines } from '../terminal/text';
@@ -31,7 +31,7 @@ const flags: Flags = {
     optional: true,
     help: 'document a bug: possible causes, how to confirm each, and related\nfindings in PATH (default: the working directory)',
   },
-  write: writeFlag,
+  write: knowledgeBaseFlag,
   code: {
     value: 'DIR',
     help: 'with --investigation: write code that fixes or diagnoses the usual\ncause into DIR; existing files are never changed',
@@ -95,7 +95,7 @@ async function gotchaSection(id: string, paths: readonly string[], host: Host): 
 
 async function investigationSection(id: string | undefined, paths: readonly string[], host: Host): Promise<Section> {
   const symptom = symptoms.find((candidate) => candidate.id === id);
-  if (!symptom) throw new Failure(unknownSymptom(id));
+  if (!symptom) throw new Failure(unknownSymptomMessage(id));
   const wanted = new Set(symptom.hypotheses.flatMap((hypothesis) => hypothesis.rules));
   const findings = await findingFacts(
     paths.length > 0 ? paths : ['.'],
@@ -105,15 +105,15 @@ async function investigationSection(id: string | undefined, paths: readonly stri
   const { projects } = (await openWorkspace(host.cwd, paths)).workspace;
   const root = await projects.rootOf(withForwardSlashes(path.resolve(host.cwd, paths[0] ?? '.')));
   const project = root === undefined ? undefined : await projects.factsOf(root);
-  return investigationOf(symptom, findings, project && resolvePlaceholderNames(project));
+  return symptomInvestigationSection(symptom, findings, project && resolvePlaceholderNames(project));
 }
 
-function unknownSymptom(id: string | undefined): string {
+function unknownSymptomMessage(id: string | undefined): string {
   const known = symptoms.map((symptom) => symptom.id);
   const wrong = id === undefined ? '`--investigation` needs a symptom.' : `unknown symptom \`${id}\`.${didYouMean(id, known)}`;
   return `${wrong} Expected one of:\n${symptomRows()}`;
 }
 
 function symptomRows(): string {
-  return describeRows(symptoms.map(({ id, title }): readonly [string, string] => [id, title]));
+  return formatHelpColumns(symptoms.map(({ id, title }): readonly [string, string] => [id, title]));
 }

@@ -2,7 +2,7 @@
 
 import type { RaceReport } from '../../../lab/race/result';
 import { createPathFormatter } from '../files/shown-paths';
-import { type LabOutcome, type LabRun, labCommand, type ReportWording } from '../lab/command';
+import { type LabCommandContext, type LabOutcome, labCommand, type ReportWording } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
 import { type NextStepContext, printNextStep } from '../lab/next-command';
 import { runInLab } from '../lab/run';
@@ -12,7 +12,7 @@ import { flagsAndExitStatusHelp } from '../options/shared-flags';
 import type { Report } from '../output/report';
 import { distinctFailures } from '../race/distinct-failures';
 import { occurrencesOf, problemsOf, raceFindingsOf } from '../race/findings';
-import { chooseFindings } from '../race/fix/choice';
+import { chooseFindingsToFix } from '../race/fix/choice';
 import { readFixOptions } from '../race/fix/flags';
 import { type FixRun, reportFixes } from '../race/fix/report';
 import { createFindingMerger } from '../race/fold';
@@ -20,8 +20,8 @@ import { jsonRace } from '../race/json';
 import { nextStep } from '../race/next-command';
 import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
 import { raceProgressFormatter } from '../race/progress';
-import { formatSummary, gapsOf, summarise, verdictOf } from '../race/summary';
-import { coverageLines, describeRun, formatRace } from '../race/text';
+import { coverageGapsOf, formatSummary, summarise, verdictOf } from '../race/summary';
+import { coverageLines, describeScenarioTotals, formatRace } from '../race/text';
 import { openLintWarnings } from '../race/warnings';
 import type { ExitStatus, Host } from '../terminal/host';
 
@@ -58,7 +58,7 @@ export const race = labCommand({
   run,
 });
 
-async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContext): Promise<ExitStatus> {
   const { lab, project } = labRun;
   const asked = readRaceOptions(parsed);
   const fixing = readFixOptions(parsed, host.cwd);
@@ -70,13 +70,13 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise
     const result = { ...ran, areCrashesOff: asked.crashes === false };
     const { unchecked } = result.checked;
     const long: ReportWording = {
-      ran: describeRun(result),
+      ran: describeScenarioTotals(result),
       coverage: (shown) => coverageLines(result, shown),
       pretty: (found, shown, colours) => formatRace(found, result, shown, colours, width),
     };
     const short: ReportWording = {
       ran: (found) => verdictOf(summarise(result, found, tried?.found)),
-      coverage: (shown) => gapsOf(result, shown),
+      coverage: (shown) => coverageGapsOf(result, shown),
       pretty: (found, shown, colours) => formatSummary(summarise(result, found, tried?.found), shown, colours, width),
       next: (found) => nextStep(summarise(result, found, tried?.found), { kind: 'race', parsed, host, root: result.root, saved: [] }),
     };
@@ -96,7 +96,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise
       // Setting `fixes` keeps the report from recommending `--fix`.
       const outcome = await outcomeOf({ ...ran, fixes: [] });
       const found = await labRun.preview(outcome);
-      const chosen = chooseFindings(found, fixing, ran.root, host.note);
+      const chosen = chooseFindingsToFix(found, fixing, ran.root, host.note);
       tried = { fixing, outcome, found, field: 'race', chosen };
       return chosen;
     });

@@ -10,13 +10,13 @@ import { reviewContextOf } from '../../../core/workspace/review-context';
 import { withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
-import type { Progress } from '../lint/lint-paths';
+import type { LintProgressCallback } from '../lint/lint-paths';
 import { lintProject } from '../lint/lint-paths';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { describeFlags, type Flags, formatOf, helpFlag, type ParsedArguments } from '../options/arguments';
 import { pathsOf, projectAt } from '../options/project-argument';
 import { lintProgressOf, projectFlags } from '../options/shared-flags';
-import { findingsOf, foldedByCause } from '../output/report';
+import { findingsOf, mergeResultsByCause } from '../output/report';
 import { formatTable } from '../terminal/columns';
 import type { ExitStatus, Host } from '../terminal/host';
 import { coloursFor, highlightMarkdown, printable, printableLines, withMixPrefix } from '../terminal/text';
@@ -92,13 +92,18 @@ async function projectBelow(given: string, host: Host, { workspace }: RunWorkspa
  * Lints a project with its own configuration, and builds the review from the findings. Files that could not be checked are listed as
  * `unchecked`.
  */
-export async function reviewOf(root: string, host: Pick<Host, 'cwd' | 'note'>, run: RunWorkspace, progress?: Progress): Promise<Review> {
+export async function reviewOf(
+  root: string,
+  host: Pick<Host, 'cwd' | 'note'>,
+  run: RunWorkspace,
+  progress?: LintProgressCallback,
+): Promise<Review> {
   const { project, before, notes } = await lintProject(root, { progress }, host, run);
   return reviewProject({
     project,
     ...(await reviewContextOf(run.workspace, project)),
     name: path.basename(root),
-    findings: findingsOf(foldedByCause(before)).map(({ path: shown, finding: { rule, severity, message, range, loweredFrom } }) => ({
+    findings: findingsOf(mergeResultsByCause(before)).map(({ path: shown, finding: { rule, severity, message, range, loweredFrom } }) => ({
       rule,
       severity,
       message,

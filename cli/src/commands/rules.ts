@@ -7,7 +7,7 @@ import { Failure } from '../failure';
 import { severityColour } from '../format/severity-colour';
 import { describeFlags, type Flags, formatOf, helpFlag, type ParsedArguments } from '../options/arguments';
 import type { ToolInfo } from '../output/report';
-import { readTool } from '../output/tool-info';
+import { readToolInfo } from '../output/tool-info';
 import type { ExitStatus, Host } from '../terminal/host';
 import { type Colours, coloursFor } from '../terminal/text';
 import { defineCommand } from './command';
@@ -29,7 +29,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (extra !== undefined)
     throw new Failure(`\`netsplit rules\` takes no arguments, got \`${extra}\`. For one rule: \`netsplit explain ${extra}\`.`);
   const format = formatOf(parsed, ['text', 'json'], 'text');
-  host.stdout.write(format === 'json' ? asJson(readTool(host.bundles)) : asText(coloursFor(host.stdout, host.env)));
+  host.stdout.write(format === 'json' ? asJson(readToolInfo(host.bundles)) : asText(coloursFor(host.stdout, host.env)));
   return 0;
 }
 

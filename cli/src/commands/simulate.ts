@@ -73,11 +73,11 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   }
   const format = formatOf(parsed, ['text', 'json', 'svg'], 'text');
   const scenario = way === undefined ? storedScenario(parsed, host) : scenarioForApproach(way, kind, parsed);
-  host.stdout.write(render(withSeed(scenario, parsed.value('seed')), format));
+  host.stdout.write(runAndRender(withSeed(scenario, parsed.value('seed')), format));
   return 0;
 }
 
-function render(scenario: Scenario, format: 'text' | 'json' | 'svg'): string {
+function runAndRender(scenario: Scenario, format: 'text' | 'json' | 'svg'): string {
   const trace = runScenario(scenario);
   if (format === 'svg') return printableLines(timelineFile(scenario, trace));
   const verdict = judge(scenario, trace);

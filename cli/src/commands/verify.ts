@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Verdict, VerifyProgress } from '../../../lab/verify/result';
 import { knowledgeBaseOf } from '../design/knowledge-base';
 import { createPathFormatter } from '../files/shown-paths';
-import { type LabRun, labCommand } from '../lab/command';
+import { type LabCommandContext, labCommand } from '../lab/command';
 import type { ProgressFormatter } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { describeFlags, type ParsedArguments } from '../options/arguments';
@@ -49,7 +49,7 @@ const exitStatusByVerdict: Readonly<Record<Verdict['verdict'], ExitStatus>> = { 
 
 const progressFormatter: ProgressFormatter<VerifyProgress> = { isFrequent: true, json: (event) => event, status: ({ text }) => [text] };
 
-async function run(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
+async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContext): Promise<ExitStatus> {
   const { lab, project } = labRun;
   const asked = { ...readVerifyOptions(parsed, labRun, host.cwd), bundle: path.join(host.bundles, 'lab.js') };
   const root = project.requireRoot();

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { unescapeMarkdown } from '../../../core/text/markdown';
 import type { SourceText } from '../../../core/workspace/files';
-import { knowledgeBases, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
+import { knowledgeBasePaths, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
 import { bytesOf, disk, reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 import { checkWritable, writeFile } from '../files/atomic-write';
@@ -12,10 +12,10 @@ import type { Flag, ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
 
 /** The `--write` flag, shared by all commands that can save to the knowledge base. */
-export const writeFlag: Flag = {
+export const knowledgeBaseFlag: Flag = {
   value: 'FILE',
   optional: true,
-  help: `save to this Markdown file, replacing an earlier version\n(default: ${knowledgeBases[0]} if it exists, otherwise ${knowledgeBases[1]})`,
+  help: `save to this Markdown file, replacing an earlier version\n(default: ${knowledgeBasePaths[0]} if it exists, otherwise ${knowledgeBasePaths[1]})`,
 };
 
 /** The Markdown file that `--write` updates. */
@@ -36,7 +36,7 @@ export function knowledgeBaseOf(parsed: ParsedArguments, host: Host): KnowledgeB
   const shown = relativePath(host.cwd, file);
   if (!/\.(md|markdown)$/i.test(file)) throw new Failure(`\`--write ${shown}\`: expected the name of a Markdown file, ending in .md.`);
   if (!existsSync(path.dirname(file))) throw new Failure(`\`${shown}\` cannot be written: its directory does not exist.`);
-  if (existsSync(file)) textOf(file, shown);
+  if (existsSync(file)) readSourceOrFail(file, shown);
   try {
     checkWritable(file, host.cwd);
   } catch (error) {
@@ -45,7 +45,7 @@ export function knowledgeBaseOf(parsed: ParsedArguments, host: Host): KnowledgeB
   return {
     file,
     shown,
-    read: () => (existsSync(file) ? textOf(file, shown).text : ''),
+    read: () => (existsSync(file) ? readSourceOrFail(file, shown).text : ''),
     write: (section) => saveSection(file, section, host),
   };
 }
@@ -53,7 +53,7 @@ export function knowledgeBaseOf(parsed: ParsedArguments, host: Host): KnowledgeB
 /** Atomically adds or replaces a section in a Markdown file, and reports the outcome on stderr. Throws a `Failure` if it cannot. */
 export function saveSection(file: string, section: Section, host: Host): void {
   const shown = relativePath(host.cwd, file);
-  const { outcome, notes } = writeSection(file, shown, section, host.cwd);
+  const { outcome, notes } = upsertSectionInFile(file, shown, section, host.cwd);
   host.note(`${shown}: ${outcomeVerbs[outcome]} ${titleOf(section)}.`);
   for (const note of notes) host.note(`${shown}: ${note}`);
 }
@@ -70,17 +70,17 @@ function titleOf({ heading }: Section): string {
 }
 
 function defaultKnowledgeBase(cwd: string): string {
-  const [first = '', other = first] = knowledgeBases;
+  const [first = '', other = first] = knowledgeBasePaths;
   return existsSync(path.join(cwd, first)) ? first : other;
 }
 
-function textOf(file: string, shown: string): SourceText {
+function readSourceOrFail(file: string, shown: string): SourceText {
   const source = disk.read(file);
   if (source.kind !== 'text') throw new Failure(`\`${shown}\` was not changed, because it cannot be read: ${source.reason}.`);
   return source;
 }
 
-function writeSection(
+function upsertSectionInFile(
   file: string,
   shown: string,
   section: Section,
@@ -91,7 +91,7 @@ function writeSection(
       const { text, notes } = upsert('', section);
       if (writeFile(file, text, 'nothing', cwd)) return { outcome: 'created', notes };
     } else {
-      const source = textOf(file, shown);
+      const source = readSourceOrFail(file, shown);
       const { text, outcome, notes } = upsert(source.text, section);
       if (outcome === 'unchanged') return { outcome, notes };
       if (writeFile(file, bytesOf(text, source.encoding), bytesOf(source.text, source.encoding), cwd)) return { outcome, notes };

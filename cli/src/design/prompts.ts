@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline/promises';
 import { didYouMean } from '../../../core/text/nearest';
 import { decide, isGoodFit, nextQuestionToAsk } from '../../../design/decide/decide';
 import { type KindChoice, kindChoices, searchKinds } from '../../../design/decide/kind-search';
-import { type ParseResult, parseAnswer, unknown } from '../../../design/decide/situation';
+import { type ParseResult, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import { capLabel } from '../../../design/evaluate/guarantee';
 import { Failure } from '../failure';
@@ -35,7 +35,7 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
       if (!question) return decision;
       const read = parseAnswerLine(question, line);
       if ('expected' in read && question.id === 'kind') {
-        stderr.write(`${matchesText(line.trim(), colours)}\n`);
+        stderr.write(`${matchingKindsText(line.trim(), colours)}\n`);
         lines.prompt();
         continue;
       }
@@ -76,7 +76,7 @@ function kindMenu({ text: question }: Question, columns: number, colours: Colour
 }
 
 /** Lists the use cases that match the typed words. They keep their numbers, because the menu is still on the screen. */
-function matchesText(typed: string, colours: Colours): string {
+function matchingKindsText(typed: string, colours: Colours): string {
   if (!/\p{L}/u.test(typed)) return colours.yellow(kindHelp);
   const matches = searchKinds(typed).slice(0, 5);
   if (matches.length > 0) return [colours.bold('These match; type a number:'), ...choiceLines(matches, kindChoices, colours)].join('\n');
@@ -107,7 +107,7 @@ function parseAnswerLine(question: Question, line: string): ParseResult {
   const { kind, choices = [] } = question;
   const chosen = (word: string): string => choices[Number(word) - 1]?.id ?? word;
   const value = (): AnswerValue => {
-    if (typed === '') return unknown;
+    if (typed === '') return unknownAnswer;
     if (kind === 'yes-no' || kind === 'number') return typed;
     return kind === 'many' ? typed.split(/[\s,]+/).map(chosen) : chosen(typed);
   };

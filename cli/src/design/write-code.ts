@@ -8,7 +8,7 @@ import { countWithNoun } from '../../../core/text/words';
 import { type Change, type Changes, changesFor, conflictIn } from '../../../design/code/changes';
 import { childrenToStartText } from '../../../design/code/code';
 import { dependencyText } from '../../../design/code/mix-file';
-import type { Code, CodeFile } from '../../../design/code/types';
+import type { CodeFile, GeneratedCode } from '../../../design/code/types';
 import { disk, reasonOf } from '../../../host/disk';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
@@ -22,7 +22,7 @@ import { printableLines } from '../terminal/text';
  * remaining steps on stderr.
  */
 export async function writeCode(
-  code: Code,
+  code: GeneratedCode,
   directory: string,
   host: Host,
   applying: boolean | 'never' = false,
@@ -75,7 +75,7 @@ export async function writeCode(
  * Compares the generated files with the disk, keeping any byte order mark. Throws a `Failure` for an existing file that is not readable as
  * UTF-8.
  */
-async function changesOnDisk(code: Code, root: string, { cwd }: Host): Promise<Changes> {
+async function changesOnDisk(code: GeneratedCode, root: string, { cwd }: Host): Promise<Changes> {
   const texts = new Map<string, string>();
   const files = code.files.map((file) => {
     const target = path.join(root, file.path);

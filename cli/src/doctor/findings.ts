@@ -7,7 +7,7 @@ import { comparePaths, type PathFormatter } from '../files/shown-paths';
 import { type Document, documentOf, type Findings, lineRange } from '../output/report';
 import { oneLine, printable } from '../terminal/text';
 
-const severityOf: Readonly<Record<Likelihood, Severity>> = { certain: 'error', likely: 'warning', possible: 'info' };
+const severityByLikelihood: Readonly<Record<Likelihood, Severity>> = { certain: 'error', likely: 'warning', possible: 'info' };
 
 /** The inputs needed to turn a piece of evidence into a location. */
 export interface EvidenceSources {
@@ -33,8 +33,8 @@ export function findingsFrom(
   sources: EvidenceSources,
 ): Findings {
   const located = causes.map((cause) => {
-    const all = cause.evidence.map((observation) => locate(observation, sources));
-    const main = all.find(({ inProject }) => inProject !== undefined) ?? all[0] ?? locate({ text: '' }, sources);
+    const all = cause.evidence.map((observation) => locateEvidence(observation, sources));
+    const main = all.find(({ inProject }) => inProject !== undefined) ?? all[0] ?? locateEvidence({ text: '' }, sources);
     return { cause, main, all };
   });
   const documents = documentsOf(
@@ -48,7 +48,7 @@ export function findingsFrom(
   const files = new Map<string, LintFinding[]>();
   for (const { cause, main, all } of located) {
     const rule = rules.find(({ id }) => id === cause.id);
-    const severity = levels.get(cause.id) ?? severityOf[cause.likelihood ?? 'certain'];
+    const severity = levels.get(cause.id) ?? severityByLikelihood[cause.likelihood ?? 'certain'];
     if (!rule || severity === 'off') continue;
     const related = all.map((one) => ({ message: one.message, path: one.path, range: rangeOf(one) }));
     const finding = { rule, severity, message: oneLine(`${cause.title}. ${cause.fix}`), range: rangeOf(main), related };
@@ -60,7 +60,7 @@ export function findingsFrom(
   return { results, documents };
 }
 
-function locate({ text, log, place }: Observation, { input, shown }: EvidenceSources): EvidenceLocation {
+function locateEvidence({ text, log, place }: Observation, { input, shown }: EvidenceSources): EvidenceLocation {
   const message = oneLine(text);
   if (place) return { message, path: shown(place.path), line: place.line, inProject: place.path };
   return { message, path: printable(log ? (log.file ?? '-') : input), line: log?.line ?? 1 };

@@ -1,7 +1,7 @@
 /** Collects the findings and cluster-formation facts that `netsplit doctor` needs from a Mix project. */
 import path from 'node:path';
 import { formationOf } from '../../../core/project/formation/formation';
-import type { Formation, Row } from '../../../core/project/formation/model';
+import type { DeploymentRow, Formation } from '../../../core/project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
 import { isElixir, manifestKindOf } from '../../../core/project/manifests';
 import { resolvePlaceholderNames } from '../../../core/project/own-names';
@@ -11,7 +11,7 @@ import { positionAt } from '../../../core/text/positions';
 import type { Diagnosis } from '../../../doctor/diagnosis';
 import { doctorRules, type KnownProject } from '../../../doctor/doctor';
 import { relativePath } from '../files/shown-paths';
-import { lintProject, type Progress } from '../lint/lint-paths';
+import { type LintProgressCallback, lintProject } from '../lint/lint-paths';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { directoryAt } from '../options/project-argument';
 import { findingsOf } from '../output/report';
@@ -24,14 +24,14 @@ export interface DoctorProject extends KnownProject {
 /** A table of the settings by which nodes find and connect to each other, for one release in one environment. */
 export interface DeploymentSummary {
   readonly title: string;
-  readonly rows: readonly (Omit<Row, 'place'> & { readonly place?: { readonly path: string; readonly line: number } })[];
+  readonly rows: readonly (Omit<DeploymentRow, 'place'> & { readonly place?: { readonly path: string; readonly line: number } })[];
 }
 
 export async function readProject(
   root: string,
   host: Pick<Host, 'cwd' | 'note'>,
   run: RunWorkspace,
-  progress?: Progress,
+  progress?: LintProgressCallback,
 ): Promise<DoctorProject> {
   const { project, before } = await lintProject(root, { rules: rules.filter(({ id }) => doctorRules.has(id)), progress }, host, run);
   const findings = findingsOf(before).map(({ path: shown, finding: { rule, message, range } }) => ({
@@ -45,7 +45,7 @@ export async function readProject(
   return { findings: inProduction, formation: formationOf(project), names: resolvePlaceholderNames(project) };
 }
 
-export function summariesOf(formation: Formation): readonly DeploymentSummary[] {
+export function deploymentSummariesOf(formation: Formation): readonly DeploymentSummary[] {
   return shownDeployments(formation).map((deployment) => ({
     title: titleOf(deployment),
     rows: rowsOf(deployment).map(({ place, ...row }) => ({ ...row, ...(place && { place: { path: place.path, line: place.line } }) })),

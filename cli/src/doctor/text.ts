@@ -1,7 +1,7 @@
 /** Renders a diagnosis for a terminal. Any text may come from a log, so control characters are made printable before colours are added. */
 
 import { countWithNoun } from '../../../core/text/words';
-import { type Cause, type Diagnosis, type NodeView, type Observation, undecidedText } from '../../../doctor/diagnosis';
+import { type Cause, type Diagnosis, type NodeView, type Observation, tiedCausesWarning } from '../../../doctor/diagnosis';
 import type { PathFormatter } from '../files/shown-paths';
 import { describeFindings, type Summary, severities } from '../output/report';
 import { type Colours, oneLine, printableLines } from '../terminal/text';
@@ -64,7 +64,7 @@ export function diagnosisText(
   const others = causes.filter((cause) => !inFull.includes(cause));
   const list = (heading: string, items: readonly string[]) =>
     items.length > 0 ? [[colours.bold(heading), ...items.map((item) => `  - ${oneLine(item)}`)]] : [];
-  const undecided = undecidedText(diagnosis);
+  const undecided = tiedCausesWarning(diagnosis);
   const summary = (causes.length + unknown.length > 0 || checked?.isNothing ? colours.bold : colours.green)(conclusion);
   const details = [
     ...(undecided ? [[colours.bold(undecided)]] : []),

@@ -5,13 +5,13 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { countWithNoun } from '../../../core/text/words';
 import { disk } from '../../../host/disk';
-import type { Survey } from '../../../lab/history/traffic';
+import type { FunctionSurvey } from '../../../lab/history/traffic';
 import { userCacheFolder } from '../cache/user-folder';
 import { Failure } from '../failure';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 
-export function surveyText({ functions, leftOut }: Survey): string {
+export function describeFunctionsToExplore({ functions, leftOut }: FunctionSurvey): string {
   return [
     functions.length > 0
       ? `--explore calls ${countWithNoun(functions.length, 'function')} with arguments that it makes up:`
@@ -29,7 +29,12 @@ export function surveyText({ functions, leftOut }: Survey): string {
 }
 
 /** Throws a `Failure` unless the user agrees. Without a terminal, the flag is the consent. */
-export async function askToExplore({ functions }: Survey, root: string, host: Host, signal: AbortSignal | undefined): Promise<void> {
+export async function askToExplore(
+  { functions }: FunctionSurvey,
+  root: string,
+  host: Host,
+  signal: AbortSignal | undefined,
+): Promise<void> {
   if (!host.stdin.isTTY || !host.stderr.isTTY) return;
   const file = path.join(userCacheFolder(host.env), 'explored', createHash('sha256').update(root).digest('hex').slice(0, 16));
   const stored = disk.read(file);

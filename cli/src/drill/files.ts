@@ -31,14 +31,14 @@ export function writeFileForFlag(parsed: ParsedArguments, flag: 'history' | 'htm
 }
 
 /** Returns the oldest format version that can represent the drills, so that older releases can read the file where possible. */
-function versionOf(drills: readonly DrillHistory[]): HistoryFile['version'] {
+function historyFormatVersion(drills: readonly DrillHistory[]): HistoryFile['version'] {
   if (drills.some(({ drill }) => drill.script)) return 4;
   if (drills.some(({ drill }) => drill.calls?.some(({ role }) => role === 'remove'))) return 3;
   return drills.some(({ drill }) => drill.calls || drill.from || drill.scenarios.includes('database-cut')) ? 2 : 1;
 }
 
 export function historyText(drills: readonly DrillHistory[]): string {
-  const version = versionOf(drills);
+  const version = historyFormatVersion(drills);
   return `${JSON.stringify({ format: 'netsplit-drill-history', version, drills } satisfies HistoryFile)}\n`;
 }
 
@@ -55,7 +55,7 @@ export function readHistory(file: string, cwd: string, lab: typeof Lab): readonl
 }
 
 /** Writes an HTML timeline to the cache folder, and evicts the oldest. Returns its path, or undefined if the cache is not writable. */
-export function cachePicture(html: string, root: string, env: Host['env']): string | undefined {
+export function writeTimelineToCache(html: string, root: string, env: Host['env']): string | undefined {
   try {
     const named = path.join(userCacheFolder(env), 'pictures');
     mkdirSync(named, { recursive: true, mode: 0o700 });

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { maskElixir } from '../../../core/text/mask';
-import { seconds } from '../../../core/text/words';
+import { formatSeconds } from '../../../core/text/words';
 import { disk } from '../../../host/disk';
 import { isWithin } from '../../../host/paths';
 import type { Picture } from '../../../lab/drill/picture/picture';
@@ -28,7 +28,7 @@ export function judgeDrill(history: DrillHistory, root: string, lab: typeof Lab)
   const result =
     verdict.status === 'not-run' && history.stopped ? { ...verdict, coverage: [], gaps: [] } : withFromTestsHint(verdict, root);
   let picture: Picture | undefined;
-  return { history, result, picture: () => (picture ??= lab.pictureOf(history, result, (place) => lineAt(place, root))) };
+  return { history, result, picture: () => (picture ??= lab.pictureOf(history, result, (place) => maskedSourceLine(place, root))) };
 }
 
 export function usesPhoenix(root: string): boolean {
@@ -70,11 +70,11 @@ export function withPossibleCauses(
   return {
     history,
     result: { ...result, failures: detailed },
-    picture: () => (picture ??= lab.pictureOf(history, { ...result, failures }, (place) => lineAt(place, root))),
+    picture: () => (picture ??= lab.pictureOf(history, { ...result, failures }, (place) => maskedSourceLine(place, root))),
   };
 }
 
-function lineAt({ path: file, line }: Place, root: string): string | undefined {
+function maskedSourceLine({ path: file, line }: Place, root: string): string | undefined {
   const absolute = path.resolve(root, file);
   const source = isWithin(root, absolute) ? disk.read(absolute) : undefined;
   const text = source?.kind === 'text' ? source.text.split(/\r\n?|\n/)[line - 1] : undefined;
@@ -91,7 +91,11 @@ export function occurrencesOf(drills: readonly JudgedDrill[]): readonly Occurren
   const all = drills.flatMap(({ result }) => result.failures);
   return drills
     .flatMap(({ result }) =>
-      result.failures.map((failure) => ({ failure: withOtherScenarios(failure, all), source: result, related: relatedOf(failure) })),
+      result.failures.map((failure) => ({
+        failure: withOtherScenarios(failure, all),
+        source: result,
+        related: relatedLocationsOf(failure),
+      })),
     )
     .sort((a, b) => rankOf(a.failure) - rankOf(b.failure) || a.failure.steps.length - b.failure.steps.length);
 }
@@ -107,9 +111,9 @@ function withOtherScenarios(failure: DrillFailure, all: readonly DrillFailure[])
   return others.length === 0 ? failure : { ...failure, message: `${failure.message} Also in: ${others.join(', ')}.` };
 }
 
-function relatedOf({ steps, possibleCauses = [] }: DrillFailure): Occurrence['related'] {
+function relatedLocationsOf({ steps, possibleCauses = [] }: DrillFailure): Occurrence['related'] {
   const own = steps.flatMap(({ at, node, text, place }) =>
-    place ? [{ message: `At ${seconds(at)}${node === undefined ? '' : ` on node ${node}`}: ${text}`, place }] : [],
+    place ? [{ message: `At ${formatSeconds(at)}${node === undefined ? '' : ` on node ${node}`}: ${text}`, place }] : [],
   );
   return [...own, ...possibleCauses.map(({ rule, message, place }) => ({ message: `Possible cause (${rule}): ${message}`, place }))];
 }

@@ -10,7 +10,7 @@ import type { Report } from '../output/report';
 import { drillFindingsOf, firstStopReason, type JudgedDrill } from './findings';
 import { drillStatuses } from './text';
 
-export function jsonDrills(report: Report, drills: readonly JudgedDrill[], shown: PathFormatter): object {
+export function jsonDrillReport(report: Report, drills: readonly JudgedDrill[], shown: PathFormatter): object {
   const { findings, summary, ...rest } = jsonReport(report);
   const details = drillFindingsOf(report).map(({ finding: { failure, occurrences } }) => ({
     drill: { ...jsonFailure(failure, shown), drills: [...new Set(occurrences.map(({ source }) => source.drill.id))] },

@@ -1,7 +1,7 @@
 /** The next-step advice that ends a drill's terminal report. It is not sent as an event, so editors never show it. */
 import { joinWithAnd } from '../../../core/text/words';
 import { createPathFormatter } from '../files/shown-paths';
-import { commandFor, formatCommand, type NextStepContext, rerunAdvice, verifyAdvice } from '../lab/next-command';
+import { formatCommand, formatProjectCommand, type NextStepContext, rerunAdvice, verifyAdvice } from '../lab/next-command';
 import { abbreviateList } from '../lab/summary';
 import type { Report } from '../output/report';
 import { drillFindingsOf, firstStopReason, type JudgedDrill, usesPhoenix } from './findings';
@@ -26,12 +26,12 @@ export function nextStep(report: Report, drills: readonly JudgedDrill[], ending:
   if (results.every(({ status }) => status === 'not-run'))
     return parsed.has('shard') ? 'Without `--shard`, all drills run.' : 'Choose another `--scenario`.';
   const leader = results.find(({ splitRead }) => splitRead)?.splitRead;
-  if (leader) return `${commandFor(ending, 'drill', '--scenario', 'cut', '--at-most-one', leader)} fails on the two leaders.`;
+  if (leader) return `${formatProjectCommand(ending, 'drill', '--scenario', 'cut', '--at-most-one', leader)} fails on the two leaders.`;
   const idle = drills.find(({ result }) => result.status === 'survived');
   if (idle) {
     const byHand = 'create state with `--setup`, and read it with `--observe`.';
     if (usesPhoenix(root))
-      return `${commandFor(ending, 'drill', '--from-tests')} serves the requests of your tests from two nodes. Or ${byHand}`;
+      return `${formatProjectCommand(ending, 'drill', '--from-tests')} serves the requests of your tests from two nodes. Or ${byHand}`;
     return `${idle.history.explored ? 'Add a function with `--explore-with`' : 'Add `--explore` to find calls'}. Or ${byHand}`;
   }
   const unscripted = results.filter(({ drill }) => !drill.script);

@@ -9,7 +9,7 @@ import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
 import type { FileArgument } from '../../../lab/written';
 import { Failure } from '../failure';
-import type { LabRun } from '../lab/command';
+import type { LabCommandContext } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles } from '../lab/flags';
 import {
   asChoice,
@@ -21,7 +21,7 @@ import {
   requireCompanionFlag,
 } from '../options/arguments';
 
-const testFlags: Flags = {
+const fromTestsFlags: Flags = {
   'from-tests': {
     help: 'serve the steps of your tests from two nodes, and report state that only one has;\nFILE is then a test file, and --scenario rolling also restarts the nodes',
   },
@@ -39,7 +39,7 @@ const testFlags: Flags = {
 const limitFlags: Flags = { ...budgetFlags('drills and scenarios, or of the stores'), ...bootFlags };
 
 const runFlags: Flags = {
-  ...testFlags,
+  ...fromTestsFlags,
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
   nodes: {
     value: 'N',
@@ -90,15 +90,15 @@ export function checkRenderFlags(parsed: ParsedArguments): void {
   if (stray !== undefined) throw new Failure(`\`--render\` runs nothing, so it cannot be combined with \`${stray}\`.`);
 }
 
-export function checkTestFlags(parsed: ParsedArguments): void {
-  for (const flag of Object.keys(testFlags)) requireCompanionFlag(parsed, flag, ['from-tests']);
+export function checkFromTestsFlags(parsed: ParsedArguments): void {
+  for (const flag of Object.keys(fromTestsFlags)) requireCompanionFlag(parsed, flag, ['from-tests']);
 }
 
-export function readFromTests(parsed: ParsedArguments): { readonly rolling: boolean } {
+export function readFromTestsOptions(parsed: ParsedArguments): { readonly rolling: boolean } {
   rejectConflictingFlags(
     parsed,
     'from-tests',
-    Object.keys(ownFlags).filter((flag) => !(flag in testFlags || flag in limitFlags || flag === 'scenario' || flag === 'verbose')),
+    Object.keys(ownFlags).filter((flag) => !(flag in fromTestsFlags || flag in limitFlags || flag === 'scenario' || flag === 'verbose')),
   );
   const other = parsed.values('scenario').find((name) => name !== 'rolling');
   if (other !== undefined) throw new Failure(`\`--scenario\` must be rolling with \`--from-tests\`; got \`${other}\`.`);
@@ -112,7 +112,7 @@ const maxNodes = limits.drillNodes.most;
 /** Reads the flags that override the settings of every drill file. */
 export function readOverrides(parsed: ParsedArguments): DrillSpec {
   const given = readIntegerFlag(parsed, 'nodes', limits.drillNodes);
-  const split = splitOf(parsed.value('split'), given);
+  const split = parseSplitSizes(parsed.value('split'), given);
   const nodes = split?.reduce((sum, size) => sum + size) ?? given;
   const scenarios = scenariosOf(parsed.values('scenario'));
   const repeat = readIntegerFlag(parsed, 'repeat', limits.repeat);
@@ -133,7 +133,7 @@ export function readOverrides(parsed: ParsedArguments): DrillSpec {
   };
 }
 
-function splitOf(value: string | undefined, nodes: number | undefined): readonly number[] | undefined {
+function parseSplitSizes(value: string | undefined, nodes: number | undefined): readonly number[] | undefined {
   if (value === undefined) return undefined;
   const sizes = value.split(/[,|]/).map((size) => (/^[1-9]\d?$/.test(size.trim()) ? Number(size) : 0));
   if (sizes.length < 2 || sizes.includes(0))
@@ -153,7 +153,7 @@ function scenariosOf(values: readonly string[]): readonly ScenarioName[] {
   return names;
 }
 
-export function readExplore(parsed: ParsedArguments): Omit<ExploreOptions, 'confirm'> | undefined {
+export function readExploreOptions(parsed: ParsedArguments): Omit<ExploreOptions, 'confirm'> | undefined {
   const stray = ['explore-with', 'explore-without', 'seed'].find((flag) => parsed.has(flag));
   if (!parsed.has('explore') && !parsed.has('explore-list')) {
     if (stray) throw new Failure(`\`--${stray}\` requires \`--explore\`.`);
@@ -203,7 +203,11 @@ export function readExpressions(parsed: ParsedArguments): DrillSpec {
 }
 
 /** Returns the drill files to run. An empty list means running the single drill that the flags describe. */
-export function drillFilesOf(parsed: ParsedArguments, { lab, project, noteMisnamed }: LabRun, cwd: string): readonly FileArgument[] {
+export function drillFilesOf(
+  parsed: ParsedArguments,
+  { lab, project, noteMisnamed }: LabCommandContext,
+  cwd: string,
+): readonly FileArgument[] {
   const { positionals } = parsed;
   const [first] = positionals;
   const own = [...expressionFlags, 'save', 'no-files', 'explore-list'].find((flag) => parsed.has(flag));
@@ -215,12 +219,16 @@ export function drillFilesOf(parsed: ParsedArguments, { lab, project, noteMisnam
     throw new Failure(
       `\`--${own}\` cannot be combined with files; got \`${first}\`.${expressionFlags.includes(own) ? ' Quote each expression.' : ''}`,
     );
-  const files = namedFiles(parsed, cwd, { name: 'drill', filesIn: (directory) => lab.drillFilesIn(directory, noteMisnamed), adviceFor });
+  const files = namedFiles(parsed, cwd, {
+    name: 'drill',
+    filesIn: (directory) => lab.drillFilesIn(directory, noteMisnamed),
+    adviceFor: wrongFileTypeAdvice,
+  });
   if (files.length === 0) throw new Failure(`there are no drill files (*.drill.exs) in ${positionals.join(', ')}.`);
   return files;
 }
 
-function adviceFor(file: string): string {
+function wrongFileTypeAdvice(file: string): string {
   if (file.endsWith('.race.exs')) return ' Run it with `netsplit race`.';
   if (file.endsWith('_test.exs')) return ' For a test file, add `--from-tests`.';
   return file.endsWith('.json') ? ' For a saved history, use `--render`.' : '';

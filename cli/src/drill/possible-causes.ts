@@ -24,14 +24,14 @@ const maxCauses = 2;
 export async function findCauseCandidates(root: string, configuration: string | undefined, host: Host): Promise<readonly CauseCandidate[]> {
   if (!existsSync(path.join(root, 'mix.exs'))) return [];
   try {
-    return await lint(root, configuration, host.cwd);
+    return await lintForCauseCandidates(root, configuration, host.cwd);
   } catch (error) {
     host.note(oneLine(`could not lint the project for possible causes: ${error instanceof Error ? error.message : error}`));
     return [];
   }
 }
 
-async function lint(root: string, configuration: string | undefined, cwd: string): Promise<readonly CauseCandidate[]> {
+async function lintForCauseCandidates(root: string, configuration: string | undefined, cwd: string): Promise<readonly CauseCandidate[]> {
   const wanted = new Set(Object.values(possibleCauseRules).flat());
   const run = await openWorkspace(cwd, [root], { configuration });
   const { targets } = await findTargets([root], run.workspace, { levels: new Map() }, cwd);

@@ -3,12 +3,12 @@ import { capitalize, countWithNoun, truncateLine } from '../../../core/text/word
 import type { DrillResult, ScenarioOutcome } from '../../../lab/drill/result';
 import type { DrillHistory, ScenarioName } from '../../../lab/history/drill';
 import type { PathFormatter } from '../files/shown-paths';
-import { abbreviateList, describeHiddenFindings, joinParagraphs, type Row, rowLines } from '../lab/summary';
+import { abbreviateList, describeHiddenFindings, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
 import { countByStatus, describeStatusCounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { drillFindingsOf, type JudgedDrill } from './findings';
-import { describeRuns, findingBlocks } from './text';
+import { describeFailedRunCount, findingBlocks } from './text';
 
 /** Formats the findings, a row per scenario and the verdict. `timeline` is the path of the HTML timeline, if one was written. */
 export function formatSummary(
@@ -38,7 +38,7 @@ function drillSummaryLines({ history, result }: JudgedDrill, report: Report, has
   const timeOf = ({ status, durationMs }: ScenarioOutcome) =>
     status === 'not-run' ? '' : `${Math.max(1, Math.round(durationMs / 1000))} s`;
   const timeWidth = Math.max(...scenarios.map((outcome) => timeOf(outcome).length));
-  const rows = scenarios.map((outcome): Row => {
+  const rows = scenarios.map((outcome): SummaryRow => {
     const { scenario, status, reason, runs, notes } = outcome;
     const failures = reportedFailures(report, result).filter((failure) => failure.scenario === scenario);
     const worst = failures.find(({ severity }) => severity === 'error') ?? failures[0];
@@ -46,7 +46,7 @@ function drillSummaryLines({ history, result }: JudgedDrill, report: Report, has
     return {
       status: status === 'failed' && !worst ? 'known' : status,
       name: scenario + formatCutSides(history, scenario),
-      remark: `${timeOf(outcome).padStart(timeWidth)}  ${what}${worst && runs.of > 1 ? ` (${describeRuns(worst.runs)})` : ''}`,
+      remark: `${timeOf(outcome).padStart(timeWidth)}  ${what}${worst && runs.of > 1 ? ` (${describeFailedRunCount(worst.runs)})` : ''}`,
       notes: status === 'failed' ? [] : notes,
     };
   });
@@ -89,7 +89,7 @@ function describeChecks({ drill: { expressions, invariants }, watched: { own, wr
     .join('; ');
 }
 
-export const gapsOf = (results: readonly DrillResult[]): readonly string[] => [
+export const coverageGapsOf = (results: readonly DrillResult[]): readonly string[] => [
   ...new Set(results.flatMap(({ caveat, gaps = [] }) => [...(caveat ? [caveat] : []), ...gaps])),
 ];
 

@@ -1,6 +1,6 @@
 /** The text report of `netsplit drill --verbose`: each failure with its timeline, then each drill's scenarios and coverage. */
 
-import { countWithNoun, seconds } from '../../../core/text/words';
+import { countWithNoun, formatSeconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
 import type { PathFormatter } from '../files/shown-paths';
 import { joinParagraphs } from '../lab/summary';
@@ -40,11 +40,11 @@ export function formatDrill(report: Report, results: readonly DrillResult[], sho
   ]);
 }
 
-export const describeRuns = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${countWithNoun(of, 'run')}`;
+export const describeFailedRunCount = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${countWithNoun(of, 'run')}`;
 
 export function timelineLines(failure: DrillFailure, shown: PathFormatter, colours: Colours): readonly string[] {
   const rows = failure.steps.map(({ at, node = '', text, place }) => ({
-    time: seconds(at),
+    time: formatSeconds(at),
     node: oneLine(node),
     text: oneLine(text),
     where: place ? `  ${colours.dim(oneLine(`${shown(place.path)}:${place.line}`))}` : '',
@@ -65,7 +65,8 @@ function failureDetailLines(
 ): readonly string[] {
   const steps = timelineLines(failure, shown, colours);
   const seen = occurrences.map(
-    ({ failure: { scenario, runs }, source }) => `${scenario}${hasSeveral ? ` of "${source.drill.name}"` : ''} (${describeRuns(runs)})`,
+    ({ failure: { scenario, runs }, source }) =>
+      `${scenario}${hasSeveral ? ` of "${source.drill.name}"` : ''} (${describeFailedRunCount(runs)})`,
   );
   const [first, ...others] = new Set(seen);
   return [
@@ -82,10 +83,10 @@ function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: P
   const width = (texts: readonly string[]) => Math.max(0, ...texts.map(({ length }) => length));
   const nameWidth = width(scenarios.map(({ scenario }) => scenario));
   const statusWidth = width(scenarios.map(({ status }) => status));
-  const timeWidth = width(scenarios.map(({ durationMs }) => seconds(durationMs)));
+  const timeWidth = width(scenarios.map(({ durationMs }) => formatSeconds(durationMs)));
   const lines = scenarios.flatMap(({ scenario, status, reason, runs, notes, durationMs }) => {
-    const time = status === 'not-run' ? '' : seconds(durationMs);
-    const times = status === 'failed' ? describeRuns(runs) : runs.of > 1 ? countWithNoun(runs.of, 'run') : undefined;
+    const time = status === 'not-run' ? '' : formatSeconds(durationMs);
+    const times = status === 'failed' ? describeFailedRunCount(runs) : runs.of > 1 ? countWithNoun(runs.of, 'run') : undefined;
     const [remark = '', ...more] = [times, reason?.split('\n')[0], ...notes].flatMap((text) => (text ? [oneLine(text)] : []));
     const word = (paints[status] ?? String)(status.replace('-', ' ').padEnd(statusWidth));
     return [
@@ -103,7 +104,7 @@ function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: P
 }
 
 /** Returns totals such as `2 drills, 9 scenarios: 1 failed, 8 passed.` */
-export function describeRun(results: readonly DrillResult[]): string {
+export function describeScenarioTotals(results: readonly DrillResult[]): string {
   const scenarios = results.flatMap((result) => result.scenarios);
   if (scenarios.length === 0) return 'No scenario ran.';
   const drills = results.length > 1 ? `${countWithNoun(results.length, 'drill')}, ` : '';

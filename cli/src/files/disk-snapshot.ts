@@ -3,14 +3,14 @@
 import type { ReadResult } from '../../../core/workspace/files';
 import { type Disk, disk } from '../../../host/disk';
 
-export interface RunDisk extends Disk {
+export interface CachingDisk extends Disk {
   /** Overrides a file's content in memory, for standard input or a fixed file. */
   put(file: string, source: ReadResult): void;
   /** Frees the text of a file that the run is done with. */
   release?(file: string): void;
 }
 
-export function createDisk(): RunDisk {
+export function createCachingDisk(): CachingDisk {
   const listings = new Map<string, ReturnType<Disk['list']>>();
   const sources = new Map<string, ReadResult>();
   return {

@@ -8,13 +8,15 @@ const commandBySeverity = { error: 'error', warning: 'warning', info: 'notice', 
 export function formatGithub(report: Report): string {
   const unchecked = report.notes.flatMap(({ path, position, message }) =>
     position
-      ? [`::notice file=${escapeProperty(repositoryPath(report, path))},line=${position.line},title=netsplit::${escapeData(message)}\n`]
+      ? [
+          `::notice file=${escapeProperty(repositoryPath(report, path))},line=${position.line},title=netsplit::${escapeWorkflowMessage(message)}\n`,
+        ]
       : [],
   );
   return findingsOf(report)
     .map(
       ({ path, finding }) =>
-        `::${commandBySeverity[finding.severity]} ${annotationProperties(report, path, finding)}::${escapeData(finding.message)}\n`,
+        `::${commandBySeverity[finding.severity]} ${annotationProperties(report, path, finding)}::${escapeWorkflowMessage(finding.message)}\n`,
     )
     .concat(unchecked)
     .join('');
@@ -30,10 +32,10 @@ function annotationProperties(report: Report, path: string, { rule, range }: Lin
     .join(',');
 }
 
-export function escapeData(text: string): string {
+export function escapeWorkflowMessage(text: string): string {
   return printable(text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A'));
 }
 
 function escapeProperty(text: string): string {
-  return escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+  return escapeWorkflowMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }

@@ -2,7 +2,7 @@
 import { findingsOf, type Report, regionOf, repositoryPath } from '../output/report';
 import { createFingerprints } from './fingerprint';
 
-const severities = { error: 'critical', warning: 'major', info: 'minor', hint: 'info' } as const;
+const gitlabSeverities = { error: 'critical', warning: 'major', info: 'minor', hint: 'info' } as const;
 
 export function formatGitlab(report: Report): string {
   const fingerprintOf = createFingerprints(report);
@@ -12,7 +12,7 @@ export function formatGitlab(report: Report): string {
       description: finding.message,
       check_name: finding.rule.id,
       fingerprint: fingerprintOf(path, finding),
-      severity: severities[finding.severity],
+      severity: gitlabSeverities[finding.severity],
       location: { path: repositoryPath(report, path), lines: { begin: start.line, end: end.line } },
     };
   });

@@ -1,6 +1,6 @@
 /** Findings as JSON, version 1: lines and columns count from 1, columns in UTF-16 code units, ends are exclusive. */
 
-import { findingAt } from '../../../core/lint/causes';
+import { findingOfMergedPlace } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
@@ -47,7 +47,7 @@ export function jsonFinding(report: Report, path: string, finding: LintFinding):
       message: place.message,
       path: place.path ?? path,
       range: regionOf(report, place.path ?? path, place.range),
-      ...jsonEdits(report, path, findingAt(place)),
+      ...jsonEdits(report, path, findingOfMergedPlace(place)),
     })),
     ...jsonEdits(report, path, finding),
     ...(design && { design }),

@@ -1,6 +1,6 @@
 /** A table for the summary of a CI job or a comment on a change. */
 import { bullets, codeSpan, proseMarkdown, table } from '../../../core/text/markdown';
-import { describeFixes, describeSummary, findingsOf, type Note, type Report, regionOf } from '../output/report';
+import { describeFixes, describeSummary, findingsOf, type ProblemNote, type Report, regionOf } from '../output/report';
 import { printable } from '../terminal/text';
 
 export function formatMarkdown(report: Report): string {
@@ -20,6 +20,6 @@ export function formatMarkdown(report: Report): string {
   return lines.map(printable).join('\n');
 }
 
-function noteLine({ path, position, message }: Note): string {
+function noteLine({ path, position, message }: ProblemNote): string {
   return `${codeSpan(position ? `${path}:${position.line}:${position.column}` : path)}: ${proseMarkdown(message)}`;
 }

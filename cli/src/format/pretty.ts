@@ -1,6 +1,6 @@
 /** The `pretty` format: each finding with its message, code frame, related locations and edits, then a summary line. */
 
-import { findingAt } from '../../../core/lint/causes';
+import { findingOfMergedPlace } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { RelatedPlace } from '../../../core/lint/rule';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
@@ -68,7 +68,7 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
     return [`${labelled('fix', one.fix.title)} ${colours.dim(`(${how})`)}`];
   };
   const suggested = ({ title }: PreparedSuggestion): string => labelled('suggestion', title);
-  lines.push(...related.filter((at) => !findingAt(at)).flatMap(see), ...fixOf(finding));
+  lines.push(...related.filter((at) => !findingOfMergedPlace(at)).flatMap(see), ...fixOf(finding));
   const caveats = caveatsOf(suggestionsOf(finding));
   for (const [index, suggestion] of suggestionsOf(finding).entries()) {
     const caveat = caveats.own[index];
@@ -81,7 +81,7 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
   lines.push(...caveats.shared.map((caveat) => labelled('note', caveat)));
   // For findings merged into this one, show only the titles of the edits: their diffs resemble the first.
   for (const at of related) {
-    const other = findingAt(at);
+    const other = findingOfMergedPlace(at);
     if (other) lines.push(...see(at), ...fixOf(other), ...suggestionsOf(other).map(suggested));
   }
   const design = designCommandOf(finding);

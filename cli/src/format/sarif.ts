@@ -12,7 +12,7 @@ import {
   byPriority,
   describeNote,
   type FileResult,
-  type Note,
+  type ProblemNote,
   pagePathOf,
   type Report,
   type ReportedRule,
@@ -29,7 +29,7 @@ const schema = 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-
 /** The `uriBaseId` of every relative path, which refers to the repository root. */
 const sourceRootId = 'SRCROOT';
 
-const levels = { error: 'error', warning: 'warning', info: 'note', hint: 'note' } as const;
+const sarifLevelBySeverity = { error: 'error', warning: 'warning', info: 'note', hint: 'note' } as const;
 
 /** Maps a severity to the `problem.severity` property of GitHub code scanning. */
 const problemSeverities = { error: 'error', warning: 'warning', info: 'recommendation', hint: 'recommendation' } as const;
@@ -71,7 +71,7 @@ function descriptorOf(rule: ReportedRule, tool: ToolInfo): object {
     ...(tool.homepage !== undefined && {
       helpUri: new URL(pagePathOf(rule), `${tool.homepage.replace(/#.*/, '').replace(/\/$/, '')}/`).href,
     }),
-    defaultConfiguration: { enabled: rule.strict !== true, level: levels[rule.severity] },
+    defaultConfiguration: { enabled: rule.strict !== true, level: sarifLevelBySeverity[rule.severity] },
     properties: { tags: [rule.category, 'elixir', 'distributed-systems'], 'problem.severity': problemSeverities[rule.severity] },
   };
 }
@@ -94,7 +94,7 @@ function resultsOf(report: Report): readonly object[] {
     .map(({ finding, suppressed, fingerprint, result, lineHashOf }) => ({
       ruleId: finding.rule.id,
       ruleIndex: index.get(finding.rule.id) ?? -1,
-      level: levels[finding.severity],
+      level: sarifLevelBySeverity[finding.severity],
       message: messageOf(finding.message),
       locations: [locationOf(report, result.path, finding.range)],
       ...(finding.related && finding.related.length > 0 && { relatedLocations: relatedLocations(report, result.path, finding) }),
@@ -114,12 +114,12 @@ function messageOf(text: string): object {
 }
 
 /** GitHub's limit for `fullDescription`. */
-const longestDescription = 1024;
+const maxDescriptionLength = 1024;
 
 /** Truncates to as many whole sentences as fit. The rule's `help` has the full text. */
 function truncateDescription(text: string): string {
-  if (text.length <= longestDescription) return text;
-  return /^[\s\S]*\.(?=\s)/.exec(text.slice(0, longestDescription + 1))?.[0] ?? `${text.slice(0, longestDescription - 1)}…`;
+  if (text.length <= maxDescriptionLength) return text;
+  return /^[\s\S]*\.(?=\s)/.exec(text.slice(0, maxDescriptionLength + 1))?.[0] ?? `${text.slice(0, maxDescriptionLength - 1)}…`;
 }
 
 interface ResultEntry {
@@ -172,7 +172,7 @@ function artifactOf(report: Report, shown: string): object {
   return { uri: file.split('/').map(encodeURIComponent).join('/'), uriBaseId: sourceRootId };
 }
 
-function notificationOf(report: Report, note: Note): object {
+function notificationOf(report: Report, note: ProblemNote): object {
   return {
     level: note.fatal ? 'error' : 'warning',
     message: messageOf(describeNote(note)),

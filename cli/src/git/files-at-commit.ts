@@ -8,9 +8,9 @@ import type { Entry, MissingEntry, ReadResult } from '../../../core/workspace/fi
 import { folderOf, nameOf, pathWithin, placeIn } from '../../../core/workspace/places';
 import { decode, readRegularFile, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
-import type { RunDisk } from '../files/disk-snapshot';
+import type { CachingDisk } from '../files/disk-snapshot';
 import type { TargetWithoutSettings } from '../lint/find-targets';
-import { type GitOptions, git, gitRecords, runGit } from './run-git';
+import { type GitOptions, gitRecords, gitStdout, runGit } from './run-git';
 import { readIndex, untrackedRepositories } from './work-tree';
 
 /** The repository's files at the base commit. Paths are relative to `root`. */
@@ -33,7 +33,7 @@ export interface CommitSnapshot {
  */
 export function mergeBase(reference: string, cwd: string, flag: string): { readonly root: string; readonly base: string } {
   const lineOf = (output: Buffer | undefined) => output?.toString().replace(/\r?\n$/, '');
-  const ask = (directory: string, ...args: readonly string[]) => lineOf(git(directory, flag, args));
+  const ask = (directory: string, ...args: readonly string[]) => lineOf(gitStdout(directory, flag, args));
   const { output, message } = runGit(cwd, flag, ['rev-parse', '--show-toplevel']);
   const root = lineOf(output);
   if (root === undefined) {
@@ -124,7 +124,7 @@ const isUncompared = ({ uncompared }: CommitSnapshot, file: string): boolean =>
 export function unreadSubmoduleNotes(
   { root, unread }: CommitSnapshot,
   targets: readonly TargetWithoutSettings[],
-  disk: RunDisk,
+  disk: CachingDisk,
 ): readonly string[] {
   return unread
     .filter(({ folder }) => targets.some(({ file }) => pathWithin(placeIn(root, folder), disk.stat(file)?.real ?? file) !== undefined))
@@ -165,7 +165,8 @@ export function readBlobs(
 ): ReadonlyMap<string, ReadResult> {
   const found = new Map<string, ReadResult>();
   if (blobs.size === 0) return found;
-  const answer = git(root, flag, ['cat-file', '--batch'], { ...options, input: [...blobs.values(), ''].join('\n') }) ?? Buffer.alloc(0);
+  const answer =
+    gitStdout(root, flag, ['cat-file', '--batch'], { ...options, input: [...blobs.values(), ''].join('\n') }) ?? Buffer.alloc(0);
   let at = 0;
   for (const file of blobs.keys()) {
     // Each record is a header line such as `5f3c… blob 120`, then the content and a newline.
@@ -179,7 +180,11 @@ export function readBlobs(
 }
 
 /** Returns the targets that are new or modified. Throws a `Failure` if a target is outside the repository. */
-export function changedTargets<T extends TargetWithoutSettings>(past: CommitSnapshot, targets: readonly T[], disk: RunDisk): readonly T[] {
+export function changedTargets<T extends TargetWithoutSettings>(
+  past: CommitSnapshot,
+  targets: readonly T[],
+  disk: CachingDisk,
+): readonly T[] {
   return targets.filter(({ file, shown }) => {
     const own = pathWithin(past.root, disk.stat(file)?.real ?? file);
     if (own === undefined) throw new Failure(`\`--changed-since\`: \`${shown}\` is not in the repository of the working directory.`);
@@ -194,7 +199,7 @@ export const isChanged = (past: CommitSnapshot, file: string): boolean =>
 const missingFile: MissingEntry = { kind: 'missing', reason: 'does not exist' };
 
 /** Returns a view of the disk with the repository at the base commit. Symbolic links resolve to their current targets. */
-export function diskAtCommit(past: CommitSnapshot, now: RunDisk): RunDisk {
+export function diskAtCommit(past: CommitSnapshot, now: CachingDisk): CachingDisk {
   const { root, files, changed } = past;
   const folders = new Map<string, Map<string, Entry['kind']>>([['', new Map()]]);
   const add = (file: string, kind: Entry['kind']): void => {

@@ -35,11 +35,11 @@ export function runGit(directory: string, flag: string, args: readonly string[],
 }
 
 /** Returns git's stdout, or undefined if it failed. */
-export const git = (...args: Parameters<typeof runGit>): Buffer | undefined => runGit(...args).output;
+export const gitStdout = (...args: Parameters<typeof runGit>): Buffer | undefined => runGit(...args).output;
 
 /** Returns the NUL-separated records of a git command run with `-z`, or undefined if it failed. */
 export const gitRecords = (...args: Parameters<typeof runGit>): readonly string[] | undefined =>
-  git(...args)
+  gitStdout(...args)
     ?.toString()
     .split('\0')
     .slice(0, -1);

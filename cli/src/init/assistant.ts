@@ -6,7 +6,7 @@ import path from 'node:path';
 import { checksum } from '../../../core/text/checksum';
 import { lineEnding } from '../../../core/text/positions';
 import type { SourceText } from '../../../core/workspace/files';
-import { agentsSection, skill, skillPaths } from '../../../design/assistant/method';
+import { agentsSection, skillMarkdown, skillPaths } from '../../../design/assistant/method';
 import { sectionsOf } from '../../../design/shared/learnings';
 import { bytesOf, disk, reasonOf } from '../../../host/disk';
 import { saveSection } from '../design/knowledge-base';
@@ -14,7 +14,7 @@ import { Failure } from '../failure';
 import { resolveWriteTarget, writeFile } from '../files/atomic-write';
 import type { Host } from '../terminal/host';
 
-export function instructAssistants(host: Host): void {
+export function writeAssistantInstructions(host: Host): void {
   // The skill comes first, so that no section points to a missing file.
   for (const name of skillPaths) host.note(`${name}: ${saveSkill(name, host.cwd)}`);
   saveSkillReference('AGENTS.md', host);
@@ -32,7 +32,7 @@ function saveSkillReference(name: string, host: Host): void {
 function saveSkill(name: string, cwd: string): string {
   const file = path.join(cwd, name);
   const old = readIfExists(name, cwd);
-  const text = withChecksum(skill());
+  const text = withChecksum(skillMarkdown());
   if (old) {
     const current = `${old.text.trim().replaceAll('\r\n', '\n')}\n`;
     if (current === text) return 'unchanged.';

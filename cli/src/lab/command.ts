@@ -5,12 +5,12 @@ import { type Command, type CommandDefinition, defineCommand } from '../commands
 import { Failure } from '../failure';
 import { createPathFormatter, type PathFormatter, relativePath } from '../files/shown-paths';
 import { formatOf, type ParsedArguments } from '../options/arguments';
-import { openConfigured, openReporter } from '../output/publish-findings';
-import type { Findings, Note, Report } from '../output/report';
+import { openConfiguredWorkspace, openReporter } from '../output/publish-findings';
+import type { Findings, ProblemNote, Report } from '../output/report';
 import { describeFindings } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
 import type { Colours } from '../terminal/text';
-import { findingsFrom, type Occurrences } from './findings';
+import { findingsFrom, type RunOccurrences } from './findings';
 import { type LabFormat, labFormats } from './flags';
 import { withLab } from './load';
 import { writeEvent } from './progress';
@@ -22,7 +22,7 @@ export interface Problem {
   readonly place?: Place | undefined;
 }
 
-export interface LabOutcome extends Occurrences {
+export interface LabOutcome extends RunOccurrences {
   readonly problems: readonly Problem[];
   readonly hasStopped: boolean;
   /** Merges findings that share a cause. Runs after suppression comments and the baseline have been applied. */
@@ -50,20 +50,20 @@ export interface LabOutcome extends Occurrences {
 export type ReportWording = Pick<LabOutcome, 'ran' | 'coverage' | 'pretty' | 'next'>;
 
 /** The context that `race`, `drill` and `verify` receive along with their flags. */
-export interface LabRun {
+export interface LabCommandContext {
   readonly lab: typeof Lab;
   readonly project: LabProject;
   /** Warns that a file is not run, because its name ends in neither `.race.exs` nor `.drill.exs`. */
   noteMisnamed(file: string): void;
   /** Builds the report without printing it. Writes no file, except the baseline with `--write-baseline`. */
-  preview(outcome: Occurrences & Pick<LabOutcome, 'fold'>): Promise<Report>;
+  preview(outcome: RunOccurrences & Pick<LabOutcome, 'fold'>): Promise<Report>;
   /** Writes the report to stdout and to the files that the flags name. */
   report(outcome: LabOutcome): Promise<{ readonly report: Report; readonly status: ExitStatus }>;
 }
 
 interface LabCommand extends Omit<CommandDefinition, 'run'> {
   readonly name: 'race' | 'drill' | 'verify';
-  run(parsed: ParsedArguments, host: Host, run: LabRun): Promise<ExitStatus>;
+  run(parsed: ParsedArguments, host: Host, run: LabCommandContext): Promise<ExitStatus>;
 }
 
 export function labCommand({ name, run, ...definition }: LabCommand): Command {
@@ -93,22 +93,22 @@ async function openLabReporter(
   format: LabFormat,
   project: LabProject,
   host: Host,
-): Promise<Pick<LabRun, 'preview' | 'report'>> {
+): Promise<Pick<LabCommandContext, 'preview' | 'report'>> {
   const { cwd } = host;
   // The name only selects the entries that `--write-baseline` replaces, and `verify` lacks that flag.
   const { asked, baselinesOf, preview, write } = openReporter(parsed, host, name === 'verify' ? 'race' : name, labRules);
-  const opened = await openConfigured(parsed, project.directory, cwd);
+  const opened = await openConfiguredWorkspace(parsed, project.directory, cwd);
   // A broken baseline must fail before the run, which can take minutes.
   await baselinesOf(opened, [`${project.directory}/mix.exs`]);
-  const withBaselines = async (outcome: Occurrences) => {
+  const withBaselines = async (outcome: RunOccurrences) => {
     const findings = await findingsFrom(outcome, opened, asked, cwd);
     const paths = findings.results.map(({ path }) => path);
     return { findings, baselineOf: await baselinesOf(opened, paths) };
   };
-  const report: LabRun['report'] = async (outcome) => {
+  const report: LabCommandContext['report'] = async (outcome) => {
     const shown = createPathFormatter(cwd, outcome.root);
     const problems = outcome.problems.map(
-      ({ message, place }): Note => ({
+      ({ message, place }): ProblemNote => ({
         path: shown(place?.path ?? 'mix.exs'),
         ...(place && { position: { line: place.line, column: 1 } }),
         message,

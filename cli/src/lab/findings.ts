@@ -64,7 +64,7 @@ export function jsonPlace(place: Place | undefined, shown: PathFormatter): objec
   return place ? { path: shown(place.path), line: place.line } : {};
 }
 
-export interface Occurrences {
+export interface RunOccurrences {
   /** The root of the Mix project, to which all places are relative. */
   readonly root: string;
   /** Sorted with the clearest first: the first at each rule and line provides the finding's message. */
@@ -74,7 +74,7 @@ export interface Occurrences {
 }
 
 export async function findingsFrom(
-  run: Occurrences,
+  run: RunOccurrences,
   { workspace, disk }: RunWorkspace,
   asked: UserSettings,
   cwd: string,
@@ -163,7 +163,11 @@ const maxPaddedLines = 1_000_000;
  * Reads the source files that the occurrences refer to. A missing or short file is padded with empty lines, so that locations keep their
  * line numbers.
  */
-function documentsOf({ root, occurrences, isSaved }: Occurrences, disk: RunWorkspace['disk'], shown: PathFormatter): Map<string, Document> {
+function documentsOf(
+  { root, occurrences, isSaved }: RunOccurrences,
+  disk: RunWorkspace['disk'],
+  shown: PathFormatter,
+): Map<string, Document> {
   const lastLines = new Map<string, number>();
   for (const { failure, related, formerPlace = failure.place } of occurrences) {
     for (const { place } of [failure, ...related, { place: formerPlace }]) {

@@ -28,7 +28,7 @@ export function flagsToArguments(parsed: ParsedArguments, flags: Flags): readonl
 }
 
 /** Formats a command for the same project, repeating the user's `bootFlags`. */
-export function commandFor(
+export function formatProjectCommand(
   { parsed, host: { cwd, env }, root }: Omit<NextStepContext, 'kind' | 'saved'>,
   ...words: readonly string[]
 ): string {
@@ -40,7 +40,7 @@ export function commandFor(
 
 export function rerunAdvice(ending: NextStepContext): string {
   const { kind, parsed, host, saved } = ending;
-  if (saved.length > 0) return `After your fix, run ${commandFor(ending, kind)}.`;
+  if (saved.length > 0) return `After your fix, run ${formatProjectCommand(ending, kind)}.`;
   const same = formatCommand([kind, ...parsed.args], host.env);
   // Do not echo a command with quoted arguments: an expression may contain a secret.
   return `After your fix, run ${same.length > 80 || same.includes("'") ? 'the same command again' : same}.`;
@@ -52,8 +52,8 @@ export function rerunAdvice(ending: NextStepContext): string {
  */
 export function verifyAdvice(ending: NextStepContext, hasFile: boolean): string {
   const { parsed, host, saved } = ending;
-  if (saved.length > 0) return `After your fix, run ${commandFor(ending, 'verify')}.`;
-  if (!hasFile) return `Add \`--save\`, and after your fix run ${commandFor(ending, 'verify')}.`;
+  if (saved.length > 0) return `After your fix, run ${formatProjectCommand(ending, 'verify')}.`;
+  if (!hasFile) return `Add \`--save\`, and after your fix run ${formatProjectCommand(ending, 'verify')}.`;
   return `After your fix, run ${formatCommand(['verify', ...parsed.positionals, ...flagsToArguments(parsed, reproductionFlags)], host.env)}.`;
 }
 

@@ -21,7 +21,7 @@ export interface ProgressFormatter<Event extends LabEvent> {
   status(event: Event): readonly string[];
 }
 
-export interface Progress<Event> {
+export interface LabProgressReporter<Event> {
   /** Shows a notice of what will run, or the name of a slow stage. */
   message(text: string): void;
   /** Updates the progress within the current stage. May be called many times a second. */
@@ -79,7 +79,10 @@ class Heartbeat {
   }
 }
 
-export function createEventProgress<Event extends LabEvent>(host: Host, { isFrequent, json }: ProgressFormatter<Event>): Progress<Event> {
+export function createEventProgress<Event extends LabEvent>(
+  host: Host,
+  { isFrequent, json }: ProgressFormatter<Event>,
+): LabProgressReporter<Event> {
   const isDue = throttle(isFrequent ? 250 : 0);
   let shown: PathFormatter = (file) => file;
   const message = (text: string) => writeEvent(host, { type: 'message', text });
@@ -101,7 +104,7 @@ export function createTextProgress<Event extends LabEvent>(
   host: Host,
   formatter: ProgressFormatter<Event>,
   isQuiet: boolean,
-): Progress<Event> {
+): LabProgressReporter<Event> {
   const { statusLine, note } = host;
   const show = (text: string) => (statusLine ? statusLine.show(text) : note(oneLine(text)));
   // CI systems stop a job that is silent for long.

@@ -2,7 +2,7 @@
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 
-export interface Row {
+export interface SummaryRow {
   readonly status: string;
   readonly name: string;
   readonly remark?: string | undefined;
@@ -13,7 +13,7 @@ export interface Row {
 /** A longer name overflows its column instead of widening it for all rows. */
 const maxNameWidth = 50;
 
-export function rowLines(rows: readonly Row[], colours: Colours): readonly string[] {
+export function rowLines(rows: readonly SummaryRow[], colours: Colours): readonly string[] {
   const paints: Record<string, Colours['dim']> = {
     failed: colours.red,
     passed: colours.green,

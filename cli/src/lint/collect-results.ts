@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { RelatedPlace } from '../../../core/lint/rule';
 import type { LintedFile } from '../../../core/workspace/linting';
-import type { RunDisk } from '../files/disk-snapshot';
+import type { CachingDisk } from '../files/disk-snapshot';
 import { comparePaths, relativePath } from '../files/shown-paths';
 import { type Document, documentOf, type FileResult, type Findings, type ReportedFinding, type SuppressedFinding } from '../output/report';
 import type { Target } from './find-targets';
@@ -15,7 +15,7 @@ export function byPath(a: { readonly path: string }, b: { readonly path: string 
 }
 
 /** Returns a collector of lint results and their documents. `all` returns the results sorted by path. */
-export function createResultCollector(cwd: string, disk: RunDisk) {
+export function createResultCollector(cwd: string, disk: CachingDisk) {
   const results: FileResult[] = [];
   const documents = new Map<string, Document>();
   return {
@@ -43,7 +43,7 @@ function withDisplayPaths<T extends ReportedFinding>(
   finding: T,
   target: Target,
   cwd: string,
-  disk: RunDisk,
+  disk: CachingDisk,
   documents: Map<string, Document>,
 ): T {
   const shownPath = (place: Pick<RelatedPlace, 'path'>): string | undefined => {

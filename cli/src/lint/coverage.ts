@@ -1,20 +1,20 @@
 /** Checks files for syntax problems, and counts those that were not fully checked. */
 import { lineStarts, positionAt } from '../../../core/text/positions';
 import type { ReadProblem } from '../../../core/text/problem';
-import type { Coverage, Note } from '../output/report';
+import type { ProblemNote, SyntaxCoverage } from '../output/report';
 import type { FileLinter } from './file-linter';
 import type { Target } from './find-targets';
 
 /** The number of characters per run to parse solely for syntax errors. Parsing everything would make a large project much slower. */
 const parseBudget = 200_000;
 
-export function createCoverage(linter: FileLinter) {
+export function createSyntaxCoverageTracker(linter: FileLinter) {
   const coverage = { incomplete: 0, templates: 0, nothingToCheck: 0 };
-  const notes: Note[] = [];
+  const notes: ProblemNote[] = [];
   const seen = new Set<string>();
   let budget = parseBudget;
   return {
-    coverage: coverage as Coverage,
+    coverage: coverage as SyntaxCoverage,
     notes,
     /** Checks a file for syntax problems, once. `isParsed` means that a rule needs its AST anyway, so it costs no budget. */
     examine({ file, shown, named, settings }: Target, text: string, isParsed: boolean): void {
@@ -33,6 +33,6 @@ export function createCoverage(linter: FileLinter) {
   };
 }
 
-export function problemNote(path: string, text: string, { at, cause }: ReadProblem): Note {
+export function problemNote(path: string, text: string, { at, cause }: ReadProblem): ProblemNote {
   return { path, position: positionAt(lineStarts(text), at), message: `not fully checked: ${cause}`, cause, fatal: false };
 }

@@ -9,7 +9,7 @@ import type { FileSettings, Workspace } from '../../../core/workspace/workspace'
 import { reasonOf, withForwardSlashes } from '../../../host/disk';
 import { Failure } from '../failure';
 import { comparePaths, relativePath } from '../files/shown-paths';
-import type { Note } from '../output/report';
+import type { ProblemNote } from '../output/report';
 
 /** A file to lint. */
 export interface Target {
@@ -49,12 +49,12 @@ export interface FoundTargets {
   /** The number of files that the configuration excludes. */
   readonly excluded: number;
   /** One note for each directory that could not be read. */
-  readonly notes: readonly Note[];
+  readonly notes: readonly ProblemNote[];
 }
 
 /** Finds the files to lint at the given paths. Throws a `Failure` if a path does not exist. */
 export async function findTargets(args: readonly string[], workspace: Workspace, asked: UserSettings, cwd: string): Promise<FoundTargets> {
-  const notes: Note[] = [];
+  const notes: ProblemNote[] = [];
   const found = new Map<string, TargetWithoutSettings>();
   /** Resolves the symbolic links in a path. */
   const realOf = async (place: string): Promise<string> => (await workspace.files.stat(place))?.real ?? place;

@@ -15,7 +15,7 @@ import { findTargets, type Target } from './find-targets';
 import { type LintRun, lintTargets } from './lint-targets';
 import { openWorkspace, type RunWorkspace } from './open-workspace';
 
-export type Progress = (done: number, total: number) => void;
+export type LintProgressCallback = (done: number, total: number) => void;
 
 interface LintPathsOptions {
   /** The rules to run. Defaults to all. */
@@ -23,7 +23,7 @@ interface LintPathsOptions {
   /** Rule levels and a profile that override the configuration. */
   readonly asked?: UserSettings;
   readonly suggesting?: boolean;
-  readonly progress?: Progress | undefined;
+  readonly progress?: LintProgressCallback | undefined;
   /** Filters the files to lint. Defaults to all. */
   choose?(targets: readonly Target[]): readonly Target[];
 }

@@ -18,18 +18,18 @@ import { suggestionFormattingAt } from '../../../core/workspace/suggestions';
 import type { Workspace } from '../../../core/workspace/workspace';
 import type { Cache } from '../cache/index';
 import { withCache } from '../cache/linter';
-import type { RunDisk } from '../files/disk-snapshot';
+import type { CachingDisk } from '../files/disk-snapshot';
 import { relativePath } from '../files/shown-paths';
 import { isChanged } from '../git/files-at-commit';
-import type { BaseFindings } from '../output/baseline';
-import { type Coverage, type Findings, findingsOf, type Note } from '../output/report';
+import type { BaseCommitSeverities } from '../output/baseline';
+import { type Findings, findingsOf, type ProblemNote, type SyntaxCoverage } from '../output/report';
 import { byPath, createResultCollector } from './collect-results';
-import { createCoverage, problemNote } from './coverage';
+import { createSyntaxCoverageTracker, problemNote } from './coverage';
 import { createFileLinter, type LintJob } from './file-linter';
 import type { Target, TargetWithoutSettings } from './find-targets';
 import { baseFindingsWithMoves, createMoveSourceTest } from './moved-findings';
 import type { BaseCommitWorkspace, RunWorkspace } from './open-workspace';
-import type { Threads } from './parser-threads';
+import type { ParserThreads } from './parser-threads';
 import { noTimings, type Timings } from './timings';
 
 /** Which fixes are applied. */
@@ -41,24 +41,24 @@ export interface FixedFile extends FixResult {
   readonly encoding: Encoding | undefined;
 }
 
-export interface LintRun extends Coverage {
+export interface LintRun extends SyntaxCoverage {
   readonly before: Findings;
   /** The findings that remain after the fixes; equal to `before` if there are no fixes. */
   readonly after: Findings;
   readonly fixes: readonly FixedFile[];
-  readonly notes: readonly Note[];
+  readonly notes: readonly ProblemNote[];
   /** The number of targets, minus those that are `skipped`, `incomplete` or `templates`. */
   readonly files: number;
   /** Number of files that are not lintable text or could not be read. */
   readonly skipped: number;
   /** For `--changed-since`: the base commit's findings in the files that have findings now. */
-  readonly old: BaseFindings;
+  readonly old: BaseCommitSeverities;
 }
 
 export interface LintRequest {
   readonly workspace: Workspace;
   /** The disk that `workspace` reads from. */
-  readonly disk: RunDisk;
+  readonly disk: CachingDisk;
   /** Sorted in report order. */
   readonly targets: readonly Target[];
   readonly rules: readonly Rule[];
@@ -71,7 +71,7 @@ export interface LintRequest {
   readonly asked?: UserSettings;
   readonly cwd: string;
   readonly timings?: Timings;
-  readonly threads?: Threads;
+  readonly threads?: ParserThreads;
   /** The paths of the files most recently lowered to IR, which are linted first. */
   readonly lowered?: RunWorkspace['lowered'];
   readonly cache?: Cache | undefined;
@@ -91,7 +91,7 @@ interface TargetText {
 }
 
 /** One project's readable targets, and its facts now and at the base commit. */
-interface LoadedGroup extends Pick<LintJob, 'project' | 'previous'> {
+interface LoadedProjectTargets extends Pick<LintJob, 'project' | 'previous'> {
   readonly root: string | undefined;
   readonly texts: readonly TargetText[];
   /** Whether the cache has nothing for the project. */
@@ -108,9 +108,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   // Bypass the result cache for `watch` and `--timings`, which need the rules to run.
   const steps =
     cache && !watch && timings === noTimings ? withCache(createFileLinter(linter), timedRules, cache) : createFileLinter(linter);
-  const notes: Note[] = [];
+  const notes: ProblemNote[] = [];
   const skipped = new Set<string>();
-  const { coverage, examine, notes: problems } = createCoverage(steps);
+  const { coverage, examine, notes: problems } = createSyntaxCoverageTracker(steps);
   const before = createResultCollector(cwd, disk);
   const after = createResultCollector(cwd, disk);
   const fixes: FixedFile[] = [];
@@ -127,7 +127,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     return undefined;
   };
 
-  const loadGroup = async (root: string | undefined, group: readonly Target[]): Promise<LoadedGroup> => {
+  const loadGroup = async (root: string | undefined, group: readonly Target[]): Promise<LoadedProjectTargets> => {
     const texts = group.flatMap((target) => {
       const text = readTarget(target);
       return text === undefined ? [] : [{ target, text }];
@@ -150,7 +150,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   };
 
   /** Returns a memoized lookup of the rules that a file triggers. */
-  const createCandidateFinder = ({ root, texts, isCold, project }: LoadedGroup): ((file: TargetText) => LintJob['candidates']) => {
+  const createCandidateFinder = ({ root, texts, isCold, project }: LoadedProjectTargets): ((file: TargetText) => LintJob['candidates']) => {
     const candidatesOf = onceFor(({ target: { settings }, text }: TargetText) =>
       timings.measure('find candidates', () => steps.candidates({ settings, text, project })),
     );
@@ -165,7 +165,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   };
 
   /** Creates a job for each file to lint. `unneeded` has the files that trigger no rule. */
-  const planJobs = async (loaded: LoadedGroup): Promise<{ jobs: ReadonlyMap<Target, LintJob>; unneeded: readonly TargetText[] }> => {
+  const planJobs = async (
+    loaded: LoadedProjectTargets,
+  ): Promise<{ jobs: ReadonlyMap<Target, LintJob>; unneeded: readonly TargetText[] }> => {
     const { texts, project, previous } = loaded;
     const unneeded: TargetText[] = [];
     const jobs = new Map<Target, LintJob>();
@@ -195,7 +197,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
 
   const runJobs = async (jobs: ReadonlyMap<Target, LintJob>): Promise<ReadonlyMap<string, LintedFile>> => {
     const found = new Map<string, LintedFile>();
-    for (const target of loweredFirst([...jobs.keys()], request.lowered ?? [])) {
+    for (const target of recentlyLoweredFirst([...jobs.keys()], request.lowered ?? [])) {
       const job = jobs.get(target) as LintJob;
       // Yield to the event loop: the IR loaded for the previous file can be freed only between turns.
       await setImmediate();
@@ -253,7 +255,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     return outcome.linted;
   };
 
-  for (const [root, group] of byProject(targets)) {
+  for (const [root, group] of groupTargetsByProject(targets)) {
     const linted = await lintGroup(root, [...group.values()]);
     for (const [file, target] of group) {
       const one = linted.get(file);
@@ -283,7 +285,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
  * Yields the targets, preferring one that was just lowered for another file's analysis, while its IR is still in memory. Drains `lowered`,
  * which grows during iteration.
  */
-function* loweredFirst(targets: readonly Target[], lowered: string[]): Iterable<Target> {
+function* recentlyLoweredFirst(targets: readonly Target[], lowered: string[]): Iterable<Target> {
   const pending = new Set(targets);
   const atPath = new Map(targets.map((target) => [target.settings.path, target]));
   for (const first of targets) {
@@ -298,7 +300,7 @@ function* loweredFirst(targets: readonly Target[], lowered: string[]): Iterable<
 const isProductionSource = ({ path }: { readonly path: string }): boolean => path.endsWith('.ex') && roleOf(path) !== 'test';
 
 /** Warns about a malformed `mix.lock`. It has no findings of its own, but findings in other files depend on its versions. */
-function lockfileNotes(root: string, { workspace, disk, cwd }: LintRequest): readonly Note[] {
+function lockfileNotes(root: string, { workspace, disk, cwd }: LintRequest): readonly ProblemNote[] {
   const shown = relativePath(cwd, placeIn(root, 'mix.lock'));
   const source = disk.read(placeIn(root, 'mix.lock'));
   if (source.kind === 'not text') return [{ path: shown, message: `not read: ${source.reason}`, cause: source.reason, fatal: false }];
@@ -313,7 +315,7 @@ async function lintBaseCommit(
   shown: ReadonlySet<string>,
   request: LintRequest,
   past: BaseCommitWorkspace,
-): Promise<BaseFindings> {
+): Promise<BaseCommitSeverities> {
   const { rules, cwd, asked = { levels: new Map() } } = request;
   const { workspace, disk, commit } = past;
   const changedTexts = new Map<string, string>();
@@ -342,7 +344,7 @@ async function lintBaseCommit(
 }
 
 /** Groups the targets by project root, then by file. */
-function byProject(targets: readonly Target[]): ReadonlyMap<string | undefined, ReadonlyMap<string, Target>> {
+function groupTargetsByProject(targets: readonly Target[]): ReadonlyMap<string | undefined, ReadonlyMap<string, Target>> {
   const groups = new Map<string | undefined, Map<string, Target>>();
   for (const target of targets) {
     const group = groups.get(target.settings.root) ?? new Map<string, Target>();
@@ -356,12 +358,12 @@ function rejectOversizedYaml(target: Target, source: ReadResult): ReadResult {
   return { kind: 'not text', reason: `YAML of ${source.text.length} characters takes too long to read` };
 }
 
-function skippedFileNote(target: Target, { kind, reason }: Exclude<ReadResult, SourceText>): Note {
+function skippedFileNote(target: Target, { kind, reason }: Exclude<ReadResult, SourceText>): ProblemNote {
   const isLeftOut = kind === 'not text';
   return { path: target.shown, message: `${isLeftOut ? 'not linted' : 'cannot be read'}: ${reason}`, cause: reason, fatal: !isLeftOut };
 }
 
-function failureNote(shown: string, { rule, error }: LintResult['failures'][number]): Note {
+function failureNote(shown: string, { rule, error }: LintResult['failures'][number]): ProblemNote {
   const message = `the rule \`${rule.id}\` did not finish, findings may be missing: ${error instanceof Error ? error.message : error}`;
   return { path: shown, message, fatal: false };
 }

@@ -3,7 +3,7 @@ import { onceFor } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
 import { nameOf } from '../../../core/workspace/places';
 import { createFingerprints } from '../format/fingerprint';
-import { type BaseFindings, severitiesByFingerprint } from '../output/baseline';
+import { type BaseCommitSeverities, severitiesByFingerprint } from '../output/baseline';
 import { type Findings, findingsOf } from '../output/report';
 
 interface FingerprintedFinding {
@@ -52,7 +52,7 @@ const functionOf = onceFor(({ text, finding }: FingerprintedFinding) => ({ name:
  * Returns the base commit's findings, adding each moved one under its current fingerprint. An old finding matches at most once, so a copy
  * counts as new.
  */
-export function baseFindingsWithMoves(then: Findings, now: Findings, changed: ChangedTexts): BaseFindings {
+export function baseFindingsWithMoves(then: Findings, now: Findings, changed: ChangedTexts): BaseCommitSeverities {
   const old = new Map(severitiesByFingerprint(then));
   const present = fingerprintFindings(now);
   const kept = new Set(present.map(({ fingerprint }) => fingerprint));

@@ -7,14 +7,14 @@ import { pathWithin } from '../../../core/workspace/places';
 import { createWorkspace, type Workspace } from '../../../core/workspace/workspace';
 import { withForwardSlashes } from '../../../host/disk';
 import type { Cache } from '../cache/index';
-import { createDisk, type RunDisk } from '../files/disk-snapshot';
+import { type CachingDisk, createCachingDisk } from '../files/disk-snapshot';
 import { type CommitSnapshot, diskAtCommit } from '../git/files-at-commit';
-import type { Threads } from './parser-threads';
+import type { ParserThreads } from './parser-threads';
 import { noTimings, type Timings } from './timings';
 
 export interface RunWorkspace {
   readonly workspace: Workspace;
-  readonly disk: RunDisk;
+  readonly disk: CachingDisk;
   /** The paths of the files that were lowered to IR, most recent last. */
   readonly lowered: string[];
   /** The workspace at the base commit of `--changed-since`. */
@@ -26,10 +26,10 @@ export interface BaseCommitWorkspace extends RunWorkspace {
 }
 
 interface RunOptions {
-  readonly disk?: RunDisk;
+  readonly disk?: CachingDisk;
   /** The path of `--config`. */
   readonly configuration?: string | undefined;
-  readonly threads?: Threads;
+  readonly threads?: ParserThreads;
   readonly cache?: Cache | undefined;
   readonly timings?: Timings;
   readonly past?: CommitSnapshot | undefined;
@@ -42,7 +42,7 @@ interface RunOptions {
 const irCacheCharacters = 4_000_000;
 
 export async function openWorkspace(cwd: string, named: readonly string[], options: RunOptions = {}): Promise<RunWorkspace> {
-  const { disk = createDisk(), timings = noTimings, past, threads } = options;
+  const { disk = createCachingDisk(), timings = noTimings, past, threads } = options;
   const opened = withForwardSlashes(cwd);
   const others = named
     .map((name) => withForwardSlashes(path.resolve(cwd, name)))
@@ -50,7 +50,7 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   const extract = await createExtractor(threads?.treeOf);
   const configuration = options.configuration === undefined ? undefined : withForwardSlashes(path.resolve(cwd, options.configuration));
   const lowered: string[] = [];
-  const open = (files: RunDisk, cache?: Cache): RunWorkspace => ({
+  const open = (files: CachingDisk, cache?: Cache): RunWorkspace => ({
     disk: files,
     lowered,
     workspace: createWorkspace({

@@ -1,6 +1,6 @@
 /** The entry point of a parser thread. It parses its batch, then summarises the files that the main thread requests. */
 import { workerData } from 'node:worker_threads';
-import { hasUsingMacro, macrosIn, type Use } from '../../../core/analysis/sources/macros';
+import { hasUsingMacro, macrosIn, type UseArguments } from '../../../core/analysis/sources/macros';
 import { summarise } from '../../../core/analysis/summaries/summary';
 import { createExtractor, type Extract } from '../../../core/elixir/extract';
 import { loadParser } from '../../../core/elixir/parser';
@@ -30,7 +30,7 @@ function summariseAll(wanted: SummaryRequest, extract: Extract): void {
   for (const index of wanted) {
     const { path, text } = files[index] as File;
     if (!trees.has(text) || Atomics.compareExchange(summarising, index, stateWaiting, stateDone) !== stateWaiting) continue;
-    const asked: Use[] = [];
+    const asked: UseArguments[] = [];
     const file = extract(path, text, {
       broughtBy(...use) {
         asked.push(use);

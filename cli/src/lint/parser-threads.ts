@@ -20,7 +20,7 @@ import {
   type WorkerSummary,
 } from './thread-protocol';
 
-export interface Threads {
+export interface ParserThreads {
   /** Starts parsing, in the background, files that will probably be needed in roughly this order. */
   announce(files: readonly File[]): void;
   /** Asks the workers to summarise these announced files. Each worker acts only on the first request that it gets. */
@@ -45,7 +45,7 @@ const workerTimeoutMs = 2_000;
  * `jobs` includes the main thread. The default is at most one worker: each costs memory, and the main thread's rules take longer than the
  * parsing anyway.
  */
-export function createThreads(program: string, jobs: number | undefined): Threads {
+export function createParserThreads(program: string, jobs: number | undefined): ParserThreads {
   const most = (jobs ?? Math.min(availableParallelism(), 2)) - 1;
   const announced = new Map<string, Omit<Batch, 'port'> & { readonly index: number }>();
   const trees = new Map<string, PackedTree>();

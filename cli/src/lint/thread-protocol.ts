@@ -1,6 +1,6 @@
 /** The shared state and messages between the main thread and the parser threads. */
 import type { MessagePort } from 'node:worker_threads';
-import type { Use } from '../../../core/analysis/sources/macros';
+import type { UseArguments } from '../../../core/analysis/sources/macros';
 import type { PackedTree } from '../../../core/elixir/read';
 
 export interface File {
@@ -33,5 +33,5 @@ export interface WorkerSummary {
   /** Encoded as the cache stores it, so that a summary which nobody asks for is never decoded. */
   readonly summary: Uint8Array;
   /** The expansion that the worker assumed for each `use`. It may be wrong, because a worker knows only the macros in its batch. */
-  readonly uses: readonly (readonly [use: Use, brought: string])[];
+  readonly uses: readonly (readonly [use: UseArguments, brought: string])[];
 }

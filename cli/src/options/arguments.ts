@@ -1,6 +1,6 @@
 /** Argument parsing. One table of flags drives both the parser and the help text. */
 import { parseArgs } from 'node:util';
-import { amountOf, type Limit, limits } from '../../../core/text/limits';
+import { formatLimitAmount, type Limit, limits } from '../../../core/text/limits';
 import { didYouMean } from '../../../core/text/nearest';
 import { joinWithAnd } from '../../../core/text/words';
 import { Failure } from '../failure';
@@ -77,7 +77,7 @@ function unknownFlagHint(name: string, rawName: string, flags: Flags): string {
   const [formats = ''] = flags.format?.help.split('(') ?? [];
   if (formats.split(/,? or |[,\s]+/).includes(name)) return ` Did you mean \`--format ${name}\`?`;
   const owners = Object.entries(flagsOfCommands).flatMap(([command, names]) => (names.includes(name) ? `\`netsplit ${command}\`` : []));
-  return `${owners.length > 0 ? ` It is a flag of ${joinWithAnd(owners)}.` : ''}${didYouMean(rawName, namesOf(flags))}`;
+  return `${owners.length > 0 ? ` It is a flag of ${joinWithAnd(owners)}.` : ''}${didYouMean(rawName, flagSpellings(flags))}`;
 }
 
 /** Rewrites `--flag` to `--flag=` where an optional value is omitted, so that the next argument is not consumed as its value. */
@@ -150,7 +150,9 @@ export function readDurationFlag(parsed: ParsedArguments, flag: string): number 
   const [, amount, unit = 's'] = /^(\d{1,9})(ms|s|m|h)?$/.exec(value) ?? [];
   const ms = Number(amount) * (unitMs[unit] ?? 0);
   if (!(ms >= limits.duration.least && ms <= limits.duration.most))
-    throw new Failure(`\`--${flag}\` must be a duration of up to ${amountOf(limits.duration)}, such as 90s or 10m; got \`${value}\`.`);
+    throw new Failure(
+      `\`--${flag}\` must be a duration of up to ${formatLimitAmount(limits.duration)}, such as 90s or 10m; got \`${value}\`.`,
+    );
   return ms;
 }
 
@@ -160,15 +162,15 @@ export function describeFlags(flags: Flags): string {
     `${flag.short ? `-${flag.short}, ` : ''}--${name}${flag.value ? ` ${flag.optional ? `[${flag.value}]` : flag.value}` : ''}`,
     flag.help,
   ]);
-  return describeRows(rows);
+  return formatHelpColumns(rows);
 }
 
 /** Aligns rows in two columns. Further lines of the second column are indented to match. */
-export function describeRows(rows: readonly (readonly [string, string])[]): string {
+export function formatHelpColumns(rows: readonly (readonly [string, string])[]): string {
   const width = Math.max(...rows.map(([left]) => left.length)) + 2;
   return rows.map(([left, right]) => `  ${left.padEnd(width)}${right.replaceAll('\n', `\n  ${' '.repeat(width)}`)}`).join('\n');
 }
 
-function namesOf(flags: Flags): readonly string[] {
+function flagSpellings(flags: Flags): readonly string[] {
   return Object.entries(flags).flatMap(([name, flag]) => (flag.short ? [`--${name}`, `-${flag.short}`] : [`--${name}`]));
 }

@@ -1,6 +1,6 @@
 /** The flags that `check`, `doctor`, `race` and `drill` share, and the layout of their help. */
 
-import type { Progress } from '../lint/lint-paths';
+import type { LintProgressCallback } from '../lint/lint-paths';
 import type { Host } from '../terminal/host';
 import { noStatusLine, type StatusLine } from '../terminal/status-line';
 import { describeFlags, type Flags, helpFlag, type ParsedArguments } from './arguments';
@@ -52,7 +52,7 @@ export function statusLineOf(parsed: ParsedArguments, host: Pick<Host, 'statusLi
 }
 
 /** Shows how many files are linted. */
-export function lintProgressOf(parsed: ParsedArguments, host: Pick<Host, 'statusLine'>): Progress {
+export function lintProgressOf(parsed: ParsedArguments, host: Pick<Host, 'statusLine'>): LintProgressCallback {
   const { show } = statusLineOf(parsed, host);
   return (done, total) => show(done === 0 ? 'Reading the project' : `File ${done} of ${total}`);
 }

@@ -7,10 +7,10 @@ import { relativePath } from '../files/shown-paths';
 import { repositoryRoot } from '../git/repository-root';
 import type { LintRun } from '../lint/lint-targets';
 import type { Host } from '../terminal/host';
-import { type BaseFindings, type BaselineComparison, type BaselineLookup, withoutKnownFindings, writeBaseline } from './baseline';
+import { type BaseCommitSeverities, type BaselineComparison, type BaselineLookup, withoutKnownFindings, writeBaseline } from './baseline';
 import type { ReportOptions } from './destinations';
-import { type Coverage, type Findings, foldedByCause, type Note, type Report } from './report';
-import { readTool } from './tool-info';
+import { type Findings, mergeResultsByCause, type ProblemNote, type Report, type SyntaxCoverage } from './report';
+import { readToolInfo } from './tool-info';
 
 /**
  * Removes the findings that are in the baseline or at the base commit. With `--write-baseline`, saves all findings to the baseline instead
@@ -18,7 +18,7 @@ import { readTool } from './tool-info';
  */
 export function applyOrWriteBaseline(
   findings: Findings,
-  old: BaseFindings,
+  old: BaseCommitSeverities,
   shown: readonly string[],
   options: ReportOptions,
   baselineOf: BaselineLookup,
@@ -41,14 +41,14 @@ export function applyOrWriteBaseline(
 }
 
 export function reportOf(
-  linted: Coverage & Pick<LintRun, 'files' | 'skipped'>,
+  linted: SyntaxCoverage & Pick<LintRun, 'files' | 'skipped'>,
   compared: BaselineComparison,
-  notes: readonly Note[],
+  notes: readonly ProblemNote[],
   start: number,
   options: ReportOptions,
   host: Host,
 ): Report {
-  const { results, documents } = foldedByCause(compared.findings);
+  const { results, documents } = mergeResultsByCause(compared.findings);
   const findings = results.flatMap((result) => result.findings);
   const amount = (severity: Severity) => findings.filter((finding) => finding.severity === severity).length;
   return {
@@ -56,7 +56,7 @@ export function reportOf(
     documents,
     notes,
     rules,
-    tool: readTool(host.bundles),
+    tool: readToolInfo(host.bundles),
     cwd: host.cwd,
     root: repositoryRoot(host),
     listsSuppressed: options.listsSuppressed,

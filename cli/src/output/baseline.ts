@@ -48,7 +48,7 @@ export function baselineOfFlags(
 ): BaselineLookup | undefined {
   if (given === undefined) return ignoresBaseline ? () => undefined : undefined;
   const baseline = readBaseline(given, cwd);
-  if ('problem' in baseline) throw failureOf(baseline, given);
+  if ('problem' in baseline) throw brokenBaselineFailure(baseline, given);
   return () => baseline;
 }
 
@@ -59,13 +59,13 @@ export async function configuredBaselines(workspace: Workspace, paths: readonly 
     const { configuration } = await workspace.settingsOf(absolutePathOf(shown, cwd));
     if (!configuration?.baseline) continue;
     const { baseline, file } = configuration;
-    if ('problem' in baseline) throw failureOf(baseline, relativePath(cwd, baseline.file), relativePath(cwd, file));
+    if ('problem' in baseline) throw brokenBaselineFailure(baseline, relativePath(cwd, baseline.file), relativePath(cwd, file));
     byPath.set(shown, baseline);
   }
   return (shown) => byPath.get(shown);
 }
 
-function failureOf({ problem, reason }: BrokenBaseline, shown: string, configuration?: string): Failure {
+function brokenBaselineFailure({ problem, reason }: BrokenBaseline, shown: string, configuration?: string): Failure {
   const advice = `\`--write-baseline ${shown}\` ${problem === 'is not valid' ? 'recreates' : 'creates'} it`;
   if (configuration === undefined) return new Failure(`the baseline \`${shown}\` ${problem}: ${reason}. ${advice}.`);
   return new Failure(
@@ -103,9 +103,9 @@ export function writeBaseline(
 }
 
 /** The severity of each finding at the base commit, by fingerprint. */
-export type BaseFindings = ReadonlyMap<string, Severity>;
+export type BaseCommitSeverities = ReadonlyMap<string, Severity>;
 
-export function severitiesByFingerprint(all: Findings): BaseFindings {
+export function severitiesByFingerprint(all: Findings): BaseCommitSeverities {
   const fingerprintOf = createFingerprints(all);
   return new Map(findingsOf(all).map(({ path: shown, finding }) => [fingerprintOf(shown, finding), finding.severity]));
 }
@@ -116,7 +116,7 @@ export function severitiesByFingerprint(all: Findings): BaseFindings {
  */
 export function withoutKnownFindings(
   all: Findings,
-  old: BaseFindings,
+  old: BaseCommitSeverities,
   baselineOf: BaselineLookup,
   linted: readonly string[],
   cwd: string,

@@ -14,14 +14,14 @@ import { type Colours, coloursFor, noColours } from '../terminal/text';
 import { applyOrWriteBaseline, reportOf } from './assemble-report';
 import { type BaselineLookup, baselineOfFlags, configuredBaselines } from './baseline';
 import { readReportOptions, writeOutputs } from './destinations';
-import { statusOf } from './exit-status';
-import type { Findings, Note, Report, ReportedRule, Summary } from './report';
+import { exitStatusOf } from './exit-status';
+import type { Findings, ProblemNote, Report, ReportedRule, Summary } from './report';
 
-export interface Outcome {
+export interface CommandOutcome {
   readonly findings: Findings;
   readonly baselineOf: BaselineLookup;
   /** Reasons that the run cannot count as a pass, even without findings. */
-  readonly problems?: readonly Note[];
+  readonly problems?: readonly ProblemNote[];
   /** Whether `pretty` and `remarks` already include the problems, so that they are not repeated on stderr. */
   readonly statesProblems?: boolean | undefined;
   /** Whether the run ended early. Its findings are then incomplete, and must not be saved as a baseline. */
@@ -43,9 +43,9 @@ export interface Reporter {
   /** Returns the baseline lookup for these files, from the flags or else from each file's configuration. */
   baselinesOf(opened: RunWorkspace | undefined, paths: readonly string[]): Promise<BaselineLookup>;
   /** The report of these findings, without a conclusion. It writes nothing, unless there is `--write-baseline`. */
-  preview(outcome: Pick<Outcome, 'findings' | 'baselineOf' | 'fold' | 'problems'>): Report;
+  preview(outcome: Pick<CommandOutcome, 'findings' | 'baselineOf' | 'fold' | 'problems'>): Report;
   /** Writes the report to each `--output-file`, and to stdout in `format` unless that is undefined. */
-  write(outcome: Outcome, format: FormatName | undefined): { readonly report: Report; readonly status: ExitStatus };
+  write(outcome: CommandOutcome, format: FormatName | undefined): { readonly report: Report; readonly status: ExitStatus };
 }
 
 /** Checks the flags before the run. `rules` are those that the command reports, and `failOn` is the default of `--fail-on`. */
@@ -85,13 +85,13 @@ export function openReporter(
       if (format !== undefined && format !== 'pretty') host.note([report.conclusion, ...remarks(report)].join('\n'));
       writeOutputs(reporting, host, (name) => textOf(name, noColours) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
       // A failing finding gives status 1, even if other parts of the run could not finish.
-      return { report, status: statusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };
+      return { report, status: exitStatusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };
     },
   };
 }
 
 /** Opens a directory's workspace, honouring `--config`. Throws a `Failure` if the configuration is invalid. */
-export async function openConfigured(parsed: ParsedArguments, directory: string, cwd: string): Promise<RunWorkspace> {
+export async function openConfiguredWorkspace(parsed: ParsedArguments, directory: string, cwd: string): Promise<RunWorkspace> {
   const opened = await openWorkspace(cwd, [directory], { configuration: parsed.value('config') });
   const manifest = { file: path.resolve(cwd, directory, 'mix.exs'), shown: 'mix.exs', named: true };
   await targetOf(manifest, opened.workspace, { levels: new Map() }, cwd);

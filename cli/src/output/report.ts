@@ -41,7 +41,7 @@ export interface FileResult {
   readonly suppressed: readonly SuppressedFinding[];
 }
 
-export interface Summary extends Coverage {
+export interface Summary extends SyntaxCoverage {
   /** Files that were checked: without those that are `skipped`, `incomplete` or `templates`. */
   readonly files: number;
   readonly error: number;
@@ -57,7 +57,7 @@ export interface Summary extends Coverage {
 }
 
 /** A problem that kept a file, or some of its findings, out of the report. */
-export interface Note {
+export interface ProblemNote {
   /** Relative to the working directory, with `/`. */
   readonly path: string;
   readonly position?: Position;
@@ -81,7 +81,7 @@ export interface Report {
   /** Files with findings or suppressed ones, in the order of their paths. */
   readonly results: readonly FileResult[];
   readonly summary: Summary;
-  readonly notes: readonly Note[];
+  readonly notes: readonly ProblemNote[];
   /** The text of every file that has a finding or a related location, by path. */
   readonly documents: ReadonlyMap<string, Document>;
   readonly rules: readonly ReportedRule[];
@@ -150,7 +150,7 @@ export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly
     .sort((a, b) => byPriority(a.finding, b.finding));
 }
 
-export function foldedByCause({ results, documents }: Findings): Findings {
+export function mergeResultsByCause({ results, documents }: Findings): Findings {
   return { results: results.map((result) => ({ ...result, findings: mergeByCause(result.findings) })), documents };
 }
 
@@ -181,7 +181,7 @@ export function describeCoverage({
   incomplete,
   templates,
   nothingToCheck,
-}: Coverage & Pick<Summary, 'skipped'>): readonly string[] {
+}: SyntaxCoverage & Pick<Summary, 'skipped'>): readonly string[] {
   return [
     ...(nothingToCheck > 0 ? [`${nothingToCheck} of them had nothing to check`] : []),
     ...(incomplete > 0 ? [`${countWithNoun(incomplete, 'file')} not fully checked`] : []),
@@ -191,7 +191,7 @@ export function describeCoverage({
 }
 
 /** Formats a note as `lib/a.ex:2:14: not fully checked: …`. */
-export function describeNote({ path, position, message }: Note): string {
+export function describeNote({ path, position, message }: ProblemNote): string {
   return `${path}${position ? `:${position.line}:${position.column}` : ''}: ${message}`;
 }
 
@@ -221,7 +221,7 @@ export interface Findings {
   readonly documents: ReadonlyMap<string, Document>;
 }
 
-export interface Coverage {
+export interface SyntaxCoverage {
   /** Files that have a syntax error or exceed a limit. Findings in the rest of such a file are still reported. */
   readonly incomplete: number;
   /** Templates that only become valid once they are rendered. */

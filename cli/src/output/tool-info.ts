@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { pagePathOf, type ToolInfo } from './report';
 
 /** `bundles` is the directory of the running bundle; `package.json` is in its parent. */
-export function readTool(bundles: string): ToolInfo {
+export function readToolInfo(bundles: string): ToolInfo {
   const { version, homepage }: { version: string; homepage?: string } = JSON.parse(
     readFileSync(path.join(bundles, '..', 'package.json'), 'utf8'),
   );

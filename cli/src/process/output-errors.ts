@@ -1,7 +1,7 @@
 /** Sets exit status 2 if the output cannot be written, as on a full disk, so that the run is not mistaken for a pass or for findings. */
 import { fstatSync, writeFileSync } from 'node:fs';
 
-export function watchOutput(): void {
+export function handleOutputErrors(): void {
   let hasFailed = false;
   // Ignore EPIPE: a reader such as `head` may close the pipe early.
   const onError = (error: NodeJS.ErrnoException) => {

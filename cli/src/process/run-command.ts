@@ -18,7 +18,7 @@ async function readInput(most: number): Promise<Buffer> {
 
 const statusLine = openStatusLine(process.stderr, process.env);
 
-function write(stream: NodeJS.WriteStream, text: string): void {
+function eraseStatusAndWrite(stream: NodeJS.WriteStream, text: string): void {
   statusLine?.erase();
   stream.write(text);
 }
@@ -29,10 +29,10 @@ const host: Host = {
   bundles: __dirname,
   program: __filename,
   stdin: process.stdin,
-  stdout: { isTTY: process.stdout.isTTY, columns: process.stdout.columns, write: (text) => write(process.stdout, text) },
+  stdout: { isTTY: process.stdout.isTTY, columns: process.stdout.columns, write: (text) => eraseStatusAndWrite(process.stdout, text) },
   stderr: process.stderr,
   readInput,
-  note: (message) => write(process.stderr, noteText(message)),
+  note: (message) => eraseStatusAndWrite(process.stderr, noteText(message)),
   statusLine,
 };
 

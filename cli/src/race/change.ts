@@ -1,6 +1,6 @@
 /** Describes, as text and JSON, the tests and scenarios that `--changed-since` selected and left out. */
 import { countWithNoun } from '../../../core/text/words';
-import type { Change } from '../../../lab/race/scenario';
+import type { ChangedSinceSummary } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
 
 const maxNamesListed = 5;
@@ -11,14 +11,17 @@ function abbreviateNames(names: readonly string[]): string {
 }
 
 /** Returns the verdict's clause on how `--changed-since` narrowed the run, or undefined if it selected everything. */
-export function describeChange({ since, files, selectsAll, tests }: Change, hasRun: boolean): string | undefined {
+export function describeChangedSinceScope({ since, files, selectsAll, tests }: ChangedSinceSummary, hasRun: boolean): string | undefined {
   if (selectsAll !== undefined) return undefined;
   if (files.length === 0) return `nothing has changed since ${since}`;
   if (!tests?.recorded.length) return `no test reaches what has changed since ${since}`;
   return `only what has changed since ${since} was ${hasRun ? 'raced' : 'looked for'}`;
 }
 
-export function changeLines({ since, files, code, selectsAll, tests, scenariosLeftOut }: Change, shown: PathFormatter): readonly string[] {
+export function changedSinceLines(
+  { since, files, code, selectsAll, tests, scenariosLeftOut }: ChangedSinceSummary,
+  shown: PathFormatter,
+): readonly string[] {
   if (files.length === 0) return [];
   if (selectsAll !== undefined) {
     const cause = files.includes(selectsAll) ? shown(selectsAll) : selectsAll;
@@ -44,7 +47,7 @@ export function changeLines({ since, files, code, selectsAll, tests, scenariosLe
   ];
 }
 
-export function jsonChange({ files, selectsAll, tests, ...rest }: Change, shown: PathFormatter): object {
+export function jsonChange({ files, selectsAll, tests, ...rest }: ChangedSinceSummary, shown: PathFormatter): object {
   const all = (paths: readonly string[]) => paths.map((file) => shown(file));
   return {
     ...rest,

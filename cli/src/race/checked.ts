@@ -1,6 +1,6 @@
 /** Describes, as text and JSON, how much of the application's own code `netsplit race` has checked. */
 import { countWithNoun, joinWithAnd, truncateLine } from '../../../core/text/words';
-import type { Coverage, Writes } from '../../../lab/race/result';
+import type { Coverage, WriteCoverage } from '../../../lab/race/result';
 import type { LeftOutReason, WriteGroup } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';
@@ -34,32 +34,36 @@ export const describeLeftOutReason = ({ reason, library }: WriteGroup) =>
 const countStatements = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
 
 /** Returns a clause for the verdict, such as `12 of 19 writes were not raced`. Writes by test fixtures are not counted. */
-export function describeLeftOut(writes: Writes | undefined): string | undefined {
+export function describeUnracedWrites(writes: WriteCoverage | undefined): string | undefined {
   const count = countStatements(writes?.leftOut.filter(({ reason }) => reason !== 'other-shard' && reason !== 'unchanged') ?? []);
   if (!writes || count === 0) return undefined;
   return `${count} of ${countWithNoun(writes.total - countStatements(writes.fixtures), 'write')} ${count === 1 ? 'was' : 'were'} not raced`;
 }
 
-export function checkedLines({ functions, writers, writes }: Coverage, shown: PathFormatter, isCrashOnly = false): readonly string[] {
+export function functionCoverageLines(
+  { functions, writers, writes }: Coverage,
+  shown: PathFormatter,
+  isCrashOnly = false,
+): readonly string[] {
   // Skip names without an arity: they are Ash actions, which the count of writing functions already includes.
   const unnamed = writes?.leftOut.filter(({ name }) => name?.includes('/') !== false);
   const libraries = [...new Set(unnamed?.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
   const uncounted = libraries.length > 0 ? ` What writes through ${joinWithAnd(libraries)} is not in that count.` : '';
   return [
-    describeFunctions(isCrashOnly ? 'Checked' : 'Raced', functions, writers) +
+    describeRacedFunctionCount(isCrashOnly ? 'Checked' : 'Raced', functions, writers) +
       (writes && writers.total > 0 ? ' The total includes those that only these tests show to write.' : '') +
       uncounted,
-    ...(writes ? writesLines(writes, shown) : []),
+    ...(writes ? writeCoverageLines(writes, shown) : []),
   ];
 }
 
-function describeFunctions(verb: string, functions: readonly string[], { raced, total }: Coverage['writers']): string {
+function describeRacedFunctionCount(verb: string, functions: readonly string[], { raced, total }: Coverage['writers']): string {
   const writing = `${countWithNoun(total, 'function')} that ${total === 1 ? 'writes' : 'write'}`;
   if (raced > 0 || (functions.length === 0 && total > 0)) return `${verb} ${raced} of the application's ${writing}.`;
   return `${verb} ${countWithNoun(functions.length, 'function')} of the application${total > 0 ? `, but 0 of its ${writing}` : ''}.`;
 }
 
-function writesLines({ total, raced, leftOut, fixtures }: Writes, shown: PathFormatter): readonly string[] {
+function writeCoverageLines({ total, raced, leftOut, fixtures }: WriteCoverage, shown: PathFormatter): readonly string[] {
   const byReason = new Map<string, WriteGroup[]>();
   for (const group of leftOut) byReason.set(describeLeftOutReason(group), [...(byReason.get(describeLeftOutReason(group)) ?? []), group]);
   const placeOf = ({ name, place, tables }: WriteGroup) => {
@@ -78,7 +82,7 @@ function writesLines({ total, raced, leftOut, fixtures }: Writes, shown: PathFor
   ];
 }
 
-export function jsonChecked({ functions, writers, writes, unchecked, change }: Coverage, shown: PathFormatter): object {
+export function jsonFunctionCoverage({ functions, writers, writes, unchecked, change }: Coverage, shown: PathFormatter): object {
   const jsonGroup = (group: WriteGroup) => {
     const { place, isOwnTable: _, caller: __, ...rest } = group;
     return { ...rest, because: describeLeftOutReason(group), ...jsonPlace(place, shown) };

@@ -8,7 +8,7 @@ export const isInterleaved = ({ scenario }: ScenarioResult): boolean => scenario
 export const crashPointsIn = (results: readonly ScenarioResult[]): number => results.reduce((sum, { crashes = 0 }) => sum + crashes, 0);
 
 /** Returns the coverage notes, or none if no scenario passed. */
-export function coveredLines(results: readonly ScenarioResult[], areCrashesOff: boolean): readonly string[] {
+export function scheduleAndCrashCoverageLines(results: readonly ScenarioResult[], areCrashesOff: boolean): readonly string[] {
   const passed = results.filter(({ status }) => status === 'passed');
   if (passed.length === 0) return [];
   const interleaved = passed.filter(isInterleaved);

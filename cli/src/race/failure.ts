@@ -70,7 +70,7 @@ export function stepLines(
   const kept = abbreviateSteps(rows, steps, maxStepsShown, (what) => ({ number: '', side: 'a' as const, what, where: '' }));
   const widest = (side: string, part: 'what' | 'where') =>
     Math.max(0, ...kept.filter((row) => row.side === side).map((row) => row[part].length));
-  const [a, b] = [titleOf('a', nodes, isRetry), titleOf('b', nodes, isRetry)];
+  const [a, b] = [columnTitleOf('a', nodes, isRetry), columnTitleOf('b', nodes, isRetry)];
   const gutter = String(rows.length).length + 2;
   const widthOf = (side: string) => widest(side, 'what') + 2 + widest(side, 'where');
   const beside = Math.max(a.length, widthOf('a')) + 3;
@@ -86,7 +86,7 @@ export function stepLines(
   ];
 }
 
-function titleOf(side: ShownStep['side'], nodes: number, isRetry: boolean | undefined): string {
+function columnTitleOf(side: ShownStep['side'], nodes: number, isRetry: boolean | undefined): string {
   if (nodes === 2) return isRetry ? `${callName(side, isRetry)}, on node ${side}` : `node ${side}`;
   return `${callName(side, isRetry)}${side === 'a' ? ', on one node' : ''}`;
 }

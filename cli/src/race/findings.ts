@@ -17,11 +17,13 @@ export const raceFindingsOf: (report: Report) => readonly { readonly path: strin
 
 export function occurrencesOf({ results }: RaceReport): readonly Occurrence<RaceFailure, ScenarioResult>[] {
   return results
-    .flatMap((source) => source.failures.map((failure) => ({ failure, source, related: relatedOf(failure), formerPlace: failure.write })))
+    .flatMap((source) =>
+      source.failures.map((failure) => ({ failure, source, related: relatedLocationsOf(failure), formerPlace: failure.write })),
+    )
     .sort((a, b) => a.failure.rank - b.failure.rank || a.failure.steps.length - b.failure.steps.length);
 }
 
-function relatedOf({ steps, nodes, write, isRetry }: RaceFailure): Occurrence['related'] {
+function relatedLocationsOf({ steps, nodes, write, isRetry }: RaceFailure): Occurrence['related'] {
   const related = steps.flatMap(({ side, node, label, place }, index) =>
     place ? [{ message: `Step ${index + 1}, ${callName(side, isRetry)}${nodes === 2 ? ` on node ${node}` : ''}: ${label}`, place }] : [],
   );

@@ -2,7 +2,7 @@
  * Merges race findings that share a cause, and links them to the lint findings that they confirm. Runs after suppression comments and
  * baselines have been applied.
  */
-import { firstUseOf } from '../../../core/analysis/stores/stale-row';
+import { firstStaleColumnUseOf } from '../../../core/analysis/stores/stale-row';
 import { groupBy } from '../../../core/elixir/facts';
 import { countWithNoun, joinWithAnd } from '../../../core/text/words';
 import { withForwardSlashes } from '../../../host/disk';
@@ -40,7 +40,7 @@ async function findCauses(failures: readonly RaceFailure[], root: string, cwd: s
   const project = await (await openWorkspace(cwd, [root])).workspace.projects.factsOf(withForwardSlashes(root));
   return new Map(
     shared.flatMap(({ failure, ...row }) => {
-      const use = project && firstUseOf(project.code, { ...row, read: failure.place });
+      const use = project && firstStaleColumnUseOf(project.code, { ...row, read: failure.place });
       return use ? [[failure, use] as const] : [];
     }),
   );

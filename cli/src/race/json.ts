@@ -6,7 +6,7 @@ import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
 import { countByStatus } from '../lab/text';
 import type { Report } from '../output/report';
-import { jsonChecked } from './checked';
+import { jsonFunctionCoverage } from './checked';
 import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';
 import { coverageLines, raceStatuses } from './text';
@@ -26,7 +26,7 @@ export function jsonRace(report: Report, race: RaceReport, shown: PathFormatter)
     findings: findings.map((finding, index) => ({ ...finding, ...details[index] })),
     scenarios: race.results.map((result) => jsonResult(result, shown)),
     unexercised: (race.unexercised ?? []).map(({ name, ...place }) => ({ name, ...jsonPlace(place, shown) })),
-    ...jsonChecked(race.checked, shown),
+    ...jsonFunctionCoverage(race.checked, shown),
     coverage: coverageLines({ ...race, unexercised: [] }, shown),
     ...(race.stopped && { stopped: race.stopped }),
     summary: { ...summary, scenarios: countByStatus(raceStatuses, race.results) },

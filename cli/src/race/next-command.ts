@@ -1,5 +1,5 @@
 /** The next-step advice that ends a race's terminal report. It is not sent as an event, so editors never show it. */
-import { commandFor, type NextStepContext, rerunAdvice, verifyAdvice } from '../lab/next-command';
+import { formatProjectCommand, type NextStepContext, rerunAdvice, verifyAdvice } from '../lab/next-command';
 import { findFixesAdvice } from './fix/next-command';
 import type { RaceSummary } from './summary';
 
@@ -19,5 +19,5 @@ export function nextStep({ race, report, results }: RaceSummary, ending: NextSte
   const others = writers.total - writers.raced;
   if (others === 0 || change || ending.parsed.has('shard')) return covers;
   if (writes || !race.hasDatabase) return `\`--call\` races another function; ${covers}`;
-  return `${commandFor(ending, 'race', '--from-tests')} looks for races in the other ${others === 1 ? 'function that writes' : `${others} functions that write`}; ${covers}`;
+  return `${formatProjectCommand(ending, 'race', '--from-tests')} looks for races in the other ${others === 1 ? 'function that writes' : `${others} functions that write`}; ${covers}`;
 }

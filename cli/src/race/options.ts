@@ -4,7 +4,7 @@ import { limits } from '../../../core/text/limits';
 import type { Planner, RaceOptions } from '../../../lab/race/race';
 import { Failure } from '../failure';
 import { readChanges } from '../git/changed-files';
-import type { LabRun } from '../lab/command';
+import type { LabCommandContext } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles, readRunOptions } from '../lab/flags';
 import {
   asChoice,
@@ -81,7 +81,7 @@ export function readRaceOptions(parsed: ParsedArguments): Omit<RaceOptions, 'cwd
 /** Chooses the source of the scenarios (tests, `--call` or race files), and validates the related flags before anything runs. */
 export function plannerOf(
   parsed: ParsedArguments,
-  { lab, project, noteMisnamed }: LabRun,
+  { lab, project, noteMisnamed }: LabCommandContext,
   cwd: string,
   warned?: () => Promise<readonly string[]>,
 ): Planner {

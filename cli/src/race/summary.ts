@@ -4,15 +4,15 @@ import { capitalize, countWithNoun, truncateLine } from '../../../core/text/word
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { LeftOutReason } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
-import { abbreviateList, describeHiddenFindings, joinParagraphs, type Row, rowLines } from '../lab/summary';
+import { abbreviateList, describeHiddenFindings, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
 import { countByStatus, describeStatusCounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
-import { describeChange } from './change';
+import { describeChangedSinceScope } from './change';
 import { describeLeftOutReason } from './checked';
 import { isInterleaved } from './covered';
 import { raceFindingsOf } from './findings';
-import { acceptedLines, findingTexts, notComparedPrefix } from './text';
+import { acceptedFailureLines, findingTexts, notComparedPrefix } from './text';
 
 /** `known` means that the scenario failed, but a baseline, a comment or the configuration hides its finding. */
 const statusOrder = ['failed', 'inconclusive', 'fixed', 'known', 'passed', 'not-run', 'skipped'] as const;
@@ -51,7 +51,7 @@ export function formatSummary(summary: RaceSummary, shown: PathFormatter, colour
   return joinParagraphs([
     ...findingTexts(report, shown, colours, width).map((text) => [text]),
     rowLines(rowsOf(summary), colours),
-    [...gapsOf(race, shown).map(oneLine), colours.bold(oneLine(report.conclusion ?? ''))],
+    [...coverageGapsOf(race, shown).map(oneLine), colours.bold(oneLine(report.conclusion ?? ''))],
   ]);
 }
 
@@ -59,7 +59,7 @@ export function formatSummary(summary: RaceSummary, shown: PathFormatter, colour
  * Returns a row per scenario, merging identical rows. A long list omits passes, known failures and optional scenarios that did not run, or
  * every row if no application code was checked.
  */
-function rowsOf({ race, results }: RaceSummary): readonly Row[] {
+function rowsOf({ race, results }: RaceSummary): readonly SummaryRow[] {
   const isMinor = ({ status, scenario }: ReportedScenario) =>
     status === 'passed' ||
     status === 'known' ||
@@ -118,7 +118,7 @@ function describeUnracedFunctions({ unexercised = [], checked }: RaceReport, sho
 }
 
 /** Returns the coverage gaps of this run that the user can act on. */
-export function gapsOf(race: RaceReport, shown: PathFormatter): readonly string[] {
+export function coverageGapsOf(race: RaceReport, shown: PathFormatter): readonly string[] {
   const missed = describeUnracedFunctions(race, shown);
   const passed = race.results.filter(({ status }) => status === 'passed');
   const unobserved = passed.filter(({ notes }) => notes.some((note) => note.startsWith(notComparedPrefix) && / observe\b/.test(note)));
@@ -132,7 +132,7 @@ export function gapsOf(race: RaceReport, shown: PathFormatter): readonly string[
         ]
       : []),
     ...(missed.length > 0 ? [`Not raced: ${missed.slice(0, 4).join('; ')}${missed.length > 4 ? '; and others' : ''}.`] : []),
-    ...acceptedLines(race.results),
+    ...acceptedFailureLines(race.results),
     ...race.notes.filter((note) => !statisticsNotePattern.test(note)),
   ];
 }
@@ -143,7 +143,7 @@ export function verdictOf(summary: RaceSummary): string {
   if (unchecked) return "Inconclusive: the application's code went unchecked.";
   const rest = [
     describeStatusCounts(countByStatus(['inconclusive', 'not-run', 'skipped'], results)),
-    change && describeChange(change, results.length > 0),
+    change && describeChangedSinceScope(change, results.length > 0),
   ];
   return `${[outcomeOf(summary) + describeHiddenFindings(report), ...rest].filter(Boolean).join('; ')}.${describeFunctionCoverage(race)}`;
 }

@@ -6,9 +6,9 @@ import type { PathFormatter } from '../files/shown-paths';
 import { countByStatus, describeStatusCounts } from '../lab/text';
 import { byPriority, type Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
-import { changeLines, describeChange } from './change';
-import { checkedLines, describeLeftOut } from './checked';
-import { coveredLines, crashPointsIn, isInterleaved } from './covered';
+import { changedSinceLines, describeChangedSinceScope } from './change';
+import { describeUnracedWrites, functionCoverageLines } from './checked';
+import { crashPointsIn, isInterleaved, scheduleAndCrashCoverageLines } from './covered';
 import { findingText } from './failure';
 import { raceFindingsOf } from './findings';
 import { findFixesAdvice } from './fix/next-command';
@@ -35,7 +35,7 @@ export function formatRace(report: Report, race: RaceReport, shown: PathFormatte
 export const raceStatuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
 /** Returns totals such as `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
-export function describeRun({ results, checked: { unchecked, writes, change } }: RaceReport): string {
+export function describeScenarioTotals({ results, checked: { unchecked, writes, change } }: RaceReport): string {
   const interleaved = results.filter(isInterleaved);
   const schedules = interleaved.reduce((sum, result) => sum + result.schedules, 0);
   const points = crashPointsIn(results);
@@ -45,7 +45,9 @@ export function describeRun({ results, checked: { unchecked, writes, change } }:
     ...(points > 0 || interleaved.length === 0 ? [countWithNoun(points, 'crash point')] : []),
   ].join(', ');
   const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${describeStatusCounts(countByStatus(raceStatuses, results))}`;
-  const leftOut = [change && describeChange(change, results.length > 0), describeLeftOut(writes)].filter(Boolean).join('; ');
+  const leftOut = [change && describeChangedSinceScope(change, results.length > 0), describeUnracedWrites(writes)]
+    .filter(Boolean)
+    .join('; ');
   return `${unchecked ? "Inconclusive: the application's code went unchecked. " : ''}${ran}${leftOut ? `; ${leftOut}` : ''}.`;
 }
 
@@ -60,12 +62,12 @@ export function coverageLines(
       ([reason, amount]) => `${title} (${amount}): ${reason}`,
     );
   return [
-    ...(checked.change ? changeLines(checked.change, shown) : []),
+    ...(checked.change ? changedSinceLines(checked.change, shown) : []),
     ...(passed.length > 0 || checked.unchecked || checked.writes
-      ? checkedLines(checked, shown, results.length > 0 && !results.some(isInterleaved))
+      ? functionCoverageLines(checked, shown, results.length > 0 && !results.some(isInterleaved))
       : []),
-    ...acceptedLines(results),
-    ...coveredLines(results, areCrashesOff),
+    ...acceptedFailureLines(results),
+    ...scheduleAndCrashCoverageLines(results, areCrashesOff),
     ...scenarioNotes(results),
     ...truncateList(undone('skipped', 'Skipped')),
     ...undone('not-run', 'Not run'),
@@ -92,7 +94,7 @@ const failureKindTexts: Readonly<Record<string, string>> = {
  * Lists the accepted kinds of failure that occurred in scenarios which did not fail. Names the scenarios, because a fix can introduce such
  * a failure.
  */
-export function acceptedLines(results: readonly ScenarioResult[]): readonly string[] {
+export function acceptedFailureLines(results: readonly ScenarioResult[]): readonly string[] {
   const unfailed = results.filter(({ status }) => status !== 'failed');
   return [...new Set(unfailed.flatMap(({ accepted }) => accepted))].sort().map((kind) => {
     const names = [...new Set(unfailed.flatMap(({ accepted, scenario }) => (accepted.includes(kind) ? scenario.name : [])))];

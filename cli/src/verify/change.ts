@@ -5,16 +5,16 @@ import { maskElixir } from '../../../core/text/mask';
 import type { ReadResult } from '../../../core/workspace/files';
 import { withForwardSlashes } from '../../../host/disk';
 import type { VerifyRun } from '../../../lab/verify/result';
-import { createDisk } from '../files/disk-snapshot';
+import { createCachingDisk } from '../files/disk-snapshot';
 import { diskAtCommit, readCommit } from '../git/files-at-commit';
 import { printable } from '../terminal/text';
 
 const maxDiffLines = 120;
 
 /** Only the project's modules are quoted: configuration and scripts can hold secrets in any form. */
-export function changeLines({ root, repository, commit, changed }: VerifyRun): readonly string[] {
+export function maskedDiffLines({ root, repository, commit, changed }: VerifyRun): readonly string[] {
   const modules = changed.filter((file) => /\.(?:ex|erl)$/.test(file) && !file.startsWith('..'));
-  const now = createDisk();
+  const now = createCachingDisk();
   const past = diskAtCommit(readCommit({ root: repository, base: commit }, root, modules, '`--write`'), now);
   const lines = modules.flatMap((file) => {
     const [before = '', after = ''] = [past, now].map((disk) => maskedText(disk.read(withForwardSlashes(path.join(root, file)))));

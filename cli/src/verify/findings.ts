@@ -5,9 +5,9 @@ import { parseBaseline } from '../../../core/workspace/baseline';
 import { withForwardSlashes } from '../../../host/disk';
 import type { Check, Failure, VerifyRun, VersionResults } from '../../../lab/verify/result';
 import { Failure as CommandFailure } from '../failure';
-import { createDisk } from '../files/disk-snapshot';
+import { createCachingDisk } from '../files/disk-snapshot';
 import { diskAtCommit, readCommit } from '../git/files-at-commit';
-import type { LabRun } from '../lab/command';
+import type { LabCommandContext } from '../lab/command';
 import { findingsFrom, type LabFinding, type Occurrence } from '../lab/findings';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import type { ParsedArguments } from '../options/arguments';
@@ -34,7 +34,7 @@ export const occurrencesOf = ({ checks }: VersionResults): readonly Occurrence<F
 export async function silencedFailures(
   run: VerifyRun,
   parsed: ParsedArguments,
-  { preview }: LabRun,
+  { preview }: LabCommandContext,
   cwd: string,
 ): Promise<ReadonlySet<Failure>> {
   const now = unreportedFailures(run.after, await preview({ root: run.root, occurrences: occurrencesOf(run.after) }));
@@ -60,7 +60,7 @@ async function findingsAtCommit(
   cwd: string,
 ): Promise<Findings> {
   // A baseline can have any name, so every changed file is read.
-  const disk = diskAtCommit(readCommit({ root: repository, base: commit }, root, changed, '`--against`'), createDisk());
+  const disk = diskAtCommit(readCommit({ root: repository, base: commit }, root, changed, '`--against`'), createCachingDisk());
   const opened = await openWorkspace(cwd, [root], { disk, configuration: parsed.value('config') });
   const asked = { levels: parseLevels(parsed.values('rule'), labRules) };
   const findings = await findingsFrom({ root, occurrences: occurrencesOf(before) }, opened, asked, cwd);

@@ -4,14 +4,14 @@ import { bullets, codeSpan, fencedCodeLines, joinLines, proseMarkdown } from '..
 import { mask } from '../../../core/text/mask';
 import { countWithNoun } from '../../../core/text/words';
 import type { Check, Failure, Verdict, VerifyRun } from '../../../lab/verify/result';
-import { describeRuns, timelineLines } from '../drill/text';
+import { describeFailedRunCount, timelineLines } from '../drill/text';
 import { relativePath } from '../files/shown-paths';
 import { countByStatus, describeStatusCounts } from '../lab/text';
 import { stepLines } from '../race/failure';
 import { noColours, oneLine } from '../terminal/text';
-import { changeLines } from './change';
+import { maskedDiffLines } from './change';
 import { describeDefaultScenarios } from './default-scenarios';
-import { countsOf } from './json';
+import { testCountsOf } from './json';
 import { reasonLines } from './text';
 
 const maxFilesListed = 20;
@@ -54,17 +54,19 @@ export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: s
     prose(text.replaceAll(` at ${run.ref}`, ` at ${commit}`).replaceAll(` since ${run.ref}`, ` since ${commit}`));
   const fixed = fixedChecks(run);
   const seen = fixed.flatMap(({ name, failures }) => failures.map((failure) => ({ name, failure })));
-  const examples = seen.filter((each) => each === seen.find(({ failure }) => siteOf(failure) === siteOf(each.failure)));
+  const examples = seen.filter(
+    (each) => each === seen.find(({ failure }) => describeRuleAndLocation(failure) === describeRuleAndLocation(each.failure)),
+  );
   const guards = new Set(fixed.flatMap(({ place }) => (place ? codeSpan(withoutLocalPaths(place.path, run)) : [])));
-  const diff = changeLines(run).map((line) => withoutLocalPaths(line, run));
+  const diff = maskedDiffLines(run).map((line) => withoutLocalPaths(line, run));
   const files = run.changed.slice(0, maxFilesListed).map((file) => codeSpan(withoutLocalPaths(file, run)));
   const more = run.changed.length > maxFilesListed ? `, and ${run.changed.length - maxFilesListed} more` : '';
   const observed = joinLines([
     '### Symptoms\n',
-    ...bullets(seen.map(({ name, failure }) => prose(`“${name}” failed ${conditionsOf(failure)}: ${failure.message}`))),
+    ...bullets(seen.map(({ name, failure }) => prose(`“${name}” failed ${describeRunsOrNodes(failure)}: ${failure.message}`))),
     '### Evidence\n',
     ...examples.flatMap(({ name, failure }) => [
-      `${prose(`“${name}” at commit ${commit}, ${siteOf(failure)}:`)}\n`,
+      `${prose(`“${name}” at commit ${commit}, ${describeRuleAndLocation(failure)}:`)}\n`,
       ...fencedCodeLines(
         'text',
         evidenceLines(failure)
@@ -89,10 +91,10 @@ export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: s
   return `${observed}\n### Root cause\n\n${rootCause}\n\n${resolved}`;
 }
 
-const siteOf = ({ rule, place }: Failure): string => `\`${rule}\` in \`${place.path}:${place.line}\``;
+const describeRuleAndLocation = ({ rule, place }: Failure): string => `\`${rule}\` in \`${place.path}:${place.line}\``;
 
-const conditionsOf = (failure: Failure): string =>
-  'scenario' in failure ? `in ${describeRuns(failure.runs)}` : `on ${countWithNoun(failure.nodes, 'node')}`;
+const describeRunsOrNodes = (failure: Failure): string =>
+  'scenario' in failure ? `in ${describeFailedRunCount(failure.runs)}` : `on ${countWithNoun(failure.nodes, 'node')}`;
 
 function evidenceLines(failure: Failure): readonly string[] {
   const steps =
@@ -106,7 +108,7 @@ function resultLines(run: VerifyRun): readonly string[] {
   const ids = new Set(fixedChecks(run).map(({ id }) => id));
   const others = checks.filter(({ id, kind }) => kind !== 'default' && !ids.has(id));
   const defaults = describeDefaultScenarios(checks);
-  const counts = tests && countsOf(tests);
+  const counts = tests && testCountsOf(tests);
   return [
     ...checks
       .filter(({ id }) => ids.has(id))

@@ -1,5 +1,5 @@
 /** The JSON report of `netsplit verify`: that of `check`, plus the verdict and both versions' results. See docs/verify.md. */
-import type { Check, Suite, Verdict, VerifyRun } from '../../../lab/verify/result';
+import type { Check, SuiteResult, Verdict, VerifyRun } from '../../../lab/verify/result';
 import { jsonFailure as jsonDrillFailure } from '../drill/json';
 import type { PathFormatter } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
@@ -22,7 +22,7 @@ export function jsonVerify(report: Report, run: VerifyRun, { verdict, conclusion
       const { id, kind, name, place, acceptUnavailable } = check;
       return { id, kind, name, ...jsonPlace(place, shown), acceptUnavailable, before: former.get(id), after: jsonResult(check, shown) };
     }),
-    ...(after.tests && { tests: { before: before.tests && countsOf(before.tests), after: countsOf(after.tests) } }),
+    ...(after.tests && { tests: { before: before.tests && testCountsOf(before.tests), after: testCountsOf(after.tests) } }),
     ...(stopped && { stopped }),
   };
 }
@@ -36,7 +36,7 @@ function jsonResult({ status, reason, runs, failures }: Check, shown: PathFormat
   };
 }
 
-export function countsOf({ results }: Suite): Record<'passed' | 'failed', number> {
+export function testCountsOf({ results }: SuiteResult): Record<'passed' | 'failed', number> {
   const passed = results.filter((result) => result.passed).length;
   return { passed, failed: results.length - passed };
 }

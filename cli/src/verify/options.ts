@@ -1,9 +1,9 @@
 /** The flags and files of `netsplit verify`. */
 import type { VerifyOptions } from '../../../lab/verify/verify';
-import { writeFlag } from '../design/knowledge-base';
+import { knowledgeBaseFlag } from '../design/knowledge-base';
 import { ownFlags as drillFlags, readOverrides } from '../drill/options';
 import { Failure } from '../failure';
-import type { LabRun } from '../lab/command';
+import type { LabCommandContext } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles, readRunOptions, sharedLabFlags } from '../lab/flags';
 import { type Flags, type ParsedArguments, requireCompanionFlag } from '../options/arguments';
 import { ownFlags as raceFlags, readRaceOptions } from '../race/options';
@@ -36,7 +36,7 @@ export const verifyFlags: Flags = {
   against: { value: 'REF', help: 'the commit that has the bug (default: HEAD)' },
   'no-tests': { help: 'do not run mix test' },
   'no-cache': { help: 'run REF again, although its results are known' },
-  write: { ...writeFlag, help: `record a verified fix: ${writeFlag.help}` },
+  write: { ...knowledgeBaseFlag, help: `record a verified fix: ${knowledgeBaseFlag.help}` },
   'root-cause': { value: 'TEXT', help: 'with --write: why the bug happened, in your words' },
   ...runFlags,
   ...budgetFlags('races and drills'),
@@ -47,7 +47,7 @@ export const verifyFlags: Flags = {
 
 type OptionsFromFlags = Omit<VerifyOptions, 'cwd' | 'env' | 'cache' | 'bundle' | 'onEvent'>;
 
-export function readVerifyOptions(parsed: ParsedArguments, labRun: LabRun, cwd: string): OptionsFromFlags {
+export function readVerifyOptions(parsed: ParsedArguments, labRun: LabCommandContext, cwd: string): OptionsFromFlags {
   requireCompanionFlag(parsed, 'root-cause', ['write']);
   const ref = parsed.value('against') ?? 'HEAD';
   if (ref.trim() === '') throw new Failure('`--against` needs a git ref, such as `--against origin/main`.');
@@ -67,7 +67,11 @@ export function readVerifyOptions(parsed: ParsedArguments, labRun: LabRun, cwd: 
   };
 }
 
-function filesOf(parsed: ParsedArguments, { lab, project, noteMisnamed }: LabRun, cwd: string): Pick<OptionsFromFlags, 'races' | 'drills'> {
+function filesOf(
+  parsed: ParsedArguments,
+  { lab, project, noteMisnamed }: LabCommandContext,
+  cwd: string,
+): Pick<OptionsFromFlags, 'races' | 'drills'> {
   const root = project.requireRoot();
   const { positionals } = parsed;
   const named = positionals.flatMap((argument) =>

@@ -1,7 +1,7 @@
 /** `netsplit verify --write`: keeps one entry for each fixed bug in the knowledge base. */
 import path from 'node:path';
 import { checksum } from '../../../core/text/checksum';
-import { editableRegion, knowledgeBases, sectionsOf } from '../../../design/shared/learnings';
+import { editableRegion, knowledgeBasePaths, sectionsOf } from '../../../design/shared/learnings';
 import type { Check, Verdict, VerifyRun } from '../../../lab/verify/result';
 import type { KnowledgeBase } from '../design/knowledge-base';
 import { Failure } from '../failure';
@@ -12,7 +12,7 @@ import { shellQuote } from '../terminal/text';
 import { fixedChecks, investigationBody, shareableMarkdown } from './investigation';
 import { runFlags } from './options';
 
-const placeholder = '_To be completed: the runs show what failed, not why._';
+const rootCausePlaceholder = '_To be completed: the runs show what failed, not why._';
 
 export interface RecordOutcome {
   /** The file that has the entry, relative to the working directory. */
@@ -23,7 +23,7 @@ export interface RecordOutcome {
 
 /** Removes the knowledge base from the changed files, because it is not part of the fix. */
 export function withoutKnowledgeBase(run: VerifyRun, base: KnowledgeBase | undefined): VerifyRun {
-  const isRecord = (file: string) => knowledgeBases.includes(path.basename(file)) || path.resolve(run.root, file) === base?.file;
+  const isRecord = (file: string) => knowledgeBasePaths.includes(path.basename(file)) || path.resolve(run.root, file) === base?.file;
   return { ...run, changed: run.changed.filter((file) => !isRecord(file)) };
 }
 
@@ -44,7 +44,7 @@ export function recordVerifiedFix(run: VerifyRun, verdict: Verdict, base: Knowle
 function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: ParsedArguments): void {
   const guards = new Map(fixedChecks(run).map((check) => [`${check.place?.path} ${titleOf(check)}`, titleOf(check)]));
   const prefix = `investigation/fix/${checksum([...guards.keys()].sort().join('\n'))}/`;
-  const earlier = sectionsOf(base.read()).find(({ id }) => id.startsWith(prefix) && hasSameCode(id.slice(prefix.length), run));
+  const earlier = sectionsOf(base.read()).find(({ id }) => id.startsWith(prefix) && areFixedFilesSameAt(id.slice(prefix.length), run));
   if (earlier && !earlier.intact)
     throw new Failure(
       `the entry for this bug in ${base.shown} was edited outside its root cause, and is left unchanged. To update it, move your text into the root cause or below the end marker, or delete the entry.`,
@@ -58,7 +58,7 @@ function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parse
   base.write({
     id: earlier?.id ?? prefix + run.commit.slice(0, 12),
     heading: `## Bug investigation: ${shareableMarkdown([...new Set(guards.values())].slice(0, 3).join('; '), run)}`,
-    body: investigationBody(run, verdict, editableRegion(given, placeholder, earlier?.content), flags),
+    body: investigationBody(run, verdict, editableRegion(given, rootCausePlaceholder, earlier?.content), flags),
   });
 }
 
@@ -69,7 +69,7 @@ const titleOf = ({ kind, name }: Check): string => (kind === 'drill' ? name.repl
  * Whether the files that the fix changes are identical at the `earlier` commit and at the commit of `--against`. If not, the same race or
  * drill is assumed to have caught a different bug.
  */
-function hasSameCode(earlier: string, { root, commit, changed }: VerifyRun): boolean {
+function areFixedFilesSameAt(earlier: string, { root, commit, changed }: VerifyRun): boolean {
   if (!/^[0-9a-f]{12}$/.test(earlier)) return false;
   const differing = gitRecords(root, '`--write`', ['diff-tree', '-r', '-z', '--name-only', '--relative', earlier, commit]);
   return differing?.every((file) => !changed.includes(path.normalize(file))) ?? false;

@@ -1,17 +1,17 @@
 /** The summary of `netsplit verify`: a row for each check, the reasons, the verdict, and what to do next. */
-import type { Check, Reason, Verdict, VerifyRun } from '../../../lab/verify/result';
+import type { Check, Verdict, VerdictReason, VerifyRun } from '../../../lab/verify/result';
 import type { PathFormatter } from '../files/shown-paths';
-import { commandFor, type NextStepContext } from '../lab/next-command';
-import { abbreviateList, joinParagraphs, type Row, rowLines } from '../lab/summary';
+import { formatProjectCommand, type NextStepContext } from '../lab/next-command';
+import { abbreviateList, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
 import { countByStatus, describeStatusCounts } from '../lab/text';
 import { type Colours, oneLine } from '../terminal/text';
 import { describeDefaultScenarios } from './default-scenarios';
-import { countsOf } from './json';
+import { testCountsOf } from './json';
 
 const maxRowsInFull = 10;
 const maxReasonsPerKind = 5;
 
-const labels: Readonly<Record<Reason['kind'], string>> = {
+const labelByReasonKind: Readonly<Record<VerdictReason['kind'], string>> = {
   worse: 'worse',
   'not-fixed': 'not fixed',
   unknown: 'cannot tell',
@@ -27,12 +27,12 @@ export function formatVerdict(run: VerifyRun, verdict: Verdict, isVerbose: boole
   ]);
 }
 
-function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly Row[] {
+function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly SummaryRow[] {
   const former = new Map(before.checks.map(({ id, status }) => [id, status]));
   const written = after.checks.filter(({ kind }) => kind !== 'default');
   const isTelling = ({ id, status }: Check) => written.length <= maxRowsInFull || status !== 'passed' || former.get(id) !== 'passed';
   const listed = isVerbose ? after.checks : written.filter(isTelling);
-  const rows = listed.map(({ id, name, status, runs = 0 }): Row => {
+  const rows = listed.map(({ id, name, status, runs = 0 }): SummaryRow => {
     const remarks = [status === 'passed' && runs > 1 && `${runs} times`, former.has(id) && `${former.get(id)} at ${ref}`];
     return { status, name, remark: remarks.filter(Boolean).join('; ') };
   });
@@ -46,17 +46,17 @@ function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly
     ...rows,
     ...groupRow('other scenarios', amounts(false)),
     ...groupRow('default scenarios', amounts(true), describeDefaultScenarios(rest)),
-    ...groupRow('tests', after.tests ? countsOf(after.tests) : {}),
+    ...groupRow('tests', after.tests ? testCountsOf(after.tests) : {}),
   ];
 }
 
-function groupRow(name: string, amounts: Readonly<Record<string, number>>, remark = describeStatusCounts(amounts)): readonly Row[] {
+function groupRow(name: string, amounts: Readonly<Record<string, number>>, remark = describeStatusCounts(amounts)): readonly SummaryRow[] {
   const status = ['failed', 'inconclusive', 'passed'].find((each) => amounts[each]);
   return status ? [{ status, name, remark }] : [];
 }
 
 export function reasonLines({ reasons }: Verdict, isVerbose: boolean, shown: PathFormatter): readonly string[] {
-  return Object.entries(labels).flatMap(([kind, label]) => {
+  return Object.entries(labelByReasonKind).flatMap(([kind, label]) => {
     const all = reasons.filter((reason) => reason.kind === kind);
     const listed = isVerbose ? all : all.slice(0, maxReasonsPerKind);
     const lines = listed.flatMap(({ message, place }) => {
@@ -85,5 +85,5 @@ export function nextStep(
   const failed = run.after.checks.find(({ status, name }) => status === 'failed' && reasons[0]?.message.startsWith(name));
   if (!failed) return 'Change the fix, and run it again.';
   const words = failed.place ? [failed.kind, `${shown(failed.place.path)}:${failed.place.line}`] : ['drill', '--no-files'];
-  return `${commandFor(ending, ...words)} shows the steps.`;
+  return `${formatProjectCommand(ending, ...words)} shows the steps.`;
 }

@@ -4,16 +4,16 @@ import { commands, Disposable, EventEmitter, workspace } from 'vscode';
 export const openChatCommand = 'workbench.action.chat.open';
 const disablingSetting = 'chat.disableAIFeatures';
 
-let hasCommand = false;
+let hasOpenChatCommand = false;
 const chatChangeEmitter = new EventEmitter<void>();
 
 export const onDidChangeChat = chatChangeEmitter.event;
 
-export const hasChat = (): boolean => hasCommand && workspace.getConfiguration().get(disablingSetting) !== true;
+export const hasChat = (): boolean => hasOpenChatCommand && workspace.getConfiguration().get(disablingSetting) !== true;
 
 export function watchChat(): Disposable {
   async function refresh(): Promise<void> {
-    hasCommand = (await commands.getCommands(true)).includes(openChatCommand);
+    hasOpenChatCommand = (await commands.getCommands(true)).includes(openChatCommand);
     chatChangeEmitter.fire();
   }
   void refresh();

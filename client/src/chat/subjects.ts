@@ -32,14 +32,14 @@ export function subjectOfDiagnostic(uri: Uri, diagnostic: Diagnostic): Investiga
   return { rule, isReproduced: source !== 'netsplit', evidence };
 }
 
-const evidenceIn =
+const evidenceFactoryFor =
   (root: string) =>
   (text: string, { path, line = 1 }: Partial<Place> = {}): Evidence =>
     path === undefined ? { text } : { text, place: { uri: Uri.joinPath(Uri.parse(root, true), path), line } };
 
 export function subjectsOfRace({ root, scenario, failure, isTwoNodes }: ShownRace): readonly InvestigationSubject[] {
   if (!failure) return [];
-  const at = evidenceIn(root);
+  const at = evidenceFactoryFor(root);
   const { rule, message, calls, steps, isRetry, store, differences, confirms = [], sameCause = [] } = failure;
   const evidence = [
     at(`[${rule}] ${message}`, failure),
@@ -57,7 +57,7 @@ export function subjectsOfRace({ root, scenario, failure, isTwoNodes }: ShownRac
 }
 
 export function subjectsOfDrill({ root, picture }: ShownDrill): readonly InvestigationSubject[] {
-  const at = evidenceIn(root);
+  const at = evidenceFactoryFor(root);
   const deploy = picture.from === undefined ? '' : `, deployed from ${picture.from}`;
   return errorsFirst(picture).map(({ rule, message, place, scenario, steps, details, possibleCauses = [] }) => ({
     rule,

@@ -4,7 +4,7 @@ import { bullets, codeSpan, joinLines, numberedList, proseMarkdown } from '../..
 import { countWithNoun } from '../../../core/text/words';
 import { changesFor, conflictIn } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
-import type { Code, ProjectFacts } from '../../../design/code/types';
+import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
 import type { Decision } from '../../../design/decide/types';
 import { section } from '../../../design/show/evaluation';
 import { reportOf } from '../../../design/show/report';
@@ -15,12 +15,12 @@ import { showNextSteps } from './next-steps';
 import { hasDecodingErrors, mixFolder, projectOf, textOf } from './project';
 
 /** The key under which the workspace remembers the project's state before this code was applied, for saving the decision later. */
-export function stateKey({ app }: ProjectFacts, { module }: Code): string {
+export function stateBeforeCodeKey({ app }: ProjectFacts, { module }: GeneratedCode): string {
   return `netsplit.design.stateBefore.${app}.${module}`;
 }
 
 /** Previews the generated files as diffs. Returns an outcome only if it stops early; the result of applying them is shown later. */
-export async function createFiles(decision: Decision, memory: Memento, root?: Uri): Promise<Outcome | undefined> {
+export async function previewGeneratedFiles(decision: Decision, memory: Memento, root?: Uri): Promise<Outcome | undefined> {
   const folder =
     root ?? (await mixFolder()) ?? (await chooseFolder('Folder for the files', 'Open a folder first. The files are created in it.'))?.uri;
   if (!folder) return undefined;
@@ -64,7 +64,7 @@ export async function createFiles(decision: Decision, memory: Memento, root?: Ur
     name: 'generated changes',
     again: 'Create the files',
     async onApplied() {
-      if (created.includes(first)) await memory.update(stateKey(project, code), evaluation.currentState);
+      if (created.includes(first)) await memory.update(stateBeforeCodeKey(project, code), evaluation.currentState);
       return finish(`Saved ${amount}.`);
     },
   });

@@ -51,8 +51,8 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
 async function pickWizardStart(context: ExtensionContext): Promise<WizardStart | undefined> {
   const unsaved = readAnswers(answersOfInterview(context.workspaceState.get('netsplit.design.interview')) ?? {}).situations;
   const saved = [
-    ...itemsOf(await savedStarts()),
-    ...itemsOf(unsaved.map((situation) => ({ situation }))).map((item) => ({
+    ...wizardStartPickItems(await savedDecisionStarts()),
+    ...wizardStartPickItems(unsaved.map((situation) => ({ situation }))).map((item) => ({
       ...item,
       detail: 'Answers from the step-by-step wizard of an earlier version',
     })),
@@ -72,7 +72,7 @@ async function pickWizardStart(context: ExtensionContext): Promise<WizardStart |
   });
 }
 
-async function savedStarts(): Promise<readonly WizardStart[]> {
+async function savedDecisionStarts(): Promise<readonly WizardStart[]> {
   const inFolders = (workspace.workspaceFolders ?? []).map(async (folder) => {
     // Ignore an unreadable knowledge base here. The error is reported on saving to it.
     const text = await knowledgeBaseText(folder).catch(() => undefined);
@@ -83,7 +83,7 @@ async function savedStarts(): Promise<readonly WizardStart[]> {
   return (await Promise.all(inFolders)).flat();
 }
 
-function itemsOf(starts: readonly WizardStart[]): readonly PickItem<WizardStart>[] {
+function wizardStartPickItems(starts: readonly WizardStart[]): readonly PickItem<WizardStart>[] {
   return starts
     .filter(({ situation }) => situation.kind !== undefined)
     .map((value) => ({ label: `$(law) ${titleOf(value.situation)}`, description: value.situation.design ?? '', value }));

@@ -12,7 +12,7 @@ import {
   window,
   workspace,
 } from 'vscode';
-import { difference } from '../../../core/text/positions';
+import { minimalEditBetween } from '../../../core/text/positions';
 import { exists } from '../folders';
 import type { Outcome } from '../knowledge-base';
 import { showOutcome } from './outcome';
@@ -47,19 +47,19 @@ let latestPreviewId = 0;
 /** Registers the buttons in the preview's title bar. A notification would hide before the diffs are read, and cannot be withdrawn. */
 export function registerProposedChanges(): Disposable {
   return Disposable.from(
-    commands.registerCommand(applyCommand, apply),
-    commands.registerCommand('netsplit.discardProposedChanges', discard),
+    commands.registerCommand(applyCommand, applyPendingChanges),
+    commands.registerCommand('netsplit.discardProposedChanges', discardPendingChanges),
   );
 }
 
 /** Opens the diffs. The changes stay pending until they are applied or the preview is closed. */
 export function offerEdits(proposal: ProposedChanges): void {
-  void preview(proposal).catch((error: Error) => showOutcome({ done: false, text: error.message }));
+  void openPreview(proposal).catch((error: Error) => showOutcome({ done: false, text: error.message }));
 }
 
-async function preview(proposal: ProposedChanges): Promise<void> {
+async function openPreview(proposal: ProposedChanges): Promise<void> {
   const id = ++latestPreviewId;
-  await discard();
+  await discardPendingChanges();
   // If a file has changed since the edits were computed, applying them would undo that change.
   const changed = await stalePaths(proposal);
   if (id !== latestPreviewId) return;
@@ -70,7 +70,9 @@ async function preview(proposal: ProposedChanges): Promise<void> {
     workspace.registerTextDocumentContentProvider(scheme, {
       provideTextDocumentContent: (uri) => edits.find(({ path }) => proposed(path).path === uri.path)?.text,
     }),
-    window.tabGroups.onDidChangeTabs(({ closed }) => (closed.some(isPreview) && previews().length === 0 ? discard() : updateTitleBar())),
+    window.tabGroups.onDidChangeTabs(({ closed }) =>
+      closed.some(isPreviewTab) && previewTabs().length === 0 ? discardPendingChanges() : updateTitleBar(),
+    ),
   ];
   pendingPreview = { proposal, resources };
   const diffs = edits.map(({ path, before }) => {
@@ -84,15 +86,15 @@ async function preview(proposal: ProposedChanges): Promise<void> {
   updateTitleBar();
 }
 
-const isPreview = ({ label }: Tab): boolean => label.startsWith(reviewTitle);
+const isPreviewTab = ({ label }: Tab): boolean => label.startsWith(reviewTitle);
 
-const previews = (): readonly Tab[] => window.tabGroups.all.flatMap(({ tabs }) => tabs.filter(isPreview));
+const previewTabs = (): readonly Tab[] => window.tabGroups.all.flatMap(({ tabs }) => tabs.filter(isPreviewTab));
 
 function updateTitleBar(): void {
   void commands.executeCommand(
     'setContext',
     'netsplit.showsProposedChanges',
-    pendingPreview !== undefined && previews().some(({ isActive }) => isActive),
+    pendingPreview !== undefined && previewTabs().some(({ isActive }) => isActive),
   );
 }
 
@@ -107,17 +109,17 @@ function statusButton({ name, edits }: ProposedChanges): Disposable {
   return button;
 }
 
-async function discard(): Promise<void> {
+async function discardPendingChanges(): Promise<void> {
   for (const resource of pendingPreview?.resources ?? []) resource.dispose();
   pendingPreview = undefined;
   updateTitleBar();
-  await window.tabGroups.close(previews().filter(({ isDirty }) => !isDirty));
+  await window.tabGroups.close(previewTabs().filter(({ isDirty }) => !isDirty));
 }
 
-async function apply(): Promise<void> {
+async function applyPendingChanges(): Promise<void> {
   if (!pendingPreview) return;
   const { proposal } = pendingPreview;
-  await discard();
+  await discardPendingChanges();
   await showOutcome(await applyAndSave(proposal).catch((error: Error) => ({ done: false, text: error.message })));
 }
 
@@ -154,7 +156,10 @@ async function applyAndSave(proposal: ProposedChanges): Promise<Outcome | undefi
       continue;
     }
     const document = await workspace.openTextDocument(uri);
-    const { range, newText } = difference(document.getText(), withLineEndings(text, document.eol === EndOfLine.CRLF ? '\r\n' : '\n'));
+    const { range, newText } = minimalEditBetween(
+      document.getText(),
+      withLineEndings(text, document.eol === EndOfLine.CRLF ? '\r\n' : '\n'),
+    );
     change.replace(uri, new Range(document.positionAt(range.start), document.positionAt(range.end)), newText);
     documents.push(document);
   }

@@ -1,7 +1,7 @@
 /** Asks the language server for the findings of given rules. */
 import { CancellationError, ProgressLocation, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { type Evidence, type EvidenceParams, evidence } from '../../../core/workspace/protocol';
+import { type Evidence, type EvidenceParams, evidenceRequest } from '../../../core/workspace/protocol';
 import type { FindingFacts, RuleFacts } from '../../../doctor/gotcha';
 import { showOutcome } from './outcome';
 
@@ -20,11 +20,11 @@ export async function findEvidence(
   rules: readonly string[],
   files?: readonly string[],
 ): Promise<{ readonly rules: readonly RuleFacts[]; readonly found: readonly FindingInFile[] } | undefined> {
-  const params: EvidenceParams = { rules, ...filesOf(files) };
+  const params: EvidenceParams = { rules, ...filesToCheck(files) };
   const progress = { location: ProgressLocation.Notification, title: 'Looking for related findings', cancellable: true };
   try {
     const answer = await window.withProgress(progress, async (_progress, token) => {
-      const all = await client.sendRequest<Evidence>(evidence, params, token);
+      const all = await client.sendRequest<Evidence>(evidenceRequest, params, token);
       // A cancelled request returns partial results, so discard them.
       return token.isCancellationRequested ? undefined : all;
     });
@@ -45,7 +45,7 @@ export async function findEvidence(
 }
 
 /** Chooses the files to check. With no folder open, the default is the open Elixir documents. */
-function filesOf(files: readonly string[] | undefined): Pick<EvidenceParams, 'files'> {
+function filesToCheck(files: readonly string[] | undefined): Pick<EvidenceParams, 'files'> {
   if (files) return { files };
   if ((workspace.workspaceFolders ?? []).length > 0) return {};
   return { files: workspace.textDocuments.filter(({ languageId }) => languageId === 'elixir').map(({ uri }) => uri.toString()) };

@@ -2,7 +2,7 @@
 import { type Diagnostic, type ExtensionContext, languages, type Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { gotchaOfFinding, gotchaOfRule } from '../../../doctor/gotcha';
-import { saveSection } from '../knowledge-base';
+import { writeSectionInChosenFolder } from '../knowledge-base';
 import { rulesOf } from '../pages';
 import { findEvidence } from './evidence';
 import { showOutcome } from './outcome';
@@ -28,11 +28,11 @@ export async function learn(context: ExtensionContext, client: BaseLanguageClien
   if (!looked) return;
   const [rule] = looked.rules;
   if (!rule) return showOutcome({ done: false, text: `Netsplit has no rule named ${id}.` });
-  if (uri === undefined) return showOutcome(await saveSection(gotchaOfRule(rule)));
+  if (uri === undefined) return showOutcome(await writeSectionInChosenFolder(gotchaOfRule(rule)));
   const found = looked.found.find(({ facts }) => line === undefined || facts.line === line);
   if (!found)
     return showOutcome({ done: false, text: `${id} no longer has a finding ${line === undefined ? 'in this file' : `on line ${line}`}.` });
-  return showOutcome(await saveSection(gotchaOfFinding(found.facts)));
+  return showOutcome(await writeSectionInChosenFolder(gotchaOfFinding(found.facts)));
 }
 
 function isLearnArgument(value: unknown): value is LearnArgument {

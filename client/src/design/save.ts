@@ -6,7 +6,7 @@ import { reportOf } from '../../../design/show/report';
 import { planSaveOne } from '../../../design/show/saved';
 import { chooseFolder, exists } from '../folders';
 import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../knowledge-base';
-import { stateKey } from './code';
+import { stateBeforeCodeKey } from './code';
 import { projectOf } from './project';
 import { askOne } from './quick-input';
 
@@ -21,10 +21,10 @@ export async function saveDecision(decision: Decision, memory: Memento, root?: U
   if (!folder) return undefined;
   const project = await projectOf(root ?? folder.uri);
   const current = reportOf(decision, project);
-  const currentState = memory.get(stateKey(project, current.code), current.evaluation.currentState);
+  const currentState = memory.get(stateBeforeCodeKey(project, current.code), current.evaluation.currentState);
   const report = { ...current, evaluation: { ...current.evaluation, currentState } };
   const record = decisionRecord(report);
-  const [base, file] = await Promise.all([knowledgeBaseOf(folder), recordFile(folder, record.fileName)]);
+  const [base, file] = await Promise.all([knowledgeBaseOf(folder), decisionRecordUri(folder, record.fileName)]);
   const name = (uri: Uri) => workspace.asRelativePath(uri, false);
   const chosen = await askOne('Where should the decision be saved?', [
     { label: name(base), detail: 'A section of the knowledge base, which the wizard can reopen.', value: base },
@@ -43,7 +43,7 @@ async function confirmReplace(file: Uri, saved: string, next: string): Promise<b
 }
 
 /** Returns the existing record with this name, ignoring its number prefix, or else a new path with the next number. */
-async function recordFile({ uri }: WorkspaceFolder, fileName: string): Promise<Uri> {
+async function decisionRecordUri({ uri }: WorkspaceFolder, fileName: string): Promise<Uri> {
   const homes = recordFolders.map((name) => Uri.joinPath(uri, name));
   const there = await Promise.all(homes.map(exists));
   const home = homes[Math.max(0, there.indexOf(true))] as Uri;

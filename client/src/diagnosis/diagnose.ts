@@ -6,10 +6,10 @@ import { createDoctor, type Doctor, diagnoseProject, doctorRules, type KnownProj
 import { investigateDiagnosis } from '../../../doctor/investigation';
 import { showOutcome } from '../design/outcome';
 import { askOne, type PickItem, separator } from '../design/quick-input';
-import { createClipboard, fileInput, type LogInput, nameOf, type StreamFile, selectionInput } from './input';
+import { createClipboard, fileInput, fileNameOf, type LogInput, type StreamFile, selectionInput } from './input';
 import type { DiagnosisPanel } from './panel';
 import { copyProbe } from './probe';
-import { type Reporter, withProgress } from './progress';
+import { type ProgressReporter, withProgress } from './progress';
 import { chooseProject, type Project, readProject } from './project';
 
 const sourceNames = ['selection', 'clipboard', 'file', 'project', 'probe', 'symptom'] as const;
@@ -84,10 +84,10 @@ function askSource(): Promise<Source | undefined> {
     const { start, end } = editor.selection;
     const last = end.character === 0 ? end.line : end.line + 1;
     const lines = last === start.line + 1 ? `line ${last}` : `lines ${start.line + 1} to ${last}`;
-    items.push({ label: '$(selection) The selection', description: `${lines} of ${nameOf(editor.document.uri)}`, value: 'selection' });
+    items.push({ label: '$(selection) The selection', description: `${lines} of ${fileNameOf(editor.document.uri)}`, value: 'selection' });
   }
   if (editor && /^(?:log|plaintext|jsonl)$/.test(editor.document.languageId)) {
-    items.push({ label: '$(output) This file', description: nameOf(editor.document.uri), value: [editor.document.uri] });
+    items.push({ label: '$(output) This file', description: fileNameOf(editor.document.uri), value: [editor.document.uri] });
   }
   return askOne<Source>('Start from a log, a symptom or the project', [
     ...items,
@@ -110,7 +110,7 @@ async function askFiles(): Promise<readonly Uri[] | undefined> {
   });
 }
 
-async function readLogs(inputs: readonly LogInput[], progress: Reporter, token: CancellationToken): Promise<Doctor> {
+async function readLogs(inputs: readonly LogInput[], progress: ProgressReporter, token: CancellationToken): Promise<Doctor> {
   const doctor = createDoctor();
   let hasText = false;
   let increment = 0;

@@ -20,12 +20,12 @@ const chunkSize = 256 * 1024;
 /** The size limit for a file that cannot be streamed, and so must be read into memory at once. */
 const maxUnstreamedMiB = 64;
 
-export const nameOf = ({ path }: Uri): string => path.slice(path.lastIndexOf('/') + 1);
+export const fileNameOf = ({ path }: Uri): string => path.slice(path.lastIndexOf('/') + 1);
 
 export function selectionInput({ document, selection }: TextEditor): LogInput {
   // Pad with empty lines, so that line numbers match the document's.
   const text = '\n'.repeat(selection.start.line) + document.getText(selection);
-  return textInput(`${nameOf(document.uri)} (selection)`, text, document.uri);
+  return textInput(`${fileNameOf(document.uri)} (selection)`, text, document.uri);
 }
 
 function textInput(name: string, text: string, uri: Uri): LogInput {

@@ -11,7 +11,7 @@ import {
 } from '../../webview/diagnosis/messages';
 import { rewordForEditor } from '../../webview/wording';
 import { showOutcome } from '../design/outcome';
-import { saveSection, writeSection } from '../knowledge-base';
+import { writeSection, writeSectionInChosenFolder } from '../knowledge-base';
 import { openLine } from '../panels';
 import { createResultPanel } from '../result-panel';
 import { copyProbe } from './probe';
@@ -53,7 +53,7 @@ async function handleRequest(request: DiagnosisRequest, shown: ShownInvestigatio
     case 'investigate':
       return commands.executeCommand('netsplit.investigate');
     case 'save-investigation':
-      return save(shown, viewColumn);
+      return saveInvestigation(shown, viewColumn);
     case 'open-markdown': {
       const { heading, body } = investigationSection(investigation);
       const document = await workspace.openTextDocument({ language: 'markdown', content: `${heading}\n\n${rewordForEditor(body)}` });
@@ -63,10 +63,10 @@ async function handleRequest(request: DiagnosisRequest, shown: ShownInvestigatio
 }
 
 /** Saves the investigation to the knowledge base and opens it there, so that the user can fill in the rest. */
-async function save({ investigation, root }: ShownInvestigation, viewColumn: ViewColumn): Promise<void> {
+async function saveInvestigation({ investigation, root }: ShownInvestigation, viewColumn: ViewColumn): Promise<void> {
   const section = investigationSection(investigation);
   const folder = root === undefined ? undefined : workspace.getWorkspaceFolder(Uri.parse(root, true));
-  const outcome = await (folder ? writeSection(section, folder) : saveSection(section));
+  const outcome = await (folder ? writeSection(section, folder) : writeSectionInChosenFolder(section));
   if (!outcome?.done || !outcome.file) return showOutcome(outcome);
   const document = await workspace.openTextDocument(outcome.file);
   const at = document.positionAt(Math.max(0, document.getText().lastIndexOf(`\n${section.heading}`) + 1));

@@ -1,12 +1,12 @@
 import { type CancellationToken, type Progress, ProgressLocation, window } from 'vscode';
 import { showOutcome } from '../design/outcome';
 
-export type Reporter = Progress<{ readonly message?: string; readonly increment?: number }>;
+export type ProgressReporter = Progress<{ readonly message?: string; readonly increment?: number }>;
 
 /** Runs `work` with a cancellable progress notification. Returns undefined if the user cancels, or after showing a thrown error. */
 export async function withProgress<Result>(
   title: string,
-  work: (progress: Reporter, token: CancellationToken) => Promise<Result>,
+  work: (progress: ProgressReporter, token: CancellationToken) => Promise<Result>,
 ): Promise<Result | undefined> {
   return window.withProgress({ location: ProgressLocation.Notification, title, cancellable: true }, async (progress, token) => {
     try {

@@ -2,7 +2,7 @@
 import { type CancellationToken, FileType, Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
-import { type ClusterFacts, type ClusterFactsParams, clusterFacts } from '../../../core/workspace/protocol';
+import { type ClusterFacts, type ClusterFactsParams, clusterFactsRequest } from '../../../core/workspace/protocol';
 import type { InvestigationContext } from '../../../doctor/investigation';
 import { askOne } from '../design/quick-input';
 
@@ -55,7 +55,11 @@ export async function readProject(
   token: CancellationToken,
 ): Promise<Project | string> {
   if (!file) return noProjectMessages.noProject;
-  const facts = await client.sendRequest<ClusterFacts>(clusterFacts, { uri: file.toString(), rules } satisfies ClusterFactsParams, token);
+  const facts = await client.sendRequest<ClusterFacts>(
+    clusterFactsRequest,
+    { uri: file.toString(), rules } satisfies ClusterFactsParams,
+    token,
+  );
   if ('none' in facts) return noProjectMessages[facts.none];
   const { name, root, names, formation, evidence } = facts;
   const byId = new Map(evidence.rules.map((rule) => [rule.id, rule]));

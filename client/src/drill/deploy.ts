@@ -18,14 +18,14 @@ export async function isInRepository(folder: Uri): Promise<boolean> {
   }
 }
 
-type Choice = QuickPickItem & Partial<Deploy>;
+type DeployChoice = QuickPickItem & Partial<Deploy>;
 
-const trafficChoices: readonly Choice[] = [
+const trafficChoices: readonly DeployChoice[] = [
   { label: 'Without traffic', detail: 'Shows only what the nodes do by themselves.', explores: false },
   { label: 'With explored traffic', detail: 'Calls functions of your application, after you have confirmed them.', explores: true },
 ];
 
-const refChoice = (from: string, description: string): Choice => ({
+const refChoice = (from: string, description: string): DeployChoice => ({
   label: escapeIconSyntax(from),
   description: escapeIconSyntax(description),
   from,
@@ -37,7 +37,7 @@ export async function askForDeploy(cli: LabCli, root: Uri, project: string): Pro
     refChoice('HEAD', 'The last commit'),
     ...(await cli.refsIn(root.fsPath)).map(({ name, subject }) => refChoice(name, subject)),
   ];
-  const list = window.createQuickPick<Choice>();
+  const list = window.createQuickPick<DeployChoice>();
   list.title = `Drill a deploy of ${project}`;
   list.placeholder = 'Which version does the working tree replace? Pick or type a git ref.';
   list.ignoreFocusOut = true;

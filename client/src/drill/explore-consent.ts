@@ -1,7 +1,7 @@
 /** An exploring drill makes calls that the user did not write, so the user must confirm each function, once per project. */
 import { type CancellationToken, type Memento, window, workspace } from 'vscode';
 import type { Invocation, LabCli } from '../lab/cli';
-import { listingOf } from './survey';
+import { describeUnconfirmedFunctions } from './survey';
 
 /** `invocation` is the run that would explore. Returns whether it may start, or why its functions could not be listed. */
 export type ConfirmCalls = (invocation: Invocation, token: CancellationToken) => Promise<boolean | { readonly error: string }>;
@@ -13,7 +13,7 @@ export function createExploreConsent(state: Memento, cli: LabCli): ConfirmCalls 
     if ('error' in survey) return survey;
     const key = `explore.confirmed:${invocation.cwd}`;
     const confirmed = state.get<readonly string[]>(key, []);
-    const listing = listingOf(survey, confirmed);
+    const listing = describeUnconfirmedFunctions(survey, confirmed);
     if (!listing) return true;
     const detail = [
       listing.brief,

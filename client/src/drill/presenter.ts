@@ -23,7 +23,7 @@ interface DrillFailure extends Failure {
   readonly possibleCauses?: readonly (Place & { readonly rule: string; readonly message: string })[];
 }
 
-interface Outcome {
+interface DrillScenarioOutcome {
   readonly scenario: string;
   readonly status: ScenarioResult['status'];
   readonly reason?: string;
@@ -33,7 +33,7 @@ interface Outcome {
 }
 
 export interface DrillResult extends ScenarioResult {
-  readonly scenarios: readonly Outcome[];
+  readonly scenarios: readonly DrillScenarioOutcome[];
   readonly failures: readonly DrillFailure[];
   readonly coverage: readonly string[];
   readonly caveat?: string;
@@ -46,14 +46,14 @@ export interface DrillReport extends Report {
   readonly drillFile?: LabFile;
 }
 
-const fileKey = (item: string): string => `drill.file:${item}`;
+const unsavedDrillFileKey = (item: string): string => `drill.file:${item}`;
 
 /**
  * Returns the drill file generated from the last failed run of a test item that has no file. Like the result page, it survives a window
  * reload.
  */
 export const unsavedDrillFile = ({ workspaceState }: ExtensionContext, item: string): LabFile | undefined =>
-  workspaceState.get(fileKey(item));
+  workspaceState.get(unsavedDrillFileKey(item));
 
 export type DrillPresenter = Presenter<DrillResult, DrillReport, ShownDrill>;
 
@@ -66,7 +66,7 @@ export function createDrillPresenter(context: ExtensionContext, client: BaseLang
     showCommand: showDrillCommand,
     nothingToShow: 'No drill has run in this window. Run one from the Testing view, or open a saved history.',
     onBuiltInReport(item, { drills, drillFile }) {
-      if (drills.some(({ status }) => status === 'failed')) void context.workspaceState.update(fileKey(item), drillFile);
+      if (drills.some(({ status }) => status === 'failed')) void context.workspaceState.update(unsavedDrillFileKey(item), drillFile);
     },
     reasonOf: ({ status, scenarios }) =>
       (scenarios.find((each) => each.status === status) ?? scenarios.find(({ reason }) => reason))?.reason,
@@ -120,7 +120,7 @@ function verdictLine({ name, status, caveat }: DrillResult): string {
   return `${name}: ${status === 'survived' ? `survived, but ${unchecked}` : status.replace('-', ' ')}`;
 }
 
-function outcomeLine({ scenario, status, reason, runs }: Outcome): string {
+function outcomeLine({ scenario, status, reason, runs }: DrillScenarioOutcome): string {
   const often = status === 'failed' && runs.of > 1 ? ` in ${runs.failed} of ${runs.of} runs` : '';
   return `${scenario}: ${status.replace('-', ' ')}${often}${reason === undefined ? '' : `: ${reason}`}`;
 }

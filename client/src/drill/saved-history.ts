@@ -4,7 +4,7 @@
 import { ProgressLocation, Uri, window, workspace } from 'vscode';
 import { pathWithin } from '../folders';
 import type { LabCli } from '../lab/cli';
-import { declaredId } from '../lab/tree';
+import { declarationItemId } from '../lab/tree';
 import { type DrillPresenter, type DrillReport, type DrillResult, pageOf } from './presenter';
 
 export const openHistoryCommand = 'netsplit.openDrillHistory';
@@ -19,7 +19,7 @@ export async function openHistory(cli: LabCli, presenter: DrillPresenter, projec
   const drills = await render(cli, file, root);
   if (typeof drills === 'string') return void window.showErrorMessage(`The history cannot be shown: ${drills}`);
   const choices = drills.map((drill) => {
-    const item = drill.path === undefined ? '' : declaredId('drill', Uri.joinPath(root, drill.path), drill.name);
+    const item = drill.path === undefined ? '' : declarationItemId('drill', Uri.joinPath(root, drill.path), drill.name);
     const shown = pageOf({ root: root.toString(), item }, drill);
     return { ...presenter.choiceOf(shown), shown };
   });

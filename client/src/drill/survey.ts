@@ -20,7 +20,7 @@ export function parseExploreList(text: string): ExploreList | undefined {
 }
 
 /** Lists the unconfirmed functions, or returns undefined if there are none. `brief` is `whole` truncated to fit a dialog. */
-export function listingOf(
+export function describeUnconfirmedFunctions(
   { functions, leftOut }: ExploreList,
   confirmed: readonly string[],
 ): Record<'brief' | 'whole', string> | undefined {

@@ -31,7 +31,7 @@ export function jobsOf(include: readonly TestItem[], exclude: readonly TestItem[
   const all = [...new Set(include.flatMap(expand))];
   return [...new Set(all.map(projectOf))].flatMap((project) =>
     toolNames.flatMap((tool) =>
-      jobsIn(
+      jobsForProjectAndTool(
         project,
         tool,
         all.filter((item) => projectOf(item) === project && toolOf(item) === tool),
@@ -40,9 +40,9 @@ export function jobsOf(include: readonly TestItem[], exclude: readonly TestItem[
   );
 }
 
-function jobsIn(project: TestItem, tool: ToolName, items: readonly TestItem[]): readonly Job[] {
+function jobsForProjectAndTool(project: TestItem, tool: ToolName, items: readonly TestItem[]): readonly Job[] {
   const written = items.filter(isFileBacked);
-  const jobs: Job[] = written.length > 0 ? [{ tool, project, targets: written, args: written.map(argumentOf) }] : [];
+  const jobs: Job[] = written.length > 0 ? [{ tool, project, targets: written, args: written.map(fileAndLineArgument) }] : [];
   for (const { kind, argument } of builtInItems) {
     const unwritten = childrenOf(project.children).find((item) => kindOf(item) === kind);
     const chosen = items.filter((item) => item === unwritten || item.parent === unwritten);
@@ -65,11 +65,11 @@ export function withDeploy(job: Job, deploy: Deploy | undefined): Job {
     : job;
 }
 
-export const argumentOf = ({ uri, range }: TestItem): string => `${uri?.fsPath}${range ? `:${range.start.line + 1}` : ''}`;
+export const fileAndLineArgument = ({ uri, range }: TestItem): string => `${uri?.fsPath}${range ? `:${range.start.line + 1}` : ''}`;
 
 /**
  * Returns `file:line` for a single test, and only the files for several: before Elixir 1.16, `mix test` accepts a line only with one file.
  */
 function testArguments(items: readonly TestItem[]): readonly string[] {
-  return items.length === 1 ? items.map(argumentOf) : [...new Set(items.flatMap(({ uri }) => uri?.fsPath ?? []))];
+  return items.length === 1 ? items.map(fileAndLineArgument) : [...new Set(items.flatMap(({ uri }) => uri?.fsPath ?? []))];
 }

@@ -19,7 +19,7 @@ import { canRun } from './consent';
 import { verifyCommand } from './panel';
 import type { RunAgain } from './presenter';
 import { createRunner, type Runner } from './runner';
-import { createRuns } from './runs';
+import { createRunScheduler } from './runs';
 import { saveForFinding } from './save';
 import { createSquiggles } from './squiggles';
 import { type RunKind, runKinds, type ToolName, toolNames, tools } from './tools';
@@ -31,7 +31,10 @@ const commandIdsByTool = {
   twoNodes: { unwritten: 'netsplit.drillFromTests', show: showTwoNodesCommand },
 } as const;
 
-const showResult = (tool: ToolName): Command => ({ title: `Show the result of this ${tool}`, command: commandIdsByTool[tool].show });
+const showResultCommandFor = (tool: ToolName): Command => ({
+  title: `Show the result of this ${tool}`,
+  command: commandIdsByTool[tool].show,
+});
 
 export function registerLab(
   context: ExtensionContext,
@@ -85,7 +88,7 @@ function registerRuns(
   const confirmCalls = createExploreConsent(context.workspaceState, cli);
   const races = createRacePresenter(context, runAgain('race'));
   const raceSquiggles = createSquiggles<ShownRace>('race', {
-    commandsOf: ({ failure }) => [...(failure?.severity === 'info' ? [] : [findFixAction]), showResult('race')],
+    commandsOf: ({ failure }) => [...(failure?.severity === 'info' ? [] : [findFixAction]), showResultCommandFor('race')],
     confirmed,
   });
   const storeSquiggles = createSquiggles<ShownRace>('twoNodes', {
@@ -97,9 +100,9 @@ function registerRuns(
   const runners: Readonly<Record<RunKind, Runner>> = {
     twoNodes: createRunner(createTwoNodesPresenter(races), storeSquiggles, cli, tree, confirmCalls),
     race: createRunner(races, raceSquiggles, cli, tree, confirmCalls),
-    drill: createRunner(drills, createSquiggles('drill', { commandsOf: () => [showResult('drill')] }), cli, tree, confirmCalls),
+    drill: createRunner(drills, createSquiggles('drill', { commandsOf: () => [showResultCommandFor('drill')] }), cli, tree, confirmCalls),
   };
-  const { runChosen, inTurn } = createRuns({ context, cli, controller, tree, runners });
+  const { runChosen, inTurn } = createRunScheduler({ context, cli, controller, tree, runners });
 
   function runFound(tool: ToolName, id: string, otherwise: string, deploy?: Deploy): Promise<void> {
     const choose = async () => {

@@ -23,15 +23,15 @@ export const excludedFoldersGlob = '**/{deps,_build,node_modules,.elixir_ls}/**'
 const isManifest = ({ path }: Uri): boolean => path.endsWith('/mix.exs');
 
 /** Whether the file is a `mix.exs` or a config file. Their contents determine what can run. */
-export const describesProject = (uri: Uri): boolean => isManifest(uri) || /\/config\/.*\.exs$/.test(uri.path);
+export const isManifestOrConfig = (uri: Uri): boolean => isManifest(uri) || /\/config\/.*\.exs$/.test(uri.path);
 
 const textOf = (file: Uri): Promise<string> => readRegularFile(file).then(decodeLossy, () => '');
 
-const isChildOf = ({ root }: Manifest, outer: Manifest): boolean =>
+const isUmbrellaChildOf = ({ root }: Manifest, outer: Manifest): boolean =>
   outer.apps !== undefined && Uri.joinPath(outer.root, outer.apps, 'mix.exs').path === Uri.joinPath(root, '../mix.exs').path;
 
-const isPartOf = (inner: Manifest, outer: Manifest): boolean =>
-  isChildOf(inner, outer) || /(?:^|\/)(?:test|priv)\//.test(pathWithin(outer.root, inner.root) ?? '');
+const isChildOrFixtureOf = (inner: Manifest, outer: Manifest): boolean =>
+  isUmbrellaChildOf(inner, outer) || /(?:^|\/)(?:test|priv)\//.test(pathWithin(outer.root, inner.root) ?? '');
 
 /**
  * Returns the Mix projects in which the CLI can be started. Excludes umbrella children, and fixtures or templates inside another project.
@@ -39,9 +39,9 @@ const isPartOf = (inner: Manifest, outer: Manifest): boolean =>
 export async function projectsAmong(files: readonly Uri[]): Promise<readonly MixProject[]> {
   const all = await Promise.all(files.filter(isManifest).map(readManifest));
   const projects: MixProject[] = [];
-  for (const manifest of all.filter((one) => !all.some((outer) => isPartOf(one, outer)))) {
+  for (const manifest of all.filter((one) => !all.some((outer) => isChildOrFixtureOf(one, outer)))) {
     const { root } = manifest;
-    const parts = [manifest, ...all.filter((one) => isChildOf(one, manifest))];
+    const parts = [manifest, ...all.filter((one) => isUmbrellaChildOf(one, manifest))];
     const configuration = files.filter((file) => parts.some((part) => pathWithin(part.root, file)?.startsWith('config/')));
     // Follow `config_path`, because an umbrella child may be open without its parent.
     const elsewhere = /\bconfig_path: *"([^"]+)"/.exec(manifest.text)?.[1];

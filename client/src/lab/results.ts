@@ -17,26 +17,26 @@ export interface ResultViews<Shown> {
   readonly pages: Map<string, Shown>;
 }
 
-export interface Results<Event, Shown> {
+export interface RunEventHandler<Event, Shown> {
   handle(event: Event): void;
   /** Complete only after the last event. */
   readonly outcome: { readonly findings: Shown[]; readonly pages: Shown[]; error?: string; summary?: string };
 }
 
-export function createResults<Result extends ScenarioResult, Whole extends Report, Shown extends ResultOrigin>(
+export function createRunEventHandler<Result extends ScenarioResult, Whole extends Report, Shown extends ResultOrigin>(
   presenter: Presenter<Result, Whole, Shown>,
   job: Job,
   run: TestRun,
   token: CancellationToken,
   { tree, squiggles, messages, pages }: ResultViews<Shown>,
   progress: (message: string) => void,
-): Results<LabEvent<Result, Whole>, Shown> {
+): RunEventHandler<LabEvent<Result, Whole>, Shown> {
   const root = rootOf(job.project);
   const items = new Map<string, TestItem>();
   const results = new Map<string, Result>();
   /** The ids of the run's items when it started, including any that it later removes. */
   const asked = new Set(job.targets.flatMap(withDescendants).map(({ id }) => id));
-  const outcome: Results<unknown, Shown>['outcome'] = { findings: [], pages: [] };
+  const outcome: RunEventHandler<unknown, Shown>['outcome'] = { findings: [], pages: [] };
   const originOf = ({ id }: TestItem): ResultOrigin => ({ root: root.toString(), item: id });
   const write = (text: string, item?: TestItem) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'), undefined, item);
   const locationOf = ({ path, line }: Place) => new Location(Uri.joinPath(root, path), new Position(line - 1, 0));

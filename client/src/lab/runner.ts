@@ -6,8 +6,8 @@ import { rewordEventForEditor } from './events';
 import type { Job } from './jobs';
 import type { TrackRun } from './panel';
 import type { Presenter, ResultOrigin } from './presenter';
-import { createResults, type ResultViews } from './results';
-import { argumentsOf } from './settings';
+import { createRunEventHandler, type ResultViews } from './results';
+import { mergeJobAndSettingArguments } from './settings';
 import type { Squiggles } from './squiggles';
 import { exploreFlag } from './tools';
 import type { TestTree } from './tree';
@@ -64,8 +64,8 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
     dispose: () => parts.dispose(),
     track: presenter.track,
     async run(job, settings, run, token, progress) {
-      const { handle, outcome } = createResults(presenter, job, run, token, views, progress);
-      const invocation = { ...settings, args: argumentsOf(job.tool, job.args, settings.args) };
+      const { handle, outcome } = createRunEventHandler(presenter, job, run, token, views, progress);
+      const invocation = { ...settings, args: mergeJobAndSettingArguments(job.tool, job.args, settings.args) };
       const explores = job.args.includes(exploreFlag);
       if (explores) progress('Finding the functions to call');
       const consent = !explores || (await confirmCalls(invocation, token));

@@ -33,13 +33,13 @@ interface RunDependencies {
  */
 export type RunChosen = (tool: RunKind, choose: () => Promise<readonly TestItem[] | undefined>, deploy?: Deploy) => Promise<void>;
 
-export interface Runs {
+export interface RunScheduler {
   readonly runChosen: RunChosen;
   /** Starts `run` when the runs before it have ended. */
   inTurn(run: () => Promise<void>): Promise<void>;
 }
 
-export function createRuns({ context, cli, controller, tree, runners }: RunDependencies): Runs {
+export function createRunScheduler({ context, cli, controller, tree, runners }: RunDependencies): RunScheduler {
   const profile = controller.createRunProfile('Run races and drills', TestRunProfileKind.Run, (request) => start(request), true);
   /** The tail of the run queue. Runs are serialised because each needs several nodes and would slow down the others. */
   let previous: Promise<unknown> = Promise.resolve();

@@ -1,6 +1,6 @@
 /** Writes a race file or a drill file to `test/netsplit` and opens it. It never replaces a file, and runs nothing. */
 import { env, Range, Uri, type ViewColumn, window, workspace } from 'vscode';
-import { ignoreFilter, ignoreFilterAdviceFor } from '../../../core/text/ignore-filter';
+import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../../core/text/ignore-filter';
 import type { LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
 import { exists } from '../folders';
 import type { ToolName } from './tools';
@@ -39,7 +39,7 @@ export async function adviseIgnoreFilter(root: Uri, tool: ToolName): Promise<voi
   const text = await textAt(mixExs);
   const advice = text && ignoreFilterAdviceFor(text, tool);
   if (!advice || !(await window.showInformationMessage(advice.replace(/^on/, 'On'), 'Copy the Line and Open mix.exs'))) return;
-  await env.clipboard.writeText(ignoreFilter);
+  await env.clipboard.writeText(testIgnoreFiltersOption);
   await window.showTextDocument(mixExs);
 }
 

@@ -36,7 +36,7 @@ export function settingsOf(tool: RunKind, read: (setting: string) => unknown): S
 const exploreOnlyFlags = ['--explore-with', '--explore-without', '--seed'];
 
 /** Combines the job's arguments with those from the settings. `--explore` is dropped from the settings, so Run All Tests never explores. */
-export function argumentsOf(tool: ToolName, ofJob: readonly string[], ofSettings: readonly string[]): readonly string[] {
+export function mergeJobAndSettingArguments(tool: ToolName, ofJob: readonly string[], ofSettings: readonly string[]): readonly string[] {
   const isShaping = (each: string, index: number) =>
     exploreOnlyFlags.some((flag) => includesFlag([each], flag) || ofSettings[index - 1] === flag);
   const applies = (each: string, index: number) => each !== exploreFlag && (ofJob.includes(exploreFlag) || !isShaping(each, index));

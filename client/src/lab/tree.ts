@@ -8,7 +8,7 @@ import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { type DrillsInFile, drillsInFile, type RacesInFile, racesInFile } from '../../../core/workspace/protocol';
 import { exists, pathWithin } from '../folders';
 import type { LabCli, Scenario } from './cli';
-import { describesProject, excludedFoldersGlob, type MixProject, projectsAmong } from './projects';
+import { excludedFoldersGlob, isManifestOrConfig, type MixProject, projectsAmong } from './projects';
 import { textAt } from './save';
 import { type BuiltInItem, builtInItems, type ToolName, toolNames } from './tools';
 
@@ -34,13 +34,13 @@ export const projectOf = (item: TestItem): TestItem => (item.parent ? projectOf(
 export const rootOf = (item: TestItem): Uri => Uri.parse(projectOf(item).id.slice('project '.length), true);
 
 /** The id of a race or a drill in a file. */
-export const declaredId = (tool: ToolName, file: Uri, name: string): string => `${tool} ${file} ${JSON.stringify(name)}`;
+export const declarationItemId = (tool: ToolName, file: Uri, name: string): string => `${tool} ${file} ${JSON.stringify(name)}`;
 
 export const builtInItemId = (kind: BuiltInItem['kind'], root: Uri | string): string => `${kind} ${root}`;
 
 const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit(?:\/[^/.][^/]*)+\.(?:race|drill)\.exs$/.test(path);
 const isWatched = (uri: Uri): boolean =>
-  uri.scheme === 'file' && (isLabFile(uri) || describesProject(uri)) && !isFetchedOrBuilt(workspace.asRelativePath(uri, false));
+  uri.scheme === 'file' && (isLabFile(uri) || isManifestOrConfig(uri)) && !isFetchedOrBuilt(workspace.asRelativePath(uri, false));
 
 const survivedMark = ' (survived, nothing checked)';
 
@@ -102,7 +102,7 @@ export function createTree(controller: TestController, client: BaseLanguageClien
     const found = await client.sendRequest<RacesInFile | DrillsInFile>(tool === 'race' ? racesInFile : drillsInFile, { text });
     const { isBroken } = found;
     const items = ('races' in found ? found.races : found.drills).map(({ name, line, endLine }) => {
-      const item = ensure(file.children, declaredId(tool, uri, name), name, uri);
+      const item = ensure(file.children, declarationItemId(tool, uri, name), name, uri);
       item.range = new Range(line, 0, endLine, 0);
       return item;
     });

@@ -6,8 +6,8 @@ import type { Invocation, LabCli, Report, ScenarioResult } from '../lab/cli';
 import { canRun, confirmRun } from '../lab/consent';
 import { jobsOf } from '../lab/jobs';
 import { progressText } from '../lab/results';
-import type { Runs } from '../lab/runs';
-import { argumentsOf } from '../lab/settings';
+import type { RunScheduler } from '../lab/runs';
+import { mergeJobAndSettingArguments } from '../lab/settings';
 import type { Squiggles } from '../lab/squiggles';
 import { kindOf } from '../lab/tree';
 import { saveOpenFiles } from '../lab/unsaved-files';
@@ -15,7 +15,7 @@ import { findFixCommand, previewFixCommand, type RacePanel } from './panel';
 
 export const findFixAction: Command = { title: 'Find a fix', command: findFixCommand };
 
-interface FixDependencies extends Pick<Runs, 'inTurn'> {
+interface FixDependencies extends Pick<RunScheduler, 'inTurn'> {
   readonly context: ExtensionContext;
   readonly cli: LabCli;
   readonly pages: RacePanel;
@@ -44,7 +44,7 @@ export function registerFixes(parts: FixDependencies): Disposable {
     const key = `${shown.root} ${place}`;
     if (searching.has(key)) return void window.showInformationMessage(`Netsplit is already looking for a fix for ${place}.`);
     searching.add(key);
-    const args = argumentsOf(job.tool, job.args, invocation.args);
+    const args = mergeJobAndSettingArguments(job.tool, job.args, invocation.args);
     const fix = await Promise.resolve(searchForFix(parts, { ...invocation, args }, place)).finally(() => searching.delete(key));
     if (!fix) return;
     pages.show({ ...shown, fix }, { preserveFocus: true });

@@ -38,14 +38,16 @@ export function verificationOf({ verdict, conclusion, reasons, against, checks, 
     })),
     against: against.commit.startsWith(against.ref) ? commit : `${against.ref} (${commit})`,
     checks: [
-      ...checks.filter(({ kind }) => kind !== 'default').map((check) => row(check.name, (version) => check[version]?.status)),
-      ...(defaults.length > 0 ? [row('Default scenarios', (version) => describe(countStatuses(defaults, version)))] : []),
-      ...(tests ? [row('Tests', (version) => describe(tests[version]))] : []),
+      ...checks.filter(({ kind }) => kind !== 'default').map((check) => beforeAfterRow(check.name, (version) => check[version]?.status)),
+      ...(defaults.length > 0
+        ? [beforeAfterRow('Default scenarios', (version) => describeStatusCounts(countStatuses(defaults, version)))]
+        : []),
+      ...(tests ? [beforeAfterRow('Tests', (version) => describeStatusCounts(tests[version]))] : []),
     ],
   };
 }
 
-function row(name: string, cell: (version: Version) => string | undefined): Verification['checks'][number] {
+function beforeAfterRow(name: string, cell: (version: Version) => string | undefined): Verification['checks'][number] {
   return { name, before: cell('before') || 'not run', after: cell('after') || 'not run' };
 }
 
@@ -54,7 +56,7 @@ function countStatuses(checks: readonly Check[], version: Version): StatusCounts
   return Object.fromEntries(statuses.map((status) => [status, statuses.filter((each) => each === status).length]));
 }
 
-function describe(amounts: StatusCounts = {}): string {
+function describeStatusCounts(amounts: StatusCounts = {}): string {
   return Object.entries(amounts)
     .flatMap(([status, count]) => (count > 0 ? `${count} ${status}` : []))
     .join(', ');

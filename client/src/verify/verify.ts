@@ -15,11 +15,11 @@ import { isShownDrill } from '../../webview/drill/messages';
 import { isShownRace } from '../../webview/race/messages';
 import type { Invocation, LabCli, LabEvent, ScenarioResult } from '../lab/cli';
 import { canRun, confirmVerify } from '../lab/consent';
-import { argumentOf } from '../lab/jobs';
+import { fileAndLineArgument } from '../lab/jobs';
 import { verifyCommand } from '../lab/panel';
 import { progressText } from '../lab/results';
 import type { Runner } from '../lab/runner';
-import type { Runs } from '../lab/runs';
+import type { RunScheduler } from '../lab/runs';
 import { type ToolName, toolNames, tools } from '../lab/tools';
 import { childrenOf, projectOf, rootOf, type TestTree, toolOf, withDescendants } from '../lab/tree';
 import { saveOpenFiles } from '../lab/unsaved-files';
@@ -27,7 +27,7 @@ import { openLine } from '../panels';
 import { type FindTestItem, targetsInProject, targetsOfPage } from './targets';
 import { haveAllFilesPassed, type VerifyReport, verificationOf } from './verdict';
 
-interface VerifyDependencies extends Pick<Runs, 'inTurn'> {
+interface VerifyDependencies extends Pick<RunScheduler, 'inTurn'> {
   readonly context: ExtensionContext;
   readonly cli: LabCli;
   readonly controller: TestController;
@@ -93,7 +93,7 @@ async function verify(parts: VerifyDependencies, request: Request): Promise<void
     page.conclude({ text: result.conclusion, verification }, (message, column) =>
       message.type === 'open-reason'
         ? openLine(Uri.joinPath(root, message.path), message.line, column)
-        : verifyAgainstOther(parts, request),
+        : verifyAgainstOtherCommit(parts, request),
     );
   }
 
@@ -103,7 +103,7 @@ async function verify(parts: VerifyDependencies, request: Request): Promise<void
       // Formatting on save may have moved the line of a target.
       await tree.settled();
       if (token.isCancellationRequested) return;
-      const args = [...targets.map(argumentOf), `--against=${against}`, ...settings.args];
+      const args = [...targets.map(fileAndLineArgument), `--against=${against}`, ...settings.args];
       const result = await runCli(cli, { ...settings, args }, cancellation, { report: page.report, write });
       if (!token.isCancellationRequested) conclude(result);
     });
@@ -140,7 +140,7 @@ function runCli(
 }
 
 /** Asks for another base commit and verifies again. Needed once the fix is committed, because `HEAD` then no longer has the bug. */
-async function verifyAgainstOther(parts: VerifyDependencies, request: Request): Promise<void> {
+async function verifyAgainstOtherCommit(parts: VerifyDependencies, request: Request): Promise<void> {
   const against = await window.showInputBox({
     title: 'Verify against another commit',
     prompt: 'A commit, branch or tag that still has the bug',

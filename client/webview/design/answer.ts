@@ -1,13 +1,13 @@
 /** Renders the recommendation, its CAP label and the action buttons, followed by the Decision and evaluation tabs. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { rivalIn } from '../../../design/decide/decide';
-import { whyNot } from '../../../design/decide/shortlist';
+import { obviousLoserReasons } from '../../../design/decide/shortlist';
 import type { ConsideredOption } from '../../../design/decide/types';
-import { keptExplanation, keptTitle } from '../../../design/show/answer';
+import { unmigratedAnswersExplanation, unmigratedAnswersTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
 import { simulatedOptionOf } from '../../../design/simulate/scenario-for';
 import { eyebrow, listSection, section, title, toneIcon } from '../parts';
-import { prose, steps } from '../prose';
+import { numberedSteps, prose } from '../prose';
 import { codeView } from './code';
 import { evaluationTabs } from './evaluation';
 import type { DecidedPage } from './model';
@@ -68,7 +68,7 @@ function decisionTab(page: DecidedPage): TemplateResult {
   const [risk] = selected.watch;
   const scores = html`<ul class="plain scores">
     ${scoreListItem(selected)} ${rival ? scoreListItem(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
-    ${whyNot(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
+    ${obviousLoserReasons(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
   </ul>`;
   return html`
     <div class="figures">
@@ -80,8 +80,8 @@ function decisionTab(page: DecidedPage): TemplateResult {
       </div>
     </div>
     ${risk === undefined ? nothing : html`<p class="callout caution"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
-    ${section('Steps', steps(selected.steps))}
-    ${listSection(keptTitle, decision.situation.kept ?? [], keptAnswersView)}
+    ${section('Steps', numberedSteps(selected.steps))}
+    ${listSection(unmigratedAnswersTitle, decision.situation.kept ?? [], keptAnswersView)}
     ${codeView(page)}
   `;
 }
@@ -92,7 +92,7 @@ function assumptions({ decision: { assumed } }: DecidedPage): TemplateResult | t
 }
 
 function keptAnswersView(kept: readonly string[]): TemplateResult {
-  return html`<p>${keptExplanation}</p><ul>${kept.map((answer) => html`<li><code>${answer}</code></li>`)}</ul>`;
+  return html`<p>${unmigratedAnswersExplanation}</p><ul>${kept.map((answer) => html`<li><code>${answer}</code></li>`)}</ul>`;
 }
 
 function scoreListItem({ name, score, why }: ConsideredOption, before = ''): TemplateResult {

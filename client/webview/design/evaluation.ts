@@ -3,10 +3,10 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { sidesOf } from '../../../design/evaluate/guarantee';
 import type { ConsistencyModel, Listing, Quorum } from '../../../design/evaluate/types';
 import { listing, listSection, section } from '../parts';
-import { bullets, prose, steps, table } from '../prose';
+import { bullets, numberedSteps, prose, table } from '../prose';
 import { algorithmCards, optionCards } from './comparison';
 import type { DecidedPage } from './model';
-import { definitions } from './parts';
+import { definitionList } from './parts';
 import type { Tab } from './tabs';
 
 export function evaluationTabs(page: DecidedPage): readonly Tab[] {
@@ -30,7 +30,7 @@ function requirementsView({ evaluation, decision }: DecidedPage): TemplateResult
   const assumptions = decision.assumed.map(({ text, otherwise }) => `${text} ${otherwise}`);
   return html`
     ${section('Current state', html`<p>${prose(evaluation.currentState)}</p>`)}
-    ${listSection('Requirements', evaluation.requirements, definitions)}
+    ${listSection('Requirements', evaluation.requirements, definitionList)}
     ${listSection('Rationale', evaluation.rationale, bullets)}
     ${listSection('Assumptions that could change the decision', assumptions, bullets)}
   `;
@@ -47,14 +47,14 @@ function consistencyView({ evaluation }: DecidedPage): TemplateResult {
   }: ConsistencyModel) => html`<section class="card ${given ? 'current' : ''}">
     <h3><span class="level">${level}</span> ${given ? html`<span class="badge good">✓ This design</span>` : nothing}</h3>
     <p>${prose(meaning)}</p>
-    ${definitions([
+    ${definitionList([
       { label: 'Built with', text: implementation },
       { label: 'Cost', text: cost },
       { label: 'Use when', text: useWhen },
     ])}
   </section>`;
   return html`
-    ${listSection('Reads and writes', evaluation.design, definitions)}
+    ${listSection('Reads and writes', evaluation.design, definitionList)}
     ${listSection('Consistency models, the strongest first', evaluation.consistency, (models) => html`<div class="cards">${models.map(card)}</div>`)}
   `;
 }
@@ -62,10 +62,10 @@ function consistencyView({ evaluation }: DecidedPage): TemplateResult {
 function failuresView({ evaluation, selected }: DecidedPage): TemplateResult {
   const failures = evaluation.failures.map(({ when, result }) => [prose(when), prose(result)]);
   return html`
-    ${section('Each side of a partition', definitions(sidesOf(selected).map(([label, text]) => ({ label, text }))))}
+    ${section('Each side of a partition', definitionList(sidesOf(selected).map(([label, text]) => ({ label, text }))))}
     ${section('Quorum', quorumView(evaluation.quorum))}
     ${listSection('Failure modes', failures, (rows) => html`<div class="failures">${table('Failure modes', ['When', 'Result'], rows)}</div>`)}
-    ${listSection('Partition handling', evaluation.partitionHandling, definitions)}
+    ${listSection('Partition handling', evaluation.partitionHandling, definitionList)}
   `;
 }
 
@@ -84,10 +84,10 @@ function quorumView({ text, voters, majority, tolerated }: Quorum): TemplateResu
 function planView({ evaluation: { plan } }: DecidedPage): TemplateResult {
   const monitoring = plan.monitoring.map(({ signal, alert }) => [prose(signal), prose(alert)]);
   return html`
-    ${listSection('Implementation', plan.implementation, steps)}
+    ${listSection('Implementation', plan.implementation, numberedSteps)}
     ${listSection('Testing', plan.testing, bullets)}
     ${listSection('Monitoring', monitoring, (rows) => table('Monitoring', ['Signal', 'Alert'], rows))}
-    ${listSection('Rollback', plan.rollback, steps)}
+    ${listSection('Rollback', plan.rollback, numberedSteps)}
   `;
 }
 
@@ -96,11 +96,11 @@ function operationsView({ evaluation }: DecidedPage): TemplateResult {
   const listings = (all: readonly Listing[]) =>
     all.map(({ path, text }) => html`<p class="file-head"><code>${path}</code></p>${listing(path, text)}`);
   return html`
-    ${listSection('Cluster', cluster, definitions)}
+    ${listSection('Cluster', cluster, definitionList)}
     ${listSection('Configuration', configuration, listings)}
     ${listSection('Common operations', operations ? [operations] : [], listings)}
     ${listSection('Gotchas', gotchas, bullets)}
-    ${listSection('Debugging', debugging, definitions)}
+    ${listSection('Debugging', debugging, definitionList)}
     ${listSection('References', references, (urls) => html`<ul>${urls.map((url) => html`<li><a href=${url}>${url}</a></li>`)}</ul>`)}
   `;
 }

@@ -2,23 +2,23 @@
 import { html, render, type TemplateResult } from 'lit';
 import { readAnswers } from '../../../design/decide/answers';
 import { decide, isUndecided, nextQuestionToAsk, useCaseOf } from '../../../design/decide/decide';
-import { situationOf, sourcesOf } from '../../../design/decide/project';
+import { inferredAnswerSourcesOf, situationFromProject } from '../../../design/decide/project';
 import { readSituation } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
 import { reportOf, titleOf } from '../../../design/show/report';
 import { connectToExtension } from '../host';
-import { isRecord, type ProjectView } from '../messages';
+import { isRecord, type SerializedProjectFacts } from '../messages';
 import { answerView } from './answer';
 import type { Page, ViewState } from './model';
 import { nothingFitsView } from './nothing-fits';
 import { questionsView } from './questions';
 import { startView } from './start';
 
-export function runDesign(root: HTMLElement): void {
+export function startDesignPage(root: HTMLElement): void {
   const line = connectToExtension((message) => {
     if (message.type === 'project') {
       project = message.project;
-      fromProject = situationOf(project);
+      fromProject = situationFromProject(project);
       update(situation, {});
     }
     if (message.type === 'answers') {
@@ -42,7 +42,7 @@ export function runDesign(root: HTMLElement): void {
     notice: textOrNothing(kept.notice),
     saved: textOrNothing(kept.saved),
   };
-  let project: ProjectView = { dependencies: [], files: [] };
+  let project: SerializedProjectFacts = { dependencies: [], files: [] };
   // Restore the answers derived from the project, so that a page returning from the background shows the same decision until the project is
   // reread.
   let fromProject: Situation = readSituation(kept.fromProject ?? {}).situation;
@@ -79,7 +79,7 @@ export function runDesign(root: HTMLElement): void {
     const page: Page = {
       decision,
       answers: useCaseOf(decision.situation)?.answers ?? {},
-      sources: sourcesOf(decision.situation, project),
+      sources: inferredAnswerSourcesOf(decision.situation, project),
       view,
       question: view.opened ?? nextQuestionToAsk(decision, situation),
       setView: (change) => update(situation, change),
@@ -126,7 +126,7 @@ export function runDesign(root: HTMLElement): void {
   for (const answers of otherClasses) line.say({ type: 'open', answers });
 }
 
-function mainView(page: Page, project: ProjectView, isLoading: boolean): TemplateResult {
+function mainView(page: Page, project: SerializedProjectFacts, isLoading: boolean): TemplateResult {
   const { decision } = page;
   const { recommended } = decision;
   if (!recommended) return startView(page, isLoading);

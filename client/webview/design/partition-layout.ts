@@ -10,14 +10,14 @@ export interface Side {
   readonly access: PartitionAccess | undefined;
 }
 
-export interface Cut {
+export interface PartitionLayout {
   /** For example `5 voters of 120 nodes, cut 3 | 2`. */
   readonly caption: string;
   /** Two sides, or one for a single node without an external service. The service, if any, is on the first side. */
   readonly sides: readonly Side[];
 }
 
-export function cutOf(guarantee: Guarantee, nodes: number, voters: number | undefined): Cut {
+export function partitionLayoutOf(guarantee: Guarantee, nodes: number, voters: number | undefined): PartitionLayout {
   const { service, sides } = guarantee;
   const names = sideNames(guarantee);
   // Ignore the voter count of an external service: its voters are not the user's nodes.

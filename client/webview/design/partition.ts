@@ -5,7 +5,7 @@ import type { PartitionAccess } from '../../../design/decide/types';
 import { accessText } from '../../../design/evaluate/guarantee';
 import { toneIcon } from '../parts';
 import type { DecidedPage } from './model';
-import { cutOf, type Side } from './partition-layout';
+import { partitionLayoutOf, type Side } from './partition-layout';
 
 interface Point {
   readonly x: number;
@@ -21,7 +21,7 @@ const defaultNodeCount = 3;
 
 export function partitionFigure({ selected, answers, evaluation }: DecidedPage): TemplateResult {
   const { guarantee } = selected;
-  const { caption: cut, sides } = cutOf(guarantee, answers.nodes ?? defaultNodeCount, evaluation.quorum.voters);
+  const { caption: cut, sides } = partitionLayoutOf(guarantee, answers.nodes ?? defaultNodeCount, evaluation.quorum.voters);
   const caption = answers.nodes === undefined ? `e.g. ${cut}` : cut;
   const { service } = guarantee;
   const described = sides.flatMap(({ name, access }) => (access ? [`${name}: ${Object.values(accessText(access)).join('. ')}.`] : []));
@@ -29,18 +29,18 @@ export function partitionFigure({ selected, answers, evaluation }: DecidedPage):
   return html`<section class="cut">
     <h2>In a partition <span class="quiet">${caption}</span></h2>
     <div class="card frame" role="img" aria-label=${alternative}>
-      <svg aria-hidden="true" viewBox="0 0 ${width} ${height}">${drawing(sides, service, answers.network !== 'none')}</svg>
+      <svg aria-hidden="true" viewBox="0 0 ${width} ${height}">${drawNodesAndLinks(sides, service, answers.network !== 'none')}</svg>
       ${guarantee.sides ? html`<div class="sides">${sides.map(sideView)}</div>` : nothing}
     </div>
   </section>`;
 }
 
-function drawing(sides: readonly Side[], service: string | undefined, connected: boolean): TemplateResult {
+function drawNodesAndLinks(sides: readonly Side[], service: string | undefined, connected: boolean): TemplateResult {
   const store = service === undefined ? undefined : { x: sides[0]?.nodes === 0 ? width / 4 : 28, y: middle.y };
   const centres = sides.length === 1 ? [middle.x] : [store ? 96 : width / 4, (3 * width) / 4];
   const groups = sides.map((side, index) => {
     const centre = { x: centres[index] ?? middle.x, y: middle.y };
-    return { ...side, centre, points: ring(Math.min(side.nodes, maxDrawnNodes), centre, store && index === 0 ? 26 : 36) };
+    return { ...side, centre, points: pointsOnRing(Math.min(side.nodes, maxDrawnNodes), centre, store && index === 0 ? 26 : 36) };
   });
   const [left = [], right = []] = groups.map(({ points }) => points);
   const pairs = (from: readonly Point[], to: readonly Point[]) => from.flatMap((one) => to.map((other) => [one, other] as const));
@@ -66,7 +66,7 @@ function drawing(sides: readonly Side[], service: string | undefined, connected:
 }
 
 /** Points on a circle, the first at the top. */
-function ring(count: number, centre: Point, halfWidth: number): readonly Point[] {
+function pointsOnRing(count: number, centre: Point, halfWidth: number): readonly Point[] {
   if (count === 1) return [centre];
   const halfHeight = count === 2 ? 26 : 36;
   // A triangle extends further above its centre than below, so shift it down.

@@ -5,7 +5,7 @@ import { capLabel } from '../../../design/evaluate/guarantee';
 import type { LabelledText } from '../../../design/shared/labelled';
 import { prose } from '../prose';
 
-export function definitions(items: readonly LabelledText[]): TemplateResult {
+export function definitionList(items: readonly LabelledText[]): TemplateResult {
   return html`<dl class="definitions">${items.map(({ label, text }) => html`<dt>${prose(label)}</dt><dd>${prose(text)}</dd>`)}</dl>`;
 }
 

@@ -2,7 +2,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import type { QuestionId } from '../../../design/decide/questions';
-import { allQuestions, answerText, parseAnswer, unknown } from '../../../design/decide/situation';
+import { allQuestions, answerText, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { AnswerValue, Question } from '../../../design/decide/types';
 import { textField } from '../fields';
 import { prose } from '../prose';
@@ -36,7 +36,7 @@ export function questionsView(page: Page): TemplateResult {
 function answerButton(page: Page, question: Question): TemplateResult {
   const given = page.decision.situation[question.id];
   const source = page.sources[question.id as QuestionId];
-  const isGiven = given !== undefined && given !== unknown;
+  const isGiven = given !== undefined && given !== unknownAnswer;
   const assumption = assumptionFor(page, question);
   return html`<button type="button" id="answer-${question.id}" class="answered" @click=${() => page.open(question)}>
     <span>${question.text}</span>
@@ -49,7 +49,7 @@ function answerButton(page: Page, question: Question): TemplateResult {
 function assumptionFor({ decision, answers }: Page, question: Question): string | undefined {
   const given = decision.situation[question.id];
   const value = question.id === 'partition' ? decision.capChoice?.answer : answers[question.id as QuestionId];
-  if ((given !== undefined && given !== unknown) || value === undefined) return undefined;
+  if ((given !== undefined && given !== unknownAnswer) || value === undefined) return undefined;
   return answerText(question, value) || answerText(question, 'none');
 }
 
@@ -61,7 +61,7 @@ function questionView(page: Page, question: Question): TemplateResult {
     <p class="note">${question.help}</p>
     ${assumption ? html`<p class="note">Assumed until you answer: ${assumption}</p>` : nothing}
     ${answerControls(page, question, value)}
-    <button type="button" class="link" @click=${() => page.answer(question, unknown)}>I do not know</button>
+    <button type="button" class="link" @click=${() => page.answer(question, unknownAnswer)}>I do not know</button>
   </fieldset>`;
 }
 

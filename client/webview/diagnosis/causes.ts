@@ -1,7 +1,7 @@
 /** The ranked causes: each with its fix, its evidence and the command that confirms it. */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Cause, Likelihood, Observation } from '../../../doctor/diagnosis';
-import type { Change } from '../../../doctor/investigation';
+import type { BeforeAfterCode } from '../../../doctor/investigation';
 import { linkButton, listing } from '../parts';
 import { prose } from '../prose';
 import { commandView, type Page, placeLink, proseWithPlaceholders } from './parts';
@@ -81,7 +81,7 @@ function observationView(page: Page, { text, log, place, rule }: Observation): T
   </li>`;
 }
 
-function changeView({ path, before, after, example }: Change): TemplateResult {
+function changeView({ path, before, after, example }: BeforeAfterCode): TemplateResult {
   const correct = after ?? example;
   return html`<details>
     <summary>${after !== undefined ? 'Your code before and after the fix' : correct ? 'Your code, and an example of correct code' : 'Your code'}</summary>

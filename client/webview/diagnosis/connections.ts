@@ -31,7 +31,7 @@ export function connectionsView(nodes: readonly NodeView[]): TemplateResult {
   </section>`;
 }
 
-const labelOf = ({ summary }: Connections): string => `${summary} The list below gives the view of each node.`;
+const diagramAriaLabel = ({ summary }: Connections): string => `${summary} The list below gives the view of each node.`;
 
 function groupLabels(groups: readonly NodeGroup[]): readonly string[] {
   const singles = groups.filter(({ nodes }) => nodes.length === 1);
@@ -57,7 +57,7 @@ function ringView(connections: Connections): TemplateResult {
       <text class="name" x=${x} y=${isAbove ? y - nodeRadius - 8 : y + nodeRadius + 17}>${labels[group.number - 1]}</text>
     </g>`;
   };
-  return html`<svg class="ring" viewBox="0 0 ${width} ${height}" role="img" aria-label=${labelOf(connections)}>
+  return html`<svg class="ring" viewBox="0 0 ${width} ${height}" role="img" aria-label=${diagramAriaLabel(connections)}>
       ${links.map(({ from, to, state }) => {
         const [start, end] = [placeOf(from), placeOf(to)];
         return linkShape(pointTowards(start, end, nodeRadius + 5), pointTowards(end, start, nodeRadius + 5), state);
@@ -112,7 +112,7 @@ function matrixView(connections: Connections): TemplateResult {
   const drawn = (['sees', 'blind', 'one-way', 'unknown'] as const)
     .map((state) => ({ state, path: cells(state) }))
     .filter(({ path }) => path !== '');
-  return html`<svg class="matrix" viewBox="0 0 340 ${side}" role="img" aria-label=${labelOf(connections)}>
+  return html`<svg class="matrix" viewBox="0 0 340 ${side}" role="img" aria-label=${diagramAriaLabel(connections)}>
       ${drawn.map(({ state, path }) => svg`<path class="cell ${state}" d=${path} />`)}
       ${labels.map((label, index) => svg`<text class="name row-name" x=${side + 6} y=${margin + (index + 0.5) * cell + 4}>${label}</text>`)}
       ${groups

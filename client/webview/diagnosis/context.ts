@@ -1,6 +1,6 @@
 /** The diagnosis page's other sections: how the cluster forms, the probe, investigation steps, and open questions. */
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Row } from '../../../core/project/formation/model';
+import type { DeploymentRow } from '../../../core/project/formation/model';
 import type { DeploymentRows, Guide } from '../../../doctor/investigation';
 import { probeCommands } from '../../../doctor/probe-commands';
 import { linkButton, section } from '../parts';
@@ -20,7 +20,7 @@ export function deploymentsView(page: Page): TemplateResult | typeof nothing {
   </section>`;
 }
 
-function rowView(page: Page, { label, value, kind, note, place }: Row): TemplateResult {
+function rowView(page: Page, { label, value, kind, note, place }: DeploymentRow): TemplateResult {
   return html`<dt>${label}</dt>
     <dd>
       ${kind === 'unknown' ? html`<em>${prose(value)}</em>` : prose(value)}
@@ -58,7 +58,7 @@ export function guideView({ steps, verify, prevent }: Guide, isOpen: boolean): T
     </details>`;
 }
 
-export function unknownView(page: Page): TemplateResult | typeof nothing {
+export function openQuestionsView(page: Page): TemplateResult | typeof nothing {
   const { unknown } = page.investigation.diagnosis;
   if (unknown.length === 0) return nothing;
   const item = (text: string) => {

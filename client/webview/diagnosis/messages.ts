@@ -1,6 +1,6 @@
 /** Messages between the diagnosis page and the extension. */
 import type { Investigation } from '../../../doctor/investigation';
-import { isLine, isOpenPlace, type OpenPlace } from '../messages';
+import { isLineNumber, isOpenPlace, type OpenPlace } from '../messages';
 
 /** The diagnosis page's data: an investigation and its link targets. Persisted across window reloads. */
 export interface ShownInvestigation {
@@ -28,7 +28,7 @@ export type DiagnosisRequest =
 export function isDiagnosisRequest(value: unknown): value is DiagnosisRequest {
   const { type, file, line, rule, way } = Object(value) as Readonly<Record<string, unknown>>;
   if (isOpenPlace(value)) return true;
-  if (type === 'open-log') return isLine(line) && typeof file === 'string';
+  if (type === 'open-log') return isLineNumber(line) && typeof file === 'string';
   if (type === 'explain') return typeof rule === 'string';
   if (type === 'copy-probe') return typeof way === 'string';
   return ['save-investigation', 'open-markdown', 'diagnose', 'diagnose-clipboard', 'investigate'].some((one) => one === type);

@@ -1,22 +1,22 @@
 /** Renders a diagnosis or an investigation that the extension has computed. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { type Likelihood, undecidedText } from '../../../doctor/diagnosis';
+import { type Likelihood, tiedCausesWarning } from '../../../doctor/diagnosis';
 import type { Investigation } from '../../../doctor/investigation';
 import { eyebrow, linkButton, title } from '../parts';
 import { prose } from '../prose';
-import { runResultPage } from '../result-page';
+import { startResultPage } from '../result-page';
 import { causesView } from './causes';
 import { connectionsView } from './connections';
-import { deploymentsView, guideView, probeView, unknownView } from './context';
+import { deploymentsView, guideView, openQuestionsView, probeView } from './context';
 import { isShownInvestigation } from './messages';
 import type { Page } from './parts';
 
 /** Hedges the headline according to the likelihood of the top cause. */
 const headlinePrefixes: Readonly<Record<Likelihood, string>> = { certain: '', likely: 'Most likely: ', possible: 'Possibly: ' };
 
-export function runDiagnosis(root: HTMLElement): void {
-  runResultPage(root, {
+export function startDiagnosisPage(root: HTMLElement): void {
+  startResultPage(root, {
     type: 'investigation',
     isShown: isShownInvestigation,
     // Keyed, so that a new result does not inherit the previous one's expanded sections.
@@ -30,7 +30,7 @@ function pageView(page: Page): TemplateResult {
   const { diagnosis, guide, deployments } = investigation;
   const { causes, nodes = [], source } = diagnosis;
   const isSymptom = source === 'symptom';
-  const undecided = undecidedText(diagnosis);
+  const undecided = tiedCausesWarning(diagnosis);
   const lead = isSymptom || !causes[0] ? '' : headlinePrefixes[undecided ? 'possible' : (causes[0].likelihood ?? 'likely')];
   return html`<main class="page diagnosis">
     <header>
@@ -45,7 +45,7 @@ function pageView(page: Page): TemplateResult {
       </div>
     </header>
     <div class="panes ${nodes.length + deployments.length > 0 ? 'two' : ''}">
-      <div class="findings">${causes.length > 0 ? causesView(page) : nothing}${unknownView(page)}</div>
+      <div class="findings">${causes.length > 0 ? causesView(page) : nothing}${openQuestionsView(page)}</div>
       <div class="cluster">${nodes.length > 0 ? connectionsView(nodes) : nothing}${deploymentsView(page)}</div>
       <div class="next">${guide ? guideView(guide, isSymptom) : nothing}${probeView(page, causes.length === 0 && source !== 'probe')}</div>
     </div>

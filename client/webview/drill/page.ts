@@ -5,7 +5,7 @@ import { bodyOf, errorsFirst, headerOf, type PageHost } from '../../../core/pict
 import type { PossibleCause } from '../../../core/picture/types';
 import { escapeXml } from '../../../core/text/svg';
 import { outdatedNotice, verifyButton } from '../parts';
-import { runResultPage } from '../result-page';
+import { startResultPage } from '../result-page';
 import { type DrillRequest, isDrillRequest, isShownDrill, type ShownDrill } from './messages';
 
 const linkRenderers: PageHost = {
@@ -24,8 +24,8 @@ function linkButton(text: string, request: DrillRequest): string {
   return `<button type="button" class="link" ${requestAttribute(request)}>${escapeXml(text)}</button>`;
 }
 
-export function runDrill(root: HTMLElement): void {
-  runResultPage(root, {
+export function startDrillPage(root: HTMLElement): void {
+  startResultPage(root, {
     type: 'drill',
     isShown: isShownDrill,
     view: pageView,

@@ -70,7 +70,7 @@ export interface Fix {
 }
 
 /** A run of the scenario that had no failure. */
-export interface Outcome {
+export interface NonFailingOutcome {
   readonly status: 'passed' | 'survived' | 'skipped' | 'inconclusive' | 'not-run';
   readonly reason?: string;
   /** Overrides the default message for the status. */
@@ -90,7 +90,7 @@ export interface ShownRace {
   readonly scenario: Partial<Place> & { readonly name: string; readonly notes: readonly string[] };
   /** Either `failure` or `outcome` is set. */
   readonly failure?: Failure;
-  readonly outcome?: Outcome;
+  readonly outcome?: NonFailingOutcome;
   readonly fix?: Fix;
   /** True if there is no race file to save: a race file already declares exactly this scenario, or it is a two-node test. */
   readonly isSaved: boolean;

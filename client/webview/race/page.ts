@@ -8,8 +8,8 @@ import { callName, idleRetryLabel } from '../../../core/text/race-calls';
 import { capitalize } from '../../../core/text/words';
 import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, title, toneIcon, verifyButton } from '../parts';
 import { bullets, prose } from '../prose';
-import { runResultPage } from '../result-page';
-import { type Failure, isShownRace, type Outcome, type RaceRequest, type ShownRace, type Step } from './messages';
+import { startResultPage } from '../result-page';
+import { type Failure, isShownRace, type NonFailingOutcome, type RaceRequest, type ShownRace, type Step } from './messages';
 
 interface Page extends ShownRace {
   readonly isRunning: boolean;
@@ -17,8 +17,8 @@ interface Page extends ShownRace {
   ask(request: RaceRequest): void;
 }
 
-export function runRace(root: HTMLElement): void {
-  runResultPage(root, {
+export function startRacePage(root: HTMLElement): void {
+  startResultPage(root, {
     type: 'race',
     isShown: isShownRace,
     view: (shown, ask, isRunning, assistantButton) => pageView({ ...shown, ask, isRunning, assistantButton }),
@@ -31,7 +31,7 @@ function pageView(page: Page): TemplateResult | typeof nothing {
   return page.outcome ? outcomeView(page, page.outcome) : nothing;
 }
 
-const verdicts: Readonly<Record<Outcome['status'], string>> = {
+const verdicts: Readonly<Record<NonFailingOutcome['status'], string>> = {
   passed: 'Passed: nothing that was tried shows a failure.',
   survived: 'Not a pass: your own code went unchecked.',
   skipped: 'Not a pass: the race was skipped.',
@@ -39,7 +39,7 @@ const verdicts: Readonly<Record<Outcome['status'], string>> = {
   'not-run': 'Not run.',
 };
 
-function outcomeView(page: Page, { status, verdict = verdicts[status], reason, tried, coverage }: Outcome): TemplateResult {
+function outcomeView(page: Page, { status, verdict = verdicts[status], reason, tried, coverage }: NonFailingOutcome): TemplateResult {
   const { scenario, outdated, ask } = page;
   const tone = status === 'passed' && !outdated ? 'good' : 'caution';
   const [cause = '', ...output] = reason?.split('\n') ?? [];
@@ -118,7 +118,7 @@ function fixView(page: Page, failure: Failure): TemplateResult | typeof nothing 
   if (!files) {
     const why =
       stopped || tried.length > 0 ? `No edit could be proven${stopped ? `: ${stopped}` : '.'}` : 'Netsplit has no edit for this code.';
-    return html`${section('Remedy', html`<div class="callout caution" role="status"><p><strong>${prose(why)}</strong></p>${inWords}</div>`)}${withheldView(page)}${rejected}`;
+    return html`${section('Remedy', html`<div class="callout caution" role="status"><p><strong>${prose(why)}</strong></p>${inWords}</div>`)}${unprovenCandidateView(page)}${rejected}`;
   }
   return html`${section(
     applied ? 'Applied fix' : 'Proven fix',
@@ -129,7 +129,7 @@ function fixView(page: Page, failure: Failure): TemplateResult | typeof nothing 
   )}${rejected}`;
 }
 
-function withheldView(page: Page): TemplateResult | typeof nothing {
+function unprovenCandidateView(page: Page): TemplateResult | typeof nothing {
   const edit = page.fix?.withheld;
   if (!edit) return nothing;
   return section(

@@ -7,7 +7,7 @@ import type { Severity } from '../../../core/lint/rule';
 import { pageDocument, pageHeading, proseToHtml, sharedPageCss, statusIcon } from '../../../core/picture/look';
 import type { Action } from '../../../core/review/actions';
 import type { FileLine } from '../../../core/review/analysed-project';
-import type { CutRow } from '../../../core/review/cut';
+import type { PartitionTableRow } from '../../../core/review/cut';
 import type { ReviewDocument, Section } from '../../../core/review/document';
 import type { ReviewedDeployment } from '../../../core/review/facts';
 import type { Answer, Point } from '../../../core/review/points';
@@ -58,7 +58,7 @@ export function reviewPage(
     }<p>${proseToHtml(fix)}</p>${command ? `<p>${runnable(command)}</p>` : ''}<p class="source">${
       severity ? `<strong class="badge ${toneBySeverity[severity]}">${severity}</strong> ` : ''
     }${place(at)}${rule ? ` · ${link(commands.explain, [rule], 'Explain', rule)}` : ''}</p></li>`;
-  const row = ({ label, at, cells, caveats }: CutRow): readonly string[] => [
+  const row = ({ label, at, cells, caveats }: PartitionTableRow): readonly string[] => [
     `${proseToHtml(label)}<div class="note">${placeLinks(at, shortPlace, 1)}${caveats.map((text) => `<p>${proseToHtml(text)}</p>`).join('')}</div>`,
     ...cells.map(({ tone, text }) => `${statusIcon(tone)} ${proseToHtml(text)}`),
   ];

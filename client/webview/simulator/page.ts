@@ -1,20 +1,20 @@
 /** The partition simulator's page: a cluster diagram with clickable links, equivalent tables, a timeline and the verdict. */
 import { html, nothing, render, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { seconds } from '../../../core/text/words';
+import { formatSeconds } from '../../../core/text/words';
 import { describeAnswer, describeRequest } from '../../../design/simulate/describe';
 import { clusterSvg, timelineSvg } from '../../../design/simulate/draw';
 import { faultScripts } from '../../../design/simulate/fault-scripts';
 import { toFile } from '../../../design/simulate/file/format';
 import { fileKind } from '../../../design/simulate/file/protocols';
-import { kinds, kindTitle } from '../../../design/simulate/kinds';
+import { kindTitle, workloadsByKind } from '../../../design/simulate/kinds';
 import { simulationModels } from '../../../design/simulate/models';
 import { readScenario } from '../../../design/simulate/parse';
-import { buildScenario, scenarioNamed } from '../../../design/simulate/scenario-for';
+import { buildScenario, scenarioOfModel } from '../../../design/simulate/scenario-for';
 import { descriptionOf, headlineOf, titleOf } from '../../../design/simulate/text';
 import { endAfter, type Frame, maxRunMs, type Scenario, type Step, type Trace } from '../../../design/simulate/types';
 import { judge, simulate, type Verdict } from '../../../design/simulate/verdict';
-import { select } from '../fields';
+import { dropdownField } from '../fields';
 import { connectToExtension } from '../host';
 import { eyebrow, title, toneIcon } from '../parts';
 import { prose } from '../prose';
@@ -37,13 +37,13 @@ interface Page extends Controls {
   play(on: boolean): void;
 }
 
-export function runSimulator(root: HTMLElement): void {
+export function startSimulatorPage(root: HTMLElement): void {
   const line = connectToExtension((message) => {
     const next = message.type === 'simulation' ? readScenario(message.scenario) : undefined;
     if (next) begin(next);
   });
   const kept = line.loadState() as { readonly scenario?: unknown; readonly origin?: unknown; readonly at?: unknown } | undefined;
-  let scenario = readScenario(kept?.scenario) ?? (scenarioNamed('ra') as Scenario);
+  let scenario = readScenario(kept?.scenario) ?? (scenarioOfModel('ra') as Scenario);
   /** The scenario before the user added steps. */
   let origin = readScenario(kept?.origin) ?? scenario;
   let at = typeof kept?.at === 'number' ? kept.at : defaultPositionMs;
@@ -130,7 +130,7 @@ function view(page: Page): TemplateResult {
   const { scenario, trace, frame, index } = page;
   return html`<main class="page simulator">
     <header>${eyebrow('Design', 'A model of the cluster: it runs none of your code')} ${title('Partition simulator')}</header>
-    <div>${controls(page)}</div>
+    <div>${scenarioDropdowns(page)}</div>
     <div class="stage">
       <div class="drawing" @click=${(event: Event) => clickLink(event, page)}>${cachedSvgNode(clusterSvg(scenario, frame), 'cluster')}</div>
       <div class="telling">
@@ -142,7 +142,7 @@ function view(page: Page): TemplateResult {
           ${page.edited ? html`<vscode-button secondary @click=${page.reset}>Reset</vscode-button>` : nothing}
         </div>
         ${requestsView(page)}
-        <h2>At ${seconds(page.at)}${seconds(frame.at) === seconds(page.at) ? nothing : html` <span class="quiet">(last change at ${seconds(frame.at)})</span>`}</h2>
+        <h2>At ${formatSeconds(page.at)}${formatSeconds(frame.at) === formatSeconds(page.at) ? nothing : html` <span class="quiet">(last change at ${formatSeconds(frame.at)})</span>`}</h2>
         <ul class="plain events" aria-live="polite">${(frame.events.length > 0 ? frame.events : ['The nodes tell each other what they have.']).map((event) => html`<li>${event}</li>`)}</ul>
       </div>
     </div>
@@ -155,17 +155,17 @@ function view(page: Page): TemplateResult {
 /** The dropdown id for the selected design's default fault sequence. */
 const defaultStoryId = 'own';
 
-function controls({ scenario, begin }: Page): TemplateResult {
+function scenarioDropdowns({ scenario, begin }: Page): TemplateResult {
   const { way, kind, nodes, story } = scenario;
   const isFile = kind === fileKind;
   const waysOf = (one: string): readonly string[] =>
     Object.keys(simulationModels).filter((id) => simulationModels[id]?.kinds.includes(one));
-  const kindChoices = Object.entries(kinds).map(([id, { guarantee }]) => ({ id, text: kindTitle(id), detail: guarantee }));
+  const kindChoices = Object.entries(workloadsByKind).map(([id, { guarantee }]) => ({ id, text: kindTitle(id), detail: guarantee }));
   // A dropdown needs its options before its value is set, so `keyed` recreates it when the options change.
   return html`<div class="controls">
     ${keyed(
       isFile && titleOf(scenario),
-      select(
+      dropdownField(
         { id: 'sim-kind', label: 'What is it?' },
         isFile ? [{ id: fileKind, text: titleOf(scenario) }, ...kindChoices] : kindChoices,
         kind,
@@ -180,14 +180,14 @@ function controls({ scenario, begin }: Page): TemplateResult {
         : [
             keyed(
               kind,
-              select(
+              dropdownField(
                 { id: 'sim-way', label: 'Kept or run with' },
                 waysOf(kind).map((id) => ({ id, text: simulationModels[id]?.title ?? id, detail: simulationModels[id]?.about ?? '' })),
                 way,
                 (id) => begin(buildScenario(id, kind, undefined, story)),
               ),
             ),
-            select(
+            dropdownField(
               { id: 'sim-story', label: 'What happens?' },
               [
                 { id: defaultStoryId, text: 'Default story', detail: 'The fault that shows this design best, usually a partition.' },
@@ -196,7 +196,7 @@ function controls({ scenario, begin }: Page): TemplateResult {
               story ?? defaultStoryId,
               (id) => begin(buildScenario(way, kind, nodes, id === defaultStoryId ? undefined : id)),
             ),
-            select(
+            dropdownField(
               { id: 'sim-nodes', label: 'Nodes' },
               ['2', '3', '4', '5', '6', '7', '8', '9'].map((id) => ({ id, text: id })),
               String(nodes),
@@ -228,7 +228,7 @@ function timeline({ scenario, trace, at, look }: Page): TemplateResult {
       type="range"
       class="scrubber"
       aria-label="Time"
-      aria-valuetext=${seconds(at)}
+      aria-valuetext=${formatSeconds(at)}
       min="0"
       max=${trace.until}
       step="10"

@@ -17,7 +17,7 @@ import type { Place, Range } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
-import type { CallSite, FileSummary, Step, Summary, Term } from '../summaries/summary';
+import type { CallSite, FileSummary, Step, Summary, ValueSummary } from '../summaries/summary';
 import { summaryOf } from '../summaries/summary-reads';
 import { shapesOverlap } from '../values/pattern-matching';
 
@@ -31,7 +31,7 @@ export const callSitesInFunction = (fn: Summary): readonly CallSite[] => fn.step
 export const stepsIn = (code: Code, module: string): readonly Step[] => code.functionsOf(module).flatMap(({ steps }) => steps);
 
 /** The result of checking a `Condition` against the project. */
-export interface ConditionAnswer {
+export interface ConditionEvidence {
   readonly holds: boolean;
   /** `because` explains why the condition holds, `shows` why it does not, and `at` locates the evidence. */
   readonly because?: string;
@@ -40,23 +40,23 @@ export interface ConditionAnswer {
 }
 
 /** Returns the library table's entry for the called function, or undefined if it has none. */
-export function libraryOf(code: Code, { calls, arity }: PartialStep): LibraryFunction | undefined {
-  const named = libraryNames.get(calls);
+export function libraryEntryOf(code: Code, { calls, arity }: PartialStep): LibraryFunction | undefined {
+  const named = splitLibraryFunctionNames.get(calls);
   if (named) return libraryFunctionOf({ module: named.module, name: named.name, arity }, code.versions);
-  return libraryLookupMemo(code, calls, () => findLibrary(code, calls));
+  return libraryLookupMemo(code, calls, () => findLibraryEntry(code, calls));
 }
 
-const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
+const splitLibraryFunctionNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
 
 /** Returns the calls in a file for which `libraryEntryOf` may have an entry. */
-export const libraryCallsIn = (file: FileSummary): readonly CallSite[] => libraryCalls(file, '');
+export const libraryCallsIn = (file: FileSummary): readonly CallSite[] => libraryCallIndex(file, '');
 
-const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayBeLibraryFunction(calls) ? [''] : []));
+const libraryCallIndex = defineCallIndex('calls of libraries', ({ calls }) => (mayBeLibraryFunction(calls) ? [''] : []));
 
 /** Memo for `findLibraryEntry`, which also resolves the functions that a project module gets by `use` of a cache library. */
 const libraryLookupMemo = onceForName<LibraryFunction | undefined>();
 
-function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
+function findLibraryEntry(code: Code, calls: string): LibraryFunction | undefined {
   const { module, name } = splitName(calls);
   const known = libraryFunctionOf({ module, name });
   if (known) return known;
@@ -72,9 +72,9 @@ type PartialStep = Pick<Step, 'calls'> & Partial<Step>;
 /** Returns the project functions that a call runs. For `GenServer.call(MyServer, …)`, that is the server's callback. */
 export function calleesOf(code: Code, call: PartialStep): readonly Summary[] {
   countSteps();
-  const library = libraryOf(code, call);
+  const library = libraryEntryOf(code, call);
   if (library && !library.callback) return [];
-  const named = targetsOf(code, call).flatMap(code.functionsNamed);
+  const named = calleeNamesOf(code, call).flatMap(code.functionsNamed);
   return named.filter((each) => library || call.arity === undefined || acceptsArity(each, call.arity));
 }
 
@@ -85,7 +85,7 @@ const mayMatchMessage = (callee: Summary, clause: number, { args = [] }: Partial
   !isServerCallback(callee) || shapesOverlap(callee.heads[clause]?.[0], messageOf(callee, args));
 
 /** Whether these arguments may select the clause: its head can match, and no earlier head matches a constant more specifically. */
-export function isClauseFor({ heads }: Summary, clause: number, args: readonly Term[]): boolean {
+export function maySelectClause({ heads }: Summary, clause: number, args: readonly ValueSummary[]): boolean {
   const own = heads[clause] ?? [];
   const given = own.map((_, at) => args[at]?.constant);
   const isCloser = (head: string | undefined, at: number): boolean => head !== undefined && head === given[at] && own[at] === undefined;
@@ -93,7 +93,7 @@ export function isClauseFor({ heads }: Summary, clause: number, args: readonly T
 }
 
 /** Returns the constant or tag of a request's message, which is the argument after the server's name. */
-const messageOf = ({ module }: Summary, args: readonly Term[]): string | undefined =>
+const messageOf = ({ module }: Summary, args: readonly ValueSummary[]): string | undefined =>
   args[args.findIndex(({ constant }) => constant === module) + 1]?.constant;
 
 const isServerCallback = ({ name, callback }: Summary): boolean => callback !== undefined && /^handle_(?:call|cast)$/.test(name);
@@ -110,7 +110,7 @@ export function callersOf(code: Code, { function: callee, at }: CallSite): reado
 /** Like `callersOf`, but only within the same module, so no other file is read. */
 export function callersInModule(code: Code, site: CallSite): readonly CallSite[] {
   const { function: fn } = site;
-  return callsIn(code, code.filesCalling({ ...fn, isPrivate: true }), fn).filter(
+  return callSitesOfCalleeIn(code, code.filesCalling({ ...fn, isPrivate: true }), fn).filter(
     (caller) => caller.function.module === fn.module && mayMatchMessage(fn, stepAt(site).clause, stepAt(caller)),
   );
 }
@@ -123,9 +123,13 @@ export function callersOfFunction(code: Code, callee: Summary): readonly CallSit
 }
 
 const findCallers = (code: Code, callee: Summary): readonly CallSite[] =>
-  callsIn(code, isServerCallback(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee), callee);
+  callSitesOfCalleeIn(
+    code,
+    isServerCallback(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee),
+    callee,
+  );
 
-function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): readonly CallSite[] {
+function callSitesOfCalleeIn(code: Code, files: readonly FileSummary[], callee: Summary): readonly CallSite[] {
   const full = `${callee.module}.${callee.name}`;
   const [name, takesAny] = [lastPart(full), isServerCallback(callee)];
   const found: CallSite[] = [];
@@ -133,7 +137,8 @@ function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): re
     for (const site of callsByName(file, name)) {
       countSteps();
       const call = stepAt(site);
-      if (takesAny || acceptsArity(callee, call.arity)) for (const target of targetsOf(code, call)) if (target === full) found.push(site);
+      if (takesAny || acceptsArity(callee, call.arity))
+        for (const target of calleeNamesOf(code, call)) if (target === full) found.push(site);
     }
   }
   return found;
@@ -167,7 +172,7 @@ export function defineCallSearch(word: RegExp, is: (code: Code, step: Step, at: 
   const search = (code: Code, at: CallSite, hops = maxCallDepth): CallSite | undefined => {
     const call = stepAt(at);
     if (is(code, call, at)) return at;
-    if (hops === 0 || !targetsOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
+    if (hops === 0 || !calleeNamesOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
     for (const callee of calleesOf(code, call)) {
       const sent = isServerCallback(callee) ? messageOf(callee, call.args) : undefined;
       const found = inFunctions(code, callee, `${hops} ${sent ?? ''}`, () =>
@@ -192,9 +197,9 @@ export function defineCallSearch(word: RegExp, is: (code: Code, step: Step, at: 
 }
 
 /** The names of the functions that a call may run: its own, or the callback of the server that is called. */
-function targetsOf(code: Code, call: PartialStep): readonly string[] {
+function calleeNamesOf(code: Code, call: PartialStep): readonly string[] {
   if (!call.calls.includes('.')) return call.within === undefined ? [] : code.meaningsOf(call.calls, call.within);
-  const callback = libraryOf(code, call)?.callback;
+  const callback = libraryEntryOf(code, call)?.callback;
   return callback ? (call.args ?? []).flatMap(({ constant }) => (constant === undefined ? [] : `${constant}.${callback}`)) : [call.calls];
 }
 
@@ -267,16 +272,16 @@ export function enclosingRunnersOf(file: FileFacts, call: Call | Capture): reado
 }
 
 /** The most functions that a search through callers visits before it gives up. */
-export const maxFunctions = 50;
+export const maxFunctionsVisited = 50;
 
 /** Whether `name` is a library function of kind `what`, or a project function that passes one of its parameters to one. */
 export function runsArgumentAs(code: Code, name: string, what: LibraryEffect): boolean {
-  const library = libraryOf(code, { calls: name });
+  const library = libraryEntryOf(code, { calls: name });
   if (library) return library.does === what;
   return code
     .functionsNamed(name)
     .some(({ steps }) =>
-      steps.some((step) => libraryOf(code, step)?.does === what && step.args.some(({ parameter }) => parameter !== undefined)),
+      steps.some((step) => libraryEntryOf(code, step)?.does === what && step.args.some(({ parameter }) => parameter !== undefined)),
     );
 }
 
@@ -288,7 +293,7 @@ export const isSiteOfCall = (site: CallSite, { callee }: Call): boolean =>
 
 /** Whether a call has one of the `wanted` effects, directly or through its callees. */
 export function leadsToEffect(code: Code, call: PartialStep, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): boolean {
-  const library = libraryOf(code, call);
+  const library = libraryEntryOf(code, call);
   if (hasWantedEffect(wanted, library)) return true;
   return hops > 0 && calleesOf(code, call).some((callee) => calleeLeadsToEffect(code, callee, call, wanted, hops - 1));
 }
@@ -314,27 +319,37 @@ const noSchemas: ReadonlySet<string> = new Set();
  * Returns the Ecto schemas that the function may affect: all that it names, if one of its own calls has a `wanted` effect, plus
  * `schemasAffectedByCall` for each call.
  */
-export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): ReadonlySet<string> {
+export function schemasAffectedByFunction(
+  code: Code,
+  fn: Summary,
+  wanted: ReadonlySet<LibraryEffect>,
+  hops = maxCallDepth,
+): ReadonlySet<string> {
   return schemasMemo(code, fn, `${hops} ${[...wanted].join()}`, () =>
     withSeparateBudget(() => {
-      const isHere = fn.steps.some((step) => hasWantedEffect(wanted, libraryOf(code, step)));
-      const own = isHere ? schemasNamed(code, fn.names) : [];
-      return new Set([...own, ...fn.steps.flatMap((step) => [...schemasOf(code, step, wanted, hops)])]);
+      const isHere = fn.steps.some((step) => hasWantedEffect(wanted, libraryEntryOf(code, step)));
+      const own = isHere ? filterSchemaNames(code, fn.names) : [];
+      return new Set([...own, ...fn.steps.flatMap((step) => [...schemasAffectedByCall(code, step, wanted, hops)])]);
     }),
   );
 }
 
 /** Returns the schemas passed as arguments, and those that the callees may affect. Empty unless the call leads to a `wanted` effect. */
-export function schemasOf(code: Code, call: PartialStep, wanted: ReadonlySet<LibraryEffect>, hops = maxCallDepth): ReadonlySet<string> {
+export function schemasAffectedByCall(
+  code: Code,
+  call: PartialStep,
+  wanted: ReadonlySet<LibraryEffect>,
+  hops = maxCallDepth,
+): ReadonlySet<string> {
   if (hops === 0 || !leadsToEffect(code, call, wanted, hops)) return noSchemas;
-  const given = schemasNamed(
+  const given = filterSchemaNames(
     code,
     (call.args ?? []).flatMap(({ constant }) => constant ?? []),
   );
-  return new Set([...given, ...calleesOf(code, call).flatMap((callee) => [...schemasIn(code, callee, wanted, hops - 1)])]);
+  return new Set([...given, ...calleesOf(code, call).flatMap((callee) => [...schemasAffectedByFunction(code, callee, wanted, hops - 1)])]);
 }
 
 /** Filters module names down to Ecto schemas. */
-export function schemasNamed(code: Code, names: readonly string[]): readonly string[] {
+export function filterSchemaNames(code: Code, names: readonly string[]): readonly string[] {
   return names.filter((name) => /^[A-Z]/.test(name) && code.moduleNamed(name)?.schema);
 }

@@ -2,7 +2,7 @@
 
 import { hasAnyEffect, moduleSearchWords, serviceClientModules, splitName } from '../../libraries/functions';
 import type { Step } from '../summaries/summary';
-import { defineCallSearch, libraryOf } from './call-graph';
+import { defineCallSearch, libraryEntryOf } from './call-graph';
 
 /** Whether the call has an external effect. A call with an `on_conflict` option is assumed safe to repeat, and does not count. */
 export const hasExternalEffect = ({ calls, args }: Step): boolean =>
@@ -16,5 +16,5 @@ export const clientOrWordsPattern = (...words: string[]): RegExp =>
 /** Calls for which the caller waits until another system answers. */
 export const externalRequestSearch = defineCallSearch(
   clientOrWordsPattern(),
-  (code, step) => libraryOf(code, step)?.does === 'asks another system',
+  (code, step) => libraryEntryOf(code, step)?.does === 'asks another system',
 );

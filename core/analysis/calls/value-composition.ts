@@ -6,7 +6,7 @@ import { calledName } from '../../elixir/ir';
 import { gatherNamed } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
-import { bodiesOf, definitionOf, definitionsOf, inputsOf, localCallsOf } from '../values/data-flow';
+import { bodiesOf, definitionOf, directDefinitionsOf, inputsOf, localCallsOf } from '../values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../values/flow/backward';
 import { everything, withPath } from '../values/flow/parts';
 import { maxCallDepth } from './call-graph';
@@ -35,7 +35,9 @@ const allInputsFlow: Flow<never> = {
   frames: 0,
   stopAt: (file, e) => parameterAt(file, e)?.owner.def.callback !== undefined,
   through: (file, e) =>
-    e.kind === 'variable' || parameterAt(file, e) ? undefined : withPath([...inputsOf(file, e), ...definitionsOf(file, e)], [everything]),
+    e.kind === 'variable' || parameterAt(file, e)
+      ? undefined
+      : withPath([...inputsOf(file, e), ...directDefinitionsOf(file, e)], [everything]),
 };
 
 /** The arguments that calls in the file pass for a variable; undefined unless it is a parameter, or a part of one. */
@@ -54,7 +56,7 @@ export function compositionOf(file: FileFacts, values: readonly Expr[]): ValueCo
     calls: parts.flatMap((e) => ((e.kind === 'call' || e.kind === 'capture') && e.module !== undefined ? calledName(e) : [])),
     modules: parts.flatMap((e) => (e.kind === 'alias' ? e.name : [])),
     atoms: parts.flatMap((e) => (e.kind === 'atom' ? e.value : [])),
-    ownKeys: parts.flatMap((e) => ownKeyOf(file, e) ?? []),
+    ownKeys: parts.flatMap((e) => directlySetKeyOf(file, e) ?? []),
     texts: parts.flatMap((e) =>
       e.kind === 'string' ? e.parts.filter((part) => typeof part === 'string') : e.kind === 'sigil' ? e.text : [],
     ),
@@ -66,7 +68,7 @@ export function compositionOf(file: FileFacts, values: readonly Expr[]): ValueCo
 export const entrySetBy = (e: Expr): readonly Expr[] =>
   e.kind === 'pair' ? [e.key, e.value] : e.kind === 'call' && e.name === 'put' ? e.args.slice(1) : [];
 
-function ownKeyOf(file: FileFacts, e: Expr): string | undefined {
+function directlySetKeyOf(file: FileFacts, e: Expr): string | undefined {
   const [key, value] = entrySetBy(e);
   if (key?.kind !== 'atom' || !value) return undefined;
   const made = definitionOf(file, value);

@@ -4,7 +4,7 @@ import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
 import { definitionOf, dependenciesInFileOf, sameValue } from '../values/data-flow';
-import { functionWords, hasWord, wordsOf } from '../values/name-words';
+import { functionWords, hasWord, wordsOfExprs } from '../values/name-words';
 import type { QuorumComparison } from './quorum-comparison';
 import { shrinkingSourceOf } from './visible-nodes';
 
@@ -18,11 +18,12 @@ const limitWord = /^(?:max|min|limit|target)$/;
 /** Whether the names around a comparison suggest a quorum of nodes rather than, say, half of a batch. */
 export function isNodeQuorum(file: FileFacts, comparison: QuorumComparison): boolean {
   const { count, total, through, expr } = comparison;
-  const counted = wordsOf(count, ...boundExprOf(file, count));
-  const totalled = wordsOf(total, ...boundExprOf(file, total));
+  const counted = wordsOfExprs(count, ...boundExprOf(file, count));
+  const totalled = wordsOfExprs(total, ...boundExprOf(file, total));
   const around = functionWords(file, expr);
-  if ([counted, totalled, wordsOf(...through), around].some((words) => someWordMatches(words, quorumWord))) return true;
-  if (someWordMatches(totalled, limitWord) || someWordMatches(wordsOf(...through), limitWord) || isMinOrMax(file, comparison)) return false;
+  if ([counted, totalled, wordsOfExprs(...through), around].some((words) => someWordMatches(words, quorumWord))) return true;
+  if (someWordMatches(totalled, limitWord) || someWordMatches(wordsOfExprs(...through), limitWord) || isMinOrMax(file, comparison))
+    return false;
   if (choosesLabel(file, comparison)) return false;
   if (someWordMatches(counted, memberWord) && someWordMatches(totalled, memberWord)) return true;
   const asksNodes = dependenciesInFileOf(file, count).some(
@@ -41,7 +42,7 @@ export function isNodeQuorum(file: FileFacts, comparison: QuorumComparison): boo
 }
 
 const countsCluster = (file: FileFacts, total: Expr): boolean =>
-  someWordMatches(wordsOf(total, ...boundExprOf(file, total)), clusterWord) || shrinkingSourceOf(file, total) !== undefined;
+  someWordMatches(wordsOfExprs(total, ...boundExprOf(file, total)), clusterWord) || shrinkingSourceOf(file, total) !== undefined;
 
 /** Whether a threshold counts votes or nodes, judging by its name and by the total that it is computed from. */
 export const isAboutVotes = (file: FileFacts, name: string, total: Expr): boolean =>
@@ -84,5 +85,5 @@ const absenceWord =
 
 /** Whether the count is of missing or refusing members. Exactly half of them is enough to block a majority. */
 export function countsAbsent(comparison: QuorumComparison): boolean {
-  return someWordMatches(wordsOf(comparison.count), absenceWord);
+  return someWordMatches(wordsOfExprs(comparison.count), absenceWord);
 }

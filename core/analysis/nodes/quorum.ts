@@ -5,11 +5,11 @@
 
 import { collect, type FileFacts, functionsIn, groupBy, onceFor, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import { fieldWrites } from '../summaries/field-writes';
+import { fieldWritesAround } from '../summaries/field-writes';
 import { isOnlyUse, parameterBehind, usesOfPattern } from '../values/bindings';
 import { calledFunction, definitionOf, localCallsOf, onlyCallOf, resultsOf, resultsOfFunction, sameValue } from '../values/data-flow';
 import { numberOf } from '../values/evaluation/evaluate';
-import { operationOf } from '../values/evaluation/functions';
+import { arithmeticOperationOf } from '../values/evaluation/functions';
 import { isAboutVotes } from './counted-nodes';
 import type { ComparisonParts, HalfThreshold, QuorumComparison, QuorumRequirement } from './quorum-comparison';
 import { countsNodesWithoutSelf } from './visible-nodes';
@@ -57,7 +57,7 @@ interface CompileState {
 
 /** Every comparison of a count with a half of a total, or with a majority of it, in the order of the text. */
 export const quorumComparisonsIn = onceFor((file: FileFacts): readonly QuorumComparison[] =>
-  file.exprs.some(mayHalveOrDouble) ? collect(file.exprs, (e) => (sidesOf(e) && comparisonOf(file, e)) ?? []) : [],
+  file.exprs.some(mayHalveOrDouble) ? collect(file.exprs, (e) => (comparisonPartsOf(e) && quorumComparisonOf(file, e)) ?? []) : [],
 );
 
 /** Whether the expression may halve or double something. A cheap prefilter for files with quorum comparisons. */
@@ -71,18 +71,18 @@ const isTwo = (e: Expr): boolean => e.kind === 'integer' && e.value === 2;
 
 /** Whether exactly a majority would be needed after the change. */
 export function isMajorityAfter(file: FileFacts, comparison: QuorumComparison, change: ComparisonChange): boolean {
-  const changed = comparisonOf(file, comparison.expr, change, comparison.bound);
+  const changed = quorumComparisonOf(file, comparison.expr, change, comparison.bound);
   return changed !== undefined && alwaysRequires(changed, 'majority');
 }
 
 /** Returns the operator with the opposite strictness: swaps `>=` with `>`, and `<=` with `<`. */
-export function oppositeAtEquality({ operator }: QuorumComparison): string | undefined {
+export function operatorWithOppositeStrictness({ operator }: QuorumComparison): string | undefined {
   return { '>=': '>', '>': '>=', '<=': '<', '<': '<=' }[operator];
 }
 
 /** Interprets `e` as a quorum comparison, optionally with `change` applied to it. Undefined if it is not one. */
-export function comparisonOf(file: FileFacts, e: Expr, change: ComparisonChange = {}, bound?: Expr): QuorumComparison | undefined {
-  const sides = sidesOf(e);
+export function quorumComparisonOf(file: FileFacts, e: Expr, change: ComparisonChange = {}, bound?: Expr): QuorumComparison | undefined {
+  const sides = comparisonPartsOf(e);
   if (!sides) return undefined;
   const shifted = bound && change.add ? { at: bound, by: change.add } : undefined;
   for (const countIsLeft of [true, false]) {
@@ -106,7 +106,7 @@ export function comparisonOf(file: FileFacts, e: Expr, change: ComparisonChange 
   return undefined;
 }
 
-function sidesOf(e: Expr): ComparisonParts | undefined {
+function comparisonPartsOf(e: Expr): ComparisonParts | undefined {
   if (e.kind === 'binary') {
     const { operator, operatorRange, left, right } = e;
     return comparisonOperators.has(operator) ? { operator, operatorRange, left, right } : undefined;
@@ -147,7 +147,7 @@ function requirementsOf(
   const tried = known === undefined ? sampleClusterSizes : [known];
   const needs: QuorumRequirement[] = [];
   let refuses = false;
-  for (const added of sizesAdded(file, total, offset)) {
+  for (const added of clusterSizeOffsets(file, total, offset)) {
     const surplus = tried.map((n) => {
       const threshold = thresholdNear(Math.floor(n / 2) + 1, (count) => passes([count, n - added]));
       if (threshold?.refuses) refuses = true;
@@ -160,7 +160,7 @@ function requirementsOf(
 }
 
 /** Returns the possible differences between the cluster size and `total`: 0, the offset in the source, or both if it is ambiguous. */
-function sizesAdded(file: FileFacts, total: Expr, offset: number): readonly number[] {
+function clusterSizeOffsets(file: FileFacts, total: Expr, offset: number): readonly number[] {
   if (offset === 0) return [0];
   return offset === 1 && countsNodesWithoutSelf(file, total) ? [1] : [0, offset];
 }
@@ -203,9 +203,9 @@ function compile(state: CompileState, e: Expr): CompiledFormula {
 function compileOperation(state: CompileState, e: Expr): CompiledFormula {
   const factor = factorOf(state.file, e);
   if (factor !== undefined) return () => factor;
-  const parts = partsOf(e);
+  const parts = arithmeticPartsOf(e);
   if (parts) {
-    if (isCount(state, parts)) return compileUnknown(state, e);
+    if (isSumOneUnknown(state, parts)) return compileUnknown(state, e);
     if (!parts.sum) {
       state.scaled = true;
       state.bound ??= outermostArithmetic(state, e);
@@ -214,7 +214,7 @@ function compileOperation(state: CompileState, e: Expr): CompiledFormula {
       // The dividend is the cluster size, so it is an unknown even if it is a literal.
       i === 0 && parts.halves && isNumber(operand) ? compileUnknown(state, operand) : compile(state, operand),
     );
-    if (parts.sum) state.offset ||= offsetOf(state, parts);
+    if (parts.sum) state.offset ||= addedConstantOf(state, parts);
     return (values) => parts.compute(a?.(values) ?? Number.NaN, b?.(values) ?? Number.NaN);
   }
   const next = nextDefinition(state.file, e);
@@ -224,18 +224,18 @@ function compileOperation(state: CompileState, e: Expr): CompiledFormula {
 }
 
 /** Whether a sum is treated as one unknown: always on the count's side, and otherwise if no operand is a literal or a division. */
-function isCount(state: CompileState, { sum, operands }: ArithmeticParts): boolean {
-  return sum && (state.sumsAreCounts || !operands.some((operand) => isNumber(operand) || partsOf(operand)?.halves));
+function isSumOneUnknown(state: CompileState, { sum, operands }: ArithmeticParts): boolean {
+  return sum && (state.sumsAreCounts || !operands.some((operand) => isNumber(operand) || arithmeticPartsOf(operand)?.halves));
 }
 
 /** Returns the outermost arithmetic around `e`: `div(n, 2) + 1` for its `div(n, 2)`. */
 function outermostArithmetic(state: CompileState, e: Expr): Expr {
   const parent = parentOf(state.file, e);
-  return parent && partsOf(parent) ? outermostArithmetic(state, parent) : e;
+  return parent && arithmeticPartsOf(parent) ? outermostArithmetic(state, parent) : e;
 }
 
 /** Returns the constant that is added to an unknown: 1 for `others + 1`, -1 for `members - 1`. Zero if the sum has another form. */
-function offsetOf(state: CompileState, { name, operands }: ArithmeticParts): number {
+function addedConstantOf(state: CompileState, { name, operands }: ArithmeticParts): number {
   const [left, right] = operands as [Expr, Expr];
   const [number, other] = isNumber(right) ? [right, left] : [left, right];
   if (!isNumber(number) || !state.leaves.includes(other)) return 0;
@@ -256,8 +256,8 @@ interface ArithmeticParts {
   compute(a: number, b: number): number;
 }
 
-function partsOf(e: Expr): ArithmeticParts | undefined {
-  const operation = operationOf(e);
+function arithmeticPartsOf(e: Expr): ArithmeticParts | undefined {
+  const operation = arithmeticOperationOf(e);
   return (
     operation && { ...operation, sum: operation.name === '+' || operation.name === '-', halves: divisionOperations.has(operation.name) }
   );
@@ -266,8 +266,8 @@ function partsOf(e: Expr): ArithmeticParts | undefined {
 const isNumber = (e: Expr): e is Extract<Expr, { readonly kind: 'integer' | 'float' }> => e.kind === 'integer' || e.kind === 'float';
 
 function reachesArithmetic(state: CompileState, e: Expr, hops: number): boolean {
-  const parts = partsOf(e);
-  if (parts) return !isCount(state, parts);
+  const parts = arithmeticPartsOf(e);
+  if (parts) return !isSumOneUnknown(state, parts);
   const next = hops > 0 ? nextDefinition(state.file, e) : undefined;
   return next !== undefined && reachesArithmetic(state, next, hops - 1);
 }
@@ -290,7 +290,7 @@ function nextDefinition(file: FileFacts, e: Expr): Expr | undefined {
   const definition = unwrapArithmetic(e) ?? definitionOf(file, e, 1);
   if (definition !== e) return definition;
   if (e.kind === 'field') {
-    const written = fieldWrites(file, e, e.name);
+    const written = fieldWritesAround(file, e, e.name);
     return written.length === 1 ? written[0] : undefined;
   }
   const source = parameterBehind(file, e);
@@ -320,7 +320,7 @@ export interface NamedQuorum extends HalfThreshold, NamedValue {}
 
 export const namedQuorumsIn = onceFor((file: FileFacts): readonly NamedQuorum[] =>
   namedValuesIn(file, (name) => isQuorumName(name) || isThresholdName(name)).flatMap((named) => {
-    const half = partsOf(unwrapArithmetic(named.value) ?? named.value) && halfThresholdOf(file, named.value);
+    const half = arithmeticPartsOf(unwrapArithmetic(named.value) ?? named.value) && halfThresholdOf(file, named.value);
     return half && (isQuorumName(named.name) || isAboutVotes(file, named.name, half.total)) ? [{ ...half, ...named }] : [];
   }),
 );
@@ -352,9 +352,10 @@ export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolea
   return found;
 }
 
-const readsOf = (file: FileFacts, kind: 'attribute' | 'field', name: string): readonly Expr[] => readsIn(file).get(`${kind} ${name}`) ?? [];
+const readsOf = (file: FileFacts, kind: 'attribute' | 'field', name: string): readonly Expr[] =>
+  readsByKindAndName(file).get(`${kind} ${name}`) ?? [];
 
-const readsIn = onceFor((file: FileFacts) =>
+const readsByKindAndName = onceFor((file: FileFacts) =>
   groupBy(file.exprs, (e) => (e.kind === 'attribute' || e.kind === 'field') && `${e.kind} ${e.name}`),
 );
 

@@ -6,13 +6,13 @@ import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
 import { sameFileCallers, someCallPath } from '../solver/call-paths';
 import { defineFlow } from '../solver/flow';
-import { fieldWrites } from '../summaries/field-writes';
+import { fieldWritesAround } from '../summaries/field-writes';
 import type { Code } from '../summaries/project-code';
 import { definitionOf, dependenciesInFileOf, exprsRunBy } from '../values/data-flow';
 import { evaluate } from '../values/evaluation/evaluate';
 import { listOf, lookUp, textOf } from '../values/evaluation/value';
 import { type Flow, parameterAt } from '../values/flow/backward';
-import { type Part, withPath } from '../values/flow/parts';
+import { type ValuePart, withPath } from '../values/flow/parts';
 import { conversionFunctions, settingReaders, sizeFunctions } from '../values/known-functions';
 import { allOrigins, mayComeFrom, type Origin, originsOf } from '../values/origins';
 import { patternHasTag } from '../values/pattern-matching';
@@ -24,13 +24,13 @@ export function countsNodesWithoutSelf(file: FileFacts, e: Expr): boolean {
 }
 
 /** Returns the origins of `e` if it is certainly a count of the currently visible nodes, or of processes on them. Otherwise empty. */
-export function visibleNodesOf(file: FileFacts, e: Expr): readonly Extract<Origin, { readonly kind: 'nodes' }>[] {
+export function visibleNodeCountOriginsOf(file: FileFacts, e: Expr): readonly Extract<Origin, { readonly kind: 'nodes' }>[] {
   const origins = originsOf(file, e);
   return allOrigins(origins, (o) => o.kind === 'nodes' && o.counted) ? origins.filter((o) => o.kind === 'nodes') : [];
 }
 
 /** Returns the call that lists the visible nodes from which `list` is built: `for n <- [node() | Node.list()], do: {:kv, n}`. */
-export function visibleNodesBehind(file: FileFacts, list: Expr): Call | undefined {
+export function nodeListingCallBehind(file: FileFacts, list: Expr): Call | undefined {
   // Stop at remote and blocking calls: their replies are not derived from the list of nodes that were called.
   const isRemote = (e: Expr) => e.kind === 'call' && (libraryFunctionOf(e)?.waits || hasAnyEffect(e, 'runs on other nodes'));
   const origins = dependenciesInFileOf(file, list, isRemote).flatMap((e) => originsOf(file, e));
@@ -43,16 +43,16 @@ export const shrinkageSpec = {
     if (path.length > 0) return undefined;
     if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return 'listed';
     if (e.kind === 'call' && settingReaders.has(calledName(e))) return 'configured';
-    const tests = e.kind === 'for' ? e.steps.filter((step) => step.kind !== 'arrow') : isSelection(e) ? e.args.slice(1) : [];
+    const tests = e.kind === 'for' ? e.steps.filter((step) => step.kind !== 'arrow') : isEnumFilterCall(e) ? e.args.slice(1) : [];
     if (exprsRunBy(file, tests).some(isLivenessTest)) return 'probed';
     return isRemoval(e) && runsOnMessage(file, e, 'nodedown') && 'removed';
   },
-  through: (_file, e, path) => (path.length === 0 ? sizeOperandsOf(e)?.map((part): Part => [part, []]) : undefined),
+  through: (_file, e, path) => (path.length === 0 ? sizeOperandsOf(e)?.map((part): ValuePart => [part, []]) : undefined),
   stopAt: (file, e, path) => path.length === 0 && isStoredByInit(file, e),
   // A public function that is no callback may get its state from anywhere, so link a field's reads to its writes by name.
   besides(file, e, [field, ...rest]) {
     const owner = field?.startsWith('.') ? parameterAt(file, e)?.owner.def : undefined;
-    return field && owner?.kind === 'def' && !owner.callback ? withPath(fieldWrites(file, e, field.slice(1)), rest) : [];
+    return field && owner?.kind === 'def' && !owner.callback ? withPath(fieldWritesAround(file, e, field.slice(1)), rest) : [];
   },
 } satisfies Flow<Shrinkage | 'configured'>;
 
@@ -92,7 +92,7 @@ const isStoredByInit = (file: FileFacts, e: Expr): boolean =>
   isOneOf(parentOf(file, e)?.kind, 'pair', 'tuple') &&
   !mayComeFrom(file, e, 'parameter', 'call');
 
-const isSelection = (e: Expr): e is Call => /^Enum\.(?:filter|reject|count)$/.test(calledName(e));
+const isEnumFilterCall = (e: Expr): e is Call => /^Enum\.(?:filter|reject|count)$/.test(calledName(e));
 const isLivenessTest = (e: Expr): boolean => /^(?:Node\.(?:ping|connect|list)|:net_adm\.ping|:erlang\.nodes)$/.test(calledName(e));
 export const isRemoval = (e: Expr): boolean =>
   /^(?:List|MapSet|Map)\.delete$|^Enum\.reject$/.test(calledName(e)) || (e.kind === 'binary' && e.operator === '--');
@@ -130,14 +130,14 @@ export function votingMemberCountOf(file: FileFacts, members: Expr): number | un
  * Returns the list of visible nodes, such as `[node() | Node.list()]`, that `list` equals or is mapped from. Undefined if it is filtered or
  * destructured.
  */
-export function visibleListBehind(file: FileFacts, list: Expr, hops = 4): Expr | undefined {
+export function unfilteredNodeListBehind(file: FileFacts, list: Expr, hops = 4): Expr | undefined {
   const value = definitionOf(file, list);
   const isPart = (e: Expr): boolean => originsOf(file, e).some((o) => o.kind === 'this-node' || (o.kind === 'nodes' && o.at === e));
   const parts = (e: Expr): readonly Expr[] =>
     e.kind === 'list' ? children(e) : e.kind === 'binary' && e.operator === '++' ? [...parts(e.left), ...parts(e.right)] : [e];
-  if (parts(value).every(isPart)) return visibleNodesBehind(file, value) && value;
+  if (parts(value).every(isPart)) return nodeListingCallBehind(file, value) && value;
   const [step, filter] = value.kind === 'for' ? value.steps : [];
   const isMapped = value.kind === 'call' && value.module === 'Enum' && /^(?:map|sort|uniq)$/.test(value.name);
   const from = isMapped ? value.args[0] : step?.kind === 'arrow' && !filter ? step.value : undefined;
-  return from && hops > 0 ? visibleListBehind(file, from, hops - 1) : undefined;
+  return from && hops > 0 ? unfilteredNodeListBehind(file, from, hops - 1) : undefined;
 }

@@ -5,7 +5,7 @@ import { type Call, type Capture, type Expr, isAtom } from '../../elixir/ir';
 import { withSeparateBudget } from '../../elixir/step-budget';
 import { knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSiteOf, maxFunctions, runsInOtherProcess, stepAt, summaryAround } from '../calls/call-graph';
+import { type CallSite, callSiteOf, maxFunctionsVisited, runsInOtherProcess, stepAt, summaryAround } from '../calls/call-graph';
 import { callPathsTo, projectCallersByFunction } from '../solver/call-paths';
 import { isTestOrScript } from '../sources/file-role';
 import { type Code, codeAround, onceForSummary } from '../summaries/project-code';
@@ -51,7 +51,7 @@ function* findEntryPoints(code: Code, fn: Summary): Iterable<ProcessEntryPoint> 
   for (const { site, path, end } of callPathsTo([start], {
     ...projectCallersByFunction(code),
     stopAt,
-    limits: { functions: maxFunctions },
+    limits: { functions: maxFunctionsVisited },
   })) {
     if (!end || (!isTask(site) && entered.has(site.function))) continue;
     const kind = isTask(site) ? 'task' : end === 'found' ? 'callback' : end === 'limit' ? 'unknown' : 'uncalled';

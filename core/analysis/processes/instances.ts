@@ -13,7 +13,7 @@ import { optionsIn } from '../values/evaluation/evaluate';
 import { mayComeFrom } from '../values/origins';
 import { defaultProcessNameOf } from '../values/process-state';
 
-export interface Instances {
+export interface InstanceScope {
   /** The scope that has one instance. `some nodes` means that the code does not show which nodes run one. */
   readonly per: 'cluster' | 'node' | 'some nodes';
   /** Whether there is one instance per key, because the registered name has a variable part. */
@@ -21,7 +21,7 @@ export interface Instances {
 }
 
 /** Returns how many instances of the module's process run, or undefined if the code does not show it. */
-export function instancesOf(code: Code, module: string, hops = 2): Instances | undefined {
+export function instancesOf(code: Code, module: string, hops = 2): InstanceScope | undefined {
   const taken = code.gatherAt(module, instancesByModuleIn).find((each) => each.module === module)?.data;
   const named = taken && taken.per !== 'some nodes' ? taken : (instancesFromClientCalls(code, module) ?? taken);
   if (named?.per === 'cluster') return named;
@@ -39,10 +39,10 @@ export function instancesOf(code: Code, module: string, hops = 2): Instances | u
   return above.per === 'node' && !isEverywhere ? { ...above, per: 'some nodes' } : above;
 }
 
-const oneOnEachNode: Instances = { per: 'node', isKeyed: false };
+const oneOnEachNode: InstanceScope = { per: 'node', isKeyed: false };
 
 /** Infers one instance per node if the module calls `GenServer.call(__MODULE__, …)` or the equivalent cast. */
-const instancesFromClientCalls = (code: Code, module: string): Instances | undefined =>
+const instancesFromClientCalls = (code: Code, module: string): InstanceScope | undefined =>
   stepsIn(code, module).some(({ calls, args }) => /^GenServer\.(?:call|cast)$/.test(calls) && args[0]?.constant === module)
     ? oneOnEachNode
     : undefined;
@@ -54,7 +54,7 @@ const instancesByModuleIn = (file: FileFacts) =>
     return all.find(({ per }) => per === 'cluster') ?? all[0];
   });
 
-function instancesRegisteredBy(file: FileFacts, { module, name, args }: Call): Instances | undefined {
+function instancesRegisteredBy(file: FileFacts, { module, name, args }: Call): InstanceScope | undefined {
   const [first, second] = args;
   if (module === ':global' && name === 'register_name' && first && second && mayComeFrom(file, second, 'self'))
     return instancesForKey(file, first, 'cluster');
@@ -64,7 +64,7 @@ function instancesRegisteredBy(file: FileFacts, { module, name, args }: Call): I
   return given && (instancesForName(file, given) ?? { per: 'some nodes', isKeyed: true });
 }
 
-function instancesForName(file: FileFacts, given: Expr): Instances | undefined {
+function instancesForName(file: FileFacts, given: Expr): InstanceScope | undefined {
   const name = defaultProcessNameOf(file, given);
   if (name.kind === 'atom' || name.kind === 'alias') return oneOnEachNode;
   const [tag, second, third] = name.kind === 'tuple' ? name.items : [];
@@ -75,7 +75,7 @@ function instancesForName(file: FileFacts, given: Expr): Instances | undefined {
   return clusterRegistryModules.includes(registry) ? instancesForKey(file, third, 'cluster') : undefined;
 }
 
-function instancesForKey(file: FileFacts, key: Expr, per: Instances['per']): Instances {
+function instancesForKey(file: FileFacts, key: Expr, per: InstanceScope['per']): InstanceScope {
   const parts = [...descendants(definitionOf(file, key))].map((part) => definitionOf(file, part));
   const variable = parts.filter(({ kind }) => kind === 'variable' || kind === 'call' || kind === 'field');
   const others = variable.filter((part) => !mayComeFrom(file, part, 'this-node'));

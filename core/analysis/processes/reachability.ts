@@ -2,7 +2,7 @@
 
 import { withSeparateBudget } from '../../elixir/step-budget';
 import { libraryFunctions } from '../../libraries/functions';
-import { callersOfFunction, maxFunctions, summaryKeyOf } from '../calls/call-graph';
+import { callersOfFunction, maxFunctionsVisited, summaryKeyOf } from '../calls/call-graph';
 import { someCallPath } from '../solver/call-paths';
 import { type Code, onceInCode } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
@@ -18,7 +18,7 @@ function mayHavePathFromEntry(code: Code, fn: Summary): boolean {
     callers: (each) => callersOfFunction(code, each).map((caller) => caller.function),
     stopAt: (each) =>
       each.name === '' || isCalledImplicitly(code, each) || code.filesCalling(each).some(({ broken }) => broken) || undefined,
-    limits: { functions: maxFunctions },
+    limits: { functions: maxFunctionsVisited },
   });
   return answer !== 'no';
 }

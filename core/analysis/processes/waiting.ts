@@ -19,16 +19,16 @@ export function waitLimitOf(code: Code, file: FileFacts, call: Call): (Place & {
     const { function: fn } = site;
     // A recursive function may be the loop of a long-lived process.
     const mayStay = fn.behaviour !== undefined || fn.steps.some(({ calls }) => calls === `${fn.module}.${fn.name}`);
-    return reasonAt(code, site) !== undefined || (mayStay || isInOwnTask(code, site) ? false : undefined);
+    return waitLimitReasonAt(code, site) !== undefined || (mayStay || isInOwnTask(code, site) ? false : undefined);
   };
   const { clause, under } = stepAt(start);
   const above = () => everyCallPath(start, { ...projectCallers(code), stopAt, limits: { hops: 3 } }).found;
   const found = stopAt(start) ? start : waitLimitMemo(code, start.function, `${clause} ${under}`, above);
-  const message = found && reasonAt(code, found);
+  const message = found && waitLimitReasonAt(code, found);
   return found && message !== undefined ? { message, ...placeOf(found) } : undefined;
 }
 
-function reasonAt(code: Code, site: CallSite): string | undefined {
+function waitLimitReasonAt(code: Code, site: CallSite): string | undefined {
   const { function: fn } = site;
   if (isRunByHand(code, fn)) return 'A person runs this by hand, and can interrupt it.';
   if (fn.callback === 'GenServer.terminate/2') return 'The shutdown timeout of its supervisor bounds this.';

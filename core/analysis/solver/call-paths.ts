@@ -9,7 +9,7 @@ import {
   callersOf,
   callersOfFunction,
   maxCallDepth,
-  maxFunctions,
+  maxFunctionsVisited,
   runsArgumentAs,
   stepAt,
   summaryKeyOf,
@@ -139,7 +139,7 @@ export const findOnSomeCallPath = (code: Code, call: CallSite, stopAt: StopAt, h
 
 /** Runs `everyCallPath` over the project, up to `maxFunctionsVisited`. Returns the nearest match, or undefined for both no and unknown. */
 export const findOnEveryCallPath = (code: Code, call: CallSite, stopAt: StopAt): CallSite | undefined =>
-  everyCallPath(call, { ...projectCallers(code), stopAt, limits: { functions: maxFunctions } }).found;
+  everyCallPath(call, { ...projectCallers(code), stopAt, limits: { functions: maxFunctionsVisited } }).found;
 
 /** Whether the call, or one of its callers, is inside a block of kind `what`, such as `Repo.transaction(fn -> … end)`. */
 export const mayRunInside = (code: Code, site: CallSite, what: LibraryEffect): boolean =>

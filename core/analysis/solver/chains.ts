@@ -20,7 +20,7 @@ export interface WrapperChain {
 export type ChainResolver = (call: Call, within?: ModuleDef) => WrapperChain | undefined;
 
 /** The most wrappers in one chain. */
-const maxDepth = 3;
+const maxWrapperDepth = 3;
 
 /** Creates a resolver for the calls in `file`. Without a file, it knows only the wrappers that `code` provides. */
 export function chainResolverFor(
@@ -50,7 +50,7 @@ export function chainResolverFor(
   }
 
   function through(wrapper: Wrapper, above: readonly Wrapper[]): WrapperChain | undefined | 'too complex' {
-    if (above.length >= maxDepth || above.includes(wrapper)) return 'too complex';
+    if (above.length >= maxWrapperDepth || above.includes(wrapper)) return 'too complex';
     const chains: WrapperChain[] = [];
     for (const { call, isConditional } of callsOfWrapper(wrapper)) {
       const chain = from(call, [...above, wrapper]);

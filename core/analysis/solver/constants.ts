@@ -7,7 +7,7 @@ import { isOneOf } from '../../text/one-of';
 import { fieldWritesIn } from '../summaries/field-writes';
 import { defaultsOf } from '../summaries/wrappers';
 import { bindingOf } from '../values/bindings';
-import { areAllCallsKnown, argumentsPassedTo, capturesOf, definitionsOf, localCallsOf } from '../values/data-flow';
+import { areAllCallsKnown, argumentsPassedTo, capturesOf, directDefinitionsOf, localCallsOf } from '../values/data-flow';
 
 /** Whether code in another file may pass any of the function's optional arguments. */
 export type IsPassedElsewhere = (def: FunctionDef) => boolean;
@@ -16,7 +16,7 @@ export type IsPassedElsewhere = (def: FunctionDef) => boolean;
 export function unpassedDefault(file: FileFacts, def: FunctionDef, index: number, elsewhere: IsPassedElsewhere): Expr | undefined {
   const value = defaultsOf(file, def).get(index);
   // A supervisor passes the argument of `start_link/1`.
-  if (!value || isEmpty(value) || def.callback || /^(?:start_link|child_spec)$/.test(def.name)) return undefined;
+  if (!value || isEmptyPlaceholder(value) || def.callback || /^(?:start_link|child_spec)$/.test(def.name)) return undefined;
   const arities = [...localCallsOf(file, def).map(({ args }) => args.length), ...capturesOf(file, def).map(({ arity }) => arity)];
   return arities.some((arity) => arity > def.minArity) || (def.kind !== 'defp' && elsewhere(def)) ? undefined : value;
 }
@@ -30,12 +30,12 @@ export function constantBehind(file: FileFacts, e: Expr, elsewhere: IsPassedElse
   const isName = e.kind === 'attribute' || (e.kind === 'variable' && source?.from === 'value');
   const next = isParameter
     ? unpassedDefault(file, source.clause.def, source.index, elsewhere)
-    : ((isName ? definitionsOf(file, e)[0] : undefined) ?? onlyValueOfField(file, e));
+    : ((isName ? directDefinitionsOf(file, e)[0] : undefined) ?? onlyValueOfField(file, e));
   return next && hops > 0 ? constantBehind(file, next, elsewhere, hops - 1) : undefined;
 }
 
 /** Matches `nil`, `[]` and `%{}`. These are placeholders rather than constants: unseen code may fill them. */
-const isEmpty = (e: Expr): boolean => isAtom(e, 'nil') || (isOneOf(e.kind, 'list', 'map') && children(e).length === 0);
+const isEmptyPlaceholder = (e: Expr): boolean => isAtom(e, 'nil') || (isOneOf(e.kind, 'list', 'map') && children(e).length === 0);
 
 function isLiteral(e: Expr, depth = 0): boolean {
   if (!isOneOf(e.kind, 'atom', 'alias', 'integer', 'float', 'string', 'charlist', 'list', 'tuple', 'pair', 'map'))
@@ -49,7 +49,9 @@ function onlyValueOfField(file: FileFacts, e: Expr): Expr | undefined {
   const [module, field] = [moduleOf(file, e), statePathOf(file, e, 3)?.at(-1)];
   if (!module || field === undefined) return undefined;
   const [first, ...others] = fieldWritesIn(file, module, field);
-  return !first || isEmpty(first) || others.some(({ range }) => textOf(file, range) !== textOf(file, first.range)) ? undefined : first;
+  return !first || isEmptyPlaceholder(first) || others.some(({ range }) => textOf(file, range) !== textOf(file, first.range))
+    ? undefined
+    : first;
 }
 
 /** Returns the key path from a server's state to `e`: empty for the state itself, undefined if `e` is not part of the state. */

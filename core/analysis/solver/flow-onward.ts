@@ -8,8 +8,8 @@ import { countSteps } from '../../elixir/step-budget';
 import { splitName } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
-import { parametersAt } from '../values/flow/backward';
-import { type ForwardFlow, traceForward, type Use } from '../values/flow/forward';
+import { parameterPatternsAt } from '../values/flow/backward';
+import { type ForwardFlow, type TracedUse, traceForward } from '../values/flow/forward';
 import { type Selectors, withPath } from '../values/flow/parts';
 import { parameterizedFind } from './flow';
 
@@ -106,10 +106,10 @@ function startExprsOf(file: FileFacts, question: TraceQuery) {
   const { module, name } = splitName(question.name);
   const home = findModule(file, module);
   const def = home && findFunction(home, name, question.arity);
-  return def ? parametersAt(def, question.index, question.arity) : [];
+  return def ? parameterPatternsAt(def, question.index, question.arity) : [];
 }
 
-function nextQueryFor(file: FileFacts, { kind, by, e, path, calls }: Use): TraceQuery | undefined {
+function nextQueryFor(file: FileFacts, { kind, by, e, path, calls }: TracedUse): TraceQuery | undefined {
   const def = functionClauseOf(file, by)?.def;
   if (kind === 'returned') return def && { kind: 'result', name: fullNameOf(def), path, isEntered: false };
   if (by.kind !== 'call' || by.receiver) return undefined;

@@ -21,8 +21,8 @@ import { countSteps } from '../../elixir/step-budget';
 import type { Place } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import type { Code, Find } from '../summaries/project-code';
-import { type Flow, type Frame, type Port, partsAt, type TraceEnd, traceBack, type Visit } from '../values/flow/backward';
-import { type Part, type Selectors, withPath } from '../values/flow/parts';
+import { type FilePort, type Flow, type Frame, type TraceEnd, traceBack, type Visit, valuesPassedIntoPort } from '../values/flow/backward';
+import { type Selectors, type ValuePart, withPath } from '../values/flow/parts';
 
 export interface FlowSource<Found> {
   readonly found: Found;
@@ -54,7 +54,7 @@ export interface ProjectFlow<Found> {
 }
 
 /** Where a trace starts in one file: at a `FilePort`, at an argument of a call, or at an expression. */
-type TraceQuery = readonly [Port | CallerArgumentQuery | { readonly kind: 'expression'; readonly id: number }, Selectors];
+type TraceQuery = readonly [FilePort | CallerArgumentQuery | { readonly kind: 'expression'; readonly id: number }, Selectors];
 type CallerArgumentQuery = { readonly kind: 'resumed'; readonly call: number; readonly index: number; readonly frames: readonly Frame[] };
 
 interface ReachedExpr {
@@ -79,7 +79,7 @@ interface PendingSegment<Found> {
 
 /** Limits on one trace: the number of file segments, and the depth of calls into other files. */
 const maxSegments = 40;
-const callLimit = 3;
+const maxCrossFileCallDepth = 3;
 
 interface CrossFileOptions<Found> {
   /** Whether to parse and enter a function of another file to trace `path` of its result. By default, all are entered. */
@@ -96,7 +96,7 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & CrossFileOpt
     const [parts, frames] =
       port.kind === 'resumed'
         ? [withPath([call?.kind === 'call' ? call.args[port.index] : undefined], path), port.frames]
-        : partsAt(file, port, path, flow);
+        : valuesPassedIntoPort(file, port, path, flow);
     return parts.length > 0 ? [traceSegment(file, local, parts, frames)] : [];
   }
 
@@ -180,7 +180,7 @@ class CrossFileSearch<Found> {
     countSteps();
     const [port, path = []] = end.port ?? [];
     if (code && port?.kind === 'result' && flow.enters?.(code, `${port.module}.${port.name}`, path) === false) return;
-    const isTooDeep = port?.kind === 'result' && pending.callers.length >= Math.max(callLimit, flow.frames ?? 0);
+    const isTooDeep = port?.kind === 'result' && pending.callers.length >= Math.max(maxCrossFileCallDepth, flow.frames ?? 0);
     const isCut = this.queue.length > maxSegments || isTooDeep;
     this.isPartial ||= isCut && port !== undefined;
     if (port && code && !isCut && flow.crosses?.includes(port.kind) !== false) this.crossPort(code, pending, end, port, path);
@@ -188,10 +188,10 @@ class CrossFileSearch<Found> {
   }
 
   /** Queues the segments on the other side of the port, once per query and call stack. */
-  private crossPort(code: Code, pending: PendingSegment<Found>, end: SegmentEnd, port: Port, path: Selectors): void {
+  private crossPort(code: Code, pending: PendingSegment<Found>, end: SegmentEnd, port: FilePort, path: Selectors): void {
     const { leg, before, exit } = pending;
     const caller = port.kind === 'caller' ? pending.callers.at(-1) : undefined;
-    const callers = callersBeyond(port, pending, end);
+    const callers = callStackAfterPort(port, pending, end);
     const resumed = caller &&
       port.kind === 'caller' && { kind: 'resumed' as const, call: caller.call, index: port.index, frames: caller.frames };
     const question: TraceQuery = [resumed || port, path];
@@ -207,7 +207,7 @@ class CrossFileSearch<Found> {
   private segmentsFor(
     code: Code,
     question: TraceQuery,
-    port: Port,
+    port: FilePort,
     fromFile: string,
     caller: EnteredCall | undefined,
   ): readonly FileSegment<Found>[] {
@@ -216,20 +216,20 @@ class CrossFileSearch<Found> {
     const own = reentersStartingFile ? legsIn(file, question, local) : [];
     const find = parameterizedFind(name, question, legsIn);
     if (caller && reentersStartingFile) return own;
-    const others = (caller ? code.gatherIn(caller.file, find) : gatherFor(code, port, find)) as FileSegment<Found>[];
+    const others = (caller ? code.gatherIn(caller.file, find) : gatherFromPortSuppliers(code, port, find)) as FileSegment<Found>[];
     return [...own, ...others.filter((other) => other.file !== fromFile && other.file !== file?.path)];
   }
 }
 
 /** Returns the call stack after a port: entering a callee pushes, returning to the caller pops, and any other port clears it. */
-function callersBeyond(port: Port, { leg, callers }: PendingSegment<unknown>, end: SegmentEnd): readonly EnteredCall[] {
+function callStackAfterPort(port: FilePort, { leg, callers }: PendingSegment<unknown>, end: SegmentEnd): readonly EnteredCall[] {
   if (port.kind === 'result') return [...callers, { file: leg.file, call: end.id, frames: end.frames }];
   return port.kind === 'caller' ? callers.slice(0, -1) : [];
 }
 
 const findsByKey = new Map<string, Find<unknown>>();
 /** Bounds `findsByKey`: queries contain offsets, so every keystroke in the editor adds new ones. */
-const findLimit = 10_000;
+const maxCachedFinds = 10_000;
 
 /**
  * Creates a `Find` that takes a parameter. The cache identifies a `Find` by its `toString()`, so that is overridden to include `question`.
@@ -242,22 +242,27 @@ export function parameterizedFind<Asked>(
   const key = `flow ${name} ${JSON.stringify(question)}`;
   const find =
     findsByKey.get(key) ?? (Object.assign((file: FileFacts) => answer(file, question), { toString: () => key }) as Find<unknown>);
-  if (findsByKey.size > findLimit) findsByKey.clear();
+  if (findsByKey.size > maxCachedFinds) findsByKey.clear();
   findsByKey.set(key, find);
   return find;
 }
 
-function traceSegment<Found>(file: FileFacts, flow: Flow<Found>, parts: readonly Part[], frames: readonly Frame[]): FileSegment<Found> {
+function traceSegment<Found>(
+  file: FileFacts,
+  flow: Flow<Found>,
+  parts: readonly ValuePart[],
+  frames: readonly Frame[],
+): FileSegment<Found> {
   const { sources, ends } = traceBack(file, flow, parts, frames);
   return {
     file: file.path,
-    sources: sources.map(({ found, at }) => ({ found, id: at.e.id, path: placesTo(file, at) })),
-    ends: ends.map(({ at, ...end }) => ({ ...end, id: at.e.id, frames: at.frames, path: end.port ? placesTo(file, at) : [] })),
+    sources: sources.map(({ found, at }) => ({ found, id: at.e.id, path: placesAlongTrace(file, at) })),
+    ends: ends.map(({ at, ...end }) => ({ ...end, id: at.e.id, frames: at.frames, path: end.port ? placesAlongTrace(file, at) : [] })),
   };
 }
 
 /** Returns the last expression that the trace visits in each function. */
-function placesTo(file: FileFacts, last: Visit): readonly Place[] {
+function placesAlongTrace(file: FileFacts, last: Visit): readonly Place[] {
   const kept = [last.e];
   for (let at = last.previous; at; at = at.previous) {
     if (functionClauseOf(file, at.e) !== functionClauseOf(file, kept[0] as Expr)) kept.unshift(at.e);
@@ -266,7 +271,7 @@ function placesTo(file: FileFacts, last: Visit): readonly Place[] {
 }
 
 /** Runs `find` on the files that may pass a value into the port. */
-function gatherFor(code: Code, port: Port, find: Find<unknown>): readonly unknown[] {
+function gatherFromPortSuppliers(code: Code, port: FilePort, find: Find<unknown>): readonly unknown[] {
   if (port.kind === 'caller') return [];
   const last = lastPart(port.module).replace(/\W/g, '');
   const where = (pattern: string) => code.gather([last, new RegExp(pattern.replaceAll('MODULE', String.raw`[\w.]*\b${last}\b`))], find);

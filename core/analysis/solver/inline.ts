@@ -2,7 +2,7 @@
 
 import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
 import { type Call, children, descendants, type Expr, onlyClauseOf } from '../../elixir/ir';
-import { type Emit, mapChildren } from '../../elixir/rewrite';
+import { type EmitExpr, mapChildren } from '../../elixir/rewrite';
 import { countSteps } from '../../elixir/step-budget';
 import { splitName } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
@@ -13,7 +13,7 @@ import { type ChainResolver, isSelfOrNodeCall } from './chains';
 interface InlineContext {
   /** The call that is being replaced. */
   readonly at: Call;
-  readonly emit: Emit;
+  readonly emit: EmitExpr;
   /** The variable names of the calling function, which the wrapper's variables must not shadow. */
   readonly taken: Set<string>;
   readonly chainOf: ChainResolver;

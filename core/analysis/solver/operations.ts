@@ -35,7 +35,7 @@ import { inline } from './inline';
 export interface InlinedFile {
   /** Returns the rewritten IR, built lazily. Returns the original file if nothing was replaced. */
   file(): FileFacts;
-  readonly expansions: readonly Expansion[];
+  readonly expansions: readonly InlinedCall[];
   /** Each replaced call or argument (`at`), and the code in this file that replaced it (`from`). */
   readonly substitutions: readonly { readonly at: Range; readonly from: readonly Range[] }[];
   /** Ranges where the IR's structure differs from the source text, so no edit can be derived from it. */
@@ -43,7 +43,7 @@ export interface InlinedFile {
 }
 
 /** A wrapper call in the source that was inlined. */
-export interface Expansion extends WrapperChain {
+export interface InlinedCall extends WrapperChain {
   readonly call: Call;
 }
 
@@ -66,7 +66,7 @@ function buildInlinedFile(file: FileFacts, code: Code | undefined): InlinedFile 
     return own.some((fn) => callersOfFunction(code, fn).some((site) => stepAt(site).arity > def.minArity));
   });
 
-  const expanded = new Map<Expr, Expansion>();
+  const expanded = new Map<Expr, InlinedCall>();
   const constants = new Map<Expr, Expr>();
   const defaults = new Map<Expr, readonly (readonly [index: number, value: Expr])[]>();
   const opaque: Range[] = [];

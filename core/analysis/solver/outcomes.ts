@@ -18,8 +18,8 @@ import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
 import { usesOfPattern } from '../values/bindings';
 import { clausesCalledBy } from '../values/data-flow';
-import { clauseMatches, isTuple, type Shape, shapeOfPattern, variablesOf } from '../values/pattern-matching';
-import { type Branch, useOf } from '../values/result-branches';
+import { clauseMatches, isTuple, type Shape, shapeOfPattern, variableShapesOf } from '../values/pattern-matching';
+import { type Branch, immediateUseOf } from '../values/result-branches';
 import { parameterizedFind } from './flow';
 
 /** The result to follow. `tag` is the atom that identifies it; variables and tuples are followed while they contain that atom. */
@@ -48,24 +48,24 @@ export interface Outcome {
   readonly branch?: Branch | undefined;
 }
 
-const placeLimit = 100;
+const maxVisits = 100;
 const containsTag = (shape: Shape, tag: string): boolean =>
   shape === tag || (isTuple(shape) && shape.some((item) => containsTag(item, tag)));
 
 /** Returns the outcomes in the function of `start`, and in the file's functions that it passes the result to, nearest first. */
 export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '' }: TrackedResult): readonly Outcome[] {
-  const search: Search = { file, tag, outcomes: [], notRun: new Set(), visits: new Map() };
+  const search: OutcomeSearch = { file, tag, outcomes: [], notRun: new Set(), visits: new Map() };
   const { outcomes, notRun, visits } = search;
   visits.set(start, { e: start, by: start, at: start, shape: first, entered: [] });
   for (const visit of visits.values()) {
-    if (visits.size > placeLimit) return [];
+    if (visits.size > maxVisits) return [];
     visit.by = parentOf(file, visit.e) ?? visit.e;
     followIntoParent(search, visit);
   }
   return outcomes.filter(({ at }) => at === start || ![...ancestorsOf(file, at), at].some((above) => notRun.has(above)));
 }
 
-interface Search {
+interface OutcomeSearch {
   readonly file: FileFacts;
   readonly tag: string;
   readonly outcomes: Outcome[];
@@ -84,16 +84,16 @@ interface Visit extends Pick<Outcome, 'at' | 'shape'> {
   readonly entered: readonly Call[];
 }
 
-function record({ outcomes }: Search, { at, by, shape }: Visit, kind: Outcome['kind'], branch?: Branch): void {
+function recordOutcome({ outcomes }: OutcomeSearch, { at, by, shape }: Visit, kind: Outcome['kind'], branch?: Branch): void {
   outcomes.push({ kind, at, by, shape, branch });
 }
 
-function enqueue({ visits }: Search, from: Visit, e: Expr, shape = from.shape, entered = from.entered): void {
+function enqueue({ visits }: OutcomeSearch, from: Visit, e: Expr, shape = from.shape, entered = from.entered): void {
   if (visits.has(e)) return;
   visits.set(e, { e, by: e, at: isOneOf(e.kind, 'variable', 'tuple') ? e : from.at, shape, entered });
 }
 
-function followIntoParent(search: Search, visit: Visit): void {
+function followIntoParent(search: OutcomeSearch, visit: Visit): void {
   const { file } = search;
   const { e, by, entered } = visit;
   const holder = parentOf(file, by);
@@ -109,18 +109,18 @@ function followIntoParent(search: Search, visit: Visit): void {
   else if (by.kind !== 'with' || !by.steps.includes(e)) followOtherUse(search, visit);
 }
 
-function followTuple(search: Search, visit: Visit, tuple: Tuple): void {
+function followTuple(search: OutcomeSearch, visit: Visit, tuple: Tuple): void {
   const items = tuple.items.map((item) => (item === visit.e ? visit.shape : shapeOfPattern(item)));
-  record(search, visit, 'operand');
+  recordOutcome(search, visit, 'operand');
   enqueue(search, visit, tuple, items);
 }
 
-function followMatch(search: Search, visit: Visit, match: Match): void {
+function followMatch(search: OutcomeSearch, visit: Visit, match: Match): void {
   if (matchPattern(search, visit, match.pattern, undefined, match)) enqueue(search, visit, match);
-  else record(search, visit, 'unmatched');
+  else recordOutcome(search, visit, 'unmatched');
 }
 
-function followWithStep(search: Search, visit: Visit, step: Arrow, holder: With): void {
+function followWithStep(search: OutcomeSearch, visit: Visit, step: Arrow, holder: With): void {
   const matches = matchPattern(search, visit, step.pattern, step.guard, holder.body);
   if (matches && !step.guard) return;
   if (!matches) for (const later of [...holder.steps.slice(holder.steps.indexOf(step) + 1), holder.body]) search.notRun.add(later);
@@ -128,35 +128,35 @@ function followWithStep(search: Search, visit: Visit, step: Arrow, holder: With)
   else enqueue(search, visit, holder);
 }
 
-function followReturn(search: Search, visit: Visit): void {
+function followReturn(search: OutcomeSearch, visit: Visit): void {
   const caller = visit.entered.at(-1);
   if (caller) enqueue(search, visit, caller, visit.shape, visit.entered.slice(0, -1));
-  else record(search, visit, 'returned');
+  else recordOutcome(search, visit, 'returned');
 }
 
-function followOtherUse(search: Search, visit: Visit): void {
-  const use = useOf(search.file, visit.e);
+function followOtherUse(search: OutcomeSearch, visit: Visit): void {
+  const use = immediateUseOf(search.file, visit.e);
   if (Array.isArray(use)) for (const next of use) enqueue(search, visit, next);
-  else if (use.kind !== 'unused') record(search, visit, 'operand');
+  else if (use.kind !== 'unused') recordOutcome(search, visit, 'operand');
 }
 
 /**
  * Matches the result against the clauses in order. After a clause with a guard, or with another parameter that may not match, later clauses
  * may receive the value too.
  */
-function matchClauses(search: Search, visit: Visit, clauses: readonly Clause[], index = 0, calls = visit.entered): void {
+function matchClauses(search: OutcomeSearch, visit: Visit, clauses: readonly Clause[], index = 0, calls = visit.entered): void {
   const { notRun } = search;
   let isSettled = false;
   for (const clause of clauses) {
     if (isSettled || !matchPattern(search, visit, clause.patterns[index], clause.guard, clause.body, calls)) notRun.add(clause);
     else isSettled = !clause.guard && clause.patterns.every(({ kind }, other) => other === index || kind === 'variable');
   }
-  if (clauses.every((clause) => notRun.has(clause))) record(search, visit, 'unmatched');
+  if (clauses.every((clause) => notRun.has(clause))) recordOutcome(search, visit, 'unmatched');
 }
 
 /** Returns whether the pattern may match the result. If so, records the outcome and follows the variables that it binds. */
 function matchPattern(
-  search: Search,
+  search: OutcomeSearch,
   visit: Visit,
   pattern: Expr | undefined,
   guard: Expr | undefined,
@@ -169,13 +169,14 @@ function matchPattern(
   // A pinned pattern (`^expected`) is assumed not to match the tracked result.
   if ((tupleItems(pattern)[0] ?? pattern).kind === 'unary') return false;
   const isNamed = [...descendants(pattern), ...(guard ? descendants(guard) : [])].some((part) => isAtom(part, tag));
-  if (by.kind !== 'match' || pattern.kind !== 'variable') record(search, visit, isNamed ? 'named' : 'taken', { pattern, guard, body });
+  if (by.kind !== 'match' || pattern.kind !== 'variable')
+    recordOutcome(search, visit, isNamed ? 'named' : 'taken', { pattern, guard, body });
   followVariables(search, visit, pattern, calls);
   return true;
 }
 
-function followVariables(search: Search, visit: Visit, pattern: Expr, calls: readonly Call[]): void {
-  for (const [variable, part] of variablesOf(pattern, visit.shape)) {
+function followVariables(search: OutcomeSearch, visit: Visit, pattern: Expr, calls: readonly Call[]): void {
+  for (const [variable, part] of variableShapesOf(pattern, visit.shape)) {
     if (part !== visit.shape && !containsTag(part, search.tag)) continue;
     for (const use of usesOfPattern(search.file, variable)) enqueue(search, visit, use, part, calls);
   }

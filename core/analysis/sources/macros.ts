@@ -9,7 +9,7 @@ export interface Macros {
   /** Whether the file defines `__using__`, or did in an earlier version. */
   definesMacro(path: string): boolean;
   /** Every `use` that `broughtBy` has been asked about. */
-  uses(): readonly Use[];
+  uses(): readonly UseArguments[];
   /** Returns the aliases, imports, behaviours and functions that a `use` injects. `which` is the atom in `use AppWeb, :controller`. */
   broughtBy(module: string, which: string | undefined): UseExpansion | undefined;
   /**
@@ -24,7 +24,7 @@ export interface Macros {
   with(changes: ReadonlyMap<string, string | undefined>): Macros;
 }
 
-export type Use = Parameters<Macros['broughtBy']>;
+export type UseArguments = Parameters<Macros['broughtBy']>;
 
 export const hasUsingMacro = (text: string): boolean => text.includes('defmacro __using__');
 
@@ -50,13 +50,13 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
   }
 
   const byDepth = new Map<string, UseExpansion | undefined>();
-  function broughtAt(use: Use, depth: number): UseExpansion | undefined {
+  function broughtAt(use: UseArguments, depth: number): UseExpansion | undefined {
     const key = [depth, ...use].join(' ');
     if (!byDepth.has(key)) byDepth.set(key, injectedDefinitionsIn(expand(...use, placeholderUserModule, depth), use));
     return byDepth.get(key);
   }
 
-  const known = new Map<string, { readonly use: Use; readonly brought: UseExpansion | undefined }>();
+  const known = new Map<string, { readonly use: UseArguments; readonly brought: UseExpansion | undefined }>();
   const expansions = new Map<string, unknown>();
   const macros: Macros = {
     definesMacro: (path) => texts.has(path),
@@ -95,7 +95,7 @@ const maxQuotesPerFile = 100;
 /** The maximum depth of nested `use`s that is expanded. */
 const maxMacroDepth = 3;
 
-function injectedDefinitionsIn(file: FileFacts | undefined, [module, which]: Use): UseExpansion | undefined {
+function injectedDefinitionsIn(file: FileFacts | undefined, [module, which]: UseArguments): UseExpansion | undefined {
   if (!file) return undefined;
   const all = <Item>(of: (quoted: ModuleDef) => readonly Item[]) => [...new Set(file.modules.flatMap(of))];
   return {

@@ -73,7 +73,7 @@ const outlineOf = onceFor((source: SourceFile): Outline => {
     source,
     pieces,
     shared,
-    sharedNames: namesIn(shared),
+    sharedNames: moduleLastSegmentsIn(shared),
     sharedWords: new Map(),
     parts: new Set(text.match(/\b[A-Z]\w*/g)),
     renamed: shared.match(/(?<=as: )\w+/g) ?? [],
@@ -92,24 +92,24 @@ function outlinedFunctionIn({ source, pieces }: Outline, name: string): Outlined
   return pieces.get(name);
 }
 
-function hasPart({ source, parts }: Outline, part: string): boolean {
+function hasModuleNameSegment({ source, parts }: Outline, part: string): boolean {
   source.note?.(namePartQuestion, part);
   return parts.has(part);
 }
 
 /** Returns the file's function names. Records no cache dependency, so use it only on the linted file. */
-export const functionsIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
+export const outlinedFunctionNamesIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
 
 export const definesFunction = (source: SourceFile, name: string): boolean => outlinedFunctionIn(outlineOf(source), name) !== undefined;
 
-function callsIn(text: string): readonly string[] {
+function calledNamesInText(text: string): readonly string[] {
   const named = [...text.matchAll(mfaPattern)].map(([, module, name]) => `${module}.${name}`);
-  const servers = /GenServer|gen_server/.test(text) ? ['__MODULE__', ...namesIn(text)] : [];
+  const servers = /GenServer|gen_server/.test(text) ? ['__MODULE__', ...moduleLastSegmentsIn(text)] : [];
   return [...(text.match(callPattern) ?? []), ...named, ...servers.flatMap((server) => [`${server}.handle_call`, `${server}.handle_cast`])];
 }
 
 /** The last parts of the modules that a text names. */
-const namesIn = (text: string): readonly string[] => [...new Set(text.match(/\b[A-Z]\w*\b(?!\.[A-Z])/g))];
+const moduleLastSegmentsIn = (text: string): readonly string[] => [...new Set(text.match(/\b[A-Z]\w*\b(?!\.[A-Z])/g))];
 
 function containsWord(piece: OutlinedFunction, word: RegExp): boolean {
   const { shared, sharedWords } = outlineOf(piece.source);
@@ -150,7 +150,7 @@ export function createOutlines(sources: Sources): Outlines {
         each.note?.(directivesQuestion);
         if (each !== source && !outline.isMacro) continue;
         for (const name of outline.sharedNames)
-          for (const home of sources.homesEndingIn(name, (part) => hasPart(outline, part))) found.add(home);
+          for (const home of sources.homesEndingIn(name, (part) => hasModuleNameSegment(outline, part))) found.add(home);
       }
       return [...found].map(outlineOf);
     });
@@ -167,13 +167,13 @@ export function createOutlines(sources: Sources): Outlines {
     known(homes, `${outlineOf(source).id} ${last}`, source, () => {
       const naming = outlinesAround(source).filter(({ isMacro }, at) => at === 0 || isMacro);
       const isHere = last === '__MODULE__' || naming.some(({ renamed }) => renamed.includes(last));
-      return isHere ? [source] : sources.homesEndingIn(last, (part) => naming.some((outline) => hasPart(outline, part)));
+      return isHere ? [source] : sources.homesEndingIn(last, (part) => naming.some((outline) => hasModuleNameSegment(outline, part)));
     });
 
   /** The calls of the edited file, memoized by clause text, since a keystroke changes only one clause. */
   const typed = typing.table<string, readonly string[]>('calls in a clause');
   const callsInClause = (text: string, { path }: SourceFile): readonly string[] =>
-    path === typing.path ? memoIn(typed, text, () => callsIn(withoutProse(text))) : callsIn(withoutProse(text));
+    path === typing.path ? memoIn(typed, text, () => calledNamesInText(withoutProse(text))) : calledNamesInText(withoutProse(text));
 
   const callsOf = (piece: OutlinedFunction): readonly string[] =>
     (piece.calls ??= [...new Set(collect(piece.texts, (text) => callsInClause(text, piece.source)))]);

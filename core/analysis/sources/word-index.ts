@@ -12,7 +12,7 @@ export function indexWords(files: readonly Pick<SourceFile, 'path' | 'text'>[]):
   /** Each block covers 32 files. It maps the hash of a 4-gram to one bit for each file. */
   const blocks: Int32Array[] = [];
   for (const [at, { text }] of files.entries())
-    addRuns((blocks[at >> 5] ??= new Int32Array(1 << hashBits)), text, 1 << (at & 31), hashBits);
+    addFourGrams((blocks[at >> 5] ??= new Int32Array(1 << hashBits)), text, 1 << (at & 31), hashBits);
 
   return (words) => {
     const hashes = words.flatMap((word) => hashesOf(word, hashBits));
@@ -27,7 +27,7 @@ export function indexWords(files: readonly Pick<SourceFile, 'path' | 'text'>[]):
   };
 }
 
-function addRuns(block: Int32Array, text: string, bit: number, hashBits: number): void {
+function addFourGrams(block: Int32Array, text: string, bit: number, hashBits: number): void {
   for (let at = 0, run = 0; at < text.length; at++) {
     run = (run << 8) | (text.charCodeAt(at) & 0xff);
     (block[Math.imul(run, 0x9e3779b1) >>> (32 - hashBits)] as number) |= bit;

@@ -2,20 +2,20 @@
 
 import { collect, enclosing, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { libraryFunctionOf, splitName } from '../../libraries/functions';
-import { type CallSite, callSitesInFunction, libraryOf, stepAt } from '../calls/call-graph';
+import { type CallSite, callSitesInFunction, libraryEntryOf, stepAt } from '../calls/call-graph';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
-import type { Term } from '../summaries/summary';
+import type { ValueSummary } from '../summaries/summary';
 import { nounOfWrite } from './operations';
 
 /** Returns the constant that identifies a table or a kind of key: `:users`, `:user` for `{:user, id}`, `user:` for `"user:#{id}"`. */
-function tagOf(term: Term | undefined): string | undefined {
+function tagOf(term: ValueSummary | undefined): string | undefined {
   const tag = term?.constant ?? term?.template?.replace(/[{*].*/, '');
   return !tag || /^(?::nil|:true|:false|-?[\d.]+)$/.test(tag) ? undefined : tag;
 }
 
 /** Returns the tags of a call's store and key. Skips a server message, whose tag is only a verb, and the value argument of a write. */
-function tagsOf(site: CallSite): readonly (string | undefined)[] {
+function storeAndKeyTagsOf(site: CallSite): readonly (string | undefined)[] {
   const { calls, args } = stepAt(site);
   const isRow = args.at(-1)?.size !== undefined && calls.startsWith(':');
   const place = calls.startsWith('GenServer.') ? args.slice(0, 1) : isWrite(site) && !isRow ? args.slice(0, -1) : args;
@@ -32,7 +32,7 @@ export function isWrite(site: CallSite): boolean {
 export function accessesOfSameKey(code: Code, call: CallSite): readonly CallSite[] {
   const { module, name } = splitName(stepAt(call).calls);
   if (module === '' || libraryFunctionOf({ module, name })?.does.endsWith('rows')) return [];
-  const tags = tagsOf(call);
+  const tags = storeAndKeyTagsOf(call);
   const isOwn = code.defines(module);
   // If a library's table or server has no constant name, only the calling module is searched.
   const store = tags[0]?.replace(/^:/, '');
@@ -41,8 +41,8 @@ export function accessesOfSameKey(code: Code, call: CallSite): readonly CallSite
     .flatMap(callSitesInFunction)
     .filter((other) => {
       const step = stepAt(other);
-      if (splitName(step.calls).module !== module || libraryOf(code, step)?.does.match(/^(?:starts|creates)/)) return false;
-      const found = tagsOf(other);
+      if (splitName(step.calls).module !== module || libraryEntryOf(code, step)?.does.match(/^(?:starts|creates)/)) return false;
+      const found = storeAndKeyTagsOf(other);
       if (!isOwn && found[0] === undefined && other.function.path !== call.function.path) return false;
       return tags.every((tag, at) => tag === undefined || found[at] === undefined || tag === found[at]);
     });
@@ -50,7 +50,7 @@ export function accessesOfSameKey(code: Code, call: CallSite): readonly CallSite
 
 /** Whether both calls have the same store and key tags. If they have no tags, they must also be in the same module. */
 export function hasSameStoreAndKey(a: CallSite, b: CallSite): boolean {
-  const [ours, theirs] = [tagsOf(a), tagsOf(b)];
+  const [ours, theirs] = [storeAndKeyTagsOf(a), storeAndKeyTagsOf(b)];
   const isNamed = ours.some((tag) => tag !== undefined);
   return ours.every((tag, at) => tag === theirs[at]) && (isNamed || a.function.module === b.function.module);
 }

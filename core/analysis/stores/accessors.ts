@@ -9,7 +9,7 @@ import {
   calleesOf,
   callSiteOf,
   callSitesInFunction,
-  libraryOf,
+  libraryEntryOf,
   maxCallDepth,
   placeOf,
   stepAt,
@@ -23,7 +23,7 @@ import { definitionOf } from '../values/data-flow';
 import { constantOf } from '../values/evaluation/evaluate';
 import { parameterAt } from '../values/flow/backward';
 import type { Selectors } from '../values/flow/parts';
-import { backingOf } from './backing';
+import { storageKindsOf } from './backing';
 import type { LostUpdate } from './lost-updates';
 import { nounOfRead, nounOfWrite } from './operations';
 
@@ -31,24 +31,24 @@ import { nounOfRead, nounOfWrite } from './operations';
  * Identifies a store or key: a string is the known prefix of its value, and an array holds the items of a tuple. A complete constant ends
  * in a newline, and the empty prefix matches any value.
  */
-type Address = string | readonly Address[];
+type StoreAddress = string | readonly StoreAddress[];
 
-function addressOf(file: FileFacts, given: Expr | undefined): Address {
+function addressOf(file: FileFacts, given: Expr | undefined): StoreAddress {
   const e = given && definitionOf(file, given);
   if (e?.kind === 'tuple') return e.items.map((item) => addressOf(file, item));
   if (e?.kind === 'string') return typeof e.parts[0] === 'string' ? `${e.parts[0]}${e.parts[1] ? '' : '\n'}` : '';
   return e && isOneOf(e.kind, 'atom', 'alias', 'integer') ? `${constantOf(file, e)}\n` : '';
 }
 
-function mayBeEqual(a: Address, b: Address = ''): boolean {
+function mayBeEqual(a: StoreAddress, b: StoreAddress = ''): boolean {
   if (typeof a === 'string') return typeof b === 'string' ? a.startsWith(b) || b.startsWith(a) : a === '';
   return typeof b === 'string' ? b === '' : a.length === b.length && a.every((item, at) => mayBeEqual(item, b[at]));
 }
 
 /** Returns the `[library, store, key]` that a call accesses, or the wildcard `''` for a server or unknown code. */
-function addressAccessedBy(file: FileFacts, call: Call): Address {
+function addressAccessedBy(file: FileFacts, call: Call): StoreAddress {
   const [first, second] = call.args.map((arg) => definitionOf(file, arg));
-  const address = (store?: Expr, key?: Expr): Address => [`${call.module}\n`, addressOf(file, store), addressOf(file, key)];
+  const address = (store?: Expr, key?: Expr): StoreAddress => [`${call.module}\n`, addressOf(file, store), addressOf(file, key)];
   if (/^:d?ets$/.test(call.module ?? '')) return address(first, call.name.startsWith('insert') ? tupleItems(second)[0] : second);
   if (libraryFunctionOf(call)?.commands) return address(undefined, second?.kind === 'list' ? second.items[1] : undefined);
   const body = call.module === 'Agent' ? onlyClauseOf(second)?.body : undefined;
@@ -58,25 +58,26 @@ function addressAccessedBy(file: FileFacts, call: Call): Address {
   return key ? address(argumentOf(call, 'store'), key) : '';
 }
 
-const addressesAtOffset = (file: FileFacts, start: number): readonly Address[] =>
+const addressesAtOffset = (file: FileFacts, start: number): readonly StoreAddress[] =>
   callsAt(file, start).map((call) => addressAccessedBy(file, call));
 
-const addressesMemo = onceInCode<string, readonly Address[]>();
+const addressesMemo = onceInCode<string, readonly StoreAddress[]>();
 
 /** The addresses that a call reads or writes, itself or through functions of the project. */
-function addressesBehind(code: Code, file: FileFacts, call: Call, nounOf: typeof nounOfRead): readonly Address[] {
+function addressesBehind(code: Code, file: FileFacts, call: Call, nounOf: typeof nounOfRead): readonly StoreAddress[] {
   const start = callSiteOf(file, call);
-  const callees = (site: CallSite) => (libraryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap(callSitesInFunction));
-  const called = start && !libraryOf(code, stepAt(start)) ? calleesOf(code, stepAt(start)) : [];
+  const callees = (site: CallSite) =>
+    libraryEntryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap(callSitesInFunction);
+  const called = start && !libraryEntryOf(code, stepAt(start)) ? calleesOf(code, stepAt(start)) : [];
   if (!start || called.every(({ steps }) => steps.length === 0)) return [addressAccessedBy(file, call)];
   const found = addressesMemo(code, `${nounOf === nounOfRead} ${called.map(summaryKeyOf).join()}`, () =>
     [...callPathsTo([start], { callers: callees, limits: { hops: maxCallDepth + 1 } })].flatMap(({ site, end }) => {
-      const backing = end && backingOf(code, stepAt(site));
+      const backing = end && storageKindsOf(code, stepAt(site));
       const isAccess =
         backing?.has('server') || backing?.has('cast') || nounOf(lastPart(stepAt(site).calls).replace('!', '')) !== undefined;
       if (!backing?.size || !isAccess) return [];
       const { path, range } = placeOf(site);
-      return code.gatherIn(path, parameterizedFind('store address', range.start, addressesAtOffset)) as readonly Address[];
+      return code.gatherIn(path, parameterizedFind('store address', range.start, addressesAtOffset)) as readonly StoreAddress[];
     }),
   );
   return found.length > 0 ? found : [''];

@@ -4,7 +4,7 @@
 
 import { callsTo, collect, type FileFacts } from '../../elixir/facts';
 import { type Call, type Clause, calledName, children, descendants, type Expr, isAtom, onlyClauseOf, type Variable } from '../../elixir/ir';
-import { bindingOf, pathOf } from '../values/bindings';
+import { bindingOf, pathInPatternOf } from '../values/bindings';
 import { dependenciesOf, precedes, sameValue } from '../values/data-flow';
 import { allOrigins, originsOf } from '../values/origins';
 import { type OperationSite, operationSitesOf } from './helper-calls';
@@ -74,7 +74,7 @@ function readsKey(file: FileFacts, e: Expr, key: Expr, { given }: OperationSite)
   if (e.kind === 'field') return e.name === name;
   if (e.kind === 'list' || e.kind === 'access') return isKey(e.kind === 'list' ? e.items[0] : e.key) === true;
   const asked = /\.(?:get|fetch!?|get_in)$/.test(calledName(e)) ? children(e)[1] : undefined;
-  return isKey(asked) ?? pathOf(file, e).some((step) => step.step === 'key' && step.key === name);
+  return isKey(asked) ?? pathInPatternOf(file, e).some((step) => step.step === 'key' && step.key === name);
 }
 
 /** Whether the agent certainly originates from an `Agent.start` or `Agent.start_link` in this file. */

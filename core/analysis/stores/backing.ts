@@ -3,7 +3,7 @@
 import type { Call } from '../../elixir/ir';
 import { clusterStorePattern, modulesWithEffect, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
-import { type CallSite, calleesOf, defineCallSearch, libraryOf, maxCallDepth, stepAt } from '../calls/call-graph';
+import { type CallSite, calleesOf, defineCallSearch, libraryEntryOf, maxCallDepth, stepAt } from '../calls/call-graph';
 import { hasExternalEffect } from '../calls/external-effects';
 import { lastPart } from '../sources/project-sources';
 import { type Code, onceInCode } from '../summaries/project-code';
@@ -18,27 +18,27 @@ import { nonStoreModules, nounOfRead, serverModules } from './operations';
  * - `private`: a file or the process dictionary.
  * - `unknown`: code that cannot be followed.
  */
-export type Backing = 'server' | 'cast' | 'table' | 'private' | 'unknown';
+export type StorageKind = 'server' | 'cast' | 'table' | 'private' | 'unknown';
 
 export type CallTarget = Pick<Step, 'calls' | 'arity' | 'within'>;
 
 const serverBackedModules = new Set(['Agent', ':rpc', ':erpc', ...serverModules, ...modulesWithEffect('writes store')]);
 
-const backingMemo = onceInCode<string, ReadonlySet<Backing>>();
+const storageKindsMemo = onceInCode<string, ReadonlySet<StorageKind>>();
 
-export function backingOf(code: Code, call: CallTarget, hops = maxCallDepth): ReadonlySet<Backing> {
+export function storageKindsOf(code: Code, call: CallTarget, hops = maxCallDepth): ReadonlySet<StorageKind> {
   // An unqualified name resolves differently in each module, so the module is part of the key.
   const within = call.calls.includes('.') ? '' : call.within;
-  return backingMemo(code, `${within} ${call.calls}/${call.arity} ${hops}`, () => {
-    const own = backingOfLibrary(code, call);
+  return storageKindsMemo(code, `${within} ${call.calls}/${call.arity} ${hops}`, () => {
+    const own = libraryStorageKindsOf(code, call);
     if (own) return new Set(own);
     const callees = hops > 0 ? calleesOf(code, call) : [];
     if (callees.length === 0) return new Set(['unknown']);
-    return new Set(callees.flatMap(({ steps }) => steps.flatMap((step) => [...backingOf(code, step, hops - 1)])));
+    return new Set(callees.flatMap(({ steps }) => steps.flatMap((step) => [...storageKindsOf(code, step, hops - 1)])));
   });
 }
 
-function backingOfLibrary(code: Code, call: CallTarget): readonly Backing[] | undefined {
+function libraryStorageKindsOf(code: Code, call: CallTarget): readonly StorageKind[] | undefined {
   const { module, name } = splitName(call.calls);
   if (/^(?:File|:file|Process)$/.test(module)) return module !== 'Process' || name === 'put' ? ['private'] : [];
   if (call.calls === 'Kernel.apply') return ['unknown'];
@@ -47,7 +47,7 @@ function backingOfLibrary(code: Code, call: CallTarget): readonly Backing[] | un
   if (serverBackedModules.has(module)) {
     return /^(?:cast|pipeline_command)$/.test(name) ? ['cast'] : ['server'];
   }
-  const does = libraryOf(code, call)?.does;
+  const does = libraryEntryOf(code, call)?.does;
   return does && (/(?:store|cache|rows)$|^asks another system$/.test(does) ? ['server'] : ['unknown']);
 }
 
@@ -72,14 +72,16 @@ const mayReplicateMnesia = (code: Code): boolean =>
 
 /** Whether the call appears to access data that nodes share: a database, an external store or a cluster-wide store. */
 export const isSharedByNodes = (code: Code, call: CallSite): boolean =>
-  reachesExternalStore(code, call) || libraryOf(code, stepAt(call))?.does.endsWith(' rows') || clusterStoreSearch(code, call) !== undefined;
+  reachesExternalStore(code, call) ||
+  libraryEntryOf(code, stepAt(call))?.does.endsWith(' rows') ||
+  clusterStoreSearch(code, call) !== undefined;
 
 /** Whether a call may read a store. Unknown code counts if it is the original call, is at the depth limit, or is named like a read. */
 export function readsStore(code: Code, call: CallTarget, hops = 2 * maxCallDepth, seen = new Set<string>()): boolean {
   const key = `${call.within} ${call.calls}/${call.arity}`;
   if (seen.has(key)) return false;
   seen.add(key);
-  const own = backingOfLibrary(code, call);
+  const own = libraryStorageKindsOf(code, call);
   const callees = own || hops === 0 ? [] : calleesOf(code, call);
   if (callees.length > 0) return callees.some(({ steps }) => steps.some((step) => readsStore(code, step, hops - 1, seen)));
   if (own && !own.includes('unknown')) return own.length > 0;
@@ -91,7 +93,7 @@ export function readsStore(code: Code, call: CallTarget, hops = 2 * maxCallDepth
 export function isPureCall(code: Code, { module, name, args }: Call): boolean {
   if (module === 'Kernel') return !/^(?:send|spawn|apply)/.test(name);
   if (module === undefined || module === 'Process' || module === 'IO') return false;
-  return module === 'Money' || backingOf(code, { calls: `${module}.${name}`, arity: args.length }).size === 0;
+  return module === 'Money' || storageKindsOf(code, { calls: `${module}.${name}`, arity: args.length }).size === 0;
 }
 
 /** Finds calls whose effects remain after a partition heals: on a database, another service or the host. */

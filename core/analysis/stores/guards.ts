@@ -25,7 +25,16 @@ import { wrapperOf } from '../summaries/wrappers';
 import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
 import { isLockName } from '../values/name-words';
 import { isScopedLock } from './lock-operations';
-import { isInTransaction, type LockKind, lockKindOf, lockScopeOf, locksBehind, locksOf, runsUnderLock, transactionAround } from './locks';
+import {
+  isInTransaction,
+  type LockKind,
+  lockKindOf,
+  lockScopeOf,
+  lockScopesOfCallee,
+  ownLocksOf,
+  runsUnderLock,
+  transactionAround,
+} from './locks';
 
 export interface Guard extends Place {
   readonly message: string;
@@ -55,7 +64,7 @@ export const guardAt = (file: FileFacts, e: Expr, message: string): Guard => ({
 });
 
 /** Returns a lock that is held from the read to the write: one that encloses both, is taken before the read, or is held by every caller. */
-export function lockOver(file: FileFacts, project: ProjectContext | undefined, section: CriticalSection): Guard | undefined {
+export function lockProtecting(file: FileFacts, project: ProjectContext | undefined, section: CriticalSection): Guard | undefined {
   const { reads, write, isDirty = false } = section;
   const [code, clause] = [codeAround(file, project), functionClauseOf(file, write)];
   const covers = (e: Expr): boolean => reads.some((read) => [...ancestorsOf(file, read)].includes(e));
@@ -85,7 +94,7 @@ function lockBefore(code: Code, file: FileFacts, clause: CodeUnit, section: Crit
   const isBeforeRead = (e: Expr): boolean => reads.some((read) => e === read || precedes(file, e, read));
   const locks = alike.flatMap((all) => {
     const scopes = all[0] ? lockScopesTakenBy(code, file, all[0], 'held') : [];
-    return (protects(section, scopes) && all.find((e) => protects(section, scopes, e) && isBeforeRead(e))) || [];
+    return (someScopeProtects(section, scopes) && all.find((e) => someScopeProtects(section, scopes, e) && isBeforeRead(e))) || [];
   });
   return locks.sort((a, b) => a.id - b.id)[0];
 }
@@ -104,19 +113,19 @@ export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | und
   [...descendants(body)].find((e) => lockScopesTakenBy(code, file, e, 'held', 0).length > 0);
 
 /** Returns a call around or before the write that is only named like a lock or transaction. Such a call just lowers the severity. */
-export function namedLockOver(file: FileFacts, write: Call): Call | undefined {
+export function lockLikeCallAround(file: FileFacts, write: Call): Call | undefined {
   const clause = functionClauseOf(file, write);
   return (
-    enclosingBlockCalls(file, write).find((call) => isNamedLock(file, call)) ??
-    (clause && namedLocksIn(clause, file).find((call) => precedes(file, call, write)))
+    enclosingBlockCalls(file, write).find((call) => isOnlyNamedLikeLock(file, call)) ??
+    (clause && lockLikeCallsIn(clause, file).find((call) => precedes(file, call, write)))
   );
 }
 
-const isNamedLock = (file: FileFacts, call: Call): boolean =>
+const isOnlyNamedLikeLock = (file: FileFacts, call: Call): boolean =>
   call.module !== ':global' && isLockName(call.local ? call.name : calledName(call)) && !lockKindOf(file, call);
 
-const namedLocksIn = onceFor((clause: CodeUnit, file: FileFacts) =>
-  callsIn(file, clause).filter((call) => !utilityModules.has(call.module ?? '') && isNamedLock(file, call)),
+const lockLikeCallsIn = onceFor((clause: CodeUnit, file: FileFacts) =>
+  callsIn(file, clause).filter((call) => !utilityModules.has(call.module ?? '') && isOnlyNamedLikeLock(file, call)),
 );
 
 /** Returns the calls whose closure or `do` block contains `e`, innermost first. */
@@ -141,10 +150,10 @@ const callTargetOf = (file: FileFacts, e: Extract<Expr, { kind: 'call' | 'captur
 /** The scopes of the locks that an expression takes, itself or in the function that it calls. */
 function lockScopesTakenBy(code: Code, file: FileFacts, e: Expr, kind: LockKind, hops?: number): readonly string[] {
   if (lockKindOf(file, e) === kind) return [lockScopeOf(file, e)];
-  return e.kind === 'call' || e.kind === 'capture' ? locksBehind(code, callTargetOf(file, e), [kind], hops) : [];
+  return e.kind === 'call' || e.kind === 'capture' ? lockScopesOfCallee(code, callTargetOf(file, e), [kind], hops) : [];
 }
 
-const protects = ({ isProtectedBy }: CriticalSection, scopes: readonly string[], lock?: Expr): boolean =>
+const someScopeProtects = ({ isProtectedBy }: CriticalSection, scopes: readonly string[], lock?: Expr): boolean =>
   scopes.some((scope) => scope === '' || (isProtectedBy?.(scope, lock) ?? true));
 
 function isolatesItsBlock(code: Code, file: FileFacts, runner: Call, isDirty: boolean): boolean {
@@ -171,8 +180,8 @@ function holdsLock(code: Code, site: CallSite, section: CriticalSection): boolea
   };
   const isOpen = isInTransaction(stepAt(site));
   const isHeld = (from: number, until = Infinity): boolean => from < placeOf(site).range.start && placeOf(site).range.start < until;
-  const own = locksOf(code, fn).filter((lock) => lock.kind === 'held' && lock.clause === clause && isHeld(lock.range.start, lock.until));
+  const own = ownLocksOf(code, fn).filter((lock) => lock.kind === 'held' && lock.clause === clause && isHeld(lock.range.start, lock.until));
   const earlier = fn.steps.slice(0, at).filter((step) => step.clause === clause && (isOpen || !isInTransaction(step)));
-  if (under.some(isRunner) || own.some(({ scope }) => protects(section, [scope]))) return true;
-  return earlier.some((step) => protects(section, locksBehind(code, step, ['held'])));
+  if (under.some(isRunner) || own.some(({ scope }) => someScopeProtects(section, [scope]))) return true;
+  return earlier.some((step) => someScopeProtects(section, lockScopesOfCallee(code, step, ['held'])));
 }

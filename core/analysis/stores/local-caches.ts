@@ -13,17 +13,17 @@ import {
 import type { LibraryEffect } from '../../libraries/library';
 import {
   type CallSite,
-  type ConditionAnswer,
+  type ConditionEvidence,
   calleesOf,
   callersInModule,
   callersOf,
+  filterSchemaNames,
   leadsToEffect,
   libraryCallsIn,
-  libraryOf,
-  maxFunctions,
-  schemasIn,
-  schemasNamed,
-  schemasOf,
+  libraryEntryOf,
+  maxFunctionsVisited,
+  schemasAffectedByCall,
+  schemasAffectedByFunction,
   stepAt,
   stepsIn,
 } from '../calls/call-graph';
@@ -33,7 +33,7 @@ import { clauseKeyOf, findOnEveryCallPath, findOnSomeCallPath, projectCallers, s
 import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
-import type { FileSummary, Step, Summary, Term } from '../summaries/summary';
+import type { FileSummary, Step, Summary, ValueSummary } from '../summaries/summary';
 import { isRouted } from './routed-caches';
 
 const cacheWords = [...moduleSearchWords(modulesWithEffect('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
@@ -51,17 +51,17 @@ interface CacheAccess extends CallSite {
   readonly does: LibraryEffect;
 }
 
-const isChange = (call: { readonly does: LibraryEffect } | undefined): boolean =>
+const isFillOrEviction = (call: { readonly does: LibraryEffect } | undefined): boolean =>
   call?.does === 'fills cache' || call?.does === 'clears cache';
 
 /** Returns the id of the cache that a call changes, such as `Cachex :users` or `Shop.Cache`. Undefined if its name is not a constant. */
 export function cacheChangedBy(code: Code, site: CallSite): string | undefined {
-  return isChange(libraryOf(code, stepAt(site))) ? cacheOf(code, site) : undefined;
+  return isFillOrEviction(libraryEntryOf(code, stepAt(site))) ? cacheIdOf(code, site) : undefined;
 }
 
-function cacheOf(code: Code, site: CallSite): string | undefined {
+function cacheIdOf(code: Code, site: CallSite): string | undefined {
   const step = stepAt(site);
-  const library = libraryOf(code, step);
+  const library = libraryEntryOf(code, step);
   if (!library?.does.endsWith('cache')) return undefined;
   const module = splitName(step.calls).module;
   if (library.store === undefined) return module;
@@ -123,10 +123,10 @@ const accessesMemo = onceForSummary<ReadonlyMap<string | undefined, readonly Cac
 const cacheAccessesIn = (code: Code, file: FileSummary) =>
   accessesMemo(code, file, '', () => {
     const touches = collect(libraryCallsIn(file), (site): CacheAccess | readonly CacheAccess[] => {
-      const does = libraryOf(code, stepAt(site))?.does;
+      const does = libraryEntryOf(code, stepAt(site))?.does;
       return does?.endsWith('cache') ? { function: site.function, at: site.at, does } : [];
     });
-    return groupBy(touches, (touch) => cacheOf(code, touch));
+    return groupBy(touches, (touch) => cacheIdOf(code, touch));
   });
 
 function findCache(code: Code, name: string): Cache {
@@ -158,7 +158,7 @@ function findContents(code: Code, { touches, expiring }: Cache): CacheContents {
   const readers = new Set(collect(reads, (touch) => nearCallers(code, touch)));
   // An entry computed from an ETS lookup is assumed to be a counter. A caller's rows supply at most its key, so callers are not followed.
   const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
-  const rows = collect(fills, (fill) => rowsPutBy(code, fill, counts ? 0 : 3));
+  const rows = collect(fills, (fill) => rowReadsCachedBy(code, fill, counts ? 0 : 3));
   const loading = new Set(rows.map(({ function: fn }) => fn));
   const loaders = new Set(
     rows.length > 0 ? withTransitiveCallers(code, reads, 3).flatMap(({ function: fn }) => (loading.has(fn) ? fn : [])) : [],
@@ -171,9 +171,9 @@ function findContents(code: Code, { touches, expiring }: Cache): CacheContents {
 const rowSourcesMemo = onceForSummary<readonly { calls: string; function: Summary }[]>();
 
 /** The calls that read the rows which a call puts into a cache. */
-const rowsPutBy = (code: Code, fill: CallSite, hops: number) =>
+const rowReadsCachedBy = (code: Code, fill: CallSite, hops: number) =>
   rowSourcesMemo(code, fill.function, `${fill.at} ${hops}`, () =>
-    sourceCallsOf(code, fill, stepAt(fill).args[libraryOf(code, stepAt(fill))?.value ?? -1], hops).filter(({ calls }) =>
+    sourceCallsOf(code, fill, stepAt(fill).args[libraryEntryOf(code, stepAt(fill))?.value ?? -1], hops).filter(({ calls }) =>
       leadsToEffect(code, { calls }, rowReadEffects, 2),
     ),
   );
@@ -188,7 +188,7 @@ export const withTransitiveCallers = (
   sitesLeadingTo(sites, {
     ...projectCallers(code),
     stopAt: (site) => (without?.has(clauseKeyOf(site)) ? false : undefined),
-    limits: { hops, functions: maxFunctions },
+    limits: { hops, functions: maxFunctionsVisited },
   });
 
 /**
@@ -198,7 +198,7 @@ export const withTransitiveCallers = (
 function isChildSpec(code: Code, site: CallSite, name: string): boolean {
   const [library = ''] = name.split(' ');
   const isUse = (step: Step): boolean =>
-    step.calls.startsWith(`${library}.`) && /^(?:reads|fills|clears)/.test(libraryOf(code, step)?.does ?? '');
+    step.calls.startsWith(`${library}.`) && /^(?:reads|fills|clears)/.test(libraryEntryOf(code, step)?.does ?? '');
   return stepAt(site).arity > 1 && calleesOf(code, stepAt(site)).some(({ names, steps }) => names.includes(library) && !steps.some(isUse));
 }
 
@@ -243,17 +243,18 @@ function storesTime(code: Code, site: CallSite): boolean {
 
 /** Whether the changed cache is identified, and has no short expiry. */
 export function hasLongLivedEntries(code: Code, change: CallSite): boolean {
-  const name = cacheOf(code, change);
+  const name = cacheIdOf(code, change);
   if (name === undefined || cacheNamed(code, name).expiring) return false;
   // Fills of an unidentified cache in the same module are assumed to be of this one.
-  const fills = (site: CallSite): boolean => libraryOf(code, stepAt(site))?.does === 'fills cache' && cacheOf(code, site) === undefined;
+  const fills = (site: CallSite): boolean =>
+    libraryEntryOf(code, stepAt(site))?.does === 'fills cache' && cacheIdOf(code, site) === undefined;
   return !code
     .functionsOf(change.function.module)
     .some((fn) => fn.steps.some((_, at) => fills({ function: fn, at }) && hasShortTtl({ function: fn, at })));
 }
 
 /** Whether the cache's entries expire, or are shared between nodes. */
-export function expiresOrIsShared(code: Code, name: string): ConditionAnswer {
+export function expiresOrIsShared(code: Code, name: string): ConditionEvidence {
   const use = code.moduleNamed(name)?.uses.find(({ module }) => cachesDefinedByUse.includes(module));
   if (use && !isLocalCache(use.module, use.options.adapter))
     return { holds: true, because: 'Its adapter shares entries between nodes, or may do so.' };
@@ -263,7 +264,7 @@ export function expiresOrIsShared(code: Code, name: string): ConditionAnswer {
 }
 
 /** Whether the cache stores no database results. */
-export function holdsNoRows(code: Code, name: string): ConditionAnswer {
+export function holdsNoRows(code: Code, name: string): ConditionEvidence {
   return cacheContentsOf(code, name).holdsRows ? { holds: false } : { holds: true, because: 'It stores no database results.' };
 }
 
@@ -275,11 +276,11 @@ export const rowReadEffects: ReadonlySet<LibraryEffect> = new Set(['reads rows']
 export function sourceCallsOf(
   code: Code,
   site: CallSite,
-  term: Term | undefined,
+  term: ValueSummary | undefined,
   hops = 3,
 ): readonly { calls: string; function: Summary }[] {
   const passed = (caller: CallSite, parameter: number) => {
-    const isSent = libraryOf(code, stepAt(caller))?.callback !== undefined;
+    const isSent = libraryEntryOf(code, stepAt(caller))?.callback !== undefined;
     return { site: caller, from: stepAt(caller).args[isSent ? parameter + 1 : parameter]?.from ?? [] };
   };
   return sitesLeadingTo([{ site, from: term?.from ?? [] }], {
@@ -290,11 +291,11 @@ export function sourceCallsOf(
 }
 
 /** Whether other nodes also update their copy: on a message that each receives, by a remote call, or on a timer. */
-export function isRenewedElsewhere(code: Code, name: string, by?: readonly CacheAccess[]): ConditionAnswer {
+export function isRenewedElsewhere(code: Code, name: string, by?: readonly CacheAccess[]): ConditionEvidence {
   const unread = filesNaming(code, name).find(({ broken }) => broken);
   if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
   const cache = cacheContentsOf(code, name);
-  for (const touch of by ?? cache.touches.filter(isChange)) {
+  for (const touch of by ?? cache.touches.filter(isFillOrEviction)) {
     const at = fillsOnMiss(touch) ? undefined : refreshTriggerOf(code, touch, cache);
     if (at) return { holds: true, because: 'Other nodes refresh it here.', at };
   }
@@ -308,7 +309,7 @@ function refreshTriggerOf(code: Code, touch: CacheAccess, cache: CacheContents):
     const { function: fn } = site;
     const call = stepAt(site);
     if (
-      libraryOf(code, call)?.does === 'runs on other nodes' ||
+      libraryEntryOf(code, call)?.does === 'runs on other nodes' ||
       call.under.some((calls) => leadsToEffect(code, { calls }, remoteCallEffects))
     )
       return true;
@@ -319,7 +320,7 @@ function refreshTriggerOf(code: Code, touch: CacheAccess, cache: CacheContents):
     const isEverywhere = lifetimeOf({ kind: 'callback', function: fn, through: [] }) === undefined;
     return isEverywhere && isExternalOrPeriodic(code, fn, fn.heads[call.clause]?.[0], touch.does === 'clears cache' && !cache.refills);
   };
-  return someCallPath<CallSite>(touch, { ...projectCallers(code), stopAt, limits: { functions: maxFunctions } }).found;
+  return someCallPath<CallSite>(touch, { ...projectCallers(code), stopAt, limits: { functions: maxFunctionsVisited } }).found;
 }
 
 /** Whether the message may come from another process or, unless `onlyClears`, from the process's own timer. */
@@ -337,7 +338,7 @@ export const messagesToItself = (code: Code, module: string): ReadonlyMap<string
 function findMessagesToItself(code: Code, module: string): ReadonlyMap<string, ReadonlySet<LibraryEffect>> {
   const sent = new Map<string, Set<LibraryEffect>>();
   for (const step of stepsIn(code, module)) {
-    const what = libraryOf(code, step)?.does;
+    const what = libraryEntryOf(code, step)?.does;
     if (what !== 'sends' && what !== 'repeats') continue;
     for (const { constant } of step.args) if (constant !== undefined) sent.set(constant, (sent.get(constant) ?? new Set()).add(what));
   }
@@ -356,13 +357,13 @@ interface RowWrite extends CallSite {
 const rowWritesMemo = onceForSummary<readonly RowWrite[]>();
 
 /** The calls in a function that write rows, themselves or through other functions. */
-function writesIn(code: Code, fn: Summary): readonly RowWrite[] {
+function rowWritesIn(code: Code, fn: Summary): readonly RowWrite[] {
   return fn.steps.flatMap((step, at): RowWrite[] => {
     if (!leadsToEffect(code, step, rowWriteEffects, 2)) return [];
-    const called = [...schemasOf(code, step, rowWriteEffects)];
-    const here = called.length > 0 ? called : schemasNamed(code, fn.names);
+    const called = [...schemasAffectedByCall(code, step, rowWriteEffects)];
+    const here = called.length > 0 ? called : filterSchemaNames(code, fn.names);
     // `user |> change(name: name) |> Repo.update()` names no schema, so fall back to all schemas that the module mentions.
-    const schemas = here.length > 0 ? here : code.functionsOf(fn.module).flatMap((each) => schemasNamed(code, each.names));
+    const schemas = here.length > 0 ? here : code.functionsOf(fn.module).flatMap((each) => filterSchemaNames(code, each.names));
     return [{ function: fn, at, schemas, onlyInserts: !leadsToEffect(code, step, rowChangeEffects, 2) }];
   });
 }
@@ -381,7 +382,7 @@ function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
     const message = heads[stepAt(site).clause]?.[0];
     // A message with a payload is about one entry, and is scheduled on one node.
     const repeats = (step: Step): boolean =>
-      libraryOf(code, step)?.does === 'repeats' && step.args.some(({ constant, size }) => constant === message && !size);
+      libraryEntryOf(code, step)?.does === 'repeats' && step.args.some(({ constant, size }) => constant === message && !size);
     return (
       (name === 'init' || (message !== undefined && stepsIn(code, module).some(repeats))) && instancesOf(code, module)?.per !== 'cluster'
     );
@@ -392,12 +393,12 @@ function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
  * Holds if neither the clause that changes the cache nor a near caller writes rows of a cached schema. Also holds for an eviction that
  * every node runs on a timer.
  */
-export function changesWithoutRowWrite(code: Code, name: string, change: CallSite): ConditionAnswer {
+export function changesWithoutRowWrite(code: Code, name: string, change: CallSite): ConditionEvidence {
   const { touches, readers, loaders, refills, fillers } = cacheContentsOf(code, name);
-  const cached = new Set(fillers.flatMap((fn) => [...schemasIn(code, fn, rowReadEffects)]));
+  const cached = new Set(fillers.flatMap((fn) => [...schemasAffectedByFunction(code, fn, rowReadEffects)]));
   const fills = touches.some((touch) => touch.function === change.function && touch.at === change.at && touch.does === 'fills cache');
   const writeBeside = (site: CallSite) =>
-    rowWritesMemo(code, site.function, '', () => writesIn(code, site.function)).find((write) => {
+    rowWritesMemo(code, site.function, '', () => rowWritesIn(code, site.function)).find((write) => {
       // No other node has an entry for a new row: on a miss they read the database.
       if (write.at === site.at || (fills && refills && write.onlyInserts)) return false;
       return stepAt(write).clause === stepAt(site).clause && write.schemas.some((schema) => cached.has(schema));

@@ -6,7 +6,7 @@ import { lockCalls, lockRequests } from '../../libraries/etcd';
 import { type FunctionReference, hasAnyEffect, libraryModuleOf, modulesWithEffect } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import { isOneOf } from '../../text/one-of';
-import { guardsNothing, isLocalLock } from '../values/lock-arguments';
+import { isIneffectiveLockCall, isLocalLock } from '../values/lock-arguments';
 import { isLogged } from '../values/logging';
 import { isResultUsed } from '../values/result-branches';
 
@@ -28,7 +28,7 @@ export const isScopedLock = (call: FunctionReference): boolean =>
 
 function lockOfCall(file: FileFacts, call: Call): Lock | undefined {
   const [name, { module = '', args }] = [calledName(call), call];
-  if (guardsNothing(file, call)) return undefined;
+  if (isIneffectiveLockCall(file, call)) return undefined;
   const keeper = module === ':global' ? (isLocalLock(file, call) ? 'node' : module) : isOfMnesia(name) ? 'mnesia' : 'library';
   if (isScopedLock(call)) return { keeper, form: 'scoped' };
   if (name === ':global.set_lock') return { keeper, form: 'held', waits: args.length < 3 || isAtom(args[2], 'infinity') };
@@ -48,12 +48,12 @@ const advisoryLockOf = (text: string): Lock => ({
   waits: /\b(?:pg_)?advisory/i.test(text),
 });
 
-const lockWords = /lock|FOR[ _]|ISOLATION|NX\b|WATCH|exclusive|acquire=|coordination|campaign/i;
+const lockTextPrefilter = /lock|FOR[ _]|ISOLATION|NX\b|WATCH|exclusive|acquire=|coordination|campaign/i;
 
 /** Returns the lock that a string, sigil, atom or `quote` requests, judging by its source text. */
 function lockOfText(file: FileFacts, e: Expr): Lock | undefined {
   const text = isOneOf(e.kind, 'string', 'charlist', 'sigil', 'quote', 'atom') ? textOf(file, e.range) : '';
-  const lock = lockWords.test(text) ? lockOfCommand(file, e, text) : undefined;
+  const lock = lockTextPrefilter.test(text) ? lockOfCommand(file, e, text) : undefined;
   return lock && !isLogOrErrorMessage(file, e) && !isOnlyCompared(file, e) ? lock : undefined;
 }
 

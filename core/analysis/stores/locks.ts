@@ -9,7 +9,7 @@ import { type Code, onceInCode } from '../summaries/project-code';
 import { type Step, type Summary, utilityModules } from '../summaries/summary';
 import { usesOfPattern } from '../values/bindings';
 import { definitionOf } from '../values/data-flow';
-import { backingOf, type CallTarget } from './backing';
+import { type CallTarget, storageKindsOf } from './backing';
 import { lockOf } from './lock-operations';
 import { queryOf } from './queries';
 
@@ -69,7 +69,7 @@ const locksIn = (file: FileFacts) =>
   );
 
 /** The locks that a function takes itself. */
-export const locksOf = (code: Code, { module, name, arity }: Summary) =>
+export const ownLocksOf = (code: Code, { module, name, arity }: Summary) =>
   gatherNamed(code, `${module}.${name}`, locksIn).filter((lock) => lock.arity === arity);
 
 const lockScopesMemo = onceInCode<string, readonly string[]>();
@@ -78,14 +78,14 @@ const lockScopesMemo = onceInCode<string, readonly string[]>();
  * Returns the scopes of the locks of these kinds that the callee takes, within `hops` further calls. A `held` lock must outlast the call,
  * unless `kinds` also includes `scoped`.
  */
-export function locksBehind(code: Code, call: CallTarget, kinds: readonly LockKind[], hops = 2): readonly string[] {
+export function lockScopesOfCallee(code: Code, call: CallTarget, kinds: readonly LockKind[], hops = 2): readonly string[] {
   const { module } = splitName(call.calls);
   if (utilityModules.has(module) || (module !== '' && !code.mayReach(call.calls, lockPrefilter, hops))) return [];
   const mustOutlast = kinds.includes('held') && !kinds.includes('scoped');
   const goesOn = (step: Step): boolean => hops > 0 && !runsInOtherProcess(step) && !(mustOutlast && isInTransaction(step));
   const scopesIn = (fn: Summary) => [
-    ...locksOf(code, fn).flatMap(({ kind, until, scope }) => (kinds.includes(kind) && !(until && mustOutlast) ? scope : [])),
-    ...fn.steps.filter(goesOn).flatMap((step) => locksBehind(code, step, kinds, hops - 1)),
+    ...ownLocksOf(code, fn).flatMap(({ kind, until, scope }) => (kinds.includes(kind) && !(until && mustOutlast) ? scope : [])),
+    ...fn.steps.filter(goesOn).flatMap((step) => lockScopesOfCallee(code, step, kinds, hops - 1)),
   ];
   const key = `${module === '' ? call.within : ''} ${call.calls}/${call.arity} ${kinds} ${hops}`;
   return lockScopesMemo(code, key, () => [...new Set(calleesOf(code, call).flatMap(scopesIn))]);
@@ -96,10 +96,10 @@ export function locksBehind(code: Code, call: CallTarget, kinds: readonly LockKi
  * server and has an `after` block.
  */
 export function runsUnderLock(code: Code, runner: CallTarget, isDirty: boolean): boolean {
-  if (locksBehind(code, runner, isDirty ? ['held', 'scoped'] : ['held', 'scoped', 'mnesia']).length > 0) return true;
+  if (lockScopesOfCallee(code, runner, isDirty ? ['held', 'scoped'] : ['held', 'scoped', 'mnesia']).length > 0) return true;
   return calleesOf(code, runner).some(
     (fn) =>
       fn.steps.some(({ calls, args }) => calls === 'GenServer.call' && args[1]?.from.includes(fn.arity - 1)) ||
-      (locksOf(code, fn).some(({ kind }) => kind === 'release') && backingOf(code, runner).has('server')),
+      (ownLocksOf(code, fn).some(({ kind }) => kind === 'release') && storageKindsOf(code, runner).has('server')),
   );
 }

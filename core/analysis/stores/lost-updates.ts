@@ -46,7 +46,7 @@ export function lostUpdates(file: FileFacts, api: StoreAccesses): readonly LostU
     if (!value || !clause || !reads.has(clause) || !summaryAround(file, value)) return [];
     const inputs = dependenciesOf(file, value);
     const before = reads.get(clause)?.filter(({ call }) => inputs.has(call) && precedes(file, call, write.call));
-    const read = before?.find((each) => samePlace(file, each, write) && isComputedFrom(file, value, each.call));
+    const read = before?.find((each) => accessSameEntry(file, each, write) && isComputedFrom(file, value, each.call));
     return read ? { read, write: { ...write, value } } : [];
   });
 }
@@ -92,7 +92,7 @@ const isSum = (e: Expr): boolean =>
     ? /^[-+]$/.test(e.operator)
     : e.kind === 'call' && /^(?:add|sub|subtract|[-+])!?$/.test(e.name) && (utilityModules.has(e.module ?? '') || e.module === 'Money');
 
-function samePlace(file: FileFacts, a: StoreAccess, b: StoreAccess): boolean {
+function accessSameEntry(file: FileFacts, a: StoreAccess, b: StoreAccess): boolean {
   return sameOrAbsent(file, a.store, b.store) && sameOrAbsent(file, a.key, b.key);
 }
 

@@ -8,11 +8,11 @@ import type { Code } from '../summaries/project-code';
 import { utilityModules } from '../summaries/summary';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
 import { mayComeFrom } from '../values/origins';
-import { isStatement, patternsAt } from '../values/result-branches';
+import { directPatternsMatching, isStatement } from '../values/result-branches';
 import { isArgumentOf } from './agent-updates';
-import { backingOf, readsStore } from './backing';
+import { readsStore, storageKindsOf } from './backing';
 import { changesValue, isSumOf, type LostUpdate, sameOrAbsent, sumsOf } from './lost-updates';
-import { nounOfRead, nounOfWrite, operationsOf, type StoreOperation } from './operations';
+import { nounOfRead, nounOfWrite, type StoreOperation, storeOperationsOf } from './operations';
 
 export interface AccessorUpdate extends LostUpdate {
   readonly reading: StoreOperation;
@@ -30,23 +30,23 @@ export function accessorLostUpdates(code: Code, file: FileFacts): readonly Acces
     collect([...file.calls.values()], (calls) => calls),
     (call) => {
       if (libraryFunctionOf(call)?.atomic || !functionClauseOf(file, call)) return [];
-      const writes = operationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
+      const writes = storeOperationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
       if (writes.length === 0 || (call.args[0] && isRebound(file, call, call.args[0]))) return [];
-      return writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each)) ?? [];
+      return writes.flatMap((writing) => lostUpdatesOfWrite(file, writing)).find((each) => isStoreProbablyShared(code, file, each)) ?? [];
     },
   );
 }
 
-function updatesBy(file: FileFacts, writing: StoreOperation): readonly AccessorUpdate[] {
+function lostUpdatesOfWrite(file: FileFacts, writing: StoreOperation): readonly AccessorUpdate[] {
   // An ETS row contains its key, so treat its elements as separate arguments.
   const row = /^:d?ets$/.test(writing.module) ? writing.args[1] : undefined;
   const args = row?.kind === 'tuple' ? [...writing.args.slice(0, 1), ...row.items] : writing.args;
   return args.flatMap((given, at) => {
     const value = writtenValue(file, given);
     const place = args.slice(0, at);
-    const reads = [...(value ? dependenciesOf(file, value) : [])].flatMap((e) => (e.kind === 'call' ? operationsOf(file, e) : []));
+    const reads = [...(value ? dependenciesOf(file, value) : [])].flatMap((e) => (e.kind === 'call' ? storeOperationsOf(file, e) : []));
     return reads.flatMap((reading) => {
-      if (!value || !isSameStore(file, reading, writing) || !isSamePlace(file, reading, place, value)) return [];
+      if (!value || !isSameStore(file, reading, writing) || !readsWrittenKey(file, reading, place, value)) return [];
       const expected = row ? undefined : args.find((other) => other !== given && dependsOn(file, other, reading.call));
       if (!changesValue(file, value, reading.call) || !isAccessorPair(reading, writing, isSumOf(file, value, reading.call))) return [];
       // In `Counter.set(pid, n)`, `pid` is the store, not a key.
@@ -80,7 +80,7 @@ const isSameStore = (file: FileFacts, a: StoreOperation, b: StoreOperation): boo
 /**
  * Whether the read has the write's store and key. A default or options may follow the key, and a record saved whole contains its own key.
  */
-function isSamePlace(file: FileFacts, { via, name, args, call }: StoreOperation, place: readonly Expr[], value: Expr): boolean {
+function readsWrittenKey(file: FileFacts, { via, name, args, call }: StoreOperation, place: readonly Expr[], value: Expr): boolean {
   if (via === 'raft' && name === 'query') return true;
   if (!place.every((key, at) => sameOrAbsent(file, key, args[at]))) return false;
   const [extra, ...more] = args.slice(place.length);
@@ -109,13 +109,13 @@ function isAccessorPair(reading: StoreOperation, writing: StoreOperation, isSum:
  * Whether the setter was inlined, its name pairs with the getter's only because the value is a sum, and every such sum is in inlined code
  * (whose ranges have `text`).
  */
-export function isPairedByHelper(file: FileFacts, { reading, writing, write }: AccessorUpdate): boolean {
+export function isPairedOnlyByInlinedSum(file: FileFacts, { reading, writing, write }: AccessorUpdate): boolean {
   if (!writing.named || isAccessorPair(reading, writing, false)) return false;
   return [...sumsOf(file, write.value, reading.call)].every(({ range }) => range.text !== undefined);
 }
 
 /** Whether the store is probably shared with other processes, judging by the code behind the accessors, or else by names and usage. */
-function isShared(code: Code, file: FileFacts, { reading, writing, place, write }: AccessorUpdate): boolean {
+function isStoreProbablyShared(code: Code, file: FileFacts, { reading, writing, place, write }: AccessorUpdate): boolean {
   const { via, module, named: call = writing.call } = writing;
   if (via !== 'function') return true;
   const isSum = isSumOf(file, write.value, reading.call);
@@ -127,10 +127,10 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   const getter = { calls: `${reading.isWrapped ? read.module : module}.${read.name}`, arity: read.args.length };
   if (!readsStore(code, getter)) return false;
   const [first] = place;
-  const isUnseen = [...backingOf(code, getter)].every((kind) => kind === 'unknown');
+  const isUnseen = [...storageKindsOf(code, getter)].every((kind) => kind === 'unknown');
   if (isUnseen && first && isFrameworkStruct(first) && !isCalledForEffect(file, write.call) && !storeNamePattern.test(module)) return false;
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
-  const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
+  const backing = storageKindsOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
   const isHandedIn = write.store !== undefined && mayComeFrom(file, write.store, 'parameter', 'field');
   if (backing.has('server') || backing.has('cast')) return true;
   // A table that is passed in usually belongs to the calling process.
@@ -139,7 +139,7 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   // An Erlang module that the library tables do not describe is assumed to hold per-process data or settings.
   if (module.startsWith(':') || (!first && !isSum && !storeNamePattern.test(module) && nounOfWrite(writing.name) !== '')) return false;
   if (!first || isOneOf(first.kind, 'atom', 'alias', 'attribute', 'string', 'tuple') || isCalledForEffect(file, write.call)) return true;
-  if (isConsumed(file, write.call)) return false;
+  if (isResultBoundOrPassed(file, write.call)) return false;
   return storeNamePattern.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');
 }
 
@@ -159,7 +159,10 @@ function isRebound(file: FileFacts, call: Call, container: Expr): boolean {
 
 /** Whether the call's result is discarded, or matched against an atom or `{:ok, …}`. */
 function isCalledForEffect(file: FileFacts, call: Call): boolean {
-  return isStatement(file, call) || patternsAt(file, call).some((pattern) => pattern.kind === 'atom' || tagOf(pattern) === 'ok');
+  return (
+    isStatement(file, call) || directPatternsMatching(file, call).some((pattern) => pattern.kind === 'atom' || tagOf(pattern) === 'ok')
+  );
 }
 
-const isConsumed = (file: FileFacts, call: Call): boolean => isOneOf(parentOf(file, call)?.kind, 'match', 'call', 'tuple', 'pair', 'list');
+const isResultBoundOrPassed = (file: FileFacts, call: Call): boolean =>
+  isOneOf(parentOf(file, call)?.kind, 'match', 'call', 'tuple', 'pair', 'list');

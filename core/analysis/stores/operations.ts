@@ -56,13 +56,13 @@ export const serverModules = [...genServerLikeModules, ':gen_statem'];
  * Returns the ways to interpret a call as a store operation: the wrapper call that it replaced, itself, and the body of a local forwarding
  * function.
  */
-export function operationsOf(file: FileFacts, call: Call): readonly StoreOperation[] {
+export function storeOperationsOf(file: FileFacts, call: Call): readonly StoreOperation[] {
   const [clause, other] = clausesCalledBy(file, call);
   const body = other ? undefined : clause?.body;
   const inner = body?.kind === 'binary' && body.operator === '||' ? body.left : body;
-  const wrapped = inner?.kind === 'call' ? operationOf(file, inner) : undefined;
-  const replaced = call.replaces && operationOf(file, call.replaces);
-  const own = [replaced ? { ...replaced, call, named: replaced.call } : [], operationOf(file, call) ?? []].flat();
+  const wrapped = inner?.kind === 'call' ? directStoreOperationOf(file, inner) : undefined;
+  const replaced = call.replaces && directStoreOperationOf(file, call.replaces);
+  const own = [replaced ? { ...replaced, call, named: replaced.call } : [], directStoreOperationOf(file, call) ?? []].flat();
   if (!wrapped) return own;
   const { given } = operationSiteOf(file, wrapped.call, call);
   return [
@@ -71,7 +71,7 @@ export function operationsOf(file: FileFacts, call: Call): readonly StoreOperati
   ].flat();
 }
 
-function operationOf(file: FileFacts, call: Call): StoreOperation | undefined {
+function directStoreOperationOf(file: FileFacts, call: Call): StoreOperation | undefined {
   const [target, second, third, fourth] = call.args;
   const { does, raft } = libraryFunctionOf(call) ?? {};
   if (serverModules.includes(call.module ?? '') && /^(?:call|cast)$/.test(call.name)) {

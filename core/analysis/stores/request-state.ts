@@ -2,7 +2,7 @@
 
 import { bareFunctionNames, functionsWithEffect } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
-import { type CallSite, type ConditionAnswer, callersOf, leadsToEffect, libraryOf, stepAt } from '../calls/call-graph';
+import { type CallSite, type ConditionEvidence, callersOf, leadsToEffect, libraryEntryOf, stepAt } from '../calls/call-graph';
 import { isRequestHandler, lifetimeOf } from '../processes/entry-points';
 import { clauseKeyOf } from '../solver/call-paths';
 import { type Code, onceForSummary } from '../summaries/project-code';
@@ -20,7 +20,7 @@ const randomWords = new RegExp(bareFunctionNames(functionsWithEffect('draws at r
 const literalPrefixOf = (template = '') => template.replace(/[{*].*/, '');
 
 /** Whether no other request depends on the entry that `fill` stores. A request depends on it if it looks it up and cannot recreate it. */
-export function isNeededByNoRequest(code: Code, name: string, fill: CallSite): ConditionAnswer {
+export function isNeededByNoRequest(code: Code, name: string, fill: CallSite): ConditionEvidence {
   if (fill.function.steps.some(({ calls }) => calls === 'Process.monitor'))
     return { holds: true, because: 'The entry tracks a monitored process.' };
   const { touches, refills } = cacheContentsOf(code, name);
@@ -34,7 +34,7 @@ export function isNeededByNoRequest(code: Code, name: string, fill: CallSite): C
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const filling = new Set(withTransitiveCallers(code, fills).map(clauseKeyOf));
   for (const read of touches.filter((touch) => touch.does !== 'fills cache')) {
-    const key = stepAt(read).args[libraryOf(code, stepAt(read))?.key ?? -1];
+    const key = stepAt(read).args[libraryEntryOf(code, stepAt(read))?.key ?? -1];
     // A cache that is filled in several places may hold several things: the module and the key tell them apart.
     if (!key?.from.length || (fills.length > 1 && (read.function.module !== fill.function.module || (refills && !key.template)))) continue;
     if (key.template && !stepAt(fill).args.every(({ template }) => key.template?.startsWith(literalPrefixOf(template)))) continue;
@@ -53,7 +53,7 @@ export function isNeededByNoRequest(code: Code, name: string, fill: CallSite): C
 export function storesRandomValue(code: Code, fill: CallSite): boolean {
   const { clause, args } = stepAt(fill);
   const draws = ({ calls }: { calls: string }) =>
-    (libraryOf(code, { calls }) || code.mayReach(calls, randomWords, 1)) && leadsToEffect(code, { calls }, randomEffects, 2);
+    (libraryEntryOf(code, { calls }) || code.mayReach(calls, randomWords, 1)) && leadsToEffect(code, { calls }, randomEffects, 2);
   return args.some((term) =>
     randomTermsMemo(code, fill.function, `${clause} ${term.from}`, () => sourceCallsOf(code, fill, term).some(draws)),
   );

@@ -5,7 +5,7 @@ import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours } from '../../libraries/functions';
 import {
   type CallSite,
-  type ConditionAnswer,
+  type ConditionEvidence,
   callersOfFunction,
   maxCallDepth,
   placeOf,
@@ -14,7 +14,7 @@ import {
   stepsIn,
 } from '../calls/call-graph';
 import { entryPointsOf, entryPointsOfFunction, isInTask, lifetimeOf, type ProcessEntryPoint } from '../processes/entry-points';
-import { type Instances, instancesOf } from '../processes/instances';
+import { type InstanceScope, instancesOf } from '../processes/instances';
 import { everyCallPath, findOnEveryCallPath } from '../solver/call-paths';
 import type { Code } from '../summaries/project-code';
 import type { Step, Summary } from '../summaries/summary';
@@ -31,7 +31,7 @@ export const isTestSupport = ({ module, path }: Summary): boolean =>
 /** Returns the production entry points that reach the call, also following dispatch through the project's own behaviours. */
 export const productionEntryPointsOf = (code: Code, call: CallSite): readonly ProcessEntryPoint[] =>
   entryPointsOf(code, call)
-    .flatMap((entry) => dispatchersOf(code, entry))
+    .flatMap((entry) => entryPointsThroughDispatch(code, entry))
     .filter(({ function: fn }) => !isTestSupport(fn) && !fn.path.endsWith('.exs'));
 
 export interface WriteTarget {
@@ -45,7 +45,7 @@ export interface WriteTarget {
 /** The one module whose processes run a call. */
 interface Server {
   readonly module: string;
-  readonly instances: Instances | undefined;
+  readonly instances: InstanceScope | undefined;
   readonly entries: readonly [ProcessEntryPoint, ...ProcessEntryPoint[]];
 }
 
@@ -65,14 +65,14 @@ function soleServerOf(code: Code, [first, ...others]: readonly ProcessEntryPoint
  * share, the server must be unique in the cluster. For node-local data, startup code, a registered process and `:sys.replace_state` also
  * qualify.
  */
-export function isRunByOneServer(code: Code, { call, field, isOfNode }: WriteTarget): ConditionAnswer {
+export function isRunByOneServer(code: Code, { call, field, isOfNode }: WriteTarget): ConditionEvidence {
   const all = productionEntryPointsOf(code, call);
   const isShared = !isOfNode && isSharedByNodes(code, call);
   // Startup code counts for shared data, because nodes that boot together race for it.
   const entries = isShared ? all : all.filter((entry) => !runsAtBoot(entry));
   if (entries.length === 0)
     return all.length > 0 ? { holds: true, because: 'Only application startup reaches this code.' } : { holds: false };
-  const registered = isShared ? undefined : findOnEveryCallPath(code, call, hasRegistered);
+  const registered = isShared ? undefined : findOnEveryCallPath(code, call, hasRegisteredOwnName);
   if (registered) return { holds: true, because: 'Only a process that has registered its name gets here.', at: registered };
   const lent = isShared
     ? undefined
@@ -95,7 +95,7 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: WriteTar
 }
 
 /** Whether the clause has already run `Process.register(self(), :name)`, which raises in every process but one. */
-function hasRegistered(site: CallSite): boolean | undefined {
+function hasRegisteredOwnName(site: CallSite): boolean | undefined {
   const own = stepAt(site);
   if (runsInOtherProcess(own)) return false;
   const registers = ({ calls, args: [pid, name], clause }: Step): boolean =>
@@ -114,7 +114,7 @@ export const mayCheckLeadership = (code: Code, { function: fn }: ProcessEntryPoi
   stepsIn(code, fn.module).some(({ calls }) => isLeaseName(calls));
 
 /** Whether every caller passes its own pid as the key. `key` is the index of that parameter. */
-export function isKeyedByCallers(code: Code, call: CallSite, key: number): ConditionAnswer {
+export function isKeyedByCallers(code: Code, call: CallSite, key: number): ConditionEvidence {
   const start = { site: call, argument: -1 };
   const handedOn = ({ site, argument }: typeof start) => (argument < 0 ? key : stepAt(site).args[argument]?.parameter);
   const { path, found } = everyCallPath(start, {
@@ -122,7 +122,7 @@ export function isKeyedByCallers(code: Code, call: CallSite, key: number): Condi
     stopAt(caller) {
       const { site, argument } = caller;
       if (handedOn(caller) !== undefined) return caller !== start && runsInOtherProcess(stepAt(site)) ? false : undefined;
-      return code.gatherIn(site.function.path, ownPidsIn).includes(`${placeOf(site).range.start} ${argument}`);
+      return code.gatherIn(site.function.path, selfArgumentPositionsIn).includes(`${placeOf(site).range.start} ${argument}`);
     },
     limits: { hops: maxCallDepth },
   });
@@ -130,7 +130,7 @@ export function isKeyedByCallers(code: Code, call: CallSite, key: number): Condi
 }
 
 /** Returns `"<call offset> <argument index>"` for each argument that is `self()` or a tuple containing it. */
-const ownPidsIn = (file: FileFacts): readonly string[] =>
+const selfArgumentPositionsIn = (file: FileFacts): readonly string[] =>
   collect(file.exprs, (e) => {
     const isOwn = (arg: Expr) => [arg, ...tupleItems(definitionOf(file, arg))].some((part) => comesOnlyFrom(file, part, 'self'));
     return e.kind === 'call' && !isInTask(file, e) ? e.args.flatMap((arg, at) => (isOwn(arg) ? `${e.callee.start} ${at}` : [])) : [];
@@ -157,7 +157,7 @@ function isKeyedByState({ function: fn, through }: ProcessEntryPoint, write: Cal
 }
 
 /** For a callback of a project behaviour, returns the entry points of the functions that call `module.callback(…)`. Otherwise `[entry]`. */
-function dispatchersOf(code: Code, entry: ProcessEntryPoint): readonly ProcessEntryPoint[] {
+function entryPointsThroughDispatch(code: Code, entry: ProcessEntryPoint): readonly ProcessEntryPoint[] {
   const { kind, function: fn } = entry;
   if (kind !== 'uncalled' || !code.moduleNamed(fn.module)?.behaviours.some((name) => code.defines(name))) return [entry];
   const found = code

@@ -5,14 +5,14 @@ import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { splitName } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSiteOf, leadsToEffect, maxFunctions, placeOf, stepAt, stepsIn } from '../calls/call-graph';
+import { type CallSite, callSiteOf, leadsToEffect, maxFunctionsVisited, placeOf, stepAt, stepsIn } from '../calls/call-graph';
 import { entryPointsOf, lifetimeOf } from '../processes/entry-points';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
 import { utilityModules } from '../summaries/summary';
 import { callBehind } from '../values/bindings';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
-import { hasWord, wordsIn, wordsOf } from '../values/name-words';
+import { hasWord, splitIntoWords, wordsOfExprs } from '../values/name-words';
 import { accessesOfSameKey, hasSameStoreAndKey, isWrite } from './accesses';
 import { isSumOf } from './lost-updates';
 import { nonStoreModules } from './operations';
@@ -43,7 +43,7 @@ const tallyWords = /^(?:total|lifetime|cumulative|input|output|prompt|completion
 
 /** Classifies a database field that `write` increments or decrements. */
 export function stakeOfField(code: Code, file: FileFacts, write: Call, field: string, isMoney: boolean): Stake | undefined {
-  const words = wordsIn(field);
+  const words = splitIntoWords(field);
   const named = valuableKindIn(words);
   const isTally = words.some((word) => tallyWords.test(word) || statisticWords.test(word) || (named === 'tokens' && word === 'used'));
   if (isTally && (named || isMoney) && words.length > 1 && !words.includes('balance') && !decisionByField(code, field))
@@ -84,7 +84,7 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   const accesses = accessesOfSameKey(code, reading);
   const writes = [writing, ...accesses.filter(isWrite)];
   const isNamed = words.some((word) => statisticWords.test(word));
-  const refill = reloadOf(code, file, value) ?? refillOf(code, reading, writing, accesses);
+  const refill = queryProducingValue(code, file, value) ?? rebuildingCallOf(code, reading, writing, accesses);
   // Being only displayed does not make a value a statistic: it needs a name like one (and none like money or stock), or must be a sum or
   // timing with no valuable name.
   const mayBeStatistic = isNamed
@@ -95,7 +95,7 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
 
   const readers = accesses.filter((other) => !isWrite(other) && !nonReadingFunction.test(lastPart(stepAt(other).calls)));
   // Too many readers to trace.
-  if (readers.length > maxFunctions) return kept;
+  if (readers.length > maxFunctionsVisited) return kept;
   const own = usageOfResult(code, reading, writes);
   const fates = readers.map((other): readonly [CallSite, ValueUsage] => [other, usageOfResult(code, other, writes)]);
   if (own.decides || fates.some(([, { decides }]) => decides)) return kept;
@@ -133,7 +133,7 @@ function wordsAround(file: FileFacts, read: Call, write: Call): readonly string[
     lastPart(moduleOf(file, write)?.name ?? ''),
   ];
   const constants = place.filter(({ kind }) => kind === 'atom' || kind === 'attribute');
-  return [...wordsOf(...between, ...constants), ...[...names, ...texts].flatMap((name) => wordsIn(name ?? ''))];
+  return [...wordsOfExprs(...between, ...constants), ...[...names, ...texts].flatMap((name) => splitIntoWords(name ?? ''))];
 }
 
 const rowReadEffects: ReadonlySet<LibraryEffect> = new Set(['reads rows']);
@@ -141,7 +141,7 @@ const rowWriteEffects: ReadonlySet<LibraryEffect> = new Set(['changes rows', 'in
 const timerEffects: ReadonlySet<LibraryEffect> = new Set(['repeats']);
 
 /** Returns the database query that produces the written value, if any. The old value then only selects what to load. */
-function reloadOf(code: Code, file: FileFacts, value: Expr): CallSite | undefined {
+function queryProducingValue(code: Code, file: FileFacts, value: Expr): CallSite | undefined {
   const made = value.kind === 'call' ? value : callBehind(file, value);
   const site = made && !utilityModules.has(made.module ?? '') ? callSiteOf(file, made) : undefined;
   return site && leadsToEffect(code, stepAt(site), rowReadEffects, 2) && !leadsToEffect(code, stepAt(site), rowWriteEffects, 2)
@@ -150,7 +150,7 @@ function reloadOf(code: Code, file: FileFacts, value: Expr): CallSite | undefine
 }
 
 /** Returns a call that rebuilds the value: periodically, from the database on a miss, or from the database for a write-through cache. */
-function refillOf(code: Code, reading: CallSite, writing: CallSite, accesses: readonly CallSite[]): CallSite | undefined {
+function rebuildingCallOf(code: Code, reading: CallSite, writing: CallSite, accesses: readonly CallSite[]): CallSite | undefined {
   // The store is the database itself.
   if (leadsToEffect(code, stepAt(reading), rowReadEffects, 2) && leadsToEffect(code, stepAt(writing), rowWriteEffects, 2)) return undefined;
   const read = stepAt(reading).calls;

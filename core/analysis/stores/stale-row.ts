@@ -34,7 +34,7 @@ const maxCallDepth = 5;
  * Returns the first line that uses one of the columns, following the row into callees. Undefined if there is none, or if no path to the
  * update is found.
  */
-export function firstUseOf(code: Code, { read, isArgument, columns, update }: StaleRow): Line | undefined {
+export function firstStaleColumnUseOf(code: Code, { read, isArgument, columns, update }: StaleRow): Line | undefined {
   const starts = new Map<string, readonly number[]>();
   function lineOf({ path, text }: FileFacts, offset: number): Line {
     if (!starts.has(path)) starts.set(path, lineStarts(text));
@@ -52,7 +52,7 @@ export function firstUseOf(code: Code, { read, isArgument, columns, update }: St
       if (isAt(file, e, update)) return { use, updates: true };
       const given = e.args.flatMap((argument, index) => (hops > 0 && hasRow(argument) ? index : []));
       const ways = (given.length > 0 ? clausesRunBy(code, file, e) : []).map(([home, callee]) =>
-        follow(home, callee, new Set(given.flatMap((index) => partsOf(callee.clause.patterns[index]))), hops - 1),
+        follow(home, callee, new Set(given.flatMap((index) => subpatternsOf(callee.clause.patterns[index]))), hops - 1),
       );
       const onward = ways.find(({ updates }) => updates);
       if (onward) return { use: use ?? onward.use, updates: true };
@@ -67,12 +67,14 @@ export function firstUseOf(code: Code, { read, isArgument, columns, update }: St
     lineOf(facts, range.start).line <= read.line && read.line <= lineOf(facts, range.end).line;
   const holder = file && [...file.owners.values()].find((each) => isAround(file, each));
   if (!file || !holder) return undefined;
-  const sources = isArgument ? holder.clause.patterns.flatMap(partsOf) : callsIn(file, holder).filter((call) => isAt(file, call, read));
+  const sources = isArgument
+    ? holder.clause.patterns.flatMap(subpatternsOf)
+    : callsIn(file, holder).filter((call) => isAt(file, call, read));
   const { use, updates } = follow(file, holder, new Set(sources), maxCallDepth);
   return updates ? use : undefined;
 }
 
-const partsOf = (pattern: Expr | undefined): readonly Expr[] => (pattern ? [...descendants(pattern)] : []);
+const subpatternsOf = (pattern: Expr | undefined): readonly Expr[] => (pattern ? [...descendants(pattern)] : []);
 
 /** Matches `row.stock`, and `%{stock: stock}` as a pattern for the row. */
 function usesColumn(file: FileFacts, e: Expr, columns: readonly string[], isRow: (subject: Expr) => boolean): boolean {

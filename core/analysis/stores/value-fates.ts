@@ -7,10 +7,10 @@ import { type CallSite, placeOf } from '../calls/call-graph';
 import { defineForwardFlow } from '../solver/flow-onward';
 import type { Code } from '../summaries/project-code';
 import { utilityModules } from '../summaries/summary';
-import { bindingAt } from '../values/bindings';
+import { bindingCreatedBy } from '../values/bindings';
 import { resultsOf } from '../values/data-flow';
-import { type ForwardFlow, patternVariableUses, traceForward, type Use } from '../values/flow/forward';
-import type { Part } from '../values/flow/parts';
+import { type ForwardFlow, patternVariableUses, type TracedUse, traceForward } from '../values/flow/forward';
+import type { ValuePart } from '../values/flow/parts';
 import { hasWord } from '../values/name-words';
 
 export interface ValueUsage {
@@ -39,7 +39,7 @@ export const decisionByField = (code: Code, field: string): Place | undefined =>
 const decidingFieldsIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     const name =
-      e.kind === 'field' ? e.name : e.kind === 'pair' && e.key.kind === 'atom' && bindingAt(file, e.value) ? e.key.value : undefined;
+      e.kind === 'field' ? e.name : e.kind === 'pair' && e.key.kind === 'atom' && bindingCreatedBy(file, e.value) ? e.key.value : undefined;
     if (name === undefined) return [];
     const { sinks } = traceForward(file, fieldUsageFlow, e.kind === 'pair' ? patternVariableUses(file, e.value) : [[e, []]], [undefined]);
     return sinks.flatMap(({ found: { decides } }) => (decides ? { name, at: decides } : [])).slice(0, 1);
@@ -69,8 +69,8 @@ const isLogOrMetricCall = ({ module = '', name }: Call): boolean =>
 
 const isResponseCall = ({ name }: Call): boolean => /^(?:json|text|html|render|assign|send_resp|push)$/.test(name);
 
-function usageAt(file: FileFacts, { kind, by, e }: Use): ValueUsage | readonly Part[] | undefined {
-  const decidedBy = (test: Expr): ValueUsage | readonly Part[] => {
+function usageAt(file: FileFacts, { kind, by, e }: TracedUse): ValueUsage | readonly ValuePart[] | undefined {
+  const decidedBy = (test: Expr): ValueUsage | readonly ValuePart[] => {
     const branch = harmlessBranchOn(file, test);
     return branch ? [[branch, []]] : { decides: placeIn(file, test.range) };
   };
@@ -89,7 +89,7 @@ function usageAt(file: FileFacts, { kind, by, e }: Use): ValueUsage | readonly P
     [by, []],
     ...by.args
       .flatMap((arg) => (arg.kind === 'fn' && arg !== e ? arg.clauses.flatMap(({ patterns }) => patterns) : []))
-      .map((each): Part => [each, []]),
+      .map((each): ValuePart => [each, []]),
   ];
 }
 

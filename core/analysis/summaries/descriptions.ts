@@ -14,16 +14,16 @@ export interface Callee {
 
 export const calleeOf = ({ module, name, args }: Call): Callee => ({ module, name, arity: args.length });
 
-export interface Description<Data> extends Callee {
+export interface DefinitionData<Data> extends Callee {
   readonly minArity: number;
   readonly data: Data;
 }
 
-export function perModule<Data>(file: FileFacts, describe: (module: ModuleDef) => Data): readonly Description<Data>[] {
+export function perModule<Data>(file: FileFacts, describe: (module: ModuleDef) => Data): readonly DefinitionData<Data>[] {
   return file.modules.map((module) => ({ module: module.name, name: '', arity: 0, minArity: 0, data: describe(module) }));
 }
 
-export function perFunction<Data>(file: FileFacts, describe: (def: FunctionDef) => Data): readonly Description<Data>[] {
+export function perFunction<Data>(file: FileFacts, describe: (def: FunctionDef) => Data): readonly DefinitionData<Data>[] {
   return functionsIn(file).map((def) => ({
     module: def.module.name,
     name: def.name,
@@ -34,11 +34,11 @@ export function perFunction<Data>(file: FileFacts, describe: (def: FunctionDef) 
 }
 
 /** Returns the data that `find` computed for a module or function. A module in `from` takes precedence over another with the same name. */
-export function lookUpDescription<Data>(
+export function lookUpDefinitionData<Data>(
   from: FileFacts,
   code: Code | undefined,
   what: Callee | string | undefined,
-  find: Find<Description<Data>>,
+  find: Find<DefinitionData<Data>>,
 ): Data | undefined {
   const { module, name, arity } = typeof what === 'object' ? what : { module: what, name: '', arity: 0 };
   if (module === undefined) return undefined;

@@ -10,14 +10,14 @@ import type { Code } from './project-code';
  * Returns the values that the module around `within` assigns to any field of this name: `%{s | f: v}`, `Map.put`, struct literals,
  * `assign`.
  */
-export function fieldWrites(file: FileFacts, within: Expr, name: string): readonly Expr[] {
+export function fieldWritesAround(file: FileFacts, within: Expr, name: string): readonly Expr[] {
   const module = moduleOf(file, within);
   return module ? fieldWritesIn(file, module, name) : [];
 }
 
 /** Like `fieldWritesAround`, for a given module. */
 export function fieldWritesIn(file: FileFacts, module: ModuleDef, name: string): readonly Expr[] {
-  return writesIn(module, file).get(name) ?? [];
+  return writesByFieldName(module, file).get(name) ?? [];
 }
 
 /** The modules of the project that set a field of this name. */
@@ -27,7 +27,7 @@ export const modulesWritingField = (code: Code, name: string) =>
 const fieldsSetIn = (file: FileFacts) =>
   file.modules.map((module) => ({ module: module.name, fields: [...collectWrites(file, module).keys()] }));
 
-const writesIn = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
+const writesByFieldName = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
 const fieldSetters: ReadonlySet<string> = new Set([
   'Map.put',
   'Map.replace',

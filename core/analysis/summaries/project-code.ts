@@ -18,14 +18,14 @@ import {
   isNamedElsewhere,
   isNonTestFile,
   nameSegmentsOf,
-  type Words,
+  type PrefilterWords,
 } from '../sources/text-searches';
 import type { Shape } from '../values/pattern-matching';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
 import { functionsNamedIn, functionsOfModule, lazySummaryOf, moduleIn } from './summary-reads';
 import { type Wrapper, wrappersIn } from './wrappers';
 
-export { nameSegmentsOf, type Words };
+export { nameSegmentsOf, type PrefilterWords };
 
 /** Extracts plain data from one file. Results are cached per file and function, so define it at the top level, with no other inputs. */
 export type Find<Item> = NoInfer<Derive<readonly PlainData<Item>[]>> & Derive<readonly Item[]>;
@@ -73,9 +73,9 @@ export interface Code {
   /** Whether the text of any non-test file contains the word, even in a comment. */
   mentions(word: string): boolean;
   /** Returns the files that contain all the words, sorted by path. */
-  filesWith(words: Words): readonly FileSummary[];
+  filesWith(words: PrefilterWords): readonly FileSummary[];
   /** Runs `find` on each file that contains all the words, and concatenates the results. */
-  gather<Item>(words: Words, find: Find<Item>): readonly Item[];
+  gather<Item>(words: PrefilterWords, find: Find<Item>): readonly Item[];
   /** Runs `find` on the files that may define the module. */
   gatherAt<Item>(module: string, find: Find<Item>): readonly Item[];
   /** Runs `find` on the files that call `Module.function`. */
@@ -92,20 +92,20 @@ export interface Code {
   names(word: string): boolean;
 }
 
-interface Module {
+interface ModuleWithFile {
   readonly module: ModuleSummary;
   readonly home: SourceFile;
 }
 
 export function codeOf(sources: Sources, versions?: IsVersionBefore): Code {
   const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(isNonTestFile);
-  const holding = (words: Words): readonly SourceFile[] => filesContaining(sources, words);
+  const holding = (words: PrefilterWords): readonly SourceFile[] => filesContaining(sources, words);
   const naming = (name: string): readonly SourceFile[] => filesThatMayCall(sources, splitName(name).module, lastPart(name));
   const { reaches, mayWrap, wrappersCalledIn } = createOutlines(sources);
   const { typing } = sources;
 
-  const modules = typing.table<string, Module | undefined>('module');
-  const find = (name: string): Module | undefined =>
+  const modules = typing.table<string, ModuleWithFile | undefined>('module');
+  const find = (name: string): ModuleWithFile | undefined =>
     memoIn(modules, name, () => {
       for (const home of homesOf(name)) {
         const module = moduleIn(home, name);
@@ -119,7 +119,7 @@ export function codeOf(sources: Sources, versions?: IsVersionBefore): Code {
   const expansionsIn = (name: string): readonly FileSummary[] =>
     memoIn(expanded, name, () => {
       const found = find(name);
-      return found ? expansionsOf(found, sources) : [];
+      return found ? injectedSummariesOf(found, sources) : [];
     });
   const inheritedBy = (module: string): readonly Summary[] => expansionsIn(module).flatMap(({ functions }) => functions);
 
@@ -184,7 +184,7 @@ export function codeOf(sources: Sources, versions?: IsVersionBefore): Code {
     callsTo: (name) =>
       naming(name).flatMap(({ path, derived }) => derived(calleesIn).ranges[name]?.map((range) => ({ path, range })) ?? []),
     mayCall: (name) => naming(name).some(({ derived }) => derived(calleesIn).broken || name in derived(calleesIn).ranges),
-    names: (word) => holding(nameSegmentsOf(word)).some((source) => source.derived(namesIn).has(word)),
+    names: (word) => holding(nameSegmentsOf(word)).some((source) => source.derived(mentionedNamesIn).has(word)),
   };
 }
 
@@ -197,7 +197,7 @@ const calleesIn = ({ calls, broken }: FileFacts) => ({
 const macroFilesSearch = defineSearch('has a macro', () => (source) => hasUsingMacro(source.text));
 
 /** Summarises the functions that a module gets from its `use`s, except those that it overrides. */
-function expansionsOf({ module: { name, inherited }, home }: Module, sources: Sources): readonly FileSummary[] {
+function injectedSummariesOf({ module: { name, inherited }, home }: ModuleWithFile, sources: Sources): readonly FileSummary[] {
   if (inherited.length === 0) return [];
   for (const file of home.note ? sources.where(macroFilesSearch) : []) file.note?.(wholeTextQuestion);
   const uses = new Map(inherited.map((use) => [`${use.module} ${use.which}`, use]));
@@ -212,7 +212,7 @@ function expansionsOf({ module: { name, inherited }, home }: Module, sources: So
  * Returns the atoms, keys and modules that the file mentions; Erlang modules without their colon. In quoted code, which has no IR, and in
  * files that do not parse, every word counts, so that no name is missed.
  */
-function namesIn(file: FileFacts): ReadonlySet<string> {
+function mentionedNamesIn(file: FileFacts): ReadonlySet<string> {
   const found = new Set<string>();
   const scan = (text: string): void => {
     for (const [word] of text.matchAll(/[A-Za-z_][\w.]*[\w?!]|[A-Za-z_]/g)) {

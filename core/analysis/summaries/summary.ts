@@ -6,11 +6,11 @@ import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
 import { functionsWhere, knownBehaviours, libraryModuleOf, modulesWithEffect, splitName } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Range } from '../../text/positions';
-import { bindingOf, boundTo, parameterOf } from '../values/bindings';
+import { bindingOf, boundTo, parameterIndexOf } from '../values/bindings';
 import { definitionOf, inputsOf, resultsOf } from '../values/data-flow';
 import { constantOf, evaluate, numberOf } from '../values/evaluation/evaluate';
 import type { Value } from '../values/evaluation/value';
-import { guardsNothing } from '../values/lock-arguments';
+import { isIneffectiveLockCall } from '../values/lock-arguments';
 import { mayMatch } from '../values/pattern-matching';
 import { defaultProcessNameOf, stateAccessOf } from '../values/process-state';
 
@@ -32,7 +32,7 @@ export interface ModuleSummary {
   /** Whether the module has an unknown `use` or behaviour, which may call any of its functions. */
   readonly hasUnknownCallbacks: boolean;
   /** `use Module`, with its options where they are constants. */
-  readonly uses: readonly { readonly module: string; readonly options: Options }[];
+  readonly uses: readonly { readonly module: string; readonly options: ConstantOptions }[];
 }
 
 export interface Summary {
@@ -53,7 +53,7 @@ export interface Summary {
   /** The Elixir modules that the function mentions, except `utilityModules`. */
   readonly names: readonly string[];
   /** The return value, if the function has only one and it is a constant or a string template. */
-  readonly answer?: Term;
+  readonly answer?: ValueSummary;
   /** The ranges of the name and of each step. Kept separate, so that moving code leaves the rest of the summary unchanged. */
   readonly places: { readonly name: Range; readonly steps: readonly Range[] };
 }
@@ -63,7 +63,7 @@ export interface Step {
   /** The callee, such as `Cachex.del` or `Shop.Tenants.update`. */
   readonly calls: string;
   readonly arity: number;
-  readonly args: readonly Term[];
+  readonly args: readonly ValueSummary[];
   /**
    * The enclosing constructs, outermost first: functions whose callback or block contains the call, `catch` for a `try` that catches exits,
    * and `rescue` for one that handles errors.
@@ -85,7 +85,7 @@ export interface CallSite {
 }
 
 /** An abstract description of an argument or return value. */
-export interface Term {
+export interface ValueSummary {
   /** The value if it is an atom, module, number or string. For a tuple, its first element. */
   readonly constant?: string;
   /** The parameter's index, if the value is a parameter of the function. */
@@ -101,13 +101,13 @@ export interface Term {
   readonly answerOf?: string;
   readonly struct?: string;
   /** The entries of a keyword list, or of the options at the end of a tuple that a closure returns. */
-  readonly options?: Options;
+  readonly options?: ConstantOptions;
   /** Whether a tuple or map carries only ids and constants, and no other data: `{:changed, user.id}`. */
   readonly onlyNames?: boolean;
 }
 
 /** Option values by key; undefined if the value is not a constant. */
-export type Options = Readonly<Record<string, string | undefined>>;
+export type ConstantOptions = Readonly<Record<string, string | undefined>>;
 
 export function summarise(file: FileFacts): FileSummary {
   try {
@@ -146,7 +146,7 @@ export function summariseFunction(file: FileFacts, def: FunctionDef): Summary {
       steps.push({ calls, arity, args, under, isIneffectiveLock, clause, within: module.name });
       ranges.push(range);
     };
-    walk(file, code.body, [], add);
+    collectSteps(file, code.body, [], add);
     for (const e of exprsIn(file, def.clauses[clause] as FunctionClause)) {
       const name = e.kind === 'alias' ? e.name : e.kind === 'call' ? e.module : undefined;
       if (name !== undefined && !utilityModules.has(name) && /^[A-Z]/.test(name)) names.add(name);
@@ -154,7 +154,7 @@ export function summariseFunction(file: FileFacts, def: FunctionDef): Summary {
   }
   const [result, ...others] = collect(def.clauses, ({ clause }) => resultsOf(clause.body));
   const behaviour = def.clauses.map(behaviourOf).find((each) => each !== undefined);
-  const answer = result && others.length === 0 ? termOf(file, result) : undefined;
+  const answer = result && others.length === 0 ? summariseValue(file, result) : undefined;
   return {
     path: file.path,
     module: module.name,
@@ -164,7 +164,7 @@ export function summariseFunction(file: FileFacts, def: FunctionDef): Summary {
     isPrivate: def.kind === 'defp',
     ...(def.callback !== undefined && { callback: def.callback }),
     ...(behaviour !== undefined && { behaviour }),
-    heads: def.clauses.map(({ clause }) => clause.patterns.map(headOf)),
+    heads: def.clauses.map(({ clause }) => clause.patterns.map(patternTagOf)),
     steps,
     names: [...names],
     ...(answer && (answer.constant ?? answer.template) !== undefined && { answer }),
@@ -194,7 +194,7 @@ function summariseTopLevelCode(file: FileFacts): Summary {
   const steps: Step[] = [];
   const ranges: Range[] = [];
   for (const code of [file.script, ...file.modules.flatMap(({ body }) => body)]) {
-    walk(file, code, [], (step, range) => {
+    collectSteps(file, code, [], (step, range) => {
       steps.push({ ...step, clause: 0 });
       ranges.push(range);
     });
@@ -214,7 +214,7 @@ export const utilityModules: ReadonlySet<string> = new Set([
 const importedLibraryFunctions = new Map(functionsWhere(({ isImported }) => isImported).map((full) => [splitName(full).name, full]));
 
 /** Returns the callee's name: `App.Store.get`, `repo.get` on a variable, `endpoint.subscribe` on `socket.endpoint`, otherwise `?.get`. */
-function nameOf({ module, receiver, name }: Call): string {
+function calleeNameOf({ module, receiver, name }: Call): string {
   if (module !== undefined) return `${module}.${name}`;
   if (!receiver) return importedLibraryFunctions.get(name) ?? name;
   const isNamed = receiver.kind === 'variable' || (receiver.kind === 'field' && libraryModuleOf(receiver.name) !== receiver.name);
@@ -223,34 +223,36 @@ function nameOf({ module, receiver, name }: Call): string {
 
 type AddStep = (step: Omit<Step, 'clause'>, range: Range) => void;
 
-function walk(file: FileFacts, e: Expr, under: readonly string[], add: AddStep): void {
+function collectSteps(file: FileFacts, e: Expr, under: readonly string[], add: AddStep): void {
   switch (e.kind) {
     case 'atom':
     case 'alias':
     case 'variable':
       return;
     case 'pair':
-      walk(file, e.key, under, add);
-      walk(file, e.value, under, add);
+      collectSteps(file, e.key, under, add);
+      collectSteps(file, e.value, under, add);
       return;
     case 'call': {
       const isPlain = e.module !== undefined && utilityModules.has(e.module) && !/^(?:spawn|send|random|apply$)/.test(e.name);
-      if (e.receiver) walk(file, e.receiver, under, add);
-      const isIneffectiveLock = guardsNothing(file, e);
-      const name = isPlain ? '' : nameOf(e);
+      if (e.receiver) collectSteps(file, e.receiver, under, add);
+      const isIneffectiveLock = isIneffectiveLockCall(file, e);
+      const name = isPlain ? '' : calleeNameOf(e);
       const inside = isPlain || isIneffectiveLock ? under : [...under, name];
       for (const arg of e.args) {
-        if (arg.kind === 'fn') for (const clause of arg.clauses) walk(file, clause.body, inside, add);
+        if (arg.kind === 'fn') for (const clause of arg.clauses) collectSteps(file, clause.body, inside, add);
         else if (arg.kind === 'capture') addCapture(arg, inside, add);
-        else walk(file, arg, under, add);
+        else collectSteps(file, arg, under, add);
       }
-      for (const block of e.blocks ?? []) walk(file, block, inside, add);
+      for (const block of e.blocks ?? []) collectSteps(file, block, inside, add);
       addStateAccess(file, e, under, add);
       if (isPlain) return;
-      const args = e.args.map((arg, at) => termOf(file, at === 0 && e.module === 'GenServer' ? defaultProcessNameOf(file, arg) : arg));
+      const args = e.args.map((arg, at) =>
+        summariseValue(file, at === 0 && e.module === 'GenServer' ? defaultProcessNameOf(file, arg) : arg),
+      );
       add({ calls: name, arity: e.args.length, args, under, isIneffectiveLock }, e.callee);
       const given = mfaArgumentOf(e);
-      if (given) add({ ...given, args: given.args.map((arg) => termOf(file, arg)), under: inside }, e.callee);
+      if (given) add({ ...given, args: given.args.map((arg) => summariseValue(file, arg)), under: inside }, e.callee);
       return;
     }
     case 'access':
@@ -263,23 +265,23 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: AddStep):
       // A child specification: `{Cachex, name: :users}`.
       const [module, options] = e.items;
       if (module?.kind === 'alias' && options?.kind === 'list' && e.items.length === 2) {
-        add({ calls: `${module.name}.start_link`, arity: 1, args: [termOf(file, options)], under }, module.range);
+        add({ calls: `${module.name}.start_link`, arity: 1, args: [summariseValue(file, options)], under }, module.range);
       }
       break;
     }
     case 'try':
-      walk(file, e.body, [...under, ...handlersOf(e)], add);
-      for (const clause of [...e.rescue, ...e.catch, ...e.otherwise]) walk(file, clause.body, under, add);
-      if (e.after) walk(file, e.after, under, add);
+      collectSteps(file, e.body, [...under, ...handlersOf(e)], add);
+      for (const clause of [...e.rescue, ...e.catch, ...e.otherwise]) collectSteps(file, clause.body, under, add);
+      if (e.after) collectSteps(file, e.after, under, add);
       return;
   }
-  for (const child of children(e)) walk(file, child, under, add);
+  for (const child of children(e)) collectSteps(file, child, under, add);
 }
 
 function addStateAccess(file: FileFacts, e: Expr, under: readonly string[], add: AddStep): void {
   const access = stateAccessOf(file, e);
   if (!access) return;
-  const args = [{ constant: access.state, from: [] }, ...access.args.map((arg) => termOf(file, arg))];
+  const args = [{ constant: access.state, from: [] }, ...access.args.map((arg) => summariseValue(file, arg))];
   add({ calls: `GenServer.State.${access.name}`, arity: args.length, args, under }, access.range);
 }
 
@@ -309,36 +311,36 @@ function moduleArgumentOf(e: Expr): string | undefined {
 
 const cacheModules = new Set(modulesWithEffect('clears cache'));
 
-function termOf(file: FileFacts, e: Expr): Term {
+function summariseValue(file: FileFacts, e: Expr): ValueSummary {
   const constant = leadingConstant(file, e);
   const known = constant === undefined ? {} : { constant };
   if (e.kind === 'tuple') {
     const [first] = e.items;
-    const parameter = first && parameterOf(file, first);
+    const parameter = first && parameterIndexOf(file, first);
     const items = { size: e.items.length, ...(parameter !== undefined && { first: parameter }) };
-    return withSources(file, e, { ...known, ...items, onlyNames: carriesOnlyIds(e) });
+    return withInputs(file, e, { ...known, ...items, onlyNames: carriesOnlyIds(e) });
   }
-  if (e.kind === 'map' && !e.struct) return withSources(file, e, { ...known, onlyNames: carriesOnlyIds(e) });
+  if (e.kind === 'map' && !e.struct) return withInputs(file, e, { ...known, onlyNames: carriesOnlyIds(e) });
   if (constant !== undefined) {
     const definition = e.kind === 'variable' ? definitionOf(file, e) : e;
-    return definition.kind === 'tuple' ? termOf(file, definition) : { constant, from: [] };
+    return definition.kind === 'tuple' ? summariseValue(file, definition) : { constant, from: [] };
   }
-  if (e.kind === 'list' && e.items.some((item) => item.kind === 'pair')) return withSources(file, e, { options: optionsOf(file, e) });
+  if (e.kind === 'list' && e.items.some((item) => item.kind === 'pair')) return withInputs(file, e, { options: optionsOf(file, e) });
   if (e.kind === 'fn') {
     // Collect the options that a cache's fallback function returns: `{:commit, value, ttl: 1_000}`.
     const last = e.clauses
       .flatMap(({ body }) => resultsOf(body))
       .flatMap((result) => (result.kind === 'tuple' ? result.items.slice(-1) : []));
-    return withSources(file, e, { options: Object.assign({}, ...last.map((options) => optionsOf(file, options))) });
+    return withInputs(file, e, { options: Object.assign({}, ...last.map((options) => optionsOf(file, options))) });
   }
   const made = e.kind === 'variable' ? (boundTo(file, e) ?? e) : e;
-  if (made.kind === 'map' && made.struct?.kind === 'alias') return withSources(file, e, { struct: made.struct.name });
+  if (made.kind === 'map' && made.struct?.kind === 'alias') return withInputs(file, e, { struct: made.struct.name });
   if (made.kind === 'call' && !made.local && made.module && !utilityModules.has(made.module))
-    return withSources(file, e, { answerOf: nameOf(made) });
-  const parameter = parameterOf(file, e);
-  if (parameter !== undefined) return { parameter, from: sourcesOf(file, e) };
+    return withInputs(file, e, { answerOf: calleeNameOf(made) });
+  const parameter = parameterIndexOf(file, e);
+  if (parameter !== undefined) return { parameter, from: parameterAndCallInputsOf(file, e) };
   const template = templateOf(file, made);
-  return template === undefined ? { from: sourcesOf(file, e) } : { template, from: sourcesOf(file, e) };
+  return template === undefined ? { from: parameterAndCallInputsOf(file, e) } : { template, from: parameterAndCallInputsOf(file, e) };
 }
 
 const isIdField = (e: Expr): boolean => e.kind === 'field' && e.name === 'id';
@@ -351,23 +353,24 @@ function templateOf(file: FileFacts, e: Expr): string | undefined {
   if (value.kind !== 'text') return undefined;
   const shown = (part: Value): string => {
     // In a string that a helper builds, a parameter index could refer to the helper, so it is not used.
-    const parameter = e.kind === 'call' ? undefined : parameterOf(file, part.expr);
+    const parameter = e.kind === 'call' ? undefined : parameterIndexOf(file, part.expr);
     if (isIdField(part.expr)) return '{id}';
     return parameter === undefined ? '*' : `{${parameter}}`;
   };
   return value.parts.map((part) => (typeof part === 'string' ? part : shown(part))).join('');
 }
 
-const withSources = (file: FileFacts, e: Expr, term: Omit<Term, 'from'>): Term => Object.assign(term, { from: sourcesOf(file, e) });
+const withInputs = (file: FileFacts, e: Expr, term: Omit<ValueSummary, 'from'>): ValueSummary =>
+  Object.assign(term, { from: parameterAndCallInputsOf(file, e) });
 
 function carriesOnlyIds(message: Expr): boolean {
-  const parts = partsOf(message);
+  const parts = leafValuesOf(message);
   return parts.some(isId) && parts.every((part) => isId(part) || part.kind === 'atom' || part.kind === 'string');
 }
 
-function partsOf(e: Expr): readonly Expr[] {
-  if (e.kind === 'tuple') return collect(e.items, partsOf);
-  return e.kind === 'map' && !e.struct ? collect(e.pairs, ({ value }) => partsOf(value)) : [e];
+function leafValuesOf(e: Expr): readonly Expr[] {
+  if (e.kind === 'tuple') return collect(e.items, leafValuesOf);
+  return e.kind === 'map' && !e.struct ? collect(e.pairs, ({ value }) => leafValuesOf(value)) : [e];
 }
 
 const isId = (e: Expr): boolean => (e.kind === 'variable' || e.kind === 'field') && /(?:^|_)u?u?id$/.test(e.name);
@@ -380,7 +383,7 @@ function leadingConstant(file: FileFacts, e: Expr, hops = 4): string | undefined
   return made.kind === 'tuple' && hops > 0 ? made.items[0] && leadingConstant(file, made.items[0], hops - 1) : constantOf(file, made);
 }
 
-function optionsOf(file: FileFacts, e: Expr | undefined): Options {
+function optionsOf(file: FileFacts, e: Expr | undefined): ConstantOptions {
   // Unwrap the `default:` of a record such as `expiration(default: :timer.hours(24))`.
   const inside = (value: Expr) => (value.kind === 'call' ? keywordValue(value.args.at(-1), 'default') : undefined);
   const pairs: [string, string | undefined][] = [];
@@ -391,9 +394,9 @@ function optionsOf(file: FileFacts, e: Expr | undefined): Options {
 /**
  * Bounds the inputs that `parameterAndCallInputsOf` visits. The start of a long chain of transformations reveals little about its result.
  */
-const maxParts = 100;
+const maxInputsVisited = 100;
 
-function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {
+function parameterAndCallInputsOf(file: FileFacts, e: Expr): readonly (number | string)[] {
   const found = new Set<number | string>();
   const parts = new Set([e]);
   for (const each of parts) {
@@ -405,13 +408,13 @@ function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {
       found.add(`${each.module}.${each.name}`);
     const source = bindingOf(file, each)?.source;
     if (source?.from === 'parameter') found.add(source.index);
-    if (parts.size < maxParts) for (const input of inputsOf(file, each)) parts.add(input);
+    if (parts.size < maxInputsVisited) for (const input of inputsOf(file, each)) parts.add(input);
   }
   return [...found];
 }
 
-function headOf(pattern: Expr): string | undefined {
-  if (pattern.kind === 'match') return headOf(pattern.pattern) ?? headOf(pattern.value);
+function patternTagOf(pattern: Expr): string | undefined {
+  if (pattern.kind === 'match') return patternTagOf(pattern.pattern) ?? patternTagOf(pattern.value);
   const tag = pattern.kind === 'tuple' ? pattern.items[0] : pattern;
   return tag?.kind === 'atom' ? `:${tag.value}` : undefined;
 }

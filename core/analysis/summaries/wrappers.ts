@@ -9,7 +9,7 @@ import { isOneOf } from '../../text/one-of';
 import { contains, type Range, shiftedBy } from '../../text/positions';
 import { defineQuestion } from '../sources/file-queries';
 import type { SourceFile } from '../sources/source-file';
-import { bindingAt, bindingOf, usesOfPattern } from '../values/bindings';
+import { bindingCreatedBy, bindingOf, usesOfPattern } from '../values/bindings';
 import { resultsOf } from '../values/data-flow';
 import { attributeValueOf } from '../values/evaluation/attributes';
 import { isLogging } from '../values/logging';
@@ -28,7 +28,7 @@ export interface Wrapper {
 }
 
 /** A function with more expressions than this is not inlined; it is checked where it is defined. */
-const maxSize = 60;
+const maxWrapperExprs = 60;
 
 /** The default values of a function's parameters by index, also those of a head without a body. */
 export const defaultsOf = (file: FileFacts, def: FunctionDef): ReadonlyMap<number, Expr> =>
@@ -44,7 +44,13 @@ const clausesWithDefaults = onceFor((file: FileFacts) =>
 /** Returns the function as a wrapper if it has one small clause that runs an operation or ends in a call to another function. */
 export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | undefined => {
   const [only, other] = def.clauses;
-  if (!only || other || def.callback || !isOneOf(def.kind, 'def', 'defp', 'defdelegate') || only.ids.end - only.ids.start > 2 * maxSize)
+  if (
+    !only ||
+    other ||
+    def.callback ||
+    !isOneOf(def.kind, 'def', 'defp', 'defdelegate') ||
+    only.ids.end - only.ids.start > 2 * maxWrapperExprs
+  )
     return undefined;
   const { patterns, body: written } = only.clause;
   const last = statementsOf(written).at(-1);
@@ -52,7 +58,7 @@ export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | 
   const calls = file.byId.slice(only.ids.start, only.ids.end).filter(runs);
   if (calls.length === 0 || calls.length > 4) return undefined;
   const body = detachedCopyOf(file, written);
-  if ([...descendants(body)].length > maxSize || resultsOf(body).some(isCondition)) return undefined;
+  if ([...descendants(body)].length > maxWrapperExprs || resultsOf(body).some(isCondition)) return undefined;
   const defaults = defaultsOf(file, def);
   const parameters = patterns.map((pattern, at) => {
     const fallback = defaults.get(at);
@@ -88,7 +94,7 @@ export function detachedCopyOf(file: FileFacts, root: Expr): Expr {
   });
   function copy(e: Expr, depth: number): Expr {
     const value = e.kind === 'attribute' && depth < 3 ? attributeValueOf(file, e) : undefined;
-    if (value && value.range.end - value.range.start < 10 * maxSize) return copy(value, depth + 1);
+    if (value && value.range.end - value.range.start < 10 * maxWrapperExprs) return copy(value, depth + 1);
     const known = handed.get(bindingOf(file, e));
     if (known) return copy(known, depth);
     const body = e.kind === 'block' && !e.keyword ? essentialOf(e.body) : undefined;
@@ -110,7 +116,7 @@ export function detachedCopyOf(file: FileFacts, root: Expr): Expr {
       const [use, again] = usesOfPattern(file, e.pattern).filter(({ range }) => statements.some((each) => contains(each.range, range)));
       const isHanded =
         use && !again && contains(next.range, use.range) && enclosing(file, use, 'fn', 'for') === enclosing(file, e, 'fn', 'for');
-      if (isHanded) handed.set(bindingAt(file, e.pattern), e.value);
+      if (isHanded) handed.set(bindingCreatedBy(file, e.pattern), e.value);
       return !isHanded;
     });
   }

@@ -67,7 +67,7 @@ export function boundTo(file: FileFacts, variable: Expr | undefined): Expr | und
 }
 
 /** Returns the collection being iterated, if the variable is bound to its element or to a part of that. */
-export function collectionOf(file: FileFacts, variable: Expr | undefined): Expr | undefined {
+export function iteratedCollectionOf(file: FileFacts, variable: Expr | undefined): Expr | undefined {
   const source = bindingOf(file, variable)?.source;
   return source?.from === 'element' ? source.expr : undefined;
 }
@@ -85,16 +85,16 @@ export function parameterBehind(file: FileFacts, variable: Expr | undefined): Ex
 }
 
 /** Like `parameterBehind`, but returns only the parameter's index. */
-export const parameterOf = (file: FileFacts, e: Expr): number | undefined => parameterBehind(file, e)?.index;
+export const parameterIndexOf = (file: FileFacts, e: Expr): number | undefined => parameterBehind(file, e)?.index;
 
 /** Returns the variable's position inside the pattern that binds it. */
-export function pathOf(file: FileFacts, variable: Expr): Path {
+export function pathInPatternOf(file: FileFacts, variable: Expr): Path {
   const source = bindingOf(file, variable)?.source;
   return source && 'path' in source ? source.path : [];
 }
 
 /** Returns the binding that a variable in a pattern creates. For a use of a variable, see `bindingOf`. */
-export function bindingAt(file: FileFacts, e: Expr | undefined): Binding | undefined {
+export function bindingCreatedBy(file: FileFacts, e: Expr | undefined): Binding | undefined {
   return e?.kind === 'variable' ? bindingsAround(file, e).made.get(e.id) : undefined;
 }
 
@@ -107,7 +107,7 @@ export function usesOf(file: FileFacts, binding: Binding): readonly Variable[] {
 
 /** Returns the uses of a pattern that is a single variable. Empty for any other pattern. */
 export function usesOfPattern(file: FileFacts, pattern: Expr | undefined): readonly Variable[] {
-  const binding = bindingAt(file, pattern);
+  const binding = bindingCreatedBy(file, pattern);
   return binding ? usesOf(file, binding) : [];
 }
 
@@ -126,7 +126,7 @@ export const usesVariableBoundIn = (file: FileFacts, e: Expr, range: Range): boo
 
 /** Returns the bindings that the statements create and that are used outside all of the ranges. */
 export function bindingsUsedOutside(file: FileFacts, statements: readonly Expr[], ...ranges: readonly Range[]): readonly Binding[] {
-  const made = statements.flatMap((statement) => [...descendants(statement)]).flatMap((e) => bindingAt(file, e) ?? []);
+  const made = statements.flatMap((statement) => [...descendants(statement)]).flatMap((e) => bindingCreatedBy(file, e) ?? []);
   return made.filter((binding) => usesOf(file, binding).some((use) => !ranges.some((range) => contains(range, use.range))));
 }
 

@@ -3,13 +3,13 @@
 import { ancestorPairsOf, type FileFacts, type FunctionClause } from '../../elixir/facts';
 import { atomOrTagOf, type Binary, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
 import { isOneOf } from '../../text/one-of';
-import { type Part, patternAround, withPath } from './flow/parts';
+import { patternAround, type ValuePart, withPath } from './flow/parts';
 
 /** The values that branches, guards and function heads test on the way to `e`. */
-export const conditionsOf = (file: FileFacts, e: Expr): readonly Part[] =>
+export const conditionsOf = (file: FileFacts, e: Expr): readonly ValuePart[] =>
   [...ancestorPairsOf(file, e)].flatMap(([above, below]) => {
     const owner = file.owners.get(above.id);
-    return owner ? testsOf(file, owner) : withPath(conditionsAt(above, below), []);
+    return owner ? clauseHeadTestsOf(file, owner) : withPath(conditionsAt(above, below), []);
   });
 
 const clausesUpTo = (clauses: readonly Clause[], own: Expr) => clauses.slice(0, clauses.indexOf(own as Clause) + 1);
@@ -37,7 +37,7 @@ export function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
 }
 
 /** Returns the guards and parameter parts that this clause and earlier ones test. For a callback, skips clauses for other message tags. */
-function testsOf(file: FileFacts, { def, clause: own }: FunctionClause): readonly Part[] {
+function clauseHeadTestsOf(file: FileFacts, { def, clause: own }: FunctionClause): readonly ValuePart[] {
   const tag = atomOrTagOf(own.patterns[0]);
   const clauses = def.clauses.map(({ clause }) => clause);
   return clausesUpTo(clauses, own)
@@ -72,7 +72,7 @@ const isConjunction = (e: Expr): e is Binary => e.kind === 'binary' && (e.operat
 const conjunctsOf = (e: Expr): readonly Expr[] => (isConjunction(e) ? [e.left, e.right].flatMap(conjunctsOf) : [e]);
 
 /** The conditions that must hold for the value of `e` to matter. */
-export function premisesOf(file: FileFacts, e: Expr): readonly Expr[] {
+export function enclosingConjunctsOf(file: FileFacts, e: Expr): readonly Expr[] {
   return [...ancestorPairsOf(file, e)].flatMap(([above, below]) => {
     if (above.kind === 'if') return above.consequent === below ? conjunctsOf(above.condition) : [];
     if (above.kind === 'clause') return above.guard ? conjunctsOf(above.guard) : [];

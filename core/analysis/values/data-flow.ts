@@ -67,9 +67,9 @@ export function calledFunction(file: FileFacts, call: Call): FunctionDef | undef
 }
 
 /** Calls of a function within its file. Complete for a private function unless it is captured. */
-export const localCallsOf = (file: FileFacts, def: FunctionDef): readonly Call[] => callsOf(def, file);
+export const localCallsOf = (file: FileFacts, def: FunctionDef): readonly Call[] => memoizedLocalCalls(def, file);
 
-const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: FileFacts) =>
+const memoizedLocalCalls = onceFor(({ module, name, minArity, arity }: FunctionDef, file: FileFacts) =>
   callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity),
 );
 
@@ -78,7 +78,7 @@ export const callingClausesOf = (file: FileFacts, def: FunctionDef): readonly Fu
   localCallsOf(file, def).flatMap((call) => functionClauseOf(file, call) ?? []);
 
 /** Like `callingClausesOf`, plus the clauses that capture the function. */
-export const usingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
+export const callingOrCapturingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
   [...localCallsOf(file, def), ...capturesOf(file, def)].flatMap((use) => functionClauseOf(file, use) ?? []);
 
 /** Returns the argument at `index` of each call to the function in its file. */
@@ -123,7 +123,7 @@ export function definitionOf(file: FileFacts, e: Expr, hops = 8): Expr {
 function singleDefinitionOf(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'match') return e.value;
   if (e.kind === 'block') return e.body.at(-1);
-  const definitions = definitionsOf(file, e);
+  const definitions = directDefinitionsOf(file, e);
   const only = definitions.length === 1 ? definitions[0] : undefined;
   if (!only || e.kind !== 'call') return only;
   const results = resultsOf(only);
@@ -131,7 +131,7 @@ function singleDefinitionOf(file: FileFacts, e: Expr): Expr | undefined {
 }
 
 /** Resolves a name by one step: to the value of a variable or attribute, or the bodies of a function in the file. Otherwise empty. */
-export function definitionsOf(file: FileFacts, e: Expr): readonly Expr[] {
+export function directDefinitionsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'call') return clausesCalledBy(file, e).map(({ body }) => body);
   const source = bindingOf(file, e)?.source;
   const value = e.kind === 'attribute' ? attributeValueOf(file, e) : source?.from === 'value' && partOf(source.expr, source.path);
@@ -165,8 +165,8 @@ export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
   if (left === right) return true;
   if (left.kind !== right.kind) return false;
   if (left.kind === 'variable') return bindingOf(file, left) !== undefined && bindingOf(file, left) === bindingOf(file, right);
-  const label = labelOf(left);
-  if (label === undefined || label !== labelOf(right)) return false;
+  const label = comparisonLabelOf(left);
+  if (label === undefined || label !== comparisonLabelOf(right)) return false;
   const [mine, theirs] = [children(left), children(right)];
   return mine.length === theirs.length && mine.every((child, i) => sameValue(file, child, theirs[i] as Expr));
 }
@@ -174,7 +174,7 @@ export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
 const constructorKinds: ReadonlySet<Expr['kind']> = new Set(['tuple', 'list', 'pair', 'map', 'access']);
 
 /** Returns the label that distinguishes expressions of one kind, apart from their children. Undefined for kinds that are not compared. */
-export function labelOf(e: Expr): string | number | undefined {
+export function comparisonLabelOf(e: Expr): string | number | undefined {
   if (e.kind === 'call') return `${e.module}.${e.name} ${!!e.receiver}`;
   if (e.kind === 'atom' || e.kind === 'integer' || e.kind === 'float') return e.value;
   if (e.kind === 'alias' || e.kind === 'attribute' || e.kind === 'field') return e.name;
@@ -185,7 +185,7 @@ export function labelOf(e: Expr): string | number | undefined {
 
 /** Resolves a variable to its definition, unless that is a call, `case`, `if` or block, whose value may differ between evaluations. */
 function resolveVariable(file: FileFacts, e: Expr): Expr {
-  const [value] = e.kind === 'variable' ? definitionsOf(file, e) : [];
+  const [value] = e.kind === 'variable' ? directDefinitionsOf(file, e) : [];
   if (value === undefined) return e;
   if (value.kind === 'variable') return resolveVariable(file, value);
   return value.kind === 'call' || value.kind === 'case' || value.kind === 'if' || value.kind === 'block' ? e : value;
@@ -204,7 +204,7 @@ export const dependenciesOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => r
 
 /** Like `dependenciesOf`, but also follows attributes and the file's functions. Does not continue past an expression matching `isEnd`. */
 export const dependenciesInFileOf = (file: FileFacts, e: Expr, isEnd?: (at: Expr) => boolean): readonly Expr[] => [
-  ...reachedFrom([e], (at) => (isEnd?.(at) ? [] : [...inputsOf(file, at), ...definitionsOf(file, at)])),
+  ...reachedFrom([e], (at) => (isEnd?.(at) ? [] : [...inputsOf(file, at), ...directDefinitionsOf(file, at)])),
 ];
 
 /** Returns the transitive closure of `start` under `next`, in breadth-first order. */
@@ -228,7 +228,7 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
   switch (e.kind) {
     case 'variable': {
       const binding = bindingOf(file, e);
-      return binding ? sourcesOf(binding) : [];
+      return binding ? inputsOfBinding(binding) : [];
     }
     case 'call':
     case 'field':
@@ -247,7 +247,7 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
   }
 }
 
-function sourcesOf({ source }: Binding): readonly Expr[] {
+function inputsOfBinding({ source }: Binding): readonly Expr[] {
   if (source.from === 'value' || source.from === 'element') {
     // If a literal is destructured, only the matching part is an input.
     const part = source.from === 'value' ? partOf(source.expr, source.path) : undefined;

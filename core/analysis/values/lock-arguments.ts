@@ -6,7 +6,7 @@ import { libraryFunctionOf } from '../../libraries/functions';
 import { definitionOf } from './data-flow';
 import { type Origin, originsOf } from './origins';
 
-export const guardsNothing = (file: FileFacts, call: Call): boolean =>
+export const isIneffectiveLockCall = (file: FileFacts, call: Call): boolean =>
   call.module === ':global' ? /^(?:trans|set_lock)$/.test(call.name) && !mayHaveDistinctRequester(file, call) : isExemptByArgument(call);
 
 /** Whether the library table's entry does not apply, because the call's first argument is listed in its `notFor`. */
@@ -14,7 +14,7 @@ export const isExemptByArgument = (call: Call): boolean =>
   libraryFunctionOf(call)?.notFor?.some((atom) => isAtom(call.args[0], atom)) ?? false;
 
 /** Names that suggest a value that differs from caller to caller. */
-const requesterName = /(?:^|[_.:])(?:pid|owner|from|ref|node|caller|holder|requester(?:_id)?)\W*$/i;
+const requesterNamePattern = /(?:^|[_.:])(?:pid|owner|from|ref|node|caller|holder|requester(?:_id)?)\W*$/i;
 
 /** Whether the lock id of `:global.trans` or `:global.set_lock` names a requester that differs from caller to caller, or may do so. */
 export function mayHaveDistinctRequester(file: FileFacts, call: Call): boolean {
@@ -32,25 +32,26 @@ export function isLocalLock(file: FileFacts, call: Call): boolean {
   return only?.kind === 'call' && (only.name === 'node' || only.name === 'self') && only.args.length === 0 && others.length === 0;
 }
 
-const mayDifferPerCaller = (file: FileFacts, e: Expr): boolean => originsOf(file, e).some((origin) => mayDiffer(file, e, origin));
+const mayDifferPerCaller = (file: FileFacts, e: Expr): boolean =>
+  originsOf(file, e).some((origin) => originMayDifferPerCaller(file, e, origin));
 
-function mayDiffer(file: FileFacts, requester: Expr, origin: Origin): boolean {
+function originMayDifferPerCaller(file: FileFacts, requester: Expr, origin: Origin): boolean {
   if (origin.kind === 'constant')
     return (origin.at.kind === 'tuple' || origin.at.kind === 'list') && origin.at.items.some((item) => mayDifferPerCaller(file, item));
   if (origin.kind === 'setting') return false;
-  if (origin.kind === 'call') return !isKeyOf(file, requester, origin.at);
+  if (origin.kind === 'call') return !computesSharedKey(file, requester, origin.at);
   if (origin.kind !== 'parameter' && origin.kind !== 'field') return true;
-  if (origin.kind === 'field' && requesterName.test(origin.name)) return true;
+  if (origin.kind === 'field' && requesterNamePattern.test(origin.name)) return true;
   const last = origin.kind === 'parameter' ? origin.path.at(-1) : undefined;
-  if (last?.step === 'key') return requesterName.test(last.key);
-  return requesterName.test(requester.kind === 'variable' ? requester.name : textOf(file, requester.range));
+  if (last?.step === 'key') return requesterNamePattern.test(last.key);
+  return requesterNamePattern.test(requester.kind === 'variable' ? requester.name : textOf(file, requester.range));
 }
 
 /** Matches names that suggest the locked resource rather than the requester. */
-const keyName = /(?:^|_)(?:name|key)$/;
+const resourceNamePattern = /(?:^|_)(?:name|key)$/;
 
 /** Whether the call appears to compute a key that is equal for all callers, such as `table_name(module)`. */
-function isKeyOf(file: FileFacts, requester: Expr, call: Call): boolean {
-  const isNamed = keyName.test(call.name) || (requester.kind === 'variable' && keyName.test(requester.name));
+function computesSharedKey(file: FileFacts, requester: Expr, call: Call): boolean {
+  const isNamed = resourceNamePattern.test(call.name) || (requester.kind === 'variable' && resourceNamePattern.test(requester.name));
   return isNamed && call.args.length > 0 && call.args.every((arg) => !mayDifferPerCaller(file, arg));
 }

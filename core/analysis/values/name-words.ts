@@ -6,8 +6,8 @@ import { countSteps } from '../../elixir/step-budget';
 import { isOneOf } from '../../text/one-of';
 
 /** The words of every name in an expression, in lower case: `Enum.count(state.granted_votes)` → count, state, granted, votes. */
-export const wordsOf = (...exprs: readonly Expr[]): ReadonlySet<string> =>
-  new Set(exprs.flatMap((root) => [...descendants(root)].flatMap(namesIn)).flatMap(wordsIn));
+export const wordsOfExprs = (...exprs: readonly Expr[]): ReadonlySet<string> =>
+  new Set(exprs.flatMap((root) => [...descendants(root)].flatMap(namesIn)).flatMap(splitIntoWords));
 
 function namesIn(e: Expr): readonly string[] {
   countSteps();
@@ -20,15 +20,16 @@ function namesIn(e: Expr): readonly string[] {
 }
 
 /** Returns the words in the name of the enclosing function. */
-export const functionWords = (file: FileFacts, e: Expr): ReadonlySet<string> => new Set(wordsIn(functionClauseOf(file, e)?.def.name ?? ''));
+export const functionWords = (file: FileFacts, e: Expr): ReadonlySet<string> =>
+  new Set(splitIntoWords(functionClauseOf(file, e)?.def.name ?? ''));
 
 /** The words of a name, in lower case: `grantedVotes`, `granted_votes?` → granted, votes. */
-export function wordsIn(name: string): readonly string[] {
+export function splitIntoWords(name: string): readonly string[] {
   return name.split(/[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])/).flatMap((word) => (word === '' ? [] : word.toLowerCase()));
 }
 
 /** Whether a word of the name matches. */
-export const hasWord = (name: string, word: RegExp): boolean => wordsIn(name).some((each) => word.test(each));
+export const hasWord = (name: string, word: RegExp): boolean => splitIntoWords(name).some((each) => word.test(each));
 
 /** Converts `ReadRepo` to `read_repo`. */
 export const snakeCaseOf = (name: string): string => name.replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase();

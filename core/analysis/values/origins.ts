@@ -39,34 +39,34 @@ export type Origin =
   | { readonly kind: 'call'; readonly at: Call; readonly path: Path }
   | { readonly kind: 'unknown' };
 
-const unknown: readonly Origin[] = [{ kind: 'unknown' }];
+const unknownOrigins: readonly Origin[] = [{ kind: 'unknown' }];
 const originsMemoFor = onceFor((_: FileFacts) => new Map<Expr, readonly Origin[]>());
 
 /** A value with more origins than this is treated as unknown. */
 const originLimit = 64;
 /** Limits the recursion through nested operators, to avoid a stack overflow. */
 const depthLimit = 100;
-let depth = 0;
+let recursionDepth = 0;
 
 /** Returns every origin that the value can have in this file. Memoized per expression. */
 export function originsOf(file: FileFacts, e: Expr): readonly Origin[] {
   countSteps();
   const memo = originsMemoFor(file);
   const before = memo.get(e);
-  if (before || depth >= depthLimit) return before ?? unknown;
+  if (before || recursionDepth >= depthLimit) return before ?? unknownOrigins;
   // A value that depends on itself (a recursive function) is unknown.
-  memo.set(e, unknown);
+  memo.set(e, unknownOrigins);
   let origins: readonly Origin[] | undefined;
-  depth++;
+  recursionDepth++;
   try {
     const { sources, ends } = traceBack(file, originFlow, [[e, []]]);
-    origins = unique([
+    origins = deduplicateOrigins([
       ...ends.flatMap((end) => originAtTraceEnd(file, end)),
       ...sources.flatMap(({ found, at }) => found.map((o) => narrowOrigin(o, at))),
     ]);
     return origins;
   } finally {
-    depth--;
+    recursionDepth--;
     // If the trace threw, drop the placeholder so that it is not mistaken for a result.
     if (origins) memo.set(e, origins);
     else memo.delete(e);
@@ -84,11 +84,11 @@ export const comesOnlyFrom = (file: FileFacts, e: Expr, ...kinds: readonly Origi
 export const mayComeFrom = (file: FileFacts, e: Expr, ...kinds: readonly Origin['kind'][]): boolean =>
   originsOf(file, e).some(({ kind }) => kinds.includes(kind));
 
-function unique(origins: readonly Origin[]): readonly Origin[] {
-  if (origins.length < 2) return origins.length > 0 ? origins : unknown;
+function deduplicateOrigins(origins: readonly Origin[]): readonly Origin[] {
+  if (origins.length < 2) return origins.length > 0 ? origins : unknownOrigins;
   const keyOf = (o: Origin) => JSON.stringify({ ...o, at: 'at' in o && o.at.id, clause: 'clause' in o && o.clause.clause.id });
   const found = new Map(origins.map((origin) => [keyOf(origin), origin]));
-  return found.size > originLimit ? unknown : [...found.values()];
+  return found.size > originLimit ? unknownOrigins : [...found.values()];
 }
 
 /**
@@ -153,11 +153,14 @@ const hasThisNode = (file: FileFacts, list: Expr): boolean =>
   list.kind === 'list' && list.items.some((e) => mayComeFrom(file, e, 'this-node'));
 
 /** Returns the origins with `marks` set on those of one kind. */
-const withMarks = <Kind extends Origin['kind']>(origins: readonly Origin[], kind: Kind, marks: Partial<Extract<Origin, { kind: Kind }>>) =>
-  origins.map((o): Origin => (o.kind === kind ? { ...o, ...marks } : o));
+const withOriginFlags = <Kind extends Origin['kind']>(
+  origins: readonly Origin[],
+  kind: Kind,
+  marks: Partial<Extract<Origin, { kind: Kind }>>,
+) => origins.map((o): Origin => (o.kind === kind ? { ...o, ...marks } : o));
 
 const listOrigins = (file: FileFacts, list: List): readonly Origin[] =>
-  withMarks(list.tail ? originsOf(file, list.tail) : [], 'nodes', hasThisNode(file, list) ? { self: true } : {});
+  withOriginFlags(list.tail ? originsOf(file, list.tail) : [], 'nodes', hasThisNode(file, list) ? { self: true } : {});
 
 function binaryOrigins(file: FileFacts, operator: string, left: Expr, right: Expr, e: Expr): readonly Origin[] {
   if (!/^(?:[-+*/]|\+\+|--|<>)$/.test(operator)) return [{ kind: 'constant', at: e }];
@@ -167,9 +170,9 @@ function binaryOrigins(file: FileFacts, operator: string, left: Expr, right: Exp
   switch (operator) {
     case '+': {
       if (both.some(isClock))
-        return a.some(isClock) && b.some(isClock) ? unknown : withMarks(both.filter(isClock), 'clock', { shifted: true });
+        return a.some(isClock) && b.some(isClock) ? unknownOrigins : withOriginFlags(both.filter(isClock), 'clock', { shifted: true });
       const counted = nodes.filter((o) => o.counted);
-      return counted.length > 0 && (isOne(left) || isOne(right)) ? withMarks(counted, 'nodes', { self: true }) : both;
+      return counted.length > 0 && (isOne(left) || isOne(right)) ? withOriginFlags(counted, 'nodes', { self: true }) : both;
     }
     case '-':
       return both.some(isClock) ? clockDifference(a, b, e) : both;
@@ -177,9 +180,11 @@ function binaryOrigins(file: FileFacts, operator: string, left: Expr, right: Exp
     case '/':
       return allOrigins(b, (o) => o.kind === 'constant') ? a : allOrigins(a, (o) => o.kind === 'constant') ? b : both;
     case '++':
-      return nodes.length > 0 ? withMarks(nodes, 'nodes', hasThisNode(file, left) || hasThisNode(file, right) ? { self: true } : {}) : both;
+      return nodes.length > 0
+        ? withOriginFlags(nodes, 'nodes', hasThisNode(file, left) || hasThisNode(file, right) ? { self: true } : {})
+        : both;
     case '--':
-      return withMarks(a, 'nodes', { part: true });
+      return withOriginFlags(a, 'nodes', { part: true });
     default:
       return both;
   }
@@ -190,8 +195,10 @@ const isOne = (e: Expr): boolean => e.kind === 'integer' && e.value === 1;
 
 function clockDifference(a: readonly Origin[], b: readonly Origin[], e: Expr): readonly Origin[] {
   const [left, right] = [a.find(isClock), b.find(isClock)];
-  if (left && right) return left.clock === right.clock ? [{ kind: 'duration', clock: left.clock, at: e }] : unknown;
-  return left && allOrigins(b, (o) => o.kind === 'constant' || o.kind === 'setting') ? withMarks(a, 'clock', { shifted: true }) : unknown;
+  if (left && right) return left.clock === right.clock ? [{ kind: 'duration', clock: left.clock, at: e }] : unknownOrigins;
+  return left && allOrigins(b, (o) => o.kind === 'constant' || o.kind === 'setting')
+    ? withOriginFlags(a, 'clock', { shifted: true })
+    : unknownOrigins;
 }
 
 function callOrigins(file: FileFacts, call: Call): readonly Origin[] {
@@ -207,14 +214,14 @@ function callOrigins(file: FileFacts, call: Call): readonly Origin[] {
   if (name === 'Kernel.self' || name === ':erlang.self') return [{ kind: 'self', at: call }];
   if (name === 'Kernel.make_ref' || name === ':erlang.make_ref') return [{ kind: 'reference', at: call }];
   if (first && second && /^Kernel\.(?:\+\+?|--?)$/.test(name)) return binaryOrigins(file, call.name, first, second, call);
-  if (first && hasAnyEffect(call, 'shifts time')) return withMarks(originsOf(file, first), 'clock', { shifted: true });
+  if (first && hasAnyEffect(call, 'shifts time')) return withOriginFlags(originsOf(file, first), 'clock', { shifted: true });
   if (first && second && hasAnyEffect(call, 'subtracts time')) {
     const [a, b] = [originsOf(file, first), originsOf(file, second)];
-    return a.some(isClock) && b.some(isClock) ? clockDifference(a, b, call) : unknown;
+    return a.some(isClock) && b.some(isClock) ? clockDifference(a, b, call) : unknownOrigins;
   }
-  if (first && sizeFunctions.has(name)) return withMarks(originsOf(file, first), 'nodes', { counted: true });
+  if (first && sizeFunctions.has(name)) return withOriginFlags(originsOf(file, first), 'nodes', { counted: true });
   return first && filterFunctions.has(name)
-    ? withMarks(originsOf(file, first), 'nodes', { part: true })
+    ? withOriginFlags(originsOf(file, first), 'nodes', { part: true })
     : [{ kind: 'call', at: call, path: [] }];
 }
 

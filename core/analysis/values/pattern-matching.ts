@@ -5,9 +5,9 @@ import { type Clause, type Expr, stringValue, tagOf, tupleItems, type Variable }
 import { isOneOf } from '../../text/one-of';
 
 /** A value or a pattern as plain data: an atom without its colon, a tuple, or another term. Undefined may be anything. */
-export type Shape = string | undefined | readonly Shape[] | Term;
+export type Shape = string | undefined | readonly Shape[] | OtherTermShape;
 
-interface Term {
+interface OtherTermShape {
   /** `atom` represents an arbitrary atom, so a clause for one particular atom does not match it. */
   readonly kind: 'atom' | 'map' | 'string' | 'other';
   /** The text of a string, or the last part of a struct's name: its alias may come from a `use`. */
@@ -72,7 +72,7 @@ export function clauseMatches(
   const shape = shapeOf(pattern);
   if (
     !shapesOverlap(shape, value) ||
-    (guard && guardCertainlyFails(guard, new Map(variablesOf(pattern, value).map(([{ name }, part]) => [name, part]))))
+    (guard && guardCertainlyFails(guard, new Map(variableShapesOf(pattern, value).map(([{ name }, part]) => [name, part]))))
   )
     return false;
   return (
@@ -80,10 +80,10 @@ export function clauseMatches(
   );
 }
 
-export function variablesOf(pattern: Expr, value: Shape): readonly (readonly [Variable, Shape])[] {
-  if (pattern.kind === 'match') return [...variablesOf(pattern.pattern, value), ...variablesOf(pattern.value, value)];
+export function variableShapesOf(pattern: Expr, value: Shape): readonly (readonly [Variable, Shape])[] {
+  if (pattern.kind === 'match') return [...variableShapesOf(pattern.pattern, value), ...variableShapesOf(pattern.value, value)];
   if (pattern.kind === 'variable') return [[pattern, value]];
-  return isTuple(value) ? tupleItems(pattern).flatMap((item, at) => variablesOf(item, value[at])) : [];
+  return isTuple(value) ? tupleItems(pattern).flatMap((item, at) => variableShapesOf(item, value[at])) : [];
 }
 
 const typeTest = /^is_(?:atom|tuple|pid|reference|port|map|struct|list|binary|bitstring|number|integer|float|function)$/;

@@ -2,13 +2,13 @@
 
 import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, type Expr, isEnumeration, isUnderscored, tagOf } from '../../elixir/ir';
-import { bindingAt, usesOf, usesOfPattern } from './bindings';
+import { bindingCreatedBy, usesOf, usesOfPattern } from './bindings';
 import { resultsOf } from './data-flow';
 
 /** The call, and every use of the variable that it is bound to. */
 export function resultOccurrencesOf(file: FileFacts, call: Expr): readonly Expr[] {
   const parent = parentOf(file, call);
-  const binding = parent?.kind === 'match' ? bindingAt(file, parent.pattern) : undefined;
+  const binding = parent?.kind === 'match' ? bindingCreatedBy(file, parent.pattern) : undefined;
   // The match itself is a condition in `if pid = whereis(name)`.
   return binding ? [call, parent as Expr, ...usesOf(file, binding)] : [call];
 }
@@ -20,7 +20,7 @@ export interface Branch {
 }
 
 /** Returns the `case` and `with` branches that match on the call's result. */
-export function branchesFor(file: FileFacts, call: Call): readonly Branch[] {
+export function branchesMatchingResultOf(file: FileFacts, call: Call): readonly Branch[] {
   return resultOccurrencesOf(file, call).flatMap((answer): readonly Branch[] => {
     const parent = parentOf(file, answer);
     const holder = parent?.kind === 'arrow' && parent.value === answer ? parentOf(file, parent) : parent;
@@ -50,7 +50,7 @@ export function isDiscarded(file: FileFacts, e: Expr): boolean {
 }
 
 /** Returns the patterns that the value is matched against directly, without following variables. */
-export function patternsAt(file: FileFacts, e: Expr): readonly Expr[] {
+export function directPatternsMatching(file: FileFacts, e: Expr): readonly Expr[] {
   const parent = parentOf(file, e);
   return parent?.kind === 'case'
     ? parent.clauses.flatMap(({ patterns }) => patterns)
@@ -60,7 +60,7 @@ export function patternsAt(file: FileFacts, e: Expr): readonly Expr[] {
 }
 
 /** Whether the call is a non-final statement, or the result of a callback passed to `each`. */
-export function isUnread(file: FileFacts, call: Call): boolean {
+export function isStatementOrEachResult(file: FileFacts, call: Call): boolean {
   const fn = enclosing(file, call, 'fn');
   const each = fn?.clauses.some(({ body }) => resultsOf(body).includes(call)) ? parentOf(file, fn) : undefined;
   return isStatement(file, call) || (each?.kind === 'call' && each.name === 'each');
@@ -95,7 +95,8 @@ export function statementOf(file: FileFacts, e: Expr): Expr {
 }
 
 /** Whether the statement is exactly `e` or `pattern = e`. */
-export const isWholeOf = (statement: Expr, e: Expr): boolean => statement === e || (statement.kind === 'match' && statement.value === e);
+export const statementConsistsOf = (statement: Expr, e: Expr): boolean =>
+  statement === e || (statement.kind === 'match' && statement.value === e);
 
 /** The statements that follow a statement in its block. */
 export function statementsAfter(file: FileFacts, statement: Expr): readonly Expr[] {
@@ -113,7 +114,7 @@ export function endsFunction(file: FileFacts, statement: Expr): boolean {
   return body !== undefined && result !== undefined && resultsOf(body).includes(result);
 }
 
-export type Use =
+export type ResultUse =
   /** Not inspected. `unused`: discarded, or bound and never read. `returned`: returned, or put into a collection or string. */
   | { readonly kind: 'unused' | 'returned' }
   /** Matched against patterns: `case`, `with`, `=`. */
@@ -122,12 +123,12 @@ export type Use =
   | { readonly kind: 'operand'; readonly by: Expr; readonly at: Expr };
 
 /** Returns the uses of the value of `e` in its function, following variables that are bound to the whole value. */
-export function usesOfValue(file: FileFacts, e: Expr): readonly Use[] {
-  const uses: Use[] = [];
+export function usesOfValue(file: FileFacts, e: Expr): readonly ResultUse[] {
+  const uses: ResultUse[] = [];
   const reached = new Set([e]);
   // A worklist: iterating a Set also visits the items added meanwhile, each once.
   for (const next of reached) {
-    const use = useOf(file, next);
+    const use = immediateUseOf(file, next);
     if (Array.isArray(use)) for (const place of use) reached.add(place);
     else uses.push(use);
   }
@@ -137,7 +138,7 @@ export function usesOfValue(file: FileFacts, e: Expr): readonly Use[] {
 export const isResultUsed = (file: FileFacts, e: Expr): boolean => usesOfValue(file, e).some(({ kind }) => kind !== 'unused');
 
 /** Whether the value is matched against a pattern, or used by something other than a call: any operator, condition or field access. */
-export const isCompared = (file: FileFacts, e: Expr): boolean =>
+export const isMatchedOrOperand = (file: FileFacts, e: Expr): boolean =>
   usesOfValue(file, e).some((use) => use.kind === 'matched' || (use.kind === 'operand' && use.by.kind !== 'call'));
 
 /** The patterns that the value is matched against. */
@@ -145,7 +146,7 @@ export const patternsMatching = (file: FileFacts, e: Expr): readonly Expr[] =>
   usesOfValue(file, e).flatMap((use) => (use.kind === 'matched' ? use.patterns : []));
 
 /** Returns the immediate use of a value, or the expressions that it flows to next. */
-export function useOf(file: FileFacts, e: Expr): Use | Expr[] {
+export function immediateUseOf(file: FileFacts, e: Expr): ResultUse | Expr[] {
   const parent = parentOf(file, e);
   if (!parent) return { kind: 'returned' };
   switch (parent.kind) {

@@ -4,7 +4,7 @@ import { type FileFacts, type FunctionClause, parentOf, textOf } from '../../eli
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { isOneOf } from '../../text/one-of';
 import { applyEdits, contains, indentationAt, type Range, type TextEdit } from '../../text/positions';
-import { parameterOf } from './bindings';
+import { parameterIndexOf } from './bindings';
 
 /** The name of the slot that a variable becomes; undefined keeps the variable. */
 export type SlotNamer = (variable: Expr) => string | number | undefined;
@@ -12,7 +12,7 @@ export type SlotNamer = (variable: Expr) => string | number | undefined;
 export const parameterSlots =
   (file: FileFacts): SlotNamer =>
   (variable) =>
-    parameterOf(file, variable);
+    parameterIndexOf(file, variable);
 
 /** Matches a slot: its name between two Unicode noncharacters. A leading `(` marks an operand, and `^` a pinned variable. */
 const slotPattern = /\uFDE0([(^]?)([^\uFDE0\uFDE1]*)\uFDE1/g;
@@ -44,14 +44,14 @@ export const slot = (name: string | number): string => `\uFDE0${name}\uFDE1`;
 /**
  * Returns the call's argument for each parameter, or undefined where the default applies. Elixir omits the rightmost optional ones first.
  */
-export function argumentsFor({ args }: Call, defaults: readonly (string | undefined)[]): readonly (Expr | undefined)[] {
+export function argumentsByParameter({ args }: Call, defaults: readonly (string | undefined)[]): readonly (Expr | undefined)[] {
   const optional = defaults.flatMap((each, at) => (each === undefined ? [] : at));
   const [omitted, given] = [optional.slice(optional.length - (defaults.length - args.length)), [...args]];
   return defaults.map((_, at) => (omitted.includes(at) ? undefined : given.shift()));
 }
 
 /** The code of each parameter's default. */
-export const defaultsOf = (file: FileFacts, { clause, defaults }: FunctionClause): readonly (string | undefined)[] =>
+export const defaultTextsOf = (file: FileFacts, { clause, defaults }: FunctionClause): readonly (string | undefined)[] =>
   clause.patterns.map((_, at) => defaults.get(at)).map((e) => e && textOf(file, e.range));
 
 /** The name of each slot, as often as it occurs. */

@@ -52,13 +52,13 @@ function breakWithin(line: LongLine, node: SyntaxNode, nesting: number): LayoutS
   const kids = node.kids.filter((kid) => overlaps(kid, line));
   const fitting = kids.filter(({ start }) => start < line.start || fitsUpTo(line, start + 1));
   for (const kid of fitting.reverse()) {
-    const step = breakWithin(line, kid, nestingOf(line, node, kid, nesting));
+    const step = breakWithin(line, kid, closingColumnOf(line, node, kid, nesting));
     if (step) return step;
   }
   return undefined;
 }
 
-function nestingOf(line: LongLine, parent: SyntaxNode, kid: SyntaxNode, nesting: number): number {
+function closingColumnOf(line: LongLine, parent: SyntaxNode, kid: SyntaxNode, nesting: number): number {
   const { page } = line;
   if (!isOnLine(line, kid.start)) return nesting;
   if (parent.kind === 'tuple') return isOnLine(line, parent.start) ? columnOf(page, parent.start) + 1 : nesting;
@@ -125,7 +125,7 @@ function breakOperator(line: LongLine, node: SyntaxNode, nesting: number): Layou
   const operator = operatorOf(page, node);
   if (!left || !right || operator === undefined || !isOnLine(line, left.end) || !isOnLine(line, right.start)) return undefined;
   const at = page.text.indexOf(operator, left.end);
-  if (operator === '|>') return pipesOf(page, node).map((pipe) => breakAt(page, pipe, nesting));
+  if (operator === '|>') return pipeOffsetsOf(page, node).map((pipe) => breakAt(page, pipe, nesting));
   if (operator === 'when') {
     // A `do:` on the next line lines up with the guard.
     const keyword = /^,\r?\n[ \t]*(?=do:)/.exec(page.text.slice(node.end, node.end + 200));
@@ -138,12 +138,12 @@ function breakOperator(line: LongLine, node: SyntaxNode, nesting: number): Layou
   return moveToNewLine(page, right, isOnLine(line, node.start) ? nesting + 2 : indentOf(page, line.start));
 }
 
-function pipesOf(page: LayoutContext, node: SyntaxNode): readonly number[] {
+function pipeOffsetsOf(page: LayoutContext, node: SyntaxNode): readonly number[] {
   const [left] = node.kids;
-  return left && operatorOf(page, node) === '|>' ? [...pipesOf(page, left), page.text.indexOf('|>', left.end)] : [];
+  return left && operatorOf(page, node) === '|>' ? [...pipeOffsetsOf(page, left), page.text.indexOf('|>', left.end)] : [];
 }
 
-const itemsOf = (nodes: readonly SyntaxNode[]): readonly SyntaxNode[] =>
+const flattenKeywords = (nodes: readonly SyntaxNode[]): readonly SyntaxNode[] =>
   nodes.flatMap((node) => (node.kind === 'keywords' ? node.kids : node));
 
 /** Breaks a call without parentheses, such as `def f(x), do: …`, `config :app, key: value` or `with a <- b, c <- d do`. */
@@ -166,18 +166,18 @@ function breakArguments(line: LongLine, args: SyntaxNode, nesting: number): Layo
   if (isOnLine(line, last.start) && opensOnLine(line, last)) return undefined;
   const closing = breakAt(page, args.end - 1, nesting);
   const keepsOthers = last.kind === 'keywords' && beforeLast && isOnLine(line, beforeLast.end) && fitsUpTo(line, beforeLast.end + 1);
-  return [...itemsOf(keepsOthers ? [last] : args.kids).flatMap((arg) => moveToNewLine(page, arg, nesting + 2)), closing];
+  return [...flattenKeywords(keepsOthers ? [last] : args.kids).flatMap((arg) => moveToNewLine(page, arg, nesting + 2)), closing];
 }
 
 function breakItems(line: LongLine, node: SyntaxNode, nesting: number): LayoutStep | undefined {
   const { page } = line;
   const content = node.kind === 'map' ? node.kids.find(({ kind }) => kind === 'map_content') : node;
-  const [first, ...others] = itemsOf(content?.kids ?? []);
+  const [first, ...others] = flattenKeywords(content?.kids ?? []);
   if (!first || !isOnLine(line, first.start)) return undefined;
   const closing = breakAt(page, node.end - 1, nesting);
   const [base, updates] = node.kind === 'map' && operatorOf(page, first) === '|' ? first.kids : [];
   if (!base || !updates) return [...[first, ...others].flatMap((item) => moveToNewLine(page, item, nesting + 2)), closing];
-  const rest = [...itemsOf([updates]).slice(1), ...others];
+  const rest = [...flattenKeywords([updates]).slice(1), ...others];
   return [
     breakAt(page, base.start, nesting + 2),
     breakAt(page, page.text.indexOf('|', base.end), nesting + 2),

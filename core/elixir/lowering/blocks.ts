@@ -18,13 +18,13 @@ export interface CallSyntax {
 }
 
 /** Returned by a special form's handler to have the node lowered as an ordinary call. The handler must not have lowered any part of it. */
-export const notSpecial = Symbol('not a special form');
+export const notSpecialForm = Symbol('not a special form');
 
 export type Section = 'do' | 'else' | 'rescue' | 'catch' | 'after';
 /** The nodes of each section of a block. */
 export type Sections = Readonly<Record<Section, readonly SyntaxNode[] | undefined>>;
 
-export const sectionOf: Readonly<Partial<Record<NodeKind, Section>>> = {
+export const sectionByNodeKind: Readonly<Partial<Record<NodeKind, Section>>> = {
   else_block: 'else',
   rescue_block: 'rescue',
   catch_block: 'catch',
@@ -55,12 +55,12 @@ export function splitSections(
   }
   if (doNode) {
     let main = doNode.kids;
-    if (main.some((child) => sectionOf[child.kind])) {
+    if (main.some((child) => sectionByNodeKind[child.kind])) {
       for (const child of main) {
-        const section = sectionOf[child.kind];
+        const section = sectionByNodeKind[child.kind];
         if (section) blocks[section] = child.kids;
       }
-      main = main.filter((child) => !sectionOf[child.kind]);
+      main = main.filter((child) => !sectionByNodeKind[child.kind]);
     }
     blocks.do = main;
   }
@@ -75,7 +75,7 @@ function clausesIn(node: SyntaxNode): readonly SyntaxNode[] {
 }
 
 /** Lowers the nodes of one section to a block. An empty block is positioned at the end of `fallback`. */
-export function sectionBlock(ir: IrBuilder, nodes: readonly SyntaxNode[], fallback: Range, scope: Scope): Expr {
+export function lowerSection(ir: IrBuilder, nodes: readonly SyntaxNode[], fallback: Range, scope: Scope): Expr {
   const first = nodes[0];
   const last = nodes.at(-1);
   const range = first && last ? { start: first.start, end: last.end } : { start: fallback.end, end: fallback.end };
@@ -83,11 +83,11 @@ export function sectionBlock(ir: IrBuilder, nodes: readonly SyntaxNode[], fallba
 }
 
 /** Lowers `->` clauses. With `conditions`, their left sides are expressions rather than patterns, as in `cond`. */
-export function clauses(ir: IrBuilder, nodes: readonly SyntaxNode[], scope: Scope, conditions = false): Clause[] {
-  return nodes.filter((n) => n.kind === 'stab_clause').map((n) => stabClause(ir, n, scope, conditions));
+export function lowerClauses(ir: IrBuilder, nodes: readonly SyntaxNode[], scope: Scope, conditions = false): Clause[] {
+  return nodes.filter((n) => n.kind === 'stab_clause').map((n) => lowerStabClause(ir, n, scope, conditions));
 }
 
-export function stabClause(ir: IrBuilder, node: SyntaxNode, scope: Scope, conditions = false): Clause {
+export function lowerStabClause(ir: IrBuilder, node: SyntaxNode, scope: Scope, conditions = false): Clause {
   const own = nestedScope(scope);
   const inside = node.kids;
   const bodyNode = inside.find((n) => n.kind === 'body');

@@ -5,10 +5,10 @@ import type { Range } from '../../text/positions';
 import type { Block, Expr } from '../ir';
 import type { SyntaxNode } from '../node';
 import { nestedScope, resolveLocal, type Scope } from '../scope';
-import { notSpecial, sectionOf } from './blocks';
+import { notSpecialForm, sectionByNodeKind } from './blocks';
 import { type IrBuilder, rangeOf } from './ir-builder';
 import { functionName, receiverModule } from './names';
-import { specialForm } from './special-forms';
+import { lowerSpecialForm } from './special-forms';
 
 const schemaMacros = new Set(bareFunctionNames(functionsWithEffect('declares rows')));
 
@@ -23,19 +23,19 @@ export function lowerCall(ir: IrBuilder, node: SyntaxNode, range: Range, scope: 
     else if (kid.kind === 'do_block') doNode = kid;
   }
   if (target.kind === 'identifier') {
-    const special = specialForm(ir, ir.source(target), { node, range, argsNode, doNode, piped }, scope);
-    if (special !== notSpecial) return special;
+    const special = lowerSpecialForm(ir, ir.source(target), { node, range, argsNode, doNode, piped }, scope);
+    if (special !== notSpecialForm) return special;
   }
   const args = argsNode ? ir.values(argsNode.kids, scope) : [];
   if (piped) args.unshift(piped);
-  const blocks = doNode ? doBlocks(ir, doNode, scope) : undefined;
+  const blocks = doNode ? lowerDoBlocks(ir, doNode, scope) : undefined;
   const callee = rangeOf(target);
   const isPiped = piped !== undefined;
   const parens = parensOf(ir, argsNode);
   if (target.kind === 'identifier') {
     const name = ir.source(target);
     const module = resolveLocal(scope, name, args.length + (blocks ? 1 : 0)) ?? resolveLocal(scope, name, args.length);
-    const applied = name === 'apply' && module === 'Kernel' ? appliedCall(ir, range, callee, args, scope) : undefined;
+    const applied = name === 'apply' && module === 'Kernel' ? lowerLiteralApply(ir, range, callee, args, scope) : undefined;
     if (applied) return applied;
     if (schemaMacros.has(name) && ir.module) ir.module.schema = true;
     return ir.addCall(range, { module, name, args, callee, piped: isPiped, local: true, parens, blocks });
@@ -50,7 +50,7 @@ export function lowerCall(ir: IrBuilder, node: SyntaxNode, range: Range, scope: 
     if (module === undefined && !argsNode && !piped && !blocks)
       return ir.add({ kind: 'field', subject: receiver, name, range, id: ir.exprs.length });
     const unresolved = module === undefined ? receiver : undefined;
-    const applied = module === ':erlang' && name === 'apply' ? appliedCall(ir, range, callee, args, scope) : undefined;
+    const applied = module === ':erlang' && name === 'apply' ? lowerLiteralApply(ir, range, callee, args, scope) : undefined;
     if (applied) return applied;
     return ir.addCall(range, { module, name, args, callee, receiver: unresolved, piped: isPiped, local: false, parens, blocks });
   }
@@ -80,7 +80,7 @@ function parensOf(ir: IrBuilder, argsNode: SyntaxNode | undefined): Range | unde
 }
 
 /** Lowers `apply(Module, :name, [arguments])` to the direct call. */
-function appliedCall(ir: IrBuilder, range: Range, callee: Range, args: readonly Expr[], scope: Scope): Expr | undefined {
+function lowerLiteralApply(ir: IrBuilder, range: Range, callee: Range, args: readonly Expr[], scope: Scope): Expr | undefined {
   const [module, name, list] = args;
   if (!module || name?.kind !== 'atom' || list?.kind !== 'list' || list.tail) return undefined;
   const resolved = receiverModule(module, scope);
@@ -88,11 +88,11 @@ function appliedCall(ir: IrBuilder, range: Range, callee: Range, args: readonly 
   return ir.addCall(range, { name: name.value, module: resolved, args: list.items, callee, piped: false, local: false, applied: true });
 }
 
-function doBlocks(ir: IrBuilder, node: SyntaxNode, scope: Scope): Block[] {
+function lowerDoBlocks(ir: IrBuilder, node: SyntaxNode, scope: Scope): Block[] {
   const main: SyntaxNode[] = [];
   const others: Block[] = [];
   for (const child of node.kids) {
-    const keyword = sectionOf[child.kind];
+    const keyword = sectionByNodeKind[child.kind];
     if (keyword) {
       const body = ir.statements(child.kids, scope);
       others.push(ir.add({ kind: 'block', body, keyword, range: rangeOf(child), id: ir.exprs.length }));

@@ -8,7 +8,7 @@ import { addAlias, addImport, type Scope, type UseExpansion } from '../scope';
 import type { IrBuilder, MutableModule } from './ir-builder';
 import { moduleName } from './names';
 
-export function aliasDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, onlyWithAs = false): undefined {
+export function applyAliasDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, onlyWithAs = false): undefined {
   const [target, options] = argsNode.kids;
   if (!target) return undefined;
   if (target.kind === 'dot') {
@@ -29,7 +29,7 @@ export function aliasDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope
   return undefined;
 }
 
-export function importDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope): undefined {
+export function applyImportDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope): undefined {
   const [target, options] = argsNode.kids;
   const module = target ? moduleName(ir.value(target, scope)) : undefined;
   if (module === undefined) return undefined;
@@ -48,7 +48,7 @@ export function importDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scop
   return undefined;
 }
 
-export function useDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, scope: Scope): undefined {
+export function applyUseDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, scope: Scope): undefined {
   const [target, options] = argsNode.kids;
   const module = target ? moduleName(ir.value(target, scope)) : undefined;
   scope.uses.any = true;

@@ -5,8 +5,8 @@ import type { FunctionClause, FunctionDef } from '../facts';
 import type { Expr } from '../ir';
 import type { SyntaxNode } from '../node';
 import { functionScope, type Scope } from '../scope';
-import { type CallSyntax, type Sections, sectionBlock, splitSections } from './blocks';
-import { tryForm } from './branches';
+import { type CallSyntax, lowerSection, type Sections, splitSections } from './blocks';
+import { lowerTry } from './branches';
 import { type IrBuilder, rangeOf } from './ir-builder';
 import { receiverModule } from './names';
 import { lowerPattern, splitGuard } from './patterns';
@@ -24,7 +24,7 @@ export const definitionKeywords: ReadonlySet<string> = new Set([
 ]);
 
 /** The name and parameters of a definition. */
-interface Head {
+interface FunctionHead {
   readonly name: string;
   readonly nameNode: SyntaxNode;
   readonly params: readonly SyntaxNode[];
@@ -32,7 +32,7 @@ interface Head {
   readonly guard?: SyntaxNode;
 }
 
-export function headOf(ir: IrBuilder, argsNode: SyntaxNode): Head | undefined {
+export function headOf(ir: IrBuilder, argsNode: SyntaxNode): FunctionHead | undefined {
   const first = argsNode.kids[0];
   if (!first) return undefined;
   const [head, guard] = splitGuard(ir, first);
@@ -53,11 +53,17 @@ export function headOf(ir: IrBuilder, argsNode: SyntaxNode): Head | undefined {
   if (!target || (target.kind !== 'identifier' && target.kind !== 'call')) return undefined;
   const name = target.kind === 'identifier' ? ir.source(target) : 'unquote';
   const params = list?.kind === 'arguments' ? list.kids : [];
-  return { name, nameNode: target, params, defaults: params.filter((p) => defaultOf(ir, p) !== undefined).length, ...withGuard };
+  return {
+    name,
+    nameNode: target,
+    params,
+    defaults: params.filter((p) => splitDefaultParameter(ir, p) !== undefined).length,
+    ...withGuard,
+  };
 }
 
 /** Splits a parameter with a default, `pattern \\ value`, into its two sides. */
-function defaultOf(ir: IrBuilder, node: SyntaxNode): [SyntaxNode, SyntaxNode] | undefined {
+function splitDefaultParameter(ir: IrBuilder, node: SyntaxNode): [SyntaxNode, SyntaxNode] | undefined {
   if (node.kind !== 'binary_operator') return undefined;
   const [left, right] = node.kids;
   return left && right && ir.operatorBetween(left, right) === '\\\\' ? [left, right] : undefined;
@@ -73,7 +79,7 @@ export function lowerDefinition(ir: IrBuilder, keyword: string, call: CallSyntax
   const patterns: Expr[] = [];
   const defaults = new Map<number, Expr>();
   for (const [index, param] of head.params.entries()) {
-    const split = defaultOf(ir, param);
+    const split = splitDefaultParameter(ir, param);
     patterns.push(lowerPattern(ir, split ? split[0] : param, own));
     if (split) defaults.set(index, ir.value(split[1], scope));
   }
@@ -87,8 +93,8 @@ export function lowerDefinition(ir: IrBuilder, keyword: string, call: CallSyntax
       : !main
         ? ir.emptyBlock(range.end)
         : hasOtherSections(blocks)
-          ? tryForm(ir, range, blocks, own)
-          : sectionBlock(ir, main, range, own);
+          ? lowerTry(ir, range, blocks, own)
+          : lowerSection(ir, main, range, own);
   const clause = ir.add({ kind: 'clause', patterns, guard, body, range, id: ir.exprs.length });
   const nameRange = rangeOf(head.nameNode);
   const arity = head.params.length;
@@ -118,7 +124,7 @@ function definitionKind(keyword: string): FunctionDef['kind'] {
 }
 
 /** `defdelegate f(x), to: M, as: :g` is the call `M.g(x)`. */
-function lowerDelegate(ir: IrBuilder, argsNode: SyntaxNode, head: Head, range: Range, scope: Scope): Expr {
+function lowerDelegate(ir: IrBuilder, argsNode: SyntaxNode, head: FunctionHead, range: Range, scope: Scope): Expr {
   const options = argsNode.kids.find((n) => n.kind === 'keywords');
   const option = (name: string): Expr | undefined => {
     const entry = options ? options.kids.find((p) => ir.source(p).startsWith(`${name}:`)) : undefined;

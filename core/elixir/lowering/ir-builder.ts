@@ -26,7 +26,7 @@ export interface MutableModule extends Mutable<Omit<ModuleDef, 'uses' | 'behavio
 }
 
 /** Lowers a node. Returns undefined for nodes that yield no expression: definitions, directives and docs. */
-export type Lower = (ir: IrBuilder, node: SyntaxNode, scope: Scope) => Expr | undefined;
+export type LowerNode = (ir: IrBuilder, node: SyntaxNode, scope: Scope) => Expr | undefined;
 
 export const rangeOf = (node: SyntaxNode): Range => ({ start: node.start, end: node.end });
 
@@ -48,9 +48,9 @@ export class IrBuilder {
   private depth = 0;
   readonly text: string;
   readonly expanding: MacroContext;
-  private readonly lower: Lower;
+  private readonly lower: LowerNode;
 
-  constructor(text: string, lower: Lower, expanding: MacroContext) {
+  constructor(text: string, lower: LowerNode, expanding: MacroContext) {
     this.expanding = expanding;
     this.text = text;
     this.lower = lower;

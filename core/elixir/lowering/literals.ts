@@ -5,7 +5,7 @@ import type { SyntaxNode } from '../node';
 import type { Scope } from '../scope';
 import { type IrBuilder, rangeOf } from './ir-builder';
 
-export function quotedAtom(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerQuotedAtom(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const parts = stringParts(ir, node, scope);
   const inside = parts.filter((part) => typeof part !== 'string');
   // The value of an interpolated atom is only known at runtime.
@@ -89,7 +89,7 @@ export function stringParts(ir: IrBuilder, node: SyntaxNode, scope: Scope): (str
   for (const child of node.kids) {
     if (child.kind === 'interpolation') result.push(ir.block(child.kids, rangeOf(child), scope));
     else {
-      const piece = child.kind === 'escape_sequence' ? unescaped(ir.source(child)) : ir.source(child);
+      const piece = child.kind === 'escape_sequence' ? decodeEscape(ir.source(child)) : ir.source(child);
       const last = result.length - 1;
       if (typeof result[last] === 'string') result[last] += piece;
       else result.push(piece);
@@ -98,14 +98,14 @@ export function stringParts(ir: IrBuilder, node: SyntaxNode, scope: Scope): (str
   return result;
 }
 
-function unescaped(sequence: string): string {
+function decodeEscape(sequence: string): string {
   const known: Record<string, string> = { n: '\n', t: '\t', r: '\r', s: ' ', '0': '\0', e: '\x1b' };
   const letter = sequence[1] ?? '';
   return sequence.length === 2 ? (known[letter] ?? letter) : sequence;
 }
 
 /** Lowers `~w(DEL lock:#{key})` like `["DEL", "lock:#{key}"]`. Each word has the range of the sigil. */
-function wordList(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+function lowerWordList(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const items: Expr[] = [];
   const parts: (string | Expr)[] = [];
   const pieces = node.kids
@@ -121,7 +121,7 @@ function wordList(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): 
 
 export function lowerSigil(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   // Skip a `~w` that starts with an interpolation: `~w(#{hosts})` splits the value into an unknown number of words.
-  if (/^~w[^\w#]+\w/.test(ir.source(node)) && node.kids.at(-1)?.kind !== 'sigil_modifiers') return wordList(ir, node, range, scope);
+  if (/^~w[^\w#]+\w/.test(ir.source(node)) && node.kids.at(-1)?.kind !== 'sigil_modifiers') return lowerWordList(ir, node, range, scope);
   let name = '';
   let modifiers = '';
   let body = '';

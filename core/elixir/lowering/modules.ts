@@ -13,7 +13,7 @@ import { moduleName } from './names';
 /** A `def` inside one of these blocks does not belong to the enclosing module. */
 const opaqueBlocks: ReadonlySet<string> = new Set(['defmodule', 'defprotocol', 'defimpl', 'quote']);
 
-export function defmodule(ir: IrBuilder, kind: string, call: CallSyntax, argsNode: SyntaxNode, scope: Scope): undefined {
+export function lowerDefmodule(ir: IrBuilder, kind: string, call: CallSyntax, argsNode: SyntaxNode, scope: Scope): undefined {
   const { node, doNode } = call;
   const nameNode = argsNode.kids[0];
   if (!nameNode) return undefined;
@@ -150,7 +150,7 @@ function markCallbacks(own: MutableModule): void {
   }
 }
 
-export function defstruct(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, into: MutableModule): undefined {
+export function lowerDefstruct(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, into: MutableModule): undefined {
   const fields = new Map<string, Expr | undefined>();
   const argument = argsNode.kids[0];
   const lowered = argument ? ir.value(argument, scope) : undefined;

@@ -26,7 +26,7 @@ const ignoredAttributes: ReadonlySet<string> = new Set([
   'dialyzer',
 ]);
 
-export function binaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+export function lowerBinaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const left = node.kids[0];
   const right = node.kids[1];
   if (!left || !right || node.kids.length > 2) {
@@ -62,7 +62,7 @@ export function binaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, sc
   }
 }
 
-export function unaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr | undefined {
+export function lowerUnaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr | undefined {
   const operand = node.kids[0];
   if (!operand) return ir.unknown(node);
   const operator = ir.text.slice(node.start, operand.start).trim();

@@ -1,56 +1,58 @@
 /** Dispatches the forms that parse as calls but need their own lowering: definitions, directives and control flow. */
 import type { Expr } from '../ir';
 import type { Scope } from '../scope';
-import { type CallSyntax, clauses, notSpecial, splitSections } from './blocks';
-import { caseForm, forForm, ifForm, receiveForm, tryForm, withForm } from './branches';
-import { aliasDirective, importDirective, useDirective } from './directives';
+import { type CallSyntax, lowerClauses, notSpecialForm, splitSections } from './blocks';
+import { lowerCase, lowerFor, lowerIf, lowerReceive, lowerTry, lowerWith } from './branches';
+import { applyAliasDirective, applyImportDirective, applyUseDirective } from './directives';
 import { definitionKeywords, lowerDefinition } from './functions';
 import type { IrBuilder } from './ir-builder';
-import { defmodule, defstruct, lowerQuote } from './modules';
+import { lowerDefmodule, lowerDefstruct, lowerQuote } from './modules';
 
-export function specialForm(ir: IrBuilder, name: string, call: CallSyntax, scope: Scope): Expr | undefined | typeof notSpecial {
+export function lowerSpecialForm(ir: IrBuilder, name: string, call: CallSyntax, scope: Scope): Expr | undefined | typeof notSpecialForm {
   const { range, argsNode, doNode, piped } = call;
   switch (name) {
     case 'defmodule':
     case 'defprotocol':
     case 'defimpl':
-      return argsNode && !piped ? defmodule(ir, name, call, argsNode, scope) : notSpecial;
+      return argsNode && !piped ? lowerDefmodule(ir, name, call, argsNode, scope) : notSpecialForm;
     case 'alias':
-      return argsNode && !piped ? aliasDirective(ir, argsNode, scope) : notSpecial;
+      return argsNode && !piped ? applyAliasDirective(ir, argsNode, scope) : notSpecialForm;
     case 'require':
-      return argsNode && !piped ? aliasDirective(ir, argsNode, scope, true) : notSpecial;
+      return argsNode && !piped ? applyAliasDirective(ir, argsNode, scope, true) : notSpecialForm;
     case 'import':
-      return argsNode && !piped ? importDirective(ir, argsNode, scope) : notSpecial;
+      return argsNode && !piped ? applyImportDirective(ir, argsNode, scope) : notSpecialForm;
     case 'use':
-      return argsNode && !piped ? useDirective(ir, argsNode, range, scope) : notSpecial;
+      return argsNode && !piped ? applyUseDirective(ir, argsNode, range, scope) : notSpecialForm;
     case 'defstruct':
-      return argsNode && ir.module && !piped ? defstruct(ir, argsNode, scope, ir.module) : notSpecial;
+      return argsNode && ir.module && !piped ? lowerDefstruct(ir, argsNode, scope, ir.module) : notSpecialForm;
     case 'quote':
-      return argsNode || doNode ? lowerQuote(ir, call, scope) : notSpecial;
+      return argsNode || doNode ? lowerQuote(ir, call, scope) : notSpecialForm;
     case 'unquote':
       return scope.quotedIn !== undefined && ir.source(call.node) === 'unquote(__MODULE__)'
         ? ir.add({ kind: 'alias', name: scope.quotedIn, range, id: ir.exprs.length })
-        : notSpecial;
+        : notSpecialForm;
     case 'case':
-      return caseForm(ir, call, scope);
+      return lowerCase(ir, call, scope);
     case 'cond':
-      return doNode ? ir.add({ kind: 'cond', clauses: clauses(ir, doNode.kids, scope, true), range, id: ir.exprs.length }) : notSpecial;
+      return doNode
+        ? ir.add({ kind: 'cond', clauses: lowerClauses(ir, doNode.kids, scope, true), range, id: ir.exprs.length })
+        : notSpecialForm;
     case 'if':
     case 'unless':
-      return ifForm(ir, call, scope, name === 'unless');
+      return lowerIf(ir, call, scope, name === 'unless');
     case 'with':
-      return argsNode && !piped ? withForm(ir, call, scope) : notSpecial;
+      return argsNode && !piped ? lowerWith(ir, call, scope) : notSpecialForm;
     case 'for':
-      return argsNode && !piped ? forForm(ir, call, scope) : notSpecial;
+      return argsNode && !piped ? lowerFor(ir, call, scope) : notSpecialForm;
     case 'receive':
-      return doNode ? receiveForm(ir, range, doNode, scope) : notSpecial;
+      return doNode ? lowerReceive(ir, range, doNode, scope) : notSpecialForm;
     case 'try': {
       const { blocks } = splitSections(ir, call);
-      return blocks.do && !piped ? tryForm(ir, range, blocks, scope) : notSpecial;
+      return blocks.do && !piped ? lowerTry(ir, range, blocks, scope) : notSpecialForm;
     }
     default:
       return definitionKeywords.has(name) && argsNode && ir.module && !piped
         ? lowerDefinition(ir, name, call, argsNode, scope)
-        : notSpecial;
+        : notSpecialForm;
   }
 }

@@ -137,10 +137,10 @@ export const assignmentCode = (pattern: string, code: string): string =>
   code.includes('\n') ? `${pattern} =\n  ${indented(code, '  ')}` : `${pattern} = ${code}`;
 
 /** Returns the call's module as written, with the dot: `Repo.` for `Repo.get(…)`. */
-export const prefixOf = (file: FileFacts, call: Call): string => textOf(file, call.callee).slice(0, -call.name.length);
+export const modulePrefixOf = (file: FileFacts, call: Call): string => textOf(file, call.callee).slice(0, -call.name.length);
 
 /** Returns the call's module as written, without the dot. */
-export const writtenModuleOf = (file: FileFacts, call: Call): string => prefixOf(file, call).slice(0, -1);
+export const writtenModuleOf = (file: FileFacts, call: Call): string => modulePrefixOf(file, call).slice(0, -1);
 
 /** Replaces the function name of a call, and keeps its module. */
 export const renameCall = ({ callee: { end }, name }: Call, to: string): TextEdit => replace({ start: end - name.length, end }, to);

@@ -26,7 +26,7 @@ export interface Deferral {
 }
 
 /** Whether `e` is a call that neither contains nor is inside any of the operations. */
-export const isCallOutside = (e: Expr, operations: readonly Expr[]): e is Call =>
+export const isCallDisjointFrom = (e: Expr, operations: readonly Expr[]): e is Call =>
   e.kind === 'call' && !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range));
 
 /**

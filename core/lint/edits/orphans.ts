@@ -3,13 +3,13 @@
  * constant inlined.
  */
 
-import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { bindingCreatedBy, usesOf } from '../../analysis/values/bindings';
 import { type FileFacts, type ModuleDef, textOf } from '../../elixir/facts';
 import { applyEdits, contains, overlaps, type Range, type TextEdit } from '../../text/positions';
 import type { SuggestedEdit } from '../rule';
 import { replace } from './basic';
 
-const countOf = (name: string, text: string): number => text.split(new RegExp(`(?<![\\w.])${name}(?![\\w?!])`)).length - 1;
+const countMentions = (name: string, text: string): number => text.split(new RegExp(`(?<![\\w.])${name}(?![\\w?!])`)).length - 1;
 
 /**
  * Returns the edits, plus removals of the attributes and aliases that they leave unused. Returns undefined if they leave an optional
@@ -17,7 +17,7 @@ const countOf = (name: string, text: string): number => text.split(new RegExp(`(
  */
 export function withUnusedNamesRemoved(file: FileFacts, edits: readonly SuggestedEdit[]): readonly SuggestedEdit[] | undefined {
   const own = edits.filter(({ path = file.path }) => path === file.path);
-  if (ignoresArgument(file, own)) return undefined;
+  if (leavesOptionalParameterUnused(file, own)) return undefined;
   const removals: TextEdit[] = [];
   // Scan the removals too: a removed attribute's value may have been the last use of another name.
   for (let at = 0; at < own.length + removals.length; at++) {
@@ -25,10 +25,10 @@ export function withUnusedNamesRemoved(file: FileFacts, edits: readonly Suggeste
     const module = file.modules.filter((each) => contains(each.range, range)).at(-1);
     if (!module) continue;
     for (const name of new Set(textOf(file, range).match(/(?<![\w.])[@A-Z]\w*/g))) {
-      const [all, definition] = [[...own, ...removals], definitionOf(file, module, name)];
+      const [all, definition] = [[...own, ...removals], definitionLinesOf(file, module, name)];
       if (!definition || all.some((edit) => overlaps(edit.range, definition))) continue;
       const removal = replace(definition, '');
-      if (countOf(name, applyEdits(file.text, [...all, removal])) === 0) removals.push(removal);
+      if (countMentions(name, applyEdits(file.text, [...all, removal])) === 0) removals.push(removal);
     }
   }
   return [...edits, ...removals];
@@ -37,7 +37,7 @@ export function withUnusedNamesRemoved(file: FileFacts, edits: readonly Suggeste
 /**
  * Returns the lines that define `@name` or the alias `Name`, with their comments. If they start a paragraph, includes blank lines below.
  */
-function definitionOf({ text }: FileFacts, module: ModuleDef, name: string): Range | undefined {
+function definitionLinesOf({ text }: FileFacts, module: ModuleDef, name: string): Range | undefined {
   const write = module.body.find((e) => e.kind === 'attribute-write' && `@${e.name}` === name);
   const alias = new RegExp(`^ *alias [\\w.]+(?:\\.|, as: )${name}(?=\\r?\\n)`, 'm').exec(text);
   const range = write?.range ?? (alias && { start: alias.index, end: alias.index + alias[0].length });
@@ -48,13 +48,15 @@ function definitionOf({ text }: FileFacts, module: ModuleDef, name: string): Ran
 }
 
 /** Whether the edits replace every use of an optional parameter. Even if its default is the defect, callers may pass their own value. */
-function ignoresArgument(file: FileFacts, edits: readonly TextEdit[]): boolean {
+function leavesOptionalParameterUnused(file: FileFacts, edits: readonly TextEdit[]): boolean {
   const isReplaced = ({ range }: { readonly range: Range }): boolean => edits.some((edit) => contains(edit.range, range));
   return [...file.owners.values()].some(({ clause, defaults }) =>
     [...defaults.keys()].some((index) => {
-      const binding = bindingAt(file, clause.patterns[index]);
+      const binding = bindingCreatedBy(file, clause.patterns[index]);
       const uses = binding && !isReplaced(binding.at) ? usesOf(file, binding) : [];
-      return uses.length > 0 && uses.every((use) => isReplaced(use) && edits.every(({ newText }) => countOf(use.name, newText) === 0));
+      return (
+        uses.length > 0 && uses.every((use) => isReplaced(use) && edits.every(({ newText }) => countMentions(use.name, newText) === 0))
+      );
     }),
   );
 }

@@ -8,7 +8,7 @@ import { tabStop } from '../suggestion';
 import { insertAt } from './basic';
 import { elixir } from './code';
 
-const runtimeConfig = 'config/runtime.exs';
+const runtimeConfigPath = 'config/runtime.exs';
 
 /** The OTP application of a file as an atom; a tab stop where it is not known. */
 export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): string {
@@ -53,7 +53,7 @@ function allowsStaticNodeList(project: ProjectFacts | undefined): boolean {
  * Returns code that reads the cluster's nodes from an existing setting, or else from a new one named `key`. Returns undefined if a fixed
  * list does not suit the project.
  */
-export function configuredNodes(file: FileFacts, project: ProjectFacts | undefined, key: string): string | undefined {
+export function configuredNodesCode(file: FileFacts, project: ProjectFacts | undefined, key: string): string | undefined {
   const app = appAtomOf(file, project);
   const keys = project?.config.filter((entry) => `:${entry.app}` === app && entry.keys.length === 1).flatMap((entry) => entry.keys) ?? [];
   const known = keys.includes(key) ? key : keys.find((name) => /^(?:cluster_)?nodes$/.test(name));
@@ -74,7 +74,7 @@ function productionEndIn({ script, text }: FileFacts) {
 
 /** Adds a production `config` call to `config/runtime.exs` or `config/releases.exs`. Returns undefined if neither exists. */
 export function addRuntimeSetting({ code }: ProjectFacts, setting: string): SuggestedEdit | undefined {
-  return firstFound([runtimeConfig, 'config/releases.exs'], (path) => {
+  return firstFound([runtimeConfigPath, 'config/releases.exs'], (path) => {
     const [end] = code.gatherIn(path, productionEndIn);
     const text = end?.isInBranch
       ? `  ${setting}`
@@ -104,7 +104,7 @@ export function withSetting(
   { key, parse, local }: NewSetting,
   suggestions: readonly Suggestion[],
 ): readonly Suggestion[] {
-  const [app, variable, path] = [appAtomOf(file, project), key.toUpperCase(), runtimeConfig];
+  const [app, variable, path] = [appAtomOf(file, project), key.toUpperCase(), runtimeConfigPath];
   if (project?.config.some((entry) => `:${entry.app}` === app && entry.keys[0] === key && isInProduction(entry))) return suggestions;
   const end = app.startsWith(':') ? project?.textOf(path)?.trimEnd().length : undefined;
   const code = elixir`
@@ -123,7 +123,7 @@ export function withSetting(
   );
 }
 
-/** The setting that `configuredNodes` reads. */
+/** The setting that `configuredNodesCode` reads. */
 export const nodesSetting = (key: string): NewSetting => ({
   key,
   parse: (text) => `Enum.map(String.split(${text}, ","), &String.to_atom/1)`,

@@ -43,7 +43,7 @@ export function restOfBlock(file: FileFacts, statement: Expr): { readonly range:
  * Returns a tab stop with code that signals failure: `{:error, reason}` if the statement ends a non-callback function that returns `:ok` or
  * `:error` results, and otherwise `raise "message"`.
  */
-export function failureAt(file: FileFacts, statement: Expr, reason: string, message: string): string {
+export function failureCodeAt(file: FileFacts, statement: Expr, reason: string, message: string): string {
   const def = functionClauseOf(file, statement)?.def;
   const results = resultsOfFunction(def);
   const returnsErrors =
@@ -55,5 +55,5 @@ export function failureAt(file: FileFacts, statement: Expr, reason: string, mess
 export const caseCode = (subject: string, name: string, clauses: readonly string[], isBound = subject.includes('\n')): string =>
   doBlock(isBound ? `${assignmentCode(name, subject)}\n\ncase ${name}` : `case ${subject}`, clauses.join('\n'));
 
-export const caseOn = (file: FileFacts, call: Expr, clauses: readonly string[], edits: readonly TextEdit[] = []): string =>
+export const caseOnCallCode = (file: FileFacts, call: Expr, clauses: readonly string[], edits: readonly TextEdit[] = []): string =>
   caseCode(codeOf(file, call.range, edits), freshName(file, call, 'result'), clauses);

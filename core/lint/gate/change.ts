@@ -10,7 +10,7 @@ export interface Change {
   readonly project: ProjectFacts | undefined;
 }
 
-export interface Fault {
+export interface EditFault {
   /** Completes the sentence "The edit …". Has no location, so that faults compare equal when code only moves. */
   readonly reason: string;
   /** The fault is accepted if the edit's caveat mentions this name in backticks. */
@@ -27,7 +27,7 @@ export interface Refusal {
 }
 
 /** The faults that the file did not have before, or had less often. */
-export function newFaults({ before, after }: Change, faultsOf: (file: FileFacts) => readonly Fault[]): readonly Fault[] {
+export function newFaults({ before, after }: Change, faultsOf: (file: FileFacts) => readonly EditFault[]): readonly EditFault[] {
   const now = faultsOf(after);
   const known = now.length > 0 ? faultsOf(before).map(({ reason }) => reason) : [];
   return now.filter(({ reason }) => {
@@ -38,4 +38,6 @@ export function newFaults({ before, after }: Change, faultsOf: (file: FileFacts)
 }
 
 /** Deduplicates faults by reason, so that one more use of an already undefined name is not a new fault. */
-export const distinctFaults = (faults: readonly Fault[]): readonly Fault[] => [...new Map(faults.map((one) => [one.reason, one])).values()];
+export const distinctFaults = (faults: readonly EditFault[]): readonly EditFault[] => [
+  ...new Map(faults.map((one) => [one.reason, one])).values(),
+];

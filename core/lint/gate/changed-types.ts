@@ -6,9 +6,9 @@ import { definitionOf, resultsOf, resultsOfFunction } from '../../analysis/value
 import { type Origin, originsOf } from '../../analysis/values/origins';
 import { addToGroup, type FileFacts, findModule, functionsIn, isProcess, moduleOf, textOf } from '../../elixir/facts';
 import { type Expr, type MapExpr, tagOf, tupleItems } from '../../elixir/ir';
-import type { Change, Fault } from './change';
+import type { Change, EditFault } from './change';
 
-const unknown = 'unknown';
+const unknownType = 'unknown';
 const literalTypeNames: Partial<Record<Expr['kind'], string>> = {
   atom: 'an atom',
   integer: 'a number',
@@ -20,14 +20,16 @@ const literalTypeNames: Partial<Record<Expr['kind'], string>> = {
 };
 
 /** Reports a type that is replaced by another. An additional type is allowed, since edits often add `{:error, reason}`. */
-export function changedTypes({ before, after }: Change): readonly Fault[] {
+export function changedTypes({ before, after }: Change): readonly EditFault[] {
   const [old, now] = [typesIn(before), typesIn(after)];
   return [...now].flatMap(([place, types]) => {
     const earlier = old.get(place) ?? [];
     // If any type is unknown, ignore literal types: the literal may have moved into that value. A change of time type always counts.
-    const isCertain = ![...earlier, ...types].includes(unknown);
+    const isCertain = ![...earlier, ...types].includes(unknownType);
     const only = (these: readonly string[], others: readonly string[]) =>
-      these.find((type) => type !== unknown && !others.includes(type) && (isCertain || !Object.values(literalTypeNames).includes(type)));
+      these.find(
+        (type) => type !== unknownType && !others.includes(type) && (isCertain || !Object.values(literalTypeNames).includes(type)),
+      );
     const [gone, come] = [only(earlier, types), only(types, earlier)];
     return gone && come ? { reason: `changes ${place} from ${gone} to ${come}` } : [];
   });
@@ -74,7 +76,7 @@ const fieldsOf = ({ pairs }: MapExpr): readonly (readonly [string, Expr])[] =>
  * time.
  */
 function timeTypeOf(origin: Origin, e: Expr, isField: boolean): string {
-  if (origin.kind !== 'clock') return unknown;
+  if (origin.kind !== 'clock') return unknownType;
   const last = e.kind === 'call' && /^(?:to|from)_unix/.test(e.name) ? e : origin.at;
   if (last.module?.endsWith('DateTime') && last.name !== 'to_unix') return `a \`${last.module}\``;
   return isField ? `a ${origin.clock === 'wall' ? 'wall-clock' : 'monotonic'} integer` : 'an integer time';

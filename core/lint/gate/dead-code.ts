@@ -1,13 +1,13 @@
 /** Finds code that an edit leaves unused or unreachable, and clauses of one function that it separates. All cause compiler warnings. */
 
-import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { bindingCreatedBy, usesOf } from '../../analysis/values/bindings';
 import { capturesOf, clausesOf, localCallsOf } from '../../analysis/values/data-flow';
 import { enclosing, type FileFacts, functionClauseOf, functionsIn, type ModuleDef, textOf } from '../../elixir/facts';
 import { type Clause, descendants, type Expr, isAtom, isVariable, type Variable } from '../../elixir/ir';
-import { type Change, distinctFaults, type Fault, newFaults } from './change';
+import { type Change, distinctFaults, type EditFault, newFaults } from './change';
 import { isMacroSyntax } from './undefined-names';
 
-export const deadCode = (change: Change): readonly Fault[] =>
+export const deadCodeFaults = (change: Change): readonly EditFault[] =>
   newFaults(change, (file) => [
     ...[...unusedVariables(file), ...file.modules.flatMap((module) => unusedDefinitions(file, module))].map((what) => ({
       reason: `leaves ${what} unused`,
@@ -18,7 +18,7 @@ export const deadCode = (change: Change): readonly Fault[] =>
 
 function unusedVariables(file: FileFacts): readonly string[] {
   return file.exprs.flatMap((e) => {
-    const binding = bindingAt(file, e);
+    const binding = bindingCreatedBy(file, e);
     if (!binding || /^[_&]/.test(binding.name) || usesOf(file, binding).length > 0) return [];
     const around = enclosing(file, e, 'clause', 'arrow', 'match');
     const patterns = around?.kind === 'clause' ? around.patterns : around ? [around.pattern] : [];
@@ -32,14 +32,14 @@ const isRepeated = (variable: Variable, patterns: readonly Expr[]): boolean =>
 
 /** Attributes that the compiler reads, so they never count as unused. */
 const compilerAttributePattern = /^(?:impl|behaviour|derive|enforce_keys|\w*doc|compile|dialyzer|deprecated)$/;
-const aliasDirective = /^[ \t]*alias [\w.]+(?:\{[^}]*\}|, as: \w+)?/gm;
+const aliasDirectivePattern = /^[ \t]*alias [\w.]+(?:\{[^}]*\}|, as: \w+)?/gm;
 
 /** Attributes and aliases are looked for in the text: type specs and templates use them too, and are not in the IR. */
 function unusedDefinitions(file: FileFacts, module: ModuleDef): readonly string[] {
   const text = textOf(file, module.range).replace(/^[ \t]*#(?!\{).*/gm, '');
   const words: readonly string[] =
-    text.replace(aliasDirective, (directive) => directive.split('.')[0] ?? '').match(/(?<![\w.])[@A-Z]\w*[?!]?/g) ?? [];
-  const aliased = new Set(text.match(aliasDirective)?.join().match(/\w+/g));
+    text.replace(aliasDirectivePattern, (directive) => directive.split('.')[0] ?? '').match(/(?<![\w.])[@A-Z]\w*[?!]?/g) ?? [];
+  const aliased = new Set(text.match(aliasDirectivePattern)?.join().match(/\w+/g));
   const functions = module.functions.filter(
     (def) =>
       def.kind === 'defp' && [...localCallsOf(file, def), ...capturesOf(file, def)].every((e) => functionClauseOf(file, e)?.def === def),
@@ -54,7 +54,7 @@ function unusedDefinitions(file: FileFacts, module: ModuleDef): readonly string[
   ];
 }
 
-function unreachableClauses(file: FileFacts): readonly Fault[] {
+function unreachableClauses(file: FileFacts): readonly EditFault[] {
   const groups = [...functionsIn(file).map(clausesOf), ...file.exprs.flatMap(clauseGroupsOf)];
   const hidden = groups.flatMap((group) =>
     group.filter((clause, at) => group.slice(0, at).some((earlier) => shadowsClause(earlier, clause))),
@@ -84,7 +84,7 @@ function shadowsClause({ patterns, guard }: Clause, later: Clause): boolean {
   return !guard && coversAll(patterns, later.patterns);
 }
 
-function scatteredClauses(file: FileFacts): readonly Fault[] {
+function scatteredClauses(file: FileFacts): readonly EditFault[] {
   return file.modules.flatMap(({ functions }) => {
     const inOrder = functions.flatMap(({ clauses }) => clauses).sort((a, b) => a.nameRange.start - b.nameRange.start);
     const apart = inOrder.filter((clause, at) => clause !== clause.def.clauses[0] && inOrder[at - 1]?.def !== clause.def);

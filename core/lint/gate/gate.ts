@@ -12,9 +12,9 @@ import type { Label } from '../../text/labels';
 import { type LintFinding, type LintOptions, lint, lintManifest, lintProject, type Manifest, ruleBudget } from '../linter';
 import { applicableRulesIn, createManifestPrefilter, createPrefilter } from '../prefilter';
 import type { EditClass, Rule } from '../rule';
-import type { Change, Fault, Refusal } from './change';
+import type { Change, EditFault, Refusal } from './change';
 import { changedTypes } from './changed-types';
-import { deadCode } from './dead-code';
+import { deadCodeFaults } from './dead-code';
 import { hiddenFindings } from './hidden-findings';
 import { undefinedNames } from './undefined-names';
 
@@ -55,7 +55,7 @@ export function refusalOf(
 }
 
 /** Yields faults lazily, cheapest check first, since the caller stops at the first fault that it does not accept. */
-function* faultsOf(files: readonly EditedFile[], { options, sources, known, targetRules = [] }: GateContext): Iterable<Fault> {
+function* faultsOf(files: readonly EditedFile[], { options, sources, known, targetRules = [] }: GateContext): Iterable<EditFault> {
   const real = options.context.project;
   const supposed = real?.supposing(new Map(files.map(({ path, after }) => [path, after])));
   const project = supposed && withClusterSetting(supposed, options.cluster);
@@ -69,7 +69,7 @@ function* faultsOf(files: readonly EditedFile[], { options, sources, known, targ
     const change = old.source && now.source && { before: old.source.facts(), after: now.source.facts(), project };
     if (change) yield* faultsOfCode(change);
     const remaining = now.findings();
-    yield* newFindings(remaining, () => known?.get(path) ?? old.findings());
+    yield* newFindingFaults(remaining, () => known?.get(path) ?? old.findings());
     const findingsIn = (text: string) => (text === after ? remaining : versionOf(text, real).findings());
     if (change) yield* hiddenFindings(change, (text) => findingsIn(text).filter(({ rule }) => !targetRules.includes(rule)));
   }
@@ -87,13 +87,13 @@ function findingsInManifest(manifest: Manifest, options: LintOptions): readonly 
   return lintManifest(manifest, project && lintProject(project, prefiltersOf(options.rules).manifest(manifest.text)), options).findings;
 }
 
-function faultsOfCode(change: Change): readonly Fault[] {
+function faultsOfCode(change: Change): readonly EditFault[] {
   // If the file already had a syntax error, its bindings and uses are unreliable.
   if (change.before.broken) return [];
   if (change.after.broken) return [{ reason: 'leaves a syntax error' }];
-  const faults: Fault[] = [];
+  const faults: EditFault[] = [];
   try {
-    for (const check of [undefinedNames, deadCode, changedTypes]) withBudget(ruleBudget, () => void faults.push(...check(change)));
+    for (const check of [undefinedNames, deadCodeFaults, changedTypes]) withBudget(ruleBudget, () => void faults.push(...check(change)));
   } catch (error) {
     if (!(error instanceof OutOfSteps)) throw error;
     faults.push({ reason: 'is in a file that is too complex to check it' });
@@ -105,7 +105,7 @@ function faultsOfCode(change: Change): readonly Fault[] {
  * Reports rules that have more errors and warnings than they had findings before. A raised severity alone does not count, because the edit
  * may be the project's first sign of a cluster.
  */
-function newFindings(after: readonly LintFinding[], before: () => readonly LintFinding[]): readonly Fault[] {
+function newFindingFaults(after: readonly LintFinding[], before: () => readonly LintFinding[]): readonly EditFault[] {
   const grave = after.filter(({ severity }) => severity === 'error' || severity === 'warning');
   const known = groupBy(grave.length > 0 ? before() : [], ({ rule }) => rule.id);
   return [...groupBy(grave, ({ rule }) => rule.id)].flatMap(([name, { length }]) =>

@@ -2,16 +2,16 @@
  * Detects findings that disappear only because an edit moves a call into another process, where the rule cannot follow the call's result.
  */
 import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
-import { isCompared, isResultUsed } from '../../analysis/values/result-branches';
+import { isMatchedOrOperand, isResultUsed } from '../../analysis/values/result-branches';
 import { type FileFacts, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { functionsWithEffect } from '../../libraries/functions';
 import { applyEdits, contains } from '../../text/positions';
 import type { LintFinding } from '../linter';
-import type { Change, Fault } from './change';
+import type { Change, EditFault } from './change';
 
 /** `findingsIn` lints a version of the file, omitting the rules whose findings the edit is meant to resolve. */
-export function hiddenFindings(change: Change, findingsIn: (text: string) => readonly LintFinding[]): readonly Fault[] {
+export function hiddenFindings(change: Change, findingsIn: (text: string) => readonly LintFinding[]): readonly EditFault[] {
   const { before, after } = change;
   return movedCalls(change).flatMap(([old, moved]) => {
     // New arguments, such as a timeout, may resolve a finding. Try them at the call's old location, to separate their effect from the
@@ -49,4 +49,5 @@ const spawnFunctions: ReadonlySet<string> = new Set(functionsWithEffect('another
 const spawnsAround = (file: FileFacts, call: Call): number =>
   enclosingRunnersOf(file, call).filter((runner) => spawnFunctions.has(runner)).length;
 
-const isHandled = (file: FileFacts, call: Call): boolean => isCompared(file, call) || enclosingRunnersOf(file, call).includes('catch');
+const isHandled = (file: FileFacts, call: Call): boolean =>
+  isMatchedOrOperand(file, call) || enclosingRunnersOf(file, call).includes('catch');

@@ -1,6 +1,6 @@
 /** Variables, attributes, functions and settings that an edit uses, and that do not exist. */
 
-import { bindingAt, bindingOf } from '../../analysis/values/bindings';
+import { bindingCreatedBy, bindingOf } from '../../analysis/values/bindings';
 import { calledFunction } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, callsTo, type FileFacts, findModule, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
@@ -8,19 +8,19 @@ import { type Call, calledName, type Expr } from '../../elixir/ir';
 import { queryModules } from '../../libraries/ecto';
 import type { ProjectFacts } from '../../project/project';
 import { contains } from '../../text/positions';
-import { type Change, distinctFaults, type Fault, newFaults } from './change';
+import { type Change, distinctFaults, type EditFault, newFaults } from './change';
 
-export const undefinedNames = (change: Change): readonly Fault[] => [
-  ...newFaults(change, (file) => distinctFaults([...unboundIn(file), ...undefinedFunctionsIn(file)])),
-  ...undefinedElsewhere(change),
+export const undefinedNames = (change: Change): readonly EditFault[] => [
+  ...newFaults(change, (file) => distinctFaults([...unboundNamesIn(file), ...undefinedFunctionsIn(file)])),
+  ...undefinedCallsToOtherFiles(change),
   ...missingSettings(change),
 ];
 
-function unboundIn(file: FileFacts): readonly Fault[] {
+function unboundNamesIn(file: FileFacts): readonly EditFault[] {
   return file.exprs.flatMap((e) => {
     if (e.kind === 'attribute' && !moduleOf(file, e)?.attributes.has(e.name))
       return { reason: `reads \`@${e.name}\`, which is not set`, name: `@${e.name}` };
-    if (e.kind !== 'variable' || /^(?:_$|__|&)/.test(e.name) || bindingAt(file, e) || isMacroSyntax(file, e)) return [];
+    if (e.kind !== 'variable' || /^(?:_$|__|&)/.test(e.name) || bindingCreatedBy(file, e) || isMacroSyntax(file, e)) return [];
     if (!bindingOf(file, e)) return { reason: `uses the unbound variable \`${e.name}\``, name: e.name };
     return e.name.startsWith('_') ? { reason: `uses the underscored variable \`${e.name}\`` } : [];
   });
@@ -53,13 +53,13 @@ const usesOnlyOtp = ({ uses }: { readonly uses: readonly { readonly module: stri
   uses.every(({ module }) => /^(?:GenServer|Agent|Task|Application|(?:Dynamic)?Supervisor)$/.test(module));
 
 const signatureOf = (call: Call): string => `${call.local ? call.name : calledName(call)}/${call.args.length}`;
-const undefinedCall = (call: Call): Fault => ({ reason: `calls \`${signatureOf(call)}\`, which does not exist`, name: call.name });
-const allCalls = (file: FileFacts): readonly Call[] =>
+const undefinedCall = (call: Call): EditFault => ({ reason: `calls \`${signatureOf(call)}\`, which does not exist`, name: call.name });
+const nonBuiltInCalls = (file: FileFacts): readonly Call[] =>
   [...file.calls.values()].flat().filter(({ name }) => !builtInFunctionPattern.test(name));
 
 /** Calls that the file alone shows to be undefined. */
-function undefinedFunctionsIn(file: FileFacts): readonly Fault[] {
-  return allCalls(file).flatMap((call) => {
+function undefinedFunctionsIn(file: FileFacts): readonly EditFault[] {
+  return nonBuiltInCalls(file).flatMap((call) => {
     if (call.module === 'Logger' && /^(?:debug|info|notice|warn|warning|error)$/.test(call.name))
       return /\b(?:require|import) Logger\b/.test(file.text) ? [] : { reason: 'logs without `require Logger`' };
     const caller = functionClauseOf(file, call)?.def.module;
@@ -77,9 +77,9 @@ function newCalls({ before, after }: Change, find: (file: FileFacts) => readonly
   return find(after).filter((call) => !known.has(keyOf(call, after)));
 }
 
-function undefinedElsewhere(change: Change): readonly Fault[] {
+function undefinedCallsToOtherFiles(change: Change): readonly EditFault[] {
   const code = change.project?.code;
-  return newCalls(change, allCalls, signatureOf).flatMap((call) => {
+  return newCalls(change, nonBuiltInCalls, signatureOf).flatMap((call) => {
     const module = call.module === undefined || findModule(change.after, call.module) ? undefined : code?.moduleNamed(call.module);
     if (!module || !usesOnlyOtp(module)) return [];
     const { length } = call.args;
@@ -98,14 +98,19 @@ function readsWithoutDefault(file: FileFacts): readonly Call[] {
 }
 
 /** The application and the key of a setting, or the name of an environment variable. */
-const namesRead = ({ args }: Call, file: FileFacts) => args.map((arg) => constantOf(file, arg)?.replace(/^:/, ''));
+const settingNamesOf = ({ args }: Call, file: FileFacts) => args.map((arg) => constantOf(file, arg)?.replace(/^:/, ''));
 
-function missingSettings(change: Change): readonly Fault[] {
+function missingSettings(change: Change): readonly EditFault[] {
   const { after, project } = change;
-  return newCalls(change, readsWithoutDefault, (call, file) => namesRead(call, file).join()).flatMap((call) => {
-    const names = namesRead(call, after);
+  return newCalls(change, readsWithoutDefault, (call, file) => settingNamesOf(call, file).join()).flatMap((call) => {
+    const names = settingNamesOf(call, after);
     const name = names.at(-1);
-    if (!project || name === undefined || names.includes(undefined) || isSet(project, name, names.length > 1 ? names[0] : undefined))
+    if (
+      !project ||
+      name === undefined ||
+      names.includes(undefined) ||
+      isSettingDefined(project, name, names.length > 1 ? names[0] : undefined)
+    )
       return [];
     // If `config/runtime.exs` exists, an edit of class `fix` must add the setting itself.
     const needsTemplate = names.length > 1 && project.textOf('config/runtime.exs') !== undefined;
@@ -117,7 +122,7 @@ function missingSettings(change: Change): readonly Fault[] {
  * Whether the production config or a `mix.exs` appears to set `name`. Without `app`, looks for an environment variable of that name in the
  * deployment files.
  */
-function isSet(project: ProjectFacts, name: string, app: string | undefined): boolean {
+function isSettingDefined(project: ProjectFacts, name: string, app: string | undefined): boolean {
   if (app === undefined) return project.deploymentFiles.some(({ text }) => text.includes(name));
   const isInProduction = project.config.some((e) => e.app === app && e.keys[0] === name && (e.environment ?? 'prod') === 'prod');
   return isInProduction || project.code.filesWith(['use Mix.Project', `${name}:`]).length > 0;

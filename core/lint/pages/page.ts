@@ -53,7 +53,7 @@ export interface ShownExample extends Pick<Example, 'title' | 'bad' | 'good' | '
 }
 
 /** An example with its location in a Markdown file. */
-export interface Case extends Example {
+export interface RuleTestCase extends Example {
   readonly file: string;
   /** The 1-based line of the heading. */
   readonly line: number;

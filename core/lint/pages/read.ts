@@ -2,9 +2,9 @@
 import { type Block, blocksOf, type Section, sectionsOf, withLineFeeds } from '../../text/markdown-blocks';
 import type { Range } from '../../text/positions';
 import type { Severity } from '../rule';
-import type { Case, Page, PageSection } from './page';
+import type { Page, PageSection, RuleTestCase } from './page';
 
-export const defaultPath = 'lib/example.ex';
+export const defaultExamplePath = 'lib/example.ex';
 
 /** Marks the end of a page's generated header. */
 export const pageMarker =
@@ -27,7 +27,7 @@ function kindOf({ title }: Section): PageSection['kind'] {
 }
 
 /** Parses a rule's page. Throws if it lacks `pageMarker` or has a malformed example. */
-export function readPage(file: string, source: string): { readonly page: Page; readonly cases: readonly Case[] } {
+export function readPage(file: string, source: string): { readonly page: Page; readonly cases: readonly RuleTestCase[] } {
   const text = withLineFeeds(source);
   const blocks = blocksOf(text);
   const marker = blocks.findIndex(({ token }) => token.type === 'html' && token.raw.trim() === pageMarker);
@@ -69,13 +69,13 @@ export function readPage(file: string, source: string): { readonly page: Page; r
 }
 
 /** Parses a test file with one `##` heading per case. Throws if a case is malformed. */
-export function readCases(file: string, source: string): readonly Case[] {
+export function readCases(file: string, source: string): readonly RuleTestCase[] {
   const blocks = blocksOf(withLineFeeds(source));
   const first = blocks.findIndex(({ token }) => token.type === 'code' || (token.type === 'heading' && token.depth > 1));
   return first < 0 ? [] : casesIn(file, blocks.slice(first), 2);
 }
 
-function casesIn(file: string, blocks: readonly Block[], depth: number): readonly Case[] {
+function casesIn(file: string, blocks: readonly Block[], depth: number): readonly RuleTestCase[] {
   const sections = sectionsOf(blocks, depth);
   const [first] = blocks;
   if (first && first !== sections[0]?.heading)
@@ -96,7 +96,7 @@ function labelOf(file: string, line: number, above: Block | undefined): Readonly
   throw new Error(`${file}:${line}: Put a label above this code, as a paragraph of its own: ${labels}.`);
 }
 
-type CaseDraft = { -readonly [Key in keyof Omit<Case, 'suggested'>]: Case[Key] } & { suggested?: Record<string, string>[] };
+type CaseDraft = { -readonly [Key in keyof Omit<RuleTestCase, 'suggested'>]: RuleTestCase[Key] } & { suggested?: Record<string, string>[] };
 
 /** A code block with its parsed label. `range` includes the label. */
 interface LabelledCode {
@@ -106,12 +106,12 @@ interface LabelledCode {
   readonly range: Range;
 }
 
-function caseOf(file: string, { title, heading, blocks }: Section): Case {
+function caseOf(file: string, { title, heading, blocks }: Section): RuleTestCase {
   const found: CaseDraft = {
     title,
     file,
     line: heading.line,
-    path: defaultPath,
+    path: defaultExamplePath,
     ranges: { body: { start: blocks[0]?.start ?? heading.end, end: blocks.at(-1)?.end ?? heading.end } },
   };
   for (const [index, block] of blocks.entries()) {

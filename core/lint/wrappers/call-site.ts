@@ -104,7 +104,7 @@ function isOperand(file: FileFacts, e: Expr): boolean {
   return parent?.kind === 'binary' || parent?.kind === 'unary' || parent?.kind === 'field' || parent?.kind === 'access';
 }
 
-const tightKinds: readonly Expr['kind'][] = [
+const tightlyBindingKinds: readonly Expr['kind'][] = [
   'variable',
   'attribute',
   'atom',
@@ -118,7 +118,7 @@ const tightKinds: readonly Expr['kind'][] = [
 ];
 
 /** Whether `e` needs no parentheses as the operand of any operator. */
-const bindsTightly = (e: Expr): boolean => (e.kind === 'call' ? !e.piped && e.parens !== undefined : tightKinds.includes(e.kind));
+const bindsTightly = (e: Expr): boolean => (e.kind === 'call' ? !e.piped && e.parens !== undefined : tightlyBindingKinds.includes(e.kind));
 
 /** Whether `value` can replace an operand of `parent`. A unary operator may be `^`, which accepts only a variable. */
 const isOperandSafe = (value: Expr, parent: Expr | undefined): boolean =>

@@ -16,9 +16,9 @@ import { mapEdits } from './map-edits';
 import { inlineText, type SourceMap, toInlined } from './source-map';
 
 /** The maximum number of inlining passes. Each pass inlines the outermost wrapper calls. */
-const maxLevels = 4;
+const maxInliningPasses = 4;
 
-export interface InlinedFile {
+export interface InlinedSourceText {
   readonly text: string;
   placeOf(written: Range): Range | undefined;
   /** Maps a suggestion back to the original source. Returns an empty list if that is impossible. */
@@ -40,11 +40,15 @@ export function wrapperDefinitionOf(
 }
 
 /** Inlines the file's wrapper calls as text. Returns undefined if none can be inlined. */
-export function inlinedFileOf(written: FileFacts, code: Code | undefined, sources: Pick<Sources, 'of'>): InlinedFile | undefined {
+export function inlinedSourceTextOf(
+  written: FileFacts,
+  code: Code | undefined,
+  sources: Pick<Sources, 'of'>,
+): InlinedSourceText | undefined {
   const parse = (text: string): FileFacts => sources.of(written.path, text).facts();
   const maps: SourceMap[] = [];
   let file = written;
-  while (maps.length < maxLevels && !file.broken) {
+  while (maps.length < maxInliningPasses && !file.broken) {
     const sites = inlineWrappersIn(file, code).expansions.flatMap(({ call, path: [wrapper] }) => {
       const helper = wrapper && wrapperDefinitionOf(wrapper, file, code);
       return (helper && callSiteOf(file, call, helper)) ?? [];

@@ -61,7 +61,7 @@ export function mapEdits(
       } else if (site.isReplaceable) replaced.add(site);
       else return undefined;
     }
-    inCallers.push(replace(toOriginal(map, region.range), textAfter(text, range, calls)));
+    inCallers.push(replace(toOriginal(map, region.range), sliceWithEdits(text, range, calls)));
   }
   if (mappings.some(({ site }) => site && inCallers.some((edit) => changesWrapper(site, edit, written)))) return undefined;
   const isUnused = (def: FunctionDef): boolean => mappings.every(({ site }) => site?.def !== def || replaced.has(site));
@@ -75,7 +75,7 @@ export function mapEdits(
 const changesWrapper = ({ home, def }: CallSite, { path, range }: SuggestedEdit, written: FileFacts): boolean =>
   (path ?? written.path) === home.path && def.clauses.some(({ clause }) => overlaps(clause.range, range));
 
-interface Region {
+interface EditedRegion {
   readonly range: Range;
   readonly edits: readonly TextEdit[];
 }
@@ -84,27 +84,27 @@ interface Region {
  * Whether an edit affects inlined code. An adjacent insertion counts if the code has an operator: `a - b` followed by ` * 2` multiplies
  * only `b`.
  */
-function touches({ range, newText }: TextEdit, { inlined, site }: Mapping): boolean {
+function touchesInlinedCode({ range, newText }: TextEdit, { inlined, site }: Mapping): boolean {
   const hasOperator = site?.result.kind === 'binary' || (site?.result.kind === 'call' && site.result.piped);
   return overlaps(inlined, range) || (hasOperator && contains(inlined, range) && !/^\r?\n/.test(newText));
 }
 
 /** Widens the edits to the whole of each inlined call that they touch, and joins those that then overlap. */
-function regionsOf(edits: readonly TextEdit[], mappings: readonly Mapping[]): readonly Region[] {
+function regionsOf(edits: readonly TextEdit[], mappings: readonly Mapping[]): readonly EditedRegion[] {
   const spanning = (all: readonly Range[]): Range => ({
     start: Math.min(...all.map(({ start }) => start)),
     end: Math.max(...all.map(({ end }) => end)),
   });
-  const regions: Region[] = [];
+  const regions: EditedRegion[] = [];
   for (const edit of [...edits].sort((a, b) => a.range.start - b.range.start || a.range.end - b.range.end)) {
-    const range = spanning([edit.range, ...mappings.flatMap((each) => (touches(edit, each) ? each.inlined : []))]);
+    const range = spanning([edit.range, ...mappings.flatMap((each) => (touchesInlinedCode(edit, each) ? each.inlined : []))]);
     const joined = range.start < (regions.at(-1)?.range.end ?? 0) ? regions.pop() : undefined;
     regions.push({ range: spanning([range, joined?.range ?? range]), edits: [...(joined?.edits ?? []), edit] });
   }
   return regions;
 }
 
-function textAfter(text: string, { start, end }: Range, edits: readonly TextEdit[]): string {
+function sliceWithEdits(text: string, { start, end }: Range, edits: readonly TextEdit[]): string {
   const moved = edits.map(({ range, newText }) => replace({ start: range.start - start, end: range.end - start }, newText));
   return applyEdits(text.slice(start, end), moved);
 }
@@ -142,7 +142,7 @@ function restoreWrapperCall({ written, text }: EditedInlinedText, site: CallSite
   if (!found) return undefined;
   const args = site.call.args.map((arg, at) => replace(arg.range, found.get(at) ?? textOf(written, arg.range)));
   if (site.isGuarded && args.some((arg) => !isSameCode(arg.newText, textOf(written, arg.range)))) return undefined;
-  return replace(range, textAfter(written.text, site.call.range, args));
+  return replace(range, sliceWithEdits(written.text, site.call.range, args));
 }
 
 /**
@@ -180,7 +180,7 @@ function moveIntoWrapper(
 
   if (!abstract(e) || site.pieces.some((piece) => typeof piece === 'number' && useCount(piece) === 0)) return undefined;
   const range = withTabStopsAround(text, e.range);
-  const code = textAfter(text, range, uses).replaceAll(`\n${indentationAt(text, range.start)}`, '\n');
+  const code = sliceWithEdits(text, range, uses).replaceAll(`\n${indentationAt(text, range.start)}`, '\n');
   return {
     call: replace(withTabStopsAround(text, withParentheses(text, site, e)), textOf(written, call.range)),
     body: replaceCode(written, result.range, code),

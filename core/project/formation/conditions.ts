@@ -2,16 +2,16 @@
 
 import { callPathsTo, sameFileUses } from '../../analysis/solver/call-paths';
 import { isTestOrScript } from '../../analysis/sources/file-role';
-import { definitionsOf } from '../../analysis/values/data-flow';
+import { directDefinitionsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
-import { textOf as literalOf, type UnknownValue, variableReadBy } from '../../analysis/values/evaluation/value';
+import { envVariableReadBy, textOf as literalOf, type UnknownValue } from '../../analysis/values/evaluation/value';
 import { ancestorPairsOf, collect, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAlias, isVariable, tupleItems } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
-import { code } from '../../text/markdown';
+import { backtickedName } from '../../text/markdown';
 import { environmentBit, environmentsAt } from '../environment';
 
-export interface Condition {
+export interface DiscoveryCondition {
   /** A phrase for messages, such as "it runs only if `enabled?` holds". */
   readonly text: string;
   /**
@@ -28,7 +28,7 @@ const maxUses = 20;
  * Returns the innermost condition around the expression, or the one condition shared by all uses of the variable or private function that
  * contains it. Ignores conditions on the Mix environment, and those that only check that the variable `given` is non-empty.
  */
-export function conditionOf(file: FileFacts, e: Expr, given?: Expr): Condition | undefined {
+export function conditionIncludingUses(file: FileFacts, e: Expr, given?: Expr): DiscoveryCondition | undefined {
   const callers = (site: Expr) => [sameFileUses(file).callers(site)].find((uses) => uses.length <= maxUses) ?? [];
   const ways = [...callPathsTo([e], { callers, stopAt: (use) => conditionAround(file, use, given) && true, limits: { hops: 3 } })];
   const [first, ...others] = ways.flatMap(({ site, end }) => (end ? [conditionAround(file, site, given)] : []));
@@ -36,13 +36,13 @@ export function conditionOf(file: FileFacts, e: Expr, given?: Expr): Condition |
   return others.every((each) => each?.text === first?.text) ? first : undefined;
 }
 
-function conditionAround(file: FileFacts, e: Expr, given?: Expr): Condition | undefined {
+function conditionAround(file: FileFacts, e: Expr, given?: Expr): DiscoveryCondition | undefined {
   for (const [parent, child] of ancestorPairsOf(file, e)) {
     const found = environmentsAt(file, child) === environmentsAt(file, parent) ? describeBranch(file, parent, child) : undefined;
     if (found && !(given && isPresenceCheck(file, given, parent, child))) return found;
   }
   const def = functionClauseOf(file, e)?.def;
-  return def && def.clauses.length > 1 ? { text: `it runs only in one clause of ${code(def.name)}` } : undefined;
+  return def && def.clauses.length > 1 ? { text: `it runs only in one clause of ${backtickedName(def.name)}` } : undefined;
 }
 
 /** Whether the branch only checks that the setting held in the variable `given` is configured. */
@@ -60,12 +60,12 @@ function isPresenceCheck(file: FileFacts, given: Expr, parent: Expr, child: Expr
   );
 }
 
-function describeBranch(file: FileFacts, parent: Expr, child: Expr): Condition | undefined {
+function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCondition | undefined {
   const shown = ({ range }: Expr): string => {
     const source = textOf(file, range).replace(/\s+/g, ' ');
-    return code(source.length > 100 ? `${source.slice(0, 100)}…` : source);
+    return backtickedName(source.length > 100 ? `${source.slice(0, 100)}…` : source);
   };
-  const only = (text: string, subject?: Expr, isCompared = false): Condition => {
+  const only = (text: string, subject?: Expr, isCompared = false): DiscoveryCondition => {
     const variable = subject && envVariableIn(file, subject);
     const isOpen = /strategy: (?!:|[A-Z][\w.]{0,200}[,\s\]])/.test(textOf(file, parent.range));
     return {
@@ -139,23 +139,25 @@ function truthWhenPresent(variable: string, e: Expr): boolean | undefined {
 }
 
 function envVariableIn(file: FileFacts, subject: Expr): { readonly name: string; readonly fallback?: string } | undefined {
-  const parts = [subject, ...definitionsOf(file, subject)].flatMap((e) => [e, ...descendants(e)]);
-  const values = parts.map((e) => evaluate(file, e)).filter((each): each is UnknownValue => variableReadBy(each) !== undefined);
+  const parts = [subject, ...directDefinitionsOf(file, subject)].flatMap((e) => [e, ...descendants(e)]);
+  const values = parts.map((e) => evaluate(file, e)).filter((each): each is UnknownValue => envVariableReadBy(each) !== undefined);
   const value = values.find(({ fallback }) => fallback) ?? values[0];
-  const [name, fallback] = [variableReadBy(value), literalOf(value?.fallback)];
+  const [name, fallback] = [envVariableReadBy(value), literalOf(value?.fallback)];
   return name === undefined ? undefined : { name, ...(fallback !== undefined && { fallback }) };
 }
 
 /** For each child spec of libcluster's supervisor, the condition under which it starts a configured topology. */
-export const startConditionsIn = (file: FileFacts): readonly { readonly condition?: Condition }[] =>
+export const startConditionsIn = (file: FileFacts): readonly { readonly condition?: DiscoveryCondition }[] =>
   collect(file.exprs, (e) => {
     const [module, argument] = tupleItems(e);
     if (!isAlias(module, supervisor) || isTestOrScript(file.path)) return [];
     if (!(environmentsAt(file, e) & environmentBit('prod'))) return [];
     const first = argument?.kind === 'list' ? argument.items[0] : undefined;
-    const isFiltered = (first ? [first, ...definitionsOf(file, first)] : []).some(
+    const isFiltered = (first ? [first, ...directDefinitionsOf(file, first)] : []).some(
       (each) => each.kind === 'call' && /^(?:filter|reject|take|drop)$/.test(each.name) && !dropsOnlyNil(each),
     );
-    const condition = isFiltered ? { text: `it runs only if a filter in ${code(file.path)} keeps it` } : conditionOf(file, e, first);
+    const condition = isFiltered
+      ? { text: `it runs only if a filter in ${backtickedName(file.path)} keeps it` }
+      : conditionIncludingUses(file, e, first);
     return condition ? { condition } : {};
   });

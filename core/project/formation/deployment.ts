@@ -1,12 +1,12 @@
 /** Converts an analysed node to the serialisable `Deployment` of the formation model. */
-import { code } from '../../text/markdown';
+import { backtickedName } from '../../text/markdown';
 import type { Place } from '../../text/positions';
 import { displayText, type SymbolicText, unknownPartsIn } from '../platforms/values';
 import type { Container } from '../platforms/workload';
 import type { Deployment, Discovery, Fact, Location, NodeName } from './model';
 import { disconnectsUnlistedNodes } from './network';
-import { type DiscoveryDialer, hostKindOf, type Name, type Node, type Setting, unknownSetting } from './node';
-import { isOneOff } from './problem';
+import { type DiscoveryDialer, hostKindOf, type Node, type Setting, type SymbolicNodeName, unknownSetting } from './node';
+import { runsOneOffCommand } from './problem';
 
 export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place: Place) => Location): Deployment {
   /** Adds a caveat to the origin of a setting that a script sourced later could override. */
@@ -31,8 +31,8 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
       return { ...setting, origin: `${setting.origin}; the image’s default, which the platform may override` };
     const ignored = setting.place ? undefined : ignoredTemplates.find(({ text }) => words.test(text.replace(/(?<=^|\s)#.*/g, '')));
     if (!ignored) return setting;
-    const cause = `${code(image.path)} does not copy that file before \`mix release\``;
-    return { ...setting, origin: `did not find a setting in the release: ${code(ignored.path)} has one, but ${cause}` };
+    const cause = `${backtickedName(image.path)} does not copy that file before \`mix release\``;
+    return { ...setting, origin: `did not find a setting in the release: ${backtickedName(ignored.path)} has one, but ${cause}` };
   }
 
   function fact<Value>(setting: Setting<Value>): Fact<Value> {
@@ -111,7 +111,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
  */
 function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['replicas'] {
   const keyOf = ({ container: each, release, distribution }: Node): string | undefined => {
-    if (each?.platform !== 'compose' || isOneOff(each) || distribution.value === 'none') return undefined;
+    if (each?.platform !== 'compose' || runsOneOffCommand(each) || distribution.value === 'none') return undefined;
     return `${each.place.path} ${release?.name} ${each.dockerfile ?? each.image}`;
   };
   const [key, image] = [keyOf(node), node.container?.image];
@@ -130,7 +130,7 @@ function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['repli
 const isPartlyKnown = (text: SymbolicText): boolean =>
   text.some((part) => typeof part === 'string' && part !== '') || unknownPartsIn(text).some((hole) => hole.fallback && !hole.unread);
 
-function nodeNameOf({ base, host }: Name): NodeName {
+function nodeNameOf({ base, host }: SymbolicNodeName): NodeName {
   return {
     text: `${displayText(base)}@${displayText(host)}`,
     basename: displayText(base),
@@ -143,7 +143,7 @@ function nodeNameOf({ base, host }: Name): NodeName {
 const missingOptionResult = (site: DiscoveryDialer['site'], option: string | undefined): Setting<never> | undefined =>
   option === undefined || site.isOpen || site.options[option]
     ? undefined
-    : { reason: `did not find the option ${code(option)}`, place: site };
+    : { reason: `did not find the option ${backtickedName(option)}`, place: site };
 
 function targetNodeName(node: Node, { site, finder, basename, host }: DiscoveryDialer): Setting<NodeName> {
   const [first] = site.hosts?.nodes ?? [];
@@ -152,7 +152,7 @@ function targetNodeName(node: Node, { site, finder, basename, host }: DiscoveryD
     return { value: nodeNameOf({ base: [base], host: [rest.includes('#{') ? { label: rest } : rest] }), origin: '`hosts`', place: site };
   }
   if (site.hosts) return { reason: '`hosts` is empty', place: site };
-  if (site.hostsVariable) return { reason: `\`hosts\` comes from ${code(site.hostsVariable)}`, place: site.options.hosts };
+  if (site.hostsVariable) return { reason: `\`hosts\` comes from ${backtickedName(site.hostsVariable)}`, place: site.options.hosts };
   if (finder.mechanism === 'hosts' && site.options.hosts) return { reason: '`hosts` is computed at run time', place: site.options.hosts };
   if (!host)
     return {

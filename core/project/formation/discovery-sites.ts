@@ -3,7 +3,7 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn as writtenOptionsIn } from '../../analysis/values/evaluation/evaluate';
-import { entriesOf, isNil, optionsOf, textOf, type Value, variableReadBy } from '../../analysis/values/evaluation/value';
+import { alternativesOf, entriesOf, envVariableReadBy, isNil, textOf, type Value } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf, textOf as sourceOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { conditionOf as subjectOf } from '../../elixir/ir';
@@ -15,24 +15,24 @@ import { runsInProduction } from '../environment';
 import type { ConfigEntry } from '../project';
 import { startsIn } from '../sites';
 import { hostsOf, isGatedByEnvVariable, isInLibclusterConfig, topologiesIn } from '../topologies';
-import { type Condition, conditionOf } from './conditions';
+import { conditionIncludingUses, type DiscoveryCondition } from './conditions';
 
 /** A value as a concatenation of literal text, environment variables and application settings. `{}` is an unknown piece. */
-export type SymbolicValue = readonly (string | Reference)[];
+export type SymbolicValue = readonly (string | SymbolicReference)[];
 
-export interface Reference {
+export interface SymbolicReference {
   readonly variable?: string;
   readonly setting?: readonly [app: string, key: string];
   readonly fallback?: SymbolicValue;
 }
 
-export interface Option extends Place {
+export interface DiscoveryOption extends Place {
   readonly value: SymbolicValue;
 }
 
 export interface DiscoverySite extends Place {
   readonly module: string;
-  readonly options: Readonly<Record<string, Option>>;
+  readonly options: Readonly<Record<string, DiscoveryOption>>;
   /** Whether `query` was a list of several, of which only the first is recorded. */
   readonly hasMoreQueries?: true;
   /** Whether the option list is only partly known. */
@@ -42,7 +42,7 @@ export interface DiscoverySite extends Place {
   /** Whether the site is in a branch or function clause that production might not take. */
   readonly isConditional?: true;
   /** The condition of the branch that contains or uses the site. */
-  readonly condition?: Condition;
+  readonly condition?: DiscoveryCondition;
   /** Whether project code replaces the library's name resolution or connect function. */
   readonly isCustom: boolean;
   readonly hosts?: { readonly nodes: readonly string[]; readonly range: Range };
@@ -68,7 +68,7 @@ export function symbolicValueOf(value: Value, depth = 0): SymbolicValue {
 function optionsIn(file: FileFacts, list: Expr | undefined): Pick<DiscoverySite, 'options' | 'isOpen'> {
   const value = list && evaluate(file, list);
   const entries = value && entriesOf(value);
-  const options = (entries ?? []).map(({ name, value: given, expr }): [string, Option] => {
+  const options = (entries ?? []).map(({ name, value: given, expr }): [string, DiscoveryOption] => {
     return [name, { path: file.path, range: expr.range, value: symbolicValueOf(given) }];
   });
   return {
@@ -92,8 +92,8 @@ function isConditional(file: FileFacts, e: Expr): boolean {
   return [...ancestorsOf(file, e)].some(isBranch) || (functionClauseOf(file, e)?.def.clauses.length ?? 0) > 1;
 }
 
-function conditionAt(file: FileFacts, e: Expr): Pick<DiscoverySite, 'condition'> {
-  const condition = conditionOf(file, e);
+function conditionFieldOf(file: FileFacts, e: Expr): Pick<DiscoverySite, 'condition'> {
+  const condition = conditionIncludingUses(file, e);
   return condition ? { condition } : {};
 }
 
@@ -106,7 +106,7 @@ export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEn
   const own = config.filter(({ app, keys, environment = 'prod' }) => app === application && keys[1] === name && environment === 'prod');
   const later = own.slice(own.map(({ path }) => path).lastIndexOf(site.path) + 1);
   if (name === undefined || later.length === own.length || later.some(({ keys }) => keys[2] === 'strategy')) return site;
-  const merged = later.flatMap((entry): [string, Option][] => {
+  const merged = later.flatMap((entry): [string, DiscoveryOption][] => {
     const [{ path, range, evaluated }, [, , part, key, deeper]] = [entry, entry.keys];
     return part === 'config' && key && !deeper
       ? [[key, { path, range, value: isUnconditional(entry) ? symbolicValueOf(evaluated) : [{}] }]]
@@ -117,7 +117,7 @@ export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEn
 
 function hostsVariableOf(file: FileFacts, hosts: Expr | undefined): Pick<DiscoverySite, 'hostsVariable'> {
   const [read, other] = (hosts ? dependenciesInFileOf(file, hosts) : []).filter((e) => e.kind === 'call' && e.module === 'System');
-  const hostsVariable = read && !other ? variableReadBy(evaluate(file, read)) : undefined;
+  const hostsVariable = read && !other ? envVariableReadBy(evaluate(file, read)) : undefined;
   return hostsVariable === undefined ? {} : { hostsVariable };
 }
 
@@ -133,7 +133,7 @@ function topologySites(file: FileFacts): readonly DiscoverySite[] {
       module: strategyName,
       ...given,
       isSwitched: isGatedByEnvVariable(file, topology),
-      ...conditionAt(file, topology.options),
+      ...conditionFieldOf(file, topology.options),
       ...(isConditional(file, topology.options) && { isConditional: true }),
       isCustom:
         given.options.resolver !== undefined ||
@@ -160,7 +160,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
     // A query may be `{basename, query}`, to find the nodes of another application.
     const [basename, name] = first?.kind === 'tuple' ? first.items : [undefined, first];
     const written = name ? symbolicValueOf(name) : [{}];
-    const isUnknown = (part: string | Reference): boolean => typeof part !== 'string' && !part.variable && !part.setting;
+    const isUnknown = (part: string | SymbolicReference): boolean => typeof part !== 'string' && !part.variable && !part.setting;
     // Phoenix generates the `:dns_cluster_query` setting. Projects often read it through their own helpers, so match it by name.
     const isPhoenix = written.some(isUnknown) && /dns_cluster_query/i.test(sourceOf(file, start.options.range));
     const value: SymbolicValue = isPhoenix ? [{ setting: ['', 'dns_cluster_query'] }] : written;
@@ -168,7 +168,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
       path: file.path,
       range: start.at,
       module: start.module,
-      ...conditionAt(file, start.whole),
+      ...conditionFieldOf(file, start.whole),
       options: query ? { query: { ...query, value }, ...(basename && { basename: { ...query, value: symbolicValueOf(basename) } }) } : {},
       ...(first !== given && { hasMoreQueries: true }),
       isOpen,
@@ -187,7 +187,7 @@ function flameSites(file: FileFacts): readonly DiscoverySite[] {
     const parent = parentOf(file, e);
     const holder = parent?.kind === 'tuple' ? parentOf(file, parent) : parent;
     const key = holder?.kind === 'pair' ? holder.key : holder?.kind === 'call' && holder.args[2] === e ? holder.args[1] : undefined;
-    if (!key || !optionsOf(evaluate(file, key)).every((each) => textOf(each) === 'backend') || !runsInProduction(file, e)) return [];
+    if (!key || !alternativesOf(evaluate(file, key)).every((each) => textOf(each) === 'backend') || !runsInProduction(file, e)) return [];
     return {
       path: file.path,
       range: e.range,
@@ -195,7 +195,7 @@ function flameSites(file: FileFacts): readonly DiscoverySite[] {
       options: {},
       isOpen: false,
       isSwitched: isGatedByEnvVariable(file, { options: e }),
-      ...conditionAt(file, e),
+      ...conditionFieldOf(file, e),
       isCustom: false,
     };
   });

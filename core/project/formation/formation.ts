@@ -61,7 +61,7 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
     return { path, range: { start: range.start, end: range.end }, line: lineAt(starts.get(path) ?? [0], range.start) + 1 };
   };
   const indexes = (some: readonly Node[]): readonly number[] => some.map((node) => nodes.indexOf(node));
-  const samples = nodes.some(({ container }) => container?.isSure) ? [] : samplesOf(project);
+  const samples = nodes.some(({ container }) => container?.isSure) ? [] : sampleNodesOf(project);
   const cited = new Set(
     nodes.flatMap(({ mixStart, distribution, name }) => [mixStart, distribution.place, name.place].map((place) => place?.path)),
   );
@@ -99,20 +99,20 @@ export function problemsOf(project: ProjectFacts, rule: string, file?: FileFacts
 /** Returns the startup configuration of each release in each environment. */
 export const nodesOf = (project: ProjectFacts): readonly Node[] => analysisOf(project).nodes;
 
-const sitesOf = ({ code }: ProjectFacts): readonly DiscoverySite[] => code.gather([discoverySitePattern], discoverySitesIn);
+const projectDiscoverySites = ({ code }: ProjectFacts): readonly DiscoverySite[] => code.gather([discoverySitePattern], discoverySitesIn);
 
-const analysisOf = onceFor((project: ProjectFacts): Analysis => withSeparateBudget(() => analyse(project, sitesOf(project))));
+const analysisOf = onceFor((project: ProjectFacts): Analysis => withSeparateBudget(() => analyse(project, projectDiscoverySites(project))));
 
 const analyseWithEditedFile = (file: FileFacts, project: ProjectFacts): Analysis =>
-  analyse(project, [...sitesOf(project).filter(({ path }) => path !== file.path), ...discoverySitesIn(file)]);
+  analyse(project, [...projectDiscoverySites(project).filter(({ path }) => path !== file.path), ...discoverySitesIn(file)]);
 
-export const launchesIn = onceFor((project: ProjectFacts) => launchesOf(project));
+export const cachedLaunchesOf = onceFor((project: ProjectFacts) => launchesOf(project));
 
 const sampleLimit = 4;
 
-const samplesOf = (project: ProjectFacts): readonly Node[] =>
+const sampleNodesOf = (project: ProjectFacts): readonly Node[] =>
   withSeparateBudget(() => {
-    const sites = runningSites(project, sitesOf(project));
+    const sites = runningSites(project, projectDiscoverySites(project));
     return launchesOf(project, true)
       .slice(0, sampleLimit)
       .map((launch) => nodeOf(project, launch, sites));
@@ -133,7 +133,7 @@ function runningSites(project: ProjectFacts, all: readonly DiscoverySite[]): rea
 
 function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis {
   const sites = runningSites(project, all);
-  const nodes = launchesIn(project).map((launch) => nodeOf(project, launch, sites));
+  const nodes = cachedLaunchesOf(project).map((launch) => nodeOf(project, launch, sites));
   const groups = groupBy(nodes, ({ environment, container }) => `${environment} ${container?.platform}`);
   const found = new Map<string, WithAffectedNodes<Problem | ManualCheck>>();
   const isStarted = sites.some(({ topology }) => topology) && startsCluster(project);

@@ -1,9 +1,9 @@
 /** Checks that RBAC roles let discovery query the Kubernetes API, and that network policies let the nodes connect. */
 
-import { countOf, type DocumentNode, isTemplated, itemsAt, nodeAtPath, textAt, textsAt } from '../platforms/documents';
+import { type DocumentNode, isTemplated, itemsAt, nodeAtPath, nonNegativeIntegerOf, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource, namespaceOf, resourcesOfKind } from '../platforms/kubernetes';
 import type { Pod } from '../platforms/workload';
-import { lookupMode, namePlace, selectorMatches, selectorOf } from './kubernetes-selectors';
+import { lookupMode, resourceNamePlace, selectorMatches, selectorOf } from './kubernetes-selectors';
 import type { DiscoveryDialer } from './node';
 import { type CheckContext, type ManualCheck, type Problem, placeOf, relatedLocation, shellSafeLiteral } from './problem';
 
@@ -64,8 +64,8 @@ export function* checkNetworkPolicies({ node }: CheckContext, pod: Pod): Iterabl
   const allows = (port: number | undefined): boolean =>
     rules.some((rule) => {
       const ports = itemsAt(rule, 'ports').map((each) => [
-        countOf(nodeAtPath(each, 'port')),
-        countOf(nodeAtPath(each, 'endPort') ?? nodeAtPath(each, 'port')),
+        nonNegativeIntegerOf(nodeAtPath(each, 'port')),
+        nonNegativeIntegerOf(nodeAtPath(each, 'endPort') ?? nodeAtPath(each, 'port')),
       ]);
       return ports.length === 0 || ports.some(([from = 0, to = 0]) => port !== undefined && from <= port && port <= to);
     });
@@ -75,7 +75,7 @@ export function* checkNetworkPolicies({ node }: CheckContext, pod: Pod): Iterabl
   yield {
     id: 'ports-blocked',
     message: `A NetworkPolicy limits traffic to these pods, and none of its rules allows both epmd and the ${ports === 'random' ? 'random ' : ''}distribution port by number. If they are closed, nodes cannot connect.`,
-    place: namePlace(policy),
+    place: resourceNamePlace(policy),
     confirm: { command: 'kubectl describe networkpolicy', expect: 'A rule allows both ports from the pods themselves.' },
   };
 }

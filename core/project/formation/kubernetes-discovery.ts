@@ -5,7 +5,7 @@ import { literalOf } from '../platforms/values';
 import type { Pod } from '../platforms/workload';
 import { checkNetworkPolicies, checkRbac } from './kubernetes-access';
 import { checkReadinessDeadlock } from './kubernetes-readiness';
-import { lookupMode, namePlace, type Selector, selectorMatches, selectorOf } from './kubernetes-selectors';
+import { lookupMode, resourceNamePlace, type Selector, selectorMatches, selectorOf } from './kubernetes-selectors';
 import type { DiscoveryDialer } from './node';
 import {
   type CheckContext,
@@ -35,7 +35,10 @@ const definitelyDiffer = (a: string | undefined, b: string | undefined): boolean
   a !== undefined && b !== undefined && a !== b && !isTemplated(a + b);
 
 /** Returns the Service that the discovery's DNS query names, or undefined if the query is unknown or not a Kubernetes name. */
-function serviceNamed(pod: Pod, dialer: DiscoveryDialer): { readonly name: string; readonly namespace: string | undefined } | undefined {
+function queriedServiceOf(
+  pod: Pod,
+  dialer: DiscoveryDialer,
+): { readonly name: string; readonly namespace: string | undefined } | undefined {
   const query = dialer.query?.map((part) => (typeof part === 'string' ? part : part.isEmpty ? '' : '$')).join('') ?? '';
   const [name = '', namespace, svc] = query.split('.');
   const isKnown = resourcesOfKind(pod.bundle, 'Service').some((each) => nameOfResource(each) === name);
@@ -49,7 +52,7 @@ export function selectsOwnPods(pod: Pod, dialer: DiscoveryDialer): boolean {
   const onlyOwn = (test: (labels: DocumentNode | undefined) => boolean | undefined): boolean =>
     test(pod.labels) === true && podLabelsIn(pod).filter((each) => test(each) !== false).length === 1;
   if (dialer.finder.mechanism === 'kubernetes-api') return onlyOwn((labels) => selectorMatches(parseSelector(dialer) ?? [], labels));
-  const name = serviceNamed(pod, dialer)?.name;
+  const name = queriedServiceOf(pod, dialer)?.name;
   return resourcesOfKind(pod.bundle, 'Service').some(
     (each) => nameOfResource(each) === name && onlyOwn((labels) => serviceSelects(each, labels)),
   );
@@ -98,7 +101,7 @@ function selectorAdvice({ workload, labels }: Pod): string {
 
 function* checkDnsService(subject: CheckContext, pod: Pod, dialer: DiscoveryDialer): Iterable<Problem | ManualCheck> {
   const { project, node } = subject;
-  const wanted = serviceNamed(pod, dialer);
+  const wanted = queriedServiceOf(pod, dialer);
   const option = dialer.site.options[dialer.finder.query ?? ''];
   if (!wanted || !option) return;
   const { name } = wanted;
@@ -122,7 +125,7 @@ function* checkDnsService(subject: CheckContext, pod: Pod, dialer: DiscoveryDial
         id: 'service-name-differs',
         message,
         place,
-        others: relatedLocation(namePlace(headless), 'The Service is named here.'),
+        others: relatedLocation(resourceNamePlace(headless), 'The Service is named here.'),
       };
     } else {
       const message = `Discovery looks up the Service \`${name}\`, which is not in the manifests under that name. It must be headless (\`clusterIP: None\`) and select these pods.`;
@@ -176,7 +179,7 @@ function* checkDnsService(subject: CheckContext, pod: Pod, dialer: DiscoveryDial
     };
   } else if (itemsAt(spec, 'ports').length === 0) {
     const message = `The Service \`${name}\` has no port. Without one it has no SRV records, and on some clusters no addresses, so discovery may find no nodes.`;
-    yield { id: 'service-without-port', message, place: namePlace(found), confirm: confirmEndpoints(name) };
+    yield { id: 'service-without-port', message, place: resourceNamePlace(found), confirm: confirmEndpoints(name) };
   }
   if (isOwn && isHeadless(found) && serviceSelects(found, pod.labels) !== false) yield* checkReadinessDeadlock(subject, pod, found, place);
 }
@@ -223,7 +226,7 @@ function* checkLabelSelector(subject: CheckContext, pod: Pod, dialer: DiscoveryD
         message:
           'The selector is applied to Endpoints, and no Service has these labels, so discovery finds no nodes. Label the Service, or look up `:pods`.',
         place,
-        others: relatedLocation(namePlace(first), 'Endpoints get the labels of this Service, not those of its pods.'),
+        others: relatedLocation(resourceNamePlace(first), 'Endpoints get the labels of this Service, not those of its pods.'),
       };
     }
   }

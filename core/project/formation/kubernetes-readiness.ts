@@ -3,8 +3,8 @@ import type { Place } from '../../text/positions';
 import { type DocumentNode, isTemplated, nodeAtPath, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource } from '../platforms/kubernetes';
 import type { Pod } from '../platforms/workload';
-import { namePlace } from './kubernetes-selectors';
-import { bootWaitOf, peerTestAt } from './peer-waits';
+import { resourceNamePlace } from './kubernetes-selectors';
+import { bootWaitOf, findPeerTestForProbe } from './peer-waits';
 import { type CheckContext, hasSeveralReplicas, isDiscoveryEnabled, type Problem, relatedLocation } from './problem';
 
 const publishNotReadyKey = 'publishNotReadyAddresses';
@@ -17,7 +17,7 @@ function findWaitForPeers({ project, node }: CheckContext, { container }: Pod): 
     const path = textAt(probe, 'httpGet', 'path');
     const command = textsAt(probe, 'exec', 'command').join(' ');
     if (/Node\.list.*(?:raise|halt|exit|throw)|(?:\[_ ?\| ?_\]|true) = .*Node\.list/.test(command)) return nodeAtPath(probe, 'exec')?.place;
-    const test = path === undefined || isTemplated(path) ? undefined : peerTestAt(project, path);
+    const test = path === undefined || isTemplated(path) ? undefined : findPeerTestForProbe(project, path);
     if (test) return test;
   }
   // A wait during boot does not block `exec` probes: `bin/app pid` succeeds while the application is still starting.
@@ -48,8 +48,14 @@ export function checkReadinessDeadlock(subject: CheckContext, pod: Pod, service:
       place,
       others: [
         ...relatedLocation(wait, 'The pod needs its peers here.'),
-        ...relatedLocation(isHidden ? namePlace(service) : undefined, `The Service \`${nameOfResource(service)}\` lists only ready pods.`),
-        ...relatedLocation(isOrdered ? namePlace(workload) : undefined, 'This StatefulSet starts a pod when the one before it is ready.'),
+        ...relatedLocation(
+          isHidden ? resourceNamePlace(service) : undefined,
+          `The Service \`${nameOfResource(service)}\` lists only ready pods.`,
+        ),
+        ...relatedLocation(
+          isOrdered ? resourceNamePlace(workload) : undefined,
+          'This StatefulSet starts a pod when the one before it is ready.',
+        ),
       ],
     },
   ];

@@ -17,7 +17,7 @@ export function selectorMatches(selector: Selector, labels: DocumentNode | undef
 
 export const selectorOf = (data: DocumentNode | undefined): Selector => entriesAt(data).map(([key, value]) => [key, textAt(value) ?? '']);
 
-export const namePlace = (resource: DocumentNode): Place => (nodeAtPath(resource, 'metadata', 'name') ?? resource).place;
+export const resourceNamePlace = (resource: DocumentNode): Place => (nodeAtPath(resource, 'metadata', 'name') ?? resource).place;
 
 export const lookupMode = ({ option, site }: DiscoveryDialer): string | undefined =>
   literalOf(option('kubernetes_ip_lookup_mode') ?? [site.isOpen ? { label: '' } : 'endpoints']);

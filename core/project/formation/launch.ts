@@ -8,10 +8,10 @@ import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
 import { contains } from '../../text/positions';
 import { isDevOrSamplePath } from '../manifests';
-import { containersIn, type OwnContainer, samplesIn } from '../platforms/containers';
+import { containersIn, type OwnContainer, sampleContainersIn } from '../platforms/containers';
 import { flyVariables } from '../platforms/fly';
 import { readFlags } from '../platforms/release';
-import { commandFlags, runShell, type Shell } from '../platforms/shell';
+import { commandFlagsVariable, runShell, type ShellSnapshot } from '../platforms/shell';
 import { expandWord, releaseVersion, withoutEex } from '../platforms/shell-words';
 import type { SymbolicText, UnknownPart, UnreadSource, Variable } from '../platforms/values';
 import { displayText, interpolate, isLoopback, literalOf, splitAtSign, unknownPartsIn, withDefaults } from '../platforms/values';
@@ -60,7 +60,7 @@ export interface Flag extends Variable {
   readonly holder?: string;
 }
 
-const flagVariables = ['ERL_AFLAGS', 'ELIXIR_ERL_OPTIONS', commandFlags, 'ERL_FLAGS', 'ERL_ZFLAGS'];
+const flagVariables = ['ERL_AFLAGS', 'ELIXIR_ERL_OPTIONS', commandFlagsVariable, 'ERL_FLAGS', 'ERL_ZFLAGS'];
 
 /** Matches variables that the OS, the platform or the release script sets, without any project file declaring them. */
 const implicitVariablePattern = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS)_\w+)$|_SERVICE_|_PORT/;
@@ -71,8 +71,8 @@ export function launchesOf(project: ProjectFacts, ofSamples = false): readonly L
   const { deploymentFiles, releases, apps, root } = project;
   const folder = root.slice(root.lastIndexOf('/') + 1);
   const names = [...new Set([...releases, ...apps].map(({ name }) => name))];
-  const containers = (ofSamples ? samplesIn : containersIn)(deploymentFiles, names, folder);
-  const mentions = mentionsIn(deploymentFiles);
+  const containers = (ofSamples ? sampleContainersIn : containersIn)(deploymentFiles, names, folder);
+  const mentions = createMentionSearch(deploymentFiles);
   return (containers.length > 0 || ofSamples ? containers : [undefined]).flatMap((container) => {
     const image = imageOf(deploymentFiles, container, [...names, folder]);
     const started = (container?.command ? [container.command] : (image?.facts.commands ?? [])).flatMap(({ words }) =>
@@ -108,7 +108,7 @@ function imageOf(files: readonly TextFile[], container: OwnContainer | undefined
 }
 
 /** Returns a cached search for the first mention of a word in each file, ignoring comments and plain reads such as `$WORD`. */
-function mentionsIn(files: readonly TextFile[]): (word: string) => readonly Place[] {
+function createMentionSearch(files: readonly TextFile[]): (word: string) => readonly Place[] {
   const known = new Map<string, readonly Place[]>();
   return (word) => {
     const places =
@@ -209,7 +209,8 @@ function launchOf(
 
   const isOnFly = container?.platform === 'fly' || (container?.isSure ? false : undefined);
   const around = { release: releaseName, hostname, isOnFly, outside: externalValueOf };
-  const run = (shell: Shell, { path, text }: TextFile): Shell => runShell(text, (range) => ({ path, range }), shell, around);
+  const run = (shell: ShellSnapshot, { path, text }: TextFile): ShellSnapshot =>
+    runShell(text, (range) => ({ path, range }), shell, around);
 
   function commandOf(name: 'start' | 'rpc'): CommandEnvironment {
     const variables = new Map<string, Variable>();
@@ -223,7 +224,7 @@ function launchOf(
       });
     }
     for (const [key, variable] of container?.variables ?? []) variables.set(key, variable);
-    let shell: Shell = { variables };
+    let shell: ShellSnapshot = { variables };
     // `rpc` is run through `docker exec` or similar, which skips the entry point and the command.
     if (name === 'start') {
       for (const { words, place } of executed) for (const line of scriptsIn(words)) shell = runShell(line, () => place, shell, around);
@@ -238,7 +239,8 @@ function launchOf(
       const found = shell.variables.get(key);
       return found?.isLocal && !key.startsWith('RELEASE_') ? undefined : found;
     };
-    const lookUp = (key: string): SymbolicText => variable(key)?.value ?? (key === commandFlags ? [] : externalValueOf(key, shell.unread));
+    const lookUp = (key: string): SymbolicText =>
+      variable(key)?.value ?? (key === commandFlagsVariable ? [] : externalValueOf(key, shell.unread));
     const argumentsFile = readsTemplates ? template(name === 'start' ? 'vm.args' : 'remote.vm.args') : undefined;
     const expand = (word: string): SymbolicText => expandWord(withoutEex(word), { ...around, lookUp, assign() {} });
     const flags = [

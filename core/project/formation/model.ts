@@ -49,7 +49,7 @@ export interface Deployment {
   readonly cookie: Fact<CookieSource>;
   /** `none` with `-start_epmd false`. */
   readonly epmdPort: Fact<number | 'none'>;
-  readonly distributionPorts: Fact<Bounds | 'random'>;
+  readonly distributionPorts: Fact<PortRange | 'random'>;
   /** `net_ticktime` in seconds. */
   readonly tickTime: Fact<number>;
   /** `min` and `max` differ with an autoscaler. Fly gives only a lower bound: then `max` is absent. */
@@ -67,7 +67,7 @@ export interface SkippedDeploymentFile {
   readonly reason: 'name' | 'unmatched' | 'unreadable' | 'format';
 }
 
-export interface Bounds {
+export interface PortRange {
   readonly min: number;
   readonly max: number;
 }
@@ -160,7 +160,7 @@ export interface Check {
 }
 
 /** One line of a deployment for display. */
-export interface Row {
+export interface DeploymentRow {
   readonly label: string;
   /** The display text, with code in backticks, or the word `unknown`. */
   readonly value: string;

@@ -1,28 +1,28 @@
 /** Checks that a node's name is valid and matches the name that discovery connects to. */
 
-import { textOf, variableReadBy } from '../../analysis/values/evaluation/value';
+import { envVariableReadBy, textOf } from '../../analysis/values/evaluation/value';
 import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
-import { settingOf } from '../config';
+import { effectiveSettingOf } from '../config';
 import { isDevOrSamplePath } from '../manifests';
 import { displayText, literalOf, type SymbolicText, type UnknownPart, unknownPartsIn, withDefaults } from '../platforms/values';
 import type { TextFile } from '../text-files';
 import { selectsOwnPods } from './kubernetes-discovery';
-import { type DiscoveryDialer, hostKindOf, type Name, type Node } from './node';
+import { type DiscoveryDialer, hostKindOf, type Node, type SymbolicNodeName } from './node';
 import {
   type CheckContext,
   commandOnNode,
   hasSeveralReplicas,
-  isComparable,
+  isComparableByDisplayText,
   isDiscoveryEnabled,
-  isOneOff,
   isSimilarName,
+  locateMatch,
   type ManualCheck,
-  matchIn,
   type Problem,
   placeOf,
   relatedLocation,
   rpcCommandFor,
+  runsOneOffCommand,
   shellSafeLiteral,
   targetsOwnBasename,
 } from './problem';
@@ -33,10 +33,10 @@ export function* checkNodeNames(subject: CheckContext): Iterable<Problem | Manua
   yield* modes.length > 0 ? modes : checkUndistributedNode(subject);
   const name = node.distribution.value === 'none' ? undefined : node.name.value;
   if (name) {
-    const invalid = invalidName(subject, name, modes.length > 0);
-    const hosts = invalid || modes.length > 0 ? [] : dialers.flatMap((dialer) => wrongHost(subject, name, dialer) ?? []);
-    yield* invalid ? [invalid] : hosts.length > 0 || modes.length > 0 ? hosts : unreachableName(subject, name);
-    if (!invalid) yield* dialers.flatMap((dialer) => wrongBasename(subject, name, dialer) ?? []);
+    const invalid = checkNameValidity(subject, name, modes.length > 0);
+    const hosts = invalid || modes.length > 0 ? [] : dialers.flatMap((dialer) => checkHostMatchesDiscovery(subject, name, dialer) ?? []);
+    yield* invalid ? [invalid] : hosts.length > 0 || modes.length > 0 ? hosts : checkNameReachable(subject, name);
+    if (!invalid) yield* dialers.flatMap((dialer) => checkBasenameMatchesDiscovery(subject, name, dialer) ?? []);
     yield* checkMnesiaNameStability(subject, name);
   }
   yield* manualNameChecks(subject);
@@ -152,7 +152,7 @@ function checkUndistributedNode(subject: CheckContext): readonly ManualCheck[] {
   const setsIt = ({ path, text }: TextFile) =>
     path !== distribution.place?.path && !isDevOrSamplePath(path) && text.includes('RELEASE_DISTRIBUTION');
   const isOffByDefault = distribution.isOffByDefault && !subject.project.deploymentFiles.some(setsIt);
-  if ((distribution.value !== 'none' && !isOffByDefault) || isBesideNamed || isOneOff(container)) return [];
+  if ((distribution.value !== 'none' && !isOffByDefault) || isBesideNamed || runsOneOffCommand(container)) return [];
   const dialer = node.dialers.find(
     (each) => (configured.includes(each) || each.finder.library === 'dns_cluster') && isDiscoveryRequested(subject, each),
   );
@@ -182,7 +182,7 @@ function checkUndistributedNode(subject: CheckContext): readonly ManualCheck[] {
 function defaultNameLocation(subject: CheckContext): Problem['others'] {
   const { image, container, release } = subject.node;
   const mix = { path: 'mix.exs' };
-  const declared = release && (matchIn(subject, mix, `${release.name}: [`) ?? matchIn(subject, mix, `app: :${release.name}`));
+  const declared = release && (locateMatch(subject, mix, `${release.name}: [`) ?? locateMatch(subject, mix, `app: :${release.name}`));
   const built = image?.facts.release && { path: image.path, range: image.facts.release };
   return relatedLocation(declared ?? built ?? container?.place, 'By default a release has a short name: its own, at the hostname.');
 }
@@ -199,7 +199,7 @@ const knownCharactersOf = (part: string | UnknownPart): string =>
     ? part
     : (part.current?.text ?? (part.host === 'ipv6' ? ':' : part.hasDot || part.host === 'address' ? '.' : ''));
 
-function invalidName(subject: CheckContext, name: Name, hasWrongMode: boolean): Problem | undefined {
+function checkNameValidity(subject: CheckContext, name: SymbolicNodeName, hasWrongMode: boolean): Problem | undefined {
   const { node } = subject;
   const { place } = node.name;
   if (!place || !node.isNameCertain) return undefined;
@@ -264,7 +264,7 @@ const finalStageLocation = ({ image }: Node): Place | undefined => {
   return image && stage >= 0 ? { path: image.path, range: { start: stage, end: stage + 4 } } : undefined;
 };
 
-function wrongHost(subject: CheckContext, name: Name, dialer: DiscoveryDialer): Problem | undefined {
+function checkHostMatchesDiscovery(subject: CheckContext, name: SymbolicNodeName, dialer: DiscoveryDialer): Problem | undefined {
   const { node, peers } = subject;
   const wanted = dialer.host?.host;
   if (
@@ -299,7 +299,7 @@ const dotlessHostMessage = (host: string): string =>
   `Long node name without a dot: Erlang rejects the host \`${host}\`, so nodes never connect. Use an address, a name with a dot, or short names.`;
 
 /** Reports a long node name whose host has no dot. The node boots and can connect to dotted hosts, but no node can connect to it. */
-function hostWithoutDot(subject: CheckContext): readonly Problem[] {
+function checkDotlessHost(subject: CheckContext): readonly Problem[] {
   const { node, peers, configured, dialers } = subject;
   const { container } = node;
   const cluster = peers.filter((peer) => peer.release === node.release && peer.container?.place.path === container?.place.path);
@@ -326,13 +326,13 @@ function hostWithoutDot(subject: CheckContext): readonly Problem[] {
 }
 
 /** Reports node names that peers cannot connect to: a long name without a dot, or the same name on every replica. */
-function unreachableName(subject: CheckContext, name: Name): readonly Problem[] {
+function checkNameReachable(subject: CheckContext, name: SymbolicNodeName): readonly Problem[] {
   const { node, dialers } = subject;
   const { place } = node.name;
   const active = dialers.filter((dialer) => isDiscoveryEnabled(dialer) && !dialer.site.isCustom);
   const isLong = node.distribution.value === 'long';
   if (!place || !node.isNameCertain) return [];
-  if (isLong && hostKindOf(name.host) === 'hostname') return hostWithoutDot(subject);
+  if (isLong && hostKindOf(name.host) === 'hostname') return checkDotlessHost(subject);
   for (const dialer of isLong ? active : []) {
     const host = hostsOf(dialer).find((each) => /^[\w-]+$/.test(each) && each !== 'localhost');
     const list = dialer.site.hosts && { path: dialer.site.path, range: dialer.site.hosts.range };
@@ -352,7 +352,7 @@ function unreachableName(subject: CheckContext, name: Name): readonly Problem[] 
   ];
 }
 
-function wrongBasename(subject: CheckContext, name: Name, dialer: DiscoveryDialer): Problem | undefined {
+function checkBasenameMatchesDiscovery(subject: CheckContext, name: SymbolicNodeName, dialer: DiscoveryDialer): Problem | undefined {
   const { node, peers } = subject;
   const { site, finder, basename } = dialer;
   const own = displayText(name.base);
@@ -368,13 +368,13 @@ function wrongBasename(subject: CheckContext, name: Name, dialer: DiscoveryDiale
   const option = site.options[finder.basename ?? ''];
   const wanted = displayText(basename);
   // If a variable enables the discovery and no file names the node, assume that the operator sets both.
-  if (!option || !isComparable(basename) || wanted === '' || (!isIntendedToRun(dialer) && !node.name.place)) return undefined;
+  if (!option || !isComparableByDisplayText(basename) || wanted === '' || (!isIntendedToRun(dialer) && !node.name.place)) return undefined;
   const isOwnGroup = node.isNameCertain && literalOf(basename) !== undefined && findsOwnNodes(node, dialer);
   // If another discovery already finds this application's nodes, assume that this one targets a different application.
   if (!isOwnGroup && subject.dialers.some((other) => other.query && isDiscoveryEnabled(other) && targetsOwnBasename(node, other)))
     return undefined;
   const differs = ({ name: { value } }: Node): boolean => {
-    if (!value || !isComparable(value.base) || displayText(value.base) === wanted) return false;
+    if (!value || !isComparableByDisplayText(value.base) || displayText(value.base) === wanted) return false;
     return isSimilarName(displayText(value.base), wanted) || (isOwnGroup && literalOf(value.base) !== undefined);
   };
   if (!peers.every(differs)) return undefined;
@@ -400,12 +400,12 @@ function findsOwnNodes(node: Node, dialer: DiscoveryDialer): boolean {
 }
 
 /** Reports a node name that changes between deploys while Mnesia's directory persists. Mnesia stores the name in its schema. */
-function checkMnesiaNameStability(subject: CheckContext, name: Name): readonly Problem[] {
+function checkMnesiaNameStability(subject: CheckContext, name: SymbolicNodeName): readonly Problem[] {
   const { project, node } = subject;
-  const entry = settingOf(project.config, 'mnesia', ['dir']);
+  const entry = effectiveSettingOf(project.config, 'mnesia', ['dir']);
   const flag = node.start.flag('-mnesia dir');
   const value = entry?.evaluated;
-  const read = variableReadBy(value);
+  const read = envVariableReadBy(value);
   const variable = read && literalOf(withDefaults(node.start.lookUp(read)));
   const directory = flag
     ? literalOf(flag.value)?.replace(/["']/g, '')

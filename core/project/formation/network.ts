@@ -6,8 +6,8 @@ import {
   type CheckContext,
   commandOnNode,
   isDiscoveryEnabled,
+  locateMatch,
   type ManualCheck,
-  matchIn,
   type Problem,
   placeOf,
   relatedLocation,
@@ -98,7 +98,7 @@ function* checkSharedPort(subject: CheckContext): Iterable<Problem> {
   if (!min || !release || !isFixed || port === 0 || rpc.flag('-dist_listen') || rpc.unreadFlag('-dist_listen')) return;
   const pattern = max ? /inet_dist_listen_max[\s\\]{1,99}([^\s"'\\]{1,99})/ : /inet_dist_listen_min[\s\\]{1,99}([^\s"'\\]{1,99})/;
   const { place } = max ?? min;
-  const last = matchIn(subject, place, pattern) ?? matchIn(subject, { path: place.path }, pattern);
+  const last = locateMatch(subject, place, pattern) ?? locateMatch(subject, { path: place.path }, pattern);
   yield {
     id: 'fixed-port-shared',
     message: `\`bin/${release.name} rpc\` gets the server's fixed port ${port} too, and fails with \`eaddrinuse\`. Move the flags to \`vm.args.eex\`, or allow a range.`,
@@ -147,7 +147,7 @@ function* checkFlyAppQuery(subject: CheckContext, dialer: DiscoveryDialer): Iter
   const isSibling = project.deploymentFiles.some(
     ({ kind, path, facts }) => kind === 'fly' && flyContainer(path, facts).names[0] === sought,
   );
-  if (isSibling && !(name.place && matchIn(subject, name.place, 'FLY_APP_NAME'))) return;
+  if (isSibling && !(name.place && locateMatch(subject, name.place, 'FLY_APP_NAME'))) return;
   yield {
     id: 'other-fly-app',
     message: `Discovery looks up another Fly.io app, \`${sought}\`, so it does not find the nodes of this one. Query \`${own}.internal\`.`,

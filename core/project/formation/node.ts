@@ -6,11 +6,11 @@ import { textOf } from '../../analysis/values/evaluation/value';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Finder, finders, otherStrategy, ownDnsCluster } from '../../libraries/discovery';
-import { code } from '../../text/markdown';
+import { backtickedName } from '../../text/markdown';
 import type { Place } from '../../text/positions';
-import { isUnconditional, settingOf } from '../config';
+import { effectiveSettingOf, isUnconditional } from '../config';
 import { isInProduction } from '../environment';
-import { commandFlags } from '../platforms/shell';
+import { commandFlagsVariable } from '../platforms/shell';
 import {
   isEmpty,
   isLoopback,
@@ -25,17 +25,17 @@ import {
   withDefaults,
 } from '../platforms/values';
 import type { ProjectFacts } from '../project';
-import { type Condition, conditionOf } from './conditions';
+import { conditionIncludingUses, type DiscoveryCondition } from './conditions';
 import { type DiscoverySite, isOwnDnsCluster, type SymbolicValue, symbolicValueOf } from './discovery-sites';
 import type { CommandEnvironment, Flag, Launch } from './launch';
-import type { Bounds, CookieSource, HostKind } from './model';
+import type { CookieSource, HostKind, PortRange } from './model';
 
 /** A value with its origin, or the reason why it is unknown. A value without a `place` is a default. Becomes a `Fact` in the model. */
 export type Setting<Value> =
   | { readonly value: Value; readonly origin: string; readonly place?: Place | undefined }
   | { readonly value?: undefined; readonly reason: string; readonly place?: Place | undefined };
 
-export interface Name {
+export interface SymbolicNodeName {
   readonly base: SymbolicText;
   readonly host: SymbolicText;
   /** Whether the configured name has no `@host`, so that the VM appends one. */
@@ -46,7 +46,7 @@ export interface Name {
 type NameFlag = Flag & { readonly mode: 'long' | 'short' };
 
 export interface Node extends Launch {
-  readonly name: Setting<Name>;
+  readonly name: Setting<SymbolicNodeName>;
   /** Whether the name is considered final: the platform's variables are in the project's files, or they cannot override the name. */
   readonly isNameCertain: boolean;
   /** `isOffByDefault` marks a mode that is unknown because the platform may override a default of `none`. */
@@ -56,7 +56,7 @@ export interface Node extends Launch {
   /** The cookie's value. It is a secret, and must not be exposed outside this folder. */
   readonly cookieText: SymbolicText;
   readonly epmdPort: Setting<number | 'none'>;
-  readonly ports: Setting<Bounds | 'random'>;
+  readonly ports: Setting<PortRange | 'random'>;
   readonly tickTime: Setting<number>;
   readonly dialers: readonly DiscoveryDialer[];
 }
@@ -142,7 +142,7 @@ function parseSetting<Value>(
     : { reason: `${origin} has a value that is not valid`, place: given.place };
 }
 
-const numberIn = (text: string): number | undefined => (/^\d+$/.test(text) ? Number(text) : undefined);
+const parseDigits = (text: string): number | undefined => (/^\d+$/.test(text) ? Number(text) : undefined);
 
 const setCookieFunctions = ['Node.set_cookie/1', ':erlang.set_cookie'];
 const distributionSetupFunctions = ['Node.start', ':net_kernel.start', ...setCookieFunctions, ':net_kernel.set_net_ticktime'];
@@ -177,7 +177,7 @@ function nameFlagOf(project: ProjectFacts, launch: Launch): NameFlag | undefined
   const [short, long] = [start.flag('-sname'), start.flag('-name')];
   const flag = short ? { ...short, mode: 'short' as const } : long && { ...long, mode: 'long' as const };
   const isRelease = image?.facts.release || [script, start.argumentsFile].some((file) => file?.path.endsWith('.eex'));
-  if (!flag || !isRelease || mixStart || flag.holder === commandFlags || whyDefaultsMayNotApply(project, launch)) return flag;
+  if (!flag || !isRelease || mixStart || flag.holder === commandFlagsVariable || whyDefaultsMayNotApply(project, launch)) return flag;
   const own = literalOf(readVariable(start, 'RELEASE_DISTRIBUTION')?.value ?? ['sname']);
   const isFirst = flag.holder === 'ERL_AFLAGS' || flag.holder === 'ELIXIR_ERL_OPTIONS';
   return own === 'none' || (short ? isFirst || own === 'name' : isFirst && own === 'name') ? flag : undefined;
@@ -228,7 +228,7 @@ function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distr
     distribution.value === 'short'
       ? [hostname]
       : [{ ...(typeof hostname === 'object' && hostname.changes && { changes: true }), label: '<FQDN>', host: 'fqdn', isName: true }];
-  const value: Name = { base, host: host ?? implied, ...(!host && { isHostImplied: true }) };
+  const value: SymbolicNodeName = { base, host: host ?? implied, ...(!host && { isHostImplied: true }) };
   if (!given) return release ? { value, origin: mixReleaseDefaultText } : { reason: 'did not find the name of a release' };
   return { value, origin: flag ? 'a flag of the VM' : '`RELEASE_NODE`', place: given.place };
 }
@@ -261,15 +261,15 @@ export function addressFamilyOf(command: CommandEnvironment): Node['family'] {
 }
 
 /** Returns the value that each `set_cookie` call sets. It is unknown if the call is conditional or targets another node. */
-const cookiesIn = (file: FileFacts): readonly { readonly written: SymbolicValue }[] =>
+const setCookieValuesIn = (file: FileFacts): readonly { readonly written: SymbolicValue }[] =>
   (isTestOrScript(file.path) ? [] : callsTo(file, setCookieFunctions)).map((call) => {
     const [cookie, node] = [...call.args].reverse();
     const isOwn = !node || originsOf(file, node).some(({ kind }) => kind === 'this-node');
-    return { written: cookie && isOwn && !conditionOf(file, call) ? symbolicValueOf(evaluate(file, cookie)) : [{}] };
+    return { written: cookie && isOwn && !conditionIncludingUses(file, call) ? symbolicValueOf(evaluate(file, cookie)) : [{}] };
   });
 
 function cookieInCode(project: ProjectFacts, start: CommandEnvironment, place: Place): Node['cookie'] {
-  const [value, ...others] = project.code.gather([/set_cookie/], cookiesIn).map(({ written }) => {
+  const [value, ...others] = project.code.gather([/set_cookie/], setCookieValuesIn).map(({ written }) => {
     const text = resolveSymbolicValue(project, start, written);
     if ([...written, ...text].some((part) => typeof part !== 'string' && part.variable)) return 'variable';
     return literalOf(text) ? 'literal' : undefined;
@@ -319,7 +319,7 @@ function epmdPortOf(start: CommandEnvironment): Node['epmdPort'] {
   const flag = start.flag('-start_epmd');
   if (flag && literalOf(flag.value) === 'false') return { value: 'none', origin: '`-start_epmd false`', place: flag.place };
   const given = readVariable(start, 'ERL_EPMD_PORT');
-  return given ? parseSetting(given, '`ERL_EPMD_PORT`', numberIn) : { value: 4369, origin: 'the default of Erlang' };
+  return given ? parseSetting(given, '`ERL_EPMD_PORT`', parseDigits) : { value: 4369, origin: 'the default of Erlang' };
 }
 
 function kernelSetting<Otherwise>(
@@ -330,8 +330,8 @@ function kernelSetting<Otherwise>(
 ): Setting<number | Otherwise> {
   const name = `-kernel ${key}`;
   const flag = start.flag(name) ?? (key.startsWith('inet_dist') ? start.flag('-erl_epmd_port') : undefined);
-  if (flag) return parseSetting(flag, 'a flag of the VM', numberIn);
-  const entry = settingOf(config, 'kernel', [key]);
+  if (flag) return parseSetting(flag, 'a flag of the VM', parseDigits);
+  const entry = effectiveSettingOf(config, 'kernel', [key]);
   if (entry) {
     const place = { path: entry.path, range: entry.range };
     return entry.evaluated.kind === 'number' ? { value: entry.evaluated.value, origin: `\`${key}\``, place } : unknownSetting([], place);
@@ -380,20 +380,20 @@ function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite)
     option,
     query,
     basename: option(finder.basename ?? 'basename'),
-    host: hostOf(site, finder, option('mode')),
+    host: targetHostOf(site, finder, option('mode')),
     enabled: enabledOf(site, query, place, condition),
     condition,
   };
 }
 
 /** Describes the condition, and what this deployment sets its environment variable to. */
-function conditionText({ text, variable }: Condition, start: CommandEnvironment): string {
+function conditionText({ text, variable }: DiscoveryCondition, start: CommandEnvironment): string {
   if (!variable) return text;
   const { name, fallback, isCompared } = variable;
   const given = start.variable(name);
   const value = given && isCompared ? literalOf(given.value) : undefined;
-  if (given) return `${text} (this deployment sets ${code(value ? `${name}=${value}` : name)})`;
-  return `${text} (did not find a value for ${code(name)}${isCompared && fallback ? `, which defaults to ${code(fallback)}` : ''})`;
+  if (given) return `${text} (this deployment sets ${backtickedName(value ? `${name}=${value}` : name)})`;
+  return `${text} (did not find a value for ${backtickedName(name)}${isCompared && fallback ? `, which defaults to ${backtickedName(fallback)}` : ''})`;
 }
 
 function enabledOf(
@@ -412,7 +412,7 @@ function enabledOf(
   return empty ? { value: false, origin: variable ? `did not find a value for \`${variable}\`` : 'it has no query', place } : on;
 }
 
-function hostOf(
+function targetHostOf(
   { isCustom, isOpen }: DiscoverySite,
   { mechanism, byAddress }: Finder,
   mode: SymbolicText | undefined,

@@ -12,7 +12,7 @@ import {
 import { projectCallersByFunction, someCallPath } from '../../analysis/solver/call-paths';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
-import { bodiesOf, branchEndsOf, definitionsOf, localCallsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
+import { bodiesOf, branchEndsOf, directDefinitionsOf, localCallsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { originsOf } from '../../analysis/values/origins';
 import { statementOf, statementsAfter } from '../../analysis/values/result-branches';
@@ -95,7 +95,8 @@ function successInputsOf(file: FileFacts, start: readonly Expr[]): SuccessInputs
       if (e.kind === 'unary') return [e.operand];
       if (e.kind === 'call' && calledName(e) === 'Enum.all?') return e.args[0] ? [e.args[0]] : [];
       if (e.kind === 'list') return e.items;
-      if (conditionsOf(e).length === 0) return branchEndsOf(e) ? [e.kind === 'block' ? (e.body.at(-1) ?? e) : e] : definitionsOf(file, e);
+      if (conditionsOf(e).length === 0)
+        return branchEndsOf(e) ? [e.kind === 'block' ? (e.body.at(-1) ?? e) : e] : directDefinitionsOf(file, e);
       return e.kind === 'with' || resultsOf(e).some(isFailure) ? conditionsOf(e) : [];
     }),
   ];
@@ -143,7 +144,7 @@ const routesIn = (file: FileFacts) =>
   });
 
 /** Returns the location of a check for peers that makes a request to the probed path fail. */
-export function peerTestAt({ code }: ProjectFacts, probed: string): Place | undefined {
+export function findPeerTestForProbe({ code }: ProjectFacts, probed: string): Place | undefined {
   const path = lastSegment(probed);
   const routes = code.gather([`${path}"`, /\b(?:get|forward)[ (]"\//], routesIn).filter((route) => route.path === path);
   const refusals = code.gather([/\b503\b|service_unavailable/], unavailableResponsesIn).filter(({ paths, module, name }) => {

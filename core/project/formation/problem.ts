@@ -37,7 +37,7 @@ export const relatedLocation = (place: Place | undefined, message: string): Prob
   place ? [{ ...placeOf(place), message }] : [];
 
 /** Returns the location of the first match in a file or a range of it. If the pattern ends with a group, locates only that group. */
-export function matchIn(
+export function locateMatch(
   { project }: CheckContext,
   { path, range }: Pick<Place, 'path'> & Partial<Place>,
   pattern: RegExp | string,
@@ -53,13 +53,13 @@ export const isDiscoveryEnabled = ({ enabled }: DiscoveryDialer): boolean => ena
 
 export const hasSeveralReplicas = ({ container }: Node): boolean => (container?.replicas?.max ?? container?.replicas?.min ?? 0) > 1;
 
-export function isOneOff(container: Node['container']): boolean {
+export function runsOneOffCommand(container: Node['container']): boolean {
   const command = container?.command?.words.join(' ') ?? '';
   return /\b(?:eval|migrate|seeds?|test)\b/.test(command) && !/\b(?:start|server|no-halt)\b/.test(command);
 }
 
 /** Whether every unknown part has an identifying label, such as a variable name, so that texts can be compared by their display form. */
-export const isComparable = (text: SymbolicText): boolean =>
+export const isComparableByDisplayText = (text: SymbolicText): boolean =>
   unknownPartsIn(text).every((hole) => !hole.unread && !hole.options && (hole.variable ?? hole.isName ?? hole.changes));
 
 /** Whether two names differ only in case, in `-` versus `_`, or by a suffix such as `_web`. */
@@ -71,7 +71,7 @@ export function isSimilarName(name: string, wanted: string): boolean {
 /** Whether discovery is known to look for this node's own basename, rather than that of another application. */
 export function targetsOwnBasename({ name }: Node, { basename, finder }: DiscoveryDialer): boolean {
   if (!basename) return finder.basename === undefined;
-  return name.value !== undefined && isComparable(basename) && displayText(name.value.base) === displayText(basename);
+  return name.value !== undefined && isComparableByDisplayText(basename) && displayText(name.value.base) === displayText(basename);
 }
 
 /** Wraps a shell command so that it runs in the node's container, for example with `kubectl exec`. */

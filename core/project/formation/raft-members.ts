@@ -2,7 +2,7 @@
 
 import { textOf } from '../../analysis/values/evaluation/value';
 import { membership } from '../../libraries/ra';
-import { settingOf } from '../config';
+import { effectiveSettingOf } from '../config';
 import { nodeListsInCode } from '../contribution';
 import { hostKindOf } from './node';
 import { type CheckContext, type ManualCheck, placeOf, rpcCommandFor } from './problem';
@@ -15,7 +15,7 @@ export function* checkRaftMembers({ project, node, dialers }: CheckContext): Ite
     const items = evaluated.kind === 'list' ? evaluated.items : [];
     const nodes = items.flatMap((item) => textOf(item.kind === 'tuple' ? item.items[1] : item)?.match(/^[\w-]+@.+/) ?? []);
     const isRead = nodes.length > 1 && project.code.filesWith([`:${keys.at(-1)}`, membership.words]).length > 0;
-    return isRead && settingOf(project.config, app, keys) === entry ? { ...placeOf(entry), nodes } : [];
+    return isRead && effectiveSettingOf(project.config, app, keys) === entry ? { ...placeOf(entry), nodes } : [];
   });
   for (const { nodes, ...place } of [...nodeListsInCode(project.code), ...configured]) {
     if (!nodes.every((name) => !name.includes('#{') && ['hostname', 'fqdn'].includes(hostKindOf(name.split('@').slice(1))))) continue;

@@ -1,7 +1,7 @@
 /** A deployment as labelled rows, for the review and `netsplit doctor`. */
 
-import { code } from '../../text/markdown';
-import type { CookieSource, Deployment, Discovery, Fact, Formation, Platform, Row, SkippedDeploymentFile } from './model';
+import { backtickedName } from '../../text/markdown';
+import type { CookieSource, Deployment, DeploymentRow, Discovery, Fact, Formation, Platform, SkippedDeploymentFile } from './model';
 
 const platformLabels: Readonly<Record<Platform, string>> = {
   kubernetes: 'Kubernetes',
@@ -22,7 +22,7 @@ export const titleOf = ({ release, environment }: Deployment): string => (releas
 
 export const shownDeployments = ({ deployments, samples = [] }: Formation): readonly Deployment[] => [...deployments, ...samples];
 
-export function rowsOf(deployment: Deployment): readonly Row[] {
+export function rowsOf(deployment: Deployment): readonly DeploymentRow[] {
   return [
     rowOf('Platform', deployment.platform, (platform) => platformLabels[platform]),
     rowOf('Replicas', deployment.replicas, ({ min, max }) => (max === undefined ? `at least ${min}` : formatRange(min, max))),
@@ -47,24 +47,24 @@ const skipReasonTexts: Readonly<Record<SkippedDeploymentFile['reason'], string>>
   format: 'this format is only searched for variable names',
 };
 
-const leftOutRows = (files: readonly SkippedDeploymentFile[]): readonly Row[] =>
+const leftOutRows = (files: readonly SkippedDeploymentFile[]): readonly DeploymentRow[] =>
   Object.entries(skipReasonTexts).flatMap(([reason, note]) => {
-    const paths = files.filter((each) => each.reason === reason).map(({ path }) => code(path));
+    const paths = files.filter((each) => each.reason === reason).map(({ path }) => backtickedName(path));
     const value = paths.slice(0, 5).join(', ') + (paths.length > 5 ? ` and ${paths.length - 5} more` : '');
     return paths.length > 0 ? { label: 'Left out', value, kind: 'known', note } : [];
   });
 
-const noDiscovery: Row = {
+const noDiscovery: DeploymentRow = {
   label: 'Discovery',
   value: 'unknown',
   kind: 'unknown',
   note: 'did not find the configuration of a known discovery library',
 };
 
-function discoveryRows({ strategy, library, place, enabled, query, dials, hosts }: Discovery): readonly Row[] {
+function discoveryRows({ strategy, library, place, enabled, query, dials, hosts }: Discovery): readonly DeploymentRow[] {
   const isOff = enabled.kind !== 'unknown' && !enabled.value;
   const state = enabled.kind === 'unknown' ? `; may be off: ${enabled.reason}` : isOff ? `; off: ${enabled.origin}` : '';
-  const own: Row = { label: 'Discovery', value: `\`${strategy}\``, kind: 'known', note: library + state, place };
+  const own: DeploymentRow = { label: 'Discovery', value: `\`${strategy}\``, kind: 'known', note: library + state, place };
   if (isOff) return [own];
   return [
     own,
@@ -75,7 +75,7 @@ function discoveryRows({ strategy, library, place, enabled, query, dials, hosts 
   ];
 }
 
-function rowOf<Value>(label: string, fact: Fact<Value>, show: (value: Value) => string): Row {
+function rowOf<Value>(label: string, fact: Fact<Value>, show: (value: Value) => string): DeploymentRow {
   if (fact.kind === 'unknown')
     return { label, value: 'unknown', kind: fact.kind, note: fact.reason, ...(fact.place && { place: fact.place }) };
   const note = fact.kind === 'default' && !fact.origin.startsWith('did not') ? `${fact.origin}; did not find a setting` : fact.origin;

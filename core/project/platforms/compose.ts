@@ -2,7 +2,6 @@
 import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
 import {
-  countOf,
   type DocumentNode,
   documentsOf,
   entriesAt,
@@ -10,11 +9,12 @@ import {
   itemsAt,
   mergeDocuments,
   nodeAtPath,
+  nonNegativeIntegerOf,
   textAt,
   textsAt,
 } from './documents';
 import { interpolate, readEnvFile, type SymbolicText, type UnreadSource, unreadPart, type Variable } from './values';
-import { type Container, environmentIn, type Files, resolvePath, variablesIn } from './workload';
+import { type Container, deploymentEnvironmentOfPath, resolvePath, type TextsByPath, variablesIn } from './workload';
 
 export const isCompose = (root: DocumentNode): boolean => nodeAtPath(root, 'services') !== undefined && !nodeAtPath(root, 'apiVersion');
 
@@ -25,14 +25,14 @@ export const replicaCountsOf = (service: DocumentNode): readonly DocumentNode[] 
  * Returns a container for each Compose service. An override file such as `compose.prod.yaml` is merged onto the `compose.yaml` beside it.
  * `folder` is the name of the project directory.
  */
-export function composeContainers(files: Files, folder: string): readonly Container[] {
+export function composeContainers(files: TextsByPath, folder: string): readonly Container[] {
   const roots = new Map<string, DocumentNode>();
   for (const [path, text] of files) {
     const root = /^["']?services["']?:/m.test(text) ? documentsOf(path, text).roots.find(isCompose) : undefined;
     if (root) roots.set(path, root);
   }
   const baseOf = (path: string): string => path.replace(/compose[.-][\w-]+\.(ya?ml)$/, 'compose.$1');
-  const extended = new Set([...roots.keys()].filter((path) => environmentIn(path) && baseOf(path) !== path).map(baseOf));
+  const extended = new Set([...roots.keys()].filter((path) => deploymentEnvironmentOfPath(path) && baseOf(path) !== path).map(baseOf));
   return [...roots].flatMap(([path, root]) => {
     if (extended.has(path)) return [];
     return entriesAt(root, 'services').map(([name, service]) => {
@@ -43,10 +43,10 @@ export function composeContainers(files: Files, folder: string): readonly Contai
   });
 }
 
-const wordsOf = (command: DocumentNode | undefined): readonly string[] =>
+const commandWordsOf = (command: DocumentNode | undefined): readonly string[] =>
   (command?.items ? textsAt(command) : ['sh', '-c', textAt(command) ?? '']).map((word) => word.replaceAll('$$', '$'));
 
-function containerOf(files: Files, folder: string, name: string, place: Place, layers: readonly DocumentNode[]): Container {
+function containerOf(files: TextsByPath, folder: string, name: string, place: Place, layers: readonly DocumentNode[]): Container {
   const service = layers.reduce((base, over) => mergeDocuments(base, over, false));
   const directory = directoryOf(place.path);
   const build = nodeAtPath(service, 'build');
@@ -57,17 +57,17 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
   const image = textAt(service, 'image');
   const entrypoint = nodeAtPath(service, 'entrypoint');
   const command = nodeAtPath(service, 'command') ?? entrypoint;
-  const words = wordsOf(command);
+  const words = commandWordsOf(command);
   // An image with Elixir and no release is assumed to be for development, unless the service starts a named node.
   const runsNode = /\b(?:mix|distillery\.)[^\n]{0,200}?\brelease\b/.test(files.get(dockerfile) ?? '') || / --s?name /.test(words.join(' '));
-  const environment = environmentOf(files, directory, layers);
+  const environment = serviceVariablesOf(files, directory, layers);
   const isBuiltHere = (runsNode || environment.variables.has('RELEASE_NODE')) && (isHere(directoryOf(dockerfile)) || isHere(context));
   const [count] = replicaCountsOf(service);
-  const replicas = countOf(count);
+  const replicas = nonNegativeIntegerOf(count);
   const hostname = textAt(service, 'hostname');
   return {
     platform: 'compose',
-    environment: environmentIn(place.path) ?? place.path,
+    environment: deploymentEnvironmentOfPath(place.path) ?? place.path,
     place,
     names: [name],
     service,
@@ -76,7 +76,7 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
     ...environment,
     ...(count && replicas !== undefined && { replicas: { min: replicas, max: replicas, place: count.place, origin: 'the service' } }),
     ...(command && { command: { words, place: command.place } }),
-    ...(entrypoint && { entrypoint: { words: wordsOf(entrypoint), data: entrypoint } }),
+    ...(entrypoint && { entrypoint: { words: commandWordsOf(entrypoint), data: entrypoint } }),
     hostname:
       hostname === undefined
         ? { label: '<container id>', host: 'hostname', isName: true, isSet: true, changes: true }
@@ -90,7 +90,11 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
   };
 }
 
-function environmentOf(files: Files, directory: string, layers: readonly DocumentNode[]): Pick<Container, 'variables' | 'unread'> {
+function serviceVariablesOf(
+  files: TextsByPath,
+  directory: string,
+  layers: readonly DocumentNode[],
+): Pick<Container, 'variables' | 'unread'> {
   const variables = new Map<string, Variable>();
   let unread: UnreadSource | undefined;
   for (const service of layers) {

@@ -8,9 +8,9 @@ import { composeContainers } from './compose';
 import { ecsContainers } from './ecs';
 import { flyContainer } from './fly';
 import { chartsIn, helmBundles } from './helm';
-import { containersOf, rawManifestBundles, resourcesOfFile } from './kubernetes';
+import { kubernetesContainers, rawManifestBundles, resourcesOfFile } from './kubernetes';
 import { kustomizeBundles } from './kustomize';
-import { type Container, containerHasName, type Files, ownContainers, runsElixir } from './workload';
+import { type Container, containerHasName, ownContainers, runsElixir, type TextsByPath } from './workload';
 
 export interface OwnContainer extends Container {
   /** Whether the evidence is strong enough to treat the container as this project's production deployment. */
@@ -25,10 +25,10 @@ const containerLimit = 100;
 const isSample = (path: string): boolean => /(?:^|[/._-])(?:examples?|samples?)(?:[/._-]|$)/i.test(path);
 
 /** Returns the containers in files whose path marks them as examples. Each chart or folder counts as a separate deployment. */
-export function samplesIn(texts: readonly TextFile[], names: readonly string[], folder: string): readonly OwnContainer[] {
+export function sampleContainersIn(texts: readonly TextFile[], names: readonly string[], folder: string): readonly OwnContainer[] {
   const samples = texts.filter(({ path }) => isSample(path));
   const images = texts.filter(({ kind, path }) => kind === 'image' && !isSample(path));
-  const charts = chartsIn(filesOf(samples));
+  const charts = chartsIn(textsByPath(samples));
   const folders = groupBy(samples, ({ path }) => charts.find((chart) => path.startsWith(chart)) ?? directoryOf(path));
   return [...folders.values()]
     .slice(0, 20)
@@ -37,7 +37,7 @@ export function samplesIn(texts: readonly TextFile[], names: readonly string[], 
     .map((each) => ({ ...each, environment: `the sample ${each.place.path}` }));
 }
 
-const filesOf = (some: readonly TextFile[]): Files => new Map(some.map(({ path, text }) => [path, text]));
+const textsByPath = (some: readonly TextFile[]): TextsByPath => new Map(some.map(({ path, text }) => [path, text]));
 
 /**
  * Returns the containers that appear to run the project. `names` lists its applications and releases, and `folder` is its directory name.
@@ -48,7 +48,7 @@ export function containersIn(
   folder: string,
   isSkipped = isDevOrSamplePath,
 ): readonly OwnContainer[] {
-  const all = filesOf(texts.filter(({ kind }) => isOneOf(kind, 'yaml', 'template', 'ecs', 'env', 'image')));
+  const all = textsByPath(texts.filter(({ kind }) => isOneOf(kind, 'yaml', 'template', 'ecs', 'env', 'image')));
   const charts = chartsIn(all);
   const loose = texts.filter(({ path, kind }) => kind === 'yaml' && !charts.some((chart) => path.startsWith(`${chart}templates/`)));
   const { bundles, used } = kustomizeBundles(all);
@@ -57,16 +57,16 @@ export function containersIn(
   const kubernetes = [
     ...charts.filter((chart) => !isSkipped(chart)).flatMap((chart) => helmBundles(all, chart)),
     ...[...bundles].flatMap(([path, bundle]) => (isSkipped(path) ? [] : [bundle])),
-    ...rawManifestBundles(filesOf([...production, ...json].filter(({ path }) => !used.has(path)))),
-  ].flatMap(containersOf);
+    ...rawManifestBundles(textsByPath([...production, ...json].filter(({ path }) => !used.has(path)))),
+  ].flatMap(kubernetesContainers);
   const fly = texts.filter(({ path, kind, facts }) => kind === 'fly' && !facts.error && !isSkipped(path));
   const platforms = [
     kubernetes,
     fly.map(({ path, facts }) => flyContainer(path, facts)),
-    ecsContainers(filesOf([...production, ...json])),
+    ecsContainers(textsByPath([...production, ...json])),
   ].map((containers) => ownContainers(containers, names));
   const compose = ownContainers(
-    composeContainers(filesOf([...production, ...texts.filter(({ kind }) => kind === 'env' || kind === 'image')]), folder),
+    composeContainers(textsByPath([...production, ...texts.filter(({ kind }) => kind === 'env' || kind === 'image')]), folder),
     names,
   );
   const files = groupBy(compose.isSure ? compose.containers : [], ({ place }) => place.path);

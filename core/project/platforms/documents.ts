@@ -46,7 +46,7 @@ export const textsAt = (data: DocumentNode | undefined, ...path: readonly string
   itemsAt(data, ...path).flatMap((item) => textAt(item) ?? []);
 
 /** Returns the scalar as a non-negative integer, whether quoted or not, or undefined if it is not one. */
-export const countOf = (data: DocumentNode | undefined): number | undefined =>
+export const nonNegativeIntegerOf = (data: DocumentNode | undefined): number | undefined =>
   /^\d+$/.test(textAt(data) ?? '') ? Number(data?.scalar) : undefined;
 
 /** Whether a template or `envsubst` supplies part of the text. */
@@ -63,15 +63,16 @@ export function entryPlace(key: Place | undefined, value: DocumentNode): Place {
   return { path, range: { start: isBeside ? key.range.start : value.outer.start, end: value.outer.end } };
 }
 
-const cache = new Map<string, Documents>();
+const documentCache = new Map<string, Documents>();
 
 /** Parses a file, with caching. Templates are not rendered: a `{{ … }}` alone on its line is dropped, and an inline one becomes unknown. */
 export function documentsOf(path: string, text: string): Documents {
   if (text.length > maxYamlLength) return { roots: [] };
   const key = `${path}\n${text}`;
-  const documents = cache.get(key) ?? parseDocuments(text.includes('{{') ? withoutTemplates(text) : text, (range) => ({ path, range }));
-  if (cache.size >= 1000) cache.clear();
-  cache.set(key, documents);
+  const documents =
+    documentCache.get(key) ?? parseDocuments(text.includes('{{') ? withoutTemplates(text) : text, (range) => ({ path, range }));
+  if (documentCache.size >= 1000) documentCache.clear();
+  documentCache.set(key, documents);
   return documents;
 }
 
@@ -86,12 +87,12 @@ function withoutTemplates(text: string): string {
 export function parseDocuments(text: string, locate: (range: Range) => Place): Documents {
   const roots: DocumentNode[] = [];
   const error = readDocuments(text, (tree) => {
-    if (tree.root) roots.push(dataOf(tree, tree.root, text, locate));
+    if (tree.root) roots.push(toDocumentNode(tree, tree.root, text, locate));
   });
   return { roots, ...(error && { error }) };
 }
 
-function dataOf(tree: YamlTree, root: Node, text: string, locate: (range: Range) => Place): DocumentNode {
+function toDocumentNode(tree: YamlTree, root: Node, text: string, locate: (range: Range) => Place): DocumentNode {
   // Cache converted nodes, because YAML aliases can make a node shared or cyclic.
   const known = new Map<Node, DocumentNode>();
   function convert(node: Node): DocumentNode {

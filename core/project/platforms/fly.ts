@@ -7,7 +7,7 @@ import { nestedTooDeeply, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
 import { flyAddress } from './shell-words';
 import { type SymbolicText, type UnknownPart, unknownPartsIn, type Variable } from './values';
-import { type Container, environmentIn, resolvePath } from './workload';
+import { type Container, deploymentEnvironmentOfPath, resolvePath } from './workload';
 import type { DeploymentFacts, Workload } from './yaml';
 
 interface Entry {
@@ -93,7 +93,7 @@ export function flyContainer(path: string, { strings = [], workloads }: FlyFacts
   const command = find('processes.app') ?? find('experimental.cmd');
   return {
     platform: 'fly',
-    environment: environmentIn(path) ?? (/fly\.toml$/.test(path) || !app ? 'prod' : app.value),
+    environment: deploymentEnvironmentOfPath(path) ?? (/fly\.toml$/.test(path) || !app ? 'prod' : app.value),
     place,
     names: [app?.value ?? ''],
     ...(image ? { image: image.value } : !path.includes('/') && { isBuiltHere: true }),

@@ -6,25 +6,25 @@ import { type DocumentNode, documentsOf, maxYamlLength, mergeDocuments, nodeAtPa
 import { definitionsIn, type OutputPiece, parseTemplate, render } from './go-template';
 import { podTemplateOf, resourcesIn } from './kubernetes';
 import { unknownMark } from './values';
-import type { Files, ResourceBundle } from './workload';
+import type { ResourceBundle, TextsByPath } from './workload';
 
 /** Returns the directory of each Helm chart, with a trailing `/`. A chart at the root gives an empty string. */
-export const chartsIn = (files: Files): readonly string[] =>
+export const chartsIn = (files: TextsByPath): readonly string[] =>
   [...files.keys()].filter((path) => /(?:^|\/)Chart\.yaml$/.test(path)).map((path) => path.slice(0, -'Chart.yaml'.length));
 
-const cache = new Map<string, readonly ResourceBundle[]>();
+const renderedChartCache = new Map<string, readonly ResourceBundle[]>();
 
-export function helmBundles(files: Files, chart: string): readonly ResourceBundle[] {
+export function helmBundles(files: TextsByPath, chart: string): readonly ResourceBundle[] {
   const own = new Map([...files].filter(([path, text]) => path.startsWith(chart) && text.length <= maxYamlLength));
   // Cache by file contents: the project is rebuilt after every edit, and building this key is cheaper than rendering.
   const key = JSON.stringify([chart, ...own]);
-  const bundles = cache.get(key) ?? renderChart(own, chart);
-  if (cache.size >= 100) cache.clear();
-  cache.set(key, bundles);
+  const bundles = renderedChartCache.get(key) ?? renderChart(own, chart);
+  if (renderedChartCache.size >= 100) renderedChartCache.clear();
+  renderedChartCache.set(key, bundles);
   return bundles;
 }
 
-function renderChart(files: Files, chart: string): readonly ResourceBundle[] {
+function renderChart(files: TextsByPath, chart: string): readonly ResourceBundle[] {
   const rootOf = (path: string): DocumentNode | undefined => documentsOf(path, files.get(path) ?? '').roots[0];
   const description = rootOf(`${chart}Chart.yaml`);
   if (!description) return [];
@@ -61,7 +61,7 @@ function renderChart(files: Files, chart: string): readonly ResourceBundle[] {
       for (const { path, nodes } of templates) {
         if (!/\.ya?ml$/.test(path) || directoryOf(path).endsWith('/tests')) continue;
         const { pieces, gaps } = render(nodes, root, definitions);
-        const { roots, unknownLine } = documentsFrom(
+        const { roots, unknownLine } = parseRenderedOutput(
           pieces.filter(({ text }) => text !== ''),
           path,
         );
@@ -78,7 +78,7 @@ function renderChart(files: Files, chart: string): readonly ResourceBundle[] {
   );
 }
 
-function documentsFrom(
+function parseRenderedOutput(
   pieces: readonly OutputPiece[],
   path: string,
 ): { readonly roots: readonly DocumentNode[]; readonly unknownLine?: Place } {

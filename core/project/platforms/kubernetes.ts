@@ -1,21 +1,21 @@
 /** Extracts containers from Kubernetes workloads. */
 import type { Place } from '../../text/positions';
 import {
-  countOf,
   type DocumentNode,
   documentsOf,
   isTemplated,
   itemsAt,
   nodeAtPath,
+  nonNegativeIntegerOf,
   textAt,
   textsAt,
   textWithTemplateHoles,
 } from './documents';
 import { interpolate, type SymbolicText, secretOf, type UnknownPart, type UnreadSource, unreadPart, type Variable } from './values';
-import { type Container, environmentIn, type Files, type Pod, type ResourceBundle, variablesIn } from './workload';
+import { type Container, deploymentEnvironmentOfPath, type Pod, type ResourceBundle, type TextsByPath, variablesIn } from './workload';
 
 /** The key path to the pod template in each kind of long-running workload. Jobs are omitted, since they are not cluster nodes. */
-const templatePaths: ReadonlyMap<string, readonly string[]> = new Map([
+const podTemplatePaths: ReadonlyMap<string, readonly string[]> = new Map([
   ['Pod', []],
   ...['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Rollout', 'DeploymentConfig'].map(
     (kind): [string, string[]] => [kind, ['spec', 'template']],
@@ -31,7 +31,7 @@ export const resourcesOfKind = ({ resources }: ResourceBundle, kind: string): re
   resources.filter((each) => kindOfResource(each) === kind);
 
 export function podTemplateOf(resource: DocumentNode): DocumentNode | undefined {
-  const path = templatePaths.get(kindOfResource(resource));
+  const path = podTemplatePaths.get(kindOfResource(resource));
   return path && nodeAtPath(resource, ...path);
 }
 
@@ -45,15 +45,17 @@ export const resourcesOfFile = (path: string, text: string): readonly DocumentNo
   relevantKindPattern.test(text) ? documentsOf(path, text).roots.flatMap(resourcesIn) : [];
 
 /** Groups manifests outside Helm and Kustomize into one bundle per environment named in their paths. */
-export function rawManifestBundles(files: Files): readonly ResourceBundle[] {
+export function rawManifestBundles(files: TextsByPath): readonly ResourceBundle[] {
   const all = [...files].flatMap(([path, text]) => resourcesOfFile(path, text));
-  const environments = new Set(all.flatMap(({ place }) => environmentIn(place.path) ?? []));
-  const hasShared = all.some((each) => podTemplateOf(each) && environmentIn(each.place.path) === undefined);
+  const environments = new Set(all.flatMap(({ place }) => deploymentEnvironmentOfPath(place.path) ?? []));
+  const hasShared = all.some((each) => podTemplateOf(each) && deploymentEnvironmentOfPath(each.place.path) === undefined);
   if (hasShared) environments.add('prod');
   return [...environments].map((environment) => {
-    const own = all.filter(({ place }) => environmentIn(place.path) === environment);
+    const own = all.filter(({ place }) => deploymentEnvironmentOfPath(place.path) === environment);
     const ids = new Set(own.map((each) => `${kindOfResource(each)} ${nameOfResource(each)}`));
-    const shared = all.filter((each) => !environmentIn(each.place.path) && !ids.has(`${kindOfResource(each)} ${nameOfResource(each)}`));
+    const shared = all.filter(
+      (each) => !deploymentEnvironmentOfPath(each.place.path) && !ids.has(`${kindOfResource(each)} ${nameOfResource(each)}`),
+    );
     const resources = [...own, ...shared];
     const paths = new Set(resources.filter(podTemplateOf).map(({ place }) => place.path));
     const unread = [...paths].flatMap((path) => templateLineIn(path, files.get(path) ?? ''))[0];
@@ -66,7 +68,7 @@ function templateLineIn(path: string, text: string): readonly UnreadSource[] {
   return line ? [{ reason: 'a template may add it', place: { path, range: { start: line.index, end: line.index + line[0].length } } }] : [];
 }
 
-export function containersOf(bundle: ResourceBundle): readonly Container[] {
+export function kubernetesContainers(bundle: ResourceBundle): readonly Container[] {
   return bundle.resources.flatMap((workload) => {
     const spec = podSpecOf(workload);
     if (!spec) return [];
@@ -84,7 +86,7 @@ export function containersOf(bundle: ResourceBundle): readonly Container[] {
         place: (nodeAtPath(workload, 'kind') ?? workload).place,
         names: [nameOfResource(workload), textAt(container, 'name') ?? ''].map((name) => name.replace(/^\uE000+-/, '')),
         ...(image !== undefined && { image }),
-        ...environmentOf(pod),
+        ...podVariablesOf(pod),
         ...(replicas && { replicas }),
         ...(command && { command: { words, place: command.place } }),
         ...(entrypoint && { entrypoint: { words: textsAt(entrypoint), data: entrypoint } }),
@@ -110,15 +112,15 @@ function replicasOf(bundle: ResourceBundle, workload: DocumentNode): Container['
     (each) => textAt(each, 'spec', 'scaleTargetRef', 'name') === nameOfResource(workload),
   );
   const written = scaler ? nodeAtPath(scaler, 'spec', 'maxReplicas') : nodeAtPath(workload, 'spec', 'replicas');
-  const max = countOf(written);
+  const max = nonNegativeIntegerOf(written);
   if (!written || max === undefined) return undefined;
-  const min = scaler ? (countOf(nodeAtPath(scaler, 'spec', 'minReplicas')) ?? 1) : max;
+  const min = scaler ? (nonNegativeIntegerOf(nodeAtPath(scaler, 'spec', 'minReplicas')) ?? 1) : max;
   return { min, max, place: written.place, origin: `the ${kindOfResource(scaler ?? workload)}` };
 }
 
 const formatResourceName = (name: string): string => `\`${name.replace(/\uE000+/g, '…')}\``;
 
-function environmentOf({ bundle, workload, container }: Pod): Pick<Container, 'variables' | 'unread'> {
+function podVariablesOf({ bundle, workload, container }: Pod): Pick<Container, 'variables' | 'unread'> {
   const variables = new Map<string, Variable>();
   let unread = bundle.unread;
   const configMap = (name: string | undefined): DocumentNode | undefined =>

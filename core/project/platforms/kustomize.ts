@@ -14,10 +14,10 @@ import {
 } from './documents';
 import { kindOfResource, nameOfResource, podTemplateOf, resourcesIn } from './kubernetes';
 import { literalOf, readEnvFile, type UnreadSource, unknownMark } from './values';
-import { environmentIn, type Files, type ResourceBundle, resolvePath, variablesIn } from './workload';
+import { deploymentEnvironmentOfPath, type ResourceBundle, resolvePath, type TextsByPath, variablesIn } from './workload';
 
 interface Build {
-  readonly files: Files;
+  readonly files: TextsByPath;
   /** The parsed `kustomization.yaml` files, keyed by directory. */
   readonly kustomizations: ReadonlyMap<string, DocumentNode>;
   /** The files and directories that were read. */
@@ -28,7 +28,7 @@ interface Build {
 }
 
 /** Returns a bundle for each top-level kustomization, keyed by its path, and the set of files that any of them read. */
-export function kustomizeBundles(files: Files): {
+export function kustomizeBundles(files: TextsByPath): {
   readonly bundles: ReadonlyMap<string, ResourceBundle>;
   readonly used: ReadonlySet<string>;
 } {
@@ -40,16 +40,21 @@ export function kustomizeBundles(files: Files): {
   const used = new Set<string>();
   const built = [...kustomizations].map(([directory, root]) => {
     const build: Build = { files, kustomizations, used, budget: 50 };
-    const resources = resourcesOf(build, directory, root, []);
+    const resources = buildKustomization(build, directory, root, []);
     const overlay = /(?:^|\/)(?:overlays|envs|environments)\/(.+)/.exec(directory)?.[1];
-    const environment = overlay ?? environmentIn(directory) ?? 'prod';
+    const environment = overlay ?? deploymentEnvironmentOfPath(directory) ?? 'prod';
     return { directory, root, bundle: { environment, resources, ...(build.unread && { unread: build.unread }) } };
   });
   const tops = built.filter(({ directory, root }) => !used.has(`${directory}/`) && kindOfResource(root) !== 'Component');
   return { bundles: new Map(tops.map(({ root, bundle }) => [root.place.path, bundle])), used };
 }
 
-function resourcesOf(build: Build, directory: string, root: DocumentNode, inherited: readonly DocumentNode[]): readonly DocumentNode[] {
+function buildKustomization(
+  build: Build,
+  directory: string,
+  root: DocumentNode,
+  inherited: readonly DocumentNode[],
+): readonly DocumentNode[] {
   const giveUp = ({ place }: DocumentNode, what: string): void => void (build.unread ??= { reason: `${what} may set it`, place });
   const read = (reference: DocumentNode): readonly DocumentNode[] => {
     const path = resolvePath(directory, textAt(reference) ?? '');
@@ -67,8 +72,8 @@ function resourcesOf(build: Build, directory: string, root: DocumentNode, inheri
       else if (build.budget-- <= 0) giveUp(reference, 'another kustomization');
       else {
         build.used.add(`${path}/`);
-        if (key === 'components') resources = [...resourcesOf(build, path, other, resources)];
-        else resources.push(...resourcesOf(build, path, other, []));
+        if (key === 'components') resources = [...buildKustomization(build, path, other, resources)];
+        else resources.push(...buildKustomization(build, path, other, []));
       }
     }
   }
@@ -94,7 +99,7 @@ function resourcesOf(build: Build, directory: string, root: DocumentNode, inheri
         if (!patch.items)
           return [withValue(mergeDocuments(each, patch, true), ['metadata', 'name'], nodeAtPath(each, 'metadata', 'name') ?? patch)];
         const patched = patch.items.reduce<DocumentNode | undefined>(
-          (data, step) => data && applyJsonPatchStep(data, pointerOf(step), step),
+          (data, step) => data && applyJsonPatchStep(data, jsonPointerOf(step), step),
           each,
         );
         if (!patched) giveUp(source, 'a patch');
@@ -117,7 +122,7 @@ function isTarget(resource: DocumentNode, target: DocumentNode): boolean {
 }
 
 /** Builds the ConfigMap of a `configMapGenerator` entry. Adds the key `isPartial` if one of its env files is missing. */
-function configMapOf(files: Files, directory: string, generator: DocumentNode): DocumentNode {
+function configMapOf(files: TextsByPath, directory: string, generator: DocumentNode): DocumentNode {
   const { place, outer } = generator;
   const scalar = (value: string): DocumentNode => ({ place, outer, scalar: value });
   let map = withValue(withValue(undefined, ['kind'], scalar('ConfigMap')), ['metadata', 'name'], scalar(textAt(generator, 'name') ?? ''));
@@ -132,7 +137,7 @@ function configMapOf(files: Files, directory: string, generator: DocumentNode): 
   return map;
 }
 
-const pointerOf = (step: DocumentNode): readonly string[] =>
+const jsonPointerOf = (step: DocumentNode): readonly string[] =>
   (textAt(step, 'path') ?? '')
     .split('/')
     .slice(1, 30)

@@ -1,7 +1,7 @@
 /** Determines the command that each platform runs in a container, and how the platform stops it. */
 import type { Place } from '../../text/positions';
 import type { TextFile } from '../text-files';
-import { countOf, type DocumentNode, entryPlace, itemsAt, nodeAtPath, textAt, textsAt } from './documents';
+import { type DocumentNode, entryPlace, itemsAt, nodeAtPath, nonNegativeIntegerOf, textAt, textsAt } from './documents';
 import type { Container } from './workload';
 
 /** A command's arguments. `places` locates each one, if the command is written as a list. */
@@ -18,7 +18,7 @@ export interface CommandOverride {
 }
 
 /** Returns the container's command overrides: one per process group on Fly.io, and a single one elsewhere. */
-export function overridesOf(container: Container, files: readonly TextFile[]): readonly CommandOverride[] {
+export function commandOverridesOf(container: Container, files: readonly TextFile[]): readonly CommandOverride[] {
   const { pod, service, entrypoint, command } = container;
   if (pod) return [{ entrypoint: argvOf(nodeAtPath(pod.container, 'command')), args: argvOf(nodeAtPath(pod.container, 'args')) }];
   if (service) return [{ entrypoint: argvOf(nodeAtPath(service, 'entrypoint')), args: argvOf(nodeAtPath(service, 'command')) }];
@@ -80,12 +80,12 @@ export function gracePeriodOf(container: Container, files: readonly TextFile[]):
     const maySet = ({ path, text }: TextFile): boolean =>
       text.replace(/(?<=^|\s)#.*/g, '').includes(key) && (path === place.path ? pod.bundle.isChart === true : !/\bimage:/.test(text));
     if (!nodeAtPath(pod.spec, key) && files.some(maySet)) return undefined;
-    const [grace, sleep] = [settingIn(pod.spec, key, 30, place), sleepIn(preStopOf(container))];
+    const [grace, sleep] = [gracePeriodSettingIn(pod.spec, key, 30, place), sleepIn(preStopOf(container))];
     return grace && { ...grace, ...(sleep && { sleep }) };
   }
   if (service) {
     const isPlain = !nodeAtPath(service, 'extends') && /^(?:SIG)?TERM$/.test(textAt(service, 'stop_signal') ?? 'TERM');
-    return isPlain ? settingIn(service, 'stop_grace_period', 10, place) : undefined;
+    return isPlain ? gracePeriodSettingIn(service, 'stop_grace_period', 10, place) : undefined;
   }
   if (container.platform !== 'fly') return undefined;
   const settings = flySettings(container, files);
@@ -98,7 +98,7 @@ export function gracePeriodOf(container: Container, files: readonly TextFile[]):
   return { key: 'kill_timeout', seconds, limit: 300, place, ...placesOf(timeout), ...interrupt };
 }
 
-function settingIn(data: DocumentNode, key: string, otherwise: number, place: Place): GracePeriod | undefined {
+function gracePeriodSettingIn(data: DocumentNode, key: string, otherwise: number, place: Place): GracePeriod | undefined {
   const value = nodeAtPath(data, key);
   if (!value) return { key, seconds: otherwise, place };
   const seconds = secondsOf(value);
@@ -110,7 +110,7 @@ const secondsPerUnit: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1,
 /** Parses a number of seconds, or a duration such as `1m30s`, into seconds. */
 function secondsOf(data: DocumentNode): number | undefined {
   const text = textAt(data) ?? '';
-  if (!/^(?:\d+(?:\.\d+)?(?:h|ms|m|s))+$/.test(text)) return countOf(data);
+  if (!/^(?:\d+(?:\.\d+)?(?:h|ms|m|s))+$/.test(text)) return nonNegativeIntegerOf(data);
   return [...text.matchAll(/(?<![\d.])([\d.]+)([a-z]+)/g)].reduce(
     (sum, [, amount, unit = '']) => sum + Number(amount) * (secondsPerUnit[unit] ?? 0),
     0,
@@ -124,7 +124,8 @@ function sleepIn(hook: DocumentNode | undefined): GracePeriod['sleep'] {
   const written = nodeAtPath(hook, 'sleep', 'seconds') ?? command;
   // Ignore a `sleep` inside a loop, since its total duration is unknown.
   const line = textsAt(command).join(' ');
-  const seconds = countOf(written) ?? (/\b(?:while|until|for)\b/.test(line) ? 0 : Number(/\bsleep (\d+)s?(?![\w.])/.exec(line)?.[1]));
+  const seconds =
+    nonNegativeIntegerOf(written) ?? (/\b(?:while|until|for)\b/.test(line) ? 0 : Number(/\bsleep (\d+)s?(?![\w.])/.exec(line)?.[1]));
   return written && seconds > 0 ? { ...written.place, seconds } : undefined;
 }
 

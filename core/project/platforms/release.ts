@@ -26,7 +26,7 @@ export function isReleaseVariable(name: string): boolean {
 export function variableSettings(name: string, value: string, range: Range, text: string, valueRange: Range): readonly ReleaseSetting[] {
   const own = { name, value, range, valueRange };
   if (!/FLAGS|OPTIONS/.test(name)) return [own];
-  const offsets = offsetsIn(text.slice(valueRange.start, valueRange.end), value);
+  const offsets = sourceOffsetsOf(text.slice(valueRange.start, valueRange.end), value);
   const inText = ({ start, end }: Range): Range => {
     const [first, last] = [offsets[start], offsets[end - 1]];
     return first === undefined || last === undefined ? valueRange : { start: valueRange.start + first, end: valueRange.start + last + 1 };
@@ -38,7 +38,7 @@ export function variableSettings(name: string, value: string, range: Range, text
  * Maps each character of the decoded `value` to its offset in the source text `written`. Stops at the first character that is not found
  * there.
  */
-function offsetsIn(written: string, value: string): readonly number[] {
+function sourceOffsetsOf(written: string, value: string): readonly number[] {
   const offsets: number[] = [];
   let next = 0;
   for (const character of value.split('')) {
@@ -73,7 +73,7 @@ export function readFlags(text: string): readonly ReleaseSetting[] {
   let flag: Token | undefined;
   let values: Token[] = [];
   const flush = (): void => {
-    if (flag) settings.push(...settingsOf(flag, values));
+    if (flag) settings.push(...settingsOfFlag(flag, values));
     values = [];
   };
   for (const token of tokensOf(text)) {
@@ -86,7 +86,7 @@ export function readFlags(text: string): readonly ReleaseSetting[] {
   return settings;
 }
 
-function settingsOf(flag: Token, values: readonly Token[]): readonly ReleaseSetting[] {
+function settingsOfFlag(flag: Token, values: readonly Token[]): readonly ReleaseSetting[] {
   const from = flag.range.start;
   const [first] = values;
   if (!first) return [{ name: flag.text, value: '', range: flag.range, valueRange: flag.range }];

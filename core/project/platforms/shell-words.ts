@@ -38,7 +38,7 @@ export function withoutEex(text: string): string {
 
 export const releaseVersion: UnknownPart = { label: '<version>', isSet: true, hasDot: true, changes: true };
 
-const simplePart = /\uE000+|\uE001+|\uE002+|\$(?:[A-Za-z_]\w*|[\d@*#?$!])|[^\\'"`$\uE000-\uE002]+/y;
+const simpleWordPartPattern = /\uE000+|\uE001+|\uE002+|\$(?:[A-Za-z_]\w*|[\d@*#?$!])|[^\\'"`$\uE000-\uE002]+/y;
 
 export function expandWord(word: string, context: ExpansionContext, depth = 0): SymbolicText {
   if (depth > 10) return [opaquePart];
@@ -68,8 +68,8 @@ function append(parts: Expansion['parts'], ...more: SymbolicText): void {
 /** Expands the part of the word that starts at `at`, and returns its end. */
 function expandPartAt(expansion: Expansion, at: number): number {
   const { word, context, parts, quote } = expansion;
-  simplePart.lastIndex = at;
-  const simple = simplePart.exec(word)?.[0];
+  simpleWordPartPattern.lastIndex = at;
+  const simple = simpleWordPartPattern.exec(word)?.[0];
   const character = word.charAt(at);
   if (character === nameMark) append(parts, ...context.release);
   else if (character === versionMark) append(parts, releaseVersion);

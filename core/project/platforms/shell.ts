@@ -14,7 +14,7 @@ import {
   type Variables,
 } from './values';
 
-export interface Shell {
+export interface ShellSnapshot {
   readonly variables: Variables;
   /** A sourced file or an `eval` that may have set further variables. */
   readonly unread?: UnreadSource;
@@ -43,7 +43,7 @@ interface Token extends Range {
 }
 
 /** A pseudo-variable that collects the options of an `elixir` or `iex` command, translated to VM flags. */
-export const commandFlags = 'command flags';
+export const commandFlagsVariable = 'command flags';
 
 const tokenLimit = 5000;
 
@@ -70,7 +70,7 @@ function tokensOf(text: string): readonly Token[] {
 /**
  * Interprets the script, starting from the state `before`, and returns the resulting variables. `locate` maps a script range to its file.
  */
-export function runShell(script: string, locate: (range: Range) => Place, before: Shell, around: ShellEnvironment): Shell {
+export function runShell(script: string, locate: (range: Range) => Place, before: ShellSnapshot, around: ShellEnvironment): ShellSnapshot {
   const tokens = tokensOf(withoutEex(script));
   let [index, depth] = [0, 0];
   let state: State = { variables: new Map(before.variables), unread: before.unread };
@@ -265,7 +265,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
       if (option === undefined) return [];
       return [option === 'erl' ? ' ' : ` -${option.replace('cookie', 'setcookie')} `, ...expand(word)];
     });
-    if (value.length > 0) state.variables.set(commandFlags, { value, place });
+    if (value.length > 0) state.variables.set(commandFlagsVariable, { value, place });
   }
 
   function assign(word: Token, isExported: boolean): void {

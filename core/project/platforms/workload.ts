@@ -34,7 +34,7 @@ export interface Container {
 }
 
 /** The texts of a project's deployment files by path. */
-export type Files = ReadonlyMap<string, string>;
+export type TextsByPath = ReadonlyMap<string, string>;
 
 export interface DeclaredVariable {
   readonly name: string;
@@ -77,7 +77,7 @@ export function resolvePath(directory: string, path: string): string {
 }
 
 /** Returns the deployment environment named in a path: `staging` for `k8s/staging/app.yaml`. */
-export function environmentIn(path: string): string | undefined {
+export function deploymentEnvironmentOfPath(path: string): string | undefined {
   const name = /(?:^|[/._-])(prod|production|staging|stage|qa|uat|preprod|sandbox|demo)(?=[/._-]|$)/i.exec(path)?.[1]?.toLowerCase();
   return name === 'production' ? 'prod' : name;
 }

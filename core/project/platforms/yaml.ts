@@ -3,7 +3,7 @@ import type { Range } from '../../text/positions';
 import type { ReadProblem } from '../../text/problem';
 import { isDevOrSamplePath } from '../manifests';
 import { isCompose, replicaCountsOf } from './compose';
-import { countOf, type DocumentNode, documentsOf, entriesAt, itemsAt, maxYamlLength, nodeAtPath, textAt } from './documents';
+import { type DocumentNode, documentsOf, entriesAt, itemsAt, maxYamlLength, nodeAtPath, nonNegativeIntegerOf, textAt } from './documents';
 import { podSpecOf, resourcesIn } from './kubernetes';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
 import {
@@ -106,7 +106,7 @@ function addWorkload(
   what: Omit<Workload, 'count' | 'range'>,
   name: string | undefined,
 ): void {
-  const count = countOf(data);
+  const count = nonNegativeIntegerOf(data);
   // Compose accepts a quoted number; Kubernetes does not.
   if (!data || count === undefined || (what.kind !== 'compose' && typeof data.scalar !== 'number')) return;
   to.workloads.push({ ...what, count, range: data.place.range, ...(name !== undefined && { name: displayName(name) }) });
@@ -149,7 +149,7 @@ export function ownWorkloads<Found extends Workload & { readonly path: string }>
     each.images.map(imageName).some((image) => ownImages.has(image) || !/^[\w.-]+$/.test(image));
   return candidates.filter((each) =>
     each.count > 1
-      ? isOwn(each) || called.length === 0 || isNamedLike(each, names)
+      ? isOwn(each) || called.length === 0 || isWorkloadNamedAfterApp(each, names)
       : isOwn(each) && !isDevOrSamplePath(each.path.replace('templates/', '')),
   );
 }
@@ -158,5 +158,5 @@ const namesOf = ({ name, release, images }: Workload): readonly string[] =>
   [name, release, ...images.map(imageName)].filter((each) => typeof each === 'string');
 
 /** Whether the workload, its release or one of its images is named after an application of this project. */
-export const isNamedLike = (workload: Workload, apps: readonly string[]): boolean =>
+export const isWorkloadNamedAfterApp = (workload: Workload, apps: readonly string[]): boolean =>
   namesOf(workload).some((name) => apps.some((app) => isNamedAfterApp(name, app)));

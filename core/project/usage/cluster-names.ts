@@ -1,7 +1,7 @@
 /** Finds where cluster-wide process names are registered and looked up. */
 
 import { defineFlow } from '../../analysis/solver/flow';
-import { lookUpDescription, perModule } from '../../analysis/summaries/descriptions';
+import { lookUpDefinitionData, perModule } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
 import { callBehind } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
@@ -123,7 +123,7 @@ function nameGivenBy(file: FileFacts, call: Call): Expr | undefined {
 
 /** Returns the cluster-wide name that a module's `start_link` registers, with its location. */
 export function placeOfClusterName(file: FileFacts, code: Code, module: string): NameFromOtherFile | undefined {
-  const [name] = (lookUpDescription(file, code, module, startNamesIn) ?? []).flatMap(({ path, id }) => ownNameFlow.at(code, path, id));
+  const [name] = (lookUpDefinitionData(file, code, module, startNamesIn) ?? []).flatMap(({ path, id }) => ownNameFlow.at(code, path, id));
   return name && { ...name.found, ...name.at };
 }
 

@@ -10,14 +10,14 @@ import { splitName } from '../../libraries/functions';
 import { supervisor } from '../../libraries/libcluster';
 import { dnsClusterChild } from '../../libraries/phoenix';
 import type { ProjectFacts } from '../project';
-import { orderOf, specOf } from '../start-order';
+import { childOrderOf, specOf } from '../start-order';
 
 const discoveryChildren: readonly string[] = [supervisor, dnsClusterChild];
 
 /** Returns the calls that pass a child list to a supervisor. */
 export const supervisorCallsIn = (file: FileFacts): readonly Call[] => callsTo(file, ['Supervisor.start_link/2', 'Supervisor.init/2']);
 
-function childMakeupIn(file: FileFacts): readonly ValueComposition[] {
+function childCompositionsIn(file: FileFacts): readonly ValueComposition[] {
   const lists = supervisorCallsIn(file).flatMap(({ args }) => args.slice(0, 1));
   const returned = functionsIn(file).flatMap((def) => (def.kind === 'def' ? bodiesOf(def) : []));
   return [compositionOf(file, lists), compositionOf(file, returned)];
@@ -27,7 +27,7 @@ function childMakeupIn(file: FileFacts): readonly ValueComposition[] {
 export function startsDiscovery(code: Code, module: string, hops = maxCallDepth - 1): boolean {
   if (discoveryChildren.includes(module)) return true;
   if (hops === 0 || !code.moduleNamed(module)) return false;
-  const { modules, calls } = mergeCompositions(code.gatherAt(module, childMakeupIn));
+  const { modules, calls } = mergeCompositions(code.gatherAt(module, childCompositionsIn));
   const isSupervisor = code.moduleNamed(module)?.behaviours.includes('Supervisor');
   const named = new Set([...modules, ...calls.map((name) => splitName(name).module)]);
   return [...named].some((each) => each !== module && startsDiscovery(code, each, isSupervisor ? hops - 1 : 0));
@@ -35,7 +35,7 @@ export function startsDiscovery(code: Code, module: string, hops = maxCallDepth 
 
 /** Returns the modules that a supervisor call starts, in order. A call such as `Other.children()` appears as `Other`. */
 export function startOrderOf(file: FileFacts, { args: [list] }: Call): readonly string[] {
-  const specs = list ? [...orderOf(file, list).later.keys()] : [];
+  const specs = list ? [...childOrderOf(file, list).later.keys()] : [];
   return specs.map((spec) => specOf(file, spec).module.replace(/\.[a-z].*/, ''));
 }
 

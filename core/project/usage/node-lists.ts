@@ -1,6 +1,6 @@
 /** Finds the expression to edit when code uses the visible nodes but should use a configured list. */
 
-import { visibleListBehind } from '../../analysis/nodes/visible-nodes';
+import { unfilteredNodeListBehind } from '../../analysis/nodes/visible-nodes';
 import { calledFunction, definitionOf, localCallsOf } from '../../analysis/values/data-flow';
 import { usesOfValue } from '../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
@@ -11,7 +11,7 @@ import type { Expr } from '../../elixir/ir';
  * nodes, or if other code may need that value to see which nodes are up.
  */
 export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefined {
-  const visible = visibleListBehind(file, list);
+  const visible = unfilteredNodeListBehind(file, list);
   if (!visible) return undefined;
   const isTested = usesOfValue(file, visible).some(
     (use) =>

@@ -15,7 +15,7 @@ export interface Sink {
 }
 
 /** A call on a receiver that is named after a store: `storage().insert(…)`. */
-const storeWrite = /^(?:storage|repo)\.insert$/;
+const storeWritePattern = /^(?:storage|repo)\.insert$/;
 
 /** Returns the file's recognised calls through which values leave the VM, in source order. */
 export function sinksIn(file: FileFacts, versions?: IsVersionBefore): readonly Sink[] {
@@ -27,7 +27,7 @@ function sinkOf(file: FileFacts, call: Call, versions: IsVersionBefore | undefin
   if (call.module === undefined) {
     const receiver = call.receiver;
     const named = receiver && 'name' in receiver && typeof receiver.name === 'string' ? receiver.name : '';
-    return storeWrite.test(`${named}.${call.name}`) ? { call, what: 'is written to storage', data: call.args } : undefined;
+    return storeWritePattern.test(`${named}.${call.name}`) ? { call, what: 'is written to storage', data: call.args } : undefined;
   }
   const known = libraryFunctionOf(call, versions);
   if (!known) return undefined;

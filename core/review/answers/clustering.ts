@@ -6,7 +6,7 @@ import { shortStrategy } from '../../libraries/libcluster';
 import { neverConnecting } from '../../libraries/others';
 import { dnsClusterPackage } from '../../libraries/phoenix';
 import { isInProduction } from '../../project/environment';
-import { code } from '../../text/markdown';
+import { backtickedName } from '../../text/markdown';
 import { joinWithAnd, lowercaseFirst } from '../../text/words';
 import type { ReviewedCluster, ReviewFacts } from '../facts';
 import { type Answer, type Point, placeOf } from '../points';
@@ -20,7 +20,7 @@ export function clusteringAnswer({ cluster, scope }: ReviewFacts): Answer {
     ...scope.pathDependencies.filter(({ isRead }) => !isRead),
   ];
   const isOpen = unread.length > 0 && cluster.discovery.every(({ state }) => state === 'not started') && cluster.declared !== false;
-  const text = `Not read, and may connect nodes: ${joinWithAnd(unread.map(({ name }) => code(name)))}.`;
+  const text = `Not read, and may connect nodes: ${joinWithAnd(unread.map(({ name }) => backtickedName(name)))}.`;
   return {
     id: 'clustering-strategy',
     title: 'Clustering strategy',
@@ -81,10 +81,10 @@ function briefOf(cluster: ReviewedCluster): string {
       : `Distributed Erlang${notMeshed ? '' : ', by default a full mesh'}`;
   const strategies = topologies.filter(isInProduction).flatMap(({ strategy }) => (strategy ? shortStrategy(strategy) : []));
   const finders = discovery.flatMap(({ library, state }) => {
-    const named = packageOf(library)?.discovery === 'by topologies' ? [...new Set(strategies)].map(code).join(', ') : '';
+    const named = packageOf(library)?.discovery === 'by topologies' ? [...new Set(strategies)].map(backtickedName).join(', ') : '';
     return state === 'not started'
       ? []
-      : `${code(library)}${named && ` (${named})`}${state === 'conditional' ? ', if configured at run time' : ''}`;
+      : `${backtickedName(library)}${named && ` (${named})`}${state === 'conditional' ? ', if configured at run time' : ''}`;
   });
   const otherwise =
     connects.length > 0 ? 'The code connects to or pings nodes itself.' : 'How the nodes find each other was not recognised.';
@@ -100,7 +100,9 @@ function describeCluster(cluster: ReviewedCluster): SummaryAndPoints {
   const kind = itself ? 'A package with code for clustered applications' : transport ? `Has ${transport} as a dependency` : mesh;
   const running = discovery.filter(({ state }) => state !== 'not started');
   const found = [
-    ...new Set(running.map(({ library, state }) => code(library) + (state === 'conditional' ? ' (if configured at run time)' : ''))),
+    ...new Set(
+      running.map(({ library, state }) => backtickedName(library) + (state === 'conditional' ? ' (if configured at run time)' : '')),
+    ),
   ];
   const finders =
     found.length > 0
@@ -113,12 +115,12 @@ function describeCluster(cluster: ReviewedCluster): SummaryAndPoints {
     [
       ...discovery.flatMap(({ note, ...at }) => (note === undefined ? [] : { text: note, at: [placeOf(at)] })),
       ...topologies.filter(isInProduction).map(({ name, strategy, condition, ...at }) => ({
-        text: `${name === '' ? 'Topology' : `Topology ${code(name)}`}: ${strategy === undefined ? 'did not find its strategy' : code(strategy)}${isIdle ? '; no start was found' : condition ? `; ${condition}` : ''}`,
+        text: `${name === '' ? 'Topology' : `Topology ${backtickedName(name)}`}: ${strategy === undefined ? 'did not find its strategy' : backtickedName(strategy)}${isIdle ? '; no start was found' : condition ? `; ${condition}` : ''}`,
         at: [placeOf(at)],
       })),
       ...(connects.length > 0 ? [{ text: 'The code connects to or pings nodes itself.', at: connects }] : []),
       ...(notMeshed
-        ? [{ text: `${code(notMeshed.name)} limits the connections of the nodes that start with it.`, at: [placeOf(notMeshed)] }]
+        ? [{ text: `${backtickedName(notMeshed.name)} limits the connections of the nodes that start with it.`, at: [placeOf(notMeshed)] }]
         : []),
       ...(itself ? [] : [...sizeAdvice(cluster), ...networkAdvice(cluster)]),
     ],

@@ -5,7 +5,7 @@ import { unawaitedCommands } from '../../libraries/ra';
 import { joinWithAnd, lowercaseFirst } from '../../text/words';
 import type { ReviewFacts } from '../facts';
 import { labelsOf } from '../labels';
-import { type Answer, headingsOf, type Point, placesOf } from '../points';
+import { type Answer, headingsOf, type Point, placesOfPart } from '../points';
 import { caveatOf } from '../prose';
 import { coverageGapText } from '../scope';
 import { mayHoldState } from '../wrapped';
@@ -38,7 +38,7 @@ export function consistencyAnswer(facts: ReviewFacts, isAnyUnused: boolean): Ans
     .map(
       (part): Point => ({
         text: `${part.heading}: the caller continues before they commit, so it has no such guarantee.`,
-        at: placesOf(part),
+        at: placesOfPart(part),
       }),
     );
   const names = [

@@ -8,7 +8,7 @@ import { type Answer, formatFindingCounts, headingsOf, type Point, placeOf, poin
 import { coverageGapText } from '../scope';
 import { scaleText, transportOf } from './clustering';
 
-export function failureModes(facts: ReviewFacts, findings: readonly ReviewFinding[]): Answer {
+export function failureModesAnswer(facts: ReviewFacts, findings: readonly ReviewFinding[]): Answer {
   const { cluster, parts } = facts;
   const { size } = cluster;
   const voting = parts.filter((part) => part.consistency === 'majority');
@@ -35,8 +35,8 @@ export function failureModes(facts: ReviewFacts, findings: readonly ReviewFindin
           ]
         : []),
       ...(size && split ? [{ text: `Partition: a split into ${split}.`, at: [placeOf(size)] }] : []),
-      packetLoss(cluster),
-      ...(clocks.length > 0 ? [clockJump(clocks)] : []),
+      packetLossPoint(cluster),
+      ...(clocks.length > 0 ? [clockJumpPoint(clocks)] : []),
     ],
   };
 }
@@ -49,7 +49,7 @@ function summaryOf({ size, scale }: ReviewedCluster, hasQuorum: boolean, gap: st
   return `${nodes}: if all vote, a majority is ${size.majority}, and ${size.tolerated} can fail.`;
 }
 
-const clockJump = (findings: readonly ReviewFinding[]): Point => ({
+const clockJumpPoint = (findings: readonly ReviewFinding[]): Point => ({
   text: `Clock jump: the rules report wall-clock uses (${formatFindingCounts(findings)}); effects not traced.`,
   at: findings.map(placeOf),
   items: findings.map(pointOf),
@@ -62,7 +62,7 @@ function detectionDelayText({ tickSeconds, setsTick }: ReviewedCluster): string 
     : `${Math.round(from)} to ${Math.round(to)} s${setsTick ? '' : ' with the default `net_ticktime`'}`;
 }
 
-function packetLoss(cluster: ReviewedCluster): Point {
+function packetLossPoint(cluster: ReviewedCluster): Point {
   const { setsTick } = cluster;
   return {
     text: `Silent packet loss${transportOf(cluster) ? ' on Distributed Erlang' : ''}: the other side is considered down after ${detectionDelayText(cluster)}. Until then, calls to it block or time out.`,

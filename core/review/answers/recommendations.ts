@@ -16,9 +16,9 @@ export interface SortedFindings {
   readonly minor: readonly ReviewFinding[];
 }
 
-export const overlayAdvice = `Move to Partisan with HyParView, split into clusters of up to ${fullMeshLimit} nodes, or tune and load-test the mesh.`;
+export const largeMeshAdvice = `Move to Partisan with HyParView, split into clusters of up to ${fullMeshLimit} nodes, or tune and load-test the mesh.`;
 
-export function recommendations(facts: ReviewFacts, { causes, others, minor }: SortedFindings): Answer {
+export function recommendationsAnswer(facts: ReviewFacts, { causes, others, minor }: SortedFindings): Answer {
   const advice = facts.cluster.evidence === 'signs' ? adviceOf(facts, causes) : [];
   const lowered = minor.filter(({ inCluster }) => inCluster !== undefined).length;
   const notes = `${countWithNoun(minor.length, 'informational finding')}${lowered > 0 ? `, of which ${lowered} would be more severe in a cluster` : ''}.`;
@@ -37,7 +37,7 @@ function briefOf({ cluster, parts }: ReviewFacts, { causes, others, minor }: Sor
   const election = causes.find(({ rule }) => /^(?:election|quorum|leader)-/.test(rule));
   if (election) return { text: `${rest} Against split brain, prefer Raft or a Postgres lock.`, at: [placeOf(election)] };
   if (cluster.evidence !== 'signs') return { text: rest };
-  if (outgrowsMesh(cluster)) return { text: `${overlayAdvice} ${rest}` };
+  if (outgrowsMesh(cluster)) return { text: `${largeMeshAdvice} ${rest}` };
   const open = labelsOf(parts.filter(concernOf));
   return { text: open ? `Decide whether the behaviour of these is acceptable: ${open}. ${rest}` : rest };
 }
@@ -57,7 +57,7 @@ function adviceOf({ cluster, parts }: ReviewFacts, causes: readonly ReviewFindin
   const alternatives = parts.find(({ kind, consistency }) => kind === 'decision' || consistency === 'one-per-side')?.alternatives ?? [];
   const choices = alternatives.join('; ').replace(/\bA /g, 'a ');
   return [
-    ...(cluster.scale && outgrowsMesh(cluster) ? [{ text: overlayAdvice, at: [placeOf(cluster.scale)] }] : []),
+    ...(cluster.scale && outgrowsMesh(cluster) ? [{ text: largeMeshAdvice, at: [placeOf(cluster.scale)] }] : []),
     ...parts.flatMap((part) => {
       const concern = concernOf(part);
       return !concern || isCoveredByFindings(part, causes)

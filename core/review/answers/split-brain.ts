@@ -8,7 +8,7 @@ import type { GuardKind } from '../custom/guards';
 import type { ReviewedPart, ReviewFacts, ReviewFinding } from '../facts';
 import { labelsOf } from '../labels';
 import { reviewKinds } from '../parts';
-import { type Answer, headingsOf, type Point, placeOf, placesOf, pointsByRule } from '../points';
+import { type Answer, headingsOf, type Point, placeOf, placesOfPart, pointsByRule } from '../points';
 import { coverageGapText, wrapperPoints } from '../scope';
 import { type UnusedReason, unusedTexts } from '../unused';
 import { mayHoldState } from '../wrapped';
@@ -47,7 +47,8 @@ export const hazardsIn = (parts: readonly ReviewedPart[]): readonly ReviewedPart
 
 /** Whether the part has one of the `causes` among its findings, or each of its files has one. */
 export const isCoveredByFindings = (part: ReviewedPart, causes: readonly ReviewFinding[]): boolean =>
-  part.findings.some((finding) => causes.includes(finding)) || placesOf(part).every((at) => causes.some(({ path }) => path === at.path));
+  part.findings.some((finding) => causes.includes(finding)) ||
+  placesOfPart(part).every((at) => causes.some(({ path }) => path === at.path));
 
 const unknownRiskText = 'Unknown: only informational findings point to code that could allow two holders.';
 
@@ -69,7 +70,7 @@ export function splitBrainAnswer(
   const unawaited = rest.filter(({ kind }) => kind === 'raft-unawaited');
   const unsure = rest.filter((part) => part.kind === 'mnesia-local' || (isOwnProtocol(part) && !part.consistency));
   const listed = (label: string, parts: readonly ReviewedPart[]): readonly Point[] =>
-    parts.map((part) => ({ text: `${label}: ${part.heading}.`, at: placesOf(part) }));
+    parts.map((part) => ({ text: `${label}: ${part.heading}.`, at: placesOfPart(part) }));
   const caveats = rest
     .filter(({ kind }) => kind !== 'repo' && kind !== 'remote-write')
     .flatMap(({ items }) => items.flatMap(({ note, isCaveat, places }) => (isCaveat && note ? { text: note, at: places } : [])));
@@ -120,7 +121,7 @@ export function splitBrainAnswer(
       ...pointsByRule(causes),
       ...dangerous
         .filter((part) => !isCoveredByFindings(part, causes))
-        .map((part) => ({ text: [part.premise, hazardTextByKind[part.kind]].filter(Boolean).join(' '), at: placesOf(part) })),
+        .map((part) => ({ text: [part.premise, hazardTextByKind[part.kind]].filter(Boolean).join(' '), at: placesOfPart(part) })),
       ...moderate,
       ...pointsByRule(possible),
       ...listed('Needs fencing if it guards writes', leases),

@@ -6,9 +6,9 @@ import { type ForwardFlow, traceForward } from '../../analysis/values/flow/forwa
 import { type FileFacts, fullNameOf, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
 import { type Expr, isAtom } from '../../elixir/ir';
 import { clusterRegistryModules } from '../../libraries/functions';
-import { declaredKinds } from '../../libraries/kinds';
+import { kindsWithDerivedPatterns } from '../../libraries/kinds';
 import { parseNameTuple } from '../../project/usage/cluster-names';
-import { code as quoted } from '../../text/markdown';
+import { backtickedName as quoted } from '../../text/markdown';
 import type { CustomComponent } from './component';
 
 /** Returns the `:global` and `:via` tuples whose value flows into a process name. */
@@ -18,7 +18,7 @@ export function builtNamesOf(code: Code): readonly CustomComponent[] {
   );
   const namesProcess = (helper: string): boolean => code.callsTo(helper).some((call) => usesAsName(code, call).sinks.length > 0);
   return code.gather([words], nameTuplesIn).flatMap(({ registry, isGiven, returnedBy, ...tuple }) => {
-    const kind = declaredKinds.find(({ found }) => found?.some((trace) => trace.registry === registry));
+    const kind = kindsWithDerivedPatterns.find(({ found }) => found?.some((trace) => trace.registry === registry));
     return kind && (isGiven || returnedBy.some(namesProcess)) ? { kind, ...tuple } : [];
   });
 }

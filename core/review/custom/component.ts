@@ -3,7 +3,7 @@
 import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { PartKind } from '../../libraries/part';
-import { code } from '../../text/markdown';
+import { backtickedName } from '../../text/markdown';
 import type { Place } from '../../text/positions';
 
 export interface CustomComponent extends Place {
@@ -16,5 +16,5 @@ export interface CustomComponent extends Place {
 /** The function or module around an expression, in backticks. */
 export function enclosingNameOf(file: FileFacts, e: Expr): string {
   const def = functionClauseOf(file, e)?.def;
-  return code(def ? `${def.module.name}.${def.name}/${def.arity}` : (moduleOf(file, e)?.name ?? file.path));
+  return backtickedName(def ? `${def.module.name}.${def.name}/${def.arity}` : (moduleOf(file, e)?.name ?? file.path));
 }

@@ -1,6 +1,14 @@
 /** Finds caches and ETS tables that other nodes update, by a broadcast or by a remote call to every node. */
 
-import { type CallSite, calleesOf, callSitesInFunction, leadsToEffect, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import {
+  type CallSite,
+  calleesOf,
+  callSitesInFunction,
+  leadsToEffect,
+  libraryEntryOf,
+  placeOf,
+  stepAt,
+} from '../../analysis/calls/call-graph';
 import { lifetimeOf } from '../../analysis/processes/entry-points';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { cacheChangedBy } from '../../analysis/stores/local-caches';
@@ -12,7 +20,7 @@ import { countSteps as spend } from '../../elixir/step-budget';
 import { functionsWithEffect, libraryFunctions, modulesWithEffect, splitName } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
 import type { PartKind } from '../../libraries/part';
-import { code as quoted } from '../../text/markdown';
+import { backtickedName as quoted } from '../../text/markdown';
 import type { CustomComponent } from './component';
 
 export const syncedCopy: PartKind = {
@@ -52,7 +60,7 @@ export const syncedLimit: PartKind = {
   needs: [],
 };
 
-const countsHit = (site: CallSite): boolean =>
+const countsRateLimitHit = (site: CallSite): boolean =>
   /RateLimit|Throttl/.test(site.function.module) && /(?:throttle|\.hit|\.inc|\.check_rate)$/.test(stepAt(site).calls);
 
 export function syncedCachesOf(code: Code): readonly CustomComponent[] {
@@ -61,9 +69,9 @@ export function syncedCachesOf(code: Code): readonly CustomComponent[] {
   const heard = functions(/handle_(?:info|cast)/).flatMap((fn) => remoteMessageHandlerCalls(code, fn));
   const passed = functions(remoteCallPattern).flatMap((wrapper) => sitesFannedOutBy(code, wrapper));
   const found: readonly CustomComponent[] = [
-    ...[...called, ...passed].flatMap((start) => changesFrom(code, start, 'by a call on the other nodes')),
-    ...heard.filter(countsHit).map((start) => ({ kind: syncedLimit, name: quoted(start.function.module), ...placeOf(start) })),
-    ...heard.flatMap((start) => changesFrom(code, start, `on a message to ${quoted(start.function.module)}`)),
+    ...[...called, ...passed].flatMap((start) => cachesUpdatedFrom(code, start, 'by a call on the other nodes')),
+    ...heard.filter(countsRateLimitHit).map((start) => ({ kind: syncedLimit, name: quoted(start.function.module), ...placeOf(start) })),
+    ...heard.flatMap((start) => cachesUpdatedFrom(code, start, `on a message to ${quoted(start.function.module)}`)),
     ...code.gather(['quote', remoteCallPattern], quotedCopiesIn).map((copy) => ({ ...copy, kind: syncedCopy })),
   ];
   const resynced = new Set(
@@ -80,7 +88,7 @@ function cachesResyncedBy(code: Code, fn: Summary, copies: readonly CustomCompon
   const ofModule = code.functionsOf(fn.module).flatMap(({ steps }) => steps);
   return fn.heads.flatMap(([tag], clause) => {
     const schedules = (step: Step): boolean =>
-      libraryOf(code, step)?.does === 'repeats' && step.args.some(({ constant }) => constant === tag);
+      libraryEntryOf(code, step)?.does === 'repeats' && step.args.some(({ constant }) => constant === tag);
     const timers = ofModule.filter(schedules);
     if (tag === undefined || (tag !== ':nodeup' && timers.length === 0)) return [];
     const sites = sitesReachedFrom(
@@ -91,7 +99,7 @@ function cachesResyncedBy(code: Code, fn: Summary, copies: readonly CustomCompon
     if (tag !== ':nodeup' && !steps.some(schedules) && !timers.some(({ calls }) => calls.endsWith('interval'))) return [];
     const isToPeer = (step: Step): boolean => /\.(?:send|cast|call)$/.test(step.calls) && step.args[0]?.size === 2;
     const fetches = steps.some((step) => isToPeer(step) || leadsToEffect(code, step, fetchEffects, 0));
-    const fills = fetches ? sites.filter((site) => libraryOf(code, stepAt(site))?.does === 'fills cache') : [];
+    const fills = fetches ? sites.filter((site) => libraryEntryOf(code, stepAt(site))?.does === 'fills cache') : [];
     const sent = sites
       .filter(
         (site) => isToPeer(stepAt(site)) || remoteCallFunctions.has(stepAt(site).calls) || leavesNode(code, site.function, stepAt(site)),
@@ -131,7 +139,9 @@ const nodeListEffects: ReadonlySet<LibraryEffect> = new Set(['lists nodes']);
  */
 function runsOnAllNodes(code: Code, site: CallSite): boolean {
   const step = stepAt(site);
-  const runners = [...step.under, ...(libraryOf(code, step)?.callback ? [step.calls] : [])].filter((name) => remoteCallFunctions.has(name));
+  const runners = [...step.under, ...(libraryEntryOf(code, step)?.callback ? [step.calls] : [])].filter((name) =>
+    remoteCallFunctions.has(name),
+  );
   return runners.some((name) => multiNodeCallPattern.test(name)) || (runners.length > 0 && iteratesOverNodes(code, site.function));
 }
 
@@ -183,7 +193,7 @@ function remoteMessageHandlerCalls(code: Code, fn: Summary): readonly CallSite[]
   const siblings = code.functionsOf(fn.module);
   const subscribes =
     fn.name === 'handle_info' && siblings.some(({ steps }) => steps.some((step) => leadsToEffect(code, step, subscribeEffects, 2)));
-  if (!subscribes && !siblings.some((each) => each.steps.some(isSend) && sendsToPeers(code, each))) return [];
+  if (!subscribes && !siblings.some((each) => each.steps.some(isPossiblyRemoteSend) && sendsToPeers(code, each))) return [];
   const isSent = (tag: string, senders: readonly Summary[]): boolean =>
     senders.some((sender) =>
       sender.steps.some((step) => step.args.some(({ constant }) => constant === tag) && leavesNode(code, sender, step)),
@@ -209,10 +219,12 @@ const untaggedInfoClausesIn = (file: FileFacts): readonly string[] =>
   );
 
 const leavesNode = (code: Code, fn: Summary, step: Step): boolean =>
-  /\.(?:broadcast|publish)/.test(step.calls) || leadsToEffect(code, step, broadcastEffects) || (isSend(step) && sendsToPeers(code, fn));
+  /\.(?:broadcast|publish)/.test(step.calls) ||
+  leadsToEffect(code, step, broadcastEffects) ||
+  (isPossiblyRemoteSend(step) && sendsToPeers(code, fn));
 
 /** Whether the step sends a message that may leave the node: to `{name, node}` or a computed target, not to `self()` or a local name. */
-const isSend = ({ calls, args: [to] }: Step): boolean =>
+const isPossiblyRemoteSend = ({ calls, args: [to] }: Step): boolean =>
   /\.[as]bcast$/.test(calls) ||
   (/\.(?:send|cast)$/.test(calls) && (to?.size === 2 || (to?.from.some((source) => source !== 'Kernel.self') ?? false)));
 
@@ -224,7 +236,7 @@ const sendsToPeers = (code: Code, fn: Summary): boolean =>
 /** The maximum call depth to follow from a message handler to the cache update. */
 const maxCallDepth = 3;
 
-function changesFrom(code: Code, start: CallSite, how: string): readonly CustomComponent[] {
+function cachesUpdatedFrom(code: Code, start: CallSite, how: string): readonly CustomComponent[] {
   const names = new Set(sitesReachedFrom(code, [start]).flatMap((site) => updatedCacheName(code, site, start) ?? []));
   return [...names].map((name) => ({ kind: syncedCopy, name, note: `Changed ${how}.`, ...placeOf(start) }));
 }
@@ -249,26 +261,26 @@ function takesMessage(site: CallSite, { args }: Step): boolean {
 /** Returns the display name of the cache that a call updates. Filling a cache after a miss does not count. */
 function updatedCacheName(code: Code, site: CallSite, start: CallSite): string | undefined {
   const { calls } = stepAt(site);
-  const known = libraryOf(code, stepAt(site));
+  const known = libraryEntryOf(code, stepAt(site));
   const isTableChange = /^:ets\.(?:update_(?:counter|element)|select_replace)$/.test(calls);
   if (!isTableChange && (!known || !/^(?:fills|clears) cache$/.test(known.does) || known.onMiss)) return undefined;
   const { module, steps } = site.function;
   if (splitName(calls).module === 'GenServer.State') return /Cache/.test(module) ? `the state of ${quoted(module)}` : undefined;
-  const refills = known?.does === 'fills cache' && steps.some((step) => libraryOf(code, step)?.does === 'reads cache');
+  const refills = known?.does === 'fills cache' && steps.some((step) => libraryEntryOf(code, step)?.does === 'reads cache');
   if (refills && module !== start.function.module) return undefined;
   const name = isTableChange ? stepAt(site).args[0]?.constant : cacheChangedBy(code, site)?.split(' ').at(-1);
   if (name === undefined) return `a table or cache of ${quoted(module)}`;
   return calls.startsWith(':persistent_term') ? `persistent terms under ${quoted(name)}` : quoted(name);
 }
 
-const cacheChange = new RegExp(String.raw`(?:${modulesWithEffect('clears cache').join('|')})\.(?:put|insert|del|update|clear)`);
+const cacheUpdatePattern = new RegExp(String.raw`(?:${modulesWithEffect('clears cache').join('|')})\.(?:put|insert|del|update|clear)`);
 
 /** Finds `quote` blocks that contain both a cache update and a multi-node call. Searches their text, since quoted code has no facts. */
 function quotedCopiesIn(file: FileFacts) {
   return file.exprs.flatMap((e) => {
     const text = e.kind === 'quote' ? textOf(file, e.range) : '';
     const call = /(?:rpc|GenServer)\.(?:multi_?call|multicast|abcast|eval_everywhere)\(/.exec(text);
-    if (!call || !cacheChange.test(text)) return [];
+    if (!call || !cacheUpdatePattern.test(text)) return [];
     const start = e.range.start + call.index;
     const name = `caches defined by ${quoted(moduleOf(file, e)?.name ?? file.path)}`;
     return { name, note: 'Changed by a call on the other nodes.', path: file.path, range: { start, end: start + call[0].length } };

@@ -3,7 +3,7 @@
 import { isQuorumName, quorumComparisonsIn } from '../../analysis/nodes/quorum';
 import type { Code } from '../../analysis/summaries/project-code';
 import { definitionOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
-import { wordsIn } from '../../analysis/values/name-words';
+import { splitIntoWords } from '../../analysis/values/name-words';
 import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import { calledName, descendants, type Expr, stringValue } from '../../elixir/ir';
@@ -82,7 +82,7 @@ const isHash = (e: Expr): boolean => e.kind === 'call' && /hash|crc32|md5/i.test
 const isRingUpdate = (e: Expr): boolean => e.kind === 'call' && /Ring/.test(e.module ?? '') && /^(?:add|set)_nodes?$/.test(e.name);
 
 /** Returns the collection that the expression picks one element from, by position or order, or adds to a hash ring. */
-function collectionOf(file: FileFacts, e: Expr): Expr | undefined {
+function collectionPickedFrom(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'match') return e.pattern.kind === 'list' && e.pattern.tail ? e.value : undefined;
   if (e.kind === 'case') return e.clauses.some(({ patterns: [head] }) => head?.kind === 'list' && head.tail) ? e.subject : undefined;
   if (e.kind !== 'call') return undefined;
@@ -125,9 +125,9 @@ function hashesNoKey(file: FileFacts, hash: Expr): boolean {
 }
 
 function nodeSelectionsIn(file: FileFacts) {
-  const compared = new Set(comparisonsIn(file).flatMap(({ other }) => dependenciesInFileOf(file, other)));
+  const compared = new Set(comparisonsWithSelfIn(file).flatMap(({ other }) => dependenciesInFileOf(file, other)));
   return file.exprs.flatMap((e) => {
-    const collection = collectionOf(file, e);
+    const collection = collectionPickedFrom(file, e);
     const def = collection && functionClauseOf(file, e)?.def;
     if (!collection || !def) return [];
     const isPattern = e.kind !== 'call';
@@ -136,7 +136,7 @@ function nodeSelectionsIn(file: FileFacts) {
     if (isPattern && !parts.some((part) => part.kind === 'call' && /^u?sort/.test(part.name))) return [];
     const holder = parentOf(file, e);
     const label = holder?.kind === 'match' ? holder.pattern : holder?.kind === 'pair' ? holder.key : undefined;
-    const words = wordsIn(`${def.name} ${label?.kind === 'variable' ? label.name : label?.kind === 'atom' ? label.value : ''}`);
+    const words = splitIntoWords(`${def.name} ${label?.kind === 'variable' ? label.name : label?.kind === 'atom' ? label.value : ''}`);
     return {
       name: enclosingNameOf(file, e),
       path: file.path,
@@ -154,7 +154,7 @@ function nodeSelectionsIn(file: FileFacts) {
 }
 
 /** Returns the expressions that are compared with `node()` or `self()`, by equality, a pinned pattern or a guard. */
-function comparisonsIn(file: FileFacts): readonly { readonly other: Expr }[] {
+function comparisonsWithSelfIn(file: FileFacts): readonly { readonly other: Expr }[] {
   const pinsThisNode = (pattern: Expr): boolean =>
     [...descendants(pattern)].some((e) => e.kind === 'unary' && e.operator === '^' && isThisNode(file, e));
   return file.exprs.flatMap((e) => {
@@ -172,7 +172,7 @@ function comparisonsIn(file: FileFacts): readonly { readonly other: Expr }[] {
 
 /** For each comparison with the local node, returns the enclosing function and the calls that produce the compared value. */
 function callsComparedWithSelfIn(file: FileFacts) {
-  return comparisonsIn(file).flatMap(({ other }) => {
+  return comparisonsWithSelfIn(file).flatMap(({ other }) => {
     const def = functionClauseOf(file, other)?.def;
     return def ? { by: `${def.module.name}.${def.name}`, calls: dependenciesInFileOf(file, other).map(calledName) } : [];
   });

@@ -2,7 +2,7 @@
 
 import type { Code } from '../../analysis/summaries/project-code';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
-import { wordsIn } from '../../analysis/values/name-words';
+import { splitIntoWords } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { descendants, type Expr, isUnderscored } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
@@ -34,7 +34,7 @@ function firstMembersIn(file: FileFacts) {
     const members = list && dependenciesInFileOf(file, list).find(listsMembers);
     const around = members && functionClauseOf(file, e);
     if (!members || !around) return [];
-    const isLookup = wordsIn(around.def.name).some((word) => /^(?:whereis|lookup|owner|ensure)$/.test(word));
+    const isLookup = splitIntoWords(around.def.name).some((word) => /^(?:whereis|lookup|owner|ensure)$/.test(word));
     const starts = [...descendants(around.clause.body)].some((part) => part.kind === 'call' && /^start(?:_|$)/.test(part.name));
     return isLookup || starts ? { name: enclosingNameOf(file, e), path: file.path, range: members.range } : [];
   });

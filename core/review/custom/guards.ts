@@ -3,7 +3,7 @@
 import { quorumComparisonsIn } from '../../analysis/nodes/quorum';
 import type { Code } from '../../analysis/summaries/project-code';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
-import { wordsIn } from '../../analysis/values/name-words';
+import { splitIntoWords } from '../../analysis/values/name-words';
 import type { FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, stringValue } from '../../elixir/ir';
 import type { Place } from '../../text/positions';
@@ -37,7 +37,7 @@ function countsNodes(file: FileFacts, side: Expr): boolean {
   return words.some((word) => /^(?:length|count|size)$/.test(word)) && words.some((word) => /^(?:nodes?|peers|cluster)$/.test(word));
 }
 
-const wordsOfNames = (parts: readonly Expr[]): readonly string[] => parts.flatMap((e) => wordsIn(nameOf(e)));
+const wordsOfNames = (parts: readonly Expr[]): readonly string[] => parts.flatMap((e) => splitIntoWords(nameOf(e)));
 
 function nameOf(e: Expr): string {
   if (e.kind === 'call') return e.module === 'Node' ? 'node' : e.name;

@@ -6,7 +6,7 @@
 import { lockOf } from '../../analysis/stores/lock-operations';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { isLogged } from '../../analysis/values/logging';
-import { wordsIn } from '../../analysis/values/name-words';
+import { splitIntoWords } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, stringValue } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
@@ -23,12 +23,13 @@ export function externalLockOf(file: FileFacts, e: Expr): ExternalLock | undefin
 
 /** The words in the names of the module and the function around an expression. */
 export function namesAround(file: FileFacts, e: Expr): readonly string[] {
-  return wordsIn(`${moduleOf(file, e)?.name ?? ''} ${functionClauseOf(file, e)?.def.name ?? ''}`);
+  return splitIntoWords(`${moduleOf(file, e)?.name ?? ''} ${functionClauseOf(file, e)?.def.name ?? ''}`);
 }
 
 function kindOfText(file: FileFacts, e: Expr): ExternalLock | undefined {
   const text = isOneOf(e.kind, 'string', 'charlist', 'sigil') && !isLogged(file, e) ? textOf(file, e.range) : '';
-  if (setsAfterCheck(text) && (comparesHolder(text) || namesAround(file, e).some((word) => lockWordPattern.test(word)))) return 'redisLock';
+  if (readsKeyAndSetsExpiry(text) && (comparesHolder(text) || namesAround(file, e).some((word) => lockWordPattern.test(word))))
+    return 'redisLock';
   const table = /\b(?:UPDATE|INSERT INTO)\s{1,20}"?([\w.]{1,80})/i.exec(text)?.[1];
   if (table === undefined) return undefined;
   return (isLeaseName(table) && /\b(?:SET|VALUES)\b/i.test(text)) || (/\bSET\b/.test(text) && leaseColumn.test(text))
@@ -43,7 +44,7 @@ function kindOfText(file: FileFacts, e: Expr): ExternalLock | undefined {
 const leaseColumn = /\b(?:(?:lease|lock|claim)_(?:owner|holder|token|expires_at|until)|leased_(?:by|until)|claimed_until)\b/;
 
 /** Whether a Redis Lua script reads a key and sets one with an expiry. */
-const setsAfterCheck = (script: string): boolean =>
+const readsKeyAndSetsExpiry = (script: string): boolean =>
   [/redis\.p?call\(\W{1,4}(?:GET|EXISTS)\b/i, /redis\.p?call\(\W{1,4}P?SET(?:EX)?\b/i, /\b(?:PX|EX|P?SETEX|P?EXPIRE)\b/i].every((part) =>
     part.test(script),
   );
@@ -71,7 +72,7 @@ function kindOfCall(file: FileFacts, call: Call): ExternalLock | undefined {
 }
 
 /** Whether a table or schema name ends in a word like `lease`, `lock` or `leader`: `leases`, `Shop.LeaderLock`. */
-const isLeaseName = (name: string): boolean => /^[\w.]+$/.test(name) && /^(?:lease|lock|leader)s?$/.test(wordsIn(name).at(-1) ?? '');
+const isLeaseName = (name: string): boolean => /^[\w.]+$/.test(name) && /^(?:lease|lock|leader)s?$/.test(splitIntoWords(name).at(-1) ?? '');
 
 /**
  * Whether the expression is `node()` or a name like `holder`. This distinguishes a distributed lease from a business concept such as a
@@ -88,7 +89,7 @@ const hasElectionVocabulary = (file: FileFacts, e: Expr): boolean =>
 
 function hasLockVocabulary(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e)?.clause;
-  const words = [...namesAround(file, e), ...wordsIn(textOf(file, (clause ?? e).range))];
+  const words = [...namesAround(file, e), ...splitIntoWords(textOf(file, (clause ?? e).range))];
   // These words count only in module and function names. In the body, `primary` and `master` may refer to Redis, and `owner` to a user.
   return (
     words.some((word) => lockWordPattern.test(word)) || namesAround(file, e).some((word) => /^(?:primary|master|owner|holder)$/.test(word))

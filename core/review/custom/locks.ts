@@ -11,9 +11,9 @@ import { type CustomComponent, enclosingNameOf } from './component';
 import { type ExternalLock, externalLockOf } from './lock-kinds';
 import { hasRedisClient } from './redis-use';
 
-const kinds = { sessionLock, transactionLock, rowLease, redisLock, redisClaim, serviceLease };
+const partKindByLock = { sessionLock, transactionLock, rowLease, redisLock, redisClaim, serviceLease };
 
-export const lockKinds: readonly PartKind[] = Object.values(kinds);
+export const lockKinds: readonly PartKind[] = Object.values(partKindByLock);
 
 export function locksOf(code: Code): readonly CustomComponent[] {
   const hasRedis = hasRedisClient(code);
@@ -25,7 +25,7 @@ export function locksOf(code: Code): readonly CustomComponent[] {
       locksIn,
     )
     .filter(({ kind }) => hasRedis || !kind.startsWith('redis'))
-    .map(({ kind, ...rest }) => ({ ...rest, kind: kinds[kind], note: evidenceNotes[kind] }));
+    .map(({ kind, ...rest }) => ({ ...rest, kind: partKindByLock[kind], note: evidenceNotes[kind] }));
 }
 
 /** The note for each kind of lock, describing the evidence that was found. */

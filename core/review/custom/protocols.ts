@@ -3,7 +3,7 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { lockOf } from '../../analysis/stores/lock-operations';
 import type { Code } from '../../analysis/summaries/project-code';
-import { wordsIn } from '../../analysis/values/name-words';
+import { splitIntoWords } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
@@ -67,7 +67,7 @@ export function protocolsOf(code: Code): readonly CustomComponent[] {
 function protocolsIn(file: FileFacts) {
   const exprs = file.exprs.filter((e) => functionClauseOf(file, e));
   if (exprs.some((e) => e.kind === 'call' && `${e.module}.${e.name}`.search(membership.words) === 0)) return [];
-  const names = exprs.map((e) => wordsIn(e.kind === 'atom' ? e.value : 'name' in e ? e.name : '').join(' '));
+  const names = exprs.map((e) => splitIntoWords(e.kind === 'atom' ? e.value : 'name' in e ? e.name : '').join(' '));
   const speaking = (patterns: readonly RegExp[]): Expr | undefined => {
     const places = patterns.map((pattern) => exprs[names.findIndex((name) => pattern.test(name))]);
     return places.includes(undefined) ? undefined : places[0];

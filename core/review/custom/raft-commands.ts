@@ -5,7 +5,7 @@ import { resultsOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { commands, membership, unawaitedCommands } from '../../libraries/ra';
-import { code as quoted } from '../../text/markdown';
+import { backtickedName as quoted } from '../../text/markdown';
 import { type CustomComponent, enclosingNameOf } from './component';
 
 export function unawaitedCommandsOf(code: Code): readonly CustomComponent[] {
@@ -23,14 +23,14 @@ const fireAndForgetFunctions = ['Task.start', 'Task.start_link', 'Task.Superviso
 
 function discardedCallsIn(file: FileFacts) {
   return callsTo(file, fireAndForgetFunctions).flatMap((start) =>
-    calleesOf(start.args).map((callee) => ({ callee, name: enclosingNameOf(file, start), path: file.path, range: start.callee })),
+    lastCallsOfSpawned(start.args).map((callee) => ({ callee, name: enclosingNameOf(file, start), path: file.path, range: start.callee })),
   );
 }
 
 /**
  * Returns the functions that the spawned process calls last. Earlier calls are ignored, since the process may still report their results.
  */
-function calleesOf(args: readonly Expr[]): readonly string[] {
+function lastCallsOfSpawned(args: readonly Expr[]): readonly string[] {
   return args.flatMap((arg, index) => {
     const next = args[index + 1];
     if (arg.kind === 'alias' && next?.kind === 'atom') return `${arg.name}.${next.value}`;

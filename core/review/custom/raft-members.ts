@@ -5,7 +5,7 @@ import type { Code } from '../../analysis/summaries/project-code';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { membership, reformedCluster, trackedMembers } from '../../libraries/ra';
-import { code as quoted } from '../../text/markdown';
+import { backtickedName as quoted } from '../../text/markdown';
 import { type CustomComponent, enclosingNameOf } from './component';
 import { isMadeOfVisibleNodes } from './visible-lists';
 

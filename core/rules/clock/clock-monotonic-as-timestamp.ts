@@ -26,11 +26,11 @@ export default {
     for (const call of callsTo(file, [':telemetry.execute'])) {
       const measurements = call.args[1] && definitionOf(file, call.args[1]);
       const time = measurements && keywordValue(measurements, 'system_time');
-      if (time && isRawMonotonicTime(file, time)) yield finding(file, time, 'Monotonic time passed as `system_time`');
+      if (time && isRawMonotonicTime(file, time)) yield monotonicAsDateFinding(file, time, 'Monotonic time passed as `system_time`');
     }
     for (const call of callsTo(file, dateFromNumberFunctions)) {
       const first = call.args[0];
-      if (first && isRawMonotonicTime(file, first)) yield finding(file, first, 'Monotonic time converted to a date');
+      if (first && isRawMonotonicTime(file, first)) yield monotonicAsDateFinding(file, first, 'Monotonic time converted to a date');
     }
   },
 } satisfies Rule;
@@ -38,7 +38,7 @@ export default {
 const isRawMonotonicTime = (file: FileFacts, e: Expr): boolean =>
   !dependenciesInFileOf(file, e).some((part) => part.kind === 'call' && part.name === 'time_offset') && isMonotonic(file, e);
 
-function finding(file: FileFacts, e: Expr, what: string): Finding {
+function monotonicAsDateFinding(file: FileFacts, e: Expr, what: string): Finding {
   const reading = readingOf(file, e);
   const message = `${what}: it is usually a large negative number, so the date is wrong. Use \`System.system_time\`.`;
   if (!reading) return { range: e.range, message };

@@ -28,7 +28,7 @@ export default {
     for (const e of file.exprs) {
       if (e.kind !== 'binary') continue;
       // Match both `now + 15` and `now - started > 5_000`.
-      const clockIn = e.operator === '+' ? nativeClock : /^[<>]=?$/.test(e.operator) ? nativeClockOfDifference : undefined;
+      const clockIn = e.operator === '+' ? unitlessClockCallOf : /^[<>]=?$/.test(e.operator) ? unitlessClockCallInDifference : undefined;
       const clock = clockIn?.(file, e.left) ?? clockIn?.(file, e.right);
       const duration = clock && (shortDuration(file, e.right) ?? shortDuration(file, e.left));
       if (!clock || duration === undefined) continue;
@@ -42,14 +42,14 @@ export default {
   },
 } satisfies Rule;
 
-function nativeClockOfDifference(file: FileFacts, e: Expr): Call | undefined {
+function unitlessClockCallInDifference(file: FileFacts, e: Expr): Call | undefined {
   const difference = definitionOf(file, e);
-  return difference.kind === 'binary' && difference.operator === '-' ? nativeClock(file, difference.left) : undefined;
+  return difference.kind === 'binary' && difference.operator === '-' ? unitlessClockCallOf(file, difference.left) : undefined;
 }
 
-function nativeClock(file: FileFacts, e: Expr): Call | undefined {
+function unitlessClockCallOf(file: FileFacts, e: Expr): Call | undefined {
   const value = definitionOf(file, e);
-  if (value.kind === 'binary' && value.operator === '||') return nativeClock(file, value.right);
+  if (value.kind === 'binary' && value.operator === '||') return unitlessClockCallOf(file, value.right);
   const isClock = value.kind === 'call' && value.args.length === 0 && /^(?:System|:os|:erlang)$/.test(value.module ?? '');
   return isClock && /^(?:system|os|monotonic)_time$/.test(value.name) ? value : undefined;
 }

@@ -8,7 +8,7 @@ import { ancestorPairsOf, exprsIn, type FileFacts, functionClauseOf, type Module
 import { calledName, type Expr, tupleItems } from '../../elixir/ir';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
-import { comparisonsIn, isReading, readingOf, type TimeOperation } from './analysis/clocks';
+import { comparisonsIn, isClockReading, readingOf, type TimeOperation } from './analysis/clocks';
 import { wallReadingIn } from './analysis/time-flow';
 import { hybridClockSuggestions } from './edits/hybrid-clock';
 
@@ -36,7 +36,7 @@ export default {
       const module = moduleOf(file, comparison.expr);
       if (!scope || !module || judged.has(scope)) continue;
       const part = merge && comparedPart(file, comparison, merge);
-      const writes = part ? wallWrites(file, module, part) : [];
+      const writes = part ? wallClockWritesTo(file, module, part) : [];
       const write = writes[0] ?? replicatedStampOf(file, comparison);
       if (!write) continue;
       judged.add(scope);
@@ -85,17 +85,17 @@ function parameterPart(file: FileFacts, e: Expr): ParameterPart | undefined {
   return source?.from === 'argument' ? { of: source.fn, index: source.index, path: [...source.path, ...path] } : undefined;
 }
 
-const wallWritesCache = onceFor((_: ModuleDef) => new Map<string, readonly Expr[]>());
+const wallClockWritesCache = onceFor((_: ModuleDef) => new Map<string, readonly Expr[]>());
 
 /** Returns the wall-clock values that the module writes to a field or tuple element. Empty if any write there is a hybrid logical clock. */
-function wallWrites(file: FileFacts, module: ModuleDef, part: PathStep): readonly Expr[] {
+function wallClockWritesTo(file: FileFacts, module: ModuleDef, part: PathStep): readonly Expr[] {
   const key = JSON.stringify(part);
-  const known = wallWritesCache(module).get(key);
+  const known = wallClockWritesCache(module).get(key);
   if (known) return known;
   const itemOf = (e: Expr) => (part.step === 'tuple' && !patternIds(file).has(e.id) && tupleItems(e, part.size)[part.index]) || [];
   const written = part.step === 'key' ? fieldWritesIn(file, module, part.key) : exprsIn(file, module).flatMap(itemOf);
-  const writes = written.some(isHybridClockUpdate) ? [] : written.filter((value) => isReading(file, value, 'wall'));
-  wallWritesCache(module).set(key, writes);
+  const writes = written.some(isHybridClockUpdate) ? [] : written.filter((value) => isClockReading(file, value, 'wall'));
+  wallClockWritesCache(module).set(key, writes);
   return writes;
 }
 
@@ -106,7 +106,7 @@ function replicatedStampOf(file: FileFacts, comparison: TimeOperation): Expr | u
 }
 
 function receivedAndStoredTraces(file: FileFacts, { left, right }: TimeOperation) {
-  const sent = sentWritesIn(file);
+  const sent = replicationMessagesIn(file);
   const sides = sent.length > 0 ? [left, right].map((e) => traceBack(file, timestampFlow, [[tupleItems(e)[0] ?? e, []]])) : [];
   const [stored, alsoStored] = sides.filter(({ ends }) => ends.some(({ kind }) => kind === 'stored'));
   const received = sides.find((side) => side !== stored && side.visits.some(({ e }) => sent.includes(e)));
@@ -116,7 +116,7 @@ function receivedAndStoredTraces(file: FileFacts, { left, right }: TimeOperation
 /**
  * Returns the messages to other nodes that carry data. Excludes heartbeats, which hold only a sender and a time, and so overwrite nothing.
  */
-const sentWritesIn = onceFor((file: FileFacts): readonly Expr[] => {
+const replicationMessagesIn = onceFor((file: FileFacts): readonly Expr[] => {
   const isValue = (e: Expr): boolean => e.kind !== 'atom' && !comesOnlyFrom(file, e, 'clock', 'this-node', 'self');
   return sinksIn(file).flatMap(({ data, what }) =>
     (what.includes('node') ? data : []).filter((e) => tupleItems(definitionOf(file, e)).some(isValue)),
@@ -128,7 +128,7 @@ const timestampFlow: Flow<Expr> = {
   from: (file, e, path) => path.length === 0 && wallReadingIn(file, e) && e,
   besides(file, e, path) {
     const { owner, index } = parameterAt(file, e) ?? {};
-    return index === 0 && owner?.def.name.startsWith('handle_') ? withPath(sentWritesIn(file), path) : [];
+    return index === 0 && owner?.def.name.startsWith('handle_') ? withPath(replicationMessagesIn(file), path) : [];
   },
 };
 

@@ -10,7 +10,7 @@ import type { Context, Finding, Rule } from '../../lint/rule';
 import {
   comparisonsIn,
   differencesIn,
-  isReading,
+  isClockReading,
   isWallElapsed,
   readingOf,
   type TimeOperation,
@@ -117,7 +117,7 @@ function* clockHelperFindings(file: FileFacts, context: Context): Iterable<Findi
   for (const def of functionsIn(file)) {
     const result = def.kind === 'def' && def.arity === 0 && def.clauses.length === 1 ? resultsOfFunction(def) : [];
     const reading = result.length === 1 ? result[0] : undefined;
-    if (!reading || !isReading(file, reading, 'wall')) continue;
+    if (!reading || !isClockReading(file, reading, 'wall')) continue;
     const name = fullNameOf(def);
     const related = context.project.code
       .gatherCalling(name, measurementsIn)

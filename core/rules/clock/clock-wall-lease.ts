@@ -9,7 +9,7 @@ import { ectoFunctions } from '../../libraries/ecto';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
-import { isReading } from './analysis/clocks';
+import { isClockReading } from './analysis/clocks';
 import { escapesModule } from './analysis/escapes';
 import { decidesLease } from './analysis/lease-words';
 import { isStoredByProject } from './analysis/persisted-fields';
@@ -18,7 +18,7 @@ import { recordedTimeKey, type TimeCheck, timeChecksIn } from './analysis/time-c
 import { hasReadingIn, isDuration, isOwnWallReading, readingsIn, traceAll } from './analysis/time-flow';
 import { findCrossNodeUse, holderNodeOf, staysInLocalServer } from './analysis/travels';
 import { monotonicSuggestions } from './edits/monotonic';
-import { marginIn, skewSuggestions } from './edits/skew';
+import { skewMarginIn, skewSuggestions } from './edits/skew';
 
 export default {
   id: 'clock-wall-lease',
@@ -36,7 +36,7 @@ export default {
     const reported = new Set<Expr>();
     const checks = timeChecksIn(file).filter((check) => {
       const { expr, time } = check;
-      if (isReading(file, time, 'wall') || !decidesLease(file, check) || purposeOf(file, expr) === 'shown') return false;
+      if (isClockReading(file, time, 'wall') || !decidesLease(file, check) || purposeOf(file, expr) === 'shown') return false;
       if ([...dependenciesOf(file, expr)].some((e) => reported.has(e))) return false;
       reported.add(expr);
       return true;
@@ -45,11 +45,11 @@ export default {
       const { expr } = check;
       const about = recordedTimeKey(file, check);
       const isLocal = !needsWallClock(file, check, project);
-      const query = queryOf(file, check, project);
+      const query = findLeaseQuery(file, check, project);
       const strict = isDuration(file, check.time);
       if (query || (!isLocal && staysInLocalServer(file, check, project))) {
         const message = `The lease is kept in ${query ? 'a database' : 'one local process, and its clients set the expiry'}.`;
-        yield { range: expr.range, message: sharedMessage, silencedBy: { message, range: expr.range, ...query } };
+        yield { range: expr.range, message: sharedLeaseMessage, silencedBy: { message, range: expr.range, ...query } };
         continue;
       }
 
@@ -57,20 +57,20 @@ export default {
       const travel = isLocal ? (holderNodeOf(file, check) ?? findCrossNodeUse(file, expr, check.trace, project)) : undefined;
       const monotonic = () => (isLocal && !travel ? monotonicSuggestions(file, check, project) : []);
       if (isOwn && !travel && !isOfUnknownOrigin(file, check)) {
-        yield { range: expr.range, about, strict, message: localMessage, suggestions: monotonic };
+        yield { range: expr.range, about, strict, message: localLeaseMessage, suggestions: monotonic };
         continue;
       }
 
       // A long skew margin can be told from the lease duration only by its name, so such a name makes the finding strict-only.
       const namesMargin = [...dependenciesOf(file, expr)].some((e) => 'name' in e && hasWord(e.name, /^(?:skew|drift)$/));
-      const margin = marginIn(file, expr);
+      const margin = skewMarginIn(file, expr);
       yield {
         range: expr.range,
         about,
         ...(!isOwn && { severity: 'info' }),
         strict: strict || namesMargin,
         silencedBy: margin && { message: 'This margin enters the comparison.', range: margin.range },
-        message: isLocal ? possiblySharedMessage : sharedMessage,
+        message: isLocal ? possiblySharedMessage : sharedLeaseMessage,
         ...(travel && { related: [travel] }),
         suggestions: () => [...skewSuggestions(file, check, project), ...monotonic()],
       };
@@ -78,9 +78,9 @@ export default {
   },
 } satisfies Rule;
 
-const localMessage =
+const localLeaseMessage =
   'Lease checked against the wall clock: a clock step can extend it, so two nodes hold it. Time this node’s own deadline with `System.monotonic_time/1`.';
-const sharedMessage =
+const sharedLeaseMessage =
   'Shared lease checked against the local wall clock: with clock skew two nodes can hold it. Allow a margin for skew, and use a fencing token.';
 
 const possiblySharedMessage =
@@ -114,17 +114,17 @@ function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: Pr
  * Finds the query that stores or loads the lease. Such leases are not reported: the database clients' wall clock is often the only clock
  * available.
  */
-function queryOf(file: FileFacts, { time, trace }: TimeCheck, project: ProjectFacts | undefined): Place | undefined {
+function findLeaseQuery(file: FileFacts, { time, trace }: TimeCheck, project: ProjectFacts | undefined): Place | undefined {
   const queries = [...file.calls].flatMap(([name, calls]) => (ectoFunctions.test(name) ? calls : []));
   if (queries.length === 0) return undefined;
   const stores = ({ args }: Call) => hasReadingIn(trace, readingsIn(file, args));
-  const write = trace.readings.size > 0 ? queries.slice(0, queryLimit).find(stores) : undefined;
-  return write ? { path: file.path, range: write.callee } : fromDatabase.into(file, time, project?.code).sources[0]?.at;
+  const write = trace.readings.size > 0 ? queries.slice(0, maxQueriesChecked).find(stores) : undefined;
+  return write ? { path: file.path, range: write.callee } : databaseReadFlow.into(file, time, project?.code).sources[0]?.at;
 }
 
-const queryLimit = 50;
+const maxQueriesChecked = 50;
 
-const fromDatabase = defineFlow('read from a database', {
+const databaseReadFlow = defineFlow('read from a database', {
   isComputed: true,
   crosses: ['result', 'caller'],
   from: (_file, e) => ectoFunctions.test(calledName(e)),

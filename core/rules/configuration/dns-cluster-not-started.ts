@@ -1,7 +1,7 @@
 import { supervisor } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
-import { isRequired } from '../../project/project';
+import { dependsOnPackage } from '../../project/project';
 
 export default {
   id: 'dns-cluster-not-started',
@@ -12,7 +12,7 @@ export default {
   triggers: { words: ['dns_cluster_query'] },
 
   *check(file, { project }) {
-    if (!project || !isRequired(project, 'dns_cluster')) return;
+    if (!project || !dependsOnPackage(project, 'dns_cluster')) return;
     const query = project.config.find(
       (entry) => entry.path === file.path && entry.keys.at(-1) === 'dns_cluster_query' && isInProduction(entry),
     );

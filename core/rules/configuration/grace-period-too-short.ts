@@ -1,6 +1,6 @@
 import { groupBy } from '../../elixir/facts';
 import type { ProjectFinding, Rule } from '../../lint/rule';
-import { launchesIn } from '../../project/formation/formation';
+import { cachedLaunchesOf } from '../../project/formation/formation';
 import { isManifest } from '../../project/manifests';
 import type { OwnContainer } from '../../project/platforms/containers';
 import { type GracePeriod, gracePeriodOf } from '../../project/platforms/lifecycle';
@@ -20,7 +20,7 @@ export default {
   *check() {},
 
   *checkProject(project) {
-    const containers = [...new Set(launchesIn(project).flatMap(({ container }) => container ?? []))].filter(isProductionNode);
+    const containers = [...new Set(cachedLaunchesOf(project).flatMap(({ container }) => container ?? []))].filter(isProductionNode);
     const production = containers.filter(({ environment }) => !/stag|qa|uat|preprod|sandbox|demo|review/.test(environment));
     const deployments = groupBy(
       production.length > 0 ? production : containers,
@@ -47,7 +47,7 @@ interface Workload {
   readonly grace: GracePeriod | undefined;
 }
 
-const secondsLeft = ({ seconds, sleep }: GracePeriod): number => Math.max(0, seconds - (sleep?.seconds ?? 0));
+const secondsAfterPreStop = ({ seconds, sleep }: GracePeriod): number => Math.max(0, seconds - (sleep?.seconds ?? 0));
 
 /**
  * Returns the containers to check against the drain. Workloads of one release often have roles (web, worker), guessed from their names. If
@@ -57,7 +57,7 @@ function containersToCheck(drain: Drain, workloads: readonly Workload[]): readon
   const isForJobs = ({ container }: Workload): boolean => /worker|job|oban|queue|background/i.test(container.names.join());
   const named = workloads.filter((each) => isForJobs(each) === (drain.of === 'jobs'));
   if (named.length > 0 && named.length < workloads.length) return named.map(({ container }) => container);
-  const hasTime = workloads.length > 1 && workloads.some(({ grace }) => !grace || secondsLeft(grace) >= drain.seconds);
+  const hasTime = workloads.length > 1 && workloads.some(({ grace }) => !grace || secondsAfterPreStop(grace) >= drain.seconds);
   return hasTime ? [] : workloads.map(({ container }) => container);
 }
 
@@ -71,7 +71,7 @@ function findingOf(
   drains: readonly Drain[],
 ): ProjectFinding | undefined {
   const { interrupt, sleep, value, key } = grace;
-  const left = secondsLeft(grace);
+  const left = secondsAfterPreStop(grace);
   const cut = drains.filter(({ seconds }) => seconds > left || (interrupt && seconds >= shutdownMarginSeconds));
   const isLost = (each: Drain): boolean => each.place !== undefined && !isRetried(project, each);
   const drain = cut.find(isLost) ?? cut.find(({ place }) => place) ?? cut[0];

@@ -3,12 +3,12 @@ import { type Entry, entriesOf, isNil, keyOf, lookUp, type Value } from '../../a
 import { type FileFacts, textOf } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
 import { type Strategy, strategyNamed, topologyKeys } from '../../libraries/libcluster';
-import { basisOf, exactVersionOf, findingsForVersion } from '../../lint/coverage';
+import { exactVersionOf, findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
-import { isNeverRun, isTopologyUnused, type TopologyExpr, topologiesIn } from '../../project/topologies';
+import { areTopologiesNeverStarted, isTopologyUnused, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
 import { isDevOrTestTopology } from './analysis/topology-stage';
 import {
@@ -39,7 +39,7 @@ export default {
         strategy.package ?? 'libcluster',
         findingsOf(file, topology, strategy, context),
       ))
-        yield finding.suggestions && isNeverRun(file, context.project) ? { ...finding, suggestions: () => [] } : finding;
+        yield finding.suggestions && areTopologiesNeverStarted(file, context.project) ? { ...finding, suggestions: () => [] } : finding;
     }
   },
 } satisfies Rule;
@@ -54,12 +54,12 @@ function* findingsOf(file: FileFacts, topology: TopologyExpr, strategy: Strategy
   if (config && !entries) return;
   const unread = (entries ?? []).flatMap((entry) => checkIgnoredKey(file, topology, strategy, entries ?? [], entry) ?? []);
   yield* unread.map(({ finding }) => finding);
-  yield* (entries ?? []).flatMap((entry) => wrongValue(file, topology, strategy, entry, context) ?? []);
+  yield* (entries ?? []).flatMap((entry) => checkOptionValue(file, topology, strategy, entry, context) ?? []);
   const isWhole = config ? config.kind === 'list' && !config.open : !topology.open;
   if (!isWhole) return;
   const meant = new Set([...misplaced, ...unread].map((key) => key.meant));
-  yield* missingKeys(file, topology, strategy, context, (key) => lookUp(config, key) !== undefined || meant.has(key));
-  yield* missingService(file, topology, config, context);
+  yield* checkMissingKeys(file, topology, strategy, context, (key) => lookUp(config, key) !== undefined || meant.has(key));
+  yield* checkMissingServiceName(file, topology, config, context);
 }
 
 /** Reports `[:hosts, [...]]` written instead of `[hosts: [...]]`. The list has no keys, and no strategy warns about that. */
@@ -69,7 +69,7 @@ function checkKeywordList(file: FileFacts, topology: TopologyExpr, config: Value
   if (key?.kind !== 'atom' || !items.every((item) => item.kind !== 'tuple')) return undefined;
   const range = value && { start: key.expr.range.start, end: value.expr.range.start };
   const isPlain = range && others.length === 0 && /^:\w+,\s*$/.test(textOf(file, range));
-  const name = `\`${shortName(topology)}\``;
+  const name = `\`${shortStrategyName(topology)}\``;
   return {
     range: config.expr.range,
     message: `Not a keyword list: ${name} finds no options in it, so the nodes never connect. Write \`[${key.value}: …]\`.`,
@@ -92,7 +92,9 @@ function checkTopLevelKeys(file: FileFacts, topology: TopologyExpr, strategy: St
     const own = strategyReadsKey(strategy, name) ? name : strategy.renamed[name];
     const meant = own === undefined ? nearest(name, topologyKeys) : undefined;
     const advice =
-      own !== undefined ? ` \`${shortName(topology)}\` reads \`${own}\` under \`config:\`. Move it there.` : adviceFor(meant, 'Remove it.');
+      own !== undefined
+        ? ` \`${shortStrategyName(topology)}\` reads \`${own}\` under \`config:\`. Move it there.`
+        : adviceFor(meant, 'Remove it.');
     const suggestions = () =>
       own !== undefined
         ? suggestMoveIntoConfig(file, topology, pair, own)
@@ -103,7 +105,7 @@ function checkTopLevelKeys(file: FileFacts, topology: TopologyExpr, strategy: St
       range: key.range,
       message: `Unknown or misplaced topology key: libcluster ignores \`${name}\` here.${advice}`,
       suggestions,
-      basis: basisOf(name, topologyKeys, own !== undefined),
+      basis: unknownNameBasisOf(name, topologyKeys, own !== undefined),
       severity: severityOf(strategy, own),
     };
     return [{ finding, meant: own }];
@@ -122,7 +124,7 @@ function checkIgnoredKey(
   if (strategyReadsKey(strategy, name)) return undefined;
   const { discarded } = strategy;
   if (name === discarded?.key && !all.some((other) => discarded.instead.includes(other.name))) {
-    const message = `Unsupported key: \`${shortName(topology)}\` ignores \`${name}\`, so it finds no nodes. ${discarded.advice}`;
+    const message = `Unsupported key: \`${shortStrategyName(topology)}\` ignores \`${name}\`, so it finds no nodes. ${discarded.advice}`;
     return { finding: { range: key.expr.range, severity: 'warning', message } };
   }
   const renamed = strategy.renamed[name];
@@ -131,9 +133,9 @@ function checkIgnoredKey(
   const fix = meant === undefined || isThere ? undefined : renameKey(file, entry, meant, renamed !== undefined);
   const finding: Finding = {
     range: key.expr.range,
-    message: `Unknown \`config:\` key: \`${shortName(topology)}\` ignores \`${name}\`.${isThere ? ' Remove it.' : renamed !== undefined ? ` Rename it to \`${renamed}\`.` : adviceFor(meant, topologyKeys.includes(name) ? 'Move it out of `config:`, next to `strategy:`.' : 'Remove it.')}`,
+    message: `Unknown \`config:\` key: \`${shortStrategyName(topology)}\` ignores \`${name}\`.${isThere ? ' Remove it.' : renamed !== undefined ? ` Rename it to \`${renamed}\`.` : adviceFor(meant, topologyKeys.includes(name) ? 'Move it out of `config:`, next to `strategy:`.' : 'Remove it.')}`,
     severity: severityOf(strategy, isThere ? undefined : meant),
-    basis: basisOf(name, [...strategy.required, ...strategy.optional], renamed !== undefined || topologyKeys.includes(name)),
+    basis: unknownNameBasisOf(name, [...strategy.required, ...strategy.optional], renamed !== undefined || topologyKeys.includes(name)),
     ...(fix && { fix }),
     ...((meant === undefined || isThere) && {
       suggestions: () =>
@@ -156,7 +158,13 @@ function severityOf(strategy: Strategy, meant: string | undefined): 'error' | 'w
 }
 
 /** Reports an option value that the strategy cannot handle. */
-function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy, entry: Entry, { project }: Context): Finding | undefined {
+function checkOptionValue(
+  file: FileFacts,
+  topology: TopologyExpr,
+  strategy: Strategy,
+  entry: Entry,
+  { project }: Context,
+): Finding | undefined {
   const { name, value } = entry;
   const allowed = strategy.values?.[name];
   if (allowed) {
@@ -169,9 +177,9 @@ function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy,
       allowed.find((atom) => value.kind === 'text' && value.parts[0] === atom);
     const suggestions = () => (meant ? [meant] : allowed).flatMap((atom) => suggestAtomValue(file, topology, entry, atom, project));
     return {
-      basis: basisOf(given, allowed, value.kind !== 'atom'),
+      basis: unknownNameBasisOf(given, allowed, value.kind !== 'atom'),
       range: value.expr.range,
-      message: `Invalid \`${name}\`: libcluster's \`${shortName(topology)}\` crashes on this value. Use one of ${choice}.`,
+      message: `Invalid \`${name}\`: libcluster's \`${shortStrategyName(topology)}\` crashes on this value. Use one of ${choice}.`,
       suggestions,
     };
   }
@@ -181,13 +189,13 @@ function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy,
   const suggestions = () => suggestStringValue(file, entry, project);
   return {
     range: value.expr.range,
-    message: `Wrong option type: libcluster's \`${shortName(topology)}\` ${outcome} that is not a string. Pass a string.`,
+    message: `Wrong option type: libcluster's \`${shortStrategyName(topology)}\` ${outcome} that is not a string. Pass a string.`,
     suggestions,
   };
 }
 
 /** Reports required keys that are missing here and not added by another config file. */
-function missingKeys(
+function checkMissingKeys(
   file: FileFacts,
   topology: TopologyExpr,
   strategy: Strategy,
@@ -197,7 +205,7 @@ function missingKeys(
   const missing = strategy.required.filter((key) => !has(key));
   const { strategy: pair } = topology;
   if (!pair || missing.length === 0 || missing.some((key) => mayBeSetElsewhere(file, topology, context, key))) return [];
-  const name = shortName(topology);
+  const name = shortStrategyName(topology);
   const keys = missing.map((key) => `\`${key}\``).join(' and ');
   const isIdle = strategy.without === 'nothing' || (name === 'DNSPoll' && missing.length === strategy.required.length);
   if (isIdle && (hasTopologiesElsewhere(file, context) || isDevOrTestTopology(file, topology))) return [];
@@ -210,9 +218,14 @@ function missingKeys(
 }
 
 /** Reports `mode: :hostname` without `kubernetes_service_name`, which that mode uses to build node names. */
-function missingService(file: FileFacts, topology: TopologyExpr, config: Value | undefined, { project }: Context): readonly Finding[] {
+function checkMissingServiceName(
+  file: FileFacts,
+  topology: TopologyExpr,
+  config: Value | undefined,
+  { project }: Context,
+): readonly Finding[] {
   const mode = lookUp(config, 'mode');
-  if (shortName(topology) !== 'Kubernetes' || mode?.kind !== 'atom' || mode.value !== 'hostname') return [];
+  if (shortStrategyName(topology) !== 'Kubernetes' || mode?.kind !== 'atom' || mode.value !== 'hostname') return [];
   if (lookUp(config, 'kubernetes_service_name')) return [];
   const message =
     'Missing libcluster option: without `kubernetes_service_name`, node names have an empty part and no node is found. Add it under `config:`.';
@@ -243,4 +256,4 @@ function hasTopologiesElsewhere(file: FileFacts, context: Context): boolean {
 }
 
 /** `Kubernetes.DNS` for `Cluster.Strategy.Kubernetes.DNS`. */
-const shortName = (topology: TopologyExpr): string => (topology.strategyName ?? '').replace('Cluster.Strategy.', '');
+const shortStrategyName = (topology: TopologyExpr): string => (topology.strategyName ?? '').replace('Cluster.Strategy.', '');

@@ -4,7 +4,7 @@ import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/valu
 import { callsTo, collect, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../elixir/ir';
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
-import { basisOf, findingsForVersion } from '../../lint/coverage';
+import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { insertAt, replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { removeItem } from '../../lint/edits/lists';
@@ -26,7 +26,7 @@ export default {
 
   *check(file, context) {
     for (const argument of supervisorArgumentsIn(file)) yield* checkArgumentShape(file, argument);
-    for (const topology of topologiesIn(file)) yield* missingFunctions(file, topology, context.project);
+    for (const topology of topologiesIn(file)) yield* checkUndefinedCallbacks(file, topology, context.project);
     yield* checkDuplicateNames(file);
     yield* checkDuplicateChildIds(file);
     const place = context.project && unstartedTopologiesSetting(context.project);
@@ -130,7 +130,7 @@ function* checkDuplicateChildIds(file: FileFacts): Iterable<Finding> {
     const id = given ? textOf(file, given.range) : 'Cluster.Supervisor';
     const first = ids.get(id);
     if (!first) ids.set(id, child);
-    else if (!areAlternatives(file, first, child))
+    else if (!mayBeMutuallyExclusive(file, first, child))
       yield {
         range: (given ?? child).range,
         message: `Duplicate child id \`${id}\`: the supervisor fails to start when both children are present. Give each its own \`id:\`.`,
@@ -144,7 +144,7 @@ function* checkDuplicateChildIds(file: FileFacts): Iterable<Finding> {
  * Whether the two children may never be started together: they are in different branches or clauses, or nothing shows that both of their
  * functions are called.
  */
-function areAlternatives(file: FileFacts, a: Expr, b: Expr): boolean {
+function mayBeMutuallyExclusive(file: FileFacts, a: Expr, b: Expr): boolean {
   const [one, other] = [functionClauseOf(file, a), functionClauseOf(file, b)];
   if (one !== other && one?.def === other?.def) return true;
   const [first, second] = [useSiteOf(file, a), useSiteOf(file, b)];
@@ -161,7 +161,7 @@ function useSiteOf(file: FileFacts, child: Expr): Expr {
 
 // --- the `connect`, `disconnect` and `list_nodes` callbacks
 
-function* missingFunctions(file: FileFacts, topology: TopologyExpr, project: ProjectFacts | undefined): Iterable<Finding> {
+function* checkUndefinedCallbacks(file: FileFacts, topology: TopologyExpr, project: ProjectFacts | undefined): Iterable<Finding> {
   for (const { key, appended, usual } of functionKeys) {
     const given = topology[key]?.value;
     const value = given && evaluate(file, given);
@@ -179,7 +179,11 @@ function* missingFunctions(file: FileFacts, topology: TopologyExpr, project: Pro
     const isNeverCalled = key === 'disconnect' && /^Cluster\.Strategy\.(?:Local)?Epmd$/.test(topology.strategyName ?? '');
     const moment = isNeverCalled ? 'with any strategy that disconnects nodes' : crashTimeByCallback[key];
     const finding: Finding = {
-      basis: basisOf(name.value, Object.keys(connectionFunctions[owner] ?? {}), /^(?:dis)?connect(?:_node)?$|^nodes$/.test(name.value)),
+      basis: unknownNameBasisOf(
+        name.value,
+        Object.keys(connectionFunctions[owner] ?? {}),
+        /^(?:dis)?connect(?:_node)?$|^nodes$/.test(name.value),
+      ),
       range: given.range,
       ...(isNeverCalled && { severity: 'info' as const }),
       message: `Undefined function \`${owner}.${name.value}/${arity}\`: libcluster crashes ${moment}. Use \`${usual}\`.`,

@@ -3,11 +3,11 @@ import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { lookUp } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { foreignStrategies, inventedStrategies, strategies } from '../../libraries/libcluster';
-import { basisOf, findingsForVersion } from '../../lint/coverage';
+import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
-import { isNeverRun, isTopologyUnused, topologiesIn } from '../../project/topologies';
+import { areTopologiesNeverStarted, isTopologyUnused, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
 import { suggestStrategy } from './edits/topology';
 
@@ -27,7 +27,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
   if (isUnreleased(context.project, 'libcluster')) return;
   for (const topology of topologiesIn(file)) {
     const { strategy, strategyName, config } = topology;
-    if (!strategy || strategyName === undefined || !isUnknown(file, context, strategyName)) continue;
+    if (!strategy || strategyName === undefined || !isUnknownStrategy(file, context, strategyName)) continue;
     const meant = intendedStrategy(strategyName);
     if (meant === undefined && !context.project) continue;
     const given = config && evaluate(file, config.value);
@@ -35,27 +35,34 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
       meant !== undefined && strategy.value.kind === 'alias' && strategies.get(meant)?.required.every((key) => lookUp(given, key));
     yield {
       ...(isTopologyUnused(file, topology, context.project) && { severity: 'info' as const }),
-      basis: basisOf(strategyName, strategies.keys(), strategyName === namespace || inventedStrategies.has(strategyName)),
+      basis: unknownNameBasisOf(
+        strategyName,
+        strategies.keys(),
+        strategyName === strategyNamespace || inventedStrategies.has(strategyName),
+      ),
       range: strategy.value.range,
       message: `Unknown libcluster strategy \`${strategyName}\`: \`Cluster.Supervisor\` fails at boot. ${meant === undefined ? 'Use a built-in strategy, or define this module.' : `Use \`${meant}\`.`}`,
       ...(fits
         ? { fix: { title: `Use ${meant.replace('Cluster.Strategy.', '')}`, edits: [replace(strategy.value.range, meant)] } }
-        : { suggestions: () => (isNeverRun(file, context.project) ? [] : suggestStrategy(file, topology, meant, context.project)) }),
+        : {
+            suggestions: () =>
+              areTopologiesNeverStarted(file, context.project) ? [] : suggestStrategy(file, topology, meant, context.project),
+          }),
     };
   }
 }
 
-const namespace = 'Cluster.Strategy';
+const strategyNamespace = 'Cluster.Strategy';
 
-function isUnknown(file: FileFacts, context: Context, name: string): boolean {
-  if (name !== namespace && !name.startsWith(`${namespace}.`)) return false;
+function isUnknownStrategy(file: FileFacts, context: Context, name: string): boolean {
+  if (name !== strategyNamespace && !name.startsWith(`${strategyNamespace}.`)) return false;
   const { project } = context;
   if (strategies.has(name) || foreignStrategies.has(name) || codeAround(file, project).defines(name)) return false;
   return !project || ![...project.dependencies.keys()].some((dependency) => dependency.startsWith('libcluster_'));
 }
 
 function intendedStrategy(name: string): string | undefined {
-  const shortNameOf = (full: string): string => full.slice(namespace.length + 1);
+  const shortNameOf = (full: string): string => full.slice(strategyNamespace.length + 1);
   const last = nearest(shortNameOf(name), [...strategies.keys()].map(shortNameOf));
-  return inventedStrategies.get(name) ?? (last && `${namespace}.${last}`);
+  return inventedStrategies.get(name) ?? (last && `${strategyNamespace}.${last}`);
 }

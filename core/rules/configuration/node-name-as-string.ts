@@ -27,7 +27,7 @@ const nodeListFunctions = [
   ...qualifiedNames('GenServer', 'multi_call/4 abcast/3'),
   ...schemaFunctions,
 ];
-const calls = [...singleNodeFunctions, ...nodeListFunctions, ':rpc.multicall/4', 'GenServer.multi_call/3', changeConfig];
+const functionsTakingNodeNames = [...singleNodeFunctions, ...nodeListFunctions, ':rpc.multicall/4', 'GenServer.multi_call/3', changeConfig];
 
 export default {
   id: 'node-name-as-string',
@@ -35,10 +35,10 @@ export default {
   category: 'correctness',
   severity: 'error',
   hasSuggestions: true,
-  triggers: { calls, words: ['Epmd'] },
+  triggers: { calls: functionsTakingNodeNames, words: ['Epmd'] },
 
   *check(file, { project }) {
-    for (const { e, names = e, shape, by } of [...hostsIn(file, project), ...argumentsIn(file)]) {
+    for (const { e, names = e, shape, by } of [...hostsIn(file, project), ...nodeNameArgumentsIn(file)]) {
       const strings = stringOriginOf(file, names, shape, project);
       const { source } = strings;
       if (!source) continue;
@@ -71,17 +71,17 @@ function hostsIn(file: FileFacts, project: ProjectFacts | undefined): readonly N
   });
 }
 
-function argumentsIn(file: FileFacts): readonly NodeNameArgument[] {
+function nodeNameArgumentsIn(file: FileFacts): readonly NodeNameArgument[] {
   const captured = singleNodeFunctions
     .flatMap((name) => file.captures.get(name) ?? [])
     .flatMap((e): readonly NodeNameArgument[] => {
       const names = listGivenTo(file, e);
       return names && e.arity === 1 ? [{ e, names, shape: 'list', by: `\`${calledName(e)}\`` }] : [];
     });
-  return [...callsTo(file, calls).flatMap(argumentOf), ...captured];
+  return [...callsTo(file, functionsTakingNodeNames).flatMap(nodeNameArgumentOfCall), ...captured];
 }
 
-function argumentOf(call: Call): readonly NodeNameArgument[] {
+function nodeNameArgumentOfCall(call: Call): readonly NodeNameArgument[] {
   const name = calledName(call);
   const e = name === changeConfig ? isAtom(call.args[0], 'extra_db_nodes') && call.args[1] : call.args[0];
   return e ? [{ e, shape: singleNodeFunctions.includes(name) ? 'one' : 'list', by: `\`${name}\`` }] : [];

@@ -7,18 +7,18 @@ import {
   partisanManagers,
   renamedPartisanKeys,
 } from '../../libraries/partisan';
-import { basisOf, findingsForVersion } from '../../lint/coverage';
+import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { addItemAfter, withoutOwnPath } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { configIn, settingOf } from '../../project/config';
+import { configIn, effectiveSettingOf } from '../../project/config';
 import { type ConfigEntry, versionOf } from '../../project/project';
 import { nearest } from '../../text/nearest';
-import { isMisnamedManager, isUnsupportedPartisanVersion, valueName } from './analysis/partisan';
+import { isMisnamedManagerKey, isUnsupportedPartisanVersion, valueName } from './analysis/partisan';
 import {
-  isPair,
+  isWrittenAsKeywordPair,
   moveAllUnderHyparview,
   renameSetting,
   suggestMoveUnderHyparview,
@@ -75,17 +75,17 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
     const [name = '', below] = entry.keys;
     if (entry.keys.length === 1) {
       if (!partisanKeys.has(name)) yield { ...ignoredKeyFinding(file, entries, entry, name), basis: basisOfKey(name) };
-      else if (name === 'peer_service_manager') yield* wrongManager(context, entry);
+      else if (name === 'peer_service_manager') yield* checkManagerName(context, entry);
       else if (name === 'hyparview') yield* checkUnusedHyparviewSettings(file, context, entry);
     } else if (name === 'hyparview' && below !== undefined && entry.keys.length === 2) {
       if (!hyparviewKeys.has(below) && !(below in oldHyparviewKeys))
-        yield { ...ignoredHyparviewKeyFinding(file, entries, entry, below), basis: basisOf(below, hyparviewKeys) };
+        yield { ...ignoredHyparviewKeyFinding(file, entries, entry, below), basis: unknownNameBasisOf(below, hyparviewKeys) };
     }
   }
 }
 
 const basisOfKey = (key: string) =>
-  basisOf(key, partisanKeys, key in renamedPartisanKeys || hyparviewKeys.has(key) || key in oldHyparviewKeys);
+  unknownNameBasisOf(key, partisanKeys, key in renamedPartisanKeys || hyparviewKeys.has(key) || key in oldHyparviewKeys);
 
 function ignoredKeyFinding(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): Finding {
   const range = entry.keyRange;
@@ -126,7 +126,7 @@ function ignoredHyparviewKeyFinding(file: FileFacts, entries: readonly ConfigEnt
   };
 }
 
-function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> {
+function* checkManagerName(context: Context, entry: ConfigEntry): Iterable<Finding> {
   const name = valueName(entry);
   if (name === undefined) return;
   const range = entry.value.range;
@@ -148,7 +148,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
   if (partisanManagers.has(name) || !isInvented) return;
   const meant = partisanManagerFor(name);
   yield {
-    basis: basisOf(name, partisanManagers.keys(), meant !== undefined || !name.startsWith('partisan_')),
+    basis: unknownNameBasisOf(name, partisanManagers.keys(), meant !== undefined || !name.startsWith('partisan_')),
     range,
     message: `Unknown manager \`${entry.value.kind === 'atom' ? ':' : ''}${name}\`: Partisan fails to start. Use \`:${meant ?? [...partisanManagers.keys()][0]}\`.`,
     ...(meant === undefined
@@ -160,12 +160,14 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
 /** Reports HyParView settings when another manager is in use, explicitly or by default. */
 function* checkUnusedHyparviewSettings(file: FileFacts, context: Context, entry: ConfigEntry): Iterable<Finding> {
   const config = context.project?.config ?? configIn(file);
-  const setting = settingOf(config, 'partisan', ['peer_service_manager']);
-  const isNowhere = context.project && !context.project.code.names('peer_service_manager') && !config.some(isMisnamedManager);
+  const setting = effectiveSettingOf(config, 'partisan', ['peer_service_manager']);
+  const isNowhere = context.project && !context.project.code.names('peer_service_manager') && !config.some(isMisnamedManagerKey);
   const manager = setting ? valueName(setting) : isNowhere ? 'partisan_pluggable_peer_service_manager' : undefined;
   if (manager === undefined || !partisanManagers.has(manager) || manager.includes('hyparview')) return;
   const hyparview = ':partisan_hyparview_peer_service_manager';
-  const added = isPair(file, entry) ? addItemAfter(file.text, entry.range, `peer_service_manager: ${hyparview}`) : undefined;
+  const added = isWrittenAsKeywordPair(file, entry)
+    ? addItemAfter(file.text, entry.range, `peer_service_manager: ${hyparview}`)
+    : undefined;
   const switched = setting ? { path: setting.path, ...replace(setting.value.range, hyparview) } : added;
   yield {
     range: entry.keyRange,

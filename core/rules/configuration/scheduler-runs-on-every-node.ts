@@ -7,7 +7,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import { startConditionOf } from '../../project/child-conditions';
 import { configIn } from '../../project/config';
 import { type ChildPlace, type ProjectFacts, versionOf } from '../../project/project';
-import { isOnOneNode } from '../../project/single';
+import { isInSingletonWrapper } from '../../project/single';
 import { findSingletonJob, schedulersOf } from './analysis/quantum';
 
 export default {
@@ -22,7 +22,7 @@ export default {
   *check(file, { project }) {
     const schedulers = project && schedulersOf(project);
     if (!schedulers || schedulers.size === 0 || compareVersions(versionOf(project, 'quantum') ?? '0', '3') < 0) return;
-    yield* ignoredOptions(file, project, schedulers);
+    yield* checkIgnoredGlobalOption(file, project, schedulers);
     if (!project.hasSigns) return;
     for (const scheduler of schedulers) {
       const places = (project.children.get(scheduler) ?? []).filter(
@@ -39,10 +39,10 @@ const duplicateJobsMessage =
 
 /** Whether something makes the scheduler run on one node, or decides whether it runs at all. */
 const isSingletonOrConditional = (project: ProjectFacts, place: ChildPlace): boolean =>
-  isOnOneNode(project, place) || startConditionOf(project, place) !== undefined;
+  isInSingletonWrapper(project, place) || startConditionOf(project, place) !== undefined;
 
 /** Reports the `global` option in a scheduler's config or in its `use` line. */
-function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {
+function* checkIgnoredGlobalOption(file: FileFacts, project: ProjectFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {
   const message =
     'Quantum ignores `global` since version 3.0, so every node runs every job. Remove the option, and start the scheduler on one node, for example with `Highlander`.';
   const configured = configIn(file).flatMap(({ keys, range }) =>
@@ -63,5 +63,5 @@ function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: Rea
 /** Whether the scheduler already runs on one node, so that removing the option is enough. */
 function alreadyRunsOnOneNode(project: ProjectFacts, scheduler: string): boolean {
   const children = project.children.get(scheduler) ?? [];
-  return children.length > 0 && children.every((child) => isOnOneNode(project, child));
+  return children.length > 0 && children.every((child) => isInSingletonWrapper(project, child));
 }

@@ -1,4 +1,4 @@
-import { callSitesInFunction, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { callSitesInFunction, libraryEntryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { cacheChangedBy, cacheTriggers } from '../../analysis/stores/local-caches';
 import { storesRandomValue } from '../../analysis/stores/request-state';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
@@ -34,12 +34,12 @@ export default {
     yield* checkCustomSessionStores(file, project);
     for (const e of file.exprs) {
       if (e.kind !== 'call' || e.name !== 'plug') continue;
-      const advice = adviceFor(file, e, project);
+      const advice = adviceForLocalSessionPlug(file, e, project);
       if (advice !== undefined) yield localSessionFinding(e, advice);
     }
     for (const [child, { store, unless, below, advice }] of librarySessionStores) {
       if (store || !childrenIn(file).some(({ module }) => module === child)) continue;
-      if (unless?.some((key) => isSet(project, key, below))) continue;
+      if (unless?.some((key) => isSetInProduction(project, key, below))) continue;
       for (const start of project.children.get(child) ?? []) {
         if (start.path !== file.path) continue;
         yield localSessionFinding(start, advice);
@@ -54,7 +54,7 @@ const hasSeveralNodes = (project: ProjectFacts): boolean => project.hasSigns || 
 function* checkCustomSessionStores(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   const { code } = project;
   for (const change of summaryOf(file).functions.flatMap(callSitesInFunction)) {
-    const cache = libraryOf(code, stepAt(change))?.does === 'fills cache' ? cacheChangedBy(code, change) : undefined;
+    const cache = libraryEntryOf(code, stepAt(change))?.does === 'fills cache' ? cacheChangedBy(code, change) : undefined;
     if (cache === undefined) continue;
     yield {
       range: placeOf(change).range,
@@ -68,16 +68,16 @@ function* checkCustomSessionStores(file: FileFacts, project: ProjectFacts): Iter
   }
 }
 
-function adviceFor(file: FileFacts, { args: [plug, given] }: Call, project: ProjectFacts): string | undefined {
+function adviceForLocalSessionPlug(file: FileFacts, { args: [plug, given] }: Call, project: ProjectFacts): string | undefined {
   const options = given && definitionOf(file, given);
   const known = plug?.kind === 'alias' ? librarySessionStores.get(plug.name) : undefined;
-  if (!known || known.unless?.some((key) => keywordValue(options, key) || isSet(project, key, known.below))) return undefined;
+  if (!known || known.unless?.some((key) => keywordValue(options, key) || isSetInProduction(project, key, known.below))) return undefined;
   const store = keywordValue(options, 'store');
   return !known.store || isAtom(store, known.store) ? known.advice : undefined;
 }
 
 /** Whether the production config sets `key`, nested under `below` if that is given. */
-function isSet(project: ProjectFacts, key: string, below?: string): boolean {
+function isSetInProduction(project: ProjectFacts, key: string, below?: string): boolean {
   return project.config.filter(isInProduction).some(({ keys }) => keys.at(-1) === key && (below === undefined || keys.at(-2) === below));
 }
 

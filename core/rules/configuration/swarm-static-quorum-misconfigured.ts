@@ -7,7 +7,7 @@ import { suggestFix, suggestTemplate } from '../../lint/edits/code';
 import { addConfigAfter, addSettingAfter, withoutOwnPath } from '../../lint/edits/lists';
 import type { Context, Finding, Rule, SuggestedEdit, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
-import { configIn, settingOf } from '../../project/config';
+import { configIn, effectiveSettingOf } from '../../project/config';
 import { isInProduction } from '../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
@@ -28,7 +28,7 @@ export default {
     for (const entry of configIn(file)) {
       if (entry.app !== 'swarm' || entry.keys.length !== 1 || !isInProduction(entry)) continue;
       if (entry.keys[0] === 'distribution_strategy') yield* checkMissingQuorumSize(context, entry, nodes);
-      else if (entry.keys[0] === 'static_quorum_size' && usesQuorumRing(file, context)) yield* wrongSize(file, entry, nodes);
+      else if (entry.keys[0] === 'static_quorum_size' && usesQuorumRing(file, context)) yield* checkQuorumSize(file, entry, nodes);
     }
   },
 } satisfies Rule;
@@ -46,7 +46,7 @@ function declaredNodeCountOf({ clusterSize, replicas }: ProjectFacts): DeclaredN
 const isQuorumRing = ({ value }: ConfigEntry): boolean => isAlias(value, 'Swarm.Distribution.StaticQuorumRing');
 
 function usesQuorumRing(file: FileFacts, { project }: Context): boolean {
-  const strategy = settingOf(project?.config ?? configIn(file), 'swarm', ['distribution_strategy']);
+  const strategy = effectiveSettingOf(project?.config ?? configIn(file), 'swarm', ['distribution_strategy']);
   return strategy !== undefined && isQuorumRing(strategy);
 }
 
@@ -76,7 +76,7 @@ const majoritySuggestions = (
     ? suggestFix(`Require ${majority(nodes.count)} of ${nodes.count} nodes`, ...edits)
     : suggestTemplate({ title: 'Require a majority', caveat: 'Fill in the number of nodes, or set `CLUSTER_SIZE`.' }, ...edits);
 
-function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: DeclaredNodeCount | undefined): Iterable<Finding> {
+function* checkQuorumSize(file: FileFacts, entry: ConfigEntry, nodes: DeclaredNodeCount | undefined): Iterable<Finding> {
   const value = evaluate(file, entry.value);
   const size = value.kind === 'number' ? value.value : Number.parseInt(textOf(value) ?? '', 10);
   const isKnown = value.kind === 'number' || (value.kind === 'text' && textOf(value) !== undefined);

@@ -1,13 +1,13 @@
-import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
+import { nodeListingCallBehind } from '../../analysis/nodes/visible-nodes';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
-import { callsInProject, initialMembersIn, isScript, serverStarts } from './analysis/ra';
+import { callsInProject, initialMembersIn, isScriptOrTestPath, serverStartFunctions } from './analysis/ra';
 import { dataDirSuggestions } from './edits/ra-startup';
 
 /** Functions that start or recover Raft members on this node. */
-const memberStartFunctions = [':ra_system.start_default', ...serverStarts];
+const memberStartFunctions = [':ra_system.start_default', ...serverStartFunctions];
 
 export default {
   id: 'ra-config-durability',
@@ -19,7 +19,7 @@ export default {
 
   *check(file, { project }) {
     for (const members of initialMembersIn(file)) {
-      const seen = visibleNodesBehind(file, members);
+      const seen = nodeListingCallBehind(file, members);
       if (!seen) continue;
       yield {
         range: members.range,
@@ -29,7 +29,7 @@ export default {
         ...(seen.range.start < members.range.start && { related: [{ message: 'The connected nodes are read here.', range: seen.range }] }),
       };
     }
-    if (project && !isScript(file.path) && !callsInProject(project, memberStartFunctions).some(({ path }) => path < file.path))
+    if (project && !isScriptOrTestPath(file.path) && !callsInProject(project, memberStartFunctions).some(({ path }) => path < file.path))
       yield* checkMissingDataDir(file, project);
   },
 

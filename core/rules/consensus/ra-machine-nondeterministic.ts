@@ -1,7 +1,7 @@
 import { testedValuesIn } from '../../analysis/values/control-dependence';
 import { calledFunction } from '../../analysis/values/data-flow';
 import { type ForwardFlow, patternVariableUses, traceForward } from '../../analysis/values/flow/forward';
-import { storedBy } from '../../analysis/values/flow/places';
+import { storageWritesOf } from '../../analysis/values/flow/places';
 import { clockOf } from '../../analysis/values/known-functions';
 import { isLogged } from '../../analysis/values/logging';
 import { originsOf } from '../../analysis/values/origins';
@@ -113,7 +113,7 @@ const nonStateFlow: ForwardFlow<true> = {
     if (kind === 'pattern' && parentOf(file, by)?.kind === 'match' && testedValuesIn(by).length === 0) return patternVariableUses(file, by);
     const next = kind === 'operand' || by.kind === 'if' ? by : enclosing(file, by, 'case', 'cond', 'with', 'for', 'fn');
     if (!next || isDiscarded(file, next) || (next.kind === 'unary' && next.operator === '^')) return undefined;
-    return next.kind === 'call' && storedBy(file, next).length > 0 ? undefined : [[next, []]];
+    return next.kind === 'call' && storageWritesOf(file, next).length > 0 ? undefined : [[next, []]];
   },
 };
 

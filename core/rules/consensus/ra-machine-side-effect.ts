@@ -23,7 +23,7 @@ export default {
 
   *check(file, context) {
     for (const machine of machinesIn(file, context)) {
-      for (const [effect, [call, ...others]] of groupCallsInApply(file, machine, effectOf)) {
+      for (const [effect, [call, ...others]] of groupCallsInApply(file, machine, sideEffectAdviceFor)) {
         yield {
           range: call.range,
           message: `Side effect in a Raft machine: every replica runs it, and again on log replay. ${effect.instead}.`,
@@ -39,12 +39,12 @@ export default {
 
 const modCallAdvice = 'Return a `{:mod_call, module, function, arguments}` effect';
 
-interface Effect {
+interface SideEffectAdvice {
   readonly instead: string;
   readonly severity?: Severity;
 }
 
-const libraryEffect: Effect = { instead: modCallAdvice };
+const libraryCallAdvice: SideEffectAdvice = { instead: modCallAdvice };
 
 /** Kinds of library call that have an effect outside the machine. */
 const externalEffectKinds = [
@@ -56,10 +56,13 @@ const externalEffectKinds = [
   'runs on other nodes',
 ] as const;
 
-const services = [...serviceClientModules, ...functionsWhere(({ commands }) => commands).map((name) => splitName(name).module)];
+const externalServiceModules = [
+  ...serviceClientModules,
+  ...functionsWhere(({ commands }) => commands).map((name) => splitName(name).module),
+];
 
 /** Calls that change something outside of the machine, and what to return instead. */
-const effects: readonly (Effect & { readonly call: RegExp })[] = [
+const sideEffectCalls: readonly (SideEffectAdvice & { readonly call: RegExp })[] = [
   { call: /^(?:Kernel|:erlang)\.send$|^Process\.send$/, instead: 'Return a `{:send_msg, pid, message}` effect' },
   {
     call: /^Process\.send_after$|^:timer\.(?:sleep|(?:send|apply|exit|kill)_\w+)$|^:erlang\.(?:send_after|start_timer)$/,
@@ -72,7 +75,7 @@ const effects: readonly (Effect & { readonly call: RegExp })[] = [
     instead: modCallAdvice,
   },
   { call: /(?:^|\.)(?:PubSub|Endpoint)\.(?:local_|direct_)?broadcast\w*!?$/, instead: modCallAdvice },
-  { call: new RegExp(`^(?:${services.join('|')})\\.`), instead: modCallAdvice },
+  { call: new RegExp(`^(?:${externalServiceModules.join('|')})\\.`), instead: modCallAdvice },
   { call: /^File\.(?:write|rm|mkdir|cp|rename|touch)\w*!?$/, instead: modCallAdvice },
   { call: new RegExp(`^(?:${modulesWithEffect('starts child').join('|')})\\.(?:start|terminate)_child$`), instead: modCallAdvice },
   {
@@ -92,7 +95,7 @@ const effects: readonly (Effect & { readonly call: RegExp })[] = [
   },
 ];
 
-function effectOf(call: Call): Effect | undefined {
-  const known = effects.find((effect) => effect.call.test(`${call.module}.${call.name}`));
-  return known ?? (hasAnyEffect(call, ...externalEffectKinds) && !libraryFunctionOf(call)?.deferred ? libraryEffect : undefined);
+function sideEffectAdviceFor(call: Call): SideEffectAdvice | undefined {
+  const known = sideEffectCalls.find((effect) => effect.call.test(`${call.module}.${call.name}`));
+  return known ?? (hasAnyEffect(call, ...externalEffectKinds) && !libraryFunctionOf(call)?.deferred ? libraryCallAdvice : undefined);
 }

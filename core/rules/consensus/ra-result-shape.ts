@@ -1,6 +1,6 @@
 import { outcomesOf, timeoutResult } from '../../analysis/solver/outcomes';
 import { usesOfPattern } from '../../analysis/values/bindings';
-import { type Use, usesOfValue } from '../../analysis/values/result-branches';
+import { type ResultUse, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
@@ -27,7 +27,7 @@ export default {
     for (const call of callsTo(file, [...tripleReturningFunctions, ...indexedQueries])) {
       for (const use of usesOfValue(file, call)) {
         if (use.kind !== 'matched') continue;
-        const wrong = [...checkPairPatterns(call, use)];
+        const wrong = [...checkTwoElementOkPatterns(call, use)];
         yield* wrong;
         if (wrong.length > 0) continue;
         if (indexedQueries.includes(`:ra.${call.name}`)) yield* checkReplyVariables(file, call, use);
@@ -50,7 +50,7 @@ const replyIn = (pattern: Expr, size: number): Expr | undefined => (tagOf(patter
 
 const withIndexAndTerm = ({ range }: Expr, rest = '') => [insertAt(range.start, '{_index_and_term, '), insertAt(range.end, `}${rest}`)];
 
-function* checkPairPatterns(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
+function* checkTwoElementOkPatterns(call: Call, use: Extract<ResultUse, { kind: 'matched' }>): Iterable<Finding> {
   if (use.patterns.some((p) => replyIn(p, 3))) return;
   for (const pattern of use.patterns) {
     const reply = replyIn(pattern, 2);
@@ -71,7 +71,7 @@ function* checkPairPatterns(call: Call, use: Extract<Use, { kind: 'matched' }>):
 }
 
 /** Reports a variable that binds `{{index, term}, reply}` but is used as if it were the reply. */
-function* checkReplyVariables(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
+function* checkReplyVariables(file: FileFacts, call: Call, use: Extract<ResultUse, { kind: 'matched' }>): Iterable<Finding> {
   for (const pattern of use.patterns) {
     const reply = replyIn(pattern, 3);
     // Once a clause matches every pair, later clauses are only fallbacks.

@@ -7,7 +7,7 @@ import type { Context, Rule } from '../../lint/rule';
 import { isDependencyOlderThan } from '../../project/project';
 
 const staleQueryFunctions = [':ra.local_query', ':ra.leader_query'] as const;
-const commands = [':ra.process_command', ':ra.pipeline_command'] as const;
+const commandFunctions = [':ra.process_command', ':ra.pipeline_command'] as const;
 
 export default {
   id: 'ra-stale-read',
@@ -24,14 +24,14 @@ export default {
       if (!command) continue;
       yield {
         range: read.callee,
-        message: `Stale read decides a command: ${stalenessReason(read)}. Decide in \`apply/3\`, or use \`${consistentQuery(context)}\`.`,
+        message: `Stale read decides a command: ${stalenessReason(read)}. Decide in \`apply/3\`, or use \`${recommendedQueryCall(context)}\`.`,
         related: [{ message: 'The command is sent here.', range: command.callee }],
       };
     }
   },
 } satisfies Rule;
 
-const commandsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, commands, clause));
+const commandsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, commandFunctions, clause));
 
 /** Returns a later command in the same clause that contains the query's result or is conditional on it. */
 function findDependentCommand(file: FileFacts, read: Call): Call | undefined {
@@ -54,7 +54,7 @@ function stalenessReason(read: Call): string {
 }
 
 /** Returns the call to recommend. Since `:ra` 3.0, the query cannot be an anonymous function. */
-function consistentQuery(context: Context): string {
+function recommendedQueryCall(context: Context): string {
   return isDependencyOlderThan(context.project, 'ra', '3') === false
     ? ':ra.consistent_query(server, {module, function, arguments})'
     : ':ra.consistent_query/2';

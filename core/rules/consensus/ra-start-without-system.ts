@@ -3,7 +3,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isDependencyOlderThan, isUnreleased, type ProjectFacts } from '../../project/project';
-import { callsInProject, isScript, serverStarts } from './analysis/ra';
+import { callsInProject, isScriptOrTestPath, serverStartFunctions } from './analysis/ra';
 import { keepRunningSuggestions, startSystemSuggestions } from './edits/ra-startup';
 
 export default {
@@ -12,12 +12,12 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
-  triggers: { calls: [...serverStarts, ':ra.start/0'] },
+  triggers: { calls: [...serverStartFunctions, ':ra.start/0'] },
 
   *check(file, { project }) {
     if (isDependencyOlderThan(project, 'ra', '2') || isUnreleased(project, 'ra')) return;
     for (const call of callsTo(file, [':ra.start/0'])) {
-      if (isScript(file.path)) continue;
+      if (isScriptOrTestPath(file.path)) continue;
       yield {
         range: call.callee,
         message:
@@ -25,9 +25,9 @@ export default {
         suggestions: () => keepRunningSuggestions(file, call),
       };
     }
-    const [first] = callsTo(file, serverStarts);
-    if (!first || !project || isScript(file.path) || startsSystem(project)) return;
-    if (callsInProject(project, serverStarts).some(({ path }) => path < file.path)) return;
+    const [first] = callsTo(file, serverStartFunctions);
+    if (!first || !project || isScriptOrTestPath(file.path) || startsSystem(project)) return;
+    if (callsInProject(project, serverStartFunctions).some(({ path }) => path < file.path)) return;
     yield {
       range: first.callee,
       about: 'the project',
@@ -39,8 +39,8 @@ export default {
 
 function startsSystem(project: ProjectFacts): boolean {
   if (project.code.names('ra_system') || systems.some((name) => project.code.mayCall(name))) return true;
-  return project.code.gather([':ra,'], namedStartsIn).length > 0;
+  return project.code.gather([':ra,'], raStartsPassedByName).length > 0;
 }
 
 /** Finds `:ra.start` and `:ra.start_in` passed by name, to run later or on another node. */
-const namedStartsIn = (file: FileFacts) => file.exprs.flatMap(functionsNamedBy).filter((name) => /^:ra\.start(?:_in)?$/.test(name));
+const raStartsPassedByName = (file: FileFacts) => file.exprs.flatMap(functionsNamedBy).filter((name) => /^:ra\.start(?:_in)?$/.test(name));

@@ -21,10 +21,10 @@ export default {
   *check(file) {
     for (const call of callsTo(file, [':ra.process_command'])) {
       const all = literalCommands(file, call);
-      const commands = all.filter((command) => !idIn(file, command));
+      const commands = all.filter((command) => !generatedIdIn(file, command));
       const [command] = [...commands.filter((each) => !hasIdLikeName(each)), ...commands, ...all];
       if (!command) continue;
-      const id = idIn(file, command);
+      const id = generatedIdIn(file, command);
       for (const { kind, branch: clause } of outcomesOf(file, call, timeoutResult)) {
         if (kind !== 'named' || !clause || clause.body.kind === 'match') continue;
         const { pattern } = clause;
@@ -42,7 +42,7 @@ export default {
           strict:
             hasIdLikeName(command) ||
             (results.filter(isFailure).every(namesUnknownOutcome) &&
-              (!retried || commands.every((each) => hasIdLikeName(each) || isIdempotent(each)))),
+              (!retried || commands.every((each) => hasIdLikeName(each) || hasIdempotentName(each)))),
           suggestions: () => unknownOutcomeSuggestions(file, results),
           ...(functionClauseOf(file, command) !== functionClauseOf(file, call) && {
             related: [{ message: 'This command has no id.', range: command.range }],
@@ -58,13 +58,13 @@ const idGeneratorPattern = new RegExp(String.raw`\.(?:make_ref|unique_integer)$|
 
 const generatedIdFlow: Flow<true> = { isComputed: true, limit: 200, from: (_file, e) => idGeneratorPattern.test(calledName(e)) };
 
-const idIn = (file: FileFacts, command: Expr): Expr | undefined =>
+const generatedIdIn = (file: FileFacts, command: Expr): Expr | undefined =>
   traceBack(file, generatedIdFlow, [[command, [everything]]]).sources[0]?.at.e;
 
 const hasIdLikeName = (command: Expr): boolean =>
   [...descendants(command)].some((e) => idNamePattern.test(e.kind === 'pair' ? (atomOrTagOf(e.key) ?? '') : 'name' in e ? e.name : ''));
 
-function isIdempotent(command: Expr): boolean {
+function hasIdempotentName(command: Expr): boolean {
   return /^(?:put|set|delete)(?:_|$)/.test(atomOrTagOf(command) ?? '');
 }
 

@@ -3,7 +3,7 @@ import { dependenciesOf } from '../../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { neighboursIn } from './analysis/neighbours';
+import { setNeighboursCallsIn } from './analysis/neighbours';
 import { allNeighboursSuggestions } from './edits/neighbours';
 
 export default {
@@ -15,7 +15,7 @@ export default {
   triggers: { calls: ['DeltaCrdt.set_neighbours'] },
 
   *check(file) {
-    for (const { call, crdt, neighbours } of neighboursIn(file)) {
+    for (const { call, crdt, neighbours } of setNeighboursCallsIn(file)) {
       const [only, ...more] = neighbours?.items ?? [];
       if (!neighbours || !only || more.length > 0 || variesPerIteration(file, crdt, false) || !variesPerIteration(file, only, true))
         continue;

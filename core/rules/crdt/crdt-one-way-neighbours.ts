@@ -1,7 +1,7 @@
 import { type FileFacts, groupBy, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { localReplicaId, neighboursIn, type SetNeighboursCall } from './analysis/neighbours';
+import { localReplicaId, type SetNeighboursCall, setNeighboursCallsIn } from './analysis/neighbours';
 import { mutualNeighbourEdits } from './edits/neighbours';
 
 export default {
@@ -14,7 +14,7 @@ export default {
   triggers: { calls: ['DeltaCrdt.set_neighbours'] },
 
   *check(file) {
-    const all = neighboursIn(file);
+    const all = setNeighboursCallsIn(file);
     const received = neighbourPairsIn(file, all);
     const byReplica = groupBy(all, (set) => localReplicaId(file, set.crdt));
     for (const set of all) {

@@ -19,7 +19,7 @@ export default {
   triggers: { calls: writeFunctions },
 
   *check(file, { project }) {
-    for (const { read, write } of lostUpdates(file, deltaCrdtApi(file))) {
+    for (const { read, write } of lostUpdates(file, deltaCrdtAccessesIn(file))) {
       if (write.call.args.slice(1).some((arg) => containsNodeOrSelf(file, arg))) continue;
       const race = { read: read.call, write: write.call, value: write.value };
       yield rankRaceFinding(file, project, race, {
@@ -33,7 +33,7 @@ export default {
   },
 } satisfies Rule;
 
-function deltaCrdtApi(file: FileFacts): StoreAccesses {
+function deltaCrdtAccessesIn(file: FileFacts): StoreAccesses {
   return callsTo(file, ['DeltaCrdt.get', 'DeltaCrdt.take', 'DeltaCrdt.to_map', 'DeltaCrdt.read', ...writeFunctions]).flatMap(
     (call): StoreAccesses => {
       const [store, second, third] = call.args;

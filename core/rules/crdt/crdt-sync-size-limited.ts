@@ -27,7 +27,7 @@ export default {
 } satisfies Rule;
 
 const unlimitedSyncOption = 'max_sync_size: :infinite';
-const title = `Set ${unlimitedSyncOption}`;
+const unlimitedSyncTitle = `Set ${unlimitedSyncOption}`;
 
 function syncSizeFinding(file: FileFacts, start: Expr, range: Range, given: Expr): Finding | undefined {
   const message =
@@ -36,7 +36,7 @@ function syncSizeFinding(file: FileFacts, start: Expr, range: Range, given: Expr
   // The only argument is the CRDT module, with no options.
   if (options.kind === 'alias') {
     const edit = start.kind === 'call' && spliceArguments(file, start, 1, 0, [unlimitedSyncOption]);
-    return { range, message, suggestions: () => (edit ? suggestFix(title, edit) : []) };
+    return { range, message, suggestions: () => (edit ? suggestFix(unlimitedSyncTitle, edit) : []) };
   }
   if (!isKeywordLiteral(options)) return undefined;
   const size = keywordPair(options, 'max_sync_size')?.value;
@@ -47,7 +47,11 @@ function syncSizeFinding(file: FileFacts, start: Expr, range: Range, given: Expr
   // Use a suggestion instead of a fix if the edit appends to options defined elsewhere, which may be shared, or if the line would need
   // wrapping.
   const isFix = (size || options === given) && !makesLineTooLong(file.text, [edit]);
-  return { range, message, ...(isFix ? { fix: { title, edits: [edit] } } : { suggestions: () => suggestFix(title, edit) }) };
+  return {
+    range,
+    message,
+    ...(isFix ? { fix: { title: unlimitedSyncTitle, edits: [edit] } } : { suggestions: () => suggestFix(unlimitedSyncTitle, edit) }),
+  };
 }
 
 function isKeywordLiteral(options: Expr): options is List {

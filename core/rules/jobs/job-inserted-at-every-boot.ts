@@ -5,7 +5,7 @@ import { type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { startConditionOf } from '../../project/child-conditions';
 import type { ProjectFacts } from '../../project/project';
-import { isOnOneNode } from '../../project/single';
+import { isInSingletonWrapper } from '../../project/single';
 import { startCallbackOf } from '../../project/usage/startup';
 import { workersIn } from './analysis/oban';
 
@@ -52,6 +52,7 @@ function runsOnEachNode({ module, behaviour }: Summary, project: ProjectFacts): 
   if (behaviour === 'Application' || behaviour === 'Supervisor') return true;
   const places = project.children.get(module) ?? [];
   return (
-    places.length > 0 && places.every((place) => !isOnOneNode(project, place) && (startConditionOf(project, place) ?? 'build') === 'build')
+    places.length > 0 &&
+    places.every((place) => !isInSingletonWrapper(project, place) && (startConditionOf(project, place) ?? 'build') === 'build')
   );
 }

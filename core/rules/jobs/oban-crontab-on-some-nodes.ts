@@ -7,7 +7,7 @@ import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { contains } from '../../text/positions';
-import { hasCrontab, isProduction, optionsOfPlugin } from './analysis/oban';
+import { hasCrontab, isProductionPath, optionsOfPlugin } from './analysis/oban';
 
 export default {
   id: 'oban-crontab-on-some-nodes',
@@ -17,7 +17,7 @@ export default {
   triggers: { words: ['crontab'], pattern: /System\.(?:get_env|fetch_env)/ },
 
   *check(file, { project }) {
-    if (!isProduction(file.path)) return;
+    if (!isProductionPath(file.path)) return;
     const seen = new Set<number>();
     for (const alternatives of nodeRolesIn(file)) {
       const nodes = alternatives.map((taken) => obanOptionsForRole(file, taken));
@@ -60,9 +60,9 @@ function crontabOf(oban: ObanOptions): readonly Value[] | undefined {
 }
 
 const mayLead = (oban: ObanOptions): boolean =>
-  !oban.some((options) => isOff(lookUp(options, 'peer')) || isOff(lookUp(options, 'plugins')));
+  !oban.some((options) => mayBeDisabled(lookUp(options, 'peer')) || mayBeDisabled(lookUp(options, 'plugins')));
 
-const isOff = (value: Value | undefined): boolean =>
+const mayBeDisabled = (value: Value | undefined): boolean =>
   value !== undefined && value.kind !== 'list' && !(value.kind === 'module' || value.kind === 'tuple');
 
 function sameQueues(a: ObanOptions, b: ObanOptions): boolean {
@@ -87,7 +87,7 @@ function isSetElsewhere(file: FileFacts, project: ProjectFacts | undefined, name
 }
 
 /** The maximum number of conditions examined, since each one evaluates the whole config again. */
-const roleLimit = 20;
+const maxRoleConditions = 20;
 
 /**
  * For each condition on an environment variable, returns one node role per branch. A role is a function that picks the branch taken on such
@@ -109,7 +109,7 @@ function nodeRolesIn(file: FileFacts): readonly (readonly BranchChooser[])[] {
     const among = (e: Expr): e is If => all.has(e);
     roles.push([(e) => (among(e) ? (e.consequent ?? null) : undefined), (e) => (among(e) ? (e.alternative ?? null) : undefined)]);
   }
-  return roles.slice(0, roleLimit);
+  return roles.slice(0, maxRoleConditions);
 }
 
 const readsEnvVariable = (file: FileFacts, condition: Expr): boolean =>

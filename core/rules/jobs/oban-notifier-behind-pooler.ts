@@ -4,8 +4,8 @@ import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
-import { discoveryStartsIn } from '../../project/topologies';
-import { hasCrontab, isSetting, moduleIn } from './analysis/oban';
+import { unconditionalStartFlagsIn } from '../../project/topologies';
+import { hasCrontab, isSetting, moduleOfSetting } from './analysis/oban';
 import { poolerOf } from './analysis/oban-pooler';
 
 export default {
@@ -23,10 +23,10 @@ export default {
       const settings = project.config.filter(
         (other) => other.app === entry.app && other.keys[0] === entry.keys[0] && isInProduction(other),
       );
-      const pooled = poolerOf(project, moduleIn(entry.evaluated));
+      const pooled = poolerOf(project, moduleOfSetting(entry.evaluated));
       if (!pooled || !settings.some(({ keys }) => keys[1] === 'queues') || hasOtherNotifier(settings)) continue;
       const twice = settings.some(hasCrontab) && compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0;
-      const isConnected = alwaysConnects(project);
+      const isConnected = nodesAlwaysConnect(project);
       yield {
         range: entry.value.range,
         ...(!twice && { severity: 'info' }),
@@ -40,15 +40,15 @@ export default {
 /** Matches signs of a cluster that do not imply that the nodes are connected. */
 const nonConnectingSigns = /^(?:-name|RELEASE_DISTRIBUTION=name|\d+ replicas)$/;
 
-function alwaysConnects({ signs, code }: ProjectFacts): boolean {
-  const starts = code.gather([/Supervisor/], discoveryStartsIn);
+function nodesAlwaysConnect({ signs, code }: ProjectFacts): boolean {
+  const starts = code.gather([/Supervisor/], unconditionalStartFlagsIn);
   return signs.some(({ what }) => !nonConnectingSigns.test(what)) && (starts.length === 0 || starts.includes(true));
 }
 
 /** Whether a notifier other than Postgres may be in use, either set explicitly or as the engine's default. */
 function hasOtherNotifier(settings: readonly ConfigEntry[]): boolean {
   const [notifiers = [], engines = []] = ['notifier', 'engine'].map((name) =>
-    settings.filter(isSetting(name)).map(({ evaluated }) => moduleIn(evaluated)),
+    settings.filter(isSetting(name)).map(({ evaluated }) => moduleOfSetting(evaluated)),
   );
   if (notifiers.length > 0) return notifiers.some((notifier) => notifier !== 'Oban.Notifiers.Postgres');
   return engines.some((engine) => engine === undefined || enginesWithoutPostgres.includes(engine));

@@ -11,7 +11,7 @@ import { isApplication } from '../../project/evidence';
 import { relatedLocation } from '../../project/formation/problem';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
 import type { Place, Range } from '../../text/positions';
-import { hasCrontab, isDisabled, isProduction, isSetting, moduleIn, type Worker, workersIn } from './analysis/oban';
+import { hasCrontab, isDisabled, isProductionPath, isSetting, moduleOfSetting, type Worker, workersIn } from './analysis/oban';
 import { lifelineSuggestions } from './edits/oban';
 
 export default {
@@ -24,7 +24,7 @@ export default {
 
   *check(file, { project }) {
     // Skip Oban before 2.11, which has no Lifeline, and packages, whose config only applies to their own development.
-    if (!project || !isProduction(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
+    if (!project || !isProductionPath(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
     if (coverageOf(project, 'oban') === 'incompatible' || project.package) return;
     const production = project.config.filter(isInProduction);
     const instances = [...groupBy(production, ({ app, keys }) => `${app} ${keys[0]}`).values()];
@@ -44,7 +44,7 @@ export default {
       const hasUnknownPlugin = lists.some((list) => pluginsOf(list)?.some(isUnknown));
       const isInDoubt = rescues.length > 0 || hasUnknownPlugin || !queues.some(({ value }) => value.kind === 'list');
       const matters = workers.some((worker) => worker.isUniqueForEver) || lostJobsMatter(workers, settings);
-      const rescuer = instances.find((other) => tableOf(other) === tableOf(settings) && mayHaveLifeline(other));
+      const rescuer = instances.find((other) => jobTableIdOf(other) === jobTableIdOf(settings) && mayHaveLifeline(other));
       yield {
         range,
         ...((isInDoubt || !matters) && { severity: 'info' as const }),
@@ -96,7 +96,7 @@ const isNeverStarted = (project: ProjectFacts): boolean =>
   isApplication(project) &&
   project.children.size > 0 &&
   !project.children.has('Oban') &&
-  !project.code.filesWith([/[{(]\s*Oban,|use Oban,|Oban\.(?:start_link|child_spec)/]).some(({ path }) => isProduction(path));
+  !project.code.filesWith([/[{(]\s*Oban,|use Oban,|Oban\.(?:start_link|child_spec)/]).some(({ path }) => isProductionPath(path));
 
 /** Returns the range of Oban's plugin list, if it is in this file and all its plugins are known. */
 function pluginListRange(file: FileFacts, lists: readonly ConfigEntry[], isOban: boolean): Range | undefined {
@@ -120,12 +120,12 @@ const effectiveSettings = (settings: readonly ConfigEntry[]): readonly ConfigEnt
 /** Returns the modules in a plugin list, or undefined if any is unknown. */
 function pluginsOf({ evaluated: value }: ConfigEntry): readonly string[] | undefined {
   if (value.kind !== 'list' || value.open) return undefined;
-  const names = value.items.map(moduleIn);
+  const names = value.items.map(moduleOfSetting);
   return names.every((name) => name !== undefined) ? names : undefined;
 }
 
 /** Identifies an instance's job table by its repo and prefix. */
-function tableOf(settings: readonly ConfigEntry[]): string {
+function jobTableIdOf(settings: readonly ConfigEntry[]): string {
   const values = ['repo', 'prefix'].map((name) => settings.filter(isSetting(name)).at(-1)?.evaluated);
   return values.map((value) => value && (textOf(value) ?? '?')).join(' ');
 }
@@ -136,7 +136,7 @@ function tableOf(settings: readonly ConfigEntry[]): string {
  */
 function rescuesIn(file: FileFacts): readonly (Place & { readonly isCertain: boolean })[] {
   const { path, exprs } = file;
-  if (path.endsWith('.exs') || !isProduction(path)) return [];
+  if (path.endsWith('.exs') || !isProductionPath(path)) return [];
   const inSql = /\bupdate\s+\S{0,40}oban_jobs\b[^;]{0,600}'executing'/i.exec(file.text);
   if (inSql) return [{ path, range: { start: inSql.index, end: inSql.index + inSql[0].length }, isCertain: true }];
   const isAboutJobs = exprs.some((e) => isAlias(e, 'Oban.Job') || stringValue(e) === 'oban_jobs');

@@ -2,7 +2,7 @@ import { lookUp } from '../../analysis/values/evaluation/value';
 import { lifeline } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { obanOptionsIn, optionsOfPlugin, periodOf, workersIn } from './analysis/oban';
+import { obanOptionsIn, optionsOfPlugin, periodInMilliseconds, workersIn } from './analysis/oban';
 import { laterRescueSuggestions } from './edits/oban';
 
 const hour = 3_600_000;
@@ -20,7 +20,7 @@ export default {
     for (const oban of obanOptionsIn(file)) {
       const options = optionsOfPlugin(oban, lifeline);
       const given = lookUp(options, 'rescue_after');
-      const rescued = given ? periodOf(given) : hour;
+      const rescued = given ? periodInMilliseconds(given) : hour;
       const [slowest, ...others] = rescued === undefined ? [] : workersSlowerThan(project, rescued);
       if (!options || !slowest || rescued === undefined) continue;
       yield {

@@ -3,10 +3,10 @@ import { usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, isAtom, keywordValue } from '../../elixir/ir';
 import { crdtModules, mapOperations } from '../../libraries/delta-crdt';
-import { basisOf, findingsForVersion } from '../../lint/coverage';
+import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isDependencyOlderThan } from '../../project/project';
-import { startSiteOf, startsIn, startsOf } from '../../project/sites';
+import { startSiteOf, startSitesOfModule, startsIn } from '../../project/sites';
 import { isUnknownCrdtCall, isUnknownCrdtType } from './analysis/known-mistakes';
 import {
   addTypeSuggestions,
@@ -32,7 +32,7 @@ export default {
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
   yield* checkCrdtTypes(file, context);
   for (const calls of file.calls.values()) {
-    for (const call of calls) if (isUnknownCrdtCall(file, call, context)) yield unknownCall(file, call, context);
+    for (const call of calls) if (isUnknownCrdtCall(file, call, context)) yield unknownCallFinding(file, call, context);
   }
   if (!mayHaveOwnTypes(file, context)) {
     for (const call of callsTo(file, ['DeltaCrdt.mutate/3', 'DeltaCrdt.mutate/4', 'DeltaCrdt.mutate_async/3']))
@@ -61,17 +61,17 @@ function* checkCrdtTypes(file: FileFacts, context: Context): Iterable<Finding> {
   }
 }
 
-const basisOfType = (name: string) => basisOf(name, crdtModules, /Counter|Set|SWOT|Reg|Map|Flag/.test(name));
+const basisOfType = (name: string) => unknownNameBasisOf(name, crdtModules, /Counter|Set|SWOT|Reg|Map|Flag/.test(name));
 
 /** Whether a replica may use a project-defined CRDT type, which can have its own operations. */
 function mayHaveOwnTypes(file: FileFacts, { project }: Context): boolean {
-  return startsOf('DeltaCrdt', { file, project }).some(({ given }) => {
+  return startSitesOfModule('DeltaCrdt', { file, project }).some(({ given }) => {
     const type = (given.crdt ?? given[0])?.constants[0];
     return type === undefined || (!crdtModules.has(type) && codeAround(file, project).moduleNamed(type));
   });
 }
 
-function unknownCall(file: FileFacts, call: Call, context: Context): Finding {
+function unknownCallFinding(file: FileFacts, call: Call, context: Context): Finding {
   const called = `\`${call.module}.${call.name}/${call.args.length}\``;
   const advice =
     call.module === 'DeltaCrdt'
@@ -79,13 +79,14 @@ function unknownCall(file: FileFacts, call: Call, context: Context): Finding {
       : call.module === 'DeltaCrdt.AWLWWMap'
         ? 'Start a replica with `DeltaCrdt.start_link/2` and call the functions of `DeltaCrdt`'
         : 'Use the only type, `DeltaCrdt.AWLWWMap`, through the functions of `DeltaCrdt`';
-  const suggestions = () => (call.module === 'DeltaCrdt' ? equivalentsOf(file, call, context) : typeCallSuggestions(file, call));
+  const suggestions = () =>
+    call.module === 'DeltaCrdt' ? mutateSuggestionsForVersion(file, call, context) : typeCallSuggestions(file, call);
   const basis = call.module && !crdtModules.has(call.module) && call.module !== 'DeltaCrdt' ? basisOfType(call.module) : 'known-mistake';
   return { basis, range: call.callee, message: `Undefined function ${called}: the call raises. ${advice}.`, suggestions };
 }
 
 /** Suggests `put`, `delete` or `drop`, which exist only since `delta_crdt` 0.6. */
-const equivalentsOf = (file: FileFacts, call: Call, { project }: Context) =>
+const mutateSuggestionsForVersion = (file: FileFacts, call: Call, { project }: Context) =>
   isDependencyOlderThan(project, 'delta_crdt', '0.6.0') ? [] : mutateSuggestions(file, call);
 
 function* checkMutateOperation(file: FileFacts, call: Call, context: Context): Iterable<Finding> {
@@ -96,20 +97,20 @@ function* checkMutateOperation(file: FileFacts, call: Call, context: Context): I
   if (takes === undefined) {
     const clears = op.value === 'clear' && call.name === 'mutate' && call.args.length === 3;
     yield {
-      basis: basisOf(
+      basis: unknownNameBasisOf(
         op.value,
         mapOperations.keys(),
         /^(?:(?:inc|dec)(?:r|rement)?|put|set|insert|write|update|delete|clear|reset)$/.test(op.value),
       ),
       range: op.range,
       message: `Unsupported operation \`:${op.value}\`: it crashes the \`DeltaCrdt.AWLWWMap\` replica. ${clears ? 'Remove all keys with `DeltaCrdt.drop/2`.' : 'Use `:add` or `:remove`.'}`,
-      suggestions: () => equivalentsOf(file, call, context),
+      suggestions: () => mutateSuggestionsForVersion(file, call, context),
     };
   } else if (given && given.length !== takes) {
     yield {
       range: op.range,
       message: `Wrong number of arguments: \`:${op.value}\` takes ${takes === 1 ? 'a key' : 'a key and a value'}, and with ${given.length} ${given.length === 1 ? 'argument' : 'arguments'} the replica crashes. Call \`DeltaCrdt.${takes === 1 ? 'delete/2' : 'put/3'}\`.`,
-      suggestions: () => equivalentsOf(file, call, context),
+      suggestions: () => mutateSuggestionsForVersion(file, call, context),
     };
   } else if (given && call.name === 'mutate' && !isDependencyOlderThan(context.project, 'delta_crdt', '0.6.0')) {
     const newer = takes === 1 ? 'delete' : 'put';

@@ -1,6 +1,6 @@
 import { downgradeIfUnverified } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
-import { adviceByInventedFunction, knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './analysis/exports';
+import { adviceByInventedFunction, intendedFunctionName, knownModules, type UnknownFunction, unknownFunctions } from './analysis/exports';
 import { callsWithoutSystem, isUnknownCrdtCall } from './analysis/known-mistakes';
 import { renameFix, replacementSuggestions } from './edits/replacement';
 
@@ -36,7 +36,7 @@ function explainUnknownFunction(unknown: UnknownFunction): string {
   const arities = exports.get(name);
   if (arities)
     return `does not exist ${where}, so the call raises. Pass ${joinWithOr(arities)} ${arities.join() === '1' ? 'argument' : 'arguments'}`;
-  const meant = meantFunction(unknown);
+  const meant = intendedFunctionName(unknown);
   const advice =
     adviceByInventedFunction[`${module}.${name}`] ??
     (meant === undefined || !exports.get(meant)?.includes(unknown.arity) ? 'Check the name in the docs' : `Call \`${meant}\``);

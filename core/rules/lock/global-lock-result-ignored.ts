@@ -7,7 +7,7 @@ import { callsTo, enclosing, type FileFacts, functionClauseOf, parentOf } from '
 import { type Call, type Expr, statementsOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { sharesRequester } from './analysis/requesters';
-import { refusalSuggestions } from './edits/global-lock';
+import { lockFailureSuggestions } from './edits/global-lock';
 
 export default {
   id: 'global-lock-result-ignored',
@@ -34,7 +34,7 @@ export default {
           call.name === 'trans'
             ? `Unhandled lock failure: when retries run out, \`:global.trans/4\` skips the function and returns \`:aborted\`${lacks}. Handle \`:aborted\`.`
             : `Unhandled lock failure: \`:global.set_lock/3\` returns \`false\` without the lock when retries run out${lacks}. Continue only on \`true\`.`,
-        suggestions: () => refusalSuggestions(file, call, loggedRefusalOf(file, call), project),
+        suggestions: () => lockFailureSuggestions(file, call, logOnlyFailureBranchOf(file, call), project),
       };
     }
   },
@@ -42,7 +42,7 @@ export default {
 
 /** If a failure to acquire the lock is unhandled, returns a suffix for the message (possibly empty). Undefined if it is handled. */
 function unhandledFailureSuffix(file: FileFacts, call: Call): string | undefined {
-  if (loggedRefusalOf(file, call)) return ', but the work still runs';
+  if (logOnlyFailureBranchOf(file, call)) return ', but the work still runs';
   const refusal = call.name === 'trans' ? 'aborted' : 'false';
   const parent = parentOf(file, call);
   if (isStatement(file, call)) return '';
@@ -52,7 +52,7 @@ function unhandledFailureSuffix(file: FileFacts, call: Call): string | undefined
 }
 
 /** Returns the failure branch of a `set_lock`, if it only logs and the following code runs anyway. */
-function loggedRefusalOf(file: FileFacts, call: Call): Expr | undefined {
+function logOnlyFailureBranchOf(file: FileFacts, call: Call): Expr | undefined {
   const refused = call.name === 'set_lock' ? notFoundBranches(file, { call, absent: 'false' }) : [];
   const branching = refused[0] && enclosing(file, refused[0], 'if', 'case');
   if (!branching || !isStatement(file, branching)) return undefined;

@@ -1,9 +1,9 @@
-import { functionWords, isLeaseName, wordsIn, wordsOf } from '../../analysis/values/name-words';
+import { functionWords, isLeaseName, splitIntoWords, wordsOfExprs } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, groupBy, moduleOf, onceFor } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { expires, isSameKey, type RedisCommand, redisCommandsIn, setsIfAbsent } from './analysis/redis';
+import { isSameKey, type RedisCommand, redisCommandsIn, setsExpiry, setsIfAbsent } from './analysis/redis';
 import { compareAndDeleteSuggestions, expirySuggestions, setIfAbsentSuggestions } from './edits/redis';
 
 export default {
@@ -25,7 +25,7 @@ export default {
       const deleted = commands.some(
         ({ verb, key }) => verb.startsWith('EVAL') || (/^(?:DEL|UNLINK)$/.test(verb) && isSameKey(file, lock.key, key)),
       );
-      if (expires(file, lock) !== false) continue;
+      if (setsExpiry(file, lock) !== false) continue;
       yield {
         range: lock.list.range,
         ...(!deleted && { severity: 'info' as const }),
@@ -40,7 +40,7 @@ export default {
       scripts.get(moduleOf(file, list))?.find(({ rest: [, ...keys] }) => keys.length === 0 || keys.some((e) => isSameKey(file, e, key))),
     );
     const expiring = groupBy(
-      locks.filter((lock) => expires(file, lock) === true),
+      locks.filter((lock) => setsExpiry(file, lock) === true),
       (lock) => moduleOf(file, lock.list),
     );
     for (const { verb, key, list, rest } of commands) {
@@ -66,7 +66,7 @@ export default {
 function* checkThenSetFindings(file: FileFacts, commands: readonly RedisCommand[], project: ProjectFacts | undefined): Iterable<Finding> {
   for (const together of groupBy(commands, ({ list }) => functionClauseOf(file, list)).values()) {
     const [read, write] = together;
-    if (!read || !/^(?:GET|EXISTS)$/.test(read.verb) || write?.verb !== 'SET' || expires(file, write) === undefined) continue;
+    if (!read || !/^(?:GET|EXISTS)$/.test(read.verb) || write?.verb !== 'SET' || setsExpiry(file, write) === undefined) continue;
     if (!isSameKey(file, read.key, write.key) || !isLock(file, write)) continue;
     yield {
       range: write.list.range,
@@ -82,16 +82,16 @@ function* checkThenSetFindings(file: FileFacts, commands: readonly RedisCommand[
 /** Whether the key, the function or the module is named after a lock or lease. */
 function isLock(file: FileFacts, { key, list }: RedisCommand): boolean {
   const words = [
-    ...wordsOf(key),
+    ...wordsOfExprs(key),
     ...stringWordsIn(key),
     ...functionWords(file, list),
-    ...wordsIn(moduleOf(file, list)?.name.split('.').slice(-1).join('') ?? ''),
+    ...splitIntoWords(moduleOf(file, list)?.name.split('.').slice(-1).join('') ?? ''),
   ];
   return words.some(isLeaseName);
 }
 
 function stringWordsIn(e: Expr): readonly string[] {
   return [...descendants(e)].flatMap((part) =>
-    part.kind === 'string' ? part.parts.flatMap((p) => (typeof p === 'string' ? wordsIn(p) : [])) : [],
+    part.kind === 'string' ? part.parts.flatMap((p) => (typeof p === 'string' ? splitIntoWords(p) : [])) : [],
   );
 }

@@ -21,7 +21,7 @@ export default {
 
   *check(file, context) {
     const { project } = context;
-    const first = project && firstReplicated(file, project);
+    const first = project && firstUnprotectedTableInProject(file, project);
     if (!first) return;
     const tables = unprotectedTables(file);
     const isGrowing = keepsDeadCopies(project.code);
@@ -45,12 +45,12 @@ export default {
 function protectionOf(file: FileFacts, range: Range, project: ProjectFacts): Finding['silencedBy'] {
   if (healsPartitions(project)) return { range, message: 'The project or a library handles `:inconsistent_database`.' };
   const table = constantOf(file, tablesIn(file).find(({ created }) => contains(created.range, range))?.name);
-  const changed = project.code.gatherCalling(':mnesia.change_table_majority', changedTablesIn);
+  const changed = project.code.gatherCalling(':mnesia.change_table_majority', tablesWithMajorityChangeIn);
   const isChanged = project.code.names('change_table_majority') || changed.some((each) => !each || !table || each === table);
   return isChanged ? { range, message: '`change_table_majority` may be called for this table.' } : undefined;
 }
 
-const changedTablesIn = (file: FileFacts): readonly string[] =>
+const tablesWithMajorityChangeIn = (file: FileFacts): readonly string[] =>
   callsTo(file, [':mnesia.change_table_majority']).map(({ args }) => constantOf(file, args[0]) ?? '');
 
 interface ReplicatedTable {
@@ -63,7 +63,7 @@ interface ReplicatedTable {
 }
 
 /** Returns the project's first replicated table that requires no majority, if that table is in this file. */
-function firstReplicated(file: FileFacts, { code }: ProjectFacts): ReplicatedTable | undefined {
+function firstUnprotectedTableInProject(file: FileFacts, { code }: ProjectFacts): ReplicatedTable | undefined {
   const others = code.gather([/:mnesia|Memento/], replicationIn).filter(({ path }) => path !== file.path && roleOf(path) === 'production');
   const earlier = others.filter(({ path }) => path < file.path);
   const [own] = replicationIn(file);
@@ -75,7 +75,7 @@ function firstReplicated(file: FileFacts, { code }: ProjectFacts): ReplicatedTab
 
 function replicationIn(file: FileFacts) {
   const mayBeProtected = tablesIn(file).some((table) => !table.options || isOptionEnabled(file, table, 'majority'));
-  return [{ path: file.path, created: replicatedTable(file), added: addedCopy(file), mayBeProtected }] as const;
+  return [{ path: file.path, created: firstUnprotectedTableInFile(file), added: firstAddedTableCopy(file), mayBeProtected }] as const;
 }
 
 function unprotectedTables(file: FileFacts): readonly MnesiaTable[] {
@@ -84,12 +84,12 @@ function unprotectedTables(file: FileFacts): readonly MnesiaTable[] {
   return tablesIn(file).filter((table) => !isExempt(table) && table.copies.some(({ value }) => areSeveralNodes(file, value)));
 }
 
-function replicatedTable(file: FileFacts): ReplicatedTable | undefined {
+function firstUnprotectedTableInFile(file: FileFacts): ReplicatedTable | undefined {
   const copies = unprotectedTables(file)[0]?.copies.find(({ value }) => areSeveralNodes(file, value));
   return copies && { range: copies.range, kept: !isAtom(copies.key, 'ram_copies') };
 }
 
-function addedCopy(file: FileFacts): ReplicatedTable | undefined {
+function firstAddedTableCopy(file: FileFacts): ReplicatedTable | undefined {
   const call = callsTo(file, [':mnesia.add_table_copy/3']).find(({ args: [table] }) => !isAtom(table, 'schema'));
   return call && { range: call.callee, kept: false };
 }

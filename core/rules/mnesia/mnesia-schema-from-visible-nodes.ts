@@ -1,4 +1,4 @@
-import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
+import { nodeListingCallBehind } from '../../analysis/nodes/visible-nodes';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
@@ -28,9 +28,9 @@ export default {
 
   *check(file, context) {
     const made = new Set<Call>();
-    const isVisibleAtBoot = (nodes: Expr, call: Call) => visibleNodesBehind(file, nodes) && startCallbackOf(file, call, context);
+    const isVisibleAtBoot = (nodes: Expr, call: Call) => nodeListingCallBehind(file, nodes) && startCallbackOf(file, call, context);
     for (const create of callsTo(file, [':mnesia.create_schema/1', ':mnesia.create_schema/2', 'Memento.Schema.create/1'])) {
-      const start = startBefore(file, create);
+      const start = findMnesiaStartBefore(file, create);
       if (start) {
         const needsDisc = needsSchemaOnDisc(codeAround(file, context.project));
         yield {
@@ -89,7 +89,7 @@ const schemaConversionsIn = (file: FileFacts) =>
 const startFunctions = /^(?::mnesia\.start|Memento\.start|(?:Application|:application)\.(?:start|ensure_started|ensure_all_started))$/;
 
 /** Returns a call that starts Mnesia before `create` in the same clause, unless the clause or a local callee stops Mnesia in between. */
-function startBefore(file: FileFacts, create: Call): Call | undefined {
+function findMnesiaStartBefore(file: FileFacts, create: Call): Call | undefined {
   const clause = functionClauseOf(file, create);
   if (!clause) return undefined;
   const calls = startsAndStops(clause, file);

@@ -13,9 +13,9 @@ export default {
   triggers: { words: ['majority', 'change_table_majority'] },
 
   *check(file, { project }) {
-    const [own] = majorityIn(file);
+    const [own] = majorityRequirementIn(file);
     if (!project || !own || !isApplication(project) || healsPartitions(project)) return;
-    if (project.code.gather([/:mnesia|Memento/, /majority/], majorityIn).some(({ path }) => path < file.path)) return;
+    if (project.code.gather([/:mnesia|Memento/, /majority/], majorityRequirementIn).some(({ path }) => path < file.path)) return;
     yield {
       range: own.range,
       message:
@@ -25,7 +25,7 @@ export default {
 } satisfies Rule;
 
 /** Returns one place in the file that makes a table require a majority, preferring a table creation. Empty if there is none. */
-function majorityIn(file: FileFacts) {
+function majorityRequirementIn(file: FileFacts) {
   const created = tablesIn(file).find((table) => isOptionEnabled(file, table, 'majority'))?.created;
   const call = created ?? callsTo(file, [':mnesia.change_table_majority/2']).find(({ args }) => isAtom(args[1], 'true'));
   return call ? [{ path: file.path, range: call.callee }] : [];

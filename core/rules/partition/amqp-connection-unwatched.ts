@@ -11,8 +11,8 @@ export default {
   *check(file) {
     if (file.broken) return;
     for (const module of file.modules.filter(isProcess)) {
-      const [open] = callsTo(file, namesOf('Connection.open', module), module);
-      const [consume] = callsTo(file, namesOf('Basic.consume', module), module);
+      const [open] = callsTo(file, amqpSpellingsOf('Connection.open', module), module);
+      const [consume] = callsTo(file, amqpSpellingsOf('Basic.consume', module), module);
       if (!open || !consume) continue;
       if (callsTo(file, monitoringFunctions, module).length > 0 || atomsIn(module, file).has('DOWN')) continue;
       yield {
@@ -27,5 +27,5 @@ export default {
 const monitoringFunctions = ['Process.monitor', 'Process.link', 'Process.alive?', ':erlang.monitor', ':erlang.link'];
 
 /** Returns the possible spellings of an AMQP function. `use AMQP` adds aliases, so the prefix is then optional. */
-const namesOf = (name: string, { uses }: ModuleDef): readonly string[] =>
+const amqpSpellingsOf = (name: string, { uses }: ModuleDef): readonly string[] =>
   uses.some(({ module }) => module === 'AMQP') ? [`AMQP.${name}`, name] : [`AMQP.${name}`];

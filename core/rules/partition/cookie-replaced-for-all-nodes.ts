@@ -12,14 +12,14 @@ import {
   connectCallSearch,
   findConnectElsewhere,
   isNodeSetup,
-  isOwnCookie,
   laterCalls,
   reachesOneNode,
+  restoresOwnCookie,
   targetNodeOf,
 } from './analysis/cookies';
 import { cookieForOneNode } from './edits/cookie';
 
-const setters = ['Node.set_cookie', ':erlang.set_cookie'];
+const cookieSetters = ['Node.set_cookie', ':erlang.set_cookie'];
 
 export default {
   id: 'cookie-replaced-for-all-nodes',
@@ -27,14 +27,14 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
-  triggers: { calls: setters },
+  triggers: { calls: cookieSetters },
 
   *check(file, { project }) {
     if (!project || roleOf(file.path) !== 'production') return;
     const { code } = project;
-    const calls = callsTo(file, setters).filter((call) => setsDefault(file, call));
+    const calls = callsTo(file, cookieSetters).filter((call) => setsDefaultCookie(file, call));
     if (calls.length === 0 || !hasPeers(project, file.path)) return;
-    const restoring = new Set(calls.filter((call) => isOwnCookie(code, file, call)));
+    const restoring = new Set(calls.filter((call) => restoresOwnCookie(code, file, call)));
     for (const call of calls) {
       const site = callSiteOf(file, call);
       if (!site || restoring.has(call) || isNodeSetup(project, site)) continue;
@@ -56,7 +56,7 @@ export default {
   },
 } satisfies Rule;
 
-function setsDefault(file: FileFacts, { args }: Call): boolean {
+function setsDefaultCookie(file: FileFacts, { args }: Call): boolean {
   const node = args.length === 2 ? definitionOf(file, args[0] as Expr) : undefined;
   return node ? isOwnNodeCall(node) : args.length === 1;
 }

@@ -1,7 +1,7 @@
 import { tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { eventPatternsOf, monitorsNodesOtherwise, subscriptionsOf } from './analysis/node-events';
-import { resizeFix, subscribeAsMatched } from './edits/event-fix';
+import { eventTupleSizeFix, suggestSubscriptionOptions } from './edits/event-fix';
 
 export default {
   id: 'monitor-nodes-message-shape',
@@ -18,14 +18,14 @@ export default {
       const [first, ...others] = subscriptions;
       if (!first || others.some((s) => s?.size !== first.size || s.info !== first.info)) continue;
       const patterns = eventPatternsOf(file, module);
-      const suggestions = () => (others.length === 0 ? subscribeAsMatched(file, first, patterns) : []);
+      const suggestions = () => (others.length === 0 ? suggestSubscriptionOptions(file, first, patterns) : []);
       if (first.size === 3 && monitorsNodesOtherwise(file, module)) continue;
       const related = [{ message: 'The process subscribes here.', range: first.call.range }];
       const matched = new Set(patterns.flatMap(({ event, size }) => (size === first.size ? event : [])));
       for (const { tuple, event, size } of patterns) {
         if (matched.has(event) || (size !== 2 && size !== 3)) continue;
         const sent = first.size === 3 ? `{:${event}, node, info}` : `{:${event}, node}`;
-        const fix = resizeFix(tuple, first.size);
+        const fix = eventTupleSizeFix(tuple, first.size);
         yield {
           range: tuple.range,
           message: `Wrong tuple size for a node event: this subscription sends \`${sent}\`, so the clause never matches. Change the pattern to that shape.`,

@@ -1,4 +1,4 @@
-import { isTruthTest, isUnread } from '../../analysis/values/result-branches';
+import { isStatementOrEachResult, isTruthTest } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/edits/basic';
@@ -18,7 +18,7 @@ export default {
   *check(file) {
     for (const call of callsTo(file, connects)) {
       if (isTruthTest(file, call) && parentOf(file, call)?.kind !== 'match') yield truthinessFinding(file, call);
-      else if (isUnread(file, call) && parentOf(file, call)?.kind !== 'match') yield ignoredResultFinding(call);
+      else if (isStatementOrEachResult(file, call) && parentOf(file, call)?.kind !== 'match') yield ignoredResultFinding(call);
     }
     for (const capture of ['Node.connect', ':net_kernel.connect_node'].flatMap((name) => file.captures.get(name) ?? [])) {
       const parent = parentOf(file, capture);

@@ -4,18 +4,18 @@ import { strategyBehaviour } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 
-const calls = ['Node.disconnect/1', ':erlang.disconnect_node/1'];
+const disconnectFunctions = ['Node.disconnect/1', ':erlang.disconnect_node/1'];
 
 export default {
   id: 'node-disconnect-overlap',
   summary: 'Disconnecting one node can make `:global` disconnect both nodes from all others.',
   category: 'partition-tolerance',
   severity: 'info',
-  triggers: { calls },
+  triggers: { calls: disconnectFunctions },
 
   *check(file, { project }) {
     if (project && (allowsOverlap(project) || usesHiddenConnections(project) || (project.otp?.major ?? 25) < 25)) return;
-    for (const call of callsTo(file, calls)) {
+    for (const call of callsTo(file, disconnectFunctions)) {
       if (modulesThatConnect(file).has(moduleOf(file, call)) || isInLibclusterStrategy(file, call)) continue;
       yield {
         range: call.callee,

@@ -1,4 +1,4 @@
-import { labelOf } from '../../analysis/values/data-flow';
+import { comparisonLabelOf } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Clause, calledName, children, descendants, type Expr, isVariable, type Variable } from '../../elixir/ir';
 import { replaceCode, suggestFix } from '../../lint/edits/code';
@@ -92,5 +92,5 @@ function isSameCode(file: FileFacts, a: Expr, b: Expr, rename: (name: string) =>
   const [mine, theirs] = [children(a), children(b)];
   if (mine.length !== theirs.length) return false;
   if (mine.length === 0) return textOf(file, a.range) === textOf(file, b.range);
-  return labelOf(a) === labelOf(b) && mine.every((child, i) => isSameCode(file, child, theirs[i] as Expr, rename));
+  return comparisonLabelOf(a) === comparisonLabelOf(b) && mine.every((child, i) => isSameCode(file, child, theirs[i] as Expr, rename));
 }

@@ -1,5 +1,5 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
-import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { bindingCreatedBy, usesOf } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
 import { calledFunction, dependsOn, resultsOf } from '../../analysis/values/data-flow';
 import {
@@ -15,7 +15,7 @@ import { calledName, type Expr, isAtom, isEmptyList, keywordValue, tupleItems } 
 import { nodeListFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { eventPatternsOf, subscriptionsOf } from './analysis/node-events';
-import { startWithNodes } from './edits/nodedown';
+import { suggestInitialNodeList } from './edits/nodedown';
 
 export default {
   id: 'nodeup-without-node-list',
@@ -39,7 +39,7 @@ export default {
         message:
           'Node list starts empty: already connected nodes send no `:nodeup`, so they are missing after a restart. Initialize it from `Node.list/0` after subscribing.',
         related: [{ message: 'Only nodes that join later are added.', range: kept.at.range }],
-        suggestions: () => startWithNodes(file, subscription.call, kept.at, start),
+        suggestions: () => suggestInitialNodeList(file, subscription.call, kept.at, start),
       };
     }
   },
@@ -59,7 +59,7 @@ interface NodeAddition {
 function findNodeAddition(file: FileFacts, module: ModuleDef): NodeAddition | undefined {
   for (const { tuple, clause, event } of eventPatternsOf(file, module)) {
     const node = tuple.items[1];
-    const binding = event === 'nodeup' ? bindingAt(file, node) : undefined;
+    const binding = event === 'nodeup' ? bindingCreatedBy(file, node) : undefined;
     const owner = binding && functionClauseOf(file, clause.body)?.def;
     if (!binding || owner?.name !== 'handle_info') continue;
     const isNode = (e: Expr): boolean => usesOf(file, binding).some((use) => dependsOn(file, e, use));

@@ -1,4 +1,4 @@
-import { type Callee, calleeOf, lookUpDescription, perFunction } from '../../analysis/summaries/descriptions';
+import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../analysis/summaries/descriptions';
 import { bindingOf } from '../../analysis/values/bindings';
 import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { isLogged } from '../../analysis/values/logging';
@@ -83,8 +83,8 @@ function findRemoval(project: ProjectFacts, file: FileFacts, leads: readonly Rem
     countSteps();
     if ('range' in lead) return lead;
     const found = lead.tag
-      ? lookUpDescription(file, project.code, lead, serverRemovalsIn)?.find(({ tag }) => tag === lead.tag)?.removal
-      : hops > 1 && findRemoval(project, file, lookUpDescription(file, project.code, lead, removalsOrCalleesIn) ?? [], hops - 1);
+      ? lookUpDefinitionData(file, project.code, lead, serverRemovalsIn)?.find(({ tag }) => tag === lead.tag)?.removal
+      : hops > 1 && findRemoval(project, file, lookUpDefinitionData(file, project.code, lead, removalsOrCalleesIn) ?? [], hops - 1);
     if (found) return found;
   }
   return undefined;

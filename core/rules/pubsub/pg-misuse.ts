@@ -7,7 +7,7 @@ import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import type { ProjectFacts } from '../../project/project';
 import { checksNodeOfPid, lookupOf } from '../../project/usage/cluster-names';
-import { migrationSuggestions, onOwnNodeSuggestions, scopeSuggestions } from './edits/pg';
+import { onOwnNodeSuggestions, pg2MigrationSuggestions, startScopeSuggestions } from './edits/pg';
 
 const pg2Functions = ['create', 'delete', 'join', 'leave', 'get_members', 'get_local_members', 'get_closest_pid', 'which_groups'].map(
   (name) => `:pg2.${name}`,
@@ -35,19 +35,19 @@ export default {
     const { project } = context;
     const old = supportsOldOtp(file, context) ? [] : callsTo(file, pg2Functions);
     const suggestions = () =>
-      old.length > 0 ? migrationSuggestions(file, old, project && !startsScope(project) ? project : undefined) : [];
+      old.length > 0 ? pg2MigrationSuggestions(file, old, project && !startsDefaultScope(project) ? project : undefined) : [];
     for (const call of old) yield { ...pg2RemovedFinding(call), suggestions };
     for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3']))
       yield* remotePidFindings(file, call, project);
     const [first] = callsTo(file, defaultScopeFunctions);
-    if (first && project && !startsScope(project)) {
+    if (first && project && !startsDefaultScope(project)) {
       yield {
         range: first.callee,
         // Only `info` if other scopes are started: the call may be meant for one of them, and starting the default scope would not help.
         ...(startedScopes(project).length > 0 && { severity: 'info' as const }),
         message:
           'The default `:pg` scope is never started: `get_members` returns `[]` and `join` exits. Add `%{id: :pg, start: {:pg, :start_link, []}}` to a supervisor.',
-        suggestions: () => scopeSuggestions(file, project),
+        suggestions: () => startScopeSuggestions(file, project),
       };
     }
   },
@@ -79,7 +79,7 @@ function* remotePidFindings(file: FileFacts, call: Call, project: ProjectFacts |
   const pid = call.args.at(-1);
   if (!pid) return;
   const origins = originsOf(file, pid);
-  if (!allOrigins(origins, (origin) => isOnAnotherNode(file, origin)) || checksNodeOfPid(file, call)) return;
+  if (!allOrigins(origins, (origin) => mayBeRemotePid(file, origin)) || checksNodeOfPid(file, call)) return;
   const { name } = call;
   const areMembers = origins.some(({ kind }) => kind === 'nodes');
   yield {
@@ -91,7 +91,7 @@ function* remotePidFindings(file: FileFacts, call: Call, project: ProjectFacts |
   };
 }
 
-function isOnAnotherNode(file: FileFacts, origin: Origin): boolean {
+function mayBeRemotePid(file: FileFacts, origin: Origin): boolean {
   if (origin.kind === 'nodes') return origin.at.name === 'get_members' && origin.at.module === ':pg';
   if (origin.kind === 'remote') return libraryFunctionOf(origin.at)?.remotePids === true;
   return origin.kind === 'call' && lookupOf(file, origin.at) !== undefined;
@@ -112,22 +112,22 @@ function isKernelStartingScope(project: ProjectFacts): boolean {
 /**
  * Whether the project starts the default scope: by `start_pg`, a `:pg.start` or `:pg.start_link` call, or a child `{:pg, :start_link, []}`.
  */
-function startsScope(project: ProjectFacts): boolean {
+function startsDefaultScope(project: ProjectFacts): boolean {
   if (isKernelStartingScope(project) || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
   const scopes = startedScopes(project);
-  return scopes.length > 0 ? scopes.includes(':pg') : scopeStarts.some((name) => project.code.mayCall(name));
+  return scopes.length > 0 ? scopes.includes(':pg') : scopeStartFunctions.some((name) => project.code.mayCall(name));
 }
 
 const startedScopes = (project: ProjectFacts): readonly string[] => project.code.gather([/:pg\b/], startedScopesIn);
 
-const scopeStarts = [':pg.start_link', ':pg.start'];
+const scopeStartFunctions = [':pg.start_link', ':pg.start'];
 
 /** A scope that is not a constant counts as the default one. */
 function startedScopesIn(file: FileFacts): readonly string[] {
   const ofChildren = file.exprs.filter((e) => tagOf(e) === 'pg').map((e) => tupleItems(e)[2]);
   const scopes = [
     ...ofChildren.map((args) => (args?.kind === 'list' ? args.items[0] : undefined)),
-    ...callsTo(file, scopeStarts).map(({ args }) => args[0]),
+    ...callsTo(file, scopeStartFunctions).map(({ args }) => args[0]),
   ];
   return scopes.map((scope) => constantOf(file, scope) ?? ':pg');
 }

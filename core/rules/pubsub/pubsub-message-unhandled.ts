@@ -19,7 +19,7 @@ import {
   shapeOfMessage,
   subscriptionsOf,
 } from './analysis/broadcasts';
-import { clauseSuggestions } from './edits/pubsub-subscriber';
+import { handleInfoClauseSuggestions } from './edits/pubsub-subscriber';
 
 export default {
   id: 'pubsub-message-unhandled',
@@ -39,7 +39,9 @@ export default {
       if (missed.length > 0) {
         yield { range, ...unhandledFinding(file, module, project, missed) };
       } else if (previous && clusterEvidenceOf(project) === 'signs') {
-        const finding = rollingDeployFinding(listener, project, previous, (messages) => clauseSuggestions(file, module, messages));
+        const finding = rollingDeployFinding(listener, project, previous, (messages) =>
+          handleInfoClauseSuggestions(file, module, messages),
+        );
         // Only `info` for a LiveView: it remounts automatically, and the problem ends with the deploy.
         if (finding) yield { range, ...finding, ...(module.behaviours.includes('Phoenix.LiveView') && { severity: 'info' as const }) };
       }
@@ -65,9 +67,9 @@ function unhandledFinding(
   return {
     ...((isUnrouted(module, project.code) || filesWithHooks(module.behaviours, project.code).length > 0) && { severity: 'info' }),
     message: `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. ${advice} ${formatMessageList(missed)}.`,
-    related: [...missed.map(broadcastOf), ...nearMisses, ...subscribed],
+    related: [...missed.map(broadcastLocationOf), ...nearMisses, ...subscribed],
     // No suggestion for a near miss: a clause that ignores the message would hide the mistake in the existing one.
-    suggestions: () => (nearMisses.length > 0 ? [] : clauseSuggestions(file, module, messages)),
+    suggestions: () => (nearMisses.length > 0 ? [] : handleInfoClauseSuggestions(file, module, messages)),
   };
 }
 
@@ -92,7 +94,7 @@ function rollingDeployFinding(
   const added = unhandledMessagesOf(old, previous, project).filter(isNew);
   if (added.length > 0) {
     const message = `Unhandled broadcast in a rolling deploy: the old version of this process crashes on ${formatMessageList(added)}. Deploy the clause before the broadcast.`;
-    return { message, related: added.map(broadcastOf) };
+    return { message, related: added.map(broadcastLocationOf) };
   }
   const dropped = unhandledMessagesOf(listener, project, previous).filter(isNew);
   if (dropped.length === 0) return undefined;
@@ -149,7 +151,7 @@ function unhandledMessagesOf({ name, path, clauses }: Listener, own: ProjectFact
 const formatMessageList = (missed: readonly UnhandledMessage[]): string =>
   missed.length > 2 ? `${missed[0]?.what} and ${missed.length - 1} others` : missed.map(({ what }) => what).join(' and ');
 
-const broadcastOf = ({ what, at }: UnhandledMessage): RelatedPlace => ({ message: `${what} is broadcast here.`, ...placeOf(at) });
+const broadcastLocationOf = ({ what, at }: UnhandledMessage): RelatedPlace => ({ message: `${what} is broadcast here.`, ...placeOf(at) });
 
 const filesWithHooks = (behaviours: readonly string[], code: Code): ReturnType<Code['filesWith']> =>
   behaviours.includes('Phoenix.LiveView') ? code.filesWith(['attach_hook', ':handle_info']) : [];

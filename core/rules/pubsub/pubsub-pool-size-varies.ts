@@ -12,7 +12,7 @@ import { suggestTemplate } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import { placeholderValue } from '../../lint/edits/settings';
 import type { Rule, Suggestion } from '../../lint/rule';
-import { settingOf } from '../../project/config';
+import { effectiveSettingOf } from '../../project/config';
 import type { ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
 import { isOneOf } from '../../text/one-of';
@@ -85,10 +85,10 @@ function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | unde
     const { found, expr } = source;
     if (typeof found === 'string') return source;
     // Computed options are a single config entry that overrides earlier ones, so trace the key inside that value.
-    const whole = project && settingOf(project.config, found.app, found.keys.slice(0, 1));
+    const whole = project && effectiveSettingOf(project.config, found.app, found.keys.slice(0, 1));
     const inside = found.keys.slice(1).map((key) => `.${key}` as const);
     if (whole && !isOneOf(whole.value.kind, 'list', 'map')) return poolSizeFlow.at(project.code, whole.path, whole.value.id, inside);
-    const setting = project && settingOf(project.config, found.app, found.keys);
+    const setting = project && effectiveSettingOf(project.config, found.app, found.keys);
     if (setting) return poolSizeFlow.at(project.code, setting.path, setting.value.id);
     const fallback = expr && optionDefault(expr);
     return fallback ? poolSizeFlow.into(file, fallback).sources : [];

@@ -125,11 +125,11 @@ const navigationFunctions = /^(?:push_navigate|push_redirect|redirect)$/;
 
 function mayRunAgain(file: FileFacts, module: ModuleDef, { def }: FunctionClause): boolean {
   // With several clauses, each may handle a URL that is visited only once.
-  if (def.name === 'handle_params') return def.callback !== undefined && def.clauses.length === 1 && hasPatch(file, module);
+  if (def.name === 'handle_params') return def.callback !== undefined && def.clauses.length === 1 && usesLivePatch(file, module);
   return /\.(?:handle_event|handle_async|handle_info|update)\/\d$/.test(def.callback ?? '');
 }
 
-const hasPatch = (file: FileFacts, module: ModuleDef): boolean =>
+const usesLivePatch = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some(
     (e) => (e.kind === 'call' && /^(?:push|live)_patch$/.test(e.name)) || (e.kind === 'sigil' && /\bpatch=|\blive_patch\b/.test(e.text)),
   );
@@ -143,8 +143,8 @@ const matchesSocketState = ({ clause }: FunctionClause): boolean =>
 /** Whether `e` is under a condition that may check for an existing subscription. `connected?` does not count. */
 function isUnderCondition(file: FileFacts, e: Expr): boolean {
   for (const { branch, within } of branchesAround(file, e)) {
-    if (branch.kind === 'if' && !isConnected(branch.condition)) return true;
-    if (branch.kind === 'cond' && within.kind === 'clause' && !within.patterns.every(isConnected)) return true;
+    if (branch.kind === 'if' && !isConnectedCheck(branch.condition)) return true;
+    if (branch.kind === 'cond' && within.kind === 'clause' && !within.patterns.every(isConnectedCheck)) return true;
     if (branch.kind === 'case' && branch.subject.kind !== 'call') return true;
   }
   return false;
@@ -153,4 +153,4 @@ function isUnderCondition(file: FileFacts, e: Expr): boolean {
 const unconditionalCallsIn = (file: FileFacts) =>
   collect(file.exprs, (e) => (e.kind === 'call' && !isUnderCondition(file, e) ? e.callee.start : []));
 
-const isConnected = (condition: Expr): boolean => condition.kind === 'call' && condition.name === 'connected?';
+const isConnectedCheck = (condition: Expr): boolean => condition.kind === 'call' && condition.name === 'connected?';

@@ -32,7 +32,7 @@ export default {
   *check(file) {
     for (const { def, calls } of diffCallbacks(file)) {
       for (const call of calls) {
-        const what = waitsFor(file, call);
+        const what = describeAwaitedResource(file, call);
         if (what === undefined) continue;
         const isOwn = functionClauseOf(file, call)?.def === def;
         yield {
@@ -46,19 +46,19 @@ export default {
   },
 } satisfies Rule;
 
-function waitsFor(file: FileFacts, call: Call | Capture): string | undefined {
+function describeAwaitedResource(file: FileFacts, call: Call | Capture): string | undefined {
   const row = blockingFunctions.find(({ module, name }) => module.test(libraryModuleOf(call.module)) && (!name || name.test(call.name)));
   const what = row?.what ?? (hasAnyEffect(call, 'runs on other nodes') && libraryFunctionOf(call)?.waits ? 'another node' : undefined);
   return what && !isInTask(file, call) ? what : undefined;
 }
 
 /** The longest harmless wait, in milliseconds. A tracker sends a heartbeat every 1.5 seconds. */
-const harmlessWait = 500;
+const maxHarmlessWaitMs = 500;
 
 function shortTimeoutOf(file: FileFacts, call: Call | Capture): RelatedPlace | undefined {
   const at = timeoutPositions.get(calledName(call));
   const timeout = call.kind === 'call' ? (keywordValue(call.args.at(-1), 'timeout') ?? call.args[at ?? -1]) : undefined;
-  const isShort = timeout && (numberOf(file, timeout) ?? Number.NaN) <= harmlessWait;
+  const isShort = timeout && (numberOf(file, timeout) ?? Number.NaN) <= maxHarmlessWaitMs;
   return isShort ? { message: 'This timeout is shorter than a heartbeat.', range: timeout.range } : undefined;
 }
 

@@ -1,11 +1,11 @@
 import { isOwnNodeCall } from '../../analysis/values/known-functions';
-import { isCompared } from '../../analysis/values/result-branches';
+import { isMatchedOrOperand } from '../../analysis/values/result-branches';
 import { functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { diffCallbacks } from './analysis/tracker';
-import { localSuggestions, makeLocal } from './edits/local-broadcast';
+import { localBroadcastEdit, localBroadcastSuggestions } from './edits/local-broadcast';
 
 export default {
   id: 'tracker-diff-cluster-broadcast',
@@ -20,20 +20,20 @@ export default {
   *check(file) {
     for (const { def, calls: all } of diffCallbacks(file)) {
       const calls = all.filter((call) => call.kind === 'call');
-      const filter = calls.find((call) => isOwnNodeCall(call) && isCompared(file, call));
+      const filter = calls.find((call) => isOwnNodeCall(call) && isMatchedOrOperand(file, call));
       const broadcasts = calls.filter((call) => hasAnyEffect(call, 'tells all nodes'));
       const isInCallback = (call: Call): boolean => functionClauseOf(file, call)?.def === def;
       for (const call of broadcasts.slice(0, 1)) {
         const isOwn = isInCallback(call);
         // Fix only broadcasts in the callback itself: a helper's other callers may need to reach every node.
-        const edits = broadcasts.filter(isInCallback).flatMap((each) => makeLocal(file, each) ?? []);
+        const edits = broadcasts.filter(isInCallback).flatMap((each) => localBroadcastEdit(file, each) ?? []);
         const fix = edits.length === broadcasts.length && { title: 'Broadcast to this node only', edits };
         yield {
           range: call.callee,
           message: `Duplicate broadcasts: \`${def.name}/${def.arity}\` runs on every node, so subscribers receive each event once per node. Use \`local_broadcast\`.`,
           silencedBy: filter && { message: 'Only the changes of this node are picked.', range: filter.range },
           ...(!isOwn && { related: [{ message: 'Called for each change on every node.', range: def.nameRange }] }),
-          ...(fix ? { fix } : { suggestions: () => localSuggestions(file, def, broadcasts) }),
+          ...(fix ? { fix } : { suggestions: () => localBroadcastSuggestions(file, def, broadcasts) }),
         };
       }
     }

@@ -5,7 +5,7 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf, usesOf } from '../../analysis/values/bindings';
 import { conditionsOf } from '../../analysis/values/control-dependence';
 import { callingClausesOf, definitionOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
-import { wordsIn } from '../../analysis/values/name-words';
+import { splitIntoWords } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { ancestorsOf, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
@@ -13,8 +13,8 @@ import { nodeListFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isOneOf } from '../../text/one-of';
 import { contains, type Range } from '../../text/positions';
-import { isLeaderName, isThisNode, leaderRolePattern, mentionsRole } from './analysis/claims';
-import { firstNodeBranch, matchRanksFirstTest, type NodePick, pickBehind, pickOf } from './analysis/election';
+import { isLeaderName, isThisNode, leaderRolePattern, mentionsLeaderRole } from './analysis/claims';
+import { firstNodeBranch, matchRanksFirstTest, type NodePick, nodePickAmongDependencies, traceToNodePick } from './analysis/election';
 import { loopbackClusterOf } from './analysis/electorate';
 import { type GuardScope, guardOfValue } from './analysis/guards';
 import { memberRemovalNames } from './analysis/shrinking-members';
@@ -62,15 +62,15 @@ export default {
         cause: `${pick.at.id}`,
         silencedBy: guardOfValue(scope, e.kind === 'case' ? e.subject : e) ?? loopbackClusterOf(project),
         message,
-        ...((!decidesWhoLeads(file, e) || picksNodeupHandler(file, e)) && { severity: 'info' }),
-        ...related(pick, range),
+        ...((!isInLeadershipCode(file, e) || picksNodeupHandler(file, e)) && { severity: 'info' }),
+        ...relatedNodeListOf(pick, range),
         // No suggestion for a pick that handles a joining node: a cluster that is still forming has no majority.
         suggestions: () => (picksNodeupHandler(file, e) ? [] : firstNodeSuggestions(file, e, pick, project)),
       };
     }
     const named = [...namedValuesIn(file, isLeaderName), ...positionalLeaderWrites(file)];
     for (const value of named.flatMap((each) => inlinedCopiesOf(file, each.value))) {
-      const pick = pickBehind(file, value, scope.code);
+      const pick = nodePickAmongDependencies(file, value, scope.code);
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id)) continue;
       reported.add(pick.at.id);
       // Only `info`: nothing but the value's name suggests that it is a leader.
@@ -112,7 +112,7 @@ function comparedPick({ file, code }: GuardScope, e: Binary): NodePick | undefin
     return undefined;
   for (const [one, other] of bothOrders(e)) {
     if (testsProcessLocation(file, other)) continue;
-    if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return pickOf(file, other, code);
+    if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return traceToNodePick(file, other, code);
   }
   return undefined;
 }
@@ -126,9 +126,9 @@ function testsProcessLocation(file: FileFacts, e: Expr): boolean {
 }
 
 /** Whether the enclosing function, its module or a caller mentions a leader role or an election. */
-function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
+function isInLeadershipCode(file: FileFacts, e: Expr): boolean {
   const own = functionClauseOf(file, e);
-  return own !== undefined && [own, ...callingClausesOf(file, own.def)].some(namesRole);
+  return own !== undefined && [own, ...callingClausesOf(file, own.def)].some(mentionsLeaderOrElection);
 }
 
 /**
@@ -138,12 +138,13 @@ function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
 const picksNodeupHandler = (file: FileFacts, e: Expr): boolean =>
   [...ancestorsOf(file, e)].some(({ kind }) => kind === 'fn') && runsOnMessage(file, e, 'nodeup') && !runsOnMessage(file, e, 'nodedown');
 
-const namesRole = onceFor(
+const mentionsLeaderOrElection = onceFor(
   ({ def, clause }: FunctionClause) =>
-    mentionsRole(clause) || wordsIn(`${def.module.name} ${def.name}`).some((word) => leaderRolePattern.test(word) || /^elect/.test(word)),
+    mentionsLeaderRole(clause) ||
+    splitIntoWords(`${def.module.name} ${def.name}`).some((word) => leaderRolePattern.test(word) || /^elect/.test(word)),
 );
 
-function related(pick: NodePick, at: Range) {
+function relatedNodeListOf(pick: NodePick, at: Range) {
   const { range } = pick.collection;
   return contains(at, range) ? {} : { related: [{ message: 'This lists only the nodes that are currently visible.', range }] };
 }

@@ -3,12 +3,12 @@ import { exprsRunBy } from '../../analysis/values/data-flow';
 import { type FileFacts, firstFound, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { claimedField, claimsIn } from './analysis/claims';
+import { claimedField, leadershipClaimsIn } from './analysis/claims';
 import { visibleCandidatesIn } from './analysis/election';
 import { loopbackClusterOf } from './analysis/electorate';
 import { guardOfClaim, guardOfRole, guardOfTakeover } from './analysis/guarded-elections';
 import { type GuardScope, guardOfStep, guardOfValue } from './analysis/guards';
-import { nameRacesIn, uncheckedRacesIn } from './analysis/name-races';
+import { nameRacesIn, uncheckedRegistrationsIn } from './analysis/name-races';
 import { takeoversIn } from './analysis/takeovers';
 import { nameRaceSuggestions } from './edits/name-race';
 import { takeoverSuggestions } from './edits/takeover';
@@ -35,7 +35,7 @@ export default {
       const isPair = Math.max(...(project?.replicas ?? []).map(({ count }) => count)) === 2;
       yield {
         range: registration.range,
-        cause: electionOf(file, claim),
+        cause: electionKeyOf(file, claim),
         silencedBy: guardOfClaim(besides, claim) ?? guardOfRole(besides, module) ?? loopbackClusterOf(project),
         message: `Leader elected by a \`:global\` name: each side of a partition registers its own. ${isPair ? 'A majority of two replicas needs both: use a lease, or run three.' : 'Lead only while a majority of all nodes replies, or use consensus.'}`,
         // Two replicas with a custom resolver have chosen to stay available and to reconcile afterwards.
@@ -43,10 +43,10 @@ export default {
         suggestions: () => nameRaceSuggestions(file, race, project),
       };
     }
-    for (const { registration, claim } of uncheckedRacesIn(file)) {
+    for (const { registration, claim } of uncheckedRegistrationsIn(file)) {
       yield {
         range: registration.callee,
-        cause: electionOf(file, claim),
+        cause: electionKeyOf(file, claim),
         silencedBy: guardOfStep({ ...scope, except: ['quorum check'] }, claim),
         message:
           'Leader election ignores its result: of two nodes that register at once, the loser leads too. Lead only if the registration succeeds.',
@@ -58,7 +58,7 @@ export default {
       const { reason, site, claim } = takeover;
       yield {
         range: reason.range,
-        cause: electionOf(file, claim),
+        cause: electionKeyOf(file, claim),
         silencedBy: guardOfTakeover(scope, takeover) ?? loopbackClusterOf(project),
         message:
           'Leader election without a quorum check: a partition can produce two leaders. Require replies from a majority of all nodes, a lease or consensus.',
@@ -68,7 +68,7 @@ export default {
     }
     if (takeovers.length > 0) return;
     for (const nodes of visibleCandidatesIn(file)) {
-      const claims = claimsIn(file).filter((claim) => moduleOf(file, claim) === moduleOf(file, nodes));
+      const claims = leadershipClaimsIn(file).filter((claim) => moduleOf(file, claim) === moduleOf(file, nodes));
       yield {
         range: nodes.range,
         silencedBy: guardOfValue(scope, nodes) ?? firstFound(claims, (claim) => guardOfClaim(scope, claim)) ?? loopbackClusterOf(project),
@@ -80,7 +80,7 @@ export default {
 } satisfies Rule;
 
 /** Returns a key for the claim's election, one per module and role: `db_leader` and `cache_leader` are separate. */
-function electionOf(file: FileFacts, claim: Expr): string {
+function electionKeyOf(file: FileFacts, claim: Expr): string {
   const key = firstFound(exprsRunBy(file, [claim]), (e) => claimedField(file, e))?.key ?? '';
   return `${moduleOf(file, claim)?.name} ${/^(?!is_|am_|i_am_|current_)(\w+)_(?:leader|master|primary|coordinator)/.exec(key)?.[1] ?? ''}`;
 }

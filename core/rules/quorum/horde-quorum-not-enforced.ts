@@ -2,7 +2,7 @@ import { quorumDefect, quorumStrategy } from '../../libraries/horde';
 import { compareVersions } from '../../libraries/versions';
 import type { Rule } from '../../lint/rule';
 import { versionOf } from '../../project/project';
-import { startsOf } from '../../project/sites';
+import { startSitesOfModule } from '../../project/sites';
 
 const { since, until } = quorumDefect;
 
@@ -16,7 +16,7 @@ export default {
   *check(file, context) {
     const version = versionOf(context.project, 'horde');
     if (version === undefined || compareVersions(version, since) < 0 || compareVersions(version, until) > 0) return;
-    for (const { given } of startsOf('Horde.DynamicSupervisor', { file, project: context.project })) {
+    for (const { given } of startSitesOfModule('Horde.DynamicSupervisor', { file, project: context.project })) {
       const { distribution_strategy: strategy, members } = given;
       if (strategy?.path !== file.path || !strategy.constants.includes(quorumStrategy)) continue;
       if (members?.visibleNodes || members?.constants.includes(':auto')) continue;

@@ -1,4 +1,4 @@
-import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
+import { nodeListingCallBehind } from '../../analysis/nodes/visible-nodes';
 import { exprsRunBy } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { patternHasTag } from '../../analysis/values/pattern-matching';
@@ -6,7 +6,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';
 import type { Finding, Rule } from '../../lint/rule';
-import { startsOf } from '../../project/sites';
+import { startSitesOfModule } from '../../project/sites';
 
 export default {
   id: 'horde-quorum-with-auto-members',
@@ -18,27 +18,32 @@ export default {
   *check(file, { project }) {
     // Skip Horde's own source, which has to implement these options.
     if (project?.apps.some((app) => app.name === 'horde')) return;
-    const supervisors = startsOf('Horde.DynamicSupervisor', { file, project });
+    const supervisors = startSitesOfModule('Horde.DynamicSupervisor', { file, project });
     const quorate = supervisors.filter(({ given }) => given.distribution_strategy?.constants.includes(quorumStrategy));
     for (const { given } of quorate) {
       if (given.members?.path !== file.path) continue;
       const { range, constants, visibleNodes } = given.members;
       if (!visibleNodes && !constants.includes(':auto')) continue;
-      yield finding(range, visibleNodes && [{ message: 'This lists only the nodes that are currently visible.', range: visibleNodes }]);
+      yield dynamicMembersFinding(
+        range,
+        visibleNodes && [{ message: 'This lists only the nodes that are currently visible.', range: visibleNodes }],
+      );
     }
     const names = quorate.map(({ given, callback }) => (callback ? undefined : given.name?.constants[0]));
     for (const call of membersSetOnNodedown(file)) {
       const [supervisor, members] = call.args;
       const name = constantOf(file, supervisor);
-      const nodes = members && visibleNodesBehind(file, members);
+      const nodes = members && nodeListingCallBehind(file, members);
       if (nodes && names.some((other) => !other || (name ? name === other : supervisor?.kind === 'variable'))) {
-        yield finding(call.callee, [{ message: 'This list no longer includes the node that went down.', range: nodes.range }]);
+        yield dynamicMembersFinding(call.callee, [
+          { message: 'This list no longer includes the node that went down.', range: nodes.range },
+        ]);
       }
     }
   },
 } satisfies Rule;
 
-function finding(range: Finding['range'], related: Finding['related']): Finding {
+function dynamicMembersFinding(range: Finding['range'], related: Finding['related']): Finding {
   return {
     range,
     message:

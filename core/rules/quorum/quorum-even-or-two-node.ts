@@ -27,8 +27,9 @@ export default {
     // A size set in a manifest is reported there, by `checkProject`.
     const size = project?.clusterSize && !isManifest(project.clusterSize.path) ? project.clusterSize : undefined;
     for (const { range, voters } of electoratesIn(file)) {
-      if (voters !== undefined) yield* findings(voters, range);
-      else if (size) yield* findings(size.size, range, { message: `The cluster size is set to ${size.size} here.`, ...placeOf(size) });
+      if (voters !== undefined) yield* evenVoterFindings(voters, range);
+      else if (size)
+        yield* evenVoterFindings(size.size, range, { message: `The cluster size is set to ${size.size} here.`, ...placeOf(size) });
     }
   },
 
@@ -39,7 +40,10 @@ export default {
     if (!size || !isManifest(size.path) || size.size % 2 !== 0) return;
     const open = project.code.gather([/start_cluster|majority|Quorum/], electoratesIn).find(({ voters }) => voters === undefined);
     if (!open) return;
-    for (const finding of findings(size.size, size.range, { message: 'A majority of the members is required here.', ...placeOf(open) }))
+    for (const finding of evenVoterFindings(size.size, size.range, {
+      message: 'A majority of the members is required here.',
+      ...placeOf(open),
+    }))
       yield { path: size.path, ...finding };
   },
 } satisfies Rule;
@@ -76,14 +80,14 @@ function electoratesIn(file: FileFacts): readonly Electorate[] {
 
 const quorumStrategies: ReadonlySet<string> = new Set([quorumStrategy, quorumRing]);
 
-function* findings(voters: number, range: Range, related?: RelatedPlace): Iterable<Finding> {
+function* evenVoterFindings(voters: number, range: Range, related?: RelatedPlace): Iterable<Finding> {
   if (voters < 2 || voters % 2 !== 0) return;
   const tolerated = voters / 2 - 1;
   const message =
     voters === 2
       ? 'Two-node quorum: a majority needs both members, so the failure of either stops the cluster. Run three voting members.'
-      : `Even number of voters: ${voters} members tolerate only ${failures(tolerated)}, the same as ${voters - 1}. Run an odd number of voting members.`;
+      : `Even number of voters: ${voters} members tolerate only ${formatFailureCount(tolerated)}, the same as ${voters - 1}. Run an odd number of voting members.`;
   yield { range, message, ...(related && { related: [related] }) };
 }
 
-const failures = (n: number): string => (n === 1 ? 'one failure' : `${n} failures`);
+const formatFailureCount = (n: number): string => (n === 1 ? 'one failure' : `${n} failures`);

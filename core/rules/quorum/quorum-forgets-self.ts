@@ -4,18 +4,18 @@ import {
   canAppendPlusOne,
   isQuorumName,
   namedValuesIn,
-  oppositeAtEquality,
+  operatorWithOppositeStrictness,
   quorumComparisonsIn,
 } from '../../analysis/nodes/quorum';
-import { countsNodesWithoutSelf, shrinkingSourceOf, visibleNodesOf } from '../../analysis/nodes/visible-nodes';
+import { countsNodesWithoutSelf, shrinkingSourceOf, visibleNodeCountOriginsOf } from '../../analysis/nodes/visible-nodes';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { operationOf } from '../../analysis/values/evaluation/functions';
+import { arithmeticOperationOf } from '../../analysis/values/evaluation/functions';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { type Binary, bothOrders, type Expr } from '../../elixir/ir';
 import { functionsWithEffect } from '../../libraries/functions';
 import { replace } from '../../lint/edits/basic';
 import type { Rule } from '../../lint/rule';
-import { sizeSuggestions, thisNodeFix, thisNodeSuggestions } from './edits/this-node';
+import { clusterSizePlusOneSuggestions, countThisNodeFix, countThisNodeSuggestions } from './edits/this-node';
 
 export default {
   id: 'quorum-forgets-self',
@@ -32,11 +32,11 @@ export default {
       const found = e.kind === 'binary' ? countWithoutSelf(file, e) : undefined;
       if (e.kind !== 'binary' || !found) continue;
       const others = found.operator === undefined ? [] : [replace(e.operatorRange, found.operator)];
-      const fix = thisNodeFix(file, found.count, others);
+      const fix = countThisNodeFix(file, found.count, others);
       yield {
         range: found.count.range,
         message: messageOf(file, found.count, ', so this check sees one node too few'),
-        ...(fix ? { fix } : { suggestions: () => thisNodeSuggestions(file, found.count, others) }),
+        ...(fix ? { fix } : { suggestions: () => countThisNodeSuggestions(file, found.count, others) }),
       };
     }
     for (const { value, uses } of namedValuesIn(file, (name) => clusterSizeNamePattern.test(name))) {
@@ -47,20 +47,20 @@ export default {
         range: value.range,
         ...(isOnlyReported && { severity: 'info' }),
         message: messageOf(file, value, ', so the cluster size is one too low'),
-        suggestions: () => sizeSuggestions(file, value, project),
+        suggestions: () => clusterSizePlusOneSuggestions(file, value, project),
       };
     }
   },
 } satisfies Rule;
 
 function messageOf(file: FileFacts, count: Expr, effect: string): string {
-  const { module = 'Node', name = 'list', args = [] } = visibleNodesOf(file, count)[0]?.at ?? {};
+  const { module = 'Node', name = 'list', args = [] } = visibleNodeCountOriginsOf(file, count)[0]?.at ?? {};
   return `Off-by-one node count: \`${module}.${name}/${args.length}\` excludes this node${effect}. Count \`[node() | ${module}.${name}(${args.length > 0 ? '…' : ''})]\`.`;
 }
 
 function isAddedTo(file: FileFacts, use: Expr): boolean {
   const parent = parentOf(file, use);
-  return parent !== undefined && operationOf(parent)?.name === '+';
+  return parent !== undefined && arithmeticOperationOf(parent)?.name === '+';
 }
 
 /** Matches names for the total number of nodes. */
@@ -83,7 +83,7 @@ function countWithoutSelf(file: FileFacts, e: Binary): CountWithoutSelf | undefi
     if (!countsNodesWithoutSelf(file, count) || shrinkingSourceOf(file, actualTotal(file, comparison))) return undefined;
     if (alwaysRequires(comparison, 'majority') || alwaysRequires(comparison, 'over')) return { count };
     // Requiring `div(n, 2)` of the other nodes is correct, but `n / 2` requires one too many if `n` is odd.
-    const operator = oppositeAtEquality(comparison);
+    const operator = operatorWithOppositeStrictness(comparison);
     return alwaysRequires(comparison, 'half') && !canAppendPlusOne(comparison.bound) && operator !== undefined
       ? { count, operator }
       : undefined;

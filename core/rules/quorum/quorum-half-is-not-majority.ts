@@ -10,7 +10,7 @@ import {
 } from '../../analysis/nodes/quorum';
 import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
 import { callingClausesOf, resultsOf } from '../../analysis/values/data-flow';
-import { wordsOf } from '../../analysis/values/name-words';
+import { wordsOfExprs } from '../../analysis/values/name-words';
 import { originsOf } from '../../analysis/values/origins';
 import {
   ancestorPairsOf,
@@ -43,16 +43,16 @@ export default {
       const { expr, operator, total, bound, through } = comparison;
       if (operator === '==' || !alwaysRequires(comparison, 'half')) continue;
       const excuse = whyHalfIsEnough(file, comparison);
-      const namesOthers = [...wordsOf(comparison.count, ...through)].some((word) => otherNodesWordPattern.test(word));
+      const namesOthers = [...wordsOfExprs(comparison.count, ...through)].some((word) => otherNodesWordPattern.test(word));
       if (excuse || namesOthers || commentExcludesSelf(file, expr)) {
         const silencedBy = excuse ? { message: excuse, range: expr.range } : undefined;
-        yield { range: expr.range, message: messageForOthers, severity: 'info', strict: namesOthers, silencedBy };
+        yield { range: expr.range, message: mayExcludeSelfMessage, severity: 'info', strict: namesOthers, silencedBy };
         continue;
       }
       const fix = majorityFix(file, comparison, context.project);
       yield {
         range: expr.range,
-        message: messageFor(describeForMessage(file, total, 'members')),
+        message: quorumTooSmallMessage(describeForMessage(file, total, 'members')),
         ...(through.length > 0 && { related: [{ message: 'Half is computed here.', range: bound.range }] }),
         ...(!fix
           ? { suggestions: () => majoritySuggestions(file, comparison, context.project) }
@@ -65,14 +65,14 @@ export default {
       const { bound, total, name, value } = quorum;
       if (
         compared.has(bound.id) ||
-        isQuorum(total) ||
+        isNamedAsQuorum(total) ||
         otherNodesWordPattern.test(name.split('_').at(-1) ?? '') ||
         !alwaysRequires(quorum, 'half')
       )
         continue;
       // As an operand the half may be used correctly, as in `count > half`.
       if (quorum.uses().some((use) => isOperatorExpr(parentOf(file, use)))) continue;
-      const message = messageFor(describeForMessage(file, total, 'members'));
+      const message = quorumTooSmallMessage(describeForMessage(file, total, 'members'));
       const uses = usesOfNumber(file, bound, context.project);
       const isIndex = uses.includes('index') && !uses.includes('reached');
       const silencedBy = isIndex ? { message: 'The half is used as an index, and not as a count.', range: bound.range } : undefined;
@@ -81,26 +81,26 @@ export default {
   },
 } satisfies Rule;
 
-const messageForOthers = 'Quorum of half: this is a majority only if the count excludes this node. Otherwise require `div(n, 2) + 1`.';
+const mayExcludeSelfMessage = 'Quorum of half: this is a majority only if the count excludes this node. Otherwise require `div(n, 2) + 1`.';
 
-function messageFor(total: string): string {
+function quorumTooSmallMessage(total: string): string {
   return `Quorum too small: half of ${total} is not a majority, so both sides of a partition can reach it. Require \`div(n, 2) + 1\`.`;
 }
 
 function whyHalfIsEnough(file: FileFacts, comparison: QuorumComparison): string | undefined {
   const { count, total } = comparison;
   const isTime = count.kind === 'call' && /^(?:DateTime|NaiveDateTime|Time|Date|System)$/.test(count.module ?? '');
-  if (isTime || isQuorum(total) || !isNodeQuorum(file, comparison)) return 'Nothing shows that this is half of the members.';
-  if (countsAbsent(comparison) || halfIsRefused(file, comparison)) return 'Reaching half only blocks the step.';
+  if (isTime || isNamedAsQuorum(total) || !isNodeQuorum(file, comparison)) return 'Nothing shows that this is half of the members.';
+  if (countsAbsent(comparison) || halfLeadsToError(file, comparison)) return 'Reaching half only blocks the step.';
   if (originsOf(file, count).some((origin) => origin.kind === 'nodes' && !origin.self)) return 'The count leaves out this node.';
   return decidesTies(file, comparison) ? 'The same function also checks for more than half.' : undefined;
 }
 
 /** Whether the total is named as a quorum. Half of a quorum, `div(quorum_size(n), 2)`, is not meant to be a majority. */
-const isQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((word) => wordsOf(total).has(word));
+const isNamedAsQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((word) => wordsOfExprs(total).has(word));
 
 /** Whether reaching half only leads to an error. Requiring more would then let both sides of a tie proceed. */
-function halfIsRefused(file: FileFacts, { expr, refuses }: QuorumComparison): boolean {
+function halfLeadsToError(file: FileFacts, { expr, refuses }: QuorumComparison): boolean {
   const parent = parentOf(file, expr);
   if (parent?.kind === 'if' && parent.condition === expr) return alwaysFails(refuses ? parent.alternative : parent.consequent);
   return parent?.kind === 'clause' && !refuses && alwaysFails(parent.body);
@@ -124,7 +124,7 @@ function mayDependOnTie(file: FileFacts, comparison: QuorumComparison, { project
   }
   const def = functionClauseOf(file, expr)?.def;
   const name = def ? fullNameOf(def) : '';
-  if ([expr, ...callsTo(file, [name])].some((answer) => choosesCase(file, answer))) return true;
+  if ([expr, ...callsTo(file, [name])].some((answer) => isTestedByCaseOrCond(file, answer))) return true;
   return (
     project?.code.gatherCalling(name, tieSensitiveCalleesIn).some(({ path, names }) => path !== file.path && names.includes(name)) ?? false
   );
@@ -135,12 +135,12 @@ function mayDependOnTie(file: FileFacts, comparison: QuorumComparison, { project
  */
 function tieSensitiveCalleesIn(file: FileFacts) {
   const counts = quorumComparisonsIn(file).length > 0;
-  const names = [...file.calls].flatMap(([name, calls]) => (counts || calls.some((call) => choosesCase(file, call)) ? name : []));
+  const names = [...file.calls].flatMap(([name, calls]) => (counts || calls.some((call) => isTestedByCaseOrCond(file, call)) ? name : []));
   return [{ path: file.path, names }];
 }
 
 /** Whether the value is part of a `cond` condition or a `case` subject. */
-function choosesCase(file: FileFacts, answer: Expr): boolean {
+function isTestedByCaseOrCond(file: FileFacts, answer: Expr): boolean {
   for (const [e, below] of ancestorPairsOf(file, answer)) {
     if (e.kind === 'clause' && e.body === below) return false;
     if (e.kind === 'cond' || e.kind === 'case') return true;

@@ -5,7 +5,7 @@ import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { type FileFacts, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepo } from './analysis/commits';
+import { isRepoCall } from './analysis/commits';
 
 export default {
   id: 'advisory-lock-through-pool',
@@ -41,7 +41,7 @@ export default {
 const pooledQueries = (file: FileFacts, sql: RegExp): readonly Call[] =>
   file.exprs.filter((e): e is Call => {
     if (e.kind !== 'call' || !/^(?:query|one|all)!?$/.test(e.name)) return false;
-    const query = e.module === 'Ecto.Adapters.SQL' ? e.args[1] : isRepo(e) && e.args[0];
+    const query = e.module === 'Ecto.Adapters.SQL' ? e.args[1] : isRepoCall(e) && e.args[0];
     const parts = query ? dependenciesInFileOf(file, query) : [];
     return parts.some(({ kind, range }) => (kind === 'string' || kind === 'sigil') && sql.test(textOf(file, range)));
   });

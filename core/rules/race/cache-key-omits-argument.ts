@@ -2,7 +2,7 @@ import { type CodeUnit, callsTo, exprsIn, type FileFacts, type FunctionClause, f
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import { argumentsBehind, namesIn, queryFilterValues } from './analysis/cache-keys';
+import { parameterNamesBehind, queryFilterValues, variableNamesIn } from './analysis/cache-keys';
 
 /** Cache functions that look up an entry and compute it with a callback on a miss. */
 const readThroughFunctions = functionsWhere(({ onMiss }) => onMiss === true);
@@ -19,11 +19,11 @@ export default {
       const [key, make] = call.args.slice((libraryFunctionOf(call)?.value ?? 1) - 1);
       const clause = functionClauseOf(file, call);
       if (!key || make?.kind !== 'fn' || !clause) continue;
-      yield* omittedArgumentFindings(file, clause, key, argumentsBehind(file, clause, key), [...descendants(make)]);
+      yield* omittedArgumentFindings(file, clause, key, parameterNamesBehind(file, clause, key), [...descendants(make)]);
     }
     for (const module of file.modules) {
       for (const { key, clause } of cacheableClausesIn(module))
-        yield* omittedArgumentFindings(file, clause, key, namesIn(key), exprsIn(file, clause as CodeUnit));
+        yield* omittedArgumentFindings(file, clause, key, variableNamesIn(key), exprsIn(file, clause as CodeUnit));
     }
   },
 } satisfies Rule;
@@ -36,7 +36,7 @@ function* omittedArgumentFindings(
   code: readonly Expr[],
 ): Iterable<Finding> {
   for (const asked of code.flatMap(queryFilterValues)) {
-    const [missing] = [...argumentsBehind(file, clause, asked)].filter((name) => !known.has(name));
+    const [missing] = [...parameterNamesBehind(file, clause, asked)].filter((name) => !known.has(name));
     if (missing === undefined) continue;
     yield {
       range: key.range,

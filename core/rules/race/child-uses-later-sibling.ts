@@ -1,8 +1,16 @@
-import { type CallSite, calleesOf, callSitesInFunction, libraryOf, maxCallDepth, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import {
+  type CallSite,
+  calleesOf,
+  callSitesInFunction,
+  libraryEntryOf,
+  maxCallDepth,
+  placeOf,
+  stepAt,
+} from '../../analysis/calls/call-graph';
 import { callPathsTo, findOnSomeCallPath } from '../../analysis/solver/call-paths';
 import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
-import { lookUpDescription, perModule } from '../../analysis/summaries/descriptions';
+import { lookUpDefinitionData, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import type { Summary } from '../../analysis/summaries/summary';
 import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
@@ -12,7 +20,7 @@ import { calledName, type Expr, isAlias, tupleItems } from '../../elixir/ir';
 import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
-import { restartIn, startedOnDemand } from '../../project/on-demand';
+import { restartOptionOf, startedOnDemand } from '../../project/on-demand';
 import { isAtStart } from '../../project/usage/startup';
 import { contains, type Range } from '../../text/positions';
 import { callsWhereis } from './analysis/endpoints';
@@ -32,7 +40,7 @@ export default {
     if (!context.project || roleOf(file.path) !== 'production') return;
     const code = codeAround(file, context.project);
     for (const children of childrenByClause(file)) {
-      yield* registriesStoppedFirst(code, file, children);
+      yield* registryOrderFindings(code, file, children);
       const owners = new Map<string, number>();
       for (const [at, { module }] of children.entries()) for (const name of [module, ...namedTablesOf(code, module)]) owners.set(name, at);
       for (const [at, { module, range }] of children.entries()) {
@@ -59,7 +67,7 @@ export default {
  * Reports children listed before a `Registry` that they register in. Children stop in reverse order, and a `Registry` is linked to its
  * registered processes.
  */
-function* registriesStoppedFirst(code: Code, file: FileFacts, children: readonly Child[]): Iterable<Finding> {
+function* registryOrderFindings(code: Code, file: FileFacts, children: readonly Child[]): Iterable<Finding> {
   const nameOf = ({ module, range }: Child): string =>
     constantOf(file, optionsIn(file, tupleItems(exprsAt(file, range).at(-1))[1]).get('name')) ?? module;
   const earlier = new Map<Expr, Child[]>();
@@ -71,7 +79,7 @@ function* registriesStoppedFirst(code: Code, file: FileFacts, children: readonly
     if (!list) continue;
     for (const child of registry.module === 'Registry' ? (earlier.get(list) ?? []) : []) {
       const started = startedOnDemand(code).filter(({ supervisor, restart }) => supervisor === nameOf(child) && restart !== 'temporary');
-      const joined = [child, ...started].flatMap(({ module }) => lookUpDescription(file, code, module, registriesJoinedIn) ?? []);
+      const joined = [child, ...started].flatMap(({ module }) => lookUpDefinitionData(file, code, module, registriesJoinedIn) ?? []);
       const use = joined.find(({ name }) => name === nameOf(registry));
       if (!use) continue;
       yield {
@@ -88,7 +96,7 @@ function* registriesStoppedFirst(code: Code, file: FileFacts, children: readonly
 /** The registries in which a module's process registers each time that it is restarted. */
 const registriesJoinedIn = (file: FileFacts) =>
   perModule(file, ({ functions, uses }) => {
-    if (uses.some(({ options }) => restartIn(options).restart === 'temporary')) return [];
+    if (uses.some(({ options }) => restartOptionOf(options).restart === 'temporary')) return [];
     return exprsRunBy(file, functions.filter(({ name }) => name === 'init' || name === 'start_link').flatMap(bodiesOf)).flatMap((e) => {
       const [, via, key] = tupleItems(e, 3);
       const [name] = e.kind === 'call' && calledName(e) === 'Registry.register' ? e.args : isAlias(via, 'Registry') ? tupleItems(key) : [];
@@ -121,9 +129,10 @@ interface StartupUse {
 }
 
 const startupUsesCache = onceInCode<string, readonly StartupUse[]>();
-const usesAtStart = (code: Code, module: string): readonly StartupUse[] => startupUsesCache(code, module, () => findUses(code, module));
+const usesAtStart = (code: Code, module: string): readonly StartupUse[] =>
+  startupUsesCache(code, module, () => computeUsesAtStart(code, module));
 
-function findUses(code: Code, module: string): readonly StartupUse[] {
+function computeUsesAtStart(code: Code, module: string): readonly StartupUse[] {
   const functions = code.functionsOf(module);
   const callbacks = functions.filter(({ callback = '' }) => /^GenServer\.(?:init\/1|handle_(?:continue|info)\/2)$/.test(callback));
   const messages = callbacks.length > 0 ? startupSelfMessages(code, module) : [];
@@ -132,11 +141,11 @@ function findUses(code: Code, module: string): readonly StartupUse[] {
   // Code that catches exits, or looks the process up first, is prepared for its absence.
   const unprepared = (fn: Summary) => callSitesInFunction(fn).filter((site) => !stepAt(site).under.includes('catch'));
   const inside = onceFor((fn: Summary) => (callsWhereis(fn) ? [] : unprepared(fn)));
-  const callees = (site: CallSite) => (libraryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap((fn) => inside(fn)));
+  const callees = (site: CallSite) => (libraryEntryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap((fn) => inside(fn)));
   const starts = callbacks.flatMap(unprepared).filter(isEarly);
   const ways = groupBy([...callPathsTo(starts, { callers: callees, limits: { hops: maxCallDepth } })], ({ path }) => path.at(-1));
   return [...ways.values()].flat().flatMap(({ site }) => {
-    const [call, library] = [stepAt(site), libraryOf(code, stepAt(site))];
+    const [call, library] = [stepAt(site), libraryEntryOf(code, stepAt(site))];
     const name = library && call.args[library.store ?? 0]?.constant;
     const isUse = library?.does === 'calls a server' || (call.calls.startsWith(':ets.') && library?.does !== 'starts cache');
     return isUse && name !== undefined ? { name, site } : [];

@@ -1,10 +1,10 @@
 import { schemaOf } from '../../analysis/stores/queries';
-import { lookUpDescription } from '../../analysis/summaries/descriptions';
-import { type Branch, branchesFor, isErrorPattern } from '../../analysis/values/result-branches';
+import { lookUpDefinitionData } from '../../analysis/summaries/descriptions';
+import { type Branch, branchesMatchingResultOf, isErrorPattern } from '../../analysis/values/result-branches';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, isAtom, isVariable, keywordValue, valueOfPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepo, readsOneRow } from './analysis/commits';
+import { isRepoCall, readsOneRow } from './analysis/commits';
 import { schemasDefinedIn } from './analysis/schemas';
 
 export default {
@@ -18,8 +18,8 @@ export default {
     for (const insert of file.exprs) {
       if (insert.kind !== 'call' || !ignoresConflicts(insert)) continue;
       const schema = schemaOf(file, insert.args[0]);
-      const key = lookUpDescription(file, project?.code, schema, schemasDefinedIn)?.key;
-      const branches = branchesFor(file, insert);
+      const key = lookUpDefinitionData(file, project?.code, schema, schemasDefinedIn)?.key;
+      const branches = branchesMatchingResultOf(file, insert);
       const tests = branches.flatMap((branch) => nilTests(branch, key?.name ?? 'id'));
       const [test] = tests;
       const lookup = test ? undefined : branches.map((branch) => lookupAfterError(file, branch, schema)).find((found) => found);
@@ -43,7 +43,7 @@ export default {
 
 function ignoresConflicts(insert: Call): boolean {
   const conflict = keywordValue(insert.args[1], 'on_conflict');
-  return isRepo(insert) && /^insert!?$/.test(insert.name) && isAtom(conflict, 'nothing');
+  return isRepoCall(insert) && /^insert!?$/.test(insert.name) && isAtom(conflict, 'nothing');
 }
 
 /** Returns the branch's nil checks on the primary key: `%{id: nil}` or `when is_nil(id)`. */

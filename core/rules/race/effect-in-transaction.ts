@@ -5,7 +5,7 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, collect } from '../../elixir/facts';
 import { callsBelow, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepo, outermostCallsIn, rowWriteSearch, transactionOf, transactionText } from './analysis/commits';
+import { isRepoCall, outermostCallsIn, rowWriteSearch, transactionOf, transactionTextPattern } from './analysis/commits';
 
 /** The call depth searched if the default depth finds no request. Such a long chain may never run, so its finding is only `info`. */
 const deepSearchLimits = { hops: 5 };
@@ -17,15 +17,15 @@ export default {
   severity: 'warning',
   triggers: {
     words: ['Repo', 'Multi'],
-    pattern: transactionText,
-    when: ({ reaches }) => reaches([transactionText, externalRequestSearch.word], deepSearchLimits),
+    pattern: transactionTextPattern,
+    when: ({ reaches }) => reaches([transactionTextPattern, externalRequestSearch.word], deepSearchLimits),
   },
 
   *check(file, { project }) {
     const code = codeAround(file, project);
     for (const { body, steps } of collect(file.exprs, (e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
       // Skip `Repo.stream`: it requires a transaction, and its rows are often sent to an external system.
-      if (callsBelow(body).some((e) => isRepo(e) && e.name === 'stream')) continue;
+      if (callsBelow(body).some((e) => isRepoCall(e) && e.name === 'stream')) continue;
       // Report only requests after the first write: until then there is nothing to roll back.
       let hasWritten = steps.some((step) => step.id < body.id && /^(?:insert|update|delete)/.test(step.name));
       const hasMore = steps.some((step) => step.callee.start > body.range.end && /^(?:insert|update|delete|run)/.test(step.name));

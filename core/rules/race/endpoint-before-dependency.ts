@@ -5,15 +5,15 @@ import type { Expr } from '../../elixir/ir';
 import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { type ChildList, childListsIn, orderOf, type Spec, specOf, withDescendants } from '../../project/start-order';
+import { type ChildList, childListsIn, childOrderOf, type Spec, specOf, withDescendants } from '../../project/start-order';
 import {
   type ChildUse,
-  drainsFirst,
+  childNameOf,
+  drainsInPrepStop,
   endpointRoutesOf,
   findChildUse,
   isDrainer,
   isSlowToStart,
-  nameOf,
   needsEndpoint,
   needsNoOtherChild,
   requestHandlerOf,
@@ -67,14 +67,14 @@ function lateSiblingsOf({ project, list, specsOf }: Siblings, endpoint: Expr): r
   if (module === undefined) return [];
   const served = endpointRoutesOf(code, module);
   const needs = (child: Expr): boolean => specsOf(child).some((spec) => needsEndpoint(project, served, spec));
-  const earlier = new Set([...list.later].flatMap(([child, later]) => (later.has(endpoint) ? specsOf(child).map(nameOf) : [])));
+  const earlier = new Set([...list.later].flatMap(([child, later]) => (later.has(endpoint) ? specsOf(child).map(childNameOf) : [])));
   return after(endpoint).flatMap((sibling) => {
-    const specs = specsOf(sibling).filter((spec) => !earlier.has(nameOf(spec)) && requestHandlerOf(code, spec) === undefined);
+    const specs = specsOf(sibling).filter((spec) => !earlier.has(childNameOf(spec)) && requestHandlerOf(code, spec) === undefined);
     const uses = specs.flatMap((spec) => findChildUse(project, served, spec) ?? []);
     const use = uses.find(({ isVital }) => isVital) ?? uses[0];
     if (!use) return [];
     const between = after(endpoint).flatMap((child) => (after(child).includes(sibling) ? specsOf(child) : []));
-    const isDrained = drainsFirst(code) || after(sibling).some((child) => specsOf(child).some((spec) => isDrainer(code, spec)));
+    const isDrained = drainsInPrepStop(code) || after(sibling).some((child) => specsOf(child).some((spec) => isDrainer(code, spec)));
     if (isDrained && !between.some((spec) => isSlowToStart(code, spec))) return [];
     const isHarmful = !isDrained && use.isVital && !needs(sibling);
     return { endpoint, sibling, use, isHarmful, isDrained, needs };
@@ -112,7 +112,7 @@ function suggestionsFor(
   if (list?.kind !== 'list') return [];
   const own = late.filter(({ endpoint }) => list.items.includes(endpoint));
   const endpoints = [...new Set(own.map(({ endpoint }) => endpoint))];
-  const childrenOf = (item: Expr): readonly Expr[] => [...orderOf(file, item).later.keys()];
+  const childrenOf = (item: Expr): readonly Expr[] => [...childOrderOf(file, item).later.keys()];
   const isNeeding = (child: Expr): boolean => !endpoints.includes(child) && own.some(({ needs }) => needs(child));
   const from = Math.min(...endpoints.map((each) => list.items.indexOf(each)));
   const indexes = own.map(({ sibling }) => list.items.findIndex((item) => childrenOf(item).includes(sibling)));

@@ -6,7 +6,7 @@ import { makesLineTooLong } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { wholeLines } from '../../lint/edits/lists';
 import type { Fix, Rule } from '../../lint/rule';
-import { claimsIn } from './analysis/ets-claims';
+import { etsRowClaimsIn } from './analysis/ets-claims';
 import { conditionalInserts, harmOf } from './analysis/ets-conditional-inserts';
 import { hasTableOption, isWritableByMany } from './analysis/stores';
 import { insertNewFix, insertNewSuggestions } from './edits/insert-new';
@@ -50,7 +50,7 @@ export default {
           : { suggestions: () => (fix ? suggestFix(fix, ...fix.edits) : insertNewSuggestions(codeAround(file, project), file, found)) }),
       });
     }
-    for (const { asked, write, table } of claimsIn(codeAround(file, project), file)) {
+    for (const { asked, write, table } of etsRowClaimsIn(codeAround(file, project), file)) {
       if (mayBeCallback(file, write) || !isWritableByMany(file, table)) continue;
       const race = { write, checked: [asked], stake: asked.name === 'lookup' ? undefined : ({ kind: 'ownership' } as const) };
       yield rankRaceFinding(file, project, race, {

@@ -1,4 +1,4 @@
-import { callSiteOf, defineCallSearch, findInExpr, libraryOf } from '../../analysis/calls/call-graph';
+import { callSiteOf, defineCallSearch, findInExpr, libraryEntryOf } from '../../analysis/calls/call-graph';
 import { clientOrWordsPattern } from '../../analysis/calls/external-effects';
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
 import { findOnEveryCallPath } from '../../analysis/solver/call-paths';
@@ -30,8 +30,8 @@ export default {
       const tables = tablesOf(file, clear).filter((table) => !before.has(table));
       seen.set(clause, before);
       for (const table of tables) before.add(table);
-      const read = tables.flatMap((table) => readsByOthers(file).get(table) ?? [])[0];
-      const fill = read && fillAfter(file, clause, tables, clear);
+      const read = tables.flatMap((table) => nonOwnerReadByTable(file).get(table) ?? [])[0];
+      const fill = read && findRefillAfter(file, clause, tables, clear);
       const site = fill && project && callSiteOf(file, clear);
       // Skip a refill that runs only at process start, when the table is presumably empty anyway.
       if (!fill || (site && findOnEveryCallPath(project.code, site, isAtStart))) continue;
@@ -63,21 +63,21 @@ const etsInsertFunctions = [':ets.insert/2', ':ets.insert_new/2'];
 
 /** Searches for slow calls: database reads and requests to external systems. */
 const slowCallSearch = defineCallSearch(clientOrWordsPattern('Repo'), (code, step) =>
-  /^(?:asks another system|reads rows)$/.test(libraryOf(code, step)?.does ?? ''),
+  /^(?:asks another system|reads rows)$/.test(libraryEntryOf(code, step)?.does ?? ''),
 );
 
 /** Identifies the tables that a call may access: by constant name, or else by their `:ets.new` call. */
 function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | Call)[] {
-  const names = table ? namesOf(file, table) : [];
+  const names = table ? constantTableNamesOf(file, table) : [];
   const created = table && names.length === 0 ? tableCreationOf(file, table) : undefined;
   return created ? [created] : names;
 }
 
-const namesOf = (file: FileFacts, table: Expr): readonly string[] =>
+const constantTableNamesOf = (file: FileFacts, table: Expr): readonly string[] =>
   originsOf(file, table).flatMap((origin) => (origin.kind === 'constant' && constantOf(file, origin.at)) || []);
 
 /** Maps each table to its first read outside the owner process, unless that clause also inserts into the table, as on a cache miss. */
-const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call> => {
+const nonOwnerReadByTable = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call> => {
   const found = new Map<string | Call, Call>();
   const filling = groupBy(callsTo(file, etsInsertFunctions), (insert) => functionClauseOf(file, insert));
   const looked = new Set<string | Call>();
@@ -94,7 +94,7 @@ const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call
 });
 
 /** Finds a bulk insert into one of the tables after `clear`, in the same clause or in a function that it calls. */
-function fillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (string | Call)[], clear: Call): Call | undefined {
+function findRefillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (string | Call)[], clear: Call): Call | undefined {
   const later = callsIn(file, clause).filter((call) => precedes(file, clear, call));
   const run = new Set(exprsRunBy(file, later));
   return callsTo(file, etsInsertFunctions).find(
@@ -105,10 +105,10 @@ function fillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (st
 /** Whether the insert may write several rows: it is not given a single tuple, or runs in a loop. */
 function insertsManyRows(file: FileFacts, insert: Call): boolean {
   const rows = insert.args[1] && definitionOf(file, insert.args[1]);
-  return rows?.kind !== 'tuple' || runInLoops(file).has(insert);
+  return rows?.kind !== 'tuple' || exprsRunInLoops(file).has(insert);
 }
 
-const runInLoops = onceFor((file: FileFacts) => {
+const exprsRunInLoops = onceFor((file: FileFacts) => {
   const loops = file.exprs.filter(({ kind }) => kind === 'fn' || kind === 'for');
   return new Set(exprsRunBy(file, loops));
 });

@@ -6,10 +6,10 @@ import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { helperReads } from './analysis/ets-columns';
 import { isCounter, isRate, losesEntries } from './analysis/ets-counters';
-import { etsApi, isWritableByMany } from './analysis/stores';
+import { etsAccessesIn, isWritableByMany } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
-import { updateCounter } from './edits/update-counter';
+import { updateCounterSuggestion } from './edits/update-counter';
 
 export default {
   id: 'ets-read-modify-write',
@@ -21,7 +21,7 @@ export default {
   triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 
   *check(file, { project }) {
-    const [code, direct] = [codeAround(file, project), etsApi(file)];
+    const [code, direct] = [codeAround(file, project), etsAccessesIn(file)];
     const updates = lostUpdates(file, [...direct, ...helperReads(code, file, direct)]);
     const shared = updates.filter(({ write }) => write.store && isWritableByMany(file, write.store));
     for (const ofRead of groupBy(shared, ({ read }) => read.call).values()) {
@@ -29,7 +29,7 @@ export default {
       const sum = counter ?? ofRead.find(({ read, write }) => isSumOf(file, write.value, read.call));
       const update = sum ?? (ofRead[0] as LostUpdate);
       const { read, write } = update;
-      const counting = updateCounter(code, file, update, updates);
+      const counting = updateCounterSuggestion(code, file, update, updates);
       const fix = counting?.isPlain && counting.class === 'fix' && { title: counting.title, edits: counting.edits };
       const swap = `\`:ets.select_replace/2\` with a retry, or ${counter ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
       const advice = counting ? '`:ets.update_counter/4`, or let one process write' : swap;

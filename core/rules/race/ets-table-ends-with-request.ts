@@ -5,7 +5,7 @@ import { lostUpdates } from '../../analysis/stores/lost-updates';
 import type { Code } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { etsApi, hasTableOption } from './analysis/stores';
+import { etsAccessesIn, hasTableOption } from './analysis/stores';
 import { tableOwnerSuggestions } from './edits/table-owner';
 
 export default {
@@ -39,7 +39,8 @@ export default {
 
 /** Whether the file accumulates data in ETS, such as counters. Unlike cache entries, such rows cannot be recomputed. */
 const accumulatesData = onceFor(
-  (file: FileFacts) => callsTo(file, [':ets.update_counter', ':ets.select_count']).length > 0 || lostUpdates(file, etsApi(file)).length > 0,
+  (file: FileFacts) =>
+    callsTo(file, [':ets.update_counter', ':ets.select_count']).length > 0 || lostUpdates(file, etsAccessesIn(file)).length > 0,
 );
 
 /** Whether the entry point may run in a long-lived process. An uncalled `start_link` counts, since supervisors call it implicitly. */

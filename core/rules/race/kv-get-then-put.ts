@@ -4,7 +4,7 @@ import { isPrivateStore, isThreadedValue, usesDifferentKeys } from '../../analys
 import { agentLostUpdates } from '../../analysis/stores/agent-updates';
 import { guardAt } from '../../analysis/stores/guards';
 import { changesValue, isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
-import { accessorLostUpdates, isAccessorUpdate, isPairedByHelper } from '../../analysis/stores/named-updates';
+import { accessorLostUpdates, isAccessorUpdate, isPairedOnlyByInlinedSum } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { allOrigins, originsOf } from '../../analysis/values/origins';
@@ -13,8 +13,8 @@ import type { Call } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isNamedHarmless, whyHarmless } from './analysis/harmless-updates';
-import { mayLoseUpdate, writesStore } from './analysis/store-words';
-import { atomicAdviceOf, isWritableByMany, libraryStores, overwritingFunctions, redisCommandOf } from './analysis/stores';
+import { mayLoseUpdate, storeWritePattern } from './analysis/store-words';
+import { atomicAdviceOf, isWritableByMany, libraryStoreAccessesIn, overwritingFunctions, redisCommandOf } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
 
@@ -28,13 +28,13 @@ export default {
   triggers: {
     calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwritingFunctions],
     parts: writeVerbs.split('|'),
-    pattern: writesStore,
+    pattern: storeWritePattern,
     when: ({ text }) => mayLoseUpdate(text),
   },
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    const known = libraryStores(file)
+    const known = libraryStoreAccessesIn(file)
       .flatMap((api) => lostUpdates(file, api))
       .filter(({ read, write }) => changesValue(file, write.value, read.call))
       .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
@@ -55,14 +55,14 @@ export default {
           ? guardAt(file, read.call, unmet)
           : expected && guardAt(file, expected, 'The write is a compare-and-set: it is given what was read.'),
         about: `read ${read.call.id}`,
-        ...(isOnArray(write.call) && { formerRule: 'atomics-read-modify-write' }),
+        ...(isAtomicsOrCountersCall(write.call) && { formerRule: 'atomics-read-modify-write' }),
         message: `${defect} Use ${advice ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
         suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
         ...((isOneOff(file, write.call) ||
           (libraryFunctionOf(write.call)?.settled && !(write.value && isSumOf(file, write.value, read.call))) ||
           isNamedHarmless(file, update) ||
-          (isAccessorUpdate(update) && isPairedByHelper(file, update)) ||
+          (isAccessorUpdate(update) && isPairedOnlyByInlinedSum(file, update)) ||
           isArrayInStruct(file, write.call) ||
           mayHaveOneWriter(code, file, write.call)) && {
           severity: 'info',
@@ -72,7 +72,7 @@ export default {
   },
 } satisfies Rule;
 
-const isOnArray = ({ module }: Call): boolean => module === ':atomics' || module === ':counters';
+const isAtomicsOrCountersCall = ({ module }: Call): boolean => module === ':atomics' || module === ':counters';
 
 /**
  * Whether the `:atomics` or `:counters` array comes from inside a data structure. Such an array is often just one process's mutable array.
@@ -80,7 +80,7 @@ const isOnArray = ({ module }: Call): boolean => module === ':atomics' || module
 function isArrayInStruct(file: FileFacts, call: Call): boolean {
   const [array] = call.args;
   return (
-    isOnArray(call) &&
+    isAtomicsOrCountersCall(call) &&
     array !== undefined &&
     allOrigins(originsOf(file, array), (origin) => origin.kind === 'field' || (origin.kind === 'parameter' && origin.path.length > 0))
   );

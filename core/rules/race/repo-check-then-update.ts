@@ -9,7 +9,7 @@ import type { Rule } from '../../lint/rule';
 import { observableEffectsIn, raceOf, worstRepeatedEffect } from './analysis/repeated-steps';
 import { claimBefore } from './analysis/row-claims';
 import { transitionsIn } from './analysis/row-transitions';
-import { readsOf, repoUpdatePattern } from './analysis/row-updates';
+import { possibleRowSourcesOf, repoUpdatePattern } from './analysis/row-updates';
 import { lockProtectionTest } from './analysis/schemas';
 import { mayHaveOneWriter } from './analysis/writers';
 import { rowLockSuggestions } from './edits/row-lock';
@@ -35,7 +35,7 @@ export default {
         !twice && !isTaken ? guardAt(file, test, 'No step behind this check is known to do harm if it runs twice.') : undefined;
       const claim = claimBefore(file, transition, twice?.at ?? update);
       const isProtectedBy = harmless ? undefined : lockProtectionTest(code, file, row);
-      const race = { ...raceOf(file, project, transition, twice), checked: readsOf(file, row), isProtectedBy };
+      const race = { ...raceOf(file, project, transition, twice), checked: possibleRowSourcesOf(file, row), isProtectedBy };
       const finding = rankRaceFinding(file, project, race, {
         range: update.callee,
         silencedBy:

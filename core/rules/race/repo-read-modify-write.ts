@@ -3,15 +3,15 @@ import { downgradeIfOneOff, rankRaceFinding } from '../../analysis/ranking';
 import { optimisticLockOf } from '../../analysis/stores/guards';
 import { stakeOfField, valuableKindIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { wordsIn } from '../../analysis/values/name-words';
+import { splitIntoWords } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { checksOf, unguardedIncrements } from './analysis/row-checks';
-import { isChangedInMemory, isCheckedByCaller } from './analysis/row-history';
-import { fieldUpdates, isSpendable, readsOf, spendableWords } from './analysis/row-updates';
+import { fieldChecksBefore, unguardedIncrements } from './analysis/row-checks';
+import { isCheckedByCaller, reloadMayLoseChanges } from './analysis/row-history';
+import { fieldUpdates, isSpendable, possibleRowSourcesOf, spendableWords } from './analysis/row-updates';
 import { lockProtectionTest } from './analysis/schemas';
 import { schemaOfRow } from './edits/ecto-query';
-import { harmOfReload, usesPrefixes } from './edits/reload';
+import { harmOfReload, usesQueryPrefixes } from './edits/reload';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -37,11 +37,11 @@ export default {
     for (const [first, ...others] of groupBy(fieldUpdates(file, project), ({ update }) => update).values()) {
       if (!first) continue;
       const { update, row, field, value, read } = first;
-      const checks = [first, ...others].flatMap((sum) => checksOf(code, file, update, sum.field));
+      const checks = [first, ...others].flatMap((sum) => fieldChecksBefore(code, file, update, sum.field));
       const increments = rowIncrementSuggestions(file, project, first, checks);
       const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
       const stake = stakes.find((each) => !('at' in each)) ?? stakes[0];
-      const checked = [...readsOf(file, row), ...(read ? [read] : [])];
+      const checked = [...possibleRowSourcesOf(file, row), ...(read ? [read] : [])];
       const race = { write: update, checked, field, stake, isProtectedBy: lockProtectionTest(code, file, row) };
       const finding = rankRaceFinding(file, project, race, {
         range: value?.range ?? update.callee,
@@ -52,10 +52,10 @@ export default {
         message: `Lost update: a concurrent change to ${formatFieldList([field, ...others.map((other) => other.field)])} can be overwritten. ${adviceFor(increments.length > 0, checks.length > 0)}`,
         suggestions: () => {
           const schema = schemaOfRow(code, file, row);
-          const safe = usesPrefixes(code) || harmOfReload(code, file, update, schema.module) ? [] : increments;
+          const safe = usesQueryPrefixes(code) || harmOfReload(code, file, update, schema.module) ? [] : increments;
           const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, guarded: checks }) : [];
           // An increment uses the stored value, so like a reload it would discard changes made in memory.
-          if (isChangedInMemory(code, [[row, file]], schema.unloaded)) return locks;
+          if (reloadMayLoseChanges(code, [[row, file]], schema.unloaded)) return locks;
           const isWhole = checks.length > 0 || !isCheckedByCaller(code, [row, file], field);
           return [...safe, ...locks].map((each) => (isWhole ? each : { ...each, class: 'lab' as const }));
         },
@@ -67,9 +67,9 @@ export default {
       const { update, field, test } = found;
       const race = {
         write: update,
-        checked: readsOf(file, test),
+        checked: possibleRowSourcesOf(file, test),
         field,
-        stake: { kind: valuableKindIn(wordsIn(field)) ?? 'amount' } as const,
+        stake: { kind: valuableKindIn(splitIntoWords(field)) ?? 'amount' } as const,
       };
       const finding = rankRaceFinding(file, project, race, {
         range: update.callee,

@@ -1,4 +1,4 @@
-import { callSitesIn, defineCallSearch, libraryOf, placeOf } from '../../analysis/calls/call-graph';
+import { callSitesIn, defineCallSearch, libraryEntryOf, placeOf } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
@@ -48,7 +48,8 @@ const tableWipeSearch = defineCallSearch(/delete_all|clear_table|truncate|delete
 function isWipe(code: Code, { calls, args }: Step): boolean {
   if (libraryFunctions.get(calls)?.does === 'empties store') return true;
   const [source] = args;
-  if (calls.endsWith('.delete_all') && libraryOf(code, { calls })?.does === 'changes rows') return /^[A-Z]/.test(source?.constant ?? '');
+  if (calls.endsWith('.delete_all') && libraryEntryOf(code, { calls })?.does === 'changes rows')
+    return /^[A-Z]/.test(source?.constant ?? '');
   return /query!?$/.test(calls) && args.some(({ constant = '' }) => deleteAllSql.test(constant));
 }
 

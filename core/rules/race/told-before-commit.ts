@@ -6,7 +6,7 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
 import { mayHavePreCommitEffect, outermostCallsIn, type PreCommitEffect, preCommitEffectsIn, rowWriteSearch } from './analysis/commits';
-import { readerOf } from './analysis/listeners';
+import { findSubscriberQuery } from './analysis/listeners';
 import { afterCommitSuggestions, afterWriteSuggestions } from './edits/after-commit';
 
 const messages: Readonly<Record<PreCommitEffect['kind'], string>> = {
@@ -38,7 +38,7 @@ export default {
       const told = kind === 'told in transaction' ? does : undefined;
       const message = told && stepAt(told).args.at(-1);
       const needsReader = told && (!message?.onlyNames || (project && isApplication(project) && message.constant?.startsWith(':')));
-      const reader = needsReader && readerOf(code, file, told, at.args.find((arg) => arg.kind === 'atom')?.value);
+      const reader = needsReader && findSubscriberQuery(code, file, told, at.args.find((arg) => arg.kind === 'atom')?.value);
       const where = told ? 'The message is sent here.' : 'The cache is cleared here.';
       const together = [...new Set(all.filter((each) => each.body === body).map((each) => each.at))];
       yield {
@@ -46,7 +46,7 @@ export default {
         // Group the findings by transaction, since one edit moves all its early calls.
         ...(body && { about: `${kind} ${body.id}` }),
         ...(needsReader && !reader && { silencedBy: { message: 'No clause that matches it reads the database.', range: at.range } }),
-        ...(((told && !message?.onlyNames) || !showsHarm(code, file, early)) && { severity: 'info' as const }),
+        ...(((told && !message?.onlyNames) || !isHarmLikely(code, file, early)) && { severity: 'info' as const }),
         message: messages[kind],
         suggestions: () =>
           body ? afterCommitSuggestions(code, file, body, together) : write ? afterWriteSuggestions(code, file, at, write) : [],
@@ -63,7 +63,7 @@ export default {
  * Whether harm is likely: a stale row would stay in the cache, or more writes follow the broadcast. With no later write, the commit usually
  * finishes before a subscriber queries.
  */
-function showsHarm(code: Code, file: FileFacts, { kind, at, does, body }: PreCommitEffect): boolean {
+function isHarmLikely(code: Code, file: FileFacts, { kind, at, does, body }: PreCommitEffect): boolean {
   if (!does) return false;
   if (kind !== 'told in transaction') return hasLongLivedEntries(code, does);
   return (

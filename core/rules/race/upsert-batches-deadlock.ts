@@ -1,7 +1,7 @@
 import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt } from '../../analysis/calls/call-graph';
 import { isRunByMany } from '../../analysis/processes/entry-points';
 import { findOnSomeCallPath } from '../../analysis/solver/call-paths';
-import { lockOver } from '../../analysis/stores/guards';
+import { lockProtecting } from '../../analysis/stores/guards';
 import { productionEntryPointsOf } from '../../analysis/stores/single-writer';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
@@ -17,7 +17,7 @@ import { type Call, calledName, descendants, type Expr, isAtom, isEnumeration, k
 import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
-import { isRepo } from './analysis/commits';
+import { isRepoCall } from './analysis/commits';
 import { isUniqueWorker } from './analysis/repeated-steps';
 
 export default {
@@ -35,7 +35,7 @@ export default {
     for (const { call, rows, target, conflict } of upsertsIn(file).slice(0, maxUpsertsPerFile)) {
       const site = callSiteOf(file, call);
       const parts = rowInputsOf(file, rows);
-      if (!site || isOrdered(file, code, site, parts, target) || areDisjoint(parts)) continue;
+      if (!site || isOrdered(file, code, site, parts, target) || areBatchesDisjoint(parts)) continue;
       const parallel = findOnSomeCallPath(code, site, (way) => runsInParallel(code, way) || undefined);
       const isOneJob = productionEntryPointsOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
       if (!parallel && (isOneJob || !isRunByMany(code, file, call))) continue;
@@ -43,7 +43,7 @@ export default {
       const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || /\binc:|\+/.test(textOf(file, conflict.range));
       yield {
         range: call.callee,
-        silencedBy: lockOver(file, project, { reads: [call], write: call }),
+        silencedBy: lockProtecting(file, project, { reads: [call], write: call }),
         message:
           'Deadlock between upserts: concurrent batches can lock shared rows in different orders, and one is aborted. Sort the rows by the conflict target.',
         ...(!(parallel && repeats && !hasConstantKeyColumn(file, parts, target)) && { severity: 'info' }),
@@ -67,7 +67,7 @@ interface Upsert {
 /** Returns the `insert_all` calls that update on conflict, and whose rows are neither a list literal nor a query. */
 const upsertsIn = (file: FileFacts): readonly Upsert[] =>
   collect(file.exprs, (call) => {
-    if (call.kind !== 'call' || call.name !== 'insert_all' || !(isRepo(call) || hasAnyEffect(call, 'inserts rows'))) return [];
+    if (call.kind !== 'call' || call.name !== 'insert_all' || !(isRepoCall(call) || hasAnyEffect(call, 'inserts rows'))) return [];
     const [rows, options] = [call.args.at(-2), optionsIn(file, call.args.at(-1))];
     const [given, columns] = [options.get('on_conflict'), options.get('conflict_target')];
     const conflict = given && definitionOf(file, given);
@@ -107,7 +107,7 @@ const mapOrderFunctions = /^(?:Enum\.(?:group_by|frequencies(?:_by)?)|Map\.(?:va
 const isSort = (e: Expr): boolean => keywordValue(e, 'order_by') !== undefined || sortFunctions.test(calledName(e));
 
 /** Returns, per function, facts missing from its summary: whether it sorts, and where it starts tasks in a loop. */
-const traitsIn = (file: FileFacts) =>
+const sortAndTaskFactsIn = (file: FileFacts) =>
   functionsIn(file).map((def) => {
     const exprs = def.clauses.flatMap((clause) => exprsIn(file, clause));
     const tasks = exprs.filter(
@@ -116,13 +116,13 @@ const traitsIn = (file: FileFacts) =>
     return { name: fullNameOf(def), sorts: exprs.some(isSort), tasksInLoops: tasks.map(({ range }) => range) };
   });
 
-const traitsOf = (code: Code, name: string) => gatherNamed(code, name, traitsIn);
+const sortAndTaskFactsOf = (code: Code, name: string) => gatherNamed(code, name, sortAndTaskFactsIn);
 
 function isOrdered(file: FileFacts, code: Code, site: CallSite, parts: readonly Expr[], target: readonly string[]): boolean {
   const fieldsIn = (e: Expr): readonly string[] =>
     [...descendants(e)].flatMap((part) => (part.kind === 'field' ? part.name : part.kind === 'atom' ? part.value : []));
   const keys = [...target, ...parts.flatMap((e) => target.flatMap((key) => [keywordValue(e, key) ?? []].flat().flatMap(fieldsIn)))];
-  const sortsIn = (name: string): boolean => traitsOf(code, name).some(({ sorts }) => sorts);
+  const sortsIn = (name: string): boolean => sortAndTaskFactsOf(code, name).some(({ sorts }) => sorts);
   const orders = (e: Expr): boolean => {
     if (e.kind !== 'call') return isSort(e);
     const name = calledName(e);
@@ -136,7 +136,7 @@ function isOrdered(file: FileFacts, code: Code, site: CallSite, parts: readonly 
 }
 
 /** Whether the batches are chunks of a deduplicated list, and so share no rows. */
-function areDisjoint(parts: readonly Expr[]): boolean {
+function areBatchesDisjoint(parts: readonly Expr[]): boolean {
   const at = (name: RegExp): number => parts.findIndex((e) => name.test(calledName(e)));
   return at(/\.chunk_every$/) >= 0 && at(/\.chunk_every$/) < at(/\.uniq(?:_by)?$/);
 }
@@ -158,7 +158,7 @@ function runsInParallel(code: Code, site: CallSite): boolean {
   if (under.some((name) => /async_stream|^Flow\./.test(name)))
     return !fn.steps.some(({ args }) => args.at(-1)?.options?.max_concurrency === '1');
   const loops = runsInOtherProcess(stepAt(site))
-    ? traitsOf(code, `${fn.module}.${fn.name}`).flatMap(({ tasksInLoops }) => tasksInLoops)
+    ? sortAndTaskFactsOf(code, `${fn.module}.${fn.name}`).flatMap(({ tasksInLoops }) => tasksInLoops)
     : [];
   return loops.some((range) => contains(range, placeOf(site).range));
 }

@@ -16,7 +16,7 @@ export default {
 
   *check(file) {
     for (const { call, resolver } of registrationsIn(file)) {
-      const size = resolver && sizeOf(resolver);
+      const size = resolver && conflictMessageSizeOf(resolver);
       const module = moduleOf(file, call);
       if (!resolver || !size || !module || ownRegistration(file, module)?.at !== call || mayHaveHiddenClauses(module)) continue;
       if (hasClauseForMessage(file, module, 'global_name_conflict', size)) continue;
@@ -29,6 +29,6 @@ export default {
   },
 } satisfies Rule;
 
-function sizeOf(resolver: Expr): 2 | 3 | undefined {
+function conflictMessageSizeOf(resolver: Expr): 2 | 3 | undefined {
   return resolver.kind === 'capture' && resolver.module === ':global' ? messageSizeByResolver[resolver.name] : undefined;
 }

@@ -1,6 +1,6 @@
 import { defineFlow } from '../../analysis/solver/flow';
 import { alreadyStartedResult, outcomesAcrossFiles } from '../../analysis/solver/outcomes';
-import { lookUpDescription } from '../../analysis/summaries/descriptions';
+import { lookUpDefinitionData } from '../../analysis/summaries/descriptions';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
@@ -10,9 +10,9 @@ import { clusterRegistryModules, hasAnyEffect, leavesConflictsToCaller, moduleSe
 import { suggestTemplate, withEditPath } from '../../lint/edits/code';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
-import { isUnreachable, runsMultipleInstances, runsSingleInstance } from '../../project/evidence';
+import { hasUnreachableNode, runsMultipleInstances, runsSingleInstance } from '../../project/evidence';
 import { isOnlyNodeOfItsName } from '../../project/node-names';
-import { childOf, type StartedChild, startedOnDemand } from '../../project/on-demand';
+import { parseChildSpec, type StartedChild, startedOnDemand } from '../../project/on-demand';
 import { exclusionOf } from '../../project/production';
 import type { ProjectFacts } from '../../project/project';
 import type { NameTakenResult } from '../../project/usage/already-started';
@@ -26,16 +26,16 @@ import {
   traceClusterName,
 } from '../../project/usage/cluster-names';
 import { missedLookupsIn } from './analysis/missed-lookups';
-import { restartOf } from './analysis/restarted-children';
+import { restartModeOf } from './analysis/restarted-children';
 import {
   childrenWithSharedArgumentIn,
+  conflictHandlingByModule,
   countSiblingSingletons,
   findRestartedOnDemandChild,
-  serversIn,
+  simpleOneForOneSpecsIn,
   staticChildren,
-  templatesIn,
 } from './analysis/supervised-starts';
-import { standbyIn, standbySuggestions } from './edits/standby';
+import { standbySuggestions, standbySuggestionsByModule } from './edits/standby';
 
 export default {
   id: 'global-name-already-started',
@@ -55,8 +55,8 @@ export default {
       const finding = start.taken && start.taken.kind !== 'ignore' ? findingForStart(file, start, start.taken, context) : undefined;
       if (finding) yield { ...finding, ...(start.name.isConditional && { severity: 'info' }) };
     }
-    yield* assertedStarts(file, context);
-    if (context.project) yield* namedChildren(file, context.project);
+    yield* checkStartsCrashingOnTakenName(file, context);
+    if (context.project) yield* checkChildSpecsWithClusterName(file, context.project);
   },
 } satisfies Rule;
 
@@ -116,7 +116,7 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
     const handler = fates.find(({ kind }) => kind === 'named');
     if (handler) silencedBy = { ...handler, message: 'This clause takes `:already_started` from this start.' };
   }
-  const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartOf(start.clause.def.module) !== 'temporary');
+  const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartModeOf(start.clause.def.module) !== 'temporary');
   // Code that mentions the module without listing it as a child may start it on one node only.
   const isStartedUnseen = !everywhere && project?.code.isNamedElsewhere(module);
   const severity = severityOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project, condition);
@@ -138,31 +138,33 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
 function silencingReasonOf(file: FileFacts, { clause, name }: NamedStart, project: ProjectFacts | undefined): RelatedPlace | undefined {
   if (!project) return undefined;
   const children = staticChildren(project, clause.def.module.name);
-  if (children[0] && children.every(({ path, range }) => project.code.gatherIn(path, templatesIn).includes(range.start)))
+  if (children[0] && children.every(({ path, range }) => project.code.gatherIn(path, simpleOneForOneSpecsIn).includes(range.start)))
     return { ...children[0], message: 'A `:simple_one_for_one` supervisor starts no child at boot.' };
   const unused = name.isConditional && exclusionOf(project.code, project, name.made ?? { path: file.path, range: name.at.range });
   return unused ? { ...unused, message: 'Production does not take the branch with the cluster-wide name.' } : undefined;
 }
 
-const nameInputs = defineFlow('inputs of a process name', { crosses: ['result', 'caller', 'argument'] });
+const processNameInputFlow = defineFlow('inputs of a process name', { crosses: ['result', 'caller', 'argument'] });
 
 /**
  * Reports starts outside `start_link` whose caller crashes if the name is taken. Starts after a lookup are left to
  * `registry-check-then-act`.
  */
-function* assertedStarts(file: FileFacts, { project }: Context): Iterable<Finding> {
+function* checkStartsCrashingOnTakenName(file: FileFacts, { project }: Context): Iterable<Finding> {
   const code = codeAround(file, project);
   for (const call of [...file.calls.values()].flat()) {
     if (!/^start/.test(call.name) || (functionClauseOf(file, call)?.def.name ?? 'start_link') === 'start_link') continue;
     const spec = hasAnyEffect(call, 'starts child') ? call.args[1] : undefined;
-    const child = spec && childOf(file, definitionOf(file, spec))?.module;
+    const child = spec && parseChildSpec(file, definitionOf(file, spec))?.module;
     const isRefused =
-      child && placeOfClusterName(file, code, child)?.shared && lookUpDescription(file, code, child, serversIn)?.failsIfTaken;
+      child &&
+      placeOfClusterName(file, code, child)?.shared &&
+      lookUpDefinitionData(file, code, child, conflictHandlingByModule)?.failsIfTaken;
     const name = isRefused ? spec : nameOfStart(file, call, project)?.term;
     const fates = name ? outcomesAcrossFiles(code, file, call, alreadyStartedResult) : [];
     const crash = fates.find(({ kind }) => kind === 'unmatched');
     if (!name || !crash || missedLookupsIn(file, code).some(({ calls }) => calls.has(call))) continue;
-    const isComputed = nameInputs.into(file, name, code, [everything]).ends.has('call');
+    const isComputed = processNameInputFlow.into(file, name, code, [everything]).ends.has('call');
     yield {
       range: call.callee,
       severity: 'info',
@@ -210,7 +212,7 @@ function describeOnDemandConflict(
 }
 
 /** Reports child specs that pass a cluster-wide name: `{MyApp.Counter, name: {:global, :counter}}`. */
-function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
+function* checkChildSpecsWithClusterName(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   for (const e of file.exprs) {
     if (e.kind !== 'tuple' || e.items.length !== 2) continue;
     const [module, options] = e.items;
@@ -218,7 +220,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const value = optionsIn(file, options).get('name');
     const name = value && traceClusterName(file, value, project);
     const shared = name && clusterNameSharingOf(file, name);
-    if (!shared || !lookUpDescription(file, project.code, module.name, serversIn)?.passesName) continue;
+    if (!shared || !lookUpDefinitionData(file, project.code, module.name, conflictHandlingByModule)?.passesName) continue;
     const child = staticChildren(project, module.name).find((p) => p.path === file.path && p.range.start === e.range.start);
     const started = child ? undefined : findRestartedOnDemandChild(file, module.name, name.registry, shared, project);
     if (started?.path === file.path && started.argument?.start === options.range.start && !leavesConflictsToCaller(name.registry)) {
@@ -227,12 +229,12 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     if (!child || shared !== 'same') continue;
     // If the module is also started elsewhere, those callers would get the standby task.
     const isOnlyStart = project.children.get(module.name)?.length === 1 && !project.code.mayCall(`${module.name}.start_link`);
-    const standby = isOnlyStart ? lookUpDescription(file, project.code, module.name, standbyIn) : undefined;
+    const standby = isOnlyStart ? lookUpDefinitionData(file, project.code, module.name, standbySuggestionsByModule) : undefined;
     const edits = standby?.edits.map((edit) => withEditPath(file, standby.path, edit)) ?? [];
     yield {
       range: value.range,
       // If no second node can join, merge the findings for all children into one.
-      ...((runsSingleInstance(project) || isUnreachable(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
+      ...((runsSingleInstance(project) || hasUnreachableNode(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
       severity: name.isConditional ? 'info' : severityOf(name.registry, true, project, startConditionOf(project, child)),
       suggestions: () => (standby ? suggestTemplate(standby, ...edits) : []),
       message:

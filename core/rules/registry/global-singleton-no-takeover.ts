@@ -2,7 +2,7 @@ import { hasClauseForMessage } from '../../analysis/processes/received-messages'
 import { type FileFacts, type ModuleDef, onceFor, ownCallsTo } from '../../elixir/facts';
 import { restartsOnOtherNode } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { isOnOneNode } from '../../project/single';
+import { isInSingletonWrapper } from '../../project/single';
 import { namedStartsIn } from '../../project/usage/cluster-names';
 import { isRestartedElsewhere } from './analysis/restarted-children';
 import { standbySuggestions } from './edits/standby';
@@ -26,7 +26,7 @@ export default {
       const places = project?.children.get(module) ?? [];
       const isCalled = project?.code.mayCall(`${module}.start_link`) ?? false;
       const isSeen =
-        project && !isCalled && (places.some((place) => !isOnOneNode(project, place)) || !project.code.isNamedElsewhere(module));
+        project && !isCalled && (places.some((place) => !isInSingletonWrapper(project, place)) || !project.code.isNamedElsewhere(module));
       yield {
         range: ignored.range,
         ...(!isSeen && { strict: true }),

@@ -2,7 +2,7 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import { isAlias } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
-import { basisOf, findingsForVersion } from '../../lint/coverage';
+import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { addOption, removeItem } from '../../lint/edits/lists';
@@ -54,7 +54,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
         yield {
           range,
           severity: 'info',
-          basis: basisOf(name, known, name in ignoredOptions),
+          basis: unknownNameBasisOf(name, known, name in ignoredOptions),
           message: `Unsupported option: \`${start.module}\` ignores \`${name}\`. ${unread}`,
           suggestions: () =>
             ignoredOptionSuggestions(

@@ -1,7 +1,7 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { RelatedPlace, Rule } from '../../lint/rule';
-import { gatherInScope, type SearchScope, type StartSite, siteOf, startsOf } from '../../project/sites';
+import { gatherInScope, type SearchScope, type StartSite, siteOf, startSitesOfModule } from '../../project/sites';
 
 export default {
   id: 'horde-members-missing',
@@ -14,8 +14,11 @@ export default {
     const { project } = context;
     if (!project) return;
     const around = { file, project };
-    const setters = [...gatherInScope(around, ['Horde', /set_members|join_hordes/], settersIn), ...startsOf('Horde.NodeListener', around)];
-    for (const start of [...startsOf('Horde.Registry', around), ...startsOf('Horde.DynamicSupervisor', around)]) {
+    const setters = [
+      ...gatherInScope(around, ['Horde', /set_members|join_hordes/], setMembersCallsIn),
+      ...startSitesOfModule('Horde.NodeListener', around),
+    ];
+    for (const start of [...startSitesOfModule('Horde.Registry', around), ...startSitesOfModule('Horde.DynamicSupervisor', around)]) {
       if (start.path !== file.path || !start.hasAllOptions || hasOptionsElsewhere(start) || start.given.members) continue;
       const name = start.given.name?.constants[0];
       // Look for code that sets the members of this name, or of an unknown name.
@@ -50,14 +53,14 @@ const partlyClusteredMessages = {
 
 /** Finds a start of the Horde module with `members: :auto`. */
 function findAutoMembers(module: string, around: SearchScope): RelatedPlace | undefined {
-  const all = startsOf(module, around).flatMap(({ given }) => given.members ?? []);
+  const all = startSitesOfModule(module, around).flatMap(({ given }) => given.members ?? []);
   const members = all.find(
     ({ path, constants }) => constants.includes(':auto') && (path === around.file?.path || roleOf(path) === 'production'),
   );
   return members && { message: 'This Horde process has the other nodes as members.', path: members.path, range: members.range };
 }
 
-const settersIn = (file: FileFacts) =>
+const setMembersCallsIn = (file: FileFacts) =>
   callsTo(file, ['Horde.Cluster.set_members', 'Horde.Cluster.join_hordes']).map(({ name, callee, args }) =>
     siteOf(file, name, callee, args),
   );

@@ -23,13 +23,13 @@ export default {
       const handler = findFunction(module, 'handle_info', 2);
       const taker = clauseMatching(handler, conflictMessageShape);
       // Without `handle_info` the message is only logged. With only other clauses the process crashes, which ends the conflict.
-      if (handler && (!taker || isHandled(taker))) continue;
+      if (handler && (!taker || mayHandleConflict(taker))) continue;
       yield {
         range: flag.range,
         ...(!subscribesOrConnects(file, module) && { severity: 'info' as const }),
         message:
           'Unhandled Horde name conflict: this process traps exits, so the duplicate keeps running. Stop on `{:EXIT, _, {:name_conflict, …}}` in `handle_info`.',
-        related: relatedTo(registration.at, taker),
+        related: relatedPlacesFor(registration.at, taker),
       };
     }
   },
@@ -42,7 +42,7 @@ export default {
 const subscribesOrConnects = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some((e) => e.kind === 'call' && /^(?:subscribe|connect)$/.test(e.name));
 
-function relatedTo(registration: Expr, taker: FunctionClause | undefined): readonly RelatedPlace[] {
+function relatedPlacesFor(registration: Expr, taker: FunctionClause | undefined): readonly RelatedPlace[] {
   const swallowing = taker?.clause.patterns[0];
   return [
     { message: 'It registers with Horde here.', range: registration.range },
@@ -56,7 +56,7 @@ const conflictMessageShape = ['EXIT', undefined, ['name_conflict', undefined, un
 /**
  * Whether the clause seems to handle the conflict: it has a guard, matches the reason's tag, or may return something other than `:noreply`.
  */
-function isHandled({ clause }: FunctionClause): boolean {
+function mayHandleConflict({ clause }: FunctionClause): boolean {
   const [message] = clause.patterns;
   const reason = tupleItems(message)[2];
   if (clause.guard || (reason?.kind === 'tuple' && reason.items[0]?.kind === 'atom')) return true;

@@ -1,7 +1,7 @@
 import { defineFlow } from '../../analysis/solver/flow';
 import { resultsOf } from '../../analysis/values/data-flow';
 import { everything } from '../../analysis/values/flow/parts';
-import { isStatement, isUnread } from '../../analysis/values/result-branches';
+import { isStatement, isStatementOrEachResult } from '../../analysis/values/result-branches';
 import { enclosing, type FileFacts, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
@@ -22,7 +22,7 @@ export default {
   *check(file, { project }) {
     for (const { call, name } of registrationsIn(file, undefined, project)) {
       const taken = libraryFunctionOf(call)?.taken;
-      if (!taken || !(isDropped(file, call) || isBesideError(file, call))) continue;
+      if (!taken || !(isResultDiscarded(file, call) || hasSiblingErrorBranch(file, call))) continue;
       const [fresh] = uniqueNameFlow.into(file, name, undefined, [everything]).sources;
       yield {
         range: call.callee,
@@ -39,13 +39,13 @@ const uniqueNameFlow = defineFlow('fresh names', {
     e.kind === 'call' && (idFunctions.test(calledName(e)) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name)),
 });
 
-function isDropped(file: FileFacts, call: Call): boolean {
+function isResultDiscarded(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
-  return parent?.kind === 'for' ? isStatement(file, parent) : isUnread(file, call);
+  return parent?.kind === 'for' ? isStatement(file, parent) : isStatementOrEachResult(file, call);
 }
 
 /** Whether the call is the result of one branch while another branch returns `:error` or `{:error, …}`. */
-function isBesideError(file: FileFacts, call: Call): boolean {
+function hasSiblingErrorBranch(file: FileFacts, call: Call): boolean {
   const branch = enclosing(file, call, 'case', 'if', 'cond');
   const results = branch ? resultsOf(branch) : [];
   return results.includes(call) && results.some((result) => atomOrTagOf(result) === 'error');

@@ -1,10 +1,16 @@
 import { ownProcessGuardOf } from '../../analysis/ranking';
 import { alreadyStartedResult, outcomesAcrossFiles, outcomesOf } from '../../analysis/solver/outcomes';
-import { lockOver, namedLockOver } from '../../analysis/stores/guards';
+import { lockLikeCallAround, lockProtecting } from '../../analysis/stores/guards';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { branchesOf, calledFunction, clausesCalledBy, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { branchesFor, isDiscarded, isErrorPattern, patternsMatching, resultOccurrencesOf } from '../../analysis/values/result-branches';
+import {
+  branchesMatchingResultOf,
+  isDiscarded,
+  isErrorPattern,
+  patternsMatching,
+  resultOccurrencesOf,
+} from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, groupBy, lowerBoundIndex, onceFor, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
@@ -48,9 +54,9 @@ export default {
         silencedBy:
           alone ??
           silencingReasonOf(code, file, start) ??
-          lockOver(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
+          lockProtecting(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
         message: `Check-then-act race: two ${who} can both find no process and both start one. ${advice}${lookup.registry === ':global' ? ', or take a lock' : ''}.`,
-        ...(lookup.registry === ':global' && isDirect && !isMild && !namedLockOver(file, start) && { severity: 'warning' as const }),
+        ...(lookup.registry === ':global' && isDirect && !isMild && !lockLikeCallAround(file, start) && { severity: 'warning' as const }),
         ...(lookup.registry !== undefined && { designKind: 'entity' as const }),
         related: [{ message: 'The process is started here, after the lookup.', range: start.callee }],
         suggestions: () => (isDirect ? startRaceSuggestions(file, { lookup: call, start, registration }) : []),
@@ -78,7 +84,10 @@ type Lookup = ReturnType<typeof missedLookupsIn>[number];
 function harmsRaceLoser(code: Code, file: FileFacts, { call, registry, branches }: Lookup, start: Call): boolean {
   // An unnamed process always starts, so check how the result of its registration is handled.
   const registration = isRegistration(start) ? start : registrationAfter(file, start);
-  if (registration && (isTested(file, registration) || !branchesFor(file, registration).every(({ pattern }) => isSuccess(pattern))))
+  if (
+    registration &&
+    (isTested(file, registration) || !branchesMatchingResultOf(file, registration).every(({ pattern }) => isSuccess(pattern)))
+  )
     return false;
   const outcomes = outcomesOf(file, start, alreadyStartedResult);
   // A supervisor wraps its child's error, so `:already_started` may be nested in the pattern.
@@ -89,7 +98,7 @@ function harmsRaceLoser(code: Code, file: FileFacts, { call, registry, branches 
   if (isDiscarded(file, start)) return registry !== undefined && (registry !== ':global' || starterOf(file, start) !== undefined);
   // If a caller that finds the process gets an error too, the loser is no worse off.
   const test = parentOf(file, call);
-  const others = test?.kind === 'if' ? branchesOf(test) : branchesFor(file, call).map(({ body }) => body);
+  const others = test?.kind === 'if' ? branchesOf(test) : branchesMatchingResultOf(file, call).map(({ body }) => body);
   if (registration || others.some((body) => !branches.includes(body) && resultsOf(body).every(isErrorPattern))) return false;
   const bodies = outcomes.flatMap(({ branch }) => branch?.body ?? []);
   const mayBeRefused =

@@ -9,7 +9,7 @@ import { suggestFix } from '../../lint/edits/code';
 import { addOption } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 
-const defaultRestarts = 3;
+const defaultMaxRestarts = 3;
 
 export default {
   id: 'singletons-exhaust-restarts',
@@ -26,13 +26,13 @@ export default {
       const [children, given] = call.args;
       const options = optionsIn(file, given);
       const limit = options.get('max_restarts');
-      const allowed = limit ? numberOf(file, limit) : defaultRestarts;
+      const allowed = limit ? numberOf(file, limit) : defaultMaxRestarts;
       // Under the other strategies one restart covers several children.
       if (!children || allowed === undefined || constantOf(file, options.get('strategy')) !== ':one_for_one') continue;
       const singletons = dependenciesInFileOf(file, children).filter((e) => isAlias(tupleItems(e, 2)[0], singletonWrapper.module));
-      const count = singletons.reduce((sum, child) => sum + copiesOf(file, child), 0);
+      const count = singletons.reduce((sum, child) => sum + childCountOfSpec(file, child), 0);
       if (count <= allowed) continue;
-      const raised = String(count + defaultRestarts);
+      const raised = String(count + defaultMaxRestarts);
       yield {
         range: call.callee,
         message: `Restart limit too low: a node that joins can lose all ${count} singletons at once, and this supervisor exits after ${allowed} restarts. Raise \`max_restarts\`.`,
@@ -48,7 +48,7 @@ export default {
 } satisfies Rule;
 
 /** Returns how many children the spec produces: one per item if it is in a `for` or `map` over a known list, otherwise one. */
-function copiesOf(file: FileFacts, child: Expr): number {
+function childCountOfSpec(file: FileFacts, child: Expr): number {
   const loop = [...ancestorsOf(file, child)].find(isEnumeration);
   const [list] = loop?.kind === 'for' ? arrowValuesOf(loop) : loop?.kind === 'call' && loop.name === 'map' ? loop.args : [];
   return (list && listOf(evaluate(file, list)).items.length) || 1;

@@ -1,5 +1,5 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
-import { lookUpDescription, perModule } from '../../analysis/summaries/descriptions';
+import { lookUpDefinitionData, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
 import { clauseMatching } from '../../analysis/values/pattern-matching';
@@ -41,12 +41,12 @@ function serverStartedBy(file: FileFacts, { args: [, given, name] }: Call, code:
   const by = name?.kind === 'atom' ? `${module.name}.${name.value}` : undefined;
   const childOfSupervisor = () => {
     const [child, other] = new Set(startedOnDemand(code).flatMap((each) => (each.by === by ? each.module : [])));
-    return other ? undefined : lookUpDescription(file, code, child, serversIn);
+    return other ? undefined : lookUpDefinitionData(file, code, child, swarmHandlingByModule);
   };
-  return lookUpDescription(file, code, module.name, serversIn) ?? (by ? childOfSupervisor() : undefined);
+  return lookUpDefinitionData(file, code, module.name, swarmHandlingByModule) ?? (by ? childOfSupervisor() : undefined);
 }
 
-const serversIn = (file: FileFacts) =>
+const swarmHandlingByModule = (file: FileFacts) =>
   perModule(file, (module) => {
     if (!module.behaviours.includes('GenServer')) return undefined;
     const message = mayHaveHiddenClauses(module) ? undefined : messageFor(module);

@@ -115,7 +115,7 @@ function* checkResolverClause(file: FileFacts, clause: FunctionClause): Iterable
       message: '`:syn` resolver returns neither pid: the name is unregistered and both processes keep running. Return one of the two pids.',
     };
   }
-  if (!exprsRunBy(file, [clause.clause]).some((e) => e.kind === 'call' && mayStop(e))) {
+  if (!exprsRunBy(file, [clause.clause]).some((e) => e.kind === 'call' && mayStopProcess(e))) {
     yield {
       range: clause.nameRange,
       severity,
@@ -171,7 +171,7 @@ function soleTimestampComparison(file: FileFacts, clause: FunctionClause, decidi
 }
 
 /** Whether the call may stop a process: it signals, sends or spawns, or is not known to be harmless. */
-function mayStop(call: Call): boolean {
+function mayStopProcess(call: Call): boolean {
   if (/^(?:exit|send|spawn)/.test(call.name)) return true;
   const harmless = /^(?:Kernel|Logger|Map|Keyword|Enum|String|IO|Node|DateTime|System|:telemetry|:erlang|Process)$/;
   return call.module === undefined || !harmless.test(call.module);

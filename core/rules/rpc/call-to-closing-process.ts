@@ -1,13 +1,13 @@
 import { callSiteOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { projectCallers, someCallPath } from '../../analysis/solver/call-paths';
 import { defineFlow } from '../../analysis/solver/flow';
-import { lookUpDescription, perModule } from '../../analysis/summaries/descriptions';
+import { lookUpDefinitionData, perModule } from '../../analysis/summaries/descriptions';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { conditionsOf } from '../../analysis/values/control-dependence';
 import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { withPath } from '../../analysis/values/flow/parts';
-import { tagIn } from '../../analysis/values/flow/places';
+import { messageTagOf } from '../../analysis/values/flow/places';
 import {
   callsIn,
   callsTo,
@@ -22,7 +22,7 @@ import {
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, tagOf, tupleItems } from '../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { childOf } from '../../project/on-demand';
+import { parseChildSpec } from '../../project/on-demand';
 
 export default {
   id: 'call-to-closing-process',
@@ -38,13 +38,13 @@ export default {
       const own = moduleOf(file, call);
       if (!own || !target || !message) continue;
       const closingOf = (server: string | undefined) => {
-        const closing = lookUpDescription(file, code, server, selfStopsIn);
-        return closing?.requests.includes(tagIn(definitionOf(file, message))) ? closing : undefined;
+        const closing = lookUpDefinitionData(file, code, server, selfStopsIn);
+        return closing?.requests.includes(messageTagOf(definitionOf(file, message))) ? closing : undefined;
       };
       // Check the server's own file first, to avoid reading other files for a server that never stops.
       const isServer = own.functions.some(({ name, callback }) => callback && name === 'handle_call');
       if (isServer && !closingOf(own.name)) continue;
-      const start = findOrStartFlow.into(file, target, code).sources[0] ?? startBefore(file, call, target);
+      const start = findOrStartFlow.into(file, target, code).sources[0] ?? precedingEnsureStarted(file, call, target);
       const server = isServer ? own.name : start?.found;
       const closing = start && closingOf(server);
       const site = closing && callSiteOf(file, call);
@@ -76,7 +76,7 @@ const isStart = (e: Expr): e is Call =>
 /** Returns the module that the call starts, or an empty string if unknown. */
 function moduleStartedBy(file: FileFacts, call: Call): string {
   const child = call.args[call.name === 'start_child' ? 1 : 0];
-  return (child && childOf(file, definitionOf(file, child))?.module) ?? '';
+  return (child && parseChildSpec(file, definitionOf(file, child))?.module) ?? '';
 }
 
 /** Whether the function around `start` also accepts a running process: it looks up the name or matches `:already_started`. */
@@ -93,10 +93,10 @@ const findOrStartFlow = defineFlow<string>('processes that are found or started'
 });
 
 /** Finds a call such as `ensure_started(id)` before a call to a `:via` or `:global` name. */
-function startBefore(file: FileFacts, call: Call, target: Expr) {
+function precedingEnsureStarted(file: FileFacts, call: Call, target: Expr) {
   const clause = functionClauseOf(file, call);
   if (!clause || !/^(?:via|global)$/.test(tagOf(definitionOf(file, target)) ?? '')) return undefined;
-  const start = startsIn(clause, file).find(({ calls }) => calls.some((other) => precedes(file, other, call)))?.start;
+  const start = findOrStartCallsIn(clause, file).find(({ calls }) => calls.some((other) => precedes(file, other, call)))?.start;
   return start && { found: moduleStartedBy(file, start), at: { path: file.path, range: start.callee } };
 }
 
@@ -104,14 +104,14 @@ function startBefore(file: FileFacts, call: Call, target: Expr) {
  * Groups the clause's calls by source text. Returns each group (`calls`) that leads to code that finds or starts a process, with the start
  * call (`start`).
  */
-const startsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
+const findOrStartCallsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
   [...groupBy(callsIn(file, clause), ({ range }) => textOf(file, range)).values()].flatMap((calls) => {
     const start = exprsRunBy(file, calls.slice(0, 1)).find((e): e is Call => isStart(e) && reusesRunningProcess(file, e));
     return start ? { calls, start } : [];
   }),
 );
 
-const normalStops: Flow<true> = {
+const normalStopFlow: Flow<true> = {
   from: (_file, e) => tagOf(e) === 'stop' && /^(?:normal|shutdown)$/.test(atomOrTagOf(tupleItems(e)[1]) ?? ''),
 };
 
@@ -128,15 +128,15 @@ const isDecidedByRedis = (file: FileFacts, stop: Expr): boolean =>
 const selfStopsIn = (file: FileFacts) =>
   perModule(file, (module) => {
     const clauses = module.functions.flatMap((def) => (def.callback && /^handle_(?:info|cast|call)$/.test(def.name) ? def.clauses : []));
-    const timers = callsTo(file, ['Process.send_after'], module).map(({ args }) => tagIn(args[1]));
+    const timers = callsTo(file, ['Process.send_after'], module).map(({ args }) => messageTagOf(args[1]));
     const [stop] = clauses.flatMap(({ def, clause }) => {
-      const tag = tagIn(clause.patterns[0]);
-      const { sources, ends } = traceBack(file, normalStops, withPath([clause.body], []));
+      const tag = messageTagOf(clause.patterns[0]);
+      const { sources, ends } = traceBack(file, normalStopFlow, withPath([clause.body], []));
       const isTimed = def.name === 'handle_info' && (tag === 'timeout' || timers.includes(tag));
       return isTimed || ends.some(({ at }) => /^(?:no)?reply$/.test(tagOf(at.e) ?? ''))
         ? sources.filter(({ at }) => !isDecidedByRedis(file, at.e))
         : [];
     });
-    const requests = clauses.flatMap(({ def, clause }) => (def.name === 'handle_call' ? tagIn(clause.patterns[0]) : []));
+    const requests = clauses.flatMap(({ def, clause }) => (def.name === 'handle_call' ? messageTagOf(clause.patterns[0]) : []));
     return stop && { at: { path: file.path, range: stop.at.e.range }, requests };
   });

@@ -1,4 +1,4 @@
-import { collectionOf } from '../../analysis/values/bindings';
+import { iteratedCollectionOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { nodeStatesOf, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
@@ -90,7 +90,7 @@ function suggestExplicitNodes(file: FileFacts, strategy: Expr, project: ProjectF
 
 /** For a target `node` or `{name, node}`, returns the list that `node` is an element of. */
 function collectionFor(file: FileFacts, target: Expr | undefined): Expr | undefined {
-  return collectionOf(file, tupleItems(target && definitionOf(file, target), 2)[1] ?? target);
+  return iteratedCollectionOf(file, tupleItems(target && definitionOf(file, target), 2)[1] ?? target);
 }
 
 /** Returns the call that lists hidden nodes, if its unfiltered result flows into `nodes`. */

@@ -20,7 +20,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, multicalls)) {
-      const range = ignoredAt(file, call);
+      const range = findIgnoredFailures(file, call);
       if (!range) continue;
       yield {
         range,
@@ -33,14 +33,14 @@ export default {
   },
 } satisfies Rule;
 
-function ignoredAt(file: FileFacts, call: Call): Range | undefined {
+function findIgnoredFailures(file: FileFacts, call: Call): Range | undefined {
   const parent = parentOf(file, call);
   if (isStatement(file, call)) return call.callee;
-  return libraryFunctionOf(call)?.failures === 'pair' ? ignoredPart(parent, call) : ignoredResults(parent, call);
+  return libraryFunctionOf(call)?.failures === 'pair' ? findDiscardedBadNodes(parent, call) : findOkOnlyUse(parent, call);
 }
 
 /** Returns where the bad nodes are discarded: `{replies, _bad} = …` or `elem(…, 0)`. */
-function ignoredPart(parent: Expr | undefined, call: Call): Range | undefined {
+function findDiscardedBadNodes(parent: Expr | undefined, call: Call): Range | undefined {
   const bad = parent?.kind === 'match' && parent.value === call ? tupleItems(parent.pattern, 2)[1] : undefined;
   if (bad) return isUnderscored(bad) ? bad.range : undefined;
   const [, index] = parent?.kind === 'call' && parent.name === 'elem' ? parent.args : [];
@@ -48,7 +48,7 @@ function ignoredPart(parent: Expr | undefined, call: Call): Range | undefined {
 }
 
 /** Returns where the code keeps only the `{:ok, value}` items of the result list. */
-function ignoredResults(parent: Expr | undefined, call: Call): Range | undefined {
+function findOkOnlyUse(parent: Expr | undefined, call: Call): Range | undefined {
   if (parent?.kind === 'arrow') return tagOf(parent.pattern) === 'ok' ? call.callee : undefined;
   if (parent?.kind !== 'call' || parent.args[0] !== call) return undefined;
   const [, second] = parent.args;

@@ -23,7 +23,7 @@ export default {
     for (const call of calls) {
       const outer = functionClauseOf(file, call);
       if (outer?.def.callback !== 'GenServer.handle_call/3' || timeoutMsOf(file, call) < 5_000 || !catchesTimeout(file, call)) continue;
-      if (isInTask(file, call) || isConfigured(file, call)) continue;
+      if (isInTask(file, call) || hasUnknownConfiguredTimeout(file, call)) continue;
       const callers = calls.filter(
         (c) => c !== call && c.args[1] && mayMatch(outer.clause.patterns[0], shapeOf(evaluate(file, c.args[1]))),
       );
@@ -45,7 +45,7 @@ export default {
 const timeoutMsOf = (file: FileFacts, { args }: Call): number => (args[2] ? (numberOf(file, args[2]) ?? Number.NaN) : 5_000);
 
 /** Whether the timeout is a setting whose value is not known. */
-const isConfigured = (file: FileFacts, call: Call): boolean =>
+const hasUnknownConfiguredTimeout = (file: FileFacts, call: Call): boolean =>
   Number.isNaN(timeoutMsOf(file, call)) && call.args.slice(2).some((timeout) => comesOnlyFrom(file, timeout, 'setting'));
 
 /** Whether a `catch` around the call names the timeout. */

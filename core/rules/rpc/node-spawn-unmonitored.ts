@@ -1,4 +1,4 @@
-import { isUnread } from '../../analysis/values/result-branches';
+import { isStatementOrEachResult } from '../../analysis/values/result-branches';
 import { callsTo } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { targetsLocalNode } from '../../project/usage/remote';
@@ -13,7 +13,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, ['Node.spawn/2', 'Node.spawn/4'])) {
-      if (!isUnread(file, call) || targetsLocalNode(file, call)) continue;
+      if (!isStatementOrEachResult(file, call) || targetsLocalNode(file, call)) continue;
       yield {
         range: call.callee,
         message:

@@ -10,10 +10,10 @@ import { functionsWhere } from '../../libraries/functions';
 import { hordeRegistry, hordeSupervisors, joining } from '../../libraries/horde';
 import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { constantsOf, startsOf } from '../../project/sites';
+import { constantsOf, startSitesOfModule } from '../../project/sites';
 import { checksNodeOfPid, ownRegistration } from '../../project/usage/cluster-names';
 import { clusterLookupFlow, comesFromMessage } from './analysis/found-processes';
-import { onOwnNodeSuggestions } from './edits/remote-pid';
+import { runOnPidNodeSuggestions } from './edits/remote-pid';
 
 /** Functions that raise for a process of another node. */
 const localPidOnlyFunctions = [
@@ -51,15 +51,15 @@ export default {
       if (!given || enclosingRunnersOf(file, use).includes('rescue') || checksNodeOfPid(file, use)) continue;
       if (stop && !isLocalName(file, stop.args[0])) continue;
       const [source] = clusterLookupFlow.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
-      const evidence = source ? lookupEvidence(source) : use.kind === 'call' && evidenceFor(file, given, project);
+      const evidence = source ? lookupEvidence(source) : use.kind === 'call' && remotePidEvidenceFor(file, given, project);
       if (!evidence || isLocal(source) || (stop && mayBeHordeSupervisor(file, stop, project))) continue;
       reported.set(use, {
         range: use.kind === 'call' ? use.callee : use.range,
-        message: message(use, use.kind === 'call' ? use.args.length : use.arity),
+        message: remotePidMessageFor(use, use.kind === 'call' ? use.args.length : use.arity),
         // Only `info` for a pid from `$callers`: tasks are rarely started from another node.
         ...(source?.found === 'Process' && { severity: 'info' }),
         related: [evidence],
-        suggestions: () => onOwnNodeSuggestions(file, use, [...reported.keys()], project),
+        suggestions: () => runOnPidNodeSuggestions(file, use, [...reported.keys()], project),
       });
     }
     yield* reported.values();
@@ -76,7 +76,7 @@ function isLocalName(file: FileFacts, supervisor: Expr | undefined): boolean {
 function mayBeHordeSupervisor(file: FileFacts, { args: [supervisor] }: Call, project: ProjectFacts | undefined): boolean {
   const [name] = constantsOf(supervisor && definitionOf(file, supervisor));
   const namesOf = (module: string) =>
-    startsOf(module, { project, file }).map(({ given, callback }) => given.name?.constants[0] ?? callback);
+    startSitesOfModule(module, { project, file }).map(({ given, callback }) => given.name?.constants[0] ?? callback);
   const distributed = hordeSupervisors.flatMap(namesOf);
   if (distributed.includes(name)) return true;
   if (namesOf('DynamicSupervisor').includes(name)) return false;
@@ -84,11 +84,11 @@ function mayBeHordeSupervisor(file: FileFacts, { args: [supervisor] }: Call, pro
   // A Horde supervisor whose name is not a constant may be this one.
   return (
     callsTo(file, starting).some(({ args: [other] }) => other && supervisor && sameValue(file, other, supervisor)) ||
-    hordeSupervisors.some((module) => startsOf(module, { project, file }).some(({ given }) => !given.name?.constants[0]))
+    hordeSupervisors.some((module) => startSitesOfModule(module, { project, file }).some(({ given }) => !given.name?.constants[0]))
   );
 }
 
-function message({ module, name }: Call | Capture, arity: number): string {
+function remotePidMessageFor({ module, name }: Call | Capture, arity: number): string {
   const written = `\`${module}.${name}/${arity}\``;
   if (name === 'terminate_child')
     return `Possibly remote pid: ${written} finds only local children, so the process keeps running. Call the supervisor on \`node(pid)\`.`;
@@ -98,7 +98,7 @@ function message({ module, name }: Call | Capture, arity: number): string {
 
 const lookupEvidence = ({ at }: FlowSource<string>): RelatedPlace => ({ message: 'This lookup returns pids from any node.', ...at });
 
-function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): RelatedPlace | undefined {
+function remotePidEvidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): RelatedPlace | undefined {
   const broadcast = broadcastOf(file, pid, project);
   if (broadcast) return broadcast;
   const module = moduleOf(file, pid);
@@ -126,25 +126,29 @@ function broadcastOf(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
   if (origin?.kind !== 'parameter' || origin.index !== 0 || !origin.clause.def.callback?.endsWith('.handle_info/2')) return undefined;
   const tag = tagOf(origin.clause.clause.patterns[0]);
   if (tag === undefined) return undefined;
-  const sent = broadcasts
+  const sent = broadcastFunctions
     .flatMap((name) => codeAround(file, project).gatherCalling(name, broadcastsIn))
     .find(({ tags }) => tags.includes(tag));
   return sent && { message: 'Processes on any node send the pid here.', range: sent.range, path: sent.path };
 }
 
 const broadcastsIn = (file: FileFacts) =>
-  callsTo(file, broadcasts).map(({ args, callee }) => ({ tags: args.flatMap((arg) => tagOf(arg) ?? []), path: file.path, range: callee }));
+  callsTo(file, broadcastFunctions).map(({ args, callee }) => ({
+    tags: args.flatMap((arg) => tagOf(arg) ?? []),
+    path: file.path,
+    range: callee,
+  }));
 
-const broadcasts = functionsWhere(({ does, isEvent }) => does === 'tells all nodes' && !isEvent);
+const broadcastFunctions = functionsWhere(({ does, isEvent }) => does === 'tells all nodes' && !isEvent);
 
-const listsOfNodes = onceFor((about: FunctionClause | FileFacts, file: FileFacts) =>
+const nodesFieldReadsIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts) =>
   exprsIn(file, about).filter((e): e is Field => e.kind === 'field' && e.name === 'nodes'),
 );
 
 /** For `job.pid`, finds a check such as `node() in job.nodes`, which shows that the process may be on another node. */
 function findNodeMembershipCheck(file: FileFacts, pid: Field): RelatedPlace | undefined {
   const clause = functionClauseOf(file, pid);
-  for (const e of listsOfNodes(clause ?? file, file)) {
+  for (const e of nodesFieldReadsIn(clause ?? file, file)) {
     const test = parentOf(file, e);
     const isTest = (test?.kind === 'binary' && /^(?:not )?in$/.test(test.operator)) || (test?.kind === 'call' && test.name === 'member?');
     if (!isTest || !sameValue(file, e.subject, pid.subject)) continue;
@@ -157,6 +161,8 @@ function findNodeMembershipCheck(file: FileFacts, pid: Field): RelatedPlace | un
 
 /** Whether the project's Horde registries all lack `members`, so that each holds only local processes. */
 function areHordeRegistriesLocal(project: ProjectFacts): boolean {
-  const alone = startsOf(hordeRegistry, { project }).map(({ callback, isComplete, given }) => !callback && isComplete && !given.members);
+  const alone = startSitesOfModule(hordeRegistry, { project }).map(
+    ({ callback, isComplete, given }) => !callback && isComplete && !given.members,
+  );
   return alone.length > 0 && alone.every(Boolean) && !joining.some(project.code.mentions);
 }

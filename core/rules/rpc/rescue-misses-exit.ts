@@ -22,7 +22,7 @@ export default {
       // Check only catch-all clauses (`_` or `error`), not those that name an exception.
       if (!e.rescue.every(({ patterns }) => patterns[0]?.kind === 'variable')) continue;
       const [call, other] = statementsOf(e.body).filter((each) => !isLogging(each) && !isSimpleBinding(each));
-      if (call?.kind !== 'call' || other || !failsOnlyByExit(call)) continue;
+      if (call?.kind !== 'call' || other || !isExitingCallWithSimpleArgs(call)) continue;
       const code = codeAround(file, undefined);
       const isProcess = blockedCallerOf(code, file, call)?.kind === 'process';
       // LiveView and channel clients reconnect after a crash, so lower the severity for them. A tuple target is the exception: it may name
@@ -61,7 +61,7 @@ const exitingCallPattern = new RegExp(
  * Whether the called function fails by exiting, and no argument or tuple item is itself a call, except one like `self()`. Other arguments,
  * such as `[fetch!(id)]`, can still raise, so the edit keeps the `rescue` for them.
  */
-function failsOnlyByExit(call: Call): boolean {
+function isExitingCallWithSimpleArgs(call: Call): boolean {
   return exitingCallPattern.test(calledName(call)) && call.args.every(isSimpleArgument);
 }
 

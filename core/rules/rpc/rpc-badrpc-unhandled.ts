@@ -13,15 +13,15 @@ import { isOneOf } from '../../text/one-of';
 import { misuseOf, namesBadrpc } from './analysis/collected-results';
 import {
   badrpcClauseSuggestions,
+  callsRemotePredicate,
   checkedCallSuggestions,
-  failedResultsSuggestions,
-  isPredicate,
-  skippedFailureSuggestions,
-  truthSuggestions,
+  collectedResultFilterSuggestions,
+  multicallFilterSuggestions,
+  truthinessSuggestions,
 } from './edits/badrpc';
 
-const calls = functionsWhere(({ badrpc }) => badrpc);
-const triggers = [...calls, ':rpc.multicall'];
+const badrpcFunctions = functionsWhere(({ badrpc }) => badrpc);
+const triggers = [...badrpcFunctions, ':rpc.multicall'];
 /** Matches functions that inspect the result, or pass it to code that is assumed to. */
 const inspectingCallPattern = /^(?:is_\w+|match\?|to_string|then|tap|elem|send|reply)$/;
 
@@ -34,12 +34,12 @@ export default {
   triggers: { calls: triggers },
 
   *check(file, context) {
-    for (const call of callsTo(file, calls)) {
+    for (const call of callsTo(file, badrpcFunctions)) {
       if (targetsLocalNode(file, call) || isInRpcWrapper(file, call, context)) continue;
       const outcomes = outcomesOf(file, call, badrpcResult);
       const finding = isTruthTest(file, call)
         ? truthinessFinding(file, call)
-        : (firstFound(outcomes, (outcome) => findingForOutcome(file, call, outcome, context)) ?? misusedLater(file, call, outcomes));
+        : (firstFound(outcomes, (outcome) => findingForOutcome(file, call, outcome, context)) ?? laterMisuseFinding(file, call, outcomes));
       if (!finding) continue;
       const branching = outcomes[0]?.by;
       const check = enclosingRunnersOf(file, call).includes('rescue') ? call : outcomes.find(mayCheckFailure)?.by;
@@ -53,7 +53,7 @@ export default {
       };
     }
     for (const call of callsTo(file, [':rpc.multicall'])) {
-      const use = resultUse(file, call);
+      const use = findUncheckedMulticallUse(file, call);
       if (!use) continue;
       yield {
         range: call.callee,
@@ -61,14 +61,14 @@ export default {
         message:
           'Unhandled `{:badrpc, reason}` in multicall results: a remote crash is returned among the replies and used as a value here. Check each reply for it.',
         related: [{ message: 'The result is used as a value here.', range: use.range }],
-        suggestions: () => failedResultsSuggestions(file, use),
+        suggestions: () => multicallFilterSuggestions(file, use),
       };
     }
   },
 } satisfies Rule;
 
 /** Reports a result that is misused later: as an element of a collection, or by a caller in the same file. */
-function misusedLater(file: FileFacts, call: Call, [first]: readonly Outcome[]): Finding | undefined {
+function laterMisuseFinding(file: FileFacts, call: Call, [first]: readonly Outcome[]): Finding | undefined {
   const holders = first?.by.kind === 'case' ? usesOfPattern(file, first.branch?.pattern) : [call];
   const misuse = misuseOf(file, holders, raisesOnTuple);
   if (!misuse) return undefined;
@@ -76,27 +76,27 @@ function misusedLater(file: FileFacts, call: Call, [first]: readonly Outcome[]):
   const related = [{ message: 'The result is used as a value here.', range: by.kind === 'call' ? by.callee : by.range }];
   if (effect === 'is truthy') return { ...truthinessFinding(file, call), related };
   const outcome = effect === 'raises' ? 'and a later use of it raises' : 'which `Enum.max` ranks above any number';
-  const suggestions = () => skippedFailureSuggestions(file, call, misuse);
+  const suggestions = () => collectedResultFilterSuggestions(file, call, misuse);
   return { range: call.range, message: `${failureMessagePrefix}, ${outcome}. Handle it first.`, severity: 'info', related, suggestions };
 }
 
 const truthinessFinding = (file: FileFacts, call: Call): Finding => ({
   range: call.range,
-  message: `Unhandled RPC failure: a node that is down gives \`{:badrpc, reason}\`, which is truthy and counts as success here. ${isPredicate(call) ? 'Compare with `true`.' : 'Take a failure for `nil`.'}`,
-  suggestions: () => truthSuggestions(file, call),
+  message: `Unhandled RPC failure: a node that is down gives \`{:badrpc, reason}\`, which is truthy and counts as success here. ${callsRemotePredicate(call) ? 'Compare with `true`.' : 'Take a failure for `nil`.'}`,
+  suggestions: () => truthinessSuggestions(file, call),
 });
 
-const hasOperands = (by: Expr): boolean =>
+const isOperatorAccessOrLoop = (by: Expr): boolean =>
   by.kind === 'binary' ? /^(?:[-+*/<>]|<=|>=|\+\+|--|<>)$/.test(by.operator) : isOneOf(by.kind, 'field', 'access', 'for', 'arrow');
 
 /** Whether `by` raises on a tuple operand. Comparisons never raise, and functions such as `put` accept any value. */
 const raisesOnTuple = (by: Expr): boolean =>
   by.kind === 'call'
     ? expectsNonTuple(by) && !/^(?:put|put_new|insert_at|wrap|flatten|member\?|get)$/.test(by.name)
-    : hasOperands(by) && !(by.kind === 'binary' && /^[<>]=?$/.test(by.operator));
+    : isOperatorAccessOrLoop(by) && !(by.kind === 'binary' && /^[<>]=?$/.test(by.operator));
 
 /** Finds where `results` from `{results, bad_nodes}` is destructured or aggregated, in a function that never mentions `:badrpc`. */
-function resultUse(file: FileFacts, call: Call): Expr | undefined {
+function findUncheckedMulticallUse(file: FileFacts, call: Call): Expr | undefined {
   const match = parentOf(file, call);
   const [results, bad] = match?.kind === 'match' ? tupleItems(match.pattern) : [];
   if (!bad || results?.kind !== 'variable' || namesBadrpc(functionClauseOf(file, call) ?? file, file)) return undefined;
@@ -143,7 +143,7 @@ function findingForOutcome(file: FileFacts, call: Call, outcome: Outcome, { proj
   }
   if (kind !== 'operand' || functionClauseOf(file, at) !== functionClauseOf(file, call)) return undefined;
   const isCollected = by.kind === 'for' && !by.steps.includes(at);
-  if (isCollected || !(by.kind === 'call' ? expectsNonTuple(by) : hasOperands(by))) return undefined;
+  if (isCollected || !(by.kind === 'call' ? expectsNonTuple(by) : isOperatorAccessOrLoop(by))) return undefined;
   const message = `${failureMessagePrefix}, which is used here as a valid result. Match on it first.`;
   if (by.kind === 'call' && by.piped && by.args[0] === at) return { range: by.callee, severity, message, related: [source] };
   return { range: at.range, severity, message, related: call.range.start < at.range.start ? [source] : [] };

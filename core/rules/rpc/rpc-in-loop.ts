@@ -12,7 +12,7 @@ import type { RelatedPlace, Rule } from '../../lint/rule';
 import { isInteractive } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
 
-const calls = [...functionsWhere(({ waits, node }) => waits && node !== undefined), 'GenServer.call'];
+const blockingRemoteFunctions = [...functionsWhere(({ waits, node }) => waits && node !== undefined), 'GenServer.call'];
 
 /** Matches functions that run a callback for every element, without stopping early. */
 const fullIterationPattern =
@@ -23,11 +23,11 @@ export default {
   summary: 'Nodes are called sequentially in a loop.',
   category: 'availability',
   severity: 'info',
-  triggers: { calls },
+  triggers: { calls: blockingRemoteFunctions },
 
   *check(file, { project }) {
     const reported = new Set<Expr>();
-    for (const call of callsTo(file, calls)) {
+    for (const call of callsTo(file, blockingRemoteFunctions)) {
       const node = nodeOf(call);
       const loop = node && loopOver(file, call, node);
       if (!loop || reported.has(loop) || isHandledByWrapper(file, call)) continue;

@@ -1,7 +1,7 @@
 import { blockedCallerOf } from '../../analysis/processes/entry-points';
 import { waitLimitOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { clausesCalledBy, reachedFrom, usingClausesOf } from '../../analysis/values/data-flow';
+import { callingOrCapturingClausesOf, clausesCalledBy, reachedFrom } from '../../analysis/values/data-flow';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
@@ -22,7 +22,7 @@ export default {
   *check(file, context) {
     const unbounded = callsWithoutTimeout(file).filter((call) => !targetsLocalNode(file, call) && !isInRpcWrapper(file, call, context));
     for (const call of unbounded) {
-      const calls = unbounded.length > callLimit ? undefined : [call, ...callsSharingCaller(file, call, unbounded)];
+      const calls = unbounded.length > maxCallsForSuggestions ? undefined : [call, ...callsSharingCaller(file, call, unbounded)];
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name.endsWith('.multi_call/2') ? 'Use `multi_call/4` with a timeout' : 'Pass a timeout';
       yield {
@@ -46,7 +46,7 @@ export default {
 } satisfies Rule;
 
 /** A file with more calls that lack a timeout gets no edits for them, because grouping the calls by caller takes quadratic time. */
-const callLimit = 40;
+const maxCallsForSuggestions = 40;
 
 /**
  * Returns the other calls that block the same caller: those in the function, its local callers, and all their callees. A callback's clauses
@@ -55,7 +55,7 @@ const callLimit = 40;
 function callsSharingCaller(file: FileFacts, call: Call, all: readonly Call[]): readonly Call[] {
   const own = functionClauseOf(file, call);
   if (!own || all.length === 1) return [];
-  const callers = reachedFrom([own], ({ def }) => usingClausesOf(file, def));
+  const callers = reachedFrom([own], ({ def }) => callingOrCapturingClausesOf(file, def));
   const run = reachedFrom(
     [...callers].flatMap((clause) => (clause.def.callback ? clause.def.clauses : [clause])),
     (clause) => calleesOf(clause, file),

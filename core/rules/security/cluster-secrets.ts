@@ -37,7 +37,7 @@ export default {
         ...hardCodedCookieFinding(cookie, context.project, cookies),
         ...(cookie.kind === 'release' && { severity: 'info' as const }),
       };
-    for (const topology of topologiesIn(file)) yield* openGossip(file, context, topology);
+    for (const topology of topologiesIn(file)) yield* checkGossipSecret(file, context, topology);
     for (const call of callsTo(file, remoteCallFunctions)) {
       const runs = libraryFunctionOf(call)?.runs;
       if (runs === undefined || call.args.length > runs + 2)
@@ -58,7 +58,7 @@ const hardCodedCookieFinding = (cookie: Cookie, project: ProjectFacts | undefine
   suggestions: () => suggestCookieFromEnv(cookie, others, project),
 });
 
-function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr): Iterable<Finding> {
+function* checkGossipSecret(file: FileFacts, context: Context, topology: TopologyExpr): Iterable<Finding> {
   if (!topology.strategy || !isOpenGossip(file, context, topology)) return;
   yield {
     range: topology.strategy.value.range,

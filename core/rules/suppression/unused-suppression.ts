@@ -1,7 +1,7 @@
 import type { FileFacts } from '../../elixir/facts';
 import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule, SuppressedRule, Suppression } from '../../lint/rule';
-import { removeRuleFix, replaceBy, wholeComment } from './edits/comments';
+import { removeRuleFix, replacementFix, wholeComment } from './edits/comments';
 
 export default {
   id: 'unused-suppression',
@@ -18,7 +18,7 @@ export default {
       if (suppression.error) {
         const { message, range, instead } = suppression.error;
         const suggestions = () => suggestFix('Remove this comment', { range: wholeComment(file.text, suppression.range), newText: '' });
-        yield { range, message, ...(instead === undefined ? { suggestions } : { fix: replaceBy(range, instead) }) };
+        yield { range, message, ...(instead === undefined ? { suggestions } : { fix: replacementFix(range, instead) }) };
       }
       for (const rule of suppression.rules) yield* findingFor(file, suppression, rule);
     }
@@ -35,7 +35,7 @@ function* findingFor(file: FileFacts, suppression: Suppression, rule: Suppressed
     };
   } else if (rule.effect === 'unknown rule' && rule.nearest !== undefined) {
     const message = `Unknown rule \`${id}\`: this suppression has no effect. Did you mean \`${rule.nearest}\`?`;
-    yield { range, message, fix: replaceBy(range, rule.nearest) };
+    yield { range, message, fix: replacementFix(range, rule.nearest) };
   } else if (rule.effect === 'unknown rule') {
     yield {
       range,

@@ -3,7 +3,7 @@ import { keyOf } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { partisanManagers } from '../../libraries/partisan';
 import type { Finding, Rule } from '../../lint/rule';
-import { configIn, settingOf } from '../../project/config';
+import { configIn, effectiveSettingOf } from '../../project/config';
 import { isInProduction } from '../../project/environment';
 import { formationOf } from '../../project/formation/formation';
 import { isManifest } from '../../project/manifests';
@@ -26,7 +26,7 @@ export default {
 
   *check(file, { project }) {
     const listed = isFullMesh(project ?? { config: configIn(file), release: [] })
-      ? largestList(file, fullMeshTopologiesIn(file))
+      ? oversizedHostList(file, fullMeshTopologiesIn(file))
       : undefined;
     if (listed) yield finding(listed.range, listed.count);
   },
@@ -34,7 +34,7 @@ export default {
   *checkProject(project) {
     const { most, dnsQuery } = largestDeployment(project) ?? {};
     if (!most || most.count <= maxFullMeshNodes) return;
-    const meshes = project.topologies.flatMap(({ path }) => project.code.gatherIn(path, meshesIn));
+    const meshes = project.topologies.flatMap(({ path }) => project.code.gatherIn(path, fullMeshStrategyPlacesIn));
     const first = meshes[0] ?? dnsQuery ?? dnsQueryOf(project);
     // An oversized `hosts` list is already reported by `check`.
     if (!first || !isFullMesh(project) || meshes.some(({ isListed }) => isListed)) return;
@@ -48,8 +48,8 @@ function fullMeshTopologiesIn(file: FileFacts): readonly TopologyExpr[] {
   return topologiesIn(file).filter((topology) => isInProduction(topology) && !isPartialMesh(file, topology));
 }
 
-function meshesIn(file: FileFacts) {
-  const isListed = largestList(file, fullMeshTopologiesIn(file)) !== undefined;
+function fullMeshStrategyPlacesIn(file: FileFacts) {
+  const isListed = oversizedHostList(file, fullMeshTopologiesIn(file)) !== undefined;
   return fullMeshTopologiesIn(file).flatMap(({ strategy, strategyName }) =>
     strategy && strategyName && !strategyName.endsWith('.LocalEpmd') ? { path: file.path, range: strategy.value.range, isListed } : [],
   );
@@ -100,13 +100,16 @@ function isPartialMesh(file: FileFacts, { connect }: TopologyExpr): boolean {
 
 /** Whether no setting prevents a full mesh. */
 function isFullMesh({ config, release }: Pick<ProjectFacts, 'config' | 'release'>): boolean {
-  const manager = settingOf(config, 'partisan', ['peer_service_manager'])?.value;
+  const manager = effectiveSettingOf(config, 'partisan', ['peer_service_manager'])?.value;
   if (manager?.kind === 'atom' && partisanManagers.get(manager.value) === 'partial') return false;
   return !release.some(({ name, value }) => name === '-hidden' || (/connect_all$/.test(name) && value === 'false'));
 }
 
 /** If the topologies list too many hosts in total, returns that count and the range of the longest list. */
-function largestList(file: FileFacts, topologies: readonly TopologyExpr[]): { readonly range: Range; readonly count: number } | undefined {
+function oversizedHostList(
+  file: FileFacts,
+  topologies: readonly TopologyExpr[],
+): { readonly range: Range; readonly count: number } | undefined {
   const lists = new Map(topologies.flatMap((topology) => hostsOf(file, topology) ?? []).map((hosts) => [hosts.range.start, hosts]));
   const nodes = [...lists.values()].flatMap((list) => list.nodes);
   // Count each interpolated name as a distinct node.

@@ -5,7 +5,7 @@ import type { Call, Expr } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
 import { suggestTemplate, withEditPath } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
-import { launchesIn } from '../../project/formation/formation';
+import { cachedLaunchesOf } from '../../project/formation/formation';
 import type { ProjectFacts } from '../../project/project';
 import { rendezvousEdits } from './edits/rendezvous';
 
@@ -31,9 +31,9 @@ export default {
   triggers: { calls: hashFunctions, pattern: /\bNode\b|nodes\b/ },
 
   *check(file, { project }) {
-    for (const { call, list, modulus, lacksSelf } of picksIn(file)) {
+    for (const { call, list, modulus, lacksSelf } of moduloNodeSelectionsIn(file)) {
       // In a cluster of at most two nodes, no other scheme moves fewer keys.
-      if (!lacksSelf && project && mostNodesOf(project) === 2) continue;
+      if (!lacksSelf && project && maxClusterSizeOf(project) === 2) continue;
       yield {
         range: call.callee,
         message: lacksSelf
@@ -48,7 +48,7 @@ export default {
 } satisfies Rule;
 
 /** The places that choose a node by hash modulo the number of nodes. */
-function picksIn(file: FileFacts) {
+function moduloNodeSelectionsIn(file: FileFacts) {
   return callsTo(file, indexingFunctions).flatMap((call) => {
     // Erlang's functions take the index first.
     const [first, second] = call.args as [Expr, Expr];
@@ -63,16 +63,16 @@ function picksIn(file: FileFacts) {
   });
 }
 
-const editsIn = (file: FileFacts) =>
-  picksIn(file).map(({ call, list, modulus, lacksSelf }) => ({
+const rendezvousEditsIn = (file: FileFacts) =>
+  moduloNodeSelectionsIn(file).map(({ call, list, modulus, lacksSelf }) => ({
     path: file.path,
     edits: rendezvousEdits(file, call, list, modulus.key, lacksSelf),
   }));
 
 /** Rewrites all modulo picks in the project at once, because they may have to agree on a key's owner. */
 function rendezvousSuggestions(file: FileFacts, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const others = project?.code.gather([/phash|crc32|adler32|Murmur|crypto\.hash|md5|xxh32/, /\bNode\b|nodes\b/], editsIn) ?? [];
-  const places = [...editsIn(file), ...others.filter(({ path }) => path !== file.path)];
+  const others = project?.code.gather([/phash|crc32|adler32|Murmur|crypto\.hash|md5|xxh32/, /\bNode\b|nodes\b/], rendezvousEditsIn) ?? [];
+  const places = [...rendezvousEditsIn(file), ...others.filter(({ path }) => path !== file.path)];
   if (places.some(({ edits }) => edits.length === 0)) return [];
   return suggestTemplate(
     { title: 'Use rendezvous hashing', caveat: 'Keys move once: deploy to all nodes together.' },
@@ -81,8 +81,8 @@ function rendezvousSuggestions(file: FileFacts, project: ProjectFacts | undefine
 }
 
 /** Returns the size of the largest configured cluster. `Infinity` if a workload has no known maximum. */
-function mostNodesOf(project: ProjectFacts): number {
-  const containers = [...new Set(launchesIn(project).flatMap(({ container }) => container ?? []))];
+function maxClusterSizeOf(project: ProjectFacts): number {
+  const containers = [...new Set(cachedLaunchesOf(project).flatMap(({ container }) => container ?? []))];
   const sizes = [...groupBy(containers, ({ environment }) => environment).values()].map((together) =>
     together.reduce((sum, { replicas, platform }) => sum + (replicas?.max ?? (!replicas && platform === 'compose' ? 1 : Infinity)), 0),
   );

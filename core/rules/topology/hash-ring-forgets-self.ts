@@ -7,7 +7,7 @@ import { functionsWithEffect } from '../../libraries/functions';
 import { replace } from '../../lint/edits/basic';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
-import { isEmptyRing, mentionsThisNode, otherNodesCallBehind, type RingInsertion, ringInsertionsIn } from './analysis/hash-rings';
+import { isRingCreatedEmpty, mentionsThisNode, otherNodesCallBehind, type RingInsertion, ringInsertionsIn } from './analysis/hash-rings';
 
 export default {
   id: 'hash-ring-forgets-self',
@@ -38,7 +38,7 @@ export default {
 } satisfies Rule;
 
 function lacksSelf(file: FileFacts, { call, ring }: RingInsertion): boolean {
-  return (ring === undefined || isEmptyRing(file, ring)) && !mentionsThisNode(file, moduleOf(file, call));
+  return (ring === undefined || isRingCreatedEmpty(file, ring)) && !mentionsThisNode(file, moduleOf(file, call));
 }
 
 /**

@@ -10,7 +10,7 @@ import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { isTopologyUnused, startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
-import { addInterval, reconnectTitle, replacedInfinity } from './edits/reconnect';
+import { addInterval, finiteTimeoutEdit, reconnectTitle } from './edits/reconnect';
 
 export default {
   id: 'libcluster-never-reconnects',
@@ -61,15 +61,15 @@ function areOnOneMachine(hosts: Value): boolean {
   return machines.every(isShared) || machines.every((machine) => /^(?:localhost|127\.|::1)/.test(machine));
 }
 
-const connects = ['Node.connect', ':net_kernel.connect_node'];
+const nodeConnectFunctions = ['Node.connect', ':net_kernel.connect_node'];
 
 function connectsNodesManually(file: FileFacts, { project }: Context): boolean {
-  return (project?.code.gather([/\bNode\b|:net_kernel/, 'connect'], connectsIn) ?? connectsIn(file)).length > 0;
+  return (project?.code.gather([/\bNode\b|:net_kernel/, 'connect'], connectFunctionsUsedIn) ?? connectFunctionsUsedIn(file)).length > 0;
 }
 
 /** Returns the connect functions that the file uses. Ignores Mix tasks and scripts, which connect only their own node. */
-const connectsIn = (file: FileFacts) =>
-  isTestOrScript(file.path) ? [] : connects.filter((name) => file.calls.has(name) || file.captures.has(name));
+const connectFunctionsUsedIn = (file: FileFacts) =>
+  isTestOrScript(file.path) ? [] : nodeConnectFunctions.filter((name) => file.calls.has(name) || file.captures.has(name));
 
 function reconnectsElsewhere(project: ProjectFacts, file: FileFacts): boolean {
   return project.topologies.some(
@@ -84,7 +84,7 @@ function noReconnectFinding(file: FileFacts, topology: TopologyExpr, { project }
   const fix = !readsTimeout ? undefined : addInterval(file, topology);
   // An older libcluster ignores `timeout:`, so adding it would only hide the finding.
   const mayRead = readsTimeout || project?.dependencies.get('libcluster')?.locked === undefined;
-  const edits = fix || !mayRead ? [] : (addInterval(file, topology)?.edits ?? [replacedInfinity(file, topology)]);
+  const edits = fix || !mayRead ? [] : (addInterval(file, topology)?.edits ?? [finiteTimeoutEdit(file, topology)]);
   const label = { title: reconnectTitle, caveat: readsTimeout ? undefined : 'Needs libcluster 3.3.3 or later.' };
   const advice =
     version === undefined || readsTimeout

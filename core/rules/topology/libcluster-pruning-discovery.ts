@@ -1,4 +1,4 @@
-import { declaredKinds } from '../../libraries/kinds';
+import { kindsWithDerivedPatterns } from '../../libraries/kinds';
 import { pruning } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
@@ -31,7 +31,7 @@ export default {
 const isPruning = (topology: TopologyExpr): boolean =>
   !topology.disconnect && isInProduction(topology) && pruning.test(topology.strategyName ?? '');
 
-const singletonKinds = declaredKinds
+const singletonKinds = kindsWithDerivedPatterns
   .filter(({ consistency }) => consistency === 'one-per-side')
   .map((kind) => ({ ...kind, found: kind.found?.filter((by) => by.child ?? by.registry) ?? [] }));
 

@@ -1,7 +1,14 @@
 import { enclosingRunnersOf } from '../../analysis/calls/call-graph';
-import { calleeOf, lookUpDescription, perFunction } from '../../analysis/summaries/descriptions';
-import { collectionOf } from '../../analysis/values/bindings';
-import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOfFunction } from '../../analysis/values/data-flow';
+import { calleeOf, lookUpDefinitionData, perFunction } from '../../analysis/summaries/descriptions';
+import { iteratedCollectionOf } from '../../analysis/values/bindings';
+import {
+  branchesAround,
+  calledFunction,
+  directDefinitionsOf,
+  inputsOf,
+  reachedFrom,
+  resultsOfFunction,
+} from '../../analysis/values/data-flow';
 import { timerFunctions } from '../../analysis/values/known-functions';
 import { type Origin, originsOf } from '../../analysis/values/origins';
 import { isErrorPattern, listGivenTo } from '../../analysis/values/result-branches';
@@ -44,25 +51,25 @@ function* checkConnectsOnlyNewNodes(file: FileFacts, module: ModuleDef): Iterabl
     'No reconnect: only newly discovered nodes are connected, so a known node stays disconnected after a netsplit. Connect to all discovered nodes on each poll.';
   const captures = exprsIn(file, module).filter((e) => e.kind === 'capture' && connectCalls.includes(`${calledName(e)}/1`));
   for (const use of [...ownCallsTo(file, connectCalls, module), ...captures]) {
-    const nodes = use.kind === 'call' ? (collectionOf(file, use.args.at(-1)) ?? use.args.at(-1)) : listGivenTo(file, use);
-    if (!nodes || moduleOf(file, use) !== module || !isNewOnly(file, nodes)) continue;
+    const nodes = use.kind === 'call' ? (iteratedCollectionOf(file, use.args.at(-1)) ?? use.args.at(-1)) : listGivenTo(file, use);
+    if (!nodes || moduleOf(file, use) !== module || !holdsOnlyNewNodes(file, nodes)) continue;
     yield { range: use.kind === 'call' ? use.callee : use.range, message, suggestions: () => connectAllSuggestions(file, nodes) };
   }
 }
 
 /** Whether `nodes` is the discovered nodes minus those that the process remembers. */
-function isNewOnly(file: FileFacts, nodes: Expr): boolean {
+function holdsOnlyNewNodes(file: FileFacts, nodes: Expr): boolean {
   const parts = [...reachedFrom([nodes], (at) => (at.kind === 'call' ? sourceCollectionsOf(at) : inputsOf(file, at)))];
   const known = parts.flatMap((at) => subtrahendOf(at) ?? []).flatMap((at) => originsOf(file, at));
   // A list that also depends on the currently connected nodes can include lost ones.
   const asks = parts.some(
     (at) => at.kind === 'call' && /^(?:Node\.list|:erlang\.nodes|:net_kernel\.\w+|Kernel\.apply)$/.test(calledName(at)),
   );
-  return !asks && !known.some(({ kind }) => kind === 'nodes') && known.some(isRemembered);
+  return !asks && !known.some(({ kind }) => kind === 'nodes') && known.some(mayBeProcessState);
 }
 
 /** Whether the origin may be process state: a field, part of a parameter, or a callback's parameter. */
-const isRemembered = (origin: Origin): boolean =>
+const mayBeProcessState = (origin: Origin): boolean =>
   origin.kind === 'field' || (origin.kind === 'parameter' && (origin.path.length > 0 || origin.clause.def.callback !== undefined));
 
 /** Returns the arguments that supply the items of a collection function's result. */
@@ -83,7 +90,7 @@ function* checkUnhandledDiscoveryErrors(file: FileFacts, module: ModuleDef, proj
   for (const call of exprsIn(file, module)) {
     if (call.kind !== 'call' || moduleOf(file, call) !== module || enclosingRunnersOf(file, call).includes('rescue')) continue;
     const isBang = serviceClientModules.includes(call.module ?? '') && call.name.endsWith('!');
-    if (!isBang && !(isAsserted(file, call) && mayFail(file, call, project))) continue;
+    if (!isBang && !(isAssertedOk(file, call) && mayFail(file, call, project))) continue;
     yield {
       range: call.callee,
       message:
@@ -93,7 +100,7 @@ function* checkUnhandledDiscoveryErrors(file: FileFacts, module: ModuleDef, proj
 }
 
 /** Matches `{:ok, …} = call`. */
-function isAsserted(file: FileFacts, call: Call): boolean {
+function isAssertedOk(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
   if (parent?.kind !== 'match' || parent.value !== call || parentOf(file, parent)?.kind === 'with') return false;
   return tagOf(parent.pattern) === 'ok';
@@ -103,7 +110,7 @@ function isAsserted(file: FileFacts, call: Call): boolean {
 function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
   return (
     serviceClientModules.includes(call.module ?? '') ||
-    lookUpDescription(file, project?.code, calleeOf(call), returnsErrorByFunction) === true
+    lookUpDefinitionData(file, project?.code, calleeOf(call), returnsErrorByFunction) === true
   );
 }
 
@@ -136,7 +143,7 @@ function* checkPollStopsOnFailure(file: FileFacts, module: ModuleDef): Iterable<
 const isTimerCall = (e: Expr): boolean => e.kind === 'call' && timerFunctions.includes(calledName(e));
 
 /** Whether the call starts a timer, directly or through a local wrapper. */
-const schedulesPoll = (file: FileFacts, call: Call): boolean => isTimerCall(call) || definitionsOf(file, call).some(isTimerCall);
+const schedulesPoll = (file: FileFacts, call: Call): boolean => isTimerCall(call) || directDefinitionsOf(file, call).some(isTimerCall);
 
 /** Returns the error clause of the `case` or `with` whose success branch is `within`. */
 function failedBranch(branch: Expr, within: Expr): Clause | undefined {

@@ -16,7 +16,7 @@ import {
   startsDiscovery,
   supervisorCallsIn,
 } from '../../project/usage/discovery-order';
-import { lazyOptionOf, nodeListFunctions, nodeListReadFor } from './analysis/node-list-reads';
+import { nodeListFunctions, nodeListingOptionOf, nodeListReadFor } from './analysis/node-list-reads';
 
 export default {
   id: 'node-list-before-discovery',
@@ -69,7 +69,8 @@ function checkChildSpecs(file: FileFacts, project: ProjectFacts | undefined, cal
   const parts = new Set(call.args.slice(0, 1).flatMap((list) => dependenciesInFileOf(file, list)));
   const reads = [...parts].flatMap((spec) => {
     const child = childModulesIn(file).get(spec);
-    const read = child && (nodeListReadFor(code, file, spec) ?? nodeListInStartCondition(code, file, spec) ?? lazyRead(file, child, spec));
+    const read =
+      child && (nodeListReadFor(code, file, spec) ?? nodeListInStartCondition(code, file, spec) ?? nodeListMfaOption(file, child, spec));
     return child && read ? { child, spec, read } : [];
   });
   if (reads.length === 0) return [];
@@ -110,8 +111,8 @@ function nodeListInStartCondition(code: Code, file: FileFacts, spec: Expr): Call
 }
 
 /** Finds `{Node, :list, []}` in an option that the child evaluates once, when it starts. */
-function lazyRead(file: FileFacts, child: string, spec: Expr): Expr | undefined {
-  const option = lazyOptionOf(child, spec);
+function nodeListMfaOption(file: FileFacts, child: string, spec: Expr): Expr | undefined {
+  const option = nodeListingOptionOf(child, spec);
   const [module, name] = option?.kind === 'tuple' ? option.items.map((item) => constantOf(file, item)) : [];
   return nodeListFunctions.includes(`${module}.${name?.slice(1)}`) ? option : undefined;
 }

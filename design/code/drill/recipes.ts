@@ -6,7 +6,7 @@ import type { Recipe, RecipeFile } from '../recipe';
 export const drillPath = 'test/netsplit/thing.drill.exs';
 
 /** An Elixir expression for the list of the drill's nodes, for use in the `settings` of `withDrill`. */
-export const drillNodes = 'Enum.map(String.split(nodes, ","), &String.to_atom/1)';
+export const drillNodesExpression = 'Enum.map(String.split(nodes, ","), &String.to_atom/1)';
 
 /**
  * Adds a drill file to a recipe. Use it only for a drill that has passed on the generated code. `settings` are `config` calls that override
@@ -14,12 +14,12 @@ export const drillNodes = 'Enum.map(String.split(nodes, ","), &String.to_atom/1)
  */
 export function withDrill(recipe: Recipe, template: string, settings?: string): Recipe {
   const drill: RecipeFile = [drillPath, template, 'Checks its guarantee on real nodes that are cut off and stopped.'];
-  return { ...recipe, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [configFor(settings)]), drill] };
+  return { ...recipe, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [drillConfigFile(settings)]), drill] };
 }
 
-function configFor(settings: string): RecipeFile {
+function drillConfigFile(settings: string): RecipeFile {
   const inDrill = `config_env() in [:dev, :test] && System.get_env("${drillVariable}")`;
-  const condition = `${settings.includes(drillNodes) ? 'nodes = ' : ''}${inDrill}`;
+  const condition = `${settings.includes(drillNodesExpression) ? 'nodes = ' : ''}${inDrill}`;
   const text = `import Config\n\n# In the nodes of \`netsplit drill\`, and never in production.\nif ${condition} do\n${settings.replace(/^(?=.)/gm, '  ')}\nend\n`;
   return ['config/runtime.exs', text, 'The settings for a drill.'];
 }

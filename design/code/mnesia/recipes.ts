@@ -1,6 +1,6 @@
 /** The recipes of the option `mnesia`. */
 
-import { drillNodes, withDrill } from '../drill/recipes';
+import { drillNodesExpression, withDrill } from '../drill/recipes';
 import { mainModulePath, type Recipe, type Recipes } from '../recipe';
 import mnesiaConfig from './config.exs';
 import mnesiaHeal from './heal.ex';
@@ -8,7 +8,7 @@ import drill from './table.drill.exs';
 import mnesia from './table.ex';
 
 const drillSettings = `config :mnesia, dir: ~c"drill-mnesia"
-members = ${drillNodes}
+members = ${drillNodesExpression}
 config :my_app, mnesia_nodes: members`;
 
 const recipe: Recipe = {

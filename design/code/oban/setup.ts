@@ -9,8 +9,8 @@ import migration from './migration.exs';
 
 export const obanChild = '{Oban, Application.fetch_env!(:my_app, Oban)}';
 
-const queue = 'default: 10';
-const lifeline = '{Oban.Plugins.Lifeline, rescue_after: :timer.minutes(30)}';
+const defaultQueueEntry = 'default: 10';
+const lifelinePluginEntry = '{Oban.Plugins.Lifeline, rescue_after: :timer.minutes(30)}';
 const engines: Readonly<Record<string, string>> = { MySQL: 'Oban.Engines.Dolphin', SQLite: 'Oban.Engines.Lite' };
 
 export function adaptToOban(general: Recipe, target: InstallTarget, runsJobs = true): Recipe {
@@ -103,7 +103,7 @@ function extendInstance({ name = 'Oban', config, inline }: ObanInstance, job: st
   const parts = missingOptions(job, present);
   if (parts.length > 0)
     target.draft.notes.push(
-      `\`${name}\` is started with options that are not in the configuration. Add ${parts.join(', ')} there, or ${parts.length === 1 && parts[0]?.includes(lifeline) ? 'the job of a node that dies stays `executing`' : 'the job never runs'}.`,
+      `\`${name}\` is started with options that are not in the configuration. Add ${parts.join(', ')} there, or ${parts.length === 1 && parts[0]?.includes(lifelinePluginEntry) ? 'the job of a node that dies stays `executing`' : 'the job never runs'}.`,
     );
 }
 
@@ -111,8 +111,8 @@ function extendInstance({ name = 'Oban', config, inline }: ObanInstance, job: st
 function missingOptions(job: string | undefined, options: string): readonly string[] {
   const worker = /, ([A-Z][\w.]*)/.exec(job ?? '')?.[1];
   return [
-    ...(/\bqueues:[\s\S]*\bdefault:/.test(options) ? [] : [`the queue \`${queue}\``]),
-    ...(/Lifeline\b|\blifeline:/.test(options) ? [] : [`the plugin \`${lifeline}\``]),
+    ...(/\bqueues:[\s\S]*\bdefault:/.test(options) ? [] : [`the queue \`${defaultQueueEntry}\``]),
+    ...(/Lifeline\b|\blifeline:/.test(options) ? [] : [`the plugin \`${lifelinePluginEntry}\``]),
     ...(worker === undefined || options.split(/[^\w.]+/).includes(worker) ? [] : [`the cron entry \`${job}\``]),
   ];
 }
@@ -123,10 +123,10 @@ function extendSettings(target: InstallTarget, config: ObanInstance['config'], j
   const has = (pattern: RegExp) =>
     settingsOf(config, target).some(({ path, value }) => pattern.test(slice(maskLiterals(draft.read(path) ?? ''), value)));
   if (!has(/\bqueues:\s*\[[^\]]*\bdefault:|\bqueues:[\s\S]*\bdefault:\s*[\d[]/))
-    addToOptionList(target, config, 'queues', queue, 'the job never runs');
+    addToOptionList(target, config, 'queues', defaultQueueEntry, 'the job never runs');
   if (
     !has(/Lifeline\b|\blifeline:/) &&
-    addToOptionList(target, config, 'plugins', lifeline, 'the job of a node that dies stays `executing`')
+    addToOptionList(target, config, 'plugins', lifelinePluginEntry, 'the job of a node that dies stays `executing`')
   )
     draft.notes.push(
       'Lifeline applies to all your Oban jobs: one that runs for more than 30 minutes is started again. Raise `rescue_after` if you have such jobs.',

@@ -1,6 +1,6 @@
 /** The recipes of the option `ra`. */
 
-import { drillNodes, withDrill } from '../drill/recipes';
+import { drillNodesExpression, withDrill } from '../drill/recipes';
 import { partitionTestPath, peerClusterFile } from '../partition/recipes';
 import { mainModulePath, noRenewableLockMessage, type Recipe, type RecipeFile, type Recipes } from '../recipe';
 import raftConfig from './config.exs';
@@ -19,7 +19,7 @@ import raftStore from './store.ex';
 
 /** All nodes of the drill are members, and a node that restarts finds its log again. */
 const drillSettings = `config :ra, data_dir: ~c"drill-ra"
-members = ${drillNodes}
+members = ${drillNodesExpression}
 config :my_app, MyApp.Thing.Raft, nodes: members`;
 
 export function raftRecipe(

@@ -46,7 +46,11 @@ function redisRecipe(template: string, what: string, ...children: readonly strin
 
 const entityRecipe = redisRecipe(redisEntity, 'One process for each id, on the node that has claimed it.', ...registryAndSupervisor);
 const counterRecipe = redisRecipe(redisCounter, 'Counters that never expire.');
-const leader = redisRecipe(redisLeader, 'Runs a child on the node that holds the key.', '{MyApp.Thing, {Agent, fn -> :the_work end}}');
+const leaderRecipe = redisRecipe(
+  redisLeader,
+  'Runs a child on the node that holds the key.',
+  '{MyApp.Thing, {Agent, fn -> :the_work end}}',
+);
 const streamRecipe = redisRecipe(redisStream, 'Appends events to a stream, and delivers each to every group.');
 
 export const recipes: Recipes = {
@@ -57,8 +61,8 @@ export const recipes: Recipes = {
   lock: withDrill(redisRecipe(redisLock, 'A per-key lock that its holder renews.'), lockDrill),
   leader: withDrill(
     {
-      ...leader,
-      notes: [...(leader.notes ?? []), 'Replace `{Agent, …}` in the supervision tree with the child that the leader runs.'],
+      ...leaderRecipe,
+      notes: [...(leaderRecipe.notes ?? []), 'Replace `{Agent, …}` in the supervision tree with the child that the leader runs.'],
     },
     leaderDrill,
   ),

@@ -1,13 +1,13 @@
 /** Converts format 1 answers to situations, and back. Answers without an exact equivalent are preserved in `kept`. */
 import type { AnswerValue, Situation } from '../types';
-import { classFields, clusterFields, type Format1, readFormat1, type Values } from './read';
+import { type AnswersByKey, classFields, clusterFields, type Format1, readFormat1 } from './read';
 
-type Pairs = readonly (readonly [old: AnswerValue, now: AnswerValue])[];
+type OldToNewValues = readonly (readonly [old: AnswerValue, now: AnswerValue])[];
 
 /** Maps a format 1 key to its current question and its old-to-new value pairs. Without pairs, values carry over unchanged. */
-type Equivalents = Readonly<Record<string, readonly [question: string, pairs?: Pairs]>>;
+type Equivalents = Readonly<Record<string, readonly [question: string, pairs?: OldToNewValues]>>;
 
-const identityPairs = (ids: string): Pairs => ids.split(' ').map((id) => [id, id]);
+const identityPairs = (ids: string): OldToNewValues => ids.split(' ').map((id) => [id, id]);
 
 const clusterEquivalents: Equivalents = {
   size: ['nodes'],
@@ -65,7 +65,7 @@ export function migrate({ name: design, app, cluster, classes }: Format1): reado
   return (classes.length > 0 ? classes : [undefined]).map((answers) => {
     const own = splitByEquivalence(answers ?? {}, classEquivalents, '');
     const kept = [...own.kept, ...shared.kept];
-    const closest = Object.entries({ ...closestForCluster(cluster), ...closestForClass(answers ?? {}) });
+    const closest = Object.entries({ ...approximateClusterAnswers(cluster), ...approximateClassAnswers(answers ?? {}) });
     return {
       kind: answers ? 'state' : 'cluster',
       design,
@@ -79,10 +79,10 @@ export function migrate({ name: design, app, cluster, classes }: Format1): reado
 }
 
 function splitByEquivalence(
-  values: Values,
+  values: AnswersByKey,
   equivalents: Equivalents,
   prefix: string,
-): { readonly exact: Values; readonly kept: readonly string[] } {
+): { readonly exact: AnswersByKey; readonly kept: readonly string[] } {
   const exact: Record<string, AnswerValue> = {};
   const kept: string[] = [];
   for (const [key, value] of Object.entries(values)) {
@@ -95,14 +95,22 @@ function splitByEquivalence(
 }
 
 /** Maps a value, or each item of a list, through `pairs`. Returns undefined if any has no mapping. */
-function translateValue(value: AnswerValue, pairs: Pairs | undefined): AnswerValue | undefined {
+function translateValue(value: AnswerValue, pairs: OldToNewValues | undefined): AnswerValue | undefined {
   if (!pairs) return value;
   const items = [value].flat().map((item) => pairs.find(([from]) => from === item)?.[1]);
   if (items.includes(undefined)) return undefined;
   return Array.isArray(value) ? items.map(String) : items[0];
 }
 
-function closestForCluster({ size, projectedSize, geography, roundTripMs, platform, membership, present }: Values): Situation {
+function approximateClusterAnswers({
+  size,
+  projectedSize,
+  geography,
+  roundTripMs,
+  platform,
+  membership,
+  present,
+}: AnswersByKey): Situation {
   const nodes = Math.max(Number(size ?? 0), Number(projectedSize ?? 0));
   const listed = [present ?? []].flat();
   const runs = Object.entries({ postgres: ['postgres', 'oban'], redis: ['redis'], etcd: ['etcd-consul'] })
@@ -118,7 +126,7 @@ function closestForCluster({ size, projectedSize, geography, roundTripMs, platfo
   };
 }
 
-function closestForClass(answers: Values): Situation {
+function approximateClassAnswers(answers: AnswersByKey): Situation {
   const { consistency, readsPerWrite, bytesPerItem, items, durability } = answers;
   const gigabytes = (Number(bytesPerItem) * Number(items)) / 1e9;
   const mayBeLate = consistency === 'eventual' || consistency === 'causal' || consistency === 'sequential';
@@ -135,7 +143,7 @@ function closestForClass(answers: Values): Situation {
 /**
  * Derives the `twice` answer (the cost of duplicates). An invariant other than `unique`, or costly duplicates, override `serve-both-sides`.
  */
-function duplicateCostOf({ invariants = [], duplicateExecution, partition, lostUpdate }: Values): string | undefined {
+function duplicateCostOf({ invariants = [], duplicateExecution, partition, lostUpdate }: AnswersByKey): string | undefined {
   const rules = [invariants].flat().filter((rule) => rule !== 'none');
   if (rules.some((rule) => rule !== 'unique') || duplicateExecution === 'serious' || duplicateExecution === 'critical') return 'damage';
   if (partition === 'serve-both-sides') return 'merges';
@@ -144,7 +152,7 @@ function duplicateCostOf({ invariants = [], duplicateExecution, partition, lostU
 }
 
 /** The format 1 answers of situations that were migrated from one design. */
-export function restore(situations: readonly Situation[]): Format1 {
+export function restoreFormat1(situations: readonly Situation[]): Format1 {
   const [first = {}] = situations;
   const hasGrowth = first.kept?.some((line) => line.startsWith('cluster.projectedSize: '));
   const cluster = restoreFields(first, hasGrowth ? withoutSize : clusterEquivalents, Object.keys(clusterFields), 'cluster.');

@@ -2,48 +2,48 @@
 import {
   appField,
   type FieldParser,
-  fieldOf,
+  fieldParserFor,
   isMapping,
   type NumberSource,
   nameField,
   quoteValue,
   readFields,
   type SituationError,
-  unknown,
+  unknownAnswer,
 } from '../situation';
 import { isBlank, matchId } from '../spelling';
 import type { AnswerValue } from '../types';
 
-export type Values = Readonly<Record<string, AnswerValue>>;
+export type AnswersByKey = Readonly<Record<string, AnswerValue>>;
 
 /** A parsed format 1 design. Unknown answers are omitted. Each class has a `name`. */
 export interface Format1 {
   readonly version: 1;
   readonly name: string;
   readonly app?: string;
-  readonly cluster: Values;
-  readonly classes: readonly Values[];
+  readonly cluster: AnswersByKey;
+  readonly classes: readonly AnswersByKey[];
 }
 
 const blankQuestion = { id: '', text: '', help: '' };
-const choice = (kind: 'one' | 'many', ids: string): FieldParser =>
-  fieldOf({ ...blankQuestion, kind, choices: ids.split(' ').map((id) => ({ id, text: id, detail: '' })) });
-const singleChoiceField = (ids: string): FieldParser => choice('one', ids);
+const choiceField = (kind: 'one' | 'many', ids: string): FieldParser =>
+  fieldParserFor({ ...blankQuestion, kind, choices: ids.split(' ').map((id) => ({ id, text: id, detail: '' })) });
+const singleChoiceField = (ids: string): FieldParser => choiceField('one', ids);
 const multiChoiceField =
   (ids: string): FieldParser =>
   (value) =>
-    Array.isArray(value) && value.length === 0 ? undefined : choice('many', ids)(value);
-const number = (minimum: number, maximum: number, unit: string): FieldParser =>
-  fieldOf({ ...blankQuestion, kind: 'number', range: { minimum, maximum, unit } });
+    Array.isArray(value) && value.length === 0 ? undefined : choiceField('many', ids)(value);
+const numberField = (minimum: number, maximum: number, unit: string): FieldParser =>
+  fieldParserFor({ ...blankQuestion, kind: 'number', range: { minimum, maximum, unit } });
 const costField = singleChoiceField('none annoying serious critical');
 
 /** Listed in the order of the format 1 wizard, whose saved steps refer to fields by index. So is `classFields`. */
 export const clusterFields: Readonly<Record<string, FieldParser>> = {
-  size: number(1, 1e6, 'nodes'),
-  projectedSize: number(1, 1e6, 'nodes'),
+  size: numberField(1, 1e6, 'nodes'),
+  projectedSize: numberField(1, 1e6, 'nodes'),
   membership: singleChoiceField('fixed changing'),
   geography: singleChoiceField('one-data-centre zones regions'),
-  roundTripMs: number(0, 10_000, 'ms'),
+  roundTripMs: numberField(0, 10_000, 'ms'),
   network: singleChoiceField('trusted untrusted'),
   platform: singleChoiceField(
     'kubernetes-pods kubernetes-statefulset kubernetes-dns fly ec2 consul nomad static-hosts gossip postgres local',
@@ -61,12 +61,12 @@ export const classFields: Readonly<Record<string, FieldParser>> = {
   partition: singleChoiceField('refuse-minority serve-stale-reads serve-both-sides'),
   invariants: multiChoiceField('none unique never-negative sum-conserved one-holder'),
   conflicts: singleChoiceField('impossible commutative sets last-value ask-person'),
-  offline: fieldOf({ ...blankQuestion, kind: 'yes-no' }),
+  offline: fieldParserFor({ ...blankQuestion, kind: 'yes-no' }),
   routing: singleChoiceField('sticky any-node'),
-  writesPerSecond: number(0, 1e9, 'writes a second'),
-  readsPerWrite: number(0, 1e9, 'reads per write'),
-  bytesPerItem: number(0, 1e12, 'bytes'),
-  items: number(0, 1e12, 'items'),
+  writesPerSecond: numberField(0, 1e9, 'writes a second'),
+  readsPerWrite: numberField(0, 1e9, 'reads per write'),
+  bytesPerItem: numberField(0, 1e12, 'bytes'),
+  items: numberField(0, 1e12, 'items'),
   durability: singleChoiceField('may-be-lost one-node all-nodes'),
   lostUpdate: costField,
   duplicateExecution: costField,
@@ -84,15 +84,15 @@ export function readFormat1(
   sourceOf?: NumberSource,
 ): { readonly design: Format1; readonly errors: readonly SituationError[] } {
   const errors: SituationError[] = [];
-  const isUnknown = (value: unknown): boolean => isBlank(value) || matchId(value, [unknown]) !== undefined;
-  const mapping = (value: unknown, path: string, fields: Readonly<Record<string, FieldParser>>): Values => {
+  const isUnknown = (value: unknown): boolean => isBlank(value) || matchId(value, [unknownAnswer]) !== undefined;
+  const mapping = (value: unknown, path: string, fields: Readonly<Record<string, FieldParser>>): AnswersByKey => {
     if (!isMapping(value)) {
       if (!isUnknown(value)) errors.push({ path, message: `Found ${quoteValue(value)}; expected a mapping of answers.` });
       return {};
     }
     const read = readFields(value, fields, path && `${path}.`, sourceOf);
     errors.push(...read.errors);
-    return Object.fromEntries(Object.entries(read.values).filter(([, answer]) => answer !== unknown));
+    return Object.fromEntries(Object.entries(read.values).filter(([, answer]) => answer !== unknownAnswer));
   };
   const skipped: FieldParser = () => undefined;
   const kind: FieldParser = () => ({ expected: '`kind` inside an entry of `classes`. For a file without classes, write `version: 2`.' });
@@ -104,7 +104,7 @@ export function readFormat1(
   if (!Array.isArray(list) && !isUnknown(list))
     errors.push({ path: classesKey, message: `Found ${quoteValue(list)}; expected a list of classes.` });
   const names = new Set<string>();
-  const classes = (Array.isArray(list) ? list : []).map((entry, index): Values => {
+  const classes = (Array.isArray(list) ? list : []).map((entry, index): AnswersByKey => {
     const path = `${classesKey}[${index}]`;
     const { name: given, ...answers } = mapping(entry, path, { name: nameField, ...classFields });
     const own = String(given ?? answers.kind ?? `component ${index + 1}`).trim();

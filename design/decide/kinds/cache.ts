@@ -7,7 +7,7 @@ const repeatedMissReason = 'Every node pays for the same miss.';
 const lacksPurge = { lacks: 'The copies on other nodes stay until they expire, and here they must be purged on demand.' };
 const lacksOutageReads = { lacks: 'An expired entry needs the source, and here reads must work while that is down.' };
 
-const servesStale: Partial<Option> = {
+const staleReadOverrides: Partial<Option> = {
   why: 'Each node serves its last copy of a key while the source is down.',
   watch: [
     'A key that a node has not loaded within `@stale`, or since its start, still fails: read the keys that must work at boot and on a timer.',
@@ -17,7 +17,7 @@ const servesStale: Partial<Option> = {
 
 const staleWithoutCluster: Partial<Option> = {
   ...pubsubCache.without?.['no-cluster'],
-  ...servesStale,
+  ...staleReadOverrides,
   recipe: 'stale',
   sentence: (it) => `Keep ${it} in the memory of each node, and serve the last copy while the source is down.`,
   partition: {
@@ -54,7 +54,7 @@ export const cache = kindFrom(page, {
       8,
       'Invalidation keeps the nodes from returning different values for long.',
       ({ costly, purge, network, outage }) => ({
-        ...(outage && { ...servesStale, without: { 'no-cluster': staleWithoutCluster } }),
+        ...(outage && { ...staleReadOverrides, without: { 'no-cluster': staleWithoutCluster } }),
         ...(purge && network === 'none' && lacksPurge),
         // The source can be anything, so this needs no database.
         on: undefined,

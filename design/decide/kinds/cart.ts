@@ -1,7 +1,7 @@
 import { kindFrom } from '../option-page';
 import { deltaCrdt } from '../options/delta-crdt';
 import { signedCookie } from '../options/signed-cookie';
-import { cookieScopePenalty, stickyMemory } from '../variants';
+import { cookieScopePenalty, soleCopyCacheOverrides } from '../variants';
 import page from './cart.md';
 
 export const cart = kindFrom(page, {
@@ -47,6 +47,6 @@ export const cart = kindFrom(page, {
       }),
     ],
     ra: [3, 'A cart has one user: a quorum only adds latency, and without one the shop stops.'],
-    'local-cache': [2, 'Only one node has the cart, and loses it at a restart.', stickyMemory],
+    'local-cache': [2, 'Only one node has the cart, and loses it at a restart.', soleCopyCacheOverrides],
   },
 });

@@ -7,7 +7,7 @@ import page from './concurrency.md';
 const renewStep = 'Renew the slot every 20 seconds during the work, and stop if the renewal fails.';
 const releaseStep = 'Release it when the work ends.';
 const crashWarning = 'The slots of a crashed node stay taken until they expire: a minute.';
-const unordered = 'It refuses work over the limit, and here that must wait in order.';
+const noWaitingQueueReason = 'It refuses work over the limit, and here that must wait in order.';
 const lacksIndefiniteHold = { lacks: 'A slot expires unless it is renewed, and here it must last until it is released.' };
 const obanLimitWarning = 'The `limit` of an Oban queue holds for each node. Only Oban Pro has one for the cluster.';
 
@@ -38,7 +38,7 @@ export const concurrency = kindFrom(page, {
       7,
       'No request waits, and a slot ends with its process, but the limit is approximate.',
       ({ nodes, twice }) => ({
-        unordered,
+        unordered: noWaitingQueueReason,
         ...(nodes !== 1 && twice === 'damage' && { lacks: 'Each node that joins adds a share.' }),
         late: ['seconds', 'A client can be refused on one node while others have room.'],
       }),
@@ -48,7 +48,7 @@ export const concurrency = kindFrom(page, {
       'One count for all nodes, and slots that nobody releases expire, but each is a round trip.',
       ({ twice, held }) => ({
         ...(held === 'indefinitely' && lacksIndefiniteHold),
-        unordered,
+        unordered: noWaitingQueueReason,
         ...(twice === 'damage' && { against: [2, 'A failover can give out a slot twice.'] }),
         steps: ['Call the generated `take/3` before the work. The same call renews the slot.', renewStep, releaseStep],
         watch: [crashWarning, 'Without Redis, `take/3` raises: decide whether the work then runs or is refused.'],
@@ -78,7 +78,7 @@ export const concurrency = kindFrom(page, {
       'A slot is a row: it lasts through crashes and deploys, with nothing to renew.',
       reuseFromKind('place', { fits: {} }, 'postgres', ({ held }) => ({
         name: 'A row for each holder in Postgres',
-        unordered,
+        unordered: noWaitingQueueReason,
         ...(held !== 'indefinitely' && { lacks: 'Nothing frees the slot of a holder that has crashed.' }),
       })),
     ],

@@ -93,7 +93,7 @@ const pinnedSynOverrides = {
   ],
 } satisfies Partial<Option>;
 
-const acrossRegions = {
+const multiRegionSynOverrides = {
   far: undefined,
   why: 'Names replicate to every region in the background, so a lookup is local and each process can run near its users.',
 } satisfies Partial<Option>;
@@ -194,7 +194,7 @@ export const entity = kindFrom(page, {
       (answers) => ({
         ...lacksRestart(answers),
         ...(answers.lives === 'pinned' && pinnedSynOverrides),
-        ...(answers.regions && (answers.count ?? 0) < 100_000 && acrossRegions),
+        ...(answers.regions && (answers.count ?? 0) < 100_000 && multiRegionSynOverrides),
       }),
     ],
     batches: [

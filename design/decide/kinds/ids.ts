@@ -3,7 +3,7 @@ import { kindFrom } from '../option-page';
 import { durableRedis } from '../variants';
 import page from './ids.md';
 
-const sequence: Partial<Option> = {
+const sequenceOverrides: Partial<Option> = {
   recipe: 'sequence',
   sentence: (it) => `Take ${it} from a Postgres sequence: it waits for no transaction, and a rollback leaves a gap.`,
   steps: [
@@ -13,7 +13,7 @@ const sequence: Partial<Option> = {
   ],
 };
 
-const snowflake: Partial<Option> = {
+const snowflakeOverrides: Partial<Option> = {
   recipe: 'snowflake',
   without: {},
   most: { nodes: [1_024, 'the node number has 10 bits'] },
@@ -42,13 +42,13 @@ export const ids = kindFrom(page, {
       'Unique and roughly sorted by time, without coordination, even while a node is disconnected.',
       ({ numbering }) =>
         numbering === '64-bit'
-          ? snowflake
+          ? snowflakeOverrides
           : numbering !== 'time' && { lacks: 'UUIDs are not consecutive, and their order across nodes is approximate.' },
     ],
     postgres: [
       8,
       'For numbers that people read: consecutive, and without gaps if you need that.',
-      ({ numbering }) => (numbering === 'increasing' || numbering === '64-bit') && sequence,
+      ({ numbering }) => (numbering === 'increasing' || numbering === '64-bit') && sequenceOverrides,
     ],
     redis: [4, 'A failover can issue a number twice.', durableRedis],
     ra: [4, 'A quorum can issue numbers, but that is a lot to operate for a counter.'],

@@ -1,5 +1,5 @@
 import type { Kind, OptionOverrides } from '../option';
-import { cookieScopePenalty, stickyMemory } from '../variants';
+import { cookieScopePenalty, soleCopyCacheOverrides } from '../variants';
 
 const anonymousWritePenalty: OptionOverrides = ({ anonymous }) =>
   anonymous && { against: [3, 'Every visitor and crawler would cost a write.'] };
@@ -27,7 +27,7 @@ export const session: Kind = {
     ],
     'key-value': [8, 'Every node reaches it, and it survives a deploy.', anonymousWritePenalty],
     redis: [7, 'Every node reaches it, and a failover can lose the latest logins and logouts.', anonymousWritePenalty],
-    'local-cache': [4, 'Only one node knows a session, and a deploy logs everybody out.', stickyMemory],
+    'local-cache': [4, 'Only one node knows a session, and a deploy logs everybody out.', soleCopyCacheOverrides],
     'delta-crdt': [
       7,
       'Every node can read every session without a database, also in a partition.',

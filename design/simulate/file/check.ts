@@ -1,6 +1,6 @@
 /** Checks the run of a scenario file. Such a file declares no specific guarantee, so every anomaly is a failure. */
 
-import { seconds } from '../../../core/text/words';
+import { formatSeconds } from '../../../core/text/words';
 import { type CheckResult, describeFaults, describeValues, finalReplicas, joinSentences, nodeAndTime } from '../checks';
 import { listOf } from '../describe';
 import type { Frame, NodeName, Operation, Scenario, Trace } from '../types';
@@ -38,7 +38,7 @@ export function overlapsOf({ frames, until }: Trace): readonly Overlap[] {
   return overlaps;
 }
 
-export function checkKeys(scenario: Scenario, trace: Trace): CheckResult {
+export function checkScenarioFileRun(scenario: Scenario, trace: Trace): CheckResult {
   const { fates, stale } = historyOf(scenario, trace);
   const confirmed = trace.operations.filter(({ outcome }) => outcome === 'yes');
   const withFate = (fate: WriteFate): readonly Operation[] => confirmed.filter(({ id }) => fates.get(id) === fate);
@@ -65,7 +65,7 @@ export function checkKeys(scenario: Scenario, trace: Trace): CheckResult {
     })),
     ...overlapsOf(trace).map(({ nodes, claim, from, to }) => ({
       failure: `${listOf(nodes)} acted as ${claim} at the same time.`,
-      facts: `${listOf(nodes)} acted as ${claim} ${to - from < 100 ? `for ${to - from} ms at ${seconds(from)}` : `from ${seconds(from)} to ${seconds(to)}`}.`,
+      facts: `${listOf(nodes)} acted as ${claim} ${to - from < 100 ? `for ${to - from} ms at ${formatSeconds(from)}` : `from ${formatSeconds(from)} to ${formatSeconds(to)}`}.`,
     })),
   ];
   const [first] = anomalies;

@@ -41,13 +41,14 @@ export function historyOf(scenario: Scenario, { until, operations }: Trace): His
   const reflects = (value: bigint, write: Operation): boolean =>
     write.request.do === 'remove'
       ? (value & resultOf(write)) === 0n ||
-        writes.some((later) => later.id !== write.id && has(value, later) && !has(resultOf(write), later))
-      : has(value, write) || removes.some((remove) => has(resultOf(remove), write));
+        writes.some((later) => later.id !== write.id && writeSetIncludes(value, later) && !writeSetIncludes(resultOf(write), later))
+      : writeSetIncludes(value, write) || removes.some((remove) => writeSetIncludes(resultOf(remove), write));
 
   const seenBy = ({ request: { node, key }, answeredAt }: Operation): bigint =>
     writeSetOf(frameAt(frames, answeredAt).nodes.find(({ name }) => name === node)?.data?.[key]);
   const seen = new Map(scenario.way === 'counter' ? writes.map((write) => [write, seenBy(write)]) : []);
-  const areConcurrent = (a: Operation, b: Operation): boolean => !has(seen.get(a) ?? -1n, b) && !has(seen.get(b) ?? -1n, a);
+  const areConcurrent = (a: Operation, b: Operation): boolean =>
+    !writeSetIncludes(seen.get(a) ?? -1n, b) && !writeSetIncludes(seen.get(b) ?? -1n, a);
 
   const byMajority = scenario.way === 'raft' || scenario.options?.majority === 'true';
   const copies = lastCopies(frames, byMajority);
@@ -59,7 +60,7 @@ export function historyOf(scenario: Scenario, { until, operations }: Trace): His
     // Raft applies an entry only once a majority has it, so one copy is proof.
     const needed = scenario.way === 'raft' ? 1 : byMajority ? majority(scenario.nodes) : copies.length;
     if (having.length < needed) return 'divergent';
-    return having.every((value) => writes.some((other) => other !== write && has(value, other) && areConcurrent(write, other)))
+    return having.every((value) => writes.some((other) => other !== write && writeSetIncludes(value, other) && areConcurrent(write, other)))
       ? 'merged'
       : 'kept';
   }
@@ -89,6 +90,6 @@ function writeSetOf(value: unknown): bigint {
   return typeof value === 'string' && /^\d+$/.test(value) ? BigInt(value) : 0n;
 }
 
-function has(set: bigint, { id }: Operation): boolean {
+function writeSetIncludes(set: bigint, { id }: Operation): boolean {
   return ((set >> BigInt(id)) & 1n) === 1n;
 }

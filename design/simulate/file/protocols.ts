@@ -20,7 +20,7 @@ export interface FileProtocol {
   readonly options: Readonly<Record<string, readonly string[]>>;
 }
 
-interface Definition extends Omit<FileProtocol, 'way'> {
+interface FileProtocolDefinition extends Omit<FileProtocol, 'way'> {
   readonly title: string;
   readonly about: string;
   /** Options of the engine's protocol that a file cannot change. */
@@ -29,9 +29,9 @@ interface Definition extends Omit<FileProtocol, 'way'> {
   readonly lossy?: true;
 }
 
-function define<Message, Disk>(
+function defineFileProtocol<Message, Disk>(
   protocol: Protocol<Message, Disk>,
-  { title, about, requests, options, fixed, lossy }: Definition,
+  { title, about, requests, options, fixed, lossy }: FileProtocolDefinition,
 ): FileProtocol {
   const defaults = Object.fromEntries(Object.entries(options).map(([name, [first = '']]) => [name, first]));
   const { run, ...rest } = defineModel(protocol, { title, about, kinds: [fileKind], options: { ...defaults, ...fixed } });
@@ -52,29 +52,29 @@ function isolateUnlisted(step: Step, nodes: number): Step {
   return { ...step, groups: [...step.groups, ...alone.map((name) => [name])] };
 }
 
-const requests = ['write', 'add', 'read'];
+const commonRequestTypes = ['write', 'add', 'read'];
 
 export const protocols: Readonly<Record<string, FileProtocol>> = {
-  raft: define(raft, {
+  raft: defineFileProtocol(raft, {
     title: 'Raft',
     about: 'A write is confirmed once a majority of the nodes has it.',
-    requests,
+    requests: commonRequestTypes,
     options: { reads: ['quorum', 'lease', 'wall-clock-lease', 'local'], batch: ['128', '1'] },
     lossy: true,
   }),
-  'naive-election': define(election, {
+  'naive-election': defineFileProtocol(election, {
     title: 'Leader election without a quorum',
     about: 'The first of the visible nodes leads, and confirms writes before it copies them.',
-    requests,
+    requests: commonRequestTypes,
     options: {},
   }),
-  'quorum-election': define(election, {
+  'quorum-election': defineFileProtocol(election, {
     title: 'Leader election with a quorum check',
     about: 'The first of the visible nodes leads while it sees a quorum, and confirms writes before it copies them.',
-    requests,
+    requests: commonRequestTypes,
     options: { quorum: ['configured', 'half', 'visible'] },
   }),
-  'crdt-map': define(deltaCrdt, {
+  'crdt-map': defineFileProtocol(deltaCrdt, {
     title: 'AWLWW map (delta_crdt)',
     about: 'Every node takes writes, and the copies are merged. Of concurrent writes to one key, one is kept.',
     requests: ['write', 'remove', 'read'],
@@ -82,36 +82,36 @@ export const protocols: Readonly<Record<string, FileProtocol>> = {
     fixed: { keys: 'one' },
     lossy: true,
   }),
-  counter: define(deltaCrdt, {
+  counter: defineFileProtocol(deltaCrdt, {
     title: 'Counter on an AWLWW map',
     about: 'Every node counts, and the copies are merged.',
     requests: ['add', 'read'],
     options: { keys: ['per-boot', 'per-node', 'one'] },
     lossy: true,
   }),
-  'lww-register': define(register, {
+  'lww-register': defineFileProtocol(register, {
     title: 'Last-write-wins register',
     about: 'Every node takes writes, and the value with the highest timestamp is kept.',
     requests: ['write', 'read'],
     options: { clock: ['wall', 'hybrid'] },
     lossy: true,
   }),
-  'global-name': define(singleton('global'), {
+  'global-name': defineFileProtocol(singleton('global'), {
     title: 'A singleton registered with :global',
     about: 'One process holds the state. A side that cannot see it starts another one.',
-    requests,
+    requests: commonRequestTypes,
     options: { resolver: ['kill', 'notify'] },
   }),
-  horde: define(singleton('horde'), {
+  horde: defineFileProtocol(singleton('horde'), {
     title: 'A singleton in Horde',
     about: 'One process holds the state. A side that cannot see it starts another one, if the distribution strategy allows.',
-    requests,
+    requests: commonRequestTypes,
     options: { distribution: ['uniform', 'quorum'], members: ['static', 'auto'], conflict: ['exits', 'swallowed'] },
   }),
-  mnesia: define(mnesia, {
+  mnesia: defineFileProtocol(mnesia, {
     title: 'Mnesia table',
     about: 'A transaction commits on all copies that are reachable. Copies that have diverged are never merged.',
-    requests,
+    requests: commonRequestTypes,
     options: { majority: ['false', 'true'] },
   }),
 };

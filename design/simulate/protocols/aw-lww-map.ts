@@ -39,7 +39,7 @@ export function join(a: AwLwwMap, b: AwLwwMap): AwLwwMap {
     const ofA = a.adds.get(key) ?? [];
     const ofB = b.adds.get(key) ?? [];
     const joined = [
-      ...ofA.filter((add) => !isSeen(b, add) || ofB.some((other) => isSame(add, other))),
+      ...ofA.filter((add) => !isSeen(b, add) || ofB.some((other) => hasSameDot(add, other))),
       ...ofB.filter((add) => !isSeen(a, add)),
     ];
     if (joined.length > 0) adds.set(key, joined);
@@ -62,7 +62,7 @@ function isSeen({ seen }: AwLwwMap, { replica, number }: Add): boolean {
   return (seen.get(replica) ?? 0) >= number;
 }
 
-function isSame(a: Add, b: Add): boolean {
+function hasSameDot(a: Add, b: Add): boolean {
   return a.replica === b.replica && a.number === b.number;
 }
 

@@ -10,7 +10,7 @@ interface Entry {
 type Table = ReadonlyMap<string, Entry>;
 
 /** The `keeps` option selects the survivor of a name conflict: `newest`, or by default the process whose node sorts first. */
-export const names: Protocol<Table> = {
+export const nameRegistryProtocol: Protocol<Table> = {
   start(host, { keeps }) {
     const name = host.name(host.self);
     const table = new Map<string, Entry>();

@@ -3,14 +3,14 @@ import type { Protocol } from '../protocol';
 import { keepSyncing, otherNodes } from './delta-crdt';
 
 /** Milliseconds between broadcasts. The library's `broadcast_period` is longer: 1.5 seconds. */
-const heartbeat = 300;
+const broadcastIntervalMs = 300;
 
 export const tracker: Protocol<ReadonlyMap<string, string>> = {
   start(host) {
     const lists = new Map<number, ReadonlyMap<string, string>>();
     const own = new Map<string, string>();
     lists.set(host.self, own);
-    keepSyncing(host, heartbeat, otherNodes(host), () => new Map(own));
+    keepSyncing(host, broadcastIntervalMs, otherNodes(host), () => new Map(own));
     return {
       receive: (from, list) => void lists.set(from, list),
       request(request) {

@@ -4,8 +4,8 @@ import {
   connectedLine,
   disconnectedLine,
   epmdNames,
-  gossip,
-  heardGossip,
+  gossipHeartbeatLine,
+  gossipStrategyLine,
   ownNames,
   peerOf,
   sigtermLine,
@@ -65,7 +65,7 @@ export const unableToConnect: KnownLine = {
     const host = hostOf(peer);
     if (!host) return [withDistinguishingValue(peer, certain('name-without-host'))];
     const dialled = { seen, peer, host };
-    const explained = explanationOf(dialled, log);
+    const explained = causesFromOtherLines(dialled, log);
     if (explained.length > 0) return explained;
     const later = laterConnection(seen, log);
     if (later) return [{ ...likely('peer-not-running', later), isResolved: true }];
@@ -73,7 +73,7 @@ export const unableToConnect: KnownLine = {
     if (down.length > 0) return down;
     const byGlobal = log.all(meshNotCompleted).find((other) => other.source === seen.source && peerOf(other) === peer);
     if (byGlobal && seen.count <= maxFailuresDuringRollout) return suspicionsOf(meshNotCompleted, byGlobal, log);
-    return [...hintsOf(dialled, log), ...usualCauses(dialled, log)];
+    return [...causesFromNodeNames(dialled, log), ...usualCauses(dialled, log)];
   },
   leavesOpen(_seen, log) {
     if (log.present) return undefined;
@@ -96,7 +96,7 @@ const meshNotCompleted: KnownLine = {
     const peer = peerOf(seen) ?? '';
     const shell = [seen.values.self, peer].find(isShell);
     if (shell) return [withDistinguishingValue(shell, likely('shell-not-hidden'))];
-    const explained = explanationOf({ seen, peer, host: hostOf(peer) ?? '' }, log);
+    const explained = causesFromOtherLines({ seen, peer, host: hostOf(peer) ?? '' }, log);
     if (explained.length > 0) return explained;
     const peers = sourcesOf(peer, seen.source, log);
     const stop = log
@@ -126,7 +126,7 @@ interface FailedDial {
 const dialledNames = (log: Log): ReadonlySet<string> => new Set(log.all(unableToConnect).map((seen) => peerOf(seen) ?? ''));
 
 /** Finds other log lines that give the reason for this failed connection, and returns the top cause of each. */
-function explanationOf({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
+function causesFromOtherLines({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
   const causesOf = (line: KnownLine, matches: (other: LogMatch) => boolean): readonly Suspicion[] => {
     const other = log.all(line).find(matches);
     const [first] = (other && suspicionsOf(line, other, log)) ?? [];
@@ -156,14 +156,14 @@ function explanationOf({ seen, peer, host }: FailedDial, log: Log): readonly Sus
 }
 
 /** Infers causes by comparing the dialled name with the other node names in the log. */
-function hintsOf({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
+function causesFromNodeNames({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
   const hints: Suspicion[] = [];
   const registered = log.all(epmdNames).find(({ values }) => values.host === host && values.name !== undefined);
   if (registered && registered.values.name !== baseOf(peer)) hints.push(certain('base-name-differs', registered));
   const own = ownNames(log);
   if (!own.some(({ name }) => name === peer)) {
     const onHost = isLoopback(host) ? undefined : own.find(({ name }) => hostOf(name) === host);
-    const [gossiping] = [...log.all(gossip), ...log.all(heardGossip)];
+    const [gossiping] = [...log.all(gossipStrategyLine), ...log.all(gossipHeartbeatLine)];
     const stranger = own.length > 0 && own.every(({ name }) => baseOf(name) !== baseOf(peer));
     const namesake = own.find(({ name }) => baseOf(name) === baseOf(peer));
     if (gossiping && !namesake) hints.push((stranger ? likely : possible)('gossip-hears-stranger', gossiping, own[0]?.seen));
@@ -185,7 +185,7 @@ const isSameHostKind = (a: string | undefined, b: string): boolean =>
   isAddress(a) === isAddress(b) && isShortHost(a) === isShortHost(b) && isLoopback(a) === isLoopback(b);
 
 /** The default ranges of Service addresses in kubeadm, EKS, k3s and GKE. */
-const serviceRange = /^(?:10\.(?:9[6-9]|10\d|11[01]|43)|172\.20|34\.118)\./;
+const kubernetesServiceIpPattern = /^(?:10\.(?:9[6-9]|10\d|11[01]|43)|172\.20|34\.118)\./;
 
 function usualCauses({ seen, peer, host }: FailedDial, log: Log): readonly Suspicion[] {
   // An earlier successful connection proves that the name and cookie were correct.
@@ -199,7 +199,7 @@ function usualCauses({ seen, peer, host }: FailedDial, log: Log): readonly Suspi
     log.all(unableToConnect).some(({ source }) => source !== seen.source) || sourcesOf(peer, seen.source, log).length > 0;
   const isKubernetes = /k8s|kube/i.test(seen.values.word ?? '');
   const mayBeService = isIpv4(host) && !isLoopback(host) && dialledNames(log).size === 1;
-  const isAlwaysOne = mayBeService && (serviceRange.test(host) ? isKubernetes || seen.count > 1 : seen.count > 2);
+  const isAlwaysOne = mayBeService && (kubernetesServiceIpPattern.test(host) ? isKubernetes || seen.count > 1 : seen.count > 2);
   const headless = possible('service-not-headless');
   // If the peer also dials this node by its actual name, the names are not the problem.
   const peers = new Set(sourcesOf(peer, seen.source, log));
@@ -209,7 +209,7 @@ function usualCauses({ seen, peer, host }: FailedDial, log: Log): readonly Suspi
     ownNames(log).some(({ name }) => name === peer) ||
     log.all(epmdNames).some(({ values }) => values.host === host && values.name === baseOf(peer));
   return [
-    ...(isAlwaysOne && (isKubernetes || serviceRange.test(host)) ? [headless] : []),
+    ...(isAlwaysOne && (isKubernetes || kubernetesServiceIpPattern.test(host)) ? [headless] : []),
     ...(isNameKnown ? [] : [possible('base-name-differs')]),
     ...(hasSeveralNodes ? [] : [possible('cookies-differ')]),
     possible('port-blocked'),
@@ -287,7 +287,7 @@ const noPeers: KnownLine = {
     const short = hasHost(isShortHost);
     const misnamed = hasHost((host) => isLoopback(host) || !isAddress(host));
     const ipv6 = hasHost(isIpv6);
-    const [gossiping] = log.all(gossip);
+    const [gossiping] = log.all(gossipStrategyLine);
     return [
       ...(other ? [likely('base-name-differs', own[0]?.seen, other.seen)] : []),
       ...(gossiping ? [possible('gossip-gets-no-packets', gossiping)] : []),

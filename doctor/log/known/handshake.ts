@@ -1,5 +1,5 @@
 /** Lines about a connection that reached the peer and was rejected. */
-import { allowList, cookieWithSign, otpVersion, peerOf, setCookie } from '../context';
+import { allowNodesCallLine, cookieWithSign, otpVersion, peerOf, setCookieCallLine } from '../context';
 import { certain, type KnownLine, type Log, type LogMatch, likely, possible, type Suspicion, withDistinguishingValue } from '../log-line';
 import { isShell } from '../node-names';
 import { hasConnectedSince } from '../over';
@@ -19,7 +19,7 @@ export const wrongCookie: KnownLine = {
 
 function cookieCauses(seen: LogMatch, log: Log, suspect: typeof certain): readonly Suspicion[] {
   const [sign] = log.all(cookieWithSign);
-  const [call] = log.all(setCookie);
+  const [call] = log.all(setCookieCallLine);
   return [
     ...(sign ? [suspect('cookie-read-as-flag', sign)] : []),
     isShell(peerOf(seen)) ? withDistinguishingValue(peerOf(seen), suspect('shell-cookie-differs')) : suspect('cookies-differ'),
@@ -36,7 +36,7 @@ export const disallowedNode: KnownLine = {
   isOver: hasConnectedSince,
   suggests(seen, log) {
     const [version] = log.all(otpVersion);
-    const call = log.all(allowList)[0] ?? log.all(diallingDisallowed).find(({ source }) => source === seen.source);
+    const call = log.all(allowNodesCallLine)[0] ?? log.all(diallingDisallowed).find(({ source }) => source === seen.source);
     if (call || Number(version?.values.number) >= 24) return [certain('node-not-allowed', call, version)];
     if (version) return [...cookieCauses(seen, log, likely), possible('node-not-allowed')];
     return [likely('node-not-allowed'), ...cookieCauses(seen, log, likely)];

@@ -48,14 +48,14 @@ export const tickTimeout: KnownLine = {
  * In seconds. Both ends of a dead link time out within `tickIntervalSeconds` of each other. A running node logs a lost peer within
  * `peerReactionSeconds`, about one discovery interval.
  */
-const tickInterval = 16;
+const tickIntervalSeconds = 16;
 const peerReactionSeconds = 6;
 
 function timeoutOnPeer(seen: LogMatch, log: Log): LogMatch | undefined {
   const peers = sourcesOf(peerOf(seen), seen.source, log);
   return log
     .all(tickTimeout)
-    .find(({ source, lastTime }) => peers.includes(source) && Math.abs(elapsed(seen.lastTime, lastTime)) < tickInterval);
+    .find(({ source, lastTime }) => peers.includes(source) && Math.abs(elapsed(seen.lastTime, lastTime)) < tickIntervalSeconds);
 }
 
 /** Returns the peer's own log matches. Empty unless exactly one log source can be the peer. */

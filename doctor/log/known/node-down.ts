@@ -1,5 +1,5 @@
 /** Log lines in which a node or its platform reports why the VM exited, or which limit it reached. */
-import { crashReport, disconnectedLine, largeValue, peerOf, sigtermLine } from '../context';
+import { crashReport, disconnectedLine, oversizedValueFrameLine, peerOf, sigtermLine } from '../context';
 import {
   certain,
   findAdjacent,
@@ -55,7 +55,7 @@ const oomKilledLine: KnownLine = {
 
 const atomTableFull = fatalErrorLine('atom-table-full', 'OTP: erts', ['no more index entries in atom_tab']);
 
-const heart = fatalErrorLine('heart-ended-node', 'OTP: heart.c', [
+const heartTimeoutLine = fatalErrorLine('heart-ended-node', 'OTP: heart.c', [
   'heart-beat time-out',
   'Erlang is crashing .. (waiting for crash dump file)',
 ]);
@@ -85,7 +85,7 @@ const applicationExitedLine: KnownLine = {
   },
 };
 
-const exitReasonLines = [outOfMemory, oomKilledLine, atomTableFull, startFailed, applicationTerminatedLine, heart];
+const exitReasonLines = [outOfMemory, oomKilledLine, atomTableFull, startFailed, applicationTerminatedLine, heartTimeoutLine];
 
 const vmCrashedLine: KnownLine = {
   origin: 'OTP: erts',
@@ -101,7 +101,7 @@ const vmCrashedLine: KnownLine = {
   suggests: (seen, log) => (exitReasonLines.some((line) => findNearby(seen, line, log)) ? [] : [likely('vm-crashed')]),
 };
 
-const noDescriptors: KnownLine = {
+const outOfDescriptorsLine: KnownLine = {
   origin: 'OTP: erl_posix_msg.erl; Ranch: ranch_acceptor.erl',
   causes: ['descriptors-exhausted'],
   forms: [
@@ -114,7 +114,7 @@ const noDescriptors: KnownLine = {
   ],
 };
 
-const noProcesses: KnownLine = {
+const tooManyProcessesLine: KnownLine = {
   origin: 'OTP: erts',
   causes: ['process-limit-reached'],
   forms: ['Too many processes', 'SystemLimitError) a system limit has been reached :erlang.spawn'],
@@ -126,7 +126,7 @@ const systemLimit: KnownLine = {
   causes: ['process-limit-reached', 'port-limit-reached'],
   forms: ['system_limit, [{', 'system_limit}', ':system_limit$', 'a system limit has been reached'],
   suggests: (seen, log) =>
-    findNearby(seen, noProcesses, log) || findAdjacent(seen, largeValue, log, 0, 4)
+    findNearby(seen, tooManyProcessesLine, log) || findAdjacent(seen, oversizedValueFrameLine, log, 0, 4)
       ? []
       : [possible('process-limit-reached'), possible('port-limit-reached')],
 };
@@ -135,8 +135,8 @@ export const nodeDownLines: readonly KnownLine[] = [
   ...exitReasonLines,
   applicationExitedLine,
   vmCrashedLine,
-  noDescriptors,
-  noProcesses,
+  outOfDescriptorsLine,
+  tooManyProcessesLine,
   systemLimit,
 ];
 
@@ -157,5 +157,5 @@ export function whyPeerIsDown(seen: LogMatch, log: Log, lasts: boolean): readonl
   if (ends.length > 0) return ends;
   const stop = lastOf(sigtermLine);
   if (stop) return lasts && mayBeLogOf(stop.source, peer, log) ? [likely('node-stopped', stop)] : [];
-  return [noDescriptors, noProcesses].flatMap((line) => causesOf(line, ofPeer(line)[0]));
+  return [outOfDescriptorsLine, tooManyProcessesLine].flatMap((line) => causesOf(line, ofPeer(line)[0]));
 }

@@ -29,7 +29,7 @@ const qualifiedNameSql = (oid: string) =>
 const sequenceOptions = `format('INCREMENT %s MINVALUE %s MAXVALUE %s START %s', seqincrement, seqmin, seqmax, seqstart)
   || CASE WHEN seqcycle THEN ' CYCLE' ELSE '' END`;
 
-const columnsOf = (oid: string) => `(
+const columnDefinitionsSql = (oid: string) => `(
   SELECT coalesce(string_agg(concat_ws(' ', quote_ident(attname), format_type(atttypid, atttypmod),
     (SELECT 'COLLATE ' || attcollation::regcollation FROM pg_type y WHERE y.oid = atttypid AND typcollation <> attcollation),
     CASE WHEN attnotnull THEN 'NOT NULL' END,
@@ -42,9 +42,9 @@ const columnsOf = (oid: string) => `(
 
 const parentTablesSql = `(SELECT string_agg(${qualifiedNameSql('inhparent')}, ', ' ORDER BY inhseqno) FROM pg_inherits WHERE inhrelid = o.oid)`;
 
-const createTable = `ARRAY[concat_ws(' ', 'CREATE TABLE', identity,
+const createTableSql = `ARRAY[concat_ws(' ', 'CREATE TABLE', identity,
     CASE WHEN relispartition THEN format('PARTITION OF %s %s', ${parentTablesSql}, pg_get_expr(relpartbound, o.oid))
-      ELSE concat('(', ${columnsOf('o.oid')}, ')', ' INHERITS (' || ${parentTablesSql} || ')') END,
+      ELSE concat('(', ${columnDefinitionsSql('o.oid')}, ')', ' INHERITS (' || ${parentTablesSql} || ')') END,
     'PARTITION BY ' || pg_get_partkeydef(o.oid))]
   || ARRAY(SELECT format('ALTER SEQUENCE %s OWNED BY %s.%I', ${qualifiedNameSql('objid')}, identity, attname)
     FROM pg_depend JOIN pg_sequence ON seqrelid = objid JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
@@ -52,15 +52,15 @@ const createTable = `ARRAY[concat_ws(' ', 'CREATE TABLE', identity,
   || ARRAY(SELECT format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', identity) WHERE relrowsecurity)
   || ARRAY(SELECT format('ALTER TABLE %s FORCE ROW LEVEL SECURITY', identity) WHERE relforcerowsecurity)`;
 
-const createType = `ARRAY[CASE typtype
+const createTypeSql = `ARRAY[CASE typtype
   WHEN 'e' THEN format('CREATE TYPE %s AS ENUM (%s)', identity,
     (SELECT string_agg(quote_literal(enumlabel), ', ' ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = o.oid))
-  WHEN 'c' THEN format('CREATE TYPE %s AS (%s)', identity, ${columnsOf('typrelid')})
+  WHEN 'c' THEN format('CREATE TYPE %s AS (%s)', identity, ${columnDefinitionsSql('typrelid')})
   WHEN 'd' THEN concat_ws(' ', 'CREATE DOMAIN', identity, format_type(typbasetype, typtypmod), 'DEFAULT ' || typdefault,
     CASE WHEN typnotnull THEN 'NOT NULL' END, (SELECT string_agg(format('CONSTRAINT %I %s', conname, pg_get_constraintdef(k.oid)), ' ' ORDER BY conname)
       FROM pg_constraint k WHERE contypid = o.oid AND contype = 'c')) END]`;
 
-const createPolicy = `ARRAY[concat_ws(' ', 'CREATE POLICY', identity, CASE WHEN NOT polpermissive THEN 'AS RESTRICTIVE' END,
+const createPolicySql = `ARRAY[concat_ws(' ', 'CREATE POLICY', identity, CASE WHEN NOT polpermissive THEN 'AS RESTRICTIVE' END,
   'FOR', CASE polcmd WHEN 'r' THEN 'SELECT' WHEN 'a' THEN 'INSERT' WHEN 'w' THEN 'UPDATE' WHEN 'd' THEN 'DELETE' ELSE 'ALL' END,
   'TO ' || (SELECT string_agg(role::regrole::text, ', ') FROM unnest(polroles) role WHERE role <> 0),
   'USING (' || pg_get_expr(polqual, polrelid) || ')', 'WITH CHECK (' || pg_get_expr(polwithcheck, polrelid) || ')')]`;
@@ -83,20 +83,20 @@ const constraintSource = {
  * Lists the system catalogs to search, in dependency order: an object depends only on those of earlier entries, or on older ones of the
  * same entry. Excludes the lab's own triggers and functions.
  */
-function sourcesOf(mark: string): readonly CatalogSource[] {
+function catalogSourcesOf(mark: string): readonly CatalogSource[] {
   // Skip NOT VALID constraints on migrated tables: each restore drops and re-adds them, which gives them a new OID.
   const own = `conrelid <> 0 AND conislocal AND conparentid = 0 AND (convalidated OR conrelid > ${mark})`;
   return [
     { catalog: 'pg_namespace', where: `nspname !~ '^pg_'`, create: `ARRAY['CREATE SCHEMA ' || identity]` },
     { catalog: 'pg_extension', create: `ARRAY[format('CREATE EXTENSION %I SCHEMA %s', extname, extnamespace::regnamespace)]` },
-    { catalog: 'pg_type', create: createType },
+    { catalog: 'pg_type', create: createTypeSql },
     { catalog: 'pg_proc', where: `proname !~ '^netsplit_'`, create: `CASE WHEN prokind <> 'a' THEN ARRAY[pg_get_functiondef(o.oid)] END` },
     {
       catalog: 'pg_class',
       where: `relkind = 'S'`,
       create: `ARRAY(SELECT format('CREATE SEQUENCE %s AS %s %s', identity, seqtypid::regtype, ${sequenceOptions}) FROM pg_sequence WHERE seqrelid = o.oid)`,
     },
-    { catalog: 'pg_class', where: `relkind IN ('r', 'p', 'f')`, create: `CASE WHEN relkind <> 'f' THEN ${createTable} END` },
+    { catalog: 'pg_class', where: `relkind IN ('r', 'p', 'f')`, create: `CASE WHEN relkind <> 'f' THEN ${createTableSql} END` },
     { ...constraintSource, where: `${own} AND contype IN ('p', 'u', 'c', 'x')` },
     {
       catalog: 'pg_class',
@@ -107,7 +107,7 @@ function sourcesOf(mark: string): readonly CatalogSource[] {
     { ...constraintSource, where: `${own} AND contype = 'f'` },
     { catalog: 'pg_trigger', where: `tgname !~ '^netsplit_'`, create: 'ARRAY[pg_get_triggerdef(o.oid)]' },
     { catalog: 'pg_rewrite', create: 'ARRAY[pg_get_ruledef(o.oid)]' },
-    { catalog: 'pg_policy', create: createPolicy },
+    { catalog: 'pg_policy', create: createPolicySql },
     { catalog: 'pg_publication', create: 'ARRAY[]::text[]' },
   ];
 }
@@ -123,7 +123,7 @@ const fromClause = ({ catalog, where = 'true' }: CatalogSource, mark: string) =>
 
 /** An expression for `Additions.additions` as JSON. */
 export function additionsSql(mark: string): string {
-  const selects = sourcesOf(mark).map(
+  const selects = catalogSourcesOf(mark).map(
     (source, rank) =>
       `SELECT ${rank}, o.oid, type, ${source.drop ?? `format('DROP %s IF EXISTS %s CASCADE', upper(type), identity)`}, ${source.create} ${fromClause(source, mark)}`,
   );
@@ -133,7 +133,7 @@ export function additionsSql(mark: string): string {
 
 /** An SQL expression that is false only if there are no additions. Much faster than listing them. */
 export function mayHaveAdditionsSql(mark: string): string {
-  const sources = sourcesOf(mark);
+  const sources = catalogSourcesOf(mark);
   const selects = [...new Set(sources.map(({ catalog }) => catalog))].map((name) => {
     const conditions = sources.flatMap(({ catalog, where = 'true' }) => (catalog === name ? [where] : []));
     return `SELECT FROM ${name} WHERE oid > ${mark} AND (${conditions.join(' OR ')})`;
@@ -143,7 +143,7 @@ export function mayHaveAdditionsSql(mark: string): string {
 
 /** An SQL expression for a hash that changes whenever the additions do, or an empty string if there are none. */
 export function fingerprintSql(mark: string): string {
-  const selects = sourcesOf(mark).map((source) => `SELECT o.oid || ':' || o.xmin ${fromClause(source, mark)}`);
+  const selects = catalogSourcesOf(mark).map((source) => `SELECT o.oid || ':' || o.xmin ${fromClause(source, mark)}`);
   const columns = `SELECT attrelid || ':' || a.xmin FROM pg_attribute a JOIN pg_class r ON r.oid = attrelid
     WHERE attrelid > ${mark} AND attnum > 0 AND relpersistence <> 't' AND relkind = 'r'`;
   return `(SELECT coalesce(md5(string_agg(item, ',' ORDER BY item)), '') FROM (${[...selects, columns].join(' UNION ALL ')}) items (item))`;

@@ -42,7 +42,7 @@ export interface Catalog {
   readonly repairs: readonly string[];
 }
 
-const nameOf = (oid: string) => `(
+const tableDisplayNameSql = (oid: string) => `(
   SELECT CASE WHEN nspname = 'public' THEN relname::text ELSE nspname || '.' || relname END
   FROM pg_class r JOIN pg_namespace s ON s.oid = relnamespace WHERE r.oid = coalesce(pg_partition_root(${oid}), ${oid}))`;
 
@@ -64,7 +64,7 @@ const ownedByColumnSql = `classid = 'pg_class'::regclass AND refclassid = classi
 const tablesSql = `
   SELECT json_build_object(
     'sql', sql,
-    'name', ${nameOf('c.oid')},
+    'name', ${tableDisplayNameSql('c.oid')},
     'restricted', row_security_active(c.oid),
     'columns', (SELECT json_agg(quote_ident(attname) ORDER BY attnum) FROM pg_attribute
       WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''),
@@ -74,7 +74,7 @@ const tablesSql = `
     'primaryKey', (SELECT ${keyColumns} FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p'),
     'serial', (SELECT min(s.sql) FROM pg_constraint, pg_depend, relations s WHERE conrelid = c.oid AND contype = 'p'
       AND ${ownedByColumnSql} AND refobjid = c.oid AND conkey = ARRAY[refobjsubid::int2] AND s.oid = objid AND s.role = 'sequence'),
-    'foreignKeys', (SELECT json_agg(json_build_object('columns', ${keyColumns}, 'table', ${nameOf('confrelid')}) ORDER BY conname)
+    'foreignKeys', (SELECT json_agg(json_build_object('columns', ${keyColumns}, 'table', ${tableDisplayNameSql('confrelid')}) ORDER BY conname)
       FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f'))
   FROM relations c WHERE role = 'table' ORDER BY sql`;
 
@@ -82,7 +82,7 @@ const tablesSql = `
  * An SQL condition: the sequence fills an integer column, and no padding or upper bound on that column was found. Either might break with
  * the lab's nine-digit ids.
  */
-const feedsOnlyItsColumn = `EXISTS (
+const isPlainIdSequenceSql = `EXISTS (
   SELECT FROM pg_depend JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
   WHERE ${ownedByColumnSql} AND objid = c.oid AND atttypid IN ('int4'::regtype, 'int8'::regtype)
     AND NOT EXISTS (SELECT FROM pg_depend d JOIN pg_attrdef e ON e.oid = d.objid
@@ -97,11 +97,11 @@ const feedsOnlyItsColumn = `EXISTS (
 
 const sequencesSql = (mark: string) => `
   SELECT json_build_object(
-    'sql', sql, 'isId', seqincrement > 0 AND seqmin < ${idRange.first} AND seqmax >= ${idRange.end} AND ${feedsOnlyItsColumn})
+    'sql', sql, 'isId', seqincrement > 0 AND seqmin < ${idRange.first} AND seqmax >= ${idRange.end} AND ${isPlainIdSequenceSql})
   FROM relations c JOIN pg_sequence ON seqrelid = c.oid WHERE role = 'sequence' ORDER BY greatest(c.oid, ${mark}), sql`;
 
 const uncomparedTablesSql = `
-  SELECT json_build_object('name', ${nameOf('c.oid')}, 'kind', role, 'changes', CASE
+  SELECT json_build_object('name', ${tableDisplayNameSql('c.oid')}, 'kind', role, 'changes', CASE
     WHEN relkind = 'f' OR NOT has_table_privilege(c.oid, 'SELECT') THEN NULL
     WHEN relispopulated THEN format('SELECT concat_ws('':'', count(*), sum(xmin::text::bigint)) FROM ONLY %s', sql)
     ELSE format('SELECT pg_relation_filenode(%s)::text', c.oid) END)
@@ -122,7 +122,7 @@ const fromNotValidConstraints = `
  * Validates the check constraint that Oban adds as NOT VALID. Otherwise each restore would drop and re-add it, discarding all cached plans
  * for the table.
  */
-export const validateStatement = `DO $$ DECLARE command text; BEGIN
+export const validateObanConstraintsSql = `DO $$ DECLARE command text; BEGIN
   FOR command IN SELECT format('ALTER %s VALIDATE CONSTRAINT %I', target, conname) ${fromNotValidConstraints}
     AND contype = 'c' AND conrelid IN (SELECT oid FROM pg_class WHERE relname = 'oban_jobs') LOOP
     BEGIN EXECUTE command; EXCEPTION WHEN OTHERS THEN NULL; END;

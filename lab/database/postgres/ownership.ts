@@ -24,7 +24,7 @@ export function lockStatement(name: string): string {
 }
 
 /** The databases that the user owns and whose lock nobody holds. Filter the result with `isScratchName`. */
-export const abandonedQuery = `
+export const abandonedDatabasesQuery = `
   SELECT datname::text FROM pg_database
   WHERE datname LIKE 'netsplit%' AND pg_has_role(datdba, 'USAGE') AND split_part(datname, '_', 2) NOT IN (
     SELECT lpad(to_hex(classid::bigint), 7, '0') || lpad(to_hex(objid::bigint), 8, '0') FROM pg_locks WHERE locktype = 'advisory')`;

@@ -4,7 +4,7 @@ import type { ScratchAdapter } from '../adapter';
 import type { Columns, CreatedObject, Row, Scratch, Table, UncomparedTable } from '../database';
 import { withIdsInRange } from '../unmoved-ids';
 import { type Additions, additionsSql, createStatement, dropStatement, oidWatermarkQuery, subtractAdditions } from './additions';
-import { type Catalog, type CatalogTable, catalogQuery, columnsQuery, validateStatement } from './catalog';
+import { type Catalog, type CatalogTable, catalogQuery, columnsQuery, validateObanConstraintsSql } from './catalog';
 import { doBlock, literal, plpgsqlBody } from './quote';
 import {
   additionsFunction,
@@ -62,7 +62,7 @@ export class ScratchDatabase implements ScratchAdapter {
 
   /** Call it after the migrations. */
   static async open(connected: ScratchConnection): Promise<ScratchDatabase> {
-    await connected.query(validateStatement);
+    await connected.query(validateObanConstraintsSql);
     const [mark = '0'] = await connected.query(oidWatermarkQuery);
     const catalog = await readCatalog(connected, mark);
     const [found = '{}'] = await connected.query(`SELECT coalesce(${versionsSql(catalog.versions)}, '{}')::text`);

@@ -3,9 +3,9 @@ import { LabError } from '../../error';
 import { request } from '../../nodes/protocol';
 import type { Run } from '../../nodes/run';
 import type { Vm } from '../../nodes/vm';
-import { counterpartOf, type DatabaseRoute, rethrowWithAdvice, routeOf, type UnmigratedScratch, versionsTablesOf } from '../adapter';
+import { type DatabaseRoute, findMatchingRoute, rethrowWithAdvice, routeOf, type UnmigratedScratch, versionsTablesOf } from '../adapter';
 import { type RepoGroup, serverOf } from '../plan';
-import { abandonedQuery, dropStatements, isScratchName, lockStatement, newScratchName } from './ownership';
+import { abandonedDatabasesQuery, dropStatements, isScratchName, lockStatement, newScratchName } from './ownership';
 import { literal } from './quote';
 import { type Query, type ScratchConnection, ScratchDatabase } from './scratch';
 
@@ -15,8 +15,11 @@ export interface PostgresScratch extends UnmigratedScratch {
 
 const connect = request<{ id: string; repo: string; database: string | null }, null>('Netsplit.Database', 'connect');
 const query = request<{ id: string; sql: string }, readonly (readonly [string])[]>('Netsplit.Database', 'query');
-const create = request<{ id: string; repo: string; database: string; drop: readonly string[] }, null>('Netsplit.Database', 'create');
-const copy = request<{ id: string; sql: string; drop: readonly string[] }, null>('Netsplit.Database', 'copy');
+const createDatabaseRequest = request<{ id: string; repo: string; database: string; drop: readonly string[] }, null>(
+  'Netsplit.Database',
+  'create',
+);
+const copyDatabaseRequest = request<{ id: string; sql: string; drop: readonly string[] }, null>('Netsplit.Database', 'copy');
 
 const freeConnectionsQuery = `
   SELECT least(current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int - count(*),
@@ -52,12 +55,12 @@ export async function templateOf(run: Run, keeper: Vm, parts: readonly PostgresS
     repos: parts.flatMap(({ route }) => route.repos).length,
     freeConnections: await freeConnectionsOf(parts),
     async copy(poolLimit: number, existing: readonly DatabaseRoute[]) {
-      const all = parts.map((part) => ({ ...part, shared: counterpartOf(part.route, existing)?.scratch, name: newScratchName() }));
+      const all = parts.map((part) => ({ ...part, shared: findMatchingRoute(part.route, existing)?.scratch, name: newScratchName() }));
       const copies = all.filter(({ shared }) => !shared);
       for (const { database, name } of copies) {
         await database.queryServer(lockStatement(name));
         await keeper
-          .call(copy, {
+          .call(copyDatabaseRequest, {
             id: `server ${database.name}`,
             sql: `CREATE DATABASE ${name} TEMPLATE ${database.name}`,
             drop: dropStatements(name),
@@ -120,7 +123,7 @@ export async function createDatabase(run: Run, keeper: Vm, group: RepoGroup): Pr
     );
 
   await queryServer('SET statement_timeout = 0');
-  for (const abandoned of (await queryServer(abandonedQuery)).filter(isScratchName)) {
+  for (const abandoned of (await queryServer(abandonedDatabasesQuery)).filter(isScratchName)) {
     run.progress(`Dropping ${abandoned}, which an earlier run left behind`);
     await dropScratch(run, queryServer, abandoned);
   }
@@ -128,7 +131,7 @@ export async function createDatabase(run: Run, keeper: Vm, group: RepoGroup): Pr
   run.progress(`Creating the scratch database ${name} at ${server}`);
   await queryServer(lockStatement(name));
   await keeper
-    .call(create, { id: `server ${name}`, repo, database: name, drop: dropStatements(name) })
+    .call(createDatabaseRequest, { id: `server ${name}`, repo, database: name, drop: dropStatements(name) })
     .catch(rethrowWithAdvice(() => `cannot create the scratch database at ${server}. Check that \`mix ecto.create\` works for ${repo}.`));
   // No commit needs to wait for the disk, unless logical replication reads it from there.
   if (walLevel !== 'logical') await queryServer(`ALTER DATABASE ${name} SET synchronous_commit = off`);

@@ -6,18 +6,18 @@ import { type NoArgument, request } from '../../nodes/protocol';
 import { type CreateScratch, rethrowWithAdvice, routeOf, type UnmigratedScratch, versionsTablesOf } from '../adapter';
 import { type Field, ScratchFile } from './scratch';
 
-const agent = 'Netsplit.Database.SQLite';
-const create = request<{ repo: string; file: string }, null>(agent, 'create');
-const query = request<{ file: string; sql: string }, string | number>(agent, 'query');
-const execute = request<{ file: string; sql: string }, null>(agent, 'execute');
-const listFieldTypes = request<NoArgument, readonly Field[]>(agent, 'types');
+const sqliteAgentModule = 'Netsplit.Database.SQLite';
+const createFileRequest = request<{ repo: string; file: string }, null>(sqliteAgentModule, 'create');
+const query = request<{ file: string; sql: string }, string | number>(sqliteAgentModule, 'query');
+const execute = request<{ file: string; sql: string }, null>(sqliteAgentModule, 'execute');
+const listFieldTypes = request<NoArgument, readonly Field[]>(sqliteAgentModule, 'types');
 
 export const createFile: CreateScratch<UnmigratedScratch> = async (run, keeper, group) => {
   const [{ name: id }] = group;
   const file = path.join(mkdtempSync(path.join(run.directory, 'sqlite-')), 'scratch.db');
   run.progress(`Creating the scratch file ${file}`);
   await keeper
-    .call(create, { repo: id, file })
+    .call(createFileRequest, { repo: id, file })
     .catch(rethrowWithAdvice(() => `cannot create the scratch file. Check that \`mix ecto.create\` works for ${id}.`));
   const failed = rethrowWithAdvice(
     () =>

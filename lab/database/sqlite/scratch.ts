@@ -7,15 +7,15 @@ import {
   catalogQuery,
   type FileContents,
   hasMovableCounter,
-  hasRows,
   idRangesScript,
   restoreScript,
   rowid,
   schemaVersionQuery,
   snapshotQuery,
+  storesOwnRows,
   uniqueColumnsQuery,
 } from './sql';
-import { literalsOf, textOf } from './values';
+import { literalsOf, literalToRowValue } from './values';
 
 /** A field of one of the application's Ecto schemas. */
 export interface Field {
@@ -62,7 +62,7 @@ export class ScratchFile implements ScratchAdapter {
   }
 
   get #compared(): Catalog['tables'] {
-    return this.#catalog.tables.filter((table) => hasRows(table) && !this.file.versionsTables.includes(table.name));
+    return this.#catalog.tables.filter((table) => storesOwnRows(table) && !this.file.versionsTables.includes(table.name));
   }
 
   get created(): readonly CreatedObject[] {
@@ -115,7 +115,10 @@ export class ScratchFile implements ScratchAdapter {
       const compared = columns.filter(({ name }) => name !== rowid);
       const rows = (contents.tables[table.name] ?? [])
         .map(literalsOf)
-        .map((values): Row => Object.fromEntries(compared.map(({ name, index, type }) => [name, textOf(values[index] ?? 'NULL', type)])));
+        .map(
+          (values): Row =>
+            Object.fromEntries(compared.map(({ name, index, type }) => [name, literalToRowValue(values[index] ?? 'NULL', type)])),
+        );
       all.set(table.name, withIdsInRange(table, rows, unmoved));
     }
     return all;

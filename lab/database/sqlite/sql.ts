@@ -1,6 +1,6 @@
 /** The statements that read and replace the contents of a scratch file. They need SQLite 3.38. */
 import { idRange } from '../../history/ids';
-import { identifier, literal, literalSql } from './values';
+import { columnAsLiteralSql, identifier, literal } from './values';
 
 /** A table, index, view or trigger. */
 export interface SchemaObject {
@@ -51,7 +51,7 @@ export const rowid = '_rowid_';
 
 const jsonBooleanSql = (condition: string) => `json(iif(${condition}, 'true', 'false'))`;
 const schemaObjectExistsSql = (condition: string) => `EXISTS (SELECT 1 FROM sqlite_master WHERE ${condition})`;
-const hasCounters = schemaObjectExistsSql("name = 'sqlite_sequence'");
+const hasCountersSql = schemaObjectExistsSql("name = 'sqlite_sequence'");
 
 /** CTEs that list the schema, except SQLite's internal tables and the shadow tables of virtual tables. */
 const schemaCtes = `
@@ -72,7 +72,7 @@ const hasIntegerKeySql = `NOT wr AND (SELECT upper(group_concat(type)) FROM prag
 /** A query that returns a `Catalog` as JSON. */
 export const catalogQuery = `
   WITH ${schemaCtes}
-  SELECT json_object('objects', ${schemaObjectsSql('1')}, 'hasCounters', ${jsonBooleanSql(hasCounters)}, 'tables', json((
+  SELECT json_object('objects', ${schemaObjectsSql('1')}, 'hasCounters', ${jsonBooleanSql(hasCountersSql)}, 'tables', json((
     SELECT json_group_array(json_object('name', name, 'kind', kind, 'sql', sql, 'isNumbered', ${jsonBooleanSql(`kind = 'table' AND ${hasIntegerKeySql}`)},
       'columns', json(iif(kind = 'opaque', '[]', (SELECT json_group_array(name) FROM pragma_table_info(t.name)))),
       'primaryKey', json(iif(kind <> 'table', '[]', (SELECT json_group_array(name) FROM (SELECT name FROM pragma_table_info(t.name) WHERE pk ORDER BY pk)))),
@@ -84,7 +84,7 @@ export const catalogQuery = `
 /** A query for a number that changes with every schema change. */
 export const schemaVersionQuery = 'PRAGMA schema_version';
 
-export const hasRows = ({ kind }: Catalog['tables'][number]) => kind === 'table' || kind === 'stored';
+export const storesOwnRows = ({ kind }: Catalog['tables'][number]) => kind === 'table' || kind === 'stored';
 
 /**
  * Builds a query that returns the SQL of a second query, which returns `FileContents` as JSON. Two steps are needed because SQLite has no
@@ -92,7 +92,9 @@ export const hasRows = ({ kind }: Catalog['tables'][number]) => kind === 'table'
  * most of its time.
  */
 export function snapshotQuery(migrated: Catalog, versionsTables: readonly string[]): string {
-  const empty = migrated.tables.filter(hasRows).map(({ name }) => `iif(EXISTS (SELECT 1 FROM ${identifier(name)}), '', ${literal(name)})`);
+  const empty = migrated.tables
+    .filter(storesOwnRows)
+    .map(({ name }) => `iif(EXISTS (SELECT 1 FROM ${identifier(name)}), '', ${literal(name)})`);
   const counters = ", '$.counters', json((SELECT json_group_object(name, CAST(seq AS TEXT)) FROM sqlite_sequence))";
   return `
   WITH ${schemaCtes},
@@ -102,14 +104,14 @@ export function snapshotQuery(migrated: Catalog, versionsTables: readonly string
         AND iif(kind = 'table', NOT wr AND NOT (${hasIntegerKeySql}), sql LIKE '%using%fts%')
       UNION ALL SELECT t.name, c.name FROM filled t, pragma_table_info(t.name) c),
     parts AS MATERIALIZED (SELECT owner, json_group_array(field) AS names,
-      group_concat(replace(${literal(literalSql)}, '@', printf('"%w"', field)), ' || '','' || ') AS expression FROM fields GROUP BY owner)
+      group_concat(replace(${literal(columnAsLiteralSql)}, '@', printf('"%w"', field)), ' || '','' || ') AS expression FROM fields GROUP BY owner)
   SELECT 'SELECT json_set(' || quote(json_object('dialect', 'sqlite',
       'columns', json((SELECT json_group_object(owner, json(names)) FROM parts)),
       'virtual', json((SELECT json_group_object(name, kind) FROM tables WHERE kind <> 'table')),
       'versionsTables', json_array(${versionsTables.map(literal).join(', ')}),
       'hasTriggers', ${jsonBooleanSql(schemaObjectExistsSql("type = 'trigger'"))},
       'added', ${schemaObjectsSql(`name NOT IN (${migrated.objects.map(({ name }) => literal(name)).join(', ')})`)}))
-    || iif(${hasCounters}, ${literal(counters)}, '')
+    || iif(${hasCountersSql}, ${literal(counters)}, '')
     || ', ''$.tables'', json((SELECT json_group_object(column1, json(column2)) FROM (VALUES ('''', ''[]'')'
     || coalesce((SELECT group_concat(printf(', (%Q, (SELECT json_group_array(%s) FROM "%w" NOT INDEXED))', owner, expression, owner), '') FROM parts), '')
     || ') WHERE column2 <> ''[]'')))'`;
@@ -142,7 +144,7 @@ export const rebuildStatements = ({ virtual }: FileContents): readonly string[] 
     .map((name) => `INSERT INTO ${identifier(name)} (${identifier(name)}) VALUES ('rebuild')`);
 
 const isTrigger = ({ type }: SchemaObject) => type === 'trigger';
-const drop = ({ type, name }: SchemaObject) => `DROP ${type.toUpperCase()} IF EXISTS ${identifier(name)}`;
+const dropObjectSql = ({ type, name }: SchemaObject) => `DROP ${type.toUpperCase()} IF EXISTS ${identifier(name)}`;
 
 /**
  * Returns the SQL that restores `wanted`. Run it with foreign keys off. SQLite cannot disable triggers, so they are dropped and recreated.
@@ -157,9 +159,11 @@ export function restoreScript(present: Catalog, migrated: Catalog, wanted: FileC
   );
   const counters = Object.entries(wanted.counters ?? {}).map(([name, value]) => `(${literal(name)}, ${BigInt(value)})`);
   return [
-    ...present.objects.filter(isTrigger).map(drop),
-    ...present.tables.filter(hasRows).map(({ name }) => `DELETE FROM ${identifier(name)}`),
-    ...(isSame ? [] : [...added.reverse().map(drop), ...wanted.added.filter((object) => !isTrigger(object)).map(({ sql }) => sql)]),
+    ...present.objects.filter(isTrigger).map(dropObjectSql),
+    ...present.tables.filter(storesOwnRows).map(({ name }) => `DELETE FROM ${identifier(name)}`),
+    ...(isSame
+      ? []
+      : [...added.reverse().map(dropObjectSql), ...wanted.added.filter((object) => !isTrigger(object)).map(({ sql }) => sql)]),
     ...inserts,
     ...rebuildStatements(wanted),
     ...(present.hasCounters || counters.length > 0 ? ['DELETE FROM sqlite_sequence'] : []),

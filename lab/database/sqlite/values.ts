@@ -8,7 +8,7 @@ export const identifier = (name: string) => `"${name.replaceAll('"', '""')}"`;
  * SQL that formats a column as a literal. `@` is the placeholder for the column. Non-printable text is hex-encoded, because `quote` stops
  * at a NUL and the driver stores binary ids as text.
  */
-export const literalSql = `CASE WHEN typeof(@) = 'text' AND (length(@) <> length(CAST(@ AS BLOB)) OR @ GLOB '*[^ -~]*')
+export const columnAsLiteralSql = `CASE WHEN typeof(@) = 'text' AND (length(@) <> length(CAST(@ AS BLOB)) OR @ GLOB '*[^ -~]*')
   THEN 'CAST(X''' || hex(@) || ''' AS TEXT)' ELSE quote(@) END`;
 
 /** Splits a snapshot row, a comma-separated list of SQL literals. */
@@ -31,7 +31,7 @@ function bytesOf(sql: string): Buffer | undefined {
 }
 
 /** Decodes an SQL literal. Returns `undefined` unless it is UTF-8 text without a NUL. */
-export function stringOf(sql: string): string | undefined {
+export function decodeTextLiteral(sql: string): string | undefined {
   if (sql.startsWith("'")) return sql.slice(1, -1).replaceAll("''", "'");
   const bytes = sql.startsWith('CAST') ? bytesOf(sql) : undefined;
   return bytes && isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
@@ -40,10 +40,10 @@ export function stringOf(sql: string): string | undefined {
 /**
  * Converts an SQL literal to a `Row` value. `type` is the Ecto field type. Without one, 16 bytes that are not text are treated as a UUID.
  */
-export function textOf(sql: string, type = ''): string | null {
+export function literalToRowValue(sql: string, type = ''): string | null {
   if (sql === 'NULL') return null;
   if (type === 'boolean' && (sql === '0' || sql === '1')) return String(sql === '1');
-  const [text, bytes] = [stringOf(sql), bytesOf(sql)];
+  const [text, bytes] = [decodeTextLiteral(sql), bytesOf(sql)];
   if (!bytes) return text ?? sql;
   const hex = bytes.toString('hex');
   const isUuid = bytes.length === 16 && (type === 'uuid' || type === 'binary_id' || (type === '' && text === undefined));

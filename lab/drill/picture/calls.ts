@@ -5,7 +5,7 @@ import type { CallOutcome, CallOutline } from '../../history/traffic';
 import { type Change, hasEnded, maxDetailLength, recordChange, type SpanValue } from './spans';
 
 /** Builds the row from one node's events. Unchanged reads are not recorded again, so a read's error is shown until its next outcome. */
-export function callChanges(events: readonly DrillEvent[], calls: readonly CallOutline[] = []): readonly Change[] {
+export function failedCallChanges(events: readonly DrillEvent[], calls: readonly CallOutline[] = []): readonly Change[] {
   const changes: Change[] = [];
   let failing: readonly CallOutcome[] = [];
   for (const event of events) {
@@ -13,16 +13,16 @@ export function callChanges(events: readonly DrillEvent[], calls: readonly CallO
       const { since, at, outcomes } = event;
       const others = failing.filter(({ call, key }) => !outcomes.some((outcome) => outcome.call === call && outcome.key === key));
       const all = [...others, ...outcomes.filter(({ error }) => error !== undefined)];
-      recordChange(changes, Math.max(Math.min(since, at - 1), changes.at(-1)?.at ?? 0), describe(all, calls));
+      recordChange(changes, Math.max(Math.min(since, at - 1), changes.at(-1)?.at ?? 0), failedCallValue(all, calls));
       failing = all.filter(({ call }) => calls[call]?.role === 'read');
     } else if (event.type === 'node' && hasEnded(event.state)) failing = [];
     else continue;
-    recordChange(changes, event.at, describe(failing, calls));
+    recordChange(changes, event.at, failedCallValue(failing, calls));
   }
   return changes;
 }
 
-function describe([first]: readonly CallOutcome[], calls: readonly CallOutline[]): SpanValue | undefined {
+function failedCallValue([first]: readonly CallOutcome[], calls: readonly CallOutline[]): SpanValue | undefined {
   if (!first) return undefined;
   const text = truncateLine(calls[first.call]?.text ?? 'a call', 60);
   return {

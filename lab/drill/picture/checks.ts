@@ -10,7 +10,7 @@ import { type Baseline, viewKey } from '../../oracles/drill/baseline';
 import { mustSurvive } from '../../oracles/drill/observed';
 import { nodeOf } from '../../oracles/drill/state';
 import { viewText } from '../../oracles/drill/views';
-import { exclusiveReadsOf } from './reads';
+import { exclusiveReadTracksOf } from './reads';
 import { recordChange, recordOnNodes, type SpanValue, type Track } from './spans';
 
 /** One check at one moment. */
@@ -52,7 +52,7 @@ export function checkTracksOf(timeline: Timeline, history: DrillHistory, baselin
       recordOnNodes(track.byNode, event.at, byTitle.get(title)?.byNode ?? new Map());
     }
   }
-  return [...tracks.values(), ...exclusiveReadsOf(timeline, history)];
+  return [...tracks.values(), ...exclusiveReadTracksOf(timeline, history)];
 }
 
 /** Groups the items that `read` extracts from each look by title, then by node. */

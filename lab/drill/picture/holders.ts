@@ -4,7 +4,7 @@ import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { Label, Look, Pid, Process, Timeline } from '../../history/drill';
 import type { Baseline } from '../../oracles/drill/baseline';
 import type { ClusterState } from '../../oracles/drill/cluster-state';
-import { belongsToNode, subjectOf } from '../../oracles/drill/names';
+import { containsNodeName, subjectOf } from '../../oracles/drill/names';
 import type { Problem } from '../../oracles/drill/problem';
 import { isRole, liveHolders, liveProcesses, nodeOf, replay } from '../../oracles/drill/state';
 import { recordChange, recordOnNodes, type SpanValue, type Track } from './spans';
@@ -120,7 +120,7 @@ function formerHolderStatus(
     const process = unnamed(pid);
     return process !== undefined && !baseline.standbyModules?.has(process.module);
   });
-  return { twins, isRetired: belongsToNode(title) || known.last.some((pid) => known.exits.get(pid)?.finished) };
+  return { twins, isRetired: containsNodeName(title) || known.last.some((pid) => known.exits.get(pid)?.finished) };
 }
 
 function recordGroupState(group: NameGroup, at: number): void {

@@ -5,7 +5,7 @@ import { replay } from '../../oracles/drill/state';
 import { calledFunctionName } from '../../oracles/drill/text';
 import { recordChange, recordOnNodes, type SpanValue, type Track } from './spans';
 
-export function exclusiveReadsOf(timeline: Timeline, history: DrillHistory): readonly Track[] {
+export function exclusiveReadTracksOf(timeline: Timeline, history: DrillHistory): readonly Track[] {
   const tracks = new Map<number, Track>();
   for (const [{ type, at }, state] of replay(timeline)) {
     if (type !== 'calls' && type !== 'node') continue;

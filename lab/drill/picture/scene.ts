@@ -2,13 +2,13 @@
 
 import type { Cut, Lane, Mark, Row, Scene, TimeRange } from '../../../core/picture/types';
 import { truncateLine } from '../../../core/text/words';
-import type { DrillEvent, DrillOutline, Label, NodeState, Report } from '../../history/drill';
+import type { DrillEvent, DrillOutline, Label, NodeReport, NodeState } from '../../history/drill';
 import type { DetectedProblem } from '../../oracles/drill/index';
-import { gaveUpText } from '../../oracles/drill/lifecycle';
+import { restartLimitText } from '../../oracles/drill/lifecycle';
 import { lookToleranceMs, spanShowsProblem, withBlame } from './blame';
-import { callChanges } from './calls';
+import { failedCallChanges } from './calls';
 import { schemaChanges, versionChanges } from './deploy';
-import { answerChanges } from './script';
+import { scriptResultChanges } from './script';
 import { type Change, isAlarming, maxDetailLength, mergeDenseSpans, type SpanValue, slotOf, spansIn, type Track } from './spans';
 import { type Write, writeSpans } from './writes';
 
@@ -61,8 +61,8 @@ export function sceneOf(material: SceneInput, window: TimeRange): Scene {
       { title: 'version', spans: spansIn(versionChanges(own, drill.from), window) },
       { title: 'database', spans: spansIn(own.flatMap(databaseChange), window) },
       ...drawn.map((each) => rowOf(each, node)),
-      { title: 'calls', spans: mergeDenseSpans(spansIn(callChanges(own, drill.calls), window), window) },
-      { title: 'steps', spans: mergeDenseSpans(spansIn(answerChanges(own), window), window) },
+      { title: 'calls', spans: mergeDenseSpans(spansIn(failedCallChanges(own, drill.calls), window), window) },
+      { title: 'steps', spans: mergeDenseSpans(spansIn(scriptResultChanges(own), window), window) },
       { title: 'writes', spans: writeSpans(written, window) },
     ];
     return {
@@ -171,7 +171,7 @@ function markOf(event: DrillEvent): Mark | undefined {
   const at = Math.round(event.at);
   if (event.type === 'node' && event.state === 'killed') return { at, kind: 'kill', detail: 'killed' };
   if (event.type === 'clock') {
-    const offset = `${event.offsetMs > 0 ? '+' : '−'}${duration(Math.abs(event.offsetMs))}`;
+    const offset = `${event.offsetMs > 0 ? '+' : '−'}${formatDuration(Math.abs(event.offsetMs))}`;
     return event.offsetMs === 0
       ? { at, kind: 'clock', label: 'reset', detail: 'clock reset' }
       : { at, kind: 'clock', label: offset, detail: `clock at ${offset}` };
@@ -180,12 +180,12 @@ function markOf(event: DrillEvent): Mark | undefined {
   return detail === undefined ? undefined : { at, kind: 'crash', detail: truncateLine(detail, maxDetailLength) };
 }
 
-function describeReport(report: Report): string | undefined {
+function describeReport(report: NodeReport): string | undefined {
   switch (report.kind) {
     case 'crash':
       return `${report.module} crashed: ${report.reason}`;
     case 'supervisor-gave-up':
-      return gaveUpText(report);
+      return restartLimitText(report);
     case 'application-exit':
       return `application ${report.application} exited: ${report.reason}`;
     case 'mnesia-inconsistent':
@@ -196,6 +196,6 @@ function describeReport(report: Report): string | undefined {
   }
 }
 
-function duration(ms: number): string {
+function formatDuration(ms: number): string {
   return ms % 3_600_000 === 0 ? `${ms / 3_600_000} h` : ms % 60_000 === 0 ? `${ms / 60_000} min` : `${ms / 1000} s`;
 }

@@ -5,12 +5,12 @@ import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/drill';
 import { causesOf } from '../../oracles/drill/causes';
 import { type DetectedProblem, type Problem, problemsNow } from '../../oracles/drill/index';
-import { cascadeMs } from '../../oracles/drill/lifecycle';
+import { crashCascadeMs } from '../../oracles/drill/lifecycle';
 import { nodesText } from '../../oracles/drill/text';
 import { spanShowsProblem } from './blame';
 import { type Change, recordChange, recordOnNodes, type SpanValue, spansIn, type Track } from './spans';
 
-interface Wording {
+interface ProblemLabel {
   readonly label: string | ((problem: Problem) => string);
   readonly kind?: SpanKind;
   /** Returns the row's title. The default is the problem's subject. */
@@ -20,7 +20,7 @@ interface Wording {
 }
 
 /** The labels of each problem kind. A kind without an entry is labelled with the problem's first detail. */
-const wordings: Readonly<Partial<Record<Problem['kind'], Wording>>> = {
+const labelsByProblemKind: Readonly<Partial<Record<Problem['kind'], ProblemLabel>>> = {
   'application-exits': { kind: 'failing', label: 'exceeds its restart limit' },
   'boot-fails': { kind: 'failing', label: 'fails to start' },
   crash: { kind: 'failing', label: 'crashes' },
@@ -62,13 +62,13 @@ export function fallbackTracksOf(
     const isCovered = kind === 'crash' && sighting.scenario !== 'deploy' && consequences.has(sighting) && exited.has(module);
     if (kind !== 'unknown' && !isCovered && !groups.get(key)?.push(sighting)) groups.set(key, [sighting]);
   }
-  const missing = [...groups.values()].filter((group) => !group.every((sighting) => isShown(sighting, others, window)));
+  const missing = [...groups.values()].filter((group) => !group.every((sighting) => isAlreadyDrawn(sighting, others, window)));
   const looks = missing.some(([{ lasting }]) => lasting) ? problemsInWindow(history, timeline, window) : [];
   return missing.map((group) => {
     const [{ problem: first, lasting }] = group;
     const subjects = new Set(group.map(({ problem }) => problem.subject));
     const isAbout = ({ kind, subject }: Problem) => kind === first.kind && subjects.has(subject);
-    const { title = (name: string) => name, isOfCluster } = wordings[first.kind] ?? {};
+    const { title = (name: string) => name, isOfCluster } = labelsByProblemKind[first.kind] ?? {};
     const name = subjects.size > 1 || isNodeLifecycleProblem(first) ? (first.module ?? first.subject) : first.subject;
     const track: Track = { title: title(name), isAbout, names: 0, summary: [], byNode: new Map() };
     const changes = lasting
@@ -76,9 +76,13 @@ export function fallbackTracksOf(
       : oneOffProblemRanges(group, timeline);
     for (const { at, value: problems = [] } of changes) {
       const nodes = isOfCluster ? [] : problems.flatMap((problem) => problem.nodes);
-      if (lasting || nodes.length === 0) recordChange(track.summary, at, describe(problems, subjects.size > 1));
+      if (lasting || nodes.length === 0) recordChange(track.summary, at, problemSpanValue(problems, subjects.size > 1));
       const on = (node: Label) => problems.filter((problem) => problem.nodes.includes(node));
-      recordOnNodes(track.byNode, at, new Map([...new Set(nodes)].map((node) => [node, describe(on(node), subjects.size > 1, node)])));
+      recordOnNodes(
+        track.byNode,
+        at,
+        new Map([...new Set(nodes)].map((node) => [node, problemSpanValue(on(node), subjects.size > 1, node)])),
+      );
     }
     return track;
   });
@@ -89,13 +93,13 @@ function isNodeLifecycleProblem({ kind }: Problem): boolean {
   return isOneOf(kind, 'application-exits', 'boot-fails', 'boot-hangs', 'stop-hangs');
 }
 
-function isShown(sighting: DetectedProblem, tracks: readonly Track[], window: TimeRange): boolean {
+function isAlreadyDrawn(sighting: DetectedProblem, tracks: readonly Track[], window: TimeRange): boolean {
   const { problem } = sighting;
-  if (isNodeLifecycleProblem(problem)) return problem.module === undefined || !wordings[problem.kind];
+  if (isNodeLifecycleProblem(problem)) return problem.module === undefined || !labelsByProblemKind[problem.kind];
   const own = tracks.filter((track) => track.isAbout(problem));
   const shows = (changes: readonly Change[] = [], node?: Label) =>
     spansIn(changes, window).some((span) => spanShowsProblem(span, sighting, node));
-  if (wordings[problem.kind]?.isOfCluster || problem.nodes.length === 0)
+  if (labelsByProblemKind[problem.kind]?.isOfCluster || problem.nodes.length === 0)
     return own.some(({ summary, byNode }) => shows(summary) || [...byNode].some(([node, changes]) => shows(changes, node)));
   return problem.nodes.every((node) => own.some(({ byNode }) => shows(byNode.get(node), node)));
 }
@@ -120,7 +124,7 @@ function oneOffProblemRanges(sightings: readonly DetectedProblem[], { events }: 
     const isCause = (event: DrillEvent) =>
       event.type === 'report' && problem.nodes.includes(event.node) && 'module' in event.report && event.report.module === problem.module;
     const cause = isNodeLifecycleProblem(problem)
-      ? events.find((event) => event.at >= at - cascadeMs && event.at <= at && isCause(event))
+      ? events.find((event) => event.at >= at - crashCascadeMs && event.at <= at && isCause(event))
       : undefined;
     // A failed assertion ends the script, so draw it to the end of the scene.
     const to = problem.kind === 'assertion-fails' ? Infinity : at;
@@ -136,10 +140,10 @@ function oneOffProblemRanges(sightings: readonly DetectedProblem[], { events }: 
  * Returns the label for `node`, or for the cluster if it is omitted. `count` is cluster-wide, so a node shows it only if no other is
  * affected.
  */
-function describe(problems: readonly Problem[], hasSeveral: boolean, node?: Label): SpanValue | undefined {
+function problemSpanValue(problems: readonly Problem[], hasSeveral: boolean, node?: Label): SpanValue | undefined {
   const [first] = problems;
   if (!first) return undefined;
-  const { kind = 'wrong', label: words = truncateLine(first.details[0] ?? first.subject, 80) } = wordings[first.kind] ?? {};
+  const { kind = 'wrong', label: words = truncateLine(first.details[0] ?? first.subject, 80) } = labelsByProblemKind[first.kind] ?? {};
   const label = typeof words === 'string' ? words : words(first);
   const subjects = new Set(problems.map(({ subject }) => subject)).size;
   const amount = hasSeveral ? countWithNoun(subjects, 'name') : node === undefined || first.nodes.length === 1 ? first.count : undefined;

@@ -1,7 +1,7 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
 
 import type { Label } from '../../history/drill';
-import { challengeLeader, letNodesNoticeCut, silenceLinks, untilHandedOver, untilHoldersStable } from '../partition';
+import { letNodesNoticeCut, provokeRivalLeader, silenceLinks, untilHandedOver, untilHoldersStable } from '../partition';
 import type { Stage } from '../stage';
 import { type Scenario, silenceMs } from './scenario';
 
@@ -30,7 +30,7 @@ export async function heal(stage: Stage): Promise<void> {
 export const cut: Scenario = {
   seconds: 13,
   async run(stage) {
-    await challengeLeader(stage, await partition(stage));
+    await provokeRivalLeader(stage, await partition(stage));
     await heal(stage);
   },
 };

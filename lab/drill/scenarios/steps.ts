@@ -1,5 +1,5 @@
 /** The script of a drill file: its own faults, calls and assertions. */
-import { Session } from '../script/session';
+import { ScriptSession } from '../script/session';
 import type { Scenario } from './scenario';
 
 export const steps: Scenario = {
@@ -7,7 +7,7 @@ export const steps: Scenario = {
   async run(stage) {
     const { script, invariants, expressions, calls } = stage.history.drill;
     if (!script) throw new Error('The drill has no script.');
-    const session = new Session(stage, script);
+    const session = new ScriptSession(stage, script);
     if ((await session.run()) !== 'finished') return stage.abandon();
     await session.faults.finish();
     // A script may legitimately end without a leader or quorum, so check recovery only if the drill has `observe`, calls or `eventually`.

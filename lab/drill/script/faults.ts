@@ -8,10 +8,10 @@ import { untilHoldersStable } from '../partition';
 import { silenceMs } from '../scenarios/scenario';
 import type { Stage } from '../stage';
 import { Network } from './network';
-import { labelNamed, StepError } from './nodes';
+import { resolveNodeLabel, StepError } from './nodes';
 import type { Fault } from './protocol';
 
-export class Faults {
+export class FaultInjector {
   readonly #labels: readonly Label[];
   readonly #network: Network;
   readonly #clockOffsets = new Map<Label, number>();
@@ -55,7 +55,7 @@ export class Faults {
   }
 
   async #inject(fault: Fault): Promise<void> {
-    const labelsOf = (nodes: readonly string[]) => nodes.map((node) => labelNamed(node, this.names));
+    const labelsOf = (nodes: readonly string[]) => nodes.map((node) => resolveNodeLabel(node, this.names));
     if (fault.step === 'cut' || fault.step === 'heal') {
       if (this.#network.isCut) await this.#watchInvariants();
       if (fault.step === 'heal') return this.#network.heal();

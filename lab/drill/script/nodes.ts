@@ -7,7 +7,7 @@ import type { Label } from '../../history/drill';
 export class StepError extends LabError {}
 
 /** Resolves a label, a full node name, or an unambiguous name without `@host` to a label. `where` prefixes the error message. */
-export function labelNamed(node: string, names: ReadonlyMap<Label, string>, where = ''): Label {
+export function resolveNodeLabel(node: string, names: ReadonlyMap<Label, string>, where = ''): Label {
   if (names.has(node)) return node;
   const [only, other] = [...names].filter(([, name]) => name === node || name.startsWith(`${node}@`));
   if (only && !other) return only[0];

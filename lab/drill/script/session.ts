@@ -6,8 +6,8 @@ import type { LabNode } from '../../nodes/node';
 import { AgentError, TimeoutError } from '../../nodes/vm';
 import { outcomeText } from '../../oracles/drill/script';
 import type { Stage } from '../stage';
-import { Faults } from './faults';
-import { labelNamed, StepError } from './nodes';
+import { FaultInjector } from './faults';
+import { resolveNodeLabel, StepError } from './nodes';
 import {
   assertionPassedEvent,
   type CallReply,
@@ -22,14 +22,14 @@ import {
 } from './protocol';
 
 /** The default timeout of `wait_until`, unless the settle time is longer. Long enough for a takeover after a freeze. */
-const waitMs = 20_000;
+const defaultWaitUntilMs = 20_000;
 /** Keeps the history of a tight loop small. */
 const maxRecordedCalls = 5000;
 /** The longest wait for the look that follows a call, so that a slow invariant does not change the script's timing. */
 const maxLookWaitMs = 200;
 
-export class Session {
-  readonly faults: Faults;
+export class ScriptSession {
+  readonly faults: FaultInjector;
   readonly #names: ReadonlyMap<Label, string>;
   readonly #assertedLines = new Set<number>();
   readonly #heard = new WeakSet<LabNode>();
@@ -47,7 +47,7 @@ export class Session {
     private readonly script: NonNullable<DrillOutline['script']>,
   ) {
     this.#names = new Map(stage.cluster.members.map(({ node }) => [node.label, node.name]));
-    this.faults = new Faults(stage, this.#names);
+    this.faults = new FaultInjector(stage, this.#names);
   }
 
   async run(): Promise<ScriptOutcome['outcome']> {
@@ -60,7 +60,7 @@ export class Session {
     this.#listenTo(host);
     this.stage.step('the steps begin');
     host
-      .call(runScript, { waitMs: Math.max(waitMs, history.settle.ms) }, this.script.timeoutMs)
+      .call(runScript, { waitMs: Math.max(defaultWaitUntilMs, history.settle.ms) }, this.script.timeoutMs)
       .then(this.#end, (error) => this.#end(this.#interruption(error)));
     const { outcome, line, text = '', details = [] } = await cluster.race(ended);
     this.#hasEnded = true;
@@ -111,7 +111,7 @@ export class Session {
       case 'running_nodes':
         return this.stage.cluster.up;
       case 'node_name':
-        return this.#names.get(labelNamed(command.node, this.#names));
+        return this.#names.get(resolveNodeLabel(command.node, this.#names));
       case 'wait_until':
         this.#polled.clear();
         return this.stage.step(`waiting until ${truncateLine(mask(command.text), 100)}`);
@@ -124,7 +124,7 @@ export class Session {
 
   async #call({ node: name, closure, timeoutMs, isPoll, text, line }: Extract<Command, { step: 'on' }>): Promise<CallReply> {
     const { cluster, history, watch } = this.stage;
-    const node = labelNamed(name, this.#names);
+    const node = resolveNodeLabel(name, this.#names);
     const member = cluster.member(node);
     const down = () => ({
       down: `\`on\` cannot reach :${node}, which is ${member.state}. \`running_nodes()\` lists the nodes that can answer.`,

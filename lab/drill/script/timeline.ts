@@ -17,7 +17,7 @@ const isRepeat = (one: Call, other: Call): boolean =>
  * Returns the timeline rows. Three or more consecutive identical calls with the same result share a row, so that a loop does not crowd out
  * the faults.
  */
-export function rowsOf(events: readonly DrillEvent[]): readonly DrillStep[] {
+export function timelineRowsOf(events: readonly DrillEvent[]): readonly DrillStep[] {
   const entries: (DrillStep | RepeatedCalls)[] = [];
   for (const event of events) {
     if (event.type === 'step') entries.push({ at: event.at, text: event.text });

@@ -29,7 +29,7 @@ export async function dependenciesOf(run: Run, { root, dependencySources }: Proj
   const [former, present] = [readLock(exported.tree + lock), readLock(lock)];
   const differing = [...former].filter(([name, entry]) => present.get(name) !== entry);
   const directory = path.join(resolveSymlinks(run.cache), 'locked', digest(root, ...[...former].flat()));
-  if (existsSync(directory)) keepRecent(directory);
+  if (existsSync(directory)) touchAndEvictOldest(directory);
 
   const rebuilt = new Map(differing);
   // Rebuild dependents too: they may have inlined the macros and structs of a changed dependency.
@@ -49,7 +49,7 @@ export async function dependenciesOf(run: Run, { root, dependencySources }: Proj
   return { directory, rebuilt, hidden: new Set(roots.map(inDeps)), entries: new Map(entries) };
 }
 
-function keepRecent(used: string): void {
+function touchAndEvictOldest(used: string): void {
   utimesSync(used, new Date(), new Date());
   const timeOf = (directory: string) => statSync(directory, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const all = entriesOf(path.dirname(used)).map((name) => path.join(path.dirname(used), name));

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { excerpt, LabError } from '../../error';
 import type { Place } from '../../history/place';
 import type { Deploy, Version } from '../../history/versions';
-import { missingVariable } from '../explain';
+import { missingVariableAdvice } from '../explain';
 import { buildVariant, lacksDependencies, type Project } from '../project';
 import type { Run } from '../run';
 import { dependenciesOf } from './dependencies';
@@ -12,7 +12,7 @@ import { shellWord } from './git';
 import { claimBuildDirectory } from './home';
 import { fileDiffsOf, newMigrations, placeOf } from './places';
 import { checkRef } from './ref';
-import { alignModules } from './same-modules';
+import { equalizeModuleChecksums } from './same-modules';
 
 export interface PreviousVersion extends Deploy {
   /** The old build. Its `root` and directories are working tree paths, while its actual files are under `compiledIn`. */
@@ -35,14 +35,14 @@ export async function buildPrevious(run: Run, present: Project, ref: string): Pr
     overlay: { hidden: new Set([...exported.hidden, ...locked.hidden]), entries: new Map([...exported.entries, ...locked.entries]) },
     rebuilt: locked.rebuilt,
     layout: { exported: exported.tree, sibling: present.layout.mirror },
-    finish: (mirror) => present.exclusively(async () => alignModules(mirror, present)),
+    finish: (mirror) => present.exclusively(async () => equalizeModuleChecksums(mirror, present)),
     explain(output, compiledIn) {
       const fetch = `(cd ${shellWord(compiledIn)} && MIX_DEPS_PATH=${shellWord(locked.directory)} mix deps.get)`;
       const cause =
         lacksDependencies(output) && locked.rebuilt.size > 0
           ? `has another mix.lock, whose dependencies are not fetched. Run \`${fetch}\`, which leaves your project as it is.`
           : `does not compile. Name a commit at which \`MIX_ENV=${mixEnv} mix compile\` succeeds with this Elixir.`;
-      const variable = missingVariable(output);
+      const variable = missingVariableAdvice(output);
       return new LabError(`${variable ? `at \`${ref}\`, ${variable}` : `the version at \`${ref}\` ${cause}`}${excerpt(output)}`);
     },
   });

@@ -16,14 +16,14 @@ export async function checkRef(cwd: string, env: Environment, ref: string): Prom
   const git = new Git(repository, { env });
   const object = await git.find(ref);
   const commit = object && (await git.find(`${object}^{commit}`));
-  if (!commit) throw await missingRef(git, repository, ref);
+  if (!commit) throw await missingRefError(git, repository, ref);
   const manifest = path.relative(repository, path.join(root, 'mix.exs'));
   if (!(await git.find(`${commit}:${manifest}`)))
     throw new LabError(`there is no ${manifest} at \`${ref}\`. Name a commit that has the project in this directory.`);
   return { repository, commit };
 }
 
-async function missingRef(git: Git, repository: string, ref: string): Promise<LabError> {
+async function missingRefError(git: Git, repository: string, ref: string): Promise<LabError> {
   const { ok, output, errors } = await git.run(['rev-parse', '--is-shallow-repository']);
   if (!ok) return new LabError(`git cannot read the repository ${repository}. Fix it so that \`git log\` succeeds.${excerpt(errors)}`);
   if (await git.find(`origin/${ref}`)) return new LabError(`git cannot find the commit \`${ref}\`. Did you mean \`origin/${ref}\`?`);

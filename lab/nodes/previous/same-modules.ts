@@ -15,7 +15,7 @@ const codeChunks = ['AtU8', 'Code', 'ImpT', 'ExpT'];
 const chunksFromNewModule = ['StrT', 'LitT', 'FunT', 'Attr'];
 
 /** Patches the old build in place. Relies on the two mirror paths differing only in one directory name of fixed length. */
-export function alignModules(oldMirror: string, { layout, build }: Project): void {
+export function equalizeModuleChecksums(oldMirror: string, { layout, build }: Project): void {
   const [oldName = '', newName = ''] = [oldMirror, layout.mirror].map((mirror) => path.basename(path.dirname(mirror)));
   const textOf = (chunks: Chunks) =>
     Buffer.concat([...codeChunks.flatMap((name) => chunks.get(name) ?? []), constantsOf(chunks)]).toString('latin1');

@@ -2,7 +2,7 @@
  * Checks that writes succeed on healthy nodes during a deploy, and on all nodes after recovery from a fault. Errors that also occur without
  * a fault are ignored, and a brief handover only gets a note.
  */
-import { countWithNoun, seconds, truncateLine } from '../../../core/text/words';
+import { countWithNoun, formatSeconds, truncateLine } from '../../../core/text/words';
 import {
   type DrillEvent,
   type DrillHistory,
@@ -16,12 +16,12 @@ import type { ClusterState } from './cluster-state';
 import { targetOf } from './observed';
 import type { Problem } from './problem';
 import { applyEvent, emptyState, incrementalFold, upNodes } from './state';
-import { errorKey, isRaised, nodesText } from './text';
+import { errorKey, isErrorOrTimeout, nodesText } from './text';
 
 /** The outage that is tolerated as a handover, measured between the starts of the first and the last failed write. */
 const handoverMs = 2000;
 /** An outage is over when no call has failed for this long. */
-const gapMs = 1500;
+const outageGapMs = 1500;
 /** With fewer failed calls than this, an outage is treated as stray errors, unless one of them hung. */
 const minFailures = 6;
 
@@ -40,7 +40,7 @@ interface Period {
   readonly awaitsKilled: boolean;
 }
 
-interface Call {
+interface WriteInPeriod {
   readonly write: Write;
   readonly period: Period;
 }
@@ -49,7 +49,7 @@ interface AvailabilityState {
   readonly state: ClusterState;
   readonly periods: Period[];
   /** The writes that had to succeed: made on a continuously healthy node, during a deploy or after recovery. */
-  readonly due: Call[];
+  readonly due: WriteInPeriod[];
   /** The errors that occurred before any fault, by `errorKey`. */
   readonly usual: Set<string>;
   readonly looks: EventOf<'look'>[];
@@ -58,10 +58,10 @@ interface AvailabilityState {
 
 const availabilityStateOf = incrementalFold<AvailabilityState>(
   () => ({ state: emptyState(), periods: [], due: [], usual: new Set(), looks: [], hasQuorumStore: false }),
-  noteEvent,
+  updateAvailability,
 );
 
-function noteEvent(calls: AvailabilityState, event: DrillEvent): void {
+function updateAvailability(calls: AvailabilityState, event: DrillEvent): void {
   const { state, periods } = calls;
   applyEvent(state, event);
   if (event.type === 'judged' || event === state.fault) periods.push(periodAfter(event, periods.at(-1), state));
@@ -90,17 +90,17 @@ function periodAfter({ type, at }: DrillEvent, last: Period | undefined, state: 
 
 /** Whether the call raised, exited, timed out or was not delivered, as opposed to being refused by the application. */
 const isUnhandledFailure = ({ answer = '' }: Write): boolean =>
-  isRaised(answer) || /:(?:badrpc|nodedown|noconnection|noproc|node_not_running)\b/.test(answer);
+  isErrorOrTimeout(answer) || /:(?:badrpc|nodedown|noconnection|noproc|node_not_running)\b/.test(answer);
 
 const isAcknowledged = ({ outcome }: Write) => outcome === 'acknowledged';
 
 /** Whether the control node accepted any write. If not, it lacks a quorum, and its errors must not excuse a cluster's. */
-const worksAlone = (history: Pick<DrillHistory, 'control'>): boolean =>
+const controlAcceptsWrites = (history: Pick<DrillHistory, 'control'>): boolean =>
   availabilityStateOf(history.control).state.writes.some(isAcknowledged);
 
 function baselineErrors(history: Pick<DrillHistory, 'control' | 'clusters'>): ReadonlySet<string> {
   return new Set(
-    [...(worksAlone(history) ? [history.control] : []), ...history.clusters].flatMap((timeline) => [
+    [...(controlAcceptsWrites(history) ? [history.control] : []), ...history.clusters].flatMap((timeline) => [
       ...availabilityStateOf(timeline).usual,
     ]),
   );
@@ -118,8 +118,8 @@ export interface Outage {
 export function outagesOf(history: DrillHistory, timeline: Timeline): readonly Outage[] {
   const { due, looks, hasQuorumStore } = availabilityStateOf(timeline);
   const usual = baselineErrors(history);
-  const needsMajority = hasQuorumStore || !worksAlone(history);
-  const counts = ({ write, period }: Call) => {
+  const needsMajority = hasQuorumStore || !controlAcceptsWrites(history);
+  const counts = ({ write, period }: WriteInPeriod) => {
     if (isAcknowledged(write) || usual.has(errorKey(write.answer))) return false;
     const hasMajority = period.up * 2 > history.drill.nodes;
     return isUnhandledFailure(write) ? hasMajority || !needsMajority : hasMajority && !period.awaitsKilled;
@@ -128,7 +128,7 @@ export function outagesOf(history: DrillHistory, timeline: Timeline): readonly O
   for (const { write, period } of due.filter(counts)) {
     const run = runs.at(-1);
     const goesOn = run && (run.period === period || (run.period.kind === 'deploy' && period.kind === 'deploy'));
-    if (goesOn && write.since - run.until <= gapMs) {
+    if (goesOn && write.since - run.until <= outageGapMs) {
       run.failed.push(write);
       run.until = write.at;
     } else runs.push({ period, failed: [write], until: write.at });
@@ -152,7 +152,7 @@ export function isOutageUndecided(history: DrillHistory, timeline: Timeline): bo
   const { state, periods } = availabilityStateOf(timeline);
   const isLikeNow = ({ period }: Outage) => period.kind === periods.at(-1)?.kind && period.scenario === state.scenario;
   if (!last || !isLikeNow(last) || outages.some((each) => each.isFailure && isLikeNow(each))) return false;
-  return state.at - last.until <= gapMs;
+  return state.at - last.until <= outageGapMs;
 }
 
 /**
@@ -160,7 +160,7 @@ export function isOutageUndecided(history: DrillHistory, timeline: Timeline): bo
  * intended limit.
  */
 export function writesBeforeOutages(history: DrillHistory): number {
-  if (!worksAlone(history)) return 0;
+  if (!controlAcceptsWrites(history)) return 0;
   const counts = history.clusters.flatMap((timeline) => {
     const { writes } = availabilityStateOf(timeline).state;
     const outage = outagesOf(history, timeline).find(({ isFailure }) => isFailure);
@@ -184,7 +184,7 @@ function groupByError(writes: readonly Write[]): readonly (readonly [Write, ...W
   return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 
-const callersOf = (writes: readonly Write[]): readonly Label[] => [...new Set(writes.map(({ node }) => node))].sort();
+const writingNodesOf = (writes: readonly Write[]): readonly Label[] => [...new Set(writes.map(({ node }) => node))].sort();
 
 export function outageProblem(history: DrillHistory, timeline: Timeline, { period, failed, until }: Outage): Problem {
   const { since } = failed[0];
@@ -196,7 +196,7 @@ export function outageProblem(history: DrillHistory, timeline: Timeline, { perio
     key: `${kind} ${since}`,
     subject: history.drill.expressions.write?.text ?? '',
     place: errors[0]?.[0].place ?? targetOf({ history }, 'write'),
-    nodes: callersOf(failed),
+    nodes: writingNodesOf(failed),
     count: failed.length,
     writes: failed.map(({ value }) => value),
     since,
@@ -204,8 +204,8 @@ export function outageProblem(history: DrillHistory, timeline: Timeline, { perio
     // An error that the application returns may be intended.
     doubtful: !failed.some(isUnhandledFailure),
     details: [
-      `${failed.length} of ${countWithNoun(made, 'call')} failed within ${seconds(until - since)}, from ${seconds(since)} on.`,
-      ...errors.slice(0, 3).map((same) => `${countWithNoun(same.length, 'call')} on ${nodesText(callersOf(same))}: ${same[0].answer}`),
+      `${failed.length} of ${countWithNoun(made, 'call')} failed within ${formatSeconds(until - since)}, from ${formatSeconds(since)} on.`,
+      ...errors.slice(0, 3).map((same) => `${countWithNoun(same.length, 'call')} on ${nodesText(writingNodesOf(same))}: ${same[0].answer}`),
       ...(period.kind === 'deploy' ? [] : ['They still failed when the time to settle was over. Use --settle to wait longer.']),
     ],
   };
@@ -216,5 +216,5 @@ export function handoverNote(outages: readonly Outage[]): string {
   const failed = outages.flatMap((outage) => outage.failed);
   const longest = Math.max(...outages.map(({ failed: [first], until }) => until - first.since));
   const answer = truncateLine(groupByError(failed)[0]?.[0].answer ?? '', 160);
-  return `${countWithNoun(failed.length, 'call')} on ${nodesText(callersOf(failed))} failed briefly, for at most ${seconds(longest)}: ${answer}`;
+  return `${countWithNoun(failed.length, 'call')} on ${nodesText(writingNodesOf(failed))} failed briefly, for at most ${formatSeconds(longest)}: ${answer}`;
 }

@@ -1,11 +1,11 @@
 /** Learns the application's normal behaviour from the control run, and from clusters before their first fault. */
-import type { DrillEvent, DrillHistory, Label, Pid, Process, Report, View } from '../../history/drill';
+import type { DrillEvent, DrillHistory, Label, MembershipView, NodeReport, Pid, Process } from '../../history/drill';
 import type { ClusterState, NameRecord } from './cluster-state';
 import { allAnswered, applyEvent, emptyState, incrementalFold, isRole, liveHolders, liveProcesses, nodeOf } from './state';
 
-export type Crash = Extract<Report, { kind: 'crash' }>;
+export type Crash = Extract<NodeReport, { kind: 'crash' }>;
 
-type ChildExit = Extract<Report, { kind: 'child-exit' }>;
+type ChildExit = Extract<NodeReport, { kind: 'child-exit' }>;
 
 export interface Baseline {
   /** The names that the control node holds permanently, excluding those created by the setup or the workload. */
@@ -60,7 +60,7 @@ interface TimelineBaseline {
   drifts: boolean;
 }
 
-export const viewKey = ({ kind, name }: Pick<View, 'kind' | 'name'>): string => `${kind} ${name}`;
+export const viewKey = ({ kind, name }: Pick<MembershipView, 'kind' | 'name'>): string => `${kind} ${name}`;
 export const waitKey = ({ module, waits }: Process): string => `${module} ${waits?.place?.path}:${waits?.place?.line}`;
 
 const timelineBaselineOf = incrementalFold<TimelineBaseline>(

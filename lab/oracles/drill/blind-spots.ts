@@ -1,7 +1,7 @@
 /** Finds partitions during which an invariant was sampled too little to conclude that it held. */
 import type { DrillHistory, Invariant, Label } from '../../history/drill';
 import { invariantCovers, isUnanswered, overlapMs } from './invariants';
-import { longestWindowMs, type Partition, type Snapshot } from './partitions';
+import { maxDetectionGapMs, type Partition, type Snapshot } from './partitions';
 import { nodeOf } from './state';
 import { nodesText } from './text';
 
@@ -15,7 +15,7 @@ export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): rea
   // Expect full sampling only if the sides noticed the cut one after the other. A script may end any other cut immediately.
   const isStaggered = partition.unaware.length > 0 && partition.lastNoticedAt !== Infinity;
   if (!isStaggered && partition.scenario !== 'steps') return [];
-  const find = isStaggered ? blindSpotOf : unansweredIn;
+  const find = isStaggered ? staggeredCutBlindSpot : unansweredBlindSpot;
   return drill.invariants.flatMap((invariant) => (invariant.kind === 'eventually' ? [] : (find(invariant, partition) ?? [])));
 }
 
@@ -23,14 +23,14 @@ export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): rea
  * Reports nodes that never evaluated the invariant in time. Calls to silent peers block by design, so this is inconclusive only if at least
  * two looks began after all nodes had noticed the cut.
  */
-function unansweredIn({ name }: Invariant, { snapshots, up, lastNoticedAt }: Partition): BlindSpot | undefined {
+function unansweredBlindSpot({ name }: Invariant, { snapshots, up, lastNoticedAt }: Partition): BlindSpot | undefined {
   const unread = up.filter((label) => snapshots.every(({ looks }) => isUnanswered(looks.get(label), name)));
   if (snapshots.length === 0 || unread.length === 0) return undefined;
   const text = `"${name}" was not checked on ${nodesText(unread)} during a cut: it did not answer in time.`;
   return { text, isInconclusive: snapshots.filter(({ since }) => since >= lastNoticedAt).length > 1 };
 }
 
-function blindSpotOf(invariant: Invariant, partition: Partition): BlindSpot | undefined {
+function staggeredCutBlindSpot(invariant: Invariant, partition: Partition): BlindSpot | undefined {
   const { snapshots, up, unaware, firstNoticedAt, lastNoticedAt, tickMs = 0 } = partition;
   const { name } = invariant;
   const noticed = snapshots.filter(({ since }) => since >= firstNoticedAt);
@@ -46,7 +46,7 @@ function blindSpotOf(invariant: Invariant, partition: Partition): BlindSpot | un
   };
   const doubt = (text: string): BlindSpot => ({ text, isInconclusive: true });
   const note = (text: string): BlindSpot => ({ text, isInconclusive: false });
-  const isWindowShort = longestWindowMs(tickMs) < 2 * overlapMs;
+  const isWindowShort = maxDetectionGapMs(tickMs) < 2 * overlapMs;
 
   const unread = unreadIn(noticed);
   if (unread.length > 0)

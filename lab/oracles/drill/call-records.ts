@@ -3,7 +3,7 @@ import type { DrillEvent } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
 
 /** Updates `state.calls`. Must run before the event is applied to the rest of the state. */
-export function noteCalls(state: ClusterState, event: DrillEvent): void {
+export function updateCallRecords(state: ClusterState, event: DrillEvent): void {
   const lastVerdict = state.judgedAt.at(-1) ?? 0;
   if (event.type === 'node' && event.state !== 'up') for (const { trueOn } of state.calls.values()) trueOn.delete(event.node);
   if (event.type === 'judged' && state.setupAt !== undefined && lastVerdict <= state.setupAt)

@@ -2,7 +2,7 @@
 
 import { isOneOf } from '../../../core/text/one-of';
 import type { DetectedProblem } from './index';
-import { cascadeMs } from './lifecycle';
+import { crashCascadeMs } from './lifecycle';
 import type { ProblemKind } from './problem';
 
 export interface Cause {
@@ -12,7 +12,7 @@ export interface Cause {
 }
 
 /** Maps each problem kind to its rule. Order matters: a kind cannot be the cause of one listed before it. */
-export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> = {
+export const ruleByProblemKind: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> = {
   'application-exits': 'drill-application-exits',
   'boot-fails': 'drill-boot-fails',
   'boot-hangs': 'drill-boot-fails',
@@ -49,8 +49,8 @@ export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> =
   crash: 'drill-process-crashes',
 };
 
-const kindOrder = Object.keys(ruleOf);
-const rule = ({ problem: { kind } }: DetectedProblem) => (kind === 'unknown' ? '' : ruleOf[kind]);
+const kindOrder = Object.keys(ruleByProblemKind);
+const ruleIdOf = ({ problem: { kind } }: DetectedProblem) => (kind === 'unknown' ? '' : ruleByProblemKind[kind]);
 const samePlace = ({ problem: one }: DetectedProblem, { problem: other }: DetectedProblem) =>
   one.place?.path === other.place?.path && one.place?.line === other.place?.line;
 
@@ -61,8 +61,8 @@ export function causesOf(sightings: readonly DetectedProblem[]): readonly Cause[
     .filter(({ problem }) => problem.kind !== 'unknown')
     .sort((one, other) => kindOrder.indexOf(one.problem.kind) - kindOrder.indexOf(other.problem.kind) || one.at - other.at);
   for (const sighting of sorted) {
-    const same = causes.find(({ sightings: [first] }) => rule(first) === rule(sighting) && samePlace(first, sighting));
-    const cause = same ?? causes.find(({ sightings }) => sightings.some((each) => explains(each, sighting)));
+    const same = causes.find(({ sightings: [first] }) => ruleIdOf(first) === ruleIdOf(sighting) && samePlace(first, sighting));
+    const cause = same ?? causes.find(({ sightings }) => sightings.some((each) => isCauseOf(each, sighting)));
     if (same) same.sightings.push(sighting);
     else if (cause) cause.consequences.push(sighting);
     else causes.push({ sightings: [sighting], consequences: [] });
@@ -75,7 +75,7 @@ const kindsThatBreakCalls: readonly ProblemKind[] = [
   ...(['no-holder', 'no-leader', 'runs-nowhere', 'name-unknown', 'state-unreadable'] as const),
 ];
 
-function explains(cause: DetectedProblem, effect: DetectedProblem): boolean {
+function isCauseOf(cause: DetectedProblem, effect: DetectedProblem): boolean {
   const { kind, module, subject, nodes } = cause.problem;
   const { problem } = effect;
   const sameProcess = (module !== undefined && module === problem.module) || (problem.place !== undefined && samePlace(cause, effect));
@@ -93,7 +93,7 @@ function explains(cause: DetectedProblem, effect: DetectedProblem): boolean {
     case 'boot-fails':
     case 'boot-hangs': {
       if (sameProcess || (effect.at >= cause.at && (effect.lasting || problem.kind === 'crash'))) return true;
-      return problem.kind === 'crash' && nodes.includes(problem.nodes[0] ?? '') && cause.at - effect.at <= cascadeMs;
+      return problem.kind === 'crash' && nodes.includes(problem.nodes[0] ?? '') && cause.at - effect.at <= crashCascadeMs;
     }
     case 'no-mesh':
       return effect.lasting;

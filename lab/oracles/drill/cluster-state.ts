@@ -4,7 +4,7 @@ import type { CallOutcome, ProcessState } from '../../history/traffic';
 import type { Version } from '../../history/versions';
 
 /** The state of a name's holder, as first seen at time `at`. */
-export interface Sample {
+export interface HolderStateSample {
   readonly at: number;
   readonly pid: Pid;
   readonly module: string;
@@ -20,7 +20,7 @@ export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
   readonly holders: Map<Pid, Process | undefined>;
   readonly exits: Map<Pid, { readonly reason: string; readonly finished: boolean; readonly withNode: boolean }>;
   /** The holder's successive states since the cluster formed, sampled while the name had exactly one holder. */
-  readonly samples: Sample[];
+  readonly samples: HolderStateSample[];
   /** When each holder in `last` was first seen holding the name. */
   heldSince: ReadonlyMap<Pid, number>;
   /**

@@ -10,21 +10,23 @@ const clusterErrorPattern = /noconnection|nodedown|badrpc|erpc|already_started/;
 /** Matches intentional exits: the loser of a name conflict, or a watcher that returns `{:stop, reason, state}` in order to be restarted. */
 export const deliberateExitPattern = /name_conflict|syn_resolve_kill|^\(exit\) (?:no connection$|killed$|:\w+$|\{:nodedown,)/;
 
-const connectionError = /DBConnection\.|Postgrex\.(?!Error)|query_canceled/;
+const databaseConnectionErrorPattern = /DBConnection\.|Postgrex\.(?!Error)|query_canceled/;
 
 /**
  * Whether a database cut explains the crash: a connection error, or a caller's exit on the cut-off node. Application exits are checked
  * separately.
  */
-function lacksDatabase({ fault }: OracleContext['state'], node: Label, reason: string): boolean {
-  return fault?.type === 'database' && (connectionError.test(reason) || (fault.node === node && reason.startsWith('(exit)')));
+function isCausedByDatabaseCut({ fault }: OracleContext['state'], node: Label, reason: string): boolean {
+  return (
+    fault?.type === 'database' && (databaseConnectionErrorPattern.test(reason) || (fault.node === node && reason.startsWith('(exit)')))
+  );
 }
 
 export function crashProblem({ baseline, state }: OracleContext, node: Label, crash: Crash): Problem | undefined {
   const { module, place, reason } = crash;
   const isRunning = state.nodes.get(node) === 'up' || state.nodes.get(node) === 'booting';
 
-  if (!place || !isRunning || deliberateExitPattern.test(reason) || lacksDatabase(state, node, reason)) return undefined;
+  if (!place || !isRunning || deliberateExitPattern.test(reason) || isCausedByDatabaseCut(state, node, reason)) return undefined;
   const isSame = (other: Crash) =>
     other.place?.path === place.path &&
     other.place.line === place.line &&

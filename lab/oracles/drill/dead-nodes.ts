@@ -14,7 +14,7 @@ interface NodeMention {
   readonly text: string;
 }
 
-export const deadNodes: LookOracle = (moment) => {
+export const deadNodeOracle: LookOracle = (moment) => {
   const stale = unchangedMentions(moment).filter((mention) => reasonToTolerate(moment, mention) === undefined);
   if (stale.length === 0) return [];
   const dead = stale.map(({ node }) => node);
@@ -44,7 +44,7 @@ export function deadNodeNotes(moment: OracleContext): readonly string[] {
   });
 }
 
-function entriesOf(observation: Observation | undefined, node: Label) {
+function mentionsOfNode(observation: Observation | undefined, node: Label) {
   return observation && 'digest' in observation ? observation.nodes?.[node] : undefined;
 }
 
@@ -52,8 +52,8 @@ function unchangedMentions({ state, baseline }: OracleContext): readonly NodeMen
   const all = observations(state).map(([, observation]) => observation);
   if (all.length === 0 || baseline.observationDrifts) return [];
   return [...state.nodes].flatMap(([node, now]) => {
-    const before = now === 'killed' || now === 'stopped' ? entriesOf(state.observedWith.get(node), node) : undefined;
-    return before && all.every((each) => entriesOf(each, node)?.digest === before.digest) ? [{ node, text: before.text }] : [];
+    const before = now === 'killed' || now === 'stopped' ? mentionsOfNode(state.observedWith.get(node), node) : undefined;
+    return before && all.every((each) => mentionsOfNode(each, node)?.digest === before.digest) ? [{ node, text: before.text }] : [];
   });
 }
 
@@ -74,6 +74,6 @@ function reasonToTolerate({ history, state }: OracleContext, { node, text }: Nod
 
   const before = state.observedWith.get(node);
   const isOnlyName = before && 'text' in before && /^(?:\{:ok, |\[)?:?"?[\w-]+@[\w.-]+"?[}\]]?$/.test(before.text);
-  const listsMembers = node === consoleLabel || [...state.looks.keys()].every((label) => entriesOf(before, label));
+  const listsMembers = node === consoleLabel || [...state.looks.keys()].every((label) => mentionsOfNode(before, label));
   return setup && !isOnlyName && !listsMembers ? 'data that the setup stored' : undefined;
 }

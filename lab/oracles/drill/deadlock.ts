@@ -4,7 +4,7 @@ import { waitKey } from './baseline';
 import type { LookOracle, Problem } from './problem';
 import { liveProcesses, nodeOf } from './state';
 
-export const deadlock: LookOracle = ({ baseline, state }) => {
+export const deadlockOracle: LookOracle = ({ baseline, state }) => {
   const processes = liveProcesses(state);
   const holders = new Set([...state.names.values()].flatMap((record) => [...record.holders.keys()]));
   const isLibraryServer = (pid: Pid) => {
@@ -33,7 +33,7 @@ export const deadlock: LookOracle = ({ baseline, state }) => {
   for (const [pid, process] of processes) {
     const callee = process.waits?.on;
     if (callee === undefined) continue;
-    const chain = chainFrom(pid, processes);
+    const chain = blockedCallChain(pid, processes);
     const last = processes.get(chain.at(-1) ?? '');
     if (last?.waits?.on === pid) add('deadlock', chain);
     // Registry servers reply immediately unless their own protocol is stuck.
@@ -43,7 +43,7 @@ export const deadlock: LookOracle = ({ baseline, state }) => {
 };
 
 /** Follows blocked calls from `start`, and returns each process on the way once. */
-function chainFrom(start: Pid, processes: ReadonlyMap<Pid, Process>): readonly Pid[] {
+function blockedCallChain(start: Pid, processes: ReadonlyMap<Pid, Process>): readonly Pid[] {
   const chain = new Set([start]);
   for (const pid of chain) {
     const callee = processes.get(pid)?.waits?.on;

@@ -1,7 +1,7 @@
 /** Recognises a split brain that lasted only until the old holder noticed the cut. */
 import type { Label } from '../../history/drill';
 import { isUnanswered } from './invariants';
-import { longestWindowMs, type Partition, type Snapshot } from './partitions';
+import { maxDetectionGapMs, type Partition, type Snapshot } from './partitions';
 import type { Problem } from './problem';
 import { nodeOf } from './state';
 import { nodesText } from './text';
@@ -24,7 +24,7 @@ export function withDetectionWindow(overlap: Problem, key: string, at: number, p
   if (before.length !== 2 || stale.length !== 1 || !hasSteppedDown) return overlap;
   const details = [
     `The overlap is the window in which ${nodesText(stale)} had not noticed the cut yet: it stepped down once it had.`,
-    `Each node notices at its own tick: with a net_ticktime of ${tickMs / 1000} s, up to ${longestWindowMs(tickMs) / 1000} s after another.`,
+    `Each node notices at its own tick: with a net_ticktime of ${tickMs / 1000} s, up to ${maxDetectionGapMs(tickMs) / 1000} s after another.`,
     'Close the window with a lease that a majority renews and that ends before a takeover, or make it harmless with a fencing token.',
   ];
   return { ...overlap, unaware: stale, details: [...overlap.details, ...details] };

@@ -41,7 +41,7 @@ export function* splitBrainReads(history: DrillHistory): Iterable<{ readonly tex
   }
 }
 
-export const exclusiveReads: LookOracle = ({ history, state }) =>
+export const exclusiveReadsOracle: LookOracle = ({ history, state }) =>
   (history.drill.calls ?? []).flatMap(({ text, target }, call): readonly Problem[] => {
     const record = exclusiveReadRecords(history, state, call).find(({ trueOn }) => trueOn.size > 1);
     if (!record) return [];

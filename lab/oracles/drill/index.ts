@@ -6,15 +6,15 @@ import { type Baseline, baselineOf } from './baseline';
 import { blindSpotsOf } from './blind-spots';
 import type { ClusterState } from './cluster-state';
 import { crashProblem } from './crashes';
-import { deadNodeNotes, deadNodes } from './dead-nodes';
-import { deadlock } from './deadlock';
+import { deadNodeNotes, deadNodeOracle } from './dead-nodes';
+import { deadlockOracle } from './deadlock';
 import { withDetectionWindow } from './detection-window';
-import { exclusiveReadRecords, exclusiveReads } from './exclusive-reads';
-import { brokenInvariants, type Claims, confirmedOverlaps, eventualInvariants, forbiddenOverlap } from './invariants';
+import { exclusiveReadRecords, exclusiveReadsOracle } from './exclusive-reads';
+import { brokenInvariants, confirmedOverlaps, eventualInvariantsOracle, forbiddenOverlap, type HeldSinceByName } from './invariants';
 import { largerSideNotes } from './larger-side';
 import { isBroken, lifecycleProblem } from './lifecycle';
 import { namesOracle, subjectOf } from './names';
-import { noLongerWorks } from './no-longer-works';
+import { failingCallsOracle } from './no-longer-works';
 import { observedValueOracle } from './observed';
 import { type Partition, partitionsOf } from './partitions';
 import type { LookOracle, OracleContext, Problem } from './problem';
@@ -22,7 +22,7 @@ import { stateResetOracle } from './reset';
 import { scriptProblem, vacancyNotes } from './script';
 import { singletonsOracle } from './singletons';
 import { allAnswered, nameKey, nodeOf, replay, stateOf, upNodes } from './state';
-import { calledFunctionName, listOf, nodesText } from './text';
+import { calledFunctionName, joinTruncated, nodesText } from './text';
 import { fullMeshOracle, viewsOracle } from './views';
 import { checkWrites, valuesIn, writesOracle } from './writes';
 
@@ -33,14 +33,14 @@ const lookOracles: readonly LookOracle[] = [
   namesOracle,
   singletonsOracle,
   viewsOracle,
-  deadlock,
+  deadlockOracle,
   observedValueOracle,
-  deadNodes,
+  deadNodeOracle,
   writesOracle,
-  eventualInvariants,
+  eventualInvariantsOracle,
   stateResetOracle,
-  noLongerWorks,
-  exclusiveReads,
+  failingCallsOracle,
+  exclusiveReadsOracle,
 ];
 
 /** Returns the problems at the latest look. A cluster has settled when this stays empty. */
@@ -126,7 +126,7 @@ interface Examiner {
   readonly sightings: Map<string, DetectedProblem>;
   readonly notes: { scenario: ScenarioName; text: string }[];
   readonly noted: Set<string>;
-  readonly claims: Claims;
+  readonly claims: HeldSinceByName;
   readonly lost: Set<number>;
   readonly duplicated: Set<number>;
   /** The stopped or killed nodes that keep their files for a restart. */
@@ -256,7 +256,7 @@ function examineLook(
   if (allowed.length > 0) {
     const nodes = [...new Set(allowed.flatMap(({ nodes }) => nodes))].sort();
     const subjects = allowed.map(({ subject }) => subject);
-    note('overlap', `While the nodes were apart, ${listOf(subjects, 3)} had more than one holder, on ${nodesText(nodes)}.`);
+    note('overlap', `While the nodes were apart, ${joinTruncated(subjects, 3)} had more than one holder, on ${nodesText(nodes)}.`);
   }
   if (unsettledWaits.some(({ since, at }) => event.at >= (since + at) / 2 && event.at <= at)) looks.push(problemsAt(moment));
 }

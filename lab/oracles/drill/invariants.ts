@@ -3,7 +3,7 @@ import type { Holder, Invariant, Look, Pid } from '../../history/drill';
 import { placeOf, subjectOf } from './names';
 import type { LookOracle, OracleContext, Problem } from './problem';
 import { isRole, liveHolders, nodeOf, upNodes } from './state';
-import { isRaised, linesByAnswer, nodesText } from './text';
+import { isErrorOrTimeout, linesByAnswer, nodesText } from './text';
 
 /**
  * How long a name must have two holders to count as an overlap. Nodes answer at different moments, so one look can see both ends of a
@@ -18,10 +18,10 @@ export const isUnanswered = (look: Look | undefined, name: string): boolean =>
   !look || look.unread.includes(`the invariant ${JSON.stringify(name)}: no answer`);
 
 /** For each name with several holders, the time since which each is known to have held it continuously. */
-export type Claims = Map<string, Map<Pid, number>>;
+export type HeldSinceByName = Map<string, Map<Pid, number>>;
 
 /** Updates `claims` with the last look, and returns the names that two holders have held together for `overlapMs`. */
-export function confirmedOverlaps({ state }: OracleContext, claims: Claims): ReadonlyMap<string, readonly Pid[]> {
+export function confirmedOverlaps({ state }: OracleContext, claims: HeldSinceByName): ReadonlyMap<string, readonly Pid[]> {
   const held = liveHolders(state);
   const up = upNodes(state);
   const overlaps = new Map<string, readonly Pid[]>();
@@ -75,7 +75,7 @@ export function brokenInvariants({ history, baseline, state }: OracleContext): r
   });
 }
 
-export const eventualInvariants: LookOracle = ({ history, state }) =>
+export const eventualInvariantsOracle: LookOracle = ({ history, state }) =>
   history.drill.invariants.flatMap(({ name, place, target }): readonly Problem[] => {
     const answers = [...state.looks].flatMap(([label, { unmet = [] }]) =>
       unmet.flatMap((each) => (each.name === name ? [[label, each.answer] as const] : [])),
@@ -83,7 +83,7 @@ export const eventualInvariants: LookOracle = ({ history, state }) =>
     if (answers.length === 0) return [];
     const about = { key: `eventually ${name}`, subject: `"${name}"`, place: target ?? place, nodes: answers.map(([label]) => label) };
     const details = linesByAnswer(answers).map((line) => `"${name}" on ${line}`);
-    const isMistake = !state.fault && answers.length === state.looks.size && answers.every(([, answer]) => isRaised(answer));
+    const isMistake = !state.fault && answers.length === state.looks.size && answers.every(([, answer]) => isErrorOrTimeout(answer));
     if (!isMistake) return [{ ...about, kind: 'never-true', details }];
     return [{ ...about, kind: 'unknown', details: [`"${name}" fails on every node, even without a fault: ${answers[0]?.[1]}`] }];
   });

@@ -1,7 +1,7 @@
 /** Checks that each node boots, keeps its applications running, and stops on request. */
 
 import { truncateLine } from '../../../core/text/words';
-import { consoleLabel, type DrillEvent, type EventOf, type Label, type NodeState, type Report } from '../../history/drill';
+import { consoleLabel, type DrillEvent, type EventOf, type Label, type NodeReport, type NodeState } from '../../history/drill';
 import type { Baseline, Crash } from './baseline';
 import { deliberateExitPattern } from './crashes';
 import type { Problem, ProblemKind } from './problem';
@@ -62,7 +62,7 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
 }
 
 /** Another process's crash counts as the trigger if it precedes the failing child's first failure by at most this long. */
-const knockOnMs = 500;
+const triggerCrashWindowMs = 500;
 
 /** Returns the crash in the user's code that started the cascade. Later crashes are often just restarts that hit its leftovers. */
 function rootCrashOf(recent: readonly EventOf<'report'>[], culprit: string | undefined, baseline: Baseline): Crash | undefined {
@@ -71,7 +71,7 @@ function rootCrashOf(recent: readonly EventOf<'report'>[], culprit: string | und
       'module' in report && report.module === culprit && (report.kind === 'supervisor-gave-up' || isAbsentFromControl(report, baseline)),
   );
   return recent
-    .flatMap(({ at, report }) => (began && at >= began.at - knockOnMs && report.kind === 'crash' ? [{ at, report }] : []))
+    .flatMap(({ at, report }) => (began && at >= began.at - triggerCrashWindowMs && report.kind === 'crash' ? [{ at, report }] : []))
     .find(
       ({ at, report }) =>
         report.place &&
@@ -82,14 +82,14 @@ function rootCrashOf(recent: readonly EventOf<'report'>[], culprit: string | und
 
 /** Whether this crash or exit did not occur in the control run. */
 export function isAbsentFromControl(
-  { module, place }: Extract<Report, { kind: 'crash' | 'child-exit' }>,
+  { module, place }: Extract<NodeReport, { kind: 'crash' | 'child-exit' }>,
   { controlCrashes, controlExits }: Baseline,
 ): boolean {
   return ![...controlCrashes, ...controlExits].some((other) => other.module === module && other.place?.line === place?.line);
 }
 
 /** Describes a supervisor that exceeded its restart limit. OTP calls one with neither a name nor a module `Supervisor.Default`. */
-export function gaveUpText({ supervisor, child, module }: Extract<Report, { kind: 'supervisor-gave-up' }>): string {
+export function restartLimitText({ supervisor, child, module }: Extract<NodeReport, { kind: 'supervisor-gave-up' }>): string {
   return `${supervisor === 'Supervisor.Default' ? 'an unnamed supervisor' : supervisor} shuts down after too many restarts of ${child ?? module}`;
 }
 
@@ -103,13 +103,13 @@ function shortenExitReason(reason: string): string {
  * How long before an exit a crash may have caused it: a supervisor's default restart period is five seconds, and its tree then has to shut
  * down.
  */
-export const cascadeMs = 15_000;
+export const crashCascadeMs = 15_000;
 
 function recentReports(node: Label, at: number, events: readonly DrillEvent[]): readonly EventOf<'report'>[] {
   let reports: EventOf<'report'>[] = [];
   for (const event of events) {
     if (event.type === 'node' && event.node === node && event.state === 'booting') reports = [];
-    if (event.type === 'report' && event.node === node && at - event.at <= cascadeMs) reports.push(event);
+    if (event.type === 'report' && event.node === node && at - event.at <= crashCascadeMs) reports.push(event);
   }
   return reports;
 }

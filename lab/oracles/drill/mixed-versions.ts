@@ -5,14 +5,14 @@ import { truncateLine } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, DrillOutline, EventOf, Label, Timeline } from '../../history/drill';
 import type { Place } from '../../history/place';
 import type { Version } from '../../history/versions';
-import { ruleOf } from './causes';
+import { ruleByProblemKind } from './causes';
 import type { ClusterState } from './cluster-state';
 import { deliberateExitPattern } from './crashes';
 import { type DetectedProblem, examine, type Problem } from './index';
 import { isBroken } from './lifecycle';
 import { subjectOf } from './names';
 import { replay, stateOf } from './state';
-import { calledFunctionName, errorKey, isRaised } from './text';
+import { calledFunctionName, errorKey, isErrorOrTimeout } from './text';
 import { viewText } from './views';
 
 export interface SuspectedClash extends DetectedProblem {
@@ -40,7 +40,7 @@ const userDataPattern = /^.*(?=\(EXIT\))|, given .*|\(KeyError\).*/g;
 
 export const isDeploy = (timeline: Timeline): boolean => stateOf(timeline).versions.size > 0;
 
-function raisedIn({ drill }: DrillHistory, event: DrillEvent, state: ClusterState): readonly SuspectedClash[] {
+function suspectsFromErrors({ drill }: DrillHistory, event: DrillEvent, state: ClusterState): readonly SuspectedClash[] {
   const version = 'node' in event ? state.versions.get(event.node) : undefined;
   if (!version || !('node' in event) || state.nodes.get(event.node) === 'stopping') return [];
   const suspect = (
@@ -69,7 +69,7 @@ function raisedIn({ drill }: DrillHistory, event: DrillEvent, state: ClusterStat
   const { write } = drill.expressions;
   if (event.type === 'report' && event.report.kind === 'crash')
     return suspect('crash', event.report.module, event.report.reason, event.report.place, event.report);
-  if (event.type === 'write' && write && event.answer && isRaised(event.answer))
+  if (event.type === 'write' && write && event.answer && isErrorOrTimeout(event.answer))
     return suspect('calls-fail', write.text, event.answer, event.place ?? write.target);
   return (event.type === 'calls' ? event.outcomes : []).flatMap(({ call, error, place }) => {
     const { text = '', target } = drill.calls?.[call] ?? {};
@@ -78,7 +78,7 @@ function raisedIn({ drill }: DrillHistory, event: DrillEvent, state: ClusterStat
 }
 
 /** Identifies a change/read pair. Uses only the change's function name, since its arguments may differ between versions. */
-const spreadKey = ({ calls }: DrillOutline, { change, call }: EventOf<'spread'>): string =>
+const propagationKey = ({ calls }: DrillOutline, { change, call }: EventOf<'spread'>): string =>
   `${calledFunctionName(calls?.[change]?.text ?? '')} ${call}`;
 
 /** Finds changes that never reached a node of the other version in two or more tries, per read and direction. */
@@ -109,7 +109,7 @@ function unpropagatedChanges({ drill }: DrillHistory, timeline: Timeline): reado
       details,
       doubtful: true,
     };
-    return [{ problem, signature: spreadKey(drill, event), at: event.at, scenario: 'deploy', fault, lasting: false }];
+    return [{ problem, signature: propagationKey(drill, event), at: event.at, scenario: 'deploy', fault, lasting: false }];
   });
 }
 
@@ -117,13 +117,13 @@ function unpropagatedChanges({ drill }: DrillHistory, timeline: Timeline): reado
  * Returns a key for comparing problems across runs. A state reset counts as a missing holder, since a lost process may appear as either.
  */
 function signatureOf({ kind, module, subject }: Problem): string {
-  return `${kind === 'unknown' ? kind : ruleOf[kind === 'state-reset' ? 'no-holder' : kind]} ${module ?? errorKey(subject)}`;
+  return `${kind === 'unknown' ? kind : ruleByProblemKind[kind === 'state-reset' ? 'no-holder' : kind]} ${module ?? errorKey(subject)}`;
 }
 
 function deployProblemsIn(history: DrillHistory, timeline: Timeline): readonly SuspectedClash[] {
   const raised = new Map<string, SuspectedClash>();
   for (const [event, state] of replay(timeline))
-    for (const each of raisedIn(history, event, state))
+    for (const each of suspectsFromErrors(history, event, state))
       if (!raised.has(each.signature + each.raised?.version)) raised.set(each.signature + each.raised?.version, each);
   const others = examine(history, timeline).sightings.filter(({ problem: { kind } }) => kind !== 'crash' && kind !== 'unknown');
   return [
@@ -134,7 +134,7 @@ function deployProblemsIn(history: DrillHistory, timeline: Timeline): readonly S
 }
 
 /** Returns the problems that appeared only after the deploy began. */
-export function suspectsOf(history: DrillHistory, timeline: Timeline): readonly SuspectedClash[] {
+export function suspectedClashesOf(history: DrillHistory, timeline: Timeline): readonly SuspectedClash[] {
   const all = isDeploy(timeline) ? deployProblemsIn(history, timeline) : [];
   return all.filter(({ signature }) => !all.some((other) => other.signature === signature && !other.fault));
 }
@@ -148,7 +148,7 @@ function controlHasFeature(
   { problem: { kind, subject, module }, signature }: SuspectedClash,
 ): boolean {
   if (kind === 'change-unheard') {
-    const tries = alone.events.flatMap((event) => (event.type === 'spread' && signature === spreadKey(drill, event) ? [event] : []));
+    const tries = alone.events.flatMap((event) => (event.type === 'spread' && signature === propagationKey(drill, event) ? [event] : []));
     return tries.filter(({ unseen }) => unseen.length === 0).length > 0.75 * tries.length;
   }
   if (!isOneOf(kind, 'no-holder', 'no-leader', 'runs-nowhere', 'name-unknown', 'views-differ')) return true;
@@ -162,7 +162,7 @@ function controlHasFeature(
 }
 
 export function judgeMixedVersions(history: DrillHistory, timeline: Timeline): MixedVersionVerdict {
-  const suspects = suspectsOf(history, timeline);
+  const suspects = suspectedClashesOf(history, timeline);
   const alone = Object.values(history.deploy?.alone ?? {});
   const hasEnded = ({ events }: Timeline) => events.some((event) => event.type === 'scenario-end' && !event.aborted);
   const hasBroken = (each: Timeline) => [...stateOf(each).nodes.values()].some(isBroken);

@@ -2,9 +2,13 @@
 import type { Holder, Label, Pid, Process } from '../../history/drill';
 import type { ClusterState, NameRecord } from './cluster-state';
 
-const lastingMs = 900;
+const minLastingHoldMs = 900;
 
-export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonly Holder[]>, processes: ReadonlyMap<Pid, Process>): void {
+export function updateNameRecords(
+  state: ClusterState,
+  held: ReadonlyMap<string, readonly Holder[]>,
+  processes: ReadonlyMap<Pid, Process>,
+): void {
   for (const [key, holders] of held) {
     const [first] = holders;
     if (!first) continue;
@@ -12,12 +16,12 @@ export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonl
     record.lastSeenAt = state.at;
     record.last = holders.map(({ pid }) => pid);
     record.heldSince = new Map(record.last.map((pid) => [pid, record.heldSince.get(pid) ?? state.at]));
-    record.isLasting ||= [...record.heldSince.values()].some((since) => state.lookedSince - since >= lastingMs);
+    record.isLasting ||= [...record.heldSince.values()].some((since) => state.lookedSince - since >= minLastingHoldMs);
     for (const pid of record.last) {
       record.holders.set(pid, processes.get(pid));
       copyExit(state, record, pid);
     }
-    if (holders.length === 1) noteState(state, record, first.pid, processes.get(first.pid));
+    if (holders.length === 1) sampleHolderState(state, record, first.pid, processes.get(first.pid));
     state.names.set(key, record);
   }
   for (const [key, record] of state.names)
@@ -31,7 +35,7 @@ export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonl
   }
 }
 
-function noteState({ at, judgedAt }: ClusterState, { samples }: NameRecord, pid: Pid, process: Process | undefined): void {
+function sampleHolderState({ at, judgedAt }: ClusterState, { samples }: NameRecord, pid: Pid, process: Process | undefined): void {
   const { module = '', state: fields } = process ?? {};
   const last = samples.at(-1);
   if (!fields || (last?.pid === pid && (last.fields === fields || JSON.stringify(last.fields) === JSON.stringify(fields)))) return;
@@ -50,11 +54,11 @@ function newRecord({ registry, name }: Holder, at: number): NameRecord {
 }
 
 /** An exit within this time after a supervisor on its node exceeded its restart limit is treated as forced. */
-const shutdownMs = 5000;
+const forcedExitWindowMs = 5000;
 
-export function noteExit(state: ClusterState, node: Label, pid: Pid, reason: string): void {
+export function recordHolderExit(state: ClusterState, node: Label, pid: Pid, reason: string): void {
   const withNode = state.nodes.get(node) !== 'up';
-  const forced = withNode || state.at - (state.gaveUpAt.get(node) ?? -Infinity) < shutdownMs;
+  const forced = withNode || state.at - (state.gaveUpAt.get(node) ?? -Infinity) < forcedExitWindowMs;
   state.exits.set(pid, { reason, withNode, forced });
   for (const record of state.names.values()) if (record.holders.has(pid)) copyExit(state, record, pid);
 }

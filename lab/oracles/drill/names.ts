@@ -18,7 +18,7 @@ export const namesOracle: LookOracle = (moment) => {
 
   return [...new Map([...expected, ...state.names])].flatMap(([key, record]): readonly Problem[] => {
     // A name that contains a pid, reference or port is expected to disappear with it.
-    if (/#(?:PID|Reference|Port)</.test(record.name) || isUnread(state, record)) return [];
+    if (/#(?:PID|Reference|Port)</.test(record.name) || isRoleUnreadable(state, record)) return [];
     const holders = held.get(key) ?? [];
     const problem = (kind: Problem['kind'], nodes: readonly string[], detail: string, identity = ''): Problem => ({
       kind,
@@ -59,7 +59,7 @@ export const namesOracle: LookOracle = (moment) => {
       (holdersIn(state.looks.get(nodeOf(pid))).get(key) === pid || [...state.looks.keys()].every((label) => saw(label, pid) === false));
     if (holders.length > 1) {
       const pids = holders.map(({ pid }) => pid).sort();
-      return isLocal(moment, record) || holders.filter((each) => !isNew(each)).length < 2
+      return isNodeLocalRaCluster(moment, record) || holders.filter((each) => !isNew(each)).length < 2
         ? []
         : [
             problem(
@@ -79,7 +79,7 @@ export const namesOracle: LookOracle = (moment) => {
     const unaware = [...state.looks].flatMap(([label, look]) =>
       holdersIn(look).get(key) === holder.pid || saw(label, holder.pid) ? [] : [label],
     );
-    if (unaware.length === 0 || isNew(holder) || isLocal(moment, record)) return [];
+    if (unaware.length === 0 || isNew(holder) || isNodeLocalRaCluster(moment, record)) return [];
     return [
       problem('name-unknown', unaware, `is held on node ${nodeOf(holder.pid)}, but not found from ${nodesText(unaware)}`, holder.pid),
     ];
@@ -102,14 +102,14 @@ export function subjectOf({ registry, name }: Pick<Holder, 'registry' | 'name'>)
 }
 
 /** Whether some node failed to report this role or Oban leader. Those need a call, whereas registries are read from their tables. */
-function isUnread(state: ClusterState, { registry, name }: NameRecord): boolean {
+function isRoleUnreadable(state: ClusterState, { registry, name }: NameRecord): boolean {
   if (registry !== 'role' && registry !== 'oban') return false;
   const word = registry === 'role' ? name : 'Oban';
   return [...state.looks.values()].some(({ unread }) => unread.some((what) => what.includes(word)));
 }
 
 /** Whether this is a `:ra` cluster that never spanned nodes, so that each node has its own. */
-function isLocal({ baseline }: OracleContext, { registry, name }: NameRecord): boolean {
+function isNodeLocalRaCluster({ baseline }: OracleContext, { registry, name }: NameRecord): boolean {
   return registry === 'ra' && !baseline.sharedViews.has(`ra ${name}`);
 }
 
@@ -119,7 +119,7 @@ function holderExpectation({ history, baseline, state }: OracleContext, key: str
   const hasMajority = upNodes(state).length * 2 > history.drill.nodes;
   const here = state.names.has(key);
   if (isRole(record)) return here && (hasMajority || baseline.permanent.has(key)) ? 'certain' : 'none';
-  if (belongsToNode(record.name) || baseline.transientNames.has(key)) return 'none';
+  if (containsNodeName(record.name) || baseline.transientNames.has(key)) return 'none';
   const fromSetup = here && isFromSetup(state, record);
   if (!fromSetup && modules.some((module) => baseline.perNodeModules.has(module))) return 'none';
   // A name with a number or a string may be different at each start.
@@ -141,7 +141,7 @@ function holderExpectation({ history, baseline, state }: OracleContext, key: str
 }
 
 /** Whether a name contains that of a node, as `{:worker, node()}` does. */
-export function belongsToNode(name: string): boolean {
+export function containsNodeName(name: string): boolean {
   return /@(?:127\.0\.0\.1|localhost)\b/.test(name);
 }
 

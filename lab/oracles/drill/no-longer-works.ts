@@ -40,23 +40,24 @@ export function occursWithoutFault({ control, clusters }: DrillHistory, outcome:
 }
 
 /** Whether the drill repeats the call. Starts and removals run once per key, so their failures cannot be shown to persist. */
-export const isRepeated = (call: CallOutline | undefined): boolean => call?.role === 'change' || call?.role === 'read';
+export const isRepeatedCall = (call: CallOutline | undefined): boolean => call?.role === 'change' || call?.role === 'read';
 
 type FailingCall = CallOutcome & { readonly node: Label };
 
 /** Returns the calls that used to work and now fail. Empty without a running majority, when calls may fail by design. */
-function failingIn(history: DrillHistory, state: ClusterState): readonly FailingCall[] {
+function failingCallsInState(history: DrillHistory, state: ClusterState): readonly FailingCall[] {
   if (upNodes(state).length * 2 <= history.drill.nodes) return [];
   const worked = workingCalls(history);
   const counts = (outcome: CallOutcome) =>
-    worked.has(outcome.call) && isRepeated(history.drill.calls?.[outcome.call]) && !occursWithoutFault(history, outcome);
+    worked.has(outcome.call) && isRepeatedCall(history.drill.calls?.[outcome.call]) && !occursWithoutFault(history, outcome);
   return [...state.failedCalls].flatMap(([node, outcomes]) => outcomes.filter(counts).map((outcome) => ({ ...outcome, node })));
 }
 
-export const failingCalls = (history: DrillHistory, timeline: Timeline): readonly FailingCall[] => failingIn(history, stateOf(timeline));
+export const failingCalls = (history: DrillHistory, timeline: Timeline): readonly FailingCall[] =>
+  failingCallsInState(history, stateOf(timeline));
 
-export const noLongerWorks: LookOracle = ({ history, state }) => {
-  const failing = failingIn(history, state);
+export const failingCallsOracle: LookOracle = ({ history, state }) => {
+  const failing = failingCallsInState(history, state);
   return (history.drill.calls ?? []).flatMap(({ text, target }, call): readonly Problem[] => {
     const own = failing.filter((each) => each.call === call);
     const errors = new Map(own.map(({ node, error }) => [node, `${text} fails with ${error}`]));

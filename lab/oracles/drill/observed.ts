@@ -1,13 +1,13 @@
 /** Checks that `observe` returns the same value on every node and, where `mustSurvive` applies, the same value as after the setup. */
 import { countWithNoun } from '../../../core/text/words';
-import type { Elements, Label, Observation, ObservedValue } from '../../history/drill';
+import type { ElementSample, Label, Observation, ObservedValue } from '../../history/drill';
 import type { Place } from '../../history/place';
 import type { ClusterState } from './cluster-state';
-import { belongsToNode } from './names';
+import { containsNodeName } from './names';
 import type { LookOracle, OracleContext, Problem } from './problem';
 import { mayHaveWritten } from './script';
 import { upNodes } from './state';
-import { linesByAnswer, listOf } from './text';
+import { joinTruncated, linesByAnswer } from './text';
 
 export function observations(state: ClusterState): readonly (readonly [Label, Observation])[] {
   return [...state.looks].flatMap(([label, { observed }]) => (observed ? [[label, observed] as const] : []));
@@ -26,7 +26,7 @@ export function targetOf(
  * process that `observe` names, or that is defined in the file it calls. Otherwise uses the sole candidate, unless `observe` calls a user
  * function and the nodes disagree, which suggests that they do not all query one process.
  */
-function movedProcess({ history: { drill }, state }: OracleContext, nodesAgree: boolean): Place | undefined {
+function guessStateHolderPlace({ history: { drill }, state }: OracleContext, nodesAgree: boolean): Place | undefined {
   const { observe, setup } = drill.expressions;
   if (!observe || !state.fault) return undefined;
   const moved = [...state.names.values()].flatMap(({ name, holders }) => {
@@ -49,7 +49,7 @@ export function mustSurvive(
   expected: Observation | undefined,
 ): boolean {
   if (!expected || !('text' in expected) || !history.drill.expressions.setup || baseline.observationDrifts) return false;
-  return !belongsToNode(expected.text);
+  return !containsNodeName(expected.text);
 }
 
 export const observedValueOracle: LookOracle = (moment) => {
@@ -61,7 +61,7 @@ export const observedValueOracle: LookOracle = (moment) => {
   const details = linesByAnswer(all.map(([label, observation]) => [label, textOf(observation)]));
   const nodesAgree = new Set(all.map(([, observation]) => ('digest' in observation ? observation.digest : textOf(observation)))).size === 1;
   const problem = (kind: Problem['kind'], nodes: readonly Label[], lines = details): readonly Problem[] => [
-    { kind, key: kind, subject, place: movedProcess(moment, nodesAgree) ?? targetOf(moment, 'observe'), nodes, details: lines },
+    { kind, key: kind, subject, place: guessStateHolderPlace(moment, nodesAgree) ?? targetOf(moment, 'observe'), nodes, details: lines },
   ];
 
   const failing = all.flatMap(([label, observation]) => ('error' in observation ? [label] : []));
@@ -79,7 +79,7 @@ export const observedValueOracle: LookOracle = (moment) => {
     const changed = values.filter(([, { digest }]) => digest !== expected.digest);
     const asDifference = changed.every(([, value]) => value.lost && (isLong(expected) || isLong(value)));
     const lines = asDifference
-      ? linesByAnswer(values.map(([label, value]) => [label, changeOf(value)]))
+      ? linesByAnswer(values.map(([label, value]) => [label, changeSinceSetupText(value)]))
       : [`before: ${expected.text}`, ...details];
     if (mayHaveWritten(history, state)) {
       const [[, value] = []] = changed.filter(([, { lost }]) => lost?.count !== 0);
@@ -94,31 +94,31 @@ export const observedValueOracle: LookOracle = (moment) => {
   }
   if (baseline.observationDrifts || new Set(values.map(([, { digest }]) => digest)).size <= 1) return [];
   const asDifference = values.every(([, { unshared }]) => unshared) && values.some(([, value]) => isLong(value));
-  return problem('state-differs', [...state.looks.keys()], asDifference ? differenceOf(values, details) : details);
+  return problem('state-differs', [...state.looks.keys()], asDifference ? nodeDifferenceLines(values, details) : details);
 };
 
 /** Values longer than this are shown as a diff. */
 const maxFullValueLength = 80;
 
-function elementsText({ count, some }: Elements): string {
+function elementsText({ count, some }: ElementSample): string {
   return [...some, ...(count > some.length ? [`and ${count - some.length} more`] : [])].join(', ');
 }
 
-function differenceOf(values: readonly (readonly [Label, ObservedValue])[], whole: readonly string[]): readonly string[] {
+function nodeDifferenceLines(values: readonly (readonly [Label, ObservedValue])[], whole: readonly string[]): readonly string[] {
   if (values.every(([, { unshared }]) => !unshared?.count))
     return ['The nodes have the same elements, in a different order or arrangement. If that does not matter, sort the value.', ...whole];
   const lines = linesByAnswer(values.map(([label, { unshared }]) => [label, unshared?.count ? elementsText(unshared) : 'none of them']));
   return ['The elements that not all nodes have:', ...lines];
 }
 
-function changeOf({ lost, added }: ObservedValue): string {
+function changeSinceSetupText({ lost, added }: ObservedValue): string {
   if (!lost || !added) return 'as after the setup';
-  const part = (verb: string, elements: Elements) =>
+  const part = (verb: string, elements: ElementSample) =>
     elements.count > 0 ? [`${verb} ${countWithNoun(elements.count, 'element')} (${elementsText(elements)})`] : [];
   return [...part('lost', lost), ...part('gained', added)].join(' and ') || 'the same elements as after the setup, in a different order';
 }
 
 function textOf(observation: Observation): string {
   if ('error' in observation) return observation.error;
-  return 'text' in observation ? observation.text : listOf(observation.values) || 'no values';
+  return 'text' in observation ? observation.text : joinTruncated(observation.values) || 'no values';
 }

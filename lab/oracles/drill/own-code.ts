@@ -1,11 +1,11 @@
 /** Decides which watched names and views belong to the user's code, since those of dependencies do not count as coverage. */
-import type { DrillHistory, Invariant, Look, Process, View } from '../../history/drill';
+import type { DrillHistory, Invariant, Look, MembershipView, Process } from '../../history/drill';
 import type { Baseline } from './baseline';
 import type { NameRecord } from './cluster-state';
 
 export interface OwnCode {
   isName(record: NameRecord): boolean;
-  isView(view: View): boolean;
+  isView(view: MembershipView): boolean;
   /** The user's modules whose processes ran, but held no name, were in no group and were no singleton. */
   readonly otherModules: readonly string[];
 }

@@ -3,7 +3,7 @@ import type { EventOf, Holder, Label, Look, ScenarioName, Timeline } from '../..
 import { liveHolders, replay, upNodes } from './state';
 
 /** A node notices silence after 0.75 to 1.25 times `net_ticktime`, so two nodes notice it at most this far apart. */
-export const longestWindowMs = (tickMs: number): number => tickMs / 2;
+export const maxDetectionGapMs = (tickMs: number): number => tickMs / 2;
 
 export interface Snapshot {
   readonly since: number;

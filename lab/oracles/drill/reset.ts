@@ -2,8 +2,8 @@
 import { truncateLine } from '../../../core/text/words';
 import { type DrillEvent, type DrillHistory, removalStep, type Timeline } from '../../history/drill';
 import type { ProcessState } from '../../history/traffic';
-import type { ClusterState, NameRecord, Sample } from './cluster-state';
-import { belongsToNode, placeOf, subjectOf } from './names';
+import type { ClusterState, HolderStateSample, NameRecord } from './cluster-state';
+import { containsNodeName, placeOf, subjectOf } from './names';
 import type { LookOracle, Problem } from './problem';
 import { applyEvent, emptyState, incrementalFold, liveHolders, nodeOf, stateOf } from './state';
 
@@ -30,8 +30,8 @@ const differingFields = (one: ProcessState, other: ProcessState): readonly strin
  * Whether the field has returned to its first sampled value. False if the current process started at a value never sampled in the first
  * process: polling then missed the true initial value, and the match is only an intermediate state.
  */
-function hasCycled(samples: readonly Sample[], now: Sample, field: string): boolean {
-  const valueIn = (sample: Sample | undefined) => digestOf(sample?.fields, field);
+function hasCycled(samples: readonly HolderStateSample[], now: HolderStateSample, field: string): boolean {
+  const valueIn = (sample: HolderStateSample | undefined) => digestOf(sample?.fields, field);
   if (valueIn(now) !== valueIn(samples[0])) return false;
   const start = valueIn(samples.find(({ pid }) => pid === now.pid));
   return samples.some((sample) => sample.pid === samples[0]?.pid && valueIn(sample) === start);
@@ -64,7 +64,7 @@ const fieldBehaviourOf = incrementalFold<FieldBehaviour>(
  * Returns the fields that the calls changed, excluding those that change by themselves in the control, the only run that idles without
  * faults.
  */
-function fieldsChangedByCalls(history: DrillHistory, first: Sample, later: Sample): readonly string[] {
+function fieldsChangedByCalls(history: DrillHistory, first: HolderStateSample, later: HolderStateSample): readonly string[] {
   const { watched, restless } = fieldBehaviourOf(history.control);
   const moved = watched.has(first.module) ? differingFields(first.fields, later.fields) : [];
   return moved.filter((field) => !restless.has(`${first.module} ${field}`));
@@ -95,7 +95,7 @@ export const stateResetOracle: LookOracle = (moment) => {
     if (!first || !before || !now || now.pid === before.pid || holder?.pid !== now.pid || rival) return [];
     const exit = record.exits.get(before.pid);
     // A holder whose state could not be read may still be loading it.
-    if (!record.holders.get(now.pid)?.state || exit?.finished || belongsToNode(record.name)) return [];
+    if (!record.holders.get(now.pid)?.state || exit?.finished || containsNodeName(record.name)) return [];
 
     const moved = fieldsChangedByCalls(history, first, before);
     const isBack = (field: string) => digestOf(now.fields, field) === digestOf(first.fields, field);
@@ -106,7 +106,7 @@ export const stateResetOracle: LookOracle = (moment) => {
       initialValueVaries(history, now.module, field) && !past.some(({ fields }) => digestOf(fields, field) === digestOf(now.fields, field));
     if (lost.length === 0 || !moved.every((field) => isBack(field) || isNew(field))) return [];
 
-    const shown = ({ fields }: Sample) =>
+    const shown = ({ fields }: HolderStateSample) =>
       truncateLine(fields.flatMap(({ field, text }) => (lost.includes(field) ? text : [])).join('; ') || 'these fields are absent', 400);
     const subject = subjectOf(record);
     return [

@@ -47,7 +47,11 @@ export function vacancyNotes({ history, state }: OracleContext): readonly string
     .map(([, { name }]) => `No node held "${name}" after the last step, although a majority ran. To require that, add a \`wait_until\`.`);
 }
 
-const verbs: Readonly<Record<ScriptCall['outcome'], string>> = { returned: 'returns', raised: 'fails:', unanswered: 'does not return:' };
+const verbByOutcome: Readonly<Record<ScriptCall['outcome'], string>> = {
+  returned: 'returns',
+  raised: 'fails:',
+  unanswered: 'does not return:',
+};
 
 /** Describes a script call's outcome, e.g. `returns :ok`. */
-export const outcomeText = ({ outcome, answer }: Pick<ScriptCall, 'outcome' | 'answer'>): string => `${verbs[outcome]} ${answer}`;
+export const outcomeText = ({ outcome, answer }: Pick<ScriptCall, 'outcome' | 'answer'>): string => `${verbByOutcome[outcome]} ${answer}`;

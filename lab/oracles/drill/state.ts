@@ -10,9 +10,9 @@ import {
   type Process,
   type Timeline,
 } from '../../history/drill';
-import { noteCalls } from './call-records';
+import { updateCallRecords } from './call-records';
 import type { ClusterState } from './cluster-state';
-import { noteExit, noteNames } from './name-records';
+import { recordHolderExit, updateNameRecords } from './name-records';
 
 export function emptyState(): ClusterState {
   return {
@@ -47,7 +47,7 @@ export function applyEvent(state: ClusterState, event: DrillEvent): void {
   state.at = event.at;
   if (isFault(state, event)) state.fault = event;
   if (event === state.fault && state.unsettledAt <= (state.judgedAt.at(-1) ?? 0)) state.unsettledAt = event.at;
-  noteCalls(state, event);
+  updateCallRecords(state, event);
   switch (event.type) {
     case 'scenario':
       state.scenario = event.scenario;
@@ -69,7 +69,7 @@ export function applyEvent(state: ClusterState, event: DrillEvent): void {
       applyLook(state, event);
       break;
     case 'report':
-      if (event.report.kind === 'holder-down') noteExit(state, event.node, event.report.pid, event.report.reason);
+      if (event.report.kind === 'holder-down') recordHolderExit(state, event.node, event.report.pid, event.report.reason);
       if (event.report.kind === 'supervisor-gave-up') state.gaveUpAt.set(event.node, event.at);
       break;
     case 'setup':
@@ -115,7 +115,7 @@ function applyLook(state: ClusterState, { since, answered, changed }: EventOf<'l
     const look = state.lastLooks.get(label);
     if (look && answered.includes(label)) state.looks.set(label, look);
   }
-  noteNames(state, liveHolders(state), liveProcesses(state));
+  updateNameRecords(state, liveHolders(state), liveProcesses(state));
 }
 
 /** Yields each event with the state after it. The same state object is mutated throughout. */

@@ -4,13 +4,13 @@ import { joinWithAnd } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
 
 /** `a, b and c`; beyond `most` items, `a, b and 7 more`. */
-export function listOf(items: readonly (string | number)[], most = 10): string {
+export function joinTruncated(items: readonly (string | number)[], most = 10): string {
   const shown = items.length > most ? [...items.slice(0, most), `${items.length - most} more`] : items;
   return joinWithAnd(shown);
 }
 
 export function nodesText(nodes: readonly Label[]): string {
-  return `${nodes.length === 1 ? 'node' : 'nodes'} ${listOf(nodes, 5)}`;
+  return `${nodes.length === 1 ? 'node' : 'nodes'} ${joinTruncated(nodes, 5)}`;
 }
 
 /** A line for each different answer, with the nodes that gave it. */
@@ -21,7 +21,7 @@ export function linesByAnswer(answers: Iterable<readonly [Label, string]>): read
 }
 
 /** Whether an expression raised, exited or timed out. Any other answer is a value that it returned. */
-export const isRaised = (answer: string): boolean => /^(?:\(|no answer within|it did not return)/.test(answer);
+export const isErrorOrTimeout = (answer: string): boolean => /^(?:\(|no answer within|it did not return)/.test(answer);
 
 /** Normalizes an error, so that errors differing only in numbers, strings and node names get the same key. */
 export function errorKey(answer = ''): string {

@@ -1,9 +1,9 @@
 /** Checks that all nodes are connected, and agree on each group, membership and Mnesia's running nodes. */
-import type { Label, View } from '../../history/drill';
+import type { Label, MembershipView } from '../../history/drill';
 import { viewKey } from './baseline';
 import type { LookOracle, OracleContext, Problem } from './problem';
 import { liveProcesses } from './state';
-import { linesByAnswer, listOf } from './text';
+import { joinTruncated, linesByAnswer } from './text';
 
 export const fullMeshOracle: LookOracle = ({ state }) => {
   const labels = [...state.looks.keys()];
@@ -11,7 +11,7 @@ export const fullMeshOracle: LookOracle = ({ state }) => {
     .map(([label, { peers }]) => [label, labels.filter((other) => other !== label && !peers.includes(other))] as const)
     .filter(([, others]) => others.length > 0);
   if (missing.length === 0) return [];
-  const details = linesByAnswer(missing.map(([label, others]) => [label, `not connected to ${listOf(others)}`]));
+  const details = linesByAnswer(missing.map(([label, others]) => [label, `not connected to ${joinTruncated(others)}`]));
   return [{ kind: 'no-mesh', key: 'no-mesh', subject: 'the cluster', nodes: missing.map(([label]) => label), details }];
 };
 
@@ -19,7 +19,7 @@ export const fullMeshOracle: LookOracle = ({ state }) => {
 const maxDisputedMembers = 20;
 
 export const viewsOracle: LookOracle = (moment) => {
-  const all = new Map<string, { view: View; members: Map<Label, readonly string[]> }>();
+  const all = new Map<string, { view: MembershipView; members: Map<Label, readonly string[]> }>();
   for (const [label, look] of moment.state.looks) {
     for (const view of look.views) {
       const entry = all.get(viewKey(view)) ?? { view, members: new Map() };
@@ -32,7 +32,7 @@ export const viewsOracle: LookOracle = (moment) => {
 
 function viewDisagreements(
   { history, baseline, state }: OracleContext,
-  view: View,
+  view: MembershipView,
   listed: ReadonlyMap<Label, readonly string[]>,
 ): readonly Problem[] {
   const { kind } = view;
@@ -49,7 +49,7 @@ function viewDisagreements(
   const disputed = [...new Set(answers.flatMap(([, members]) => members))].filter((member) => sets.some((set) => !set.has(member))).sort();
   if (disputed.length === 0) return [];
   const subject = viewText(view);
-  const details = linesByAnswer(answers.map(([label, members]) => [label, members.length > 0 ? listOf(members) : 'none'])).map(
+  const details = linesByAnswer(answers.map(([label, members]) => [label, members.length > 0 ? joinTruncated(members) : 'none'])).map(
     (line) => `${subject}, seen from ${line}`,
   );
   const processes = liveProcesses(state);
@@ -64,7 +64,7 @@ function viewDisagreements(
   }));
 }
 
-export function viewText({ kind, name }: Pick<View, 'kind' | 'name'>): string {
+export function viewText({ kind, name }: Pick<MembershipView, 'kind' | 'name'>): string {
   const texts = {
     pg: `the :pg group ${name}`,
     horde: `the members of ${name}`,

@@ -6,7 +6,7 @@ import type { Label } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
 import { observations, targetOf } from './observed';
 import type { LookOracle, Problem } from './problem';
-import { linesByAnswer, listOf } from './text';
+import { joinTruncated, linesByAnswer } from './text';
 
 export interface WriteCheck {
   /** Acknowledged, and on at least one node. */
@@ -63,7 +63,7 @@ export const writesOracle: LookOracle = (moment) => {
   const problems: Problem[] = [];
   const add = (kind: Problem['kind'], perNode: ReadonlyMap<Label, readonly number[]>, verb: string, subject = write.text) => {
     if (perNode.size === 0) return;
-    const details = linesByAnswer([...perNode].map(([label, values]) => [label, `${verb} ${listOf(values)}`]));
+    const details = linesByAnswer([...perNode].map(([label, values]) => [label, `${verb} ${joinTruncated(values)}`]));
     problems.push({ kind, key: kind, subject, place, nodes: [...perNode.keys()].sort(), count: valuesIn(perNode).length, details });
   };
 

@@ -4,7 +4,7 @@ import { countWithNoun } from '../../../core/text/words';
 import { effectKindOf } from '../../history/effects';
 import { type Change, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
 import { type Outcome, sides } from './outcome';
-import { subjectOf, withoutCodes } from './outside';
+import { maskKeyLikeWords, subjectOf } from './outside';
 import { isSecretColumn, mayBeSecret, secretPlaceholder } from './secrets';
 
 export interface Comparison {
@@ -20,7 +20,7 @@ const contextChars = 20;
 const maxLines = 20;
 
 /** Returns the difference lines. `where` describes the expected outcome, e.g. "in a serial order". */
-export function differences(comparison: Comparison, where: string): readonly string[] {
+export function differenceLines(comparison: Comparison, where: string): readonly string[] {
   const { actual, expected, hide } = comparison;
   const line = (subject: string, got: string, wanted: string) => {
     const [mine, theirs] = differingParts(got, wanted);
@@ -31,7 +31,7 @@ export function differences(comparison: Comparison, where: string): readonly str
   const rows = changes.slice(0, maxLines).flatMap((change) => {
     const kind = effectKindOf(change.table);
     if (kind && !(kind === 'job' && isValueChange(change))) {
-      const shown = (value: string | number) => withoutCodes(hide(`${value}`));
+      const shown = (value: string | number) => maskKeyLikeWords(hide(`${value}`));
       return [line(subjectOf(change, comparison), shown(change.got), shown(change.wanted))];
     }
     if (!isValueChange(change)) return [line(change.table, countWithNoun(change.got, 'row'), `${change.wanted}`)];
@@ -39,7 +39,7 @@ export function differences(comparison: Comparison, where: string): readonly str
     const target = referencedTable(change.got);
     const which = rowName(change, comparison);
     if (target && referencedTable(change.wanted)) return [`${subject}${which}: refers to another row of ${target} than ${where}`];
-    return partsOf(change, hide).map(([path, got, wanted]) => line(subject + path + which, got, wanted));
+    return valueDifferencesOf(change, hide).map(([path, got, wanted]) => line(subject + path + which, got, wanted));
   });
   return [
     ...rows.slice(0, maxLines),
@@ -111,9 +111,9 @@ function rowName({ table, row }: ValueChange, { actual, changes, hide }: Compari
 type ValueDifference = readonly [path: string, got: string, wanted: string];
 
 /** Returns the actual and expected values to show. For long JSON documents, returns only the members that differ. */
-function partsOf({ table, column, got, wanted }: ValueChange, hide: Comparison['hide']): readonly ValueDifference[] {
+function valueDifferencesOf({ table, column, got, wanted }: ValueChange, hide: Comparison['hide']): readonly ValueDifference[] {
   const isLong = Math.max(got.length, wanted.length) > maxValueLength && !isSecretColumn(table, column);
-  const parts = isLong ? jsonParts(tryParseJson(got), tryParseJson(wanted), '', hide) : [];
+  const parts = isLong ? jsonDifferences(tryParseJson(got), tryParseJson(wanted), '', hide) : [];
   return parts.length > 0 ? parts : [['', shownValue(table, column, got, hide), shownValue(table, column, wanted, hide)]];
 }
 
@@ -128,13 +128,13 @@ function tryParseJson(text: string): unknown {
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-function jsonParts(got: unknown, wanted: unknown, path: string, hide: Comparison['hide']): readonly ValueDifference[] {
+function jsonDifferences(got: unknown, wanted: unknown, path: string, hide: Comparison['hide']): readonly ValueDifference[] {
   const textOf = (value: unknown) => JSON.stringify(value) ?? 'absent';
   if (textOf(got) === textOf(wanted)) return [];
   if (isSecretColumn('', path.split('.').at(-1) ?? ''))
     return [[path, got === undefined ? 'absent' : secretPlaceholder, wanted === undefined ? 'absent' : secretPlaceholder]];
   if (isObject(got) && isObject(wanted))
-    return Object.keys({ ...got, ...wanted }).flatMap((key) => jsonParts(got[key], wanted[key], `${path}.${hide(key)}`, hide));
+    return Object.keys({ ...got, ...wanted }).flatMap((key) => jsonDifferences(got[key], wanted[key], `${path}.${hide(key)}`, hide));
   if (Array.isArray(got) && Array.isArray(wanted)) {
     const [extra, missing] = [multisetDifference(got, wanted, textOf), multisetDifference(wanted, got, textOf)];
     const items = (all: readonly unknown[], own: readonly unknown[]) =>

@@ -1,9 +1,9 @@
 /** Checks for a process that is triggered inside a transaction, and reads the transaction's tables before the commit. */
 import type { History, Run, Step } from '../../history/race';
 import { changesOf } from './changes';
-import { differences, differingParts } from './differences';
+import { differenceLines, differingParts } from './differences';
 import { involvesTable } from './durable';
-import { outcomesOf } from './outcome';
+import { outcomeNormalizerOf } from './outcome';
 import { createSecretMasker } from './secrets';
 import { isRead } from './weigh';
 
@@ -54,7 +54,7 @@ const sortedWords = (text: string): string => (text.match(/[^\s,()[\]{}]+/g) ?? 
 
 /** How the memory and the rows after `run` differ from those of the runs in `history`, in which the commit came first. */
 export function staleValuesOf(history: History, run: Run): readonly string[] {
-  const outcomes = outcomesOf(history);
+  const outcomes = outcomeNormalizerOf(history);
   const [actual, [expected]] = [outcomes.of(run), history.runs.map(outcomes.of)];
   if (!expected || !outcomes.isStable) return [];
   const hide = createSecretMasker([run, ...history.runs]);
@@ -65,6 +65,6 @@ export function staleValuesOf(history: History, run: Run): readonly string[] {
     return [`in memory: ${got}; if the commit comes first: ${wanted}`];
   });
   const changes = changesOf(actual.tables, expected.tables, history.keys);
-  const inRows = differences({ actual, expected: { ...actual, tables: expected.tables }, changes, hide }, 'if the commit comes first');
+  const inRows = differenceLines({ actual, expected: { ...actual, tables: expected.tables }, changes, hide }, 'if the commit comes first');
   return [...new Set(inMemory), ...(changes.length > 0 ? inRows : [])];
 }

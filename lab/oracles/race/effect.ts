@@ -3,10 +3,10 @@ import { type Change, type CountChange, isValueChange, referencedTable, type Val
 import { type Comparison, observedText, shownValue } from './differences';
 import { harmWeights } from './harm';
 import type { Outcome, Row, Tables } from './outcome';
-import { outsideEffect } from './outside';
+import { describeExternalEffectChange } from './outside';
 import { secretPlaceholder } from './secrets';
 
-export interface Evidence {
+export interface SerialComparisons {
   /** One comparison per serial order, closest first. Each lists its worst change first. */
   readonly comparisons: readonly [Comparison, ...Comparison[]];
   /** The outcomes after no call and after each call alone, if those have run. */
@@ -19,16 +19,16 @@ export interface Evidence {
 const maxValueLength = 30;
 
 /** Returns the description, e.g. "two `orders` rows where any serial order creates one". */
-export function effectOf(evidence: Evidence): string {
+export function describeWorstDifference(evidence: SerialComparisons): string {
   const [{ actual, expected, changes }] = evidence.comparisons;
   const [worst] = changes;
   const observesOther = observedText(actual) !== observedText(expected);
-  if (!worst || (observesOther && evidence.weight < harmWeights.value)) return observedEffect(evidence);
+  if (!worst || (observesOther && evidence.weight < harmWeights.value)) return describeObservedChange(evidence);
   const isSame = (other: Change) => other.table === worst.table && other.column === worst.column && other.wanted === worst.wanted;
   const serial = evidence.comparisons.every((comparison) => comparison.changes.some(isSame)) ? 'any serial order' : 'a serial order';
-  const outside = outsideEffect(worst, actual.before[worst.table]?.length ?? 0, serial, numeral);
+  const outside = describeExternalEffectChange(worst, actual.before[worst.table]?.length ?? 0, serial, numeral);
   if (outside) return outside;
-  return isValueChange(worst) ? valueEffect(worst, evidence, serial) : countEffect(worst, actual.before, serial);
+  return isValueChange(worst) ? describeValueChange(worst, evidence, serial) : describeCountChange(worst, actual.before, serial);
 }
 
 const numerals = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
@@ -37,7 +37,7 @@ const rowCountText = (count: number, table: string): string =>
   `${count === 0 ? 'no' : numeral(count)} \`${table}\` row${count > 1 ? 's' : ''}`;
 const isReadable = (text: string): boolean => text.length <= maxValueLength && !text.includes(secretPlaceholder) && !/[\n<`]/.test(text);
 
-function countEffect({ table, got, wanted }: CountChange, before: Tables, serial: string): string {
+function describeCountChange({ table, got, wanted }: CountChange, before: Tables, serial: string): string {
   const earlier = before[table]?.length ?? 0;
   if (Math.min(got, wanted) < earlier)
     return `${rowCountText(got, table)} ${got > 1 ? 'are' : 'is'} left where ${serial} leaves ${numeral(wanted)}`;
@@ -49,7 +49,11 @@ function isLostUpdate(got: string, [none, a, b]: readonly (string | undefined)[]
   return none !== undefined && a !== none && b !== none && (got === a || got === b);
 }
 
-function valueEffect(change: ValueChange, { comparisons: [{ actual, expected, hide }], alone, keys }: Evidence, serial: string): string {
+function describeValueChange(
+  change: ValueChange,
+  { comparisons: [{ actual, expected, hide }], alone, keys }: SerialComparisons,
+  serial: string,
+): string {
   const { table, column, row } = change;
   const key = keys[table] ?? '';
   const valueIn = (tables: Tables | undefined, of: Row) => {
@@ -76,7 +80,7 @@ function valueEffect(change: ValueChange, { comparisons: [{ actual, expected, hi
   return `${name} ${from !== undefined && isReadable(from) ? `goes from ${from} to` : 'is'} ${got} where ${serial} leaves ${wanted}`;
 }
 
-function observedEffect({ comparisons, alone }: Evidence): string {
+function describeObservedChange({ comparisons, alone }: SerialComparisons): string {
   const [{ actual, expected, hide }] = comparisons;
   const [got, wanted] = [hide(observedText(actual)), hide(observedText(expected))];
   const areReadable = isReadable(got) && isReadable(wanted);

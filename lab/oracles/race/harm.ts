@@ -46,7 +46,7 @@ const orderingColumnPattern =
 const uniquePositionPattern = /seat|slot|queue|wait|ledger|journal|stream|booking|reservation/;
 
 /** Whether the table and column names suggest that the column is only a display order. */
-export function isOrdering(table: string, column: string): boolean {
+export function isOrderingColumn(table: string, column: string): boolean {
   return (
     orderingColumnPattern.test(column) && !uniquePositionPattern.test(`${table} ${column}`) && !/(?:invoice|receipt|event)s?$/.test(table)
   );
@@ -59,13 +59,13 @@ export interface OrderingTie {
 }
 
 /** The integer ordering columns in which more rows share a value than in any serial order. */
-export function tiesOf({ runs, ignore }: History, run: Run): readonly OrderingTie[] {
+export function orderingTiesOf({ runs, ignore }: History, run: Run): readonly OrderingTie[] {
   const serial = runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === 2);
   return Object.entries(run.rows).flatMap(([table, list]) => {
     // Skip tables with a wrong row count: a duplicate row repeats its position along with everything else.
     if (ignore.includes(table) || !serial.some(({ rows }) => rows[table]?.length === list.length)) return [];
     return Object.keys(list[0] ?? {}).flatMap((column) => {
-      if (!isOrdering(table, column) || ignore.includes(`${table}.${column}`)) return [];
+      if (!isOrderingColumn(table, column) || ignore.includes(`${table}.${column}`)) return [];
       if (!list.every((row) => /^-?\d*$/.test(row[column] ?? ''))) return [];
       const amountsIn = ({ rows }: Run) => {
         const amounts = new Map<string, number>();

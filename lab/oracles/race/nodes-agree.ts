@@ -1,24 +1,24 @@
 /** The second oracle of `netsplit race`: in each serial order, two nodes behave as one node does. */
 import type { History } from '../../history/race';
 import { changesOf } from './changes';
-import { differences } from './differences';
+import { differenceLines } from './differences';
 import { harmWeights } from './harm';
-import { outcomesOf, sameKinds, sides } from './outcome';
+import { haveSameResultTags, outcomeNormalizerOf, sides } from './outcome';
 import { createSecretMasker } from './secrets';
 import type { FailedVerdict, Verdict } from './verdict';
 
 export function nodesAgree(history: History): Verdict {
-  const outcomes = outcomesOf(history);
+  const outcomes = outcomeNormalizerOf(history);
   const failures: FailedVerdict[] = [];
   for (const order of ['ab', 'ba'] as const) {
     const [one, two] = [1, 2].map((nodes) => history.runs.find((run) => run.nodes === nodes && run.order === order));
     if (!one || !two) return { status: 'unknown', reason: 'the serial orders have not run on one node and on two' };
     const [expected, actual] = [outcomes.of(one), outcomes.of(two)];
-    if (actual.state === expected.state && sameKinds(actual, expected)) continue;
+    if (actual.state === expected.state && haveSameResultTags(actual, expected)) continue;
     const raises = sides.some((side) => 'raised' in (two.answers[side] ?? {}) && actual.kinds[side] !== expected.kinds[side]);
     const kind = actual.state !== expected.state ? 'state' : raises ? 'raises' : 'answers';
     const changes = changesOf(actual.tables, expected.tables, history.keys);
-    const lines = differences({ actual, expected, changes, hide: createSecretMasker([one, two]) }, 'on one node');
+    const lines = differenceLines({ actual, expected, changes, hide: createSecretMasker([one, two]) }, 'on one node');
     failures.push({ status: 'fail', kind, run: two, differences: lines, harm: harmWeights.value, written: [] });
   }
   const worst = failures.find(({ kind }) => kind === 'state') ?? failures[0];

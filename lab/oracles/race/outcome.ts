@@ -20,7 +20,7 @@ export interface Outcome {
   readonly state: string;
 }
 
-export interface Outcomes {
+export interface OutcomeNormalizer {
   of(run: Run): Outcome;
   /** The paths whose values differ between two runs of the same order, such as `users.hashed_password`. They are not compared. */
   readonly masked: readonly string[];
@@ -30,33 +30,39 @@ export interface Outcomes {
 
 export const sides: readonly Side[] = ['a', 'b'];
 
-const outcomesCache = new WeakMap<History, Outcomes>();
+const normalizerCache = new WeakMap<History, OutcomeNormalizer>();
 
-export function outcomesOf(history: History): Outcomes {
-  const outcomes = outcomesCache.get(history) ?? createOutcomes(history);
-  outcomesCache.set(history, outcomes);
+export function outcomeNormalizerOf(history: History): OutcomeNormalizer {
+  const outcomes = normalizerCache.get(history) ?? createOutcomeNormalizer(history);
+  normalizerCache.set(history, outcomes);
   return outcomes;
 }
 
-function createOutcomes(history: History): Outcomes {
+function createOutcomeNormalizer(history: History): OutcomeNormalizer {
   const repeats = history.runs.flatMap((run, index) => {
     const earlier = history.runs.slice(0, index).filter(({ nodes, order }) => nodes === run.nodes && order === run.order);
     return earlier.map((first) => [first, run] as const);
   });
   // Mask only differences between runs with identical steps. Other runs may differ because of the defect itself.
-  const masked = new Set(repeats.filter(([x, y]) => stepsOf(x) === stepsOf(y)).flatMap(([x, y]) => differingPaths(history, x, y)));
+  const masked = new Set(
+    repeats.filter(([x, y]) => stepSignature(x) === stepSignature(y)).flatMap(([x, y]) => differingPaths(history, x, y)),
+  );
   const cache = new WeakMap<Run, Outcome>();
   const of = (run: Run): Outcome => {
     const outcome = cache.get(run) ?? outcomeOf(history, run, (path, text) => (masked.has(path) ? '<varies>' : text), true);
     cache.set(run, outcome);
     return outcome;
   };
-  return { of, masked: [...masked].sort(), isStable: repeats.every(([x, y]) => of(x).state === of(y).state && sameKinds(of(x), of(y))) };
+  return {
+    of,
+    masked: [...masked].sort(),
+    isStable: repeats.every(([x, y]) => of(x).state === of(y).state && haveSameResultTags(of(x), of(y))),
+  };
 }
 
-export const sameKinds = (x: Outcome, y: Outcome): boolean => sides.every((side) => x.kinds[side] === y.kinds[side]);
+export const haveSameResultTags = (x: Outcome, y: Outcome): boolean => sides.every((side) => x.kinds[side] === y.kinds[side]);
 
-const stepsOf = (run: Run): string => run.steps.map(({ side, label }) => `${side} ${label}`).join('\n');
+const stepSignature = (run: Run): string => run.steps.map(({ side, label }) => `${side} ${label}`).join('\n');
 
 function differingPaths(history: History, x: Run, y: Run): readonly string[] {
   const [first, second] = [x, y].map((run) => {

@@ -8,7 +8,7 @@ export const isOnlyMail = (changes: readonly Change[]): boolean =>
   changes.length > 0 && changes.every(({ table }) => effectKindOf(table) === 'mail');
 
 /** Masks words that look like keys or codes, since mail and call arguments have no column names to identify secrets by. */
-export const withoutCodes = (text: string): string =>
+export const maskKeyLikeWords = (text: string): string =>
   text.replace(/[\w+/=-]{4,}/g, (word) => (word.length >= 20 || (/\d/.test(word) && !/^-?\d{1,5}$/.test(word)) ? secretPlaceholder : word));
 
 /** Returns the label of an effect table in a difference line, e.g. `mails ("Welcome" to ann@example.com)`. */
@@ -23,14 +23,19 @@ export function subjectOf(
   const [mail] =
     got.length > wanted.length ? multisetDifference(got, wanted, JSON.stringify) : multisetDifference(wanted, got, JSON.stringify);
   if (effectKindOf(table) !== 'mail' || !mail) return noun;
-  return `${noun} (${withoutCodes(hide(mail.subject ?? '').replace(/\d{4,}/g, secretPlaceholder))} to ${hide(mail.to ?? '')})`;
+  return `${noun} (${maskKeyLikeWords(hide(mail.subject ?? '').replace(/\d{4,}/g, secretPlaceholder))} to ${hide(mail.to ?? '')})`;
 }
 
 /**
  * Describes a change in an effect table, e.g. "two mails where any serial order sends one". `numeral` spells out a count; `earlier` is the
  * number of rows before the calls.
  */
-export function outsideEffect(change: Change, earlier: number, serial: string, numeral: (count: number) => string): string | undefined {
+export function describeExternalEffectChange(
+  change: Change,
+  earlier: number,
+  serial: string,
+  numeral: (count: number) => string,
+): string | undefined {
   const { table } = change;
   const kind = effectKindOf(table);
   if (!kind) return undefined;

@@ -3,12 +3,12 @@
  */
 import { effectKindOf } from '../../history/effects';
 import { isValueChange } from './changes';
-import { isOrdering } from './harm';
+import { isOrderingColumn } from './harm';
 import type { Damage, RetryFailure } from './retry';
 
 export type RetrySeverity = 'error' | 'warning' | 'info';
 
-export interface Harm {
+export interface RatedDamage {
   readonly damage: Damage;
   readonly severity: RetrySeverity;
   /** Ranks crash points: the highest weight is reported, and the earliest on a tie. */
@@ -17,7 +17,7 @@ export interface Harm {
   readonly resumedBy?: string;
 }
 
-const ranks: Readonly<Record<RetrySeverity, number>> = { info: 1, warning: 2, error: 3 };
+const severityRanks: Readonly<Record<RetrySeverity, number>> = { info: 1, warning: 2, error: 3 };
 
 /** Matches log-like tables, where an extra or missing row does little harm. */
 const logTablePattern =
@@ -28,18 +28,18 @@ const alreadyExistsPattern = /^\{:error, (?:%Ecto\.Changeset\{|%Ash\.Error\.Inva
 const leaseColumnPattern = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
 
 /** Rates each damage of a run, and returns the worst. */
-export function harmOfRetry(damaged: RetryFailure): Harm {
+export function harmOfRetry(damaged: RetryFailure): RatedDamage {
   const resumedBy = findResumeMechanism(damaged);
-  const harms = damaged.damages.map((damage): Harm => {
+  const harms = damaged.damages.map((damage): RatedDamage => {
     const isResumed = resumedBy !== undefined && damage.fault === 'half-done';
     const severity = isResumed ? 'info' : severityOf(damage, damaged);
     // Rank mail lower, even across scenarios: a lost refund matters more than the mail about it.
-    const weight = ranks[severity] - (effectKindOf(damage.table ?? '') === 'mail' ? 0.5 : 0);
+    const weight = severityRanks[severity] - (effectKindOf(damage.table ?? '') === 'mail' ? 0.5 : 0);
     return { damage, severity, weight, ...(isResumed && { resumedBy }) };
   });
   // Break ties: for half-done work prefer a wrong value (an order left pending) to a missing row; for repeated work prefer an extra row.
   const isTelling = ({ fault, changes }: Damage) => changes.some((change) => isValueChange(change) === (fault === 'half-done'));
-  const scoreOf = ({ weight, damage }: Harm) => 4 * weight + Number(isTelling(damage));
+  const scoreOf = ({ weight, damage }: RatedDamage) => 4 * weight + Number(isTelling(damage));
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
 }
 
@@ -47,7 +47,7 @@ function severityOf({ fault, table, changes }: Damage, { run, actual }: RetryFai
   if (table === undefined) return 'warning';
   const kind = effectKindOf(table);
   const isSignInLost = sessionTablePattern.test(table) && changes.every((change) => !isValueChange(change) && change.got < change.wanted);
-  const isOnlyOrder = changes.every((change) => isValueChange(change) && isOrdering(table, change.column));
+  const isOnlyOrder = changes.every((change) => isValueChange(change) && isOrderingColumn(table, change.column));
   if (kind === undefined) return logTablePattern.test(table) || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
   if (kind !== 'mail') return 'warning';
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';

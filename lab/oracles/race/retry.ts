@@ -7,14 +7,14 @@ import { effectKindOf } from '../../history/effects';
 import type { History, Rows, Run } from '../../history/race';
 import { type Change, changesOf, isNumber, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
 import { durableSteps, involvesTable } from './durable';
-import { isOrdering } from './harm';
-import { type Outcome, outcomesOf, type Row, rowText, type Tables, withoutIgnored } from './outcome';
+import { isOrderingColumn } from './harm';
+import { type Outcome, outcomeNormalizerOf, type Row, rowText, type Tables, withoutIgnored } from './outcome';
 
-export type Fault = 'half-done' | 'done-twice';
+export type DamageKind = 'half-done' | 'done-twice';
 
 /** The damage to one table or, if `table` is absent, to the result of `observe`. */
 export interface Damage {
-  readonly fault: Fault;
+  readonly fault: DamageKind;
   readonly table?: string;
   /** The differences from one complete run. */
   readonly changes: readonly Change[];
@@ -47,9 +47,9 @@ export function survivesRetry(history: History, run: Run): RetryVerdict {
   // The retry draws different random values. Treating the runs of `b` as repeats of `a` gets those masked.
   const singles = [whole, ...again, ...others].map((one): Run => ({ ...one, order: 'a', steps: [], answers: {} }));
   const ignore = [...history.ignore, ...attemptCounterColumns(whole.rows)];
-  const { of } = outcomesOf({ ...history, ignore, runs: [...singles, ...doubles] });
+  const { of } = outcomeNormalizerOf({ ...history, ignore, runs: [...singles, ...doubles] });
   const [actual, expected] = [of(run), of(whole)];
-  const agree = (runs: readonly Run[], table: string) => runs.every((one) => isSame(of(one).tables, expected.tables, table));
+  const agree = (runs: readonly Run[], table: string) => runs.every((one) => isTableEqual(of(one).tables, expected.tables, table));
   const tables = [...new Set([actual, expected].flatMap((outcome) => Object.keys(outcome.tables)))].sort();
   const [settled, unjudged] = partition(tables, (table) => agree([...singles, ...doubles], table));
   const compared = { run, actual, expected, keys: history.keys };
@@ -79,7 +79,7 @@ const partition = <T>(items: readonly T[], test: (item: T) => boolean) =>
 const countIn = (tables: Tables, table: string): number => tables[table]?.length ?? 0;
 
 /** Whether the table is equal in both. Effect tables compare only counts, since a mail or job may contain the time or attempt number. */
-function isSame(x: Tables, y: Tables, table: string): boolean {
+function isTableEqual(x: Tables, y: Tables, table: string): boolean {
   if (countIn(x, table) !== countIn(y, table)) return false;
   return effectKindOf(table) !== undefined || multisetDifference(x[table] ?? [], y[table] ?? [], rowText).length === 0;
 }
@@ -136,9 +136,9 @@ function damageIn(table: string, compared: RetryComparison, isIdempotent: boolea
   if (isWrittenBy('a') && isWrittenBy('b') && changes.some((change) => overshoots(change, compared)))
     return [{ fault: 'done-twice', table, changes }];
   // Ignore a table that neither a complete run nor the killed call changes: the retry is presumably recording the recovery.
-  if (isSame(expected.before, expected.tables, table) && !isWrittenBy('a')) return [];
+  if (isTableEqual(expected.before, expected.tables, table) && !isWrittenBy('a')) return [];
   const [got, wanted] = [countIn(actual.tables, table), countIn(expected.tables, table)];
-  if (!isIdempotent && isWrittenBy('b') && got === wanted && !isSame(actual.before, actual.tables, table)) return [];
+  if (!isIdempotent && isWrittenBy('b') && got === wanted && !isTableEqual(actual.before, actual.tables, table)) return [];
   return [{ fault: 'half-done', table, changes }];
 }
 
@@ -158,7 +158,7 @@ function changedTotals(table: string, compared: RetryComparison, doubles: readon
     const [got, wanted] = [totalIn(actual.tables), totalIn(expected.tables)];
     const isMoved = multisetDifference(valuesIn(expected.tables), valuesIn(expected.before), String).length > 0;
     const isKept = totalIn(expected.before) === wanted && doubles.every(({ tables }) => totalIn(tables) === wanted);
-    const isDamaged = isMoved && isKept && got !== wanted && !Number.isNaN(got) && !isOrdering(table, column);
+    const isDamaged = isMoved && isKept && got !== wanted && !Number.isNaN(got) && !isOrderingColumn(table, column);
     return isDamaged ? [{ fault: 'done-twice', table, changes, total: { column, got, wanted } }] : [];
   });
 }

@@ -1,10 +1,10 @@
 /** The first oracle of `netsplit race`: the outcome of an interleaving equals that of some serial order. */
 import type { History, Run, Side } from '../../history/race';
 import { changesOf, rowChangesIn } from './changes';
-import { type Comparison, differences, observedText } from './differences';
-import { effectOf } from './effect';
+import { type Comparison, differenceLines, observedText } from './differences';
+import { describeWorstDifference } from './effect';
 import { harmOf, harmWeights } from './harm';
-import { type Outcome, outcomesOf, sameKinds, sides } from './outcome';
+import { haveSameResultTags, type Outcome, outcomeNormalizerOf, sides } from './outcome';
 import { isOnlyMail } from './outside';
 import { createSecretMasker } from './secrets';
 import { doubleSuccessOf } from './successes';
@@ -14,7 +14,7 @@ import { createChangeWeigher } from './weigh';
 const otherSide = { a: 'b', b: 'a' } as const;
 
 export function serializable(history: History, run: Run): Verdict {
-  const outcomes = outcomesOf(history);
+  const outcomes = outcomeNormalizerOf(history);
   const runsIn = (order: Run['order']) => history.runs.filter((one) => one.nodes === run.nodes && one.order === order);
   const inOrder = (order: Run['order']) => runsIn(order).map(outcomes.of);
   const [[abRun], [baRun]] = [runsIn('ab'), runsIn('ba')];
@@ -23,7 +23,7 @@ export function serializable(history: History, run: Run): Verdict {
   const asFirst = { a: outcomes.of(abRun).kinds.a, b: outcomes.of(baRun).kinds.b };
   const actual = outcomes.of(run);
   const sameState = serial.filter(({ state }) => state === actual.state);
-  const equal = sameState.filter((outcome) => sameKinds(outcome, actual));
+  const equal = sameState.filter((outcome) => haveSameResultTags(outcome, actual));
   if (equal.length > 0) {
     const isExact = equal.some(({ answers }) => sides.every((side) => answers[side] === actual.answers[side]));
     return { status: 'pass', because: isExact ? 'equal' : 'details' };
@@ -62,12 +62,12 @@ export function serializable(history: History, run: Run): Verdict {
       status: 'fail',
       kind,
       run,
-      differences: differences(nearest, 'in a serial order'),
+      differences: differenceLines(nearest, 'in a serial order'),
       harm: nearest.harm,
       ...(isMail && { isOnlyMail: true as const }),
       ...(isSubject && { isOnlySubject: true as const }),
       ...(kind === 'state' && {
-        effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys, weight: worst?.weight ?? 0 }),
+        effect: describeWorstDifference({ comparisons: [nearest, ...others], alone, keys: history.keys, weight: worst?.weight ?? 0 }),
       }),
       ...(worst?.weight === harmWeights.lostAmount && { lostIn: worst.change.table }),
       ...(kind === 'state' && observesSame && harmful.length === 0 && worst?.excuse && { excuse: worst.excuse }),
@@ -75,7 +75,7 @@ export function serializable(history: History, run: Run): Verdict {
       ...(kind === 'raises' &&
         sameState.length === 0 &&
         refusals.flat().length === 0 &&
-        leavesTrace(serial, history) && { losesRequest: true }),
+        everyOrderChangesRows(serial, history) && { losesRequest: true }),
       ...(bothSucceed && { bothSucceed: doubleSuccessOf(history, run, [abRun, baRun], refusals.flat()) }),
     };
   };
@@ -99,7 +99,7 @@ export function serializable(history: History, run: Run): Verdict {
 }
 
 /** Whether every serial order changes the rows. False for a toggle that runs twice, for example. */
-const leavesTrace = (serial: readonly Outcome[], { keys }: History): boolean =>
+const everyOrderChangesRows = (serial: readonly Outcome[], { keys }: History): boolean =>
   serial.every(({ tables, before }) => changesOf(tables, before, keys).length > 0);
 
 /** Whether the result is an exception, `false` or a non-`:ok` tag, and differs from `asFirst`, the call's result when it runs first. */

@@ -1,8 +1,8 @@
 /** Collects evidence about two calls that both succeed, although every serial order refuses one. */
 import type { History, Run, Term } from '../../history/race';
 import { type Change, changesOf, isNumber, isValueChange, type ModifiedRow, modifiedRowsIn, referencedTable } from './changes';
-import { isOrdering } from './harm';
-import { outcomesOf } from './outcome';
+import { isOrderingColumn } from './harm';
+import { outcomeNormalizerOf } from './outcome';
 import { isRead } from './weigh';
 
 export interface DoubleSuccess {
@@ -30,19 +30,21 @@ export function doubleSuccessOf(history: History, run: Run, [ab, ba]: readonly [
   // Assume that a call refused without any read received the row as an argument.
   const isChecked = (table: string) => !refused.some(({ effect }) => effect === 'read') || refused.some(isRead(table));
   const isAmount = ({ table, before, after }: ModifiedRow, column: string) =>
-    [before, after].every((row) => isNumber(row?.[column] ?? '')) && !nonAmountColumnPattern.test(column) && !isOrdering(table, column);
+    [before, after].every((row) => isNumber(row?.[column] ?? '')) &&
+    !nonAmountColumnPattern.test(column) &&
+    !isOrderingColumn(table, column);
   const answers = Object.values(run.answers).flatMap((answer) => ('value' in answer ? [answer.value] : []));
   return {
     refusals,
     touched,
-    winner: winnerOf(history, ab, ba, touched),
+    winner: winnerVisibilityOf(history, ab, ba, touched),
     takesAmount: touched.some((row) => isChecked(row.table) && row.columns.some((column) => isAmount(row, column))),
     given: { plain: valuesIn(answers, false), all: valuesIn(answers, true) },
   };
 }
 
-function winnerOf(history: History, ab: Run, ba: Run, touched: readonly ModifiedRow[]): DoubleSuccess['winner'] {
-  const { of } = outcomesOf(history);
+function winnerVisibilityOf(history: History, ab: Run, ba: Run, touched: readonly ModifiedRow[]): DoubleSuccess['winner'] {
+  const { of } = outcomeNormalizerOf(history);
   if (of(ab).state === of(ba).state) return 'unseen';
   const changes = changesOf(of(ab).tables, of(ba).tables, history.keys);
   // Ignore primary keys: a new row's placeholder is a hash of its content, so it differs whenever another column does.

@@ -12,8 +12,8 @@ import {
   type ValueChange,
 } from './changes';
 import { involvesTable } from './durable';
-import { harmWeights, isOrdering } from './harm';
-import { type Outcome, outcomesOf, type Row, rowText, sameKinds, sides, type Tables } from './outcome';
+import { harmWeights, isOrderingColumn } from './harm';
+import { haveSameResultTags, type Outcome, outcomeNormalizerOf, type Row, rowText, sides, type Tables } from './outcome';
 
 /**
  * Why a difference is harmless.
@@ -43,7 +43,7 @@ interface WeighingContext {
 
 /** Returns a function that weighs the differences of `run` from one serial order, the worst first. */
 export function createChangeWeigher(history: History, run: Run): (changes: readonly Change[]) => readonly WeightedChange[] {
-  const { of } = outcomesOf(history);
+  const { of } = outcomeNormalizerOf(history);
   const ofLength = (calls: number) => history.runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === calls);
   const serialRuns = ofLength(2);
   const scene: WeighingContext = {
@@ -71,7 +71,7 @@ function weightOf(change: Change, scene: WeighingContext): number {
   const effect = effectKindOf(change.table);
   if (effect === 'mail') return harmWeights.mail;
   if (!isValueChange(change))
-    return effect === 'provider' ? harmWeights.provider : isChecked(change.table, scene) ? harmWeights.limit : harmWeights.rows;
+    return effect === 'provider' ? harmWeights.provider : hasLimitCheck(change.table, scene) ? harmWeights.limit : harmWeights.rows;
   if (!isNumber(change.got) || !isNumber(change.wanted)) return harmWeights.value;
   const earlier = valueIn(scene.actual.before, change, scene);
   if (earlier === undefined) return harmWeights.newNumber;
@@ -84,7 +84,7 @@ function tieBreakScore(change: Change, scene: WeighingContext): number {
   // A new row's placeholder is a hash of its content, so a changed reference to it only repeats another change.
   if (isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)) return -1;
   if (isValueChange(change)) return Math.abs(Number(change.got) - Number(change.wanted)) + Math.abs(Number(change.wanted)) / 1e6 || 0;
-  return Number(addedTo(change.table, scene.actual).some((row) => isReferredTo(change.table, row, scene)));
+  return Number(rowsAddedTo(change.table, scene.actual).some((row) => isReferredTo(change.table, row, scene)));
 }
 
 function harmlessReasonFor(change: Change, scene: WeighingContext): HarmlessReason | undefined {
@@ -92,9 +92,9 @@ function harmlessReasonFor(change: Change, scene: WeighingContext): HarmlessReas
   if (!isValueChange(change)) return isAuditEntry(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
   // A new row's placeholder is a hash of its content, so its key differs whenever another column does.
   if (change.column === scene.keys[change.table] && referencedTable(change.got) && referencedTable(change.wanted)) return 'merge';
-  if (isOrdering(change.table, change.column)) return 'order';
+  if (isOrderingColumn(change.table, change.column)) return 'order';
   if (isNumber(change.got) || isNumber(change.wanted)) return undefined;
-  if (change.got === 'NULL' && referencedTable(change.wanted) && isNew(change, scene)) return 'unlinked';
+  if (change.got === 'NULL' && referencedTable(change.wanted) && isInNewRow(change, scene)) return 'unlinked';
   return isToggle(change, scene) ? 'toggle' : isMergedValue(change, scene) ? 'merge' : undefined;
 }
 
@@ -104,9 +104,9 @@ function valueIn(tables: Tables, { table, column, row }: ValueChange, { keys }: 
   return (row[key] === undefined ? (list.length === 1 ? list[0] : undefined) : list.find((other) => other[key] === row[key]))?.[column];
 }
 
-const isNew = (change: ValueChange, scene: WeighingContext): boolean => valueIn(scene.actual.before, change, scene) === undefined;
+const isInNewRow = (change: ValueChange, scene: WeighingContext): boolean => valueIn(scene.actual.before, change, scene) === undefined;
 
-const addedTo = (table: string, { tables, before }: Outcome): readonly Row[] =>
+const rowsAddedTo = (table: string, { tables, before }: Outcome): readonly Row[] =>
   multisetDifference(tables[table] ?? [], before[table] ?? [], rowText);
 
 const stepsOf = ({ steps }: Run, side: Side): readonly Step[] => steps.filter((step) => step.side === side);
@@ -115,7 +115,7 @@ const isWrite = (table: string) => (step: Step) => step.effect === 'write' && in
 export const isRead = (table: string) => (step: Step) => (step.effect === 'read' || step.effect === 'lock') && involvesTable(step, table);
 
 /** Whether the second call of a serial order reads the table but does not write it, which suggests a limit or uniqueness check. */
-const isChecked = (table: string, { serialRuns }: WeighingContext): boolean =>
+const hasLimitCheck = (table: string, { serialRuns }: WeighingContext): boolean =>
   serialRuns.map(secondCallSteps).some((steps) => steps.some(isRead(table)) && !steps.some(isWrite(table)));
 
 /** Whether each call has the same kind of result and the same writes, whether it runs first or second. */
@@ -124,7 +124,7 @@ function isOrderIndependent({ serial, serialRuns }: WeighingContext): boolean {
     sides
       .map((side) => [...new Set(stepsOf(run, side).flatMap(({ effect, label }) => (effect === 'write' ? label : [])))].sort())
       .join(';');
-  return serial.every((outcome) => sameKinds(outcome, serial[0] ?? outcome)) && new Set(serialRuns.map(writesOf)).size === 1;
+  return serial.every((outcome) => haveSameResultTags(outcome, serial[0] ?? outcome)) && new Set(serialRuns.map(writesOf)).size === 1;
 }
 
 /** Whether the row has a number that looks like an amount. Single digits are excluded, being just as often levels or enums. */
@@ -151,7 +151,7 @@ function isToggle(change: ValueChange, scene: WeighingContext): boolean {
  */
 function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContext): boolean {
   const { actual, keys } = scene;
-  if (got < wanted || isChecked(table, scene)) return false;
+  if (got < wanted || hasLimitCheck(table, scene)) return false;
   const set = changesOf(actual.tables, actual.before, keys).filter(isValueChange);
   const describes = (row: Row) => {
     const texts = Object.values(row).filter((value) => !referencedTable(value));
@@ -167,7 +167,7 @@ function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContex
       repeated.some(({ column, got: value }) => row[column] !== value && !referencedTable(value))
     );
   };
-  const added = addedTo(table, actual);
+  const added = rowsAddedTo(table, actual);
   // One match is enough, since the value that the earlier call set may have been overwritten.
   return added.some(describes) && added.every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene));
 }
@@ -190,7 +190,7 @@ function isBlindMerge(table: string, scene: WeighingContext): boolean {
     serialRuns.every((run) => sides.every((side) => replaces(stepsOf(run, side)))) &&
     isOrderIndependent(scene) &&
     isMixOfSerialRows(table, scene) &&
-    ![actual, ...serial].some((outcome) => addedTo(table, outcome).some(holdsAmount))
+    ![actual, ...serial].some((outcome) => rowsAddedTo(table, outcome).some(holdsAmount))
   );
 }
 
@@ -203,6 +203,6 @@ function isMergedValue(change: ValueChange, scene: WeighingContext): boolean {
   const { actual, serial } = scene;
   const holders = ({ tables }: Outcome) => (tables[table] ?? []).filter((row) => row[column] === got).length;
   if (serial.every((outcome) => holders(outcome) < holders(actual))) return false;
-  if (isNew(change, scene)) return isMixOfSerialRows(table, scene);
+  if (isInNewRow(change, scene)) return isMixOfSerialRows(table, scene);
   return isOrderIndependent(scene) && serial.some(({ tables }) => valueIn(tables, change, scene) === got);
 }

@@ -8,7 +8,7 @@ export interface Crossing {
   readonly read: Access;
 }
 
-export const isReader = ({ step }: Access): boolean => step.kind !== 'look' && !isPerNodeEndpoint(step);
+export const mustSeeRemoteWrites = ({ step }: Access): boolean => step.kind !== 'look' && !isPerNodeEndpoint(step);
 
 /** Whether the read is a subscription to a broadcast. Unlike other reads, it precedes the write that it sees. */
 export const isSubscription = (read: Access, usage: StoreUsage): boolean =>
@@ -31,7 +31,7 @@ export function crossingsIn(trial: Trial, usage: StoreUsage, symptom?: Symptom):
   };
   // Prefer the latest write, since the nodes agreed until then.
   if (repeated) writes.sort((one, other) => other.index - one.index);
-  const readers = accesses.filter(isReader);
+  const readers = accesses.filter(mustSeeRemoteWrites);
   const alsoWrites = (read: Access) => writes.some(({ store, index }) => store === read.store && index === read.index);
   // Prefer the latest pure read, since the test passed the earlier ones. Among steps that also write, the first is where the nodes diverge.
   const reads = [

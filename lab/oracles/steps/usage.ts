@@ -12,7 +12,7 @@ export interface Access extends StoreAccess {
   readonly loads: boolean;
 }
 
-export const isServed = ({ kind }: Step): boolean => kind !== 'call' && kind !== 'look';
+export const isRequestSocketOrJob = ({ kind }: Step): boolean => kind !== 'call' && kind !== 'look';
 export const isGet = ({ kind, text }: Step): boolean => kind === 'request' && /^(?:GET|HEAD) /.test(text);
 export const changesRows = ({ touches }: Step): boolean => touches.some(({ store, does }) => store === null && does === 'write');
 export const siteOf = ({ store, place }: StoreAccess): string => `${store} ${place?.path}:${place?.line}`;
@@ -42,7 +42,7 @@ export class StoreUsage {
     for (const run of runs) {
       const accesses = this.accessesIn(run);
       for (const access of accesses) {
-        if (isServed(access.step)) this.#served.add(access.store);
+        if (isRequestSocketOrJob(access.step)) this.#served.add(access.store);
         if (access.does !== 'write' || !mayOnlyRead(access.step) || this.#memos.has(siteOf(access))) continue;
         if (access.loads) this.#fills.add(siteOf(access));
         else if (this.#holdsData(access) && isMemo(access, run.steps)) this.#memos.add(siteOf(access));
@@ -102,7 +102,7 @@ export class StoreUsage {
    */
   severityOf(write: Access, read: Access): 'error' | 'warning' | 'info' {
     if (this.stores.get(write.store)?.configured) return 'info';
-    if (!this.hasWeb || isServed(write.step) || isServed(read.step)) return 'error';
+    if (!this.hasWeb || isRequestSocketOrJob(write.step) || isRequestSocketOrJob(read.step)) return 'error';
     return this.#served.has(write.store) || !(isDirectStoreCall(write) && isDirectStoreCall(read)) ? 'warning' : 'info';
   }
 }

@@ -2,8 +2,8 @@
 import { checksum } from '../../../core/text/checksum';
 import { countWithNoun } from '../../../core/text/words';
 import type { Scenario } from '../scenario';
-import { durableStepsIn, effectsOf } from './durable';
-import { accessOf, nameOf, type Pair, skipReason, titleOf } from './pairs';
+import { countDurableSteps, effectsOf } from './durable';
+import { displayTitleOf, nameWithArityOf, type Pair, parseSqlAccess, skipReason } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
 /** A function that dispatches on its argument, such as a webhook handler, can have many distinct calls. */
@@ -17,7 +17,7 @@ export interface CrashSelection {
 
 function isWorthCrashing(call: CallEvent): boolean {
   if (skipReason(call) || typeof call.refusal === 'string' || call.job === 'last') return false;
-  return durableStepsIn(call) >= (call.job ? 1 : 2);
+  return countDurableSteps(call) >= (call.job ? 1 : 2);
 }
 
 /**
@@ -28,17 +28,19 @@ export async function selectCrashes(events: AsyncIterable<RecordedEvent> | Itera
   const statements = new Map<number, string>();
   const best = new Map<string, CallEvent>();
   for await (const event of events) {
-    if (event.type === 'statement') statements.set(event.id, checksum(shapeOf(event.sql)));
+    if (event.type === 'statement') statements.set(event.id, checksum(statementKeyOf(event.sql)));
     if (event.type !== 'call' || !isWorthCrashing(event)) continue;
     const steps = [...event.statements.map(({ id, wrote }) => `${statements.get(id)} ${wrote}`), ...effectsOf(event)];
-    const key = `crash ${titleOf(event)} ${checksum([...new Set(steps)].sort().join())}`;
-    if (isBetter(event, best.get(key))) best.set(key, event);
+    const key = `crash ${displayTitleOf(event)} ${checksum([...new Set(steps)].sort().join())}`;
+    if (isBetterToCrash(event, best.get(key))) best.set(key, event);
   }
 
-  const ranked = [...best].sort(([x, a], [y, b]) => durableStepsIn(b) - durableStepsIn(a) || (x < y ? -1 : 1));
+  const ranked = [...best].sort(([x, a], [y, b]) => countDurableSteps(b) - countDurableSteps(a) || (x < y ? -1 : 1));
   const taken = new Map<string, number>();
   const chosen = ranked.filter(
-    ([, call]) => (taken.set(nameOf(call), (taken.get(nameOf(call)) ?? 0) + 1).get(nameOf(call)) ?? 0) <= maxCallsPerFunction,
+    ([, call]) =>
+      (taken.set(nameWithArityOf(call), (taken.get(nameWithArityOf(call)) ?? 0) + 1).get(nameWithArityOf(call)) ?? 0) <=
+      maxCallsPerFunction,
   );
   const omitted = ranked.length - chosen.length;
   return {
@@ -51,7 +53,7 @@ export async function selectCrashes(events: AsyncIterable<RecordedEvent> | Itera
  * Prefers a call that repeats a write, since a loop needs two iterations to be left half done. Then prefers the smaller snapshot, which
  * runs faster.
  */
-function isBetter(call: CallEvent, other: CallEvent | undefined): boolean {
+function isBetterToCrash(call: CallEvent, other: CallEvent | undefined): boolean {
   const writes = (one: CallEvent) => one.statements.filter(({ wrote }) => wrote).map(({ id }) => id);
   const loops = (one: CallEvent) => Number(new Set(writes(one)).size < writes(one).length);
   return other === undefined || (loops(call) - loops(other) || other.size - call.size) > 0;
@@ -60,12 +62,12 @@ function isBetter(call: CallEvent, other: CallEvent | undefined): boolean {
 /**
  * Returns the key by which statements are compared. An `INSERT` is keyed by table, because its columns vary with what the test filled in.
  */
-function shapeOf(sql: string): string {
-  const { verb, tables } = accessOf(sql);
+function statementKeyOf(sql: string): string {
+  const { verb, tables } = parseSqlAccess(sql);
   return verb === 'SELECT' || verb === 'INSERT' ? `${verb} ${tables[0]}` : sql;
 }
 
 /** Turns the scenario that races `call` with itself into a crash-and-retry scenario. */
 export function crashScenario(scenario: Scenario, call: CallEvent): Scenario {
-  return { ...scenario, name: `${titleOf(call)} with a crash and a retry`, crashes: 'only', hasEffects: true };
+  return { ...scenario, name: `${displayTitleOf(call)} with a crash and a retry`, crashes: 'only', hasEffects: true };
 }

@@ -2,7 +2,7 @@
 import type { CallEvent } from './recording';
 
 /** How many commits, writes outside a transaction and effects the call had in its test. */
-export function durableStepsIn({ statements, timeline = [] }: CallEvent): number {
+export function countDurableSteps({ statements, timeline = [] }: CallEvent): number {
   let [count, depth, isPending, seen] = [0, 0, false, 0];
   const write = () => {
     if (depth > 0) isPending = true;
@@ -26,8 +26,8 @@ export function durableStepsIn({ statements, timeline = [] }: CallEvent): number
 }
 
 /** Whether any of the call's writes were committed. */
-export const keepsWrites = (call: CallEvent): boolean =>
-  durableStepsIn({ ...call, timeline: call.timeline?.filter((moment) => !('table' in moment)) ?? [] }) > 0;
+export const hasCommittedWrites = (call: CallEvent): boolean =>
+  countDurableSteps({ ...call, timeline: call.timeline?.filter((moment) => !('table' in moment)) ?? [] }) > 0;
 
 /** Returns the pseudo-table names of the call's external effects: mail sent and changes at providers. */
 export const effectsOf = ({ timeline = [] }: CallEvent): readonly string[] => [

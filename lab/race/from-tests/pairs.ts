@@ -1,7 +1,7 @@
 /** Chooses the pairs of recorded calls that are worth racing. Memory grows with the distinct pairs, not with the calls. */
 import { withArity } from '../own-code';
 import type { Derivation, WriteGroup } from '../scenario';
-import { effectsOf, keepsWrites } from './durable';
+import { effectsOf, hasCommittedWrites } from './durable';
 import type { CallEvent, RecordedEvent } from './recording';
 
 /**
@@ -23,7 +23,7 @@ export interface Pair {
   readonly repeats?: number;
 }
 
-export interface Selection {
+export interface PairSelection {
   /** The most promising first, so that a run that is cut short has tried those. */
   readonly pairs: readonly Pair[];
   readonly tests: number;
@@ -38,21 +38,21 @@ export interface Selection {
 const maxStatements = 100;
 
 /** Pairs with more statements per call than this rank last: a scenario's time grows with the square of that number. */
-const manyStatements = 15;
+const slowPairStatements = 15;
 
-interface Access {
+interface SqlAccess {
   readonly verb: string;
   readonly tables: readonly string[];
 }
 
 export const functionOf = (call: CallEvent): string => `${call.module}.${call.function}`;
 
-export const nameOf = (call: CallEvent): string => withArity(functionOf(call), call.arity);
+export const nameWithArityOf = (call: CallEvent): string => withArity(functionOf(call), call.arity);
 
-export const titleOf = (call: CallEvent): string =>
-  call.check ? `${nameOf(call)} after ${call.check.name}/${call.check.arity}` : (call.route ?? nameOf(call));
+export const displayTitleOf = (call: CallEvent): string =>
+  call.check ? `${nameWithArityOf(call)} after ${call.check.name}/${call.check.arity}` : (call.route ?? nameWithArityOf(call));
 
-export function accessOf(sql: string): Access {
+export function parseSqlAccess(sql: string): SqlAccess {
   const tables = [...sql.matchAll(/\b(?:FROM|JOIN|INTO|UPDATE) ([\w".]+)/gi)].map(([, name = '']) =>
     name.replaceAll('"', '').toLowerCase(),
   );
@@ -70,8 +70,8 @@ export async function selectPairs(
   events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>,
   read: (file: string) => string,
   knownWriters: readonly string[] = [],
-): Promise<Selection> {
-  const statements = new Map<number, Access>();
+): Promise<PairSelection> {
+  const statements = new Map<number, SqlAccess>();
   const lastWrites = new Map<string, CallEvent>();
   const best = new Map<string, Pair>();
   const groups = new Map<string, WriteGroup>();
@@ -110,7 +110,7 @@ export async function selectPairs(
     return other === undefined || (effectsOf(a).length - effectsOf(other).length || other.size - a.size) > 0;
   };
 
-  const keyOf = (call: CallEvent) => `${isRefused(call) ? `refused ${call.refusal}` : 'self'} ${titleOf(call)} ${shapeOf(call)}`;
+  const keyOf = (call: CallEvent) => `${isRefused(call) ? `refused ${call.refusal}` : 'self'} ${displayTitleOf(call)} ${shapeOf(call)}`;
 
   const addWrites = (call: CallEvent) => {
     const key = keyOf(call);
@@ -119,7 +119,7 @@ export async function selectPairs(
     groups.set(key, {
       ...(call.caller && { caller: call.caller }),
       reason,
-      name: nameOf(call),
+      name: nameWithArityOf(call),
       statements: count + (call.request?.ownWrites ?? call.writes),
       tables: [...new Set([...tables, ...call.tables])],
     });
@@ -132,15 +132,15 @@ export async function selectPairs(
   };
 
   const addSuccessive = (a: CallEvent, b: CallEvent) => {
-    if (skipReason(a) || skipReason(b) || (nameOf(a) === nameOf(b) && a.arguments === b.arguments)) return;
+    if (skipReason(a) || skipReason(b) || (nameWithArityOf(a) === nameWithArityOf(b) && a.arguments === b.arguments)) return;
     const kind = isRefused(b) ? 'refused' : 'next';
     // A rejection that ran no SQL gets its own key, so that input validation cannot displace a rejection based on rows.
-    const key = `${kind} ${a.route ?? nameOf(a)} ${b.route ?? nameOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
+    const key = `${kind} ${a.route ?? nameWithArityOf(a)} ${b.route ?? nameWithArityOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
     if (isBest(key, a) && touchesWrittenTable(a, b) && !needsLaterRow(a, b)) best.set(key, { key, kind, a, b });
   };
 
   for await (const event of events) {
-    if (event.type === 'statement') statements.set(event.id, accessOf(event.sql));
+    if (event.type === 'statement') statements.set(event.id, parseSqlAccess(event.sql));
     else if (event.type === 'suite') {
       counts.tests += event.total - event.excluded - event.skipped;
       counts.failedTests += event.failures;
@@ -150,7 +150,7 @@ export async function selectPairs(
       if (event.writes > 0) addWrites(event);
       const previous = lastWrites.get(event.test);
       if (previous) addSuccessive(previous, event);
-      if (isRefused(event) && !keepsWrites(event)) continue;
+      if (isRefused(event) && !hasCommittedWrites(event)) continue;
       if (event.request?.ownWrites !== 0) counts.writingCalls++;
       addSelf(event);
       if (!isRefused(event)) rememberLast(lastWrites, event);
@@ -160,7 +160,7 @@ export async function selectPairs(
   const rank = ({ kind, a, b }: Pair) => {
     const readsFirst = accesses(a)[0]?.wrote === false;
     const promise = kind === 'refused' ? 0 : (readsFirst ? 1 : 3) + (kind === 'self' ? 0 : 1);
-    return Math.max(a.statementCount, b.statementCount) > manyStatements ? promise + 5 : promise;
+    return Math.max(a.statementCount, b.statementCount) > slowPairStatements ? promise + 5 : promise;
   };
   const canWrite = new Set([...writers, ...knownWriters]);
   const candidates = [...best.values()].filter(({ b }) => !b.mayBeReader || canWrite.has(functionOf(b)));

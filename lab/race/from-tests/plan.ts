@@ -8,11 +8,11 @@ import type { Lab } from '../../lab';
 import { event, type NoArgument, request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
 import { watchChanges } from '../changes';
-import { readCode } from '../own-code';
+import { listModulesAndWriters } from '../own-code';
 import type { Planner } from '../race';
 import type { ApplicationCode, RecordedState } from '../scenario';
 import type { Changes } from './changed/code';
-import { ChangeSelection, planWithoutCode } from './changed/selection';
+import { ChangeSelection, planForDocsOnlyChange } from './changed/selection';
 import { selectCrashes } from './crashes';
 import { derivePairs } from './derived/derive';
 import { sortByPriority } from './order';
@@ -22,13 +22,13 @@ import { chooseRequests } from './requests';
 import { planOf, type RecordingReport } from './scenarios';
 import { isStoredAsText, setupSource } from './setup-source';
 
-const start = request<{ directory: string; scratches: readonly Scratch[]; maxSnapshotBytes: number }, readonly string[]>(
+const startRecording = request<{ directory: string; scratches: readonly Scratch[]; maxSnapshotBytes: number }, readonly string[]>(
   'Netsplit.Record',
   'start',
 );
 const reportTests = request('Netsplit.Record.Progress', 'start');
 const testRecorded = event<null>('test_recorded');
-const finish = request<NoArgument, RecordingReport>('Netsplit.Record', 'finish');
+const finishRecording = request<NoArgument, RecordingReport>('Netsplit.Record', 'finish');
 
 /** Limits the snapshot size, because one is taken before each writing call and restored before each schedule. */
 const maxSnapshotBytes = 2_000_000;
@@ -88,7 +88,7 @@ export function planFromTests(
     const scenarios = await sortByPriority(whole.scenarios, { pairs, events: recording.events(), columns, warned: new Set(await warned) });
     return narrowed?.narrow({ ...whole, scenarios }) ?? { ...whole, scenarios };
   };
-  return Object.assign(plan, { runsTests: true, withoutLab: (root: string) => changes && planWithoutCode(changes, root) });
+  return Object.assign(plan, { runsTests: true, withoutLab: (root: string) => changes && planForDocsOnlyChange(changes, root) });
 }
 
 export function resolveTestFile(argument: string, cwd: string): string {
@@ -138,16 +138,16 @@ async function record(
     beforeStart: async (vm) => {
       const database = recordableDatabase(lab);
       await watchChanges(vm, lab);
-      code = files ? undefined : await readCode(vm);
+      code = files ? undefined : await listModulesAndWriters(vm);
       if (code) return;
       progress('Recording the calls of mix test');
       began = performance.now();
       columns = await database.columns();
-      unrecorded = await vm.call(start, { directory, scratches: database.scratches, maxSnapshotBytes });
+      unrecorded = await vm.call(startRecording, { directory, scratches: database.scratches, maxSnapshotBytes });
       await vm.call(reportTests, {});
     },
     afterTests: async (vm) => {
-      finished = await vm.call(finish, {});
+      finished = await vm.call(finishRecording, {});
     },
   });
   if (code) return { code };
@@ -174,10 +174,10 @@ function recordedState(
     snapshotFile,
     environmentFile: recording.file(call.environment),
     codeDirectory: recording.codeDirectory,
-    ...(typeof environmentText === 'string' && { source: sourceOf(snapshotFile, initial, columns, environmentText) }),
+    ...(typeof environmentText === 'string' && { source: lazySetupSource(snapshotFile, initial, columns, environmentText) }),
   };
 }
 
-function sourceOf(file: string, initial: Snapshot, columns: Readonly<Record<string, Columns>>, environment: string): () => string {
+function lazySetupSource(file: string, initial: Snapshot, columns: Readonly<Record<string, Columns>>, environment: string): () => string {
   return () => setupSource(JSON.parse(readFileSync(file, 'utf8')), initial, columns, environment);
 }

@@ -1,6 +1,6 @@
 /** Decides which recorded web requests to race. For the rest, racing the application call inside is equivalent and cheaper. */
 import { tableName } from './derived/rows';
-import { accessOf, functionOf, skipReason } from './pairs';
+import { functionOf, parseSqlAccess, skipReason } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
 type Events = () => AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
@@ -35,7 +35,7 @@ export async function chooseRequests(events: Events, tables: readonly string[]):
   const footprintOf = (event: CallEvent) => footprint(event, statements, enclosed.has(event.request?.id ?? ''));
   const replayable = new Set<string>();
   for await (const event of events()) {
-    if (event.type === 'statement') statements.set(event.id, accessOf(event.sql).tables.map(tableName));
+    if (event.type === 'statement') statements.set(event.id, parseSqlAccess(event.sql).tables.map(tableName));
     if (event.type !== 'call') continue;
     if (event.enclosedBy) enclosed.set(event.enclosedBy, (enclosed.get(event.enclosedBy) ?? 0) + event.writes);
     if (!event.request) continue;

@@ -6,7 +6,7 @@ import { listInSourceOrder, type PublicFunction, withArity } from '../own-code';
 import type { Plan, RecordedCall, RecordedState, Scenario, WriteGroup } from '../scenario';
 import { type CrashSelection, crashScenario } from './crashes';
 import type { DerivedPairs } from './derived/derive';
-import { functionOf, nameOf, type Pair, type Selection, titleOf } from './pairs';
+import { displayTitleOf, functionOf, nameWithArityOf, type Pair, type PairSelection } from './pairs';
 import type { CallEvent } from './recording';
 import { type FakeFunction, readMockResponses, stubsSource } from './stubs';
 import { hasTimes, nowBindingSource, relativeTimes } from './times';
@@ -23,7 +23,7 @@ export interface RecordingReport {
   readonly fakes?: readonly FakeFunction[];
 }
 
-export interface Context extends RecordingReport {
+export interface PlanInputs extends RecordingReport {
   /** The modules that could not be instrumented for recording. */
   readonly unrecorded: readonly string[];
   readonly crashes?: CrashSelection;
@@ -38,7 +38,7 @@ export interface Context extends RecordingReport {
 /** Limits for each scenario, so that one large call, such as an import, does not hold up the others. */
 const limits = { steps: 300, schedules: 200, scenarioMs: 60_000 };
 
-export function planOf(selection: Selection, context: Context): Plan {
+export function planOf(selection: PairSelection, context: PlanInputs): Plan {
   const { functions, writes: outside, tables, unrecorded, derived = { pairs: [], untried: 0 }, stateOf, isText, fileOf } = context;
   const places = new Map(functions.map(({ name, arity, path, line }): [string, Place] => [withArity(name, arity), { path, line }]));
   const seen = new Set([...selection.writers, ...outside.flatMap(({ name }) => name?.replace(/\/\d+$/, '') ?? [])]);
@@ -57,15 +57,15 @@ export function planOf(selection: Selection, context: Context): Plan {
       const stubs = stubsSource(first, second, context.fakes, effects);
       if (stubs === undefined) return undefined;
       const rows = `${marked()}\n\n${stubs}`.trimEnd();
-      return [rows, sourceOf(a), sourceOf(b)].some(hasTimes) ? `${nowBindingSource}\n\n${relative(rows, a)}` : rows;
+      return [rows, callSourceOf(a), callSourceOf(b)].some(hasTimes) ? `${nowBindingSource}\n\n${relative(rows, a)}` : rows;
     };
     return { ...state, source };
   };
 
   const callOf = (call: CallEvent, first: CallEvent): RecordedCall => {
     const { module, function: name, arity } = call;
-    const text = sourceOf(call);
-    const place = places.get(nameOf(call));
+    const text = callSourceOf(call);
+    const place = places.get(nameWithArityOf(call));
     return {
       kind: 'recorded',
       module,
@@ -82,7 +82,7 @@ export function planOf(selection: Selection, context: Context): Plan {
 
   const scenarioOf = ({ key, kind, a, b, repeats }: Pair, isRace = true): Scenario => ({
     id: key,
-    name: `${titleOf(a)} with ${describeSecondCall(kind, a, b)}`,
+    name: `${displayTitleOf(a)} with ${describeSecondCall(kind, a, b)}`,
     ...(b.place && { place: b.place }),
     setup: setupOf(a, b),
     a: callOf(a, a),
@@ -97,7 +97,7 @@ export function planOf(selection: Selection, context: Context): Plan {
       : { requiresWrite: kind !== 'self' || !!b.request }),
     // Include `b` even if it was rejected in its test: it either writes here, or the scenario is skipped.
     functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
-      (name) => arities.get(name) ?? (name === functionOf(b) ? nameOf(b) : name),
+      (name) => arities.get(name) ?? (name === functionOf(b) ? nameWithArityOf(b) : name),
     ),
   });
 
@@ -118,7 +118,7 @@ export function planOf(selection: Selection, context: Context): Plan {
 
 function whyUnlikely(a: CallEvent, b: CallEvent, isRace: boolean, { callers }: RecordingReport): Pick<Scenario, 'unlikely'> {
   const uncalled = [a, b].find((call) => call.arity !== null && !call.request && callers?.uncalled.includes(functionOf(call)));
-  if (uncalled) return { unlikely: `Only tests call ${nameOf(uncalled)}.` };
+  if (uncalled) return { unlikely: `Only tests call ${nameWithArityOf(uncalled)}.` };
   const isOneWorker = isRace && a.job && a.module === b.module && a.arguments === b.arguments && callers?.alone.includes(a.module);
   return isOneWorker ? { unlikely: 'The worker is unique or scheduled, so this takes a job that runs for an hour or is rescued.' } : {};
 }
@@ -128,10 +128,10 @@ function describeSecondCall(kind: Pair['kind'], a: CallEvent, b: CallEvent): str
   if (kind === 'sibling') return 'itself on a similar row';
   if (kind === 'copy') return 'itself on a copy of a row';
   if (kind === 'limit') return 'itself, one below a limit';
-  return kind === 'rival' && titleOf(a) === titleOf(b) ? 'itself with other arguments' : titleOf(b);
+  return kind === 'rival' && displayTitleOf(a) === displayTitleOf(b) ? 'itself with other arguments' : displayTitleOf(b);
 }
 
-function sourceOf({
+function callSourceOf({
   module,
   function: name,
   arity,
@@ -152,7 +152,7 @@ function sourceOf({
 }
 
 function notesOf(
-  { tests, failedTests, writingCalls }: Selection,
+  { tests, failedTests, writingCalls }: PairSelection,
   unrecorded: readonly string[],
   { untried }: DerivedPairs,
 ): readonly string[] {

@@ -1,7 +1,7 @@
 /** Reads the recorded rows of a SQLite database, and writes them as the setup of a race file. */
 import type { Columns } from '../../database/database';
 import { type FileContents, rebuildStatements } from '../../database/sqlite/sql';
-import { identifier, literal, literalsOf, stringOf, textOf } from '../../database/sqlite/values';
+import { decodeTextLiteral, identifier, literal, literalsOf, literalToRowValue } from '../../database/sqlite/values';
 import { heredoc } from './times';
 
 const timePattern = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d:\d\d(?:\.\d{1,6})?Z?)?$/;
@@ -28,7 +28,7 @@ export function sqliteRows(table: string, contents: FileContents, columns: Colum
   const known = columnsOf(table, contents, columns);
   return (contents.tables[table] ?? []).map(literalsOf).map((values) =>
     known.map(({ name, type }, index) => {
-      const text = textOf(values[index] ?? 'NULL', type);
+      const text = literalToRowValue(values[index] ?? 'NULL', type);
       return [name, type === 'boolean' && text !== null ? text.slice(0, 1) : text] as const;
     }),
   );
@@ -48,7 +48,7 @@ export function sqliteRowWith(
     if (typeof value !== 'string' || value === before) return old;
     if (old.startsWith("'")) return literal(value);
     if (!old.includes("X'")) return value;
-    const isBinaryUuid = before !== stringOf(old) && /^[\da-f-]{36}$/.test(value);
+    const isBinaryUuid = before !== decodeTextLiteral(old) && /^[\da-f-]{36}$/.test(value);
     const hex = isBinaryUuid ? value.replaceAll('-', '') : Buffer.from(value).toString('hex');
     return old.replace(/X'[\dA-F]*'/, `X'${hex.toUpperCase()}'`);
   });
@@ -64,7 +64,9 @@ export function sqliteSetup(repo: string, recorded: FileContents, initial: FileC
   // Keep the rows that migrations seed only if they are unchanged and have no UUIDs, which differ in each run.
   const keepsSeeds = ownTables(initial).every(([table, rows]) => {
     const present = new Set(recorded.tables[table]);
-    return rows.every((row) => present.has(row) && !literalsOf(row).some((value) => /-[\da-f]{4}-[\da-f]{12}/.test(textOf(value) ?? '')));
+    return rows.every(
+      (row) => present.has(row) && !literalsOf(row).some((value) => /-[\da-f]{4}-[\da-f]{12}/.test(literalToRowValue(value) ?? '')),
+    );
   });
   const inserts = ownTables(recorded).flatMap(([table, all]) => {
     const kept = new Set(keepsSeeds ? initial.tables[table] : []);
@@ -105,7 +107,7 @@ function insertOf(table: string, rows: readonly string[], contents: FileContents
   const values = rows.map(
     (row) =>
       `  (${literalsOf(row)
-        .map((value, index) => sourceOf(value, columns[index]?.type ?? ''))
+        .map((value, index) => heredocSafeSql(value, columns[index]?.type ?? ''))
         .join(', ')})`,
   );
   // Ignore conflicts, because a fix may add a unique index. Virtual tables have no such index and reject `ON CONFLICT`.
@@ -117,8 +119,8 @@ function insertOf(table: string, rows: readonly string[], contents: FileContents
  * Returns SQL for a value that is safe inside an Elixir heredoc: one line, and no triple quotes. SQLite strings have no escapes, so such
  * text goes through JSON.
  */
-function sourceOf(value: string, type: string): string {
-  const text = stringOf(value);
+function heredocSafeSql(value: string, type: string): string {
+  const text = decodeTextLiteral(value);
   if (text === undefined) return value.replace(/X'[\dA-F]*'/, (hex) => hex.toLowerCase());
   if (isTime(text, type)) return `'\0stored ${text}\0'`;
   if (!/"""|[\p{Cc}\p{Cf}\u2028\u2029]/u.test(text)) return literal(text);

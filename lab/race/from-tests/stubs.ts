@@ -97,9 +97,9 @@ function fakeStubs(
   });
 }
 
-type Group = readonly [MockResponse, ...MockResponse[]];
+type ResponseGroup = readonly [MockResponse, ...MockResponse[]];
 
-function groupResponses(items: readonly MockResponse[], keyOf: (item: MockResponse) => string): readonly Group[] {
+function groupResponses(items: readonly MockResponse[], keyOf: (item: MockResponse) => string): readonly ResponseGroup[] {
   const groups = new Map<string, [MockResponse, ...MockResponse[]]>();
   for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item]);
   return [...groups.values()];
@@ -111,7 +111,7 @@ const haveSameAnswer = (group: readonly MockResponse[]): boolean => group.every(
 /**
  * Builds a stub's clauses for one function or route. The last clause matches any arguments. `firsts` are the responses that call `a` got.
  */
-function clausesOf(route: Group, firsts: readonly MockResponse[]): readonly string[] {
+function clausesOf(route: ResponseGroup, firsts: readonly MockResponse[]): readonly string[] {
   const [first] = route;
   const clause = (body: string, index = -1, pattern: string | null = null) => {
     const field = index < 0 ? '' : `, ${index === 0 ? 'request_path' : 'query_string'}: ${pattern}`;

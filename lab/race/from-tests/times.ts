@@ -41,7 +41,8 @@ export function heredoc(sql: string): string {
 export function relativeTimes(source: string, recordedAt: number, isText: (text: string) => boolean): string {
   return source.replace(timeMarkerPattern, (_, kind: string, text: string) => {
     const [, date = '', separator, minutes, seconds, fraction, offset] = timePattern.exec(text) ?? [];
-    const moved = () => (minutes === undefined ? dateOf(Date.parse(date), recordedAt) : dateTimeOf(text, recordedAt));
+    const moved = () =>
+      minutes === undefined ? relativeDateSource(Date.parse(date), recordedAt) : relativeDateTimeSource(text, recordedAt);
     if (kind === 'text' || kind === 'stored') {
       if (isSentinelTime(text) || (kind === 'text' && isText(text))) return elixirString(text);
       const clockPart =
@@ -54,24 +55,24 @@ export function relativeTimes(source: string, recordedAt: number, isText: (text:
   });
 }
 
-function dateOf(ms: number, recordedAt: number): string {
+function relativeDateSource(ms: number, recordedAt: number): string {
   const days = Math.floor(ms / 1000 / secondsPerDay) - Math.floor(recordedAt / 1000 / secondsPerDay);
   return days === 0 ? 'DateTime.to_date(now)' : `Date.add(DateTime.to_date(now), ${days})`;
 }
 
-function dateTimeOf(text: string, recordedAt: number): string {
+function relativeDateTimeSource(text: string, recordedAt: number): string {
   const [, date, , minutes, seconds = ':00', fraction = '', offset = 'Z'] = timePattern.exec(text) ?? [];
   const ms = Date.parse(`${date}T${minutes}${seconds}${offset.length === 3 ? `${offset}:00` : offset}`);
   // Keep the time of day of an exact hour or half hour: it was probably chosen, as for a booking, rather than read from a clock.
   if (ms % 1_800_000 === 0 && Number(fraction) === 0)
-    return `DateTime.new!(${dateOf(ms, recordedAt)}, ~T[${new Date(ms).toISOString().slice(11, 19)}${fraction && `.${fraction}`}])`;
+    return `DateTime.new!(${relativeDateSource(ms, recordedAt)}, ~T[${new Date(ms).toISOString().slice(11, 19)}${fraction && `.${fraction}`}])`;
   // `now` is rounded down and the recording time is rounded up, so that a past time does not become a future one.
-  const moved = `DateTime.add(now, ${durationOf(ms / 1000 - Math.ceil(recordedAt / 1000))})`;
+  const moved = `DateTime.add(now, ${durationSource(ms / 1000 - Math.ceil(recordedAt / 1000))})`;
   return fraction === '' ? moved : `%{${moved} | microsecond: {${Number(fraction.padEnd(6, '0'))}, ${fraction.length}}}`;
 }
 
 /** Formats seconds as an Elixir expression, such as `7 * 86_400 - 2`. */
-function durationOf(seconds: number): string {
+function durationSource(seconds: number): string {
   const days = Math.round(seconds / secondsPerDay);
   const rest = seconds - days * secondsPerDay;
   if (Math.abs(seconds) < secondsPerDay - 60) return String(seconds);

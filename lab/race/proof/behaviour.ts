@@ -1,8 +1,8 @@
 /** Compares what the calls of a scenario do without an overlap, before and after an edit. */
 import type { History, Run } from '../../history/race';
 import { changesOf } from '../../oracles/race/changes';
-import { differences, differingParts } from '../../oracles/race/differences';
-import { outcomesOf, sides, withoutIgnored } from '../../oracles/race/outcome';
+import { differenceLines, differingParts } from '../../oracles/race/differences';
+import { outcomeNormalizerOf, sides, withoutIgnored } from '../../oracles/race/outcome';
 import { createSecretMasker } from '../../oracles/race/secrets';
 import { defaultLimits } from '../examine';
 import type { Runner } from '../runner';
@@ -38,7 +38,7 @@ export async function runSerially(
  * including timestamps.
  */
 export function changeOfBehaviour(before: History, after: readonly Run[], hasFixedRows: boolean): string | undefined {
-  const outcomes = outcomesOf(before);
+  const outcomes = outcomeNormalizerOf(before);
   const hide = createSecretMasker([...before.runs, ...after]);
   for (const run of after) {
     const earlier = before.runs.filter(({ order }) => order === run.order);
@@ -49,7 +49,7 @@ export function changeOfBehaviour(before: History, after: readonly Run[], hasFix
       .some(({ state, answers }) => state === actual.state && answers.a === actual.answers.a && answers.b === actual.answers.b);
     if (!isSame) {
       const expected = earlier.map(outcomes.of)[0] ?? actual;
-      const [line] = differences({ actual, expected, changes: changesOf(actual.tables, expected.tables, before.keys), hide }, 'before');
+      const [line] = differenceLines({ actual, expected, changes: changesOf(actual.tables, expected.tables, before.keys), hide }, 'before');
       const side = sides.find((each) => actual.answers[each] !== expected.answers[each]) ?? 'a';
       const [got, wanted] = differingParts(hide(actual.answers[side]), hide(expected.answers[side]));
       return `${subject} differently: ${line ?? `call ${side}: ${got}; before: ${wanted}`}.`;

@@ -10,7 +10,7 @@ import { type Runner, ScenarioError } from '../runner';
 import type { Call, Scenario } from '../scenario';
 import { changeOfBehaviour, runSerially } from './behaviour';
 import type { Edit } from './edit';
-import { isStuck, ObservationLog, refusesNeedlessly, type ScenarioObservations } from './observations';
+import { isDeadlockOrHang, ObservationLog, refusesOnlyWhenInterleaved, type ScenarioObservations } from './observations';
 import type { Judge, ProofTarget } from './prove';
 import { Rejection } from './rejection';
 import { combineEdits, hasOtherCause } from './second-cause';
@@ -54,10 +54,10 @@ class SecondCauseRejection extends Rejection {
 }
 
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
-const sourcesOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
+const scenarioResultsOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
 
 /** Whether the call can reach the edited code. A call given as source text is assumed to. */
-const runsEdit = (call: Call, reach: EditReach): boolean =>
+const callReachesEdit = (call: Call, reach: EditReach): boolean =>
   call.kind === 'source' || reach.runs(`${call.module}.${call.function}`) || (call.after !== undefined && reach.runs(call.after));
 
 const changesAmount = ({ evidence }: RaceFailure): boolean =>
@@ -90,7 +90,7 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   async prepare(targets: readonly RaceTarget[]): Promise<void> {
-    await this.finished.lanes.map([...new Set(targets.flatMap(sourcesOf))], async ({ scenario }, runner) => {
+    await this.finished.lanes.map([...new Set(targets.flatMap(scenarioResultsOf))], async ({ scenario }, runner) => {
       this.#behaviour.set(scenario, await this.#inTurn(runner, scenario, 2));
     });
   }
@@ -107,7 +107,7 @@ export class RaceJudge implements Judge<RaceTarget> {
     this.#pending = new Map();
     const changed = await this.#changeOfBehaviour(target);
     if (changed) throw new Rejection(changed);
-    const outcomes = await this.finished.lanes.map(sourcesOf(target), async (source, runner) => {
+    const outcomes = await this.finished.lanes.map(scenarioResultsOf(target), async (source, runner) => {
       this.#pending.set(source.scenario, await this.#examine(source, runner));
       const objection = this.#objection(target, source, this.#pending);
       if (!objection) return [];
@@ -156,7 +156,7 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   async proofIfAlreadyFixed(target: RaceTarget): Promise<readonly string[] | undefined> {
-    if (sourcesOf(target).some((source) => this.#objection(target, source, this.#accepted))) return undefined;
+    if (scenarioResultsOf(target).some((source) => this.#objection(target, source, this.#accepted))) return undefined;
     return (await this.#changeOfBehaviour(target)) ? undefined : this.#describe(target, this.#accepted);
   }
 
@@ -165,14 +165,16 @@ export class RaceJudge implements Judge<RaceTarget> {
     const calls = target.occurrences.flatMap(({ failure }) => failure.evidence?.calls ?? []);
     const files = new Set(calls.flatMap(({ steps }) => steps.flatMap(({ stack }) => stack.map(({ path }) => path))));
     const near = reaches.filter(({ paths }) => paths.some((path) => files.has(path)));
-    return sourcesOf(target).every(({ scenario: { a, b } }) => [a, b].every((call) => near.some((reach) => runsEdit(call, reach))));
+    return scenarioResultsOf(target).every(({ scenario: { a, b } }) =>
+      [a, b].every((call) => near.some((reach) => callReachesEdit(call, reach))),
+    );
   }
 
   #through(reach: EditReach): readonly ScenarioResult[] {
     const { results, sightings } = this.finished;
     return results.filter(
       ({ scenario }) =>
-        [scenario.a, scenario.b].some((call) => runsEdit(call, reach)) ||
+        [scenario.a, scenario.b].some((call) => callReachesEdit(call, reach)) ||
         scenario.functions?.some(reach.runs) ||
         [...sightings.of(scenario).tables].some(reach.migrates),
     );
@@ -194,13 +196,13 @@ export class RaceJudge implements Judge<RaceTarget> {
         !besides.some((old) => old.rule === failure.rule && old.severity === failure.severity && old.isRetry === failure.isRetry),
     );
     if (left) return `it still fails: ${left.message}`;
-    if (refusesNeedlessly(now) && !refusesNeedlessly(former) && source.failures.some(changesAmount))
+    if (refusesOnlyWhenInterleaved(now) && !refusesOnlyWhenInterleaved(former) && source.failures.some(changesAmount))
       return 'a call is refused, although both changes of the amount succeed one after the other.';
     return isJudged(result) ? undefined : `the scenario can no longer be judged: ${result.reason}`;
   }
 
   #describe(target: RaceTarget, known: ReadonlyMap<Scenario, ObservedResult>): readonly string[] {
-    const results = sourcesOf(target).flatMap(({ scenario }) => known.get(scenario)?.result ?? []);
+    const results = scenarioResultsOf(target).flatMap(({ scenario }) => known.get(scenario)?.result ?? []);
     const sum = (amountOf: (result: ScenarioResult) => number) => results.reduce((total, result) => total + amountOf(result), 0);
     const subject = results.length === 1 ? 'the race passes' : `its ${results.length} scenarios pass`;
     const points = sum(({ crashes = 0 }) => crashes);
@@ -212,7 +214,7 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   async #changeOfBehaviour(target: RaceTarget): Promise<string | undefined> {
-    const changes = await this.finished.lanes.map(sourcesOf(target), async ({ scenario }, runner) => {
+    const changes = await this.finished.lanes.map(scenarioResultsOf(target), async ({ scenario }, runner) => {
       const before = this.#behaviour.get(scenario);
       if (typeof before !== 'object') return `the calls do not run alone even without the edit: ${before}`;
       const after = await this.#inTurn(runner, scenario, 1);
@@ -269,7 +271,9 @@ function describeRegression(before: ObservedResult | undefined, { result, mishap
   const former = harmful(before?.result.failures ?? []);
   const failure = harmful(result.failures).find(({ isRetry }) => !former.some((old) => old.isRetry === isRetry));
   if (failure) return `${hasRun ? 'a failure begins' : 'which the run did not reach, there is a failure'}: ${failure.message}`;
-  const mishap = [...mishaps].find((each) => !before?.mishaps.has(each) && (isStuck(each) || (hasRun && before.mishaps.size === 0)));
+  const mishap = [...mishaps].find(
+    (each) => !before?.mishaps.has(each) && (isDeadlockOrHang(each) || (hasRun && before.mishaps.size === 0)),
+  );
   if (mishap) return `${mishap}, which did not happen before.`;
   return hasRun && !isJudged(result) ? `the calls can no longer be judged: ${result.reason}` : undefined;
 }

@@ -13,13 +13,13 @@ export interface ScenarioObservations {
 }
 
 /** Whether a call returned an error in an interleaving although none does in a serial order. */
-export const refusesNeedlessly = ({ refused }: Pick<ScenarioObservations, 'refused'>): boolean =>
+export const refusesOnlyWhenInterleaved = ({ refused }: Pick<ScenarioObservations, 'refused'>): boolean =>
   refused.has('overlapping') && !refused.has('in turn');
 
 export const deadlockText = 'the calls deadlock';
 const hangText = 'a call never returns';
 
-export const isStuck = (mishap: string): boolean => mishap === deadlockText || mishap === hangText;
+export const isDeadlockOrHang = (mishap: string): boolean => mishap === deadlockText || mishap === hangText;
 
 function describeAbnormalEnd(answer: Answer): string | undefined {
   if ('value' in answer) return undefined;

@@ -58,7 +58,7 @@ export interface ProofOptions {
   readonly progress?: ((message: string) => void) | undefined;
 }
 
-const sentence = (clauses: readonly string[]) => `${clauses.join('; ').replace(/^./, (letter) => letter.toUpperCase())}.`;
+const joinAsSentence = (clauses: readonly string[]) => `${clauses.join('; ').replace(/^./, (letter) => letter.toUpperCase())}.`;
 
 /** Returns a result for each target. Edits proven before an interruption or a lab error are kept. */
 export function prove<Target extends ProofTarget>(
@@ -75,7 +75,7 @@ export function prove<Target extends ProofTarget>(
   );
 }
 
-interface Tools<Target> {
+interface ProofTools<Target> {
   readonly bench: Workbench;
   readonly judge: Judge<Target>;
   readonly tests: EditTestRunner;
@@ -89,7 +89,7 @@ async function hasNeedlessEdit<Target extends ProofTarget>(
   targets: readonly Target[],
   order: readonly number[],
   { fixes, overtaken }: ProofRound,
-  { bench, judge }: Tools<Target>,
+  { bench, judge }: ProofTools<Target>,
   { signal, progress }: ProofOptions,
 ): Promise<boolean | Stop> {
   const isRejected = (error: unknown) => (error instanceof Rejection ? false : Promise.reject(error));
@@ -117,7 +117,7 @@ async function hasNeedlessEdit<Target extends ProofTarget>(
 }
 
 /** The progress of one target within a round. */
-interface Entry<Target> {
+interface TargetProgress<Target> {
   readonly target: Target;
   readonly index: number;
   readonly tried: RejectedEdit[];
@@ -125,8 +125,8 @@ interface Entry<Target> {
   fix: Fix | undefined;
 }
 
-interface RoundState<Target> extends Tools<Target>, ProofOptions {
-  readonly entries: readonly Entry<Target>[];
+interface RoundState<Target> extends ProofTools<Target>, ProofOptions {
+  readonly entries: readonly TargetProgress<Target>[];
   /** The reach of each accepted edit, in the order of acceptance. */
   readonly reaches: EditReach[];
   readonly withheld: Map<Target, WithheldEdit>;
@@ -136,12 +136,12 @@ interface RoundState<Target> extends Tools<Target>, ProofOptions {
 async function proveInOrder<Target extends ProofTarget>(
   targets: readonly Target[],
   order: readonly number[],
-  tools: Tools<Target>,
+  tools: ProofTools<Target>,
   options: ProofOptions,
 ): Promise<ProofRound> {
   const reaches: EditReach[] = [];
   const withheld = new Map<Target, WithheldEdit>();
-  const entries = targets.map((target, index): Entry<Target> => ({ target, index, tried: [], isDone: false, fix: undefined }));
+  const entries = targets.map((target, index): TargetProgress<Target> => ({ target, index, tried: [], isDone: false, fix: undefined }));
   const round: RoundState<Target> = { ...options, ...tools, entries, reaches, withheld };
 
   let stop: Stop | undefined;
@@ -181,7 +181,7 @@ async function prepareRound<Target>(targets: readonly Target[], { bench, judge, 
 }
 
 /** Tries a target's candidates until one is proven. A rejection may queue further candidates. */
-async function tryCandidates<Target extends ProofTarget>(entry: Entry<Target>, round: RoundState<Target>): Promise<void> {
+async function tryCandidates<Target extends ProofTarget>(entry: TargetProgress<Target>, round: RoundState<Target>): Promise<void> {
   const { bench, judge, withheld, deadline, progress } = round;
   const { target, tried } = entry;
   const edits = [...(await judge.editsFor(target, bench.texts))];
@@ -189,7 +189,7 @@ async function tryCandidates<Target extends ProofTarget>(entry: Entry<Target>, r
   for (const [at, { afterDeadlock, ...edit }] of edits.entries()) {
     if (performance.now() > deadline) throw new OutOfTime();
     progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
-    const result = await attempt(target, edit, withheld.get(target)?.because === 'not-run', round);
+    const result = await applyAndCheckCandidate(target, edit, withheld.get(target)?.because === 'not-run', round);
     if (result instanceof LabError) {
       tried.push({ title: edit.title, reason: oneLineError(result.message) });
       edits.splice(at + 1, 0, ...deadlockFallback(result, afterDeadlock));
@@ -203,7 +203,7 @@ async function tryCandidates<Target extends ProofTarget>(entry: Entry<Target>, r
       keepBestWithheld(target, result, round);
     } else {
       entry.fix = { status: 'proven', ...result, tried };
-      await markCuredBy(entry, round);
+      await markAlsoFixedBy(entry, round);
       return;
     }
   }
@@ -219,10 +219,10 @@ function keepBestWithheld<Target>(target: Target, result: WithheldEdit, { withhe
 }
 
 /** Marks the unfixed targets that this entry's edit has fixed too. */
-async function markCuredBy<Target>({ index }: Entry<Target>, { entries, judge }: RoundState<Target>): Promise<void> {
+async function markAlsoFixedBy<Target>({ index }: TargetProgress<Target>, { entries, judge }: RoundState<Target>): Promise<void> {
   for (const other of entries.filter(({ fix }) => !fix)) {
     const ran = await judge.proofIfAlreadyFixed(other.target);
-    if (ran) other.fix = { status: 'cured', by: index, proof: sentence(ran), tried: other.tried };
+    if (ran) other.fix = { status: 'cured', by: index, proof: joinAsSentence(ran), tried: other.tried };
   }
 }
 
@@ -230,7 +230,7 @@ async function markCuredBy<Target>({ index }: Entry<Target>, { entries, judge }:
  * Applies and checks one candidate. `hasFallback` means that a withheld edit already exists to show, so another doubtful one is rejected
  * before the tests run.
  */
-async function attempt<Target extends ProofTarget>(
+async function applyAndCheckCandidate<Target extends ProofTarget>(
   target: Target,
   edit: Edit,
   hasFallback: boolean,
@@ -258,7 +258,7 @@ async function attempt<Target extends ProofTarget>(
     tests.accept();
     judge.accept();
     reaches.push(reach);
-    return { edit: { ...edit, caveats }, proof: sentence([...own, ran, ...others]), turn: reaches.length - 1 };
+    return { edit: { ...edit, caveats }, proof: joinAsSentence([...own, ran, ...others]), turn: reaches.length - 1 };
   } catch (error) {
     if (!(error instanceof LabError) || bench.lab.signal.aborted) throw error;
     await bench.revert();

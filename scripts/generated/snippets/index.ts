@@ -3,7 +3,7 @@
 import { groupBy } from '../../../core/elixir/facts';
 import { packageOf } from '../../../core/libraries/functions';
 import type { Snippet } from '../../../design/code/snippets';
-import { bodyOf } from './body';
+import { snippetBodyOf } from './body';
 import type { Draft } from './draft';
 import { sourceDrafts } from './sources';
 import { templateDrafts } from './templates';
@@ -28,7 +28,7 @@ function snippetOf({ prefix, title, description, needs, code, folder }: Draft): 
   const snippet = {
     prefix,
     title,
-    body: bodyOf(code.replace(/^import Config\n\n/, '')),
+    body: snippetBodyOf(code.replace(/^import Config\n\n/, '')),
     description: `${isConfig ? 'For config/*.exs: ' : ''}${description}${packages && ` Needs ${packages}.`}`,
   };
   if (isConfig) return { ...snippet, include: ['**/config/*.exs'] };

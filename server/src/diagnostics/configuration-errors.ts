@@ -8,11 +8,11 @@ import type { ConfigurationError } from '../../../core/lint/configuration';
 import type { ConfigurationFile } from '../../../core/workspace/configurations';
 import { pathWithin } from '../../../core/workspace/places';
 import * as convert from '../document/to-protocol';
-import type { Files } from '../files/open-files';
+import type { OverlayFileSystem } from '../files/open-files';
 import { logRejection } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 
-export function createConfigurationErrors(connection: Connection, files: Files) {
+export function createConfigurationErrorPublisher(connection: Connection, files: OverlayFileSystem) {
   /** The diagnostics last published for each file, as JSON, to avoid resending them. */
   const published = new Map<string, string>();
 

@@ -5,7 +5,7 @@ import type { BaselineParams } from '../../../core/workspace/protocol';
 import type { ClientSupport } from '../protocol/client-capabilities';
 import { logRejection } from '../protocol/logged-failures';
 import type { Settings } from '../protocol/settings';
-import { createReports } from './result-ids';
+import { createReportCache } from './result-ids';
 import { createWorkspaceDiagnostics, type WorkspaceDiagnostics, type WorkspaceOptions } from './workspace';
 
 /** The delay before linting a changed document, so that a burst of changes is linted once. */
@@ -17,7 +17,7 @@ const typingPauseMs = 500;
 /** A document with more characters gets a quick lint during typing, and a full one when typing pauses. */
 const quickLintThreshold = 30_000;
 
-export interface Diagnostics {
+export interface DiagnosticsService {
   pull(params: DocumentDiagnosticParams & BaselineParams): Promise<DocumentDiagnosticReport>;
   readonly workspace: WorkspaceDiagnostics;
   opened(document: TextDocument): void;
@@ -37,9 +37,9 @@ export interface DiagnosticsOptions extends WorkspaceOptions {
   settingsOf(uri: string): Promise<Settings>;
 }
 
-export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
+export function createDiagnosticsService(options: DiagnosticsOptions): DiagnosticsService {
   const { connection, support, documents, diagnose, settingsOf } = options;
-  const reports = createReports();
+  const reports = createReportCache();
   const workspace = createWorkspaceDiagnostics(options, reports);
   /** The version of each document when it was last opened or saved. */
   const clean = new Map<string, number>();

@@ -8,7 +8,7 @@ import {
 
 export type Report = FullDocumentDiagnosticReport | UnchangedDocumentDiagnosticReport;
 
-export interface Reports {
+export interface ReportCache {
   /** Records the diagnostics and returns their report. It is "unchanged" if `previous`, the client's result id, is still current. */
   of(uri: string, diagnostics: readonly Diagnostic[], previous: string | undefined): Report;
   /** Like `of`, for the diagnostics last recorded. Undefined if there are none. */
@@ -17,7 +17,7 @@ export interface Reports {
   forget(uri: string): void;
 }
 
-export function createReports(): Reports {
+export function createReportCache(): ReportCache {
   const sent = new Map<string, { readonly resultId: string; readonly diagnostics: readonly Diagnostic[]; readonly json: string }>();
   // Makes result ids unique across restarts: the client may still hold one from the previous server.
   const epoch = Date.now().toString(36);

@@ -16,11 +16,11 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { textOf } from '../../../core/workspace/files';
 import type { WorkspaceSummary } from '../../../core/workspace/protocol';
-import type { Files } from '../files/open-files';
+import type { OverlayFileSystem } from '../files/open-files';
 import type { FoundFiles, WorkspaceFiles } from '../files/workspace-files';
 import { logRejection } from '../protocol/logged-failures';
-import { placeOf } from '../protocol/uris';
-import type { Reports } from './result-ids';
+import { normalizedPathOf } from '../protocol/uris';
+import type { ReportCache } from './result-ids';
 
 /** The number of file reports in one partial result. */
 const reportBatchSize = 20;
@@ -51,7 +51,7 @@ export interface WorkspaceDiagnostics {
 export interface WorkspaceOptions {
   readonly connection: Connection;
   readonly documents: TextDocuments<TextDocument>;
-  readonly files: Files;
+  readonly files: OverlayFileSystem;
   /** Lints `text` as the content of `uri`. With the effort `complete`, waits for the project to load. */
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
   readonly workspaceFiles: WorkspaceFiles;
@@ -69,7 +69,7 @@ interface Scan {
   progress?: WorkDoneProgressReporter;
 }
 
-export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: Reports): WorkspaceDiagnostics {
+export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: ReportCache): WorkspaceDiagnostics {
   const { connection, documents, files, diagnose, workspaceFiles } = options;
   /** Incremented on every change. `scanned` is the generation last linted, and `givenUp` the one whose scan the user cancelled. */
   let generation = 0;
@@ -118,7 +118,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
         );
         return;
       }
-      const file = placeOf(URI.parse(uri));
+      const file = normalizedPathOf(URI.parse(uri));
       const document = files.document(file);
       const name = document?.uri ?? uri;
       seen.add(name);

@@ -13,7 +13,7 @@ import { fixAll, nonConflictingFixes, safetyOf, withCheckedFixes } from '../../.
 import type { LintedFile } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import type { ConfigureArguments, DesignArguments, ReproduceArguments } from '../../../core/workspace/protocol';
-import { presetOf } from '../../../design/simulate/rule-presets';
+import { modelIdOfRule } from '../../../design/simulate/rule-presets';
 import { draftDrillFile } from '../lab-files/drill-draft';
 import { draftRaceFile } from '../lab-files/race-draft';
 import { uriOf } from '../protocol/uris';
@@ -66,11 +66,11 @@ export function quickActions(
   const designing = commands.has('design') ? designActions(linted, findings) : [];
   const leading = designing.filter((design) => design.findings.some((finding) => hasBetterDesign(linted, finding, suggested(finding))));
   return [
-    ...findings.flatMap(fixOf),
+    ...findings.flatMap(fixActionOf),
     ...leading,
-    ...findings.flatMap((finding) => suggested(finding).map((prepared) => suggestionOf(finding, prepared))),
+    ...findings.flatMap((finding) => suggested(finding).map((prepared) => suggestionActionOf(finding, prepared))),
     ...byRule.flatMap((finding) => fixAllOfRule(linted, finding)),
-    ...(commands.has('explain') ? withoutEdit.flatMap((finding) => correctedExample(finding, byRule.length > 1)) : []),
+    ...(commands.has('explain') ? withoutEdit.flatMap((finding) => showHowToFixAction(finding, byRule.length > 1)) : []),
     ...designing.filter((design) => !leading.includes(design)),
     ...(declaration ? [declaration] : []),
     ...(commands.has('reproduce') ? reproduceActions(linted, findings, 'reproduce') : []),
@@ -90,14 +90,14 @@ function hasBetterDesign({ project }: LintedFile, finding: LintFinding, [first]:
   return first?.class === 'template' && designKindOf(finding) === 'leader' && project?.dependencies.has('postgrex') === true;
 }
 
-function correctedExample(finding: LintFinding, namesRule: boolean): readonly Action[] {
+function showHowToFixAction(finding: LintFinding, namesRule: boolean): readonly Action[] {
   const { id } = finding.rule;
   const heading = correctedExampleOf(finding.rule)?.title;
   const title = `Show how to fix ${namesRule ? id : 'this'}`;
   return heading === undefined ? [] : [{ title, kind: 'fix', findings: [finding], command: { name: 'explain', rule: id, heading } }];
 }
 
-function suggestionOf(finding: LintFinding, prepared: PreparedSuggestion): Action {
+function suggestionActionOf(finding: LintFinding, prepared: PreparedSuggestion): Action {
   return { ...prepared, kind: 'fix', findings: [finding] };
 }
 
@@ -161,7 +161,7 @@ function reproduceActions(linted: LintedFile, findings: readonly LintFinding[], 
 function simulateActions(findings: readonly LintFinding[]): readonly Action[] {
   const byPreset = new Map<string, LintFinding[]>();
   for (const finding of findings) {
-    const preset = presetOf(finding.rule.id);
+    const preset = modelIdOfRule(finding.rule.id);
     if (preset !== undefined) byPreset.set(preset, [...(byPreset.get(preset) ?? []), finding]);
   }
   const title = 'Show what happens in a partition';
@@ -173,7 +173,7 @@ function simulateActions(findings: readonly LintFinding[]): readonly Action[] {
   }));
 }
 
-function fixOf(finding: LintFinding): readonly Action[] {
+function fixActionOf(finding: LintFinding): readonly Action[] {
   if (!finding.fix) return [];
   const { title, edits } = finding.fix;
   return [{ title, kind: 'fix', findings: [finding], preferred: safetyOf(finding) === 'safe', edits }];
@@ -213,7 +213,7 @@ function disableForLine(linted: LintedFile, lintText: LintText, finding: LintFin
   const start = starts[line] ?? 0;
   const end = endOfLine(text, start);
   const existing = parseDirectives(linted.facts()).find(
-    (directive) => !isForFile(directive, text) && directive.rules.length > 0 && directive.covers(finding.range.start),
+    (directive) => !isFileWideDirective(directive, text) && directive.rules.length > 0 && directive.covers(finding.range.start),
   );
   const indentation = indentationAt(text, end);
   const above = `${indentation}# netsplit:disable-for-next-line ${id}${lineEnding(text)}`;
@@ -234,7 +234,7 @@ function disableForLine(linted: LintedFile, lintText: LintText, finding: LintFin
 function disableForFile(linted: LintedFile, lintText: LintText, finding: LintFinding): readonly Action[] {
   const { text } = linted;
   const { id } = finding.rule;
-  const existing = parseDirectives(linted.facts()).find((directive) => isForFile(directive, text) && directive.rules.length > 0);
+  const existing = parseDirectives(linted.facts()).find((directive) => isFileWideDirective(directive, text) && directive.rules.length > 0);
   const head = /^\uFEFF?(?:#(?:!|[ \t]*(?:syntax|escape|check)[ \t]*=).*(?:\r\n|\n|\r|$))*/.exec(text)?.[0] ?? '';
   const top = isNotebook(linted.settings.path) ? (elixirCells(text)[0]?.start ?? 0) : head.length;
   const edit = existing ? addRuleToDirective(existing, id) : insertion(top, `# netsplit:disable-for-this-file ${id}${lineEnding(text)}`);
@@ -242,7 +242,7 @@ function disableForFile(linted: LintedFile, lintText: LintText, finding: LintFin
   return [{ title: `Disable ${id} for this file`, kind: 'fix', findings: [finding], edits: [edit] }];
 }
 
-function isForFile(directive: Directive, text: string): boolean {
+function isFileWideDirective(directive: Directive, text: string): boolean {
   return text.slice(directive.range.start, directive.range.end).includes('netsplit:disable-for-this-file');
 }
 

@@ -13,12 +13,12 @@ import type { FileStatus, NotLinted } from '../../../core/workspace/protocol';
 import type { FileSettings, Workspace } from '../../../core/workspace/workspace';
 import { isTooLarge } from '../files/open-files';
 import type { Settings } from '../protocol/settings';
-import { placeOf, uriOf } from '../protocol/uris';
+import { normalizedPathOf, uriOf } from '../protocol/uris';
 
 /** Lints a text as the content of one fixed file: its current text, or the result of an edit. */
 export type LintText = (text: string, expandFor?: ReadonlySet<string>) => LintedFile;
 
-export interface LintingOptions {
+export interface LintServiceOptions {
   readonly rules: readonly Rule[];
   readonly workspace: Workspace;
   settingsOf(uri: string): Promise<Settings>;
@@ -36,7 +36,7 @@ export type DocumentSettings =
   | { readonly notLinted: 'foreign' }
   | { readonly notLinted?: Exclude<NotLinted, 'foreign'>; readonly editor: Settings; readonly settings: FileSettings };
 
-export interface Linting {
+export interface LintService {
   /**
    * Returns the linter for a URI, or undefined if linting is off, or the file is excluded or foreign. Unless `complete` is set, the file is
    * linted without project facts while a large project is still loading.
@@ -53,7 +53,7 @@ export interface Linting {
 /** How long an interactive lint waits for the project to load before it lints the file alone. */
 const projectWaitMs = 3000;
 
-export function createLinting({ rules, workspace, settingsOf, named, onLate, folders, log }: LintingOptions): Linting {
+export function createLintService({ rules, workspace, settingsOf, named, onLate, folders, log }: LintServiceOptions): LintService {
   const { projects } = workspace;
   const linter = createLinter(rules, workspace);
   const reported = new Set<string>();
@@ -82,9 +82,9 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
     return undefined;
   }
 
-  const documentSettingsOf: Linting['documentSettingsOf'] = async (spelled) => {
+  const documentSettingsOf: LintService['documentSettingsOf'] = async (spelled) => {
     const uri = URI.parse(spelled);
-    const file = placeOf(uri);
+    const file = normalizedPathOf(uri);
     const folder = innermostFolderOf(folders(), file);
     if (!isUserSourceFile(uri, folder && pathWithin(folder, file), folders())) return { notLinted: 'foreign' };
     // Request the settings per folder, so that one request covers all of its files.
@@ -97,7 +97,7 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
     return { editor, settings, ...(notLinted && { notLinted }) };
   };
 
-  const linterAt: Linting['linterAt'] = async (spelled, complete = false) => {
+  const linterAt: LintService['linterAt'] = async (spelled, complete = false) => {
     const standing = await documentSettingsOf(spelled);
     if (standing.notLinted || !standing.settings.subject) return undefined;
     const { settings } = standing;
@@ -117,7 +117,7 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
     };
   };
 
-  const problemOf: Linting['problemOf'] = (settings, text) => {
+  const problemOf: LintService['problemOf'] = (settings, text) => {
     const problem = isTooLarge(text, settings.path) ? undefined : linter.problemOf(settings, text);
     return (
       problem && {

@@ -15,7 +15,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { groupBy } from '../../../core/elixir/facts';
 import { hasSameCause, mergeByCause } from '../../../core/lint/causes';
-import type { Failure, LintFinding } from '../../../core/lint/linter';
+import type { LintFinding, RuleFailure } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import { parseDirectives } from '../../../core/lint/suppression';
@@ -39,15 +39,15 @@ import {
 } from '../../../core/workspace/protocol';
 import { prepareUserSuggestions, suggestionFormattingAt } from '../../../core/workspace/suggestions';
 import type { Workspace } from '../../../core/workspace/workspace';
-import { type Files, isTooLarge } from '../files/open-files';
+import { isTooLarge, type OverlayFileSystem } from '../files/open-files';
 import type { ClientSupport } from '../protocol/client-capabilities';
-import { detailOf } from '../protocol/logged-failures';
+import { errorStackOrMessage } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 import { type Action, type ActionCommand, fixAllSafe, quickActions } from './actions';
 import { declareCluster, disableForProject } from './configuration-actions';
 import { hideBaseline } from './hide-baseline';
 import { type FindingEdits, findingText, type Link, lessonText, ruleText } from './hover';
-import type { Linting, LintText } from './linting';
+import type { LintService, LintText } from './linting';
 import * as convert from './to-protocol';
 import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
 
@@ -65,8 +65,8 @@ export interface DocumentHandlers {
 export interface DocumentHandlerOptions {
   readonly rules: readonly Rule[];
   readonly documents: TextDocuments<TextDocument>;
-  readonly files: Files;
-  readonly linting: Linting;
+  readonly files: OverlayFileSystem;
+  readonly linting: LintService;
   readonly workspace: Workspace;
   readonly support: ClientSupport;
   /** URI of the folder with the rules' pages. */
@@ -122,7 +122,7 @@ export function createDocumentHandlers({
 
   async function openLinted(uri: string, includeBaseline = false) {
     const document = documents.get(uri);
-    if (!document || !isLinted(document)) return undefined;
+    if (!document || !isLintableDocument(document)) return undefined;
     const lintText = await linterAt(uri, false, includeBaseline);
     if (!lintText) return undefined;
     const linted = lintText(document.getText());
@@ -137,8 +137,8 @@ export function createDocumentHandlers({
     findings: readonly LintFinding[],
     linted: LintedFile,
   ): Promise<ReadonlyMap<LintFinding, readonly PreparedSuggestion[]>> {
-    const failed = ({ rule, error }: Failure): void =>
-      log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${detailOf(error)}`);
+    const failed = ({ rule, error }: RuleFailure): void =>
+      log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${errorStackOrMessage(error)}`);
     const formatting = await suggestionFormattingAt(linted.settings, workspace);
     return new Map(findings.map((finding) => [finding, prepareUserSuggestions(formatting, finding, linted, failed)]));
   }
@@ -160,7 +160,7 @@ export function createDocumentHandlers({
   return {
     async diagnose(uri, text, effort, includeBaseline) {
       const document = documents.get(uri);
-      const lintText = document && !isLinted(document) ? undefined : await linterAt(uri, effort === 'complete', includeBaseline);
+      const lintText = document && !isLintableDocument(document) ? undefined : await linterAt(uri, effort === 'complete', includeBaseline);
       if (!lintText) return [];
       const started = performance.now();
       const linted = lintText(text(), document && effort === 'quick' ? reporting.get(document) : undefined);
@@ -250,7 +250,8 @@ export function createDocumentHandlers({
       const why = notLinted ?? (document && isTooLarge(document.getText(), path) ? 'tooLarge' : undefined);
       // With `onSave`, an unsaved change does not count as pending: it is linted only on save.
       const isPending = document && !why && (version === undefined || (version !== document.version && editor.run !== 'onSave'));
-      const problem = document && !why && !isPending && isLinted(document) ? linting.problemOf(settings, document.getText()) : undefined;
+      const problem =
+        document && !why && !isPending && isLintableDocument(document) ? linting.problemOf(settings, document.getText()) : undefined;
       return {
         ...(problem && { problem }),
         ...(why && { notLinted: why }),
@@ -271,7 +272,7 @@ export function isElixir(document: TextDocument): boolean {
 }
 
 /** Whether the document is Elixir, or may be a deployment file such as a Dockerfile or YAML manifest. */
-function isLinted(document: TextDocument): boolean {
+function isLintableDocument(document: TextDocument): boolean {
   return isElixir(document) || manifestKindOf(URI.parse(document.uri).path) !== undefined;
 }
 

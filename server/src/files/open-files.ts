@@ -4,15 +4,15 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { isTooLongYaml } from '../../../core/project/platforms/yaml';
 import { type FileSystem, maxFileSize } from '../../../core/workspace/files';
-import { placeOf } from '../protocol/uris';
+import { normalizedPathOf } from '../protocol/uris';
 import { clientFiles, noFiles } from './client-files';
 
-export interface Files extends FileSystem {
+export interface OverlayFileSystem extends FileSystem {
   /** Looks up an open document by normalised path, because editors encode the same URI in different ways. */
   document(place: string): TextDocument | undefined;
 }
 
-export interface FilesOptions {
+export interface OverlayFileSystemOptions {
   readonly connection: Connection;
   readonly documents: TextDocuments<TextDocument>;
   /** Absent in a browser. */
@@ -24,7 +24,7 @@ export interface FilesOptions {
 /** How often file access yields to the event loop, so that messages such as a cancellation are handled. */
 const yieldIntervalMs = 20;
 
-export function createFiles({ connection, documents, disk, hasClientFiles }: FilesOptions): Files {
+export function createOverlayFileSystem({ connection, documents, disk, hasClientFiles }: OverlayFileSystemOptions): OverlayFileSystem {
   const client = hasClientFiles ? clientFiles(connection) : noFiles;
   const hostOf = (place: string): FileSystem => {
     if (place.startsWith('untitled:')) return noFiles;
@@ -32,8 +32,8 @@ export function createFiles({ connection, documents, disk, hasClientFiles }: Fil
   };
 
   const uris = new Map<string, string>();
-  documents.onDidOpen(({ document: { uri } }) => uris.set(placeOf(URI.parse(uri)), uri));
-  documents.onDidClose(({ document: { uri } }) => uris.delete(placeOf(URI.parse(uri))));
+  documents.onDidOpen(({ document: { uri } }) => uris.set(normalizedPathOf(URI.parse(uri)), uri));
+  documents.onDidClose(({ document: { uri } }) => uris.delete(normalizedPathOf(URI.parse(uri))));
   const document = (place: string): TextDocument | undefined => documents.get(uris.get(place) ?? '');
 
   let last = Date.now();

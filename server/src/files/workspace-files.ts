@@ -5,7 +5,7 @@ import { URI } from 'vscode-uri';
 import { folderOf } from '../../../core/workspace/places';
 import type { Workspace } from '../../../core/workspace/workspace';
 import type { Settings, SettingsSource } from '../protocol/settings';
-import { placeOf, uriOf } from '../protocol/uris';
+import { normalizedPathOf, uriOf } from '../protocol/uris';
 
 export interface FoundFiles {
   readonly uris: readonly string[];
@@ -58,7 +58,7 @@ export function createWorkspaceFiles({ documents, workspace, settings, folders, 
       const wanted = await scope();
       const roots = new Set(wanted === 'all' ? folders() : []);
       for (const document of wanted === 'open' ? documents.all() : []) {
-        const file = placeOf(URI.parse(document.uri));
+        const file = normalizedPathOf(URI.parse(document.uri));
         const root = await workspace.projects.rootOf(folderOf(file) ?? file);
         if (root !== undefined) roots.add(root);
       }

@@ -15,7 +15,7 @@ import { leaderTestOf } from './leader-expression';
 import { fileHeaderLines, isAlias, todo } from './placeholders';
 
 /** A finding's location and context. `module` is undefined outside a module, as in a config file. */
-interface Site {
+interface FindingSite {
   readonly file: FileFacts;
   readonly range: Range;
   readonly code: Code | undefined;
@@ -31,7 +31,7 @@ interface Draft {
 }
 
 /** Returns undefined if no drill can reproduce the finding. */
-type Drafter = (site: Site) => Draft | undefined;
+type Drafter = (site: FindingSite) => Draft | undefined;
 
 /** The drill generators, by rule id. */
 export const drafters: Readonly<Record<string, Drafter>> = {
@@ -74,13 +74,13 @@ export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFindin
 
 const contains = (outer: Range, { start }: Range): boolean => outer.start <= start && start < outer.end;
 
-const scenarios = (names: readonly string[]): string => `scenarios [${names.join(', ')}]`;
+const scenariosLine = (names: readonly string[]): string => `scenarios [${names.join(', ')}]`;
 
 const halvesOf = (nodes: number): readonly number[] => [Math.ceil(nodes / 2), Math.floor(nodes / 2)];
 
-const sizeNote = '# Must be the cluster size that your code expects.';
+const clusterSizeComment = '# Must be the cluster size that your code expects.';
 
-function draftElectionDrill(site: Site, usualSize: number, choice?: Range): Draft {
+function draftElectionDrill(site: FindingSite, usualSize: number, choice?: Range): Draft {
   const nodes = declaredClusterSize(site) ?? usualSize;
   const sides = halvesOf(nodes);
   // `:kill_in_cut` needs five nodes: the larger side must still have a majority after losing its leader, to elect another.
@@ -88,32 +88,32 @@ function draftElectionDrill(site: Site, usualSize: number, choice?: Range): Draf
   return {
     title: `${site.subject} has one leader in a ${sides.join(' | ')} split`,
     lines: [
-      sizeNote,
+      clusterSizeComment,
       `nodes ${nodes}`,
       `split [${sides.join(', ')}]`,
-      scenarios(faults),
+      scenariosLine(faults),
       atMostOneLeaderLine(leaderTestOf(site.module, site.code, choice)),
     ],
   };
 }
 
 /** Drafts a drill that kills one node. That breaks a quorum of majority + 1 only in clusters of up to four nodes. */
-function draftStrictQuorumDrill(site: Site): Draft | undefined {
+function draftStrictQuorumDrill(site: FindingSite): Draft | undefined {
   const nodes = declaredClusterSize(site) ?? 3;
   if (nodes < 3 || nodes > 4) return undefined;
   return {
     title: `${site.subject} has a leader after one of ${nodes} nodes is lost`,
-    lines: [sizeNote, `nodes ${nodes}`, scenarios([':kill']), atMostOneLeaderLine(leaderTestOf(site.module, site.code))],
+    lines: [clusterSizeComment, `nodes ${nodes}`, scenariosLine([':kill']), atMostOneLeaderLine(leaderTestOf(site.module, site.code))],
   };
 }
 
 /** Drafts a drill only for a leader lease. For other leases, the drill could not query the holder. */
-function draftLeaseDrill(site: Site): Draft | undefined {
+function draftLeaseDrill(site: FindingSite): Draft | undefined {
   const test = leaderTestOf(site.module, site.code);
   if (!test) return undefined;
   return {
     title: `${site.subject} has one leader when a clock jumps`,
-    lines: [scenarios([':clock', ':freeze']), atMostOneLeaderLine(test)],
+    lines: [scenariosLine([':clock', ':freeze']), atMostOneLeaderLine(test)],
   };
 }
 
@@ -123,7 +123,7 @@ const atMostOneLeaderLine = (test = todo('a call that returns true only on the l
  * Returns the cluster size declared in a module attribute such as `@cluster_size`. The drill must use it: with another size, even a correct
  * quorum would fail.
  */
-function declaredClusterSize({ module }: Site): number | undefined {
+function declaredClusterSize({ module }: FindingSite): number | undefined {
   const sizes = [...(module?.attributes ?? [])].flatMap(([name, [value]]) =>
     value?.kind === 'integer' && /^(?:cluster_size|(?:total|expected|num)_nodes|(?:expected_)?node_count)$/.test(name) ? value.value : [],
   );
@@ -131,61 +131,61 @@ function declaredClusterSize({ module }: Site): number | undefined {
 }
 
 /** Drafts a drill for a process with a cluster-wide name. The process must be running before the fault. */
-function draftSingletonDrill(site: Site, claim: string, faults: readonly string[]): Draft {
+function draftSingletonDrill(site: FindingSite, claim: string, faults: readonly string[]): Draft {
   const name = registeredNameSource(site);
   const setup = name === undefined ? [`setup ${todo(`start ${site.subject} under its cluster-wide name`)}`] : [];
   return {
     title: `${site.subject} ${claim}`,
-    lines: [scenarios(faults), ...setup, ...(name === undefined ? [] : [startNote, `unique_name ${name}`])],
+    lines: [scenariosLine(faults), ...setup, ...(name === undefined ? [] : [startInSetupComment, `unique_name ${name}`])],
   };
 }
 
-const startNote = '# If the application does not start this process by itself, start it in `setup`.';
+const startInSetupComment = '# If the application does not start this process by itself, start it in `setup`.';
 
 /**
  * Drafts a drill that looks for a duplicate process after the heal. It omits `unique_name`, which would never pass: even with the fix, each
  * side of a cut registers the name.
  */
-function draftNameConflictDrill(site: Site): Draft {
+function draftNameConflictDrill(site: FindingSite): Draft {
   const name = registeredNameSource(site);
   const rest =
     name === undefined
       ? ['# Runs on every node, also during the cut.', `always "it runs", ${todo('find or start the named process, and return true')}`]
-      : [startNote, `# To forbid a second holder during the cut as well: unique_name ${name}`];
-  return { title: `${site.subject} has one process for each name after a heal`, lines: [scenarios([':cut', ':meet']), ...rest] };
+      : [startInSetupComment, `# To forbid a second holder during the cut as well: unique_name ${name}`];
+  return { title: `${site.subject} has one process for each name after a heal`, lines: [scenariosLine([':cut', ':meet']), ...rest] };
 }
 
-function draftUniqueNameDrill(site: Site): Draft {
+function draftUniqueNameDrill(site: FindingSite): Draft {
   const name = registeredNameSource(site);
   return {
     title: `${site.subject} has no second process that a heal would kill`,
     lines: [
-      scenarios([':cut', ':meet']),
-      ...(name === undefined ? draftNameConflictDrill(site).lines.slice(1) : [startNote]),
+      scenariosLine([':cut', ':meet']),
+      ...(name === undefined ? draftNameConflictDrill(site).lines.slice(1) : [startInSetupComment]),
       '# Remove this once a resolver merges the two processes.',
       `unique_name ${name ?? todo('the name that it registers')}`,
     ],
   };
 }
 
-function draftLibraryQuorumDrill({ subject }: Site, nodes: number): Draft {
+function draftLibraryQuorumDrill({ subject }: FindingSite, nodes: number): Draft {
   const sides = halvesOf(nodes);
   return {
     title: `${subject} runs a child on one side of a ${sides.join(' | ')} split`,
     lines: [
       `nodes ${nodes}`,
       `split [${sides.join(', ')}]`,
-      scenarios([':cut']),
+      scenariosLine([':cut']),
       `setup ${todo('start a child that has a cluster-wide name')}`,
       `unique_name ${todo('the name of that child')}`,
     ],
   };
 }
 
-function draftMnesiaDrill({ subject }: Site, claim: string, faults: readonly string[]): Draft {
+function draftMnesiaDrill({ subject }: FindingSite, claim: string, faults: readonly string[]): Draft {
   return {
     title: `Mnesia of ${subject} ${claim}`,
-    lines: [scenarios(faults), '# If the application does not create its tables when it starts, create them in `setup`.'],
+    lines: [scenariosLine(faults), '# If the application does not create its tables when it starts, create them in `setup`.'],
   };
 }
 
@@ -193,7 +193,7 @@ function draftMnesiaDrill({ subject }: Site, claim: string, faults: readonly str
  * Returns, as Elixir source, the name that the module registers nearest to the finding. Undefined if there is none, or it is not a
  * constant.
  */
-function registeredNameSource({ file, module, range }: Site): string | undefined {
+function registeredNameSource({ file, module, range }: FindingSite): string | undefined {
   if (!module) return undefined;
   // For libraries with several registries or scopes, a drill identifies a name as `{registry, key}`.
   const isScoped = (registry: string) => registry === 'Horde.Registry' || registry === ':syn';

@@ -20,23 +20,23 @@ const leaderPredicatePattern = new RegExp(
  */
 export function leaderTestOf(module: ModuleDef | undefined, code: Code | undefined, choice?: Range): string | undefined {
   if (!module) return undefined;
-  const own = predicateOf(module) ?? (choice && leaderTestFromReturnValue(module, choice));
+  const own = leaderPredicateCallOf(module) ?? (choice && leaderTestFromReturnValue(module, choice));
   if (own) return own;
   const words = [module.name.slice(module.name.lastIndexOf('.') + 1), /lead|master|primary|coordinator|in_charge/] as const;
-  const callers = code?.gather(words, predicatesIn).filter(({ callees }) => callees.has(module.name)) ?? [];
+  const callers = code?.gather(words, leaderPredicatesIn).filter(({ callees }) => callees.has(module.name)) ?? [];
   return callers.length === 1 ? callers[0]?.test : undefined;
 }
 
-const predicatesIn = (file: FileFacts) =>
+const leaderPredicatesIn = (file: FileFacts) =>
   file.modules.flatMap((module) => {
-    const test = isAlias(module.name) && predicateOf(module);
+    const test = isAlias(module.name) && leaderPredicateCallOf(module);
     return test ? [{ test, callees: new Set(callsIn(file, module).flatMap((call) => call.module ?? [])) }] : [];
   });
 
 const publicFunctions = ({ functions }: ModuleDef): readonly FunctionDef[] =>
   functions.filter(({ kind, callback }) => (kind === 'def' || kind === 'defdelegate') && callback === undefined);
 
-function predicateOf(module: ModuleDef): string | undefined {
+function leaderPredicateCallOf(module: ModuleDef): string | undefined {
   const predicates = publicFunctions(module).filter(({ name }) => leaderPredicatePattern.test(name));
   const plain = predicates.find(({ minArity }) => minArity === 0);
   if (plain) return `${module.name}.${plain.name}()`;

@@ -23,13 +23,13 @@ export function draftRaceFile(file: FileFacts, { rule, range }: Pick<LintFinding
   if (!shape) return undefined;
   const holder = [...file.owners.values()].find(({ clause }) => clause.range.start <= range.start && range.start < clause.range.end);
   if (!holder || !isAlias(holder.def.module.name) || !/^[a-z_]\w*[?!]?$/.test(holder.def.name)) return undefined;
-  const entry = entryOf(file, holder);
+  const entry = publicEntryClauseOf(file, holder);
   const { def } = entry ?? holder;
-  const { setup, call } = entry ? callOf(file, entry) : { setup: [], call: [todo(`the call that makes ${nameOf(def)} run`)] };
+  const { setup, call } = entry ? draftCallTo(file, entry) : { setup: [], call: [todo(`the call that makes ${nameOf(def)} run`)] };
   const isOfOneNode =
     shape.state === 'node' ||
     (rule.id === 'kv-get-then-put' && callsIn(file, holder).some(({ module }) => nodeLocalStoreModules.has(module)));
-  const table = shape.state === 'node' ? tableOf(file, holder) : undefined;
+  const table = shape.state === 'node' ? writtenEtsTableOf(file, holder) : undefined;
   const observe = table ? `Enum.sort(:ets.tab2list(${table}))` : todo('read the state that the calls change');
   const lines = [
     ...(setup.length > 0 ? ['  # Runs before each schedule. Fixtures from test/support work.', ...block('setup', setup), ''] : []),
@@ -66,7 +66,7 @@ const block = (keyword: string, lines: readonly string[]): readonly string[] => 
  * Returns the clause itself if it is public, or else its nearest public caller in the module. Skips callbacks, which only their own process
  * calls.
  */
-function entryOf(file: FileFacts, holder: FunctionClause): FunctionClause | undefined {
+function publicEntryClauseOf(file: FileFacts, holder: FunctionClause): FunctionClause | undefined {
   const { module } = holder.def;
   const callers = new Map<FunctionDef | undefined, FunctionClause[]>();
   for (const clause of module.functions.flatMap(({ clauses }) => clauses)) {
@@ -88,7 +88,7 @@ function entryOf(file: FileFacts, holder: FunctionClause): FunctionClause | unde
  * Drafts a call that matches the clause. Literal patterns become arguments as they are. Structs are loaded inside the raced call, as a real
  * caller would do.
  */
-function callOf(file: FileFacts, { def, clause }: FunctionClause): Draft {
+function draftCallTo(file: FileFacts, { def, clause }: FunctionClause): Draft {
   const defaults = def.clauses.find((other) => other.defaults.size > 0)?.defaults;
   const isOptional = (index: number) => def.minArity < def.arity && (defaults ? defaults.has(index) : index >= def.minArity);
   const needsAll = clause.patterns.some((pattern, index) => isOptional(index) && pattern.kind !== 'variable');
@@ -118,7 +118,7 @@ const literalKinds: ReadonlySet<Expr['kind']> = new Set(['atom', 'integer', 'flo
 const isLiteral = (pattern: Expr): boolean => [...descendants(pattern)].every(({ kind }) => literalKinds.has(kind));
 
 /** Returns the table of the clause's first ETS write as Elixir source, or undefined unless it is an atom or alias. */
-function tableOf(file: FileFacts, holder: FunctionClause): string | undefined {
+function writtenEtsTableOf(file: FileFacts, holder: FunctionClause): string | undefined {
   const [argument] = callsTo(file, [':ets.insert', ':ets.update_element', ':ets.delete_all_objects'], holder)[0]?.args ?? [];
   const table = argument?.kind === 'attribute' ? holder.def.module.attributes.get(argument.name)?.at(-1) : argument;
   if (table?.kind === 'alias') return table.name;

@@ -2,13 +2,13 @@
 import type { FileFacts } from '../../../core/elixir/facts';
 import { descendants, stringValue } from '../../../core/elixir/ir';
 import { lineAt, lineStarts } from '../../../core/text/positions';
-import type { Declaration, DrillsInFile, RacesInFile } from '../../../core/workspace/protocol';
+import type { DrillsInFile, RaceOrDrillDeclaration, RacesInFile } from '../../../core/workspace/protocol';
 
 export const racesIn = (file: FileFacts): RacesInFile => ({ races: declarationsIn(file, 'race'), isBroken: file.broken });
 
 export const drillsIn = (file: FileFacts): DrillsInFile => ({ drills: declarationsIn(file, 'drill'), isBroken: file.broken });
 
-function declarationsIn({ script, text }: FileFacts, keyword: string): readonly Declaration[] {
+function declarationsIn({ script, text }: FileFacts, keyword: string): readonly RaceOrDrillDeclaration[] {
   const starts = lineStarts(text);
   return [...descendants(script)].flatMap((e) => {
     const name = e.kind === 'call' && e.local && e.name === keyword ? stringValue(e.args[0]) : undefined;

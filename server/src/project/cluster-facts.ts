@@ -9,12 +9,12 @@ import type { ClusterFacts, ClusterFactsParams } from '../../../core/workspace/p
 import type { Workspace } from '../../../core/workspace/workspace';
 import { uriOf } from '../protocol/uris';
 import { projectAt } from './project-at';
-import type { createEvidence } from './rule-evidence';
+import type { createEvidenceHandler } from './rule-evidence';
 
 export async function clusterFactsAt(
   { uri, rules }: ClusterFactsParams,
   { projects }: Workspace,
-  evidenceOf: ReturnType<typeof createEvidence>,
+  evidenceOf: ReturnType<typeof createEvidenceHandler>,
   token: CancellationToken,
 ): Promise<ClusterFacts | ResponseError<void>> {
   const opened = await projectAt(uri, projects);

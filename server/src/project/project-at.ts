@@ -3,13 +3,13 @@ import { URI } from 'vscode-uri';
 import type { ProjectFacts } from '../../../core/project/project';
 import { folderOf } from '../../../core/workspace/places';
 import type { Workspace } from '../../../core/workspace/workspace';
-import { placeOf } from '../protocol/uris';
+import { normalizedPathOf } from '../protocol/uris';
 
 export async function projectAt(
   uri: string,
   projects: Workspace['projects'],
 ): Promise<{ readonly root: string; readonly project: ProjectFacts } | { readonly none: 'noProject' | 'tooLarge' }> {
-  const file = placeOf(URI.parse(uri));
+  const file = normalizedPathOf(URI.parse(uri));
   const root = await projects.rootOf(folderOf(file) ?? file);
   if (root === undefined) return { none: 'noProject' };
   const project = await projects.factsOf(root);

@@ -12,7 +12,7 @@ import { nameOf, pathWithin, placeIn } from '../../../core/workspace/places';
 import type { ProjectReview } from '../../../core/workspace/protocol';
 import { reviewContextOf } from '../../../core/workspace/review-context';
 import type { Workspace } from '../../../core/workspace/workspace';
-import type { Linting } from '../document/linting';
+import type { LintService } from '../document/linting';
 import { isTooLarge } from '../files/open-files';
 import { uriOf } from '../protocol/uris';
 import { projectAt } from './project-at';
@@ -21,7 +21,7 @@ import { projectAt } from './project-at';
 export async function reviewAt(
   uri: string,
   workspace: Workspace,
-  { linterAt, documentSettingsOf, problemOf }: Linting,
+  { linterAt, documentSettingsOf, problemOf }: LintService,
   token: CancellationToken,
 ): Promise<ProjectReview | ResponseError<void>> {
   const { projects, files } = workspace;
@@ -65,7 +65,7 @@ export async function reviewAt(
 async function unreadFilesOf(
   root: string,
   { filesBelow, files }: Workspace,
-  documentSettingsOf: Linting['documentSettingsOf'],
+  documentSettingsOf: LintService['documentSettingsOf'],
 ): Promise<readonly UncheckedFile[]> {
   const unread: UncheckedFile[] = [];
   for (const { file } of (await filesBelow(root)).files) {

@@ -7,12 +7,12 @@ import { textOf } from '../../../core/workspace/files';
 import { nameOf, pathWithin } from '../../../core/workspace/places';
 import type { Evidence, EvidenceParams } from '../../../core/workspace/protocol';
 import { factsOfFinding } from '../../../doctor/evidence';
-import { createLinting, type LintingOptions } from '../document/linting';
-import { placeOf } from '../protocol/uris';
+import { createLintService, type LintServiceOptions } from '../document/linting';
+import { normalizedPathOf } from '../protocol/uris';
 
 export interface EvidenceOptions {
   /** The session's linting options. Only its `rules` can be requested. */
-  readonly linting: Omit<LintingOptions, 'onLate' | 'named'>;
+  readonly linting: Omit<LintServiceOptions, 'onLate' | 'named'>;
   /** Lists the Elixir files and deployment manifests below these folders, as URIs. */
   filesBelow(folders: readonly string[], isCancelled: () => boolean): Promise<{ readonly uris: readonly string[] }>;
 }
@@ -21,16 +21,16 @@ export interface EvidenceOptions {
 const maxEvidenceFindings = 200;
 
 /** Creates the handler of `netsplit/evidence`, which lints the files with the requested rules, including strict-only ones. */
-export function createEvidence({ linting, filesBelow }: EvidenceOptions) {
+export function createEvidenceHandler({ linting, filesBelow }: EvidenceOptions) {
   return async ({ rules: ids, files }: EvidenceParams, isCancelled: () => boolean): Promise<Evidence> => {
     const retired = retiredRules.filter(({ id }) => ids.includes(id));
     const rules = linting.rules.filter(({ id }) => ids.includes(id) || retired.some(({ mergedInto }) => mergedInto === id));
-    const { linterAt } = createLinting({ ...linting, rules, named: true, onLate: () => {} });
+    const { linterAt } = createLintService({ ...linting, rules, named: true, onLate: () => {} });
     const folders = linting.folders();
     const found: Evidence['findings'][number][] = [];
     for (const uri of rules.length === 0 ? [] : (files ?? (await filesBelow(folders, isCancelled)).uris)) {
       if (isCancelled() || found.length >= maxEvidenceFindings) break;
-      const file = placeOf(URI.parse(uri));
+      const file = normalizedPathOf(URI.parse(uri));
       const lintText = await linterAt(uri, true);
       const text = lintText && (await textOf(linting.workspace.files, file));
       if (!lintText || text === undefined) continue;

@@ -2,7 +2,7 @@
 import { type ConnectionOptions, Message } from 'vscode-languageserver';
 
 /** Requests after `shutdown` are rerouted to this method, whose handler returns an error. */
-export const afterShutdown = 'netsplit/afterShutdown';
+export const afterShutdownMethod = 'netsplit/afterShutdown';
 
 /** Returns connection options that do the rerouting. They are stateful, so create them once per connection. */
 export function refusingAfterShutdown(): ConnectionOptions {
@@ -11,7 +11,7 @@ export function refusingAfterShutdown(): ConnectionOptions {
     messageStrategy: {
       handleMessage(message, next) {
         if (!Message.isRequest(message)) return next(message);
-        const request = isShutDown ? { ...message, method: afterShutdown } : message;
+        const request = isShutDown ? { ...message, method: afterShutdownMethod } : message;
         isShutDown ||= message.method === 'shutdown';
         return next(request);
       },

@@ -1,7 +1,7 @@
 /** Converts between LSP URIs and the workspace's normalised paths ("places"). Only non-`file` paths keep their scheme. */
 import { URI } from 'vscode-uri';
 
-export function placeOf(uri: URI): string {
+export function normalizedPathOf(uri: URI): string {
   const path = uri.path.replace(/(?<=[^/:])\/+$/, '');
   if (uri.scheme !== 'file') return `${uri.scheme}://${uri.authority}${path.startsWith('/') ? '' : '/'}${path}`;
   // Normalise the Windows path `/C:/shop` to `c:/shop`, because editors differ in how they write drive letters.

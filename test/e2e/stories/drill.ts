@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { ignoreFilter } from '../../../core/text/ignore-filter';
+import { testIgnoreFiltersOption } from '../../../core/text/ignore-filter';
 import { labEnv, temporaryDirectory, writeProject } from '../../support/lab';
 import { designPage as shown } from '../design-window';
 import { closeDrillPage, dialog, expand, labTimeout, problem, row, runItem } from '../testing-view';
@@ -28,7 +28,7 @@ const step = story('drill', {
   empty: true,
   prepare() {
     for (const part of ['lib', 'config']) cpSync(`examples/election/${part}`, path.join(folder, part), { recursive: true });
-    const mixExs = readFileSync('examples/election/mix.exs', 'utf8').replace(ignoreFilter, '');
+    const mixExs = readFileSync('examples/election/mix.exs', 'utf8').replace(testIgnoreFiltersOption, '');
     writeProject(
       { 'mix.exs': `File.write!("${loadMarkerFile}", "")\n${mixExs}`, [drillFile]: existingDrill, '.vscode/settings.json': '{}' },
       folder,
@@ -85,7 +85,7 @@ step('Apply the fix applies the chosen edit, even to a closed file', async () =>
 
 step('saving the drill file showed a notification with the test filter that mix.exs lacks', async () => {
   await workbench.run('Notifications: Show Notifications');
-  await workbench.page.locator('.notifications-center').getByText(ignoreFilter).waitFor();
+  await workbench.page.locator('.notifications-center').getByText(testIgnoreFiltersOption).waitFor();
   await workbench.run('Notifications: Clear All Notifications');
 });
 

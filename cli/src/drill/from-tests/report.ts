@@ -1,23 +1,28 @@
 import type { TestDrillReport } from '../../../../lab/two-nodes/result';
-import type { LabOutcome, LabRun } from '../../lab/command';
-import { commandFor } from '../../lab/next-command';
+import type { LabCommandContext, LabOutcome } from '../../lab/command';
+import { formatProjectCommand } from '../../lab/next-command';
 import type { ParsedArguments } from '../../options/arguments';
 import { readFixOptions } from '../../race/fix/flags';
 import { reportFixes } from '../../race/fix/report';
 import type { ExitStatus, Host } from '../../terminal/host';
-import { readFromTests } from '../options';
+import { readFromTestsOptions } from '../options';
 import { occurrencesOf, problemsOf, type ShownFailure, type SummaryOptions } from './findings';
 import { attemptsOf, editsFor } from './fix';
 import { jsonTestDrill } from './json';
 import { coverageOf, formatTestDrill, verdictOf } from './text';
 
-export async function reportTestDrill(ran: TestDrillReport, parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
+export async function reportTestDrill(
+  ran: TestDrillReport,
+  parsed: ParsedArguments,
+  host: Host,
+  labRun: LabCommandContext,
+): Promise<ExitStatus> {
   const fixing = readFixOptions(parsed, host.cwd);
   const asked = {
-    ...readFromTests(parsed),
+    ...readFromTestsOptions(parsed),
     since: parsed.value('changed-since'),
     isVerbose: parsed.has('verbose'),
-    netsplit: (...words: string[]) => commandFor({ parsed, host, root: ran.root }, ...words),
+    netsplit: (...words: string[]) => formatProjectCommand({ parsed, host, root: ran.root }, ...words),
     isShard: parsed.has('shard'),
   };
   const width = host.stdout.columns || 140;

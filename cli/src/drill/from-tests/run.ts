@@ -1,14 +1,14 @@
 /** `netsplit drill --from-tests`: serve the steps of the project's tests from two nodes, and report state that only one of them has. */
 import path from 'node:path';
 import { readChanges } from '../../git/changed-files';
-import type { LabRun } from '../../lab/command';
+import type { LabCommandContext } from '../../lab/command';
 import { readRunOptions } from '../../lab/flags';
 import type { LabEvent, ProgressFormatter } from '../../lab/progress';
 import { runInLab } from '../../lab/run';
 import type { ParsedArguments } from '../../options/arguments';
 import { readFixOptions } from '../../race/fix/flags';
 import type { ExitStatus, Host } from '../../terminal/host';
-import { readFromTests } from '../options';
+import { readFromTestsOptions } from '../options';
 import { occurrencesOf } from './findings';
 import { editsFor, findingsToFix } from './fix';
 import { reportTestDrill } from './report';
@@ -20,8 +20,8 @@ const progressFormatter: ProgressFormatter<LabEvent & { readonly test: string }>
   status: ({ test }) => [test],
 };
 
-export async function runFromTests(parsed: ParsedArguments, host: Host, labRun: LabRun): Promise<ExitStatus> {
-  const { rolling } = readFromTests(parsed);
+export async function runFromTests(parsed: ParsedArguments, host: Host, labRun: LabCommandContext): Promise<ExitStatus> {
+  const { rolling } = readFromTestsOptions(parsed);
   const fixing = readFixOptions(parsed, host.cwd);
   const limits = readRunOptions(parsed);
   const root = labRun.project.requireRoot();

@@ -32,7 +32,7 @@ export function formatTestDrill(
       ...failureDetailBlocks(finding, shown, colours, width),
     ]),
     storeLines(storesOf(report, run), shown, colours),
-    gapLines(run, shown, asked.isVerbose ? Infinity : undefined),
+    coverageGapLines(run, shown, asked.isVerbose ? Infinity : undefined),
     [colours.bold(report.conclusion ?? ''), oneLine(nextStep(report, run, asked, shown))],
   ];
   return `${blocks.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
@@ -89,7 +89,7 @@ function storeLines(stores: readonly ShownStore[], shown: PathFormatter, colours
 }
 
 /** Lists the tests that gave no result (already failing, inconclusive or not run), followed by the run's notes. */
-function gapLines(
+function coverageGapLines(
   { tests: { ran, failing, inconclusive, notRun }, notes, stopped }: TestDrillReport,
   shown: PathFormatter,
   mostReasons = 3,
@@ -125,7 +125,7 @@ function gapLines(
 
 /** Returns the summary's lines on stores and coverage gaps, without the verdict. */
 export function coverageOf(report: Report, run: TestDrillReport, shown: PathFormatter): readonly string[] {
-  return [...storeLines(storesOf(report, run), shown, noColours), ...gapLines(run, shown)];
+  return [...storeLines(storesOf(report, run), shown, noColours), ...coverageGapLines(run, shown)];
 }
 
 export function verdictOf(report: Report, run: TestDrillReport, asked: SummaryOptions): string {

@@ -11,7 +11,7 @@ import { oneLine } from '../../terminal/text';
 import { candidatesFor } from '../candidates';
 import { reviseAdvice } from '../failure-advice';
 import { type RaceFinding, raceFindingsOf } from '../findings';
-import { enclosureOf } from './enclosure';
+import { transactionScopeOf } from './enclosure';
 import type { FixOptions } from './flags';
 
 type FailureOutline = Pick<RaceFailure, 'place' | 'calls' | 'steps'>;
@@ -37,7 +37,7 @@ export interface RaceFixTarget extends RaceTarget, FixTarget {
 const lineOf = (report: Report, file: string, { range }: Pick<RaceFinding, 'range'>) => regionOf(report, file, range).start.line;
 
 /** Returns the errors and warnings to fix, limited by `--finding`, in the order in which to try them. `root` is the Mix project's root. */
-export function chooseFindings(
+export function chooseFindingsToFix(
   report: Report,
   { only }: FixOptions,
   root: string,
@@ -65,7 +65,7 @@ export function chooseFindings(
           chosen.usualAdvice = advice;
         },
         enclosureOf: async (edit, texts) => ({
-          ...(await enclosureOf(edit, root, texts)),
+          ...(await transactionScopeOf(edit, root, texts)),
           ...(edit.harm && { harm: { because: 'harm', path: file, line, reason: edit.harm } }),
         }),
         async editsFor(failures, texts, areSeenEdited) {

@@ -2,13 +2,13 @@
 import { createHash } from 'node:crypto';
 import { diffLines } from 'diff';
 import { groupBy, textOf } from '../../../../core/elixir/facts';
-import { type EnclosedRisks, enclosedRisksOf, type Site } from '../../../../core/race-fixes/enclosed';
+import { type EnclosedRisks, type ExprSite, enclosedRisksOf } from '../../../../core/race-fixes/enclosed';
 import { lineAt, lineStarts } from '../../../../core/text/positions';
 import type { Edit, NamedPlace, TransactionScope } from '../../../../lab/race/proof/edit';
 import { openEditedProject } from '../candidates';
 
 /** `texts` has the files' contents after earlier edits, by path. */
-export async function enclosureOf({ files }: Edit, root: string, texts: ReadonlyMap<string, string>): Promise<TransactionScope> {
+export async function transactionScopeOf({ files }: Edit, root: string, texts: ReadonlyMap<string, string>): Promise<TransactionScope> {
   const edited = new Map([...texts, ...files.map(({ path, after }) => [path, after] as const)]);
   const [former, now] = [await openEditedProject(root, texts), await openEditedProject(root, edited)];
   if (!former || !now) throw new Error('the project cannot be read');
@@ -29,7 +29,7 @@ export function withProbes(
   prefix: string,
   savedText: (path: string) => string,
 ): TransactionScope {
-  const placeOf = (site: Site) => namedPlaceOf(site, savedText(site.file.path));
+  const placeOf = (site: ExprSite) => namedPlaceOf(site, savedText(site.file.path));
   const probes = acting.map((site, index) => ({ ...site, id: `${prefix}-${index}` }));
   const texts = [...groupBy(probes, ({ file }) => file)].map(([file, own]) => {
     // All stages of a pipeline start at the same offset, so the probe of the last (largest) stage must be outermost.
@@ -52,7 +52,7 @@ export function withProbes(
  * Wraps an expression in a probe without adding lines, so that stack traces stay correct. A capture's probe fires when it is called, not
  * when it is created.
  */
-function probeAround({ file, e, id }: Site & { readonly id: string }) {
+function probeAround({ file, e, id }: ExprSite & { readonly id: string }) {
   const { start, end } = e.range;
   const [opening, size] = [`Elixir.Netsplit.Race.Covered.note("${id}", (`, end - start];
   if (e.kind === 'capture') {
@@ -65,17 +65,17 @@ function probeAround({ file, e, id }: Site & { readonly id: string }) {
   ];
 }
 
-function namedPlaceOf({ file, e }: Site, saved: string): NamedPlace {
+function namedPlaceOf({ file, e }: ExprSite, saved: string): NamedPlace {
   const range = e.kind === 'call' ? e.callee : e.range;
   const name = /^[^\s(]*/.exec(textOf(file, range))?.[0] ?? '';
-  return { path: file.path, line: savedLine(saved, file.text, lineAt(lineStarts(file.text), range.start) + 1, name), name };
+  return { path: file.path, line: lineBeforeEdits(saved, file.text, lineAt(lineStarts(file.text), range.start) + 1, name), name };
 }
 
 /**
  * Maps `line` of `edited` back to its line in `saved`. A changed line maps to the first line that contains `name`, from the start of the
  * change.
  */
-function savedLine(saved: string, edited: string, line: number, name: string): number {
+function lineBeforeEdits(saved: string, edited: string, line: number, name: string): number {
   let [old, now, changeStart] = [1, 1, 1];
   for (const { added, removed, count } of diffLines(saved, edited, { ignoreWhitespace: true })) {
     if (!removed && line < now + count) {

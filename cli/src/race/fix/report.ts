@@ -4,7 +4,7 @@ import { countWithNoun } from '../../../../core/text/words';
 import type { RaceReport } from '../../../../lab/race/result';
 import { patchOf } from '../../check/patch';
 import { createPathFormatter } from '../../files/shown-paths';
-import type { LabOutcome, LabRun } from '../../lab/command';
+import type { LabCommandContext, LabOutcome } from '../../lab/command';
 import { labFindingsOf } from '../../lab/findings';
 import type { Findings, Report } from '../../output/report';
 import type { Host } from '../../terminal/host';
@@ -12,7 +12,7 @@ import { noColours, oneLine } from '../../terminal/text';
 import type { FixTarget } from './choice';
 import type { FixOptions } from './flags';
 import { applyFixesAdvice } from './next-command';
-import { type FixAttempt, jsonFiles, jsonFix, provenTexts, unprovenTexts } from './text';
+import { type FixAttempt, jsonFiles, jsonFix, provenFixParagraphs, unprovenFixParagraphs } from './text';
 import { mergeEditedFiles, writeEdits } from './write';
 
 export interface FixRun {
@@ -31,9 +31,9 @@ type Finding = FixTarget['finding'];
 export async function reportFixes(
   race: Pick<RaceReport, 'root' | 'fixes' | 'stopped' | 'proofMs'>,
   { fixing, outcome, found, chosen, field }: FixRun,
-  labRun: LabRun,
+  labRun: LabCommandContext,
   host: Host,
-): ReturnType<LabRun['report']> {
+): ReturnType<LabCommandContext['report']> {
   const { root, fixes = [] } = race;
   const shown = createPathFormatter(host.cwd, root);
   const attempts = chosen.flatMap((each, index): FixAttempt[] => (fixes[index] ? [{ chosen: each, fix: fixes[index] }] : []));
@@ -62,8 +62,8 @@ export async function reportFixes(
     fold: (all) => withoutFixedFindings(outcome.fold?.(all) ?? all, isFixed),
     pretty(remaining, _, colours) {
       const paragraphs = [
-        ...provenTexts(attempts, isApplied ? 'Fixed' : 'Would fix', colours, shown),
-        ...unprovenTexts(attempts, colours, shown),
+        ...provenFixParagraphs(attempts, isApplied ? 'Fixed' : 'Would fix', colours, shown),
+        ...unprovenFixParagraphs(attempts, colours, shown),
       ];
       const isMoved =
         isApplied &&
@@ -89,7 +89,10 @@ export async function reportFixes(
       host.stdout.write(
         patchOf({ target: { file: path.resolve(root, file), shown: shown(file) }, before, after, encoding: undefined }, host),
       );
-    for (const text of [...provenTexts(attempts, 'Would fix', noColours), ...unprovenTexts(attempts, noColours, shown, true)])
+    for (const text of [
+      ...provenFixParagraphs(attempts, 'Would fix', noColours),
+      ...unprovenFixParagraphs(attempts, noColours, shown, true),
+    ])
       host.note(text);
     host.note(`${report.conclusion}${files.length > 0 ? ` ${applyFixesAdvice(size)}` : ''}`);
   }

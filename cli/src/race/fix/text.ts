@@ -22,7 +22,12 @@ function hunkLines({ path, before = '', after }: EditedFile, shown: PathFormatte
 }
 
 /** Returns a paragraph for each proven edit, starting with `verb`: `Fixed` or `Would fix`. */
-export function provenTexts(attempts: readonly FixAttempt[], verb: string, colours: Colours, hunksIn?: PathFormatter): readonly string[] {
+export function provenFixParagraphs(
+  attempts: readonly FixAttempt[],
+  verb: string,
+  colours: Colours,
+  hunksIn?: PathFormatter,
+): readonly string[] {
   const proven = attempts.flatMap(({ chosen, fix }, index) => (fix.status === 'proven' ? { chosen, fix, index } : []));
   proven.sort((x, y) => x.fix.turn - y.fix.turn);
   return proven.flatMap(({ chosen, fix, index }) => {
@@ -43,7 +48,7 @@ export function provenTexts(attempts: readonly FixAttempt[], verb: string, colou
 /**
  * Returns a paragraph for each finding without a proven edit. Advice that the report shows anyway is included only if `withAdvice` is set.
  */
-export function unprovenTexts(
+export function unprovenFixParagraphs(
   attempts: readonly FixAttempt[],
   colours: Colours,
   shown: PathFormatter,
@@ -56,7 +61,7 @@ export function unprovenTexts(
     const why = fix.stopped ?? (fix.tried.length === 0 ? 'Netsplit has no edit for this code.' : outcome);
     const rejected = fix.tried.filter(({ title, reason }) => title !== withheld?.edit.title || reason !== withheld.reason);
     const first = withheld && attempts.find((other) => other.fix.status === 'unproven' && isSameEdit(other.fix.withheld, withheld))?.chosen;
-    const edit = withheld ? withheldLines(withheld, first === chosen ? undefined : first, shown, colours) : [];
+    const edit = withheld ? withheldEditLines(withheld, first === chosen ? undefined : first, shown, colours) : [];
     const lines = [
       ...rejected.flatMap(({ title, reason }) => [`Tried: ${title}`, `  Rejected: ${reason}`]),
       ...(chosen.remedy && (withAdvice || chosen.remedy !== chosen.usualAdvice) ? [`By hand: ${chosen.remedy}`] : []),
@@ -77,7 +82,7 @@ const isSameEdit = (x: WithheldEdit | undefined, y: WithheldEdit): boolean =>
  * Renders an edit that ends the race but needs review. If the finding `earlier` has already shown the same edit, refers to it instead of
  * repeating the diff.
  */
-function withheldLines(
+function withheldEditLines(
   { edit, because, reason }: WithheldEdit,
   earlier: FixTarget | undefined,
   shown: PathFormatter,
@@ -86,15 +91,23 @@ function withheldLines(
   return [
     oneLine(`Not applied: ${edit.title}${earlier ? `, as shown for ${earlier.name}` : ''}`),
     ...(earlier ? [] : ['', ...edit.files.flatMap((file) => hunkLines(file, shown, colours)), '']),
-    ...[`${verdictOf(because)}: ${reason}`, ...(earlier ? [] : edit.caveats)].map((line) => colours.yellow(oneLine(line))),
+    ...[`${withheldEditLabel(because)}: ${reason}`, ...(earlier ? [] : edit.caveats)].map((line) => colours.yellow(oneLine(line))),
   ];
 }
 
-const verdictOf = (because: WithheldEdit['because']): string => (because === 'not-run' ? 'Not proven' : 'Not recommended');
+const withheldEditLabel = (because: WithheldEdit['because']): string => (because === 'not-run' ? 'Not proven' : 'Not recommended');
 
 function jsonWithheld({ edit: { title, caveats, files }, ...doubt }: WithheldEdit, shown: PathFormatter): object {
   const hunks = files.flatMap((file) => hunkLines(file, shown, noColours)).join('\n');
-  return { ...doubt, path: shown(doubt.path), verdict: verdictOf(doubt.because), title, caveats, files: jsonFiles(files, shown), hunks };
+  return {
+    ...doubt,
+    path: shown(doubt.path),
+    verdict: withheldEditLabel(doubt.because),
+    title,
+    caveats,
+    files: jsonFiles(files, shown),
+    hunks,
+  };
 }
 
 export const jsonFiles = (files: readonly EditedFile[], shown: PathFormatter) =>

@@ -31,7 +31,7 @@ export function writeEdits(files: readonly EditedFile[], root: string): { readon
 
   for (const step of [check, write])
     for (const file of files) {
-      const reason = failureOf(() => step(file));
+      const reason = tryWriteStep(() => step(file));
       if (reason === undefined) continue;
       for (const done of written)
         if (done.before === undefined) rmSync(placeOf(done));
@@ -41,7 +41,7 @@ export function writeEdits(files: readonly EditedFile[], root: string): { readon
   return undefined;
 }
 
-function failureOf(step: () => boolean): string | undefined {
+function tryWriteStep(step: () => boolean): string | undefined {
   try {
     return step() ? undefined : fileChangedMessage;
   } catch (error) {

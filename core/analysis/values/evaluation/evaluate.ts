@@ -9,12 +9,14 @@ import { type Access, type Binary, children, type Expr, type For, type Variable 
 import { directoryOf } from '../../../text/paths';
 import { contains } from '../../../text/positions';
 import { bindingOf } from '../bindings';
-import { branchesAround, branchesOf, definitionsOf } from '../data-flow';
-import { callValue, operationOf } from './functions';
+import { branchesAround, branchesOf, directDefinitionsOf } from '../data-flow';
+import { arithmeticOperationOf, callValue } from './functions';
 import {
+  alternativesOf,
   concat,
   type Entry,
   entryOf,
+  interpolatedPartsOf,
   isNil,
   join,
   keyOf,
@@ -22,8 +24,6 @@ import {
   listOf,
   lookUp,
   merge,
-  optionsOf,
-  piecesOf,
   range,
   text,
   textOf,
@@ -49,7 +49,7 @@ const stateOf = onceFor((file: FileFacts) => newState(file));
 
 /** The value of an expression of the file. */
 export function evaluate(file: FileFacts, e: Expr): Value {
-  return valueIn(stateOf(file), e);
+  return evaluateMemoized(stateOf(file), e);
 }
 
 /** Evaluates an expression to an atom, module, number or string, as text: `:users`, `Shop.Cache`, `5000`. Otherwise undefined. */
@@ -80,11 +80,11 @@ export function evaluatorWhere(file: FileFacts, taken: BranchChooser): (e: Expr)
 }
 
 function newState(file: FileFacts, taken?: BranchChooser): EvaluatorState {
-  const state: EvaluatorState = { file, values: new Map(), at: (e) => valueIn(state, e), taken, depth: 0 };
+  const state: EvaluatorState = { file, values: new Map(), at: (e) => evaluateMemoized(state, e), taken, depth: 0 };
   return state;
 }
 
-function valueIn(state: EvaluatorState, e: Expr): Value {
+function evaluateMemoized(state: EvaluatorState, e: Expr): Value {
   const known = state.values.get(e.id);
   if (known) return known;
   if (state.depth >= depthLimit) return unknown(e);
@@ -92,7 +92,7 @@ function valueIn(state: EvaluatorState, e: Expr): Value {
   state.depth++;
   let value: Value | undefined;
   try {
-    value = compute(state, e);
+    value = evaluateUncached(state, e);
     return value;
   } finally {
     state.depth--;
@@ -102,11 +102,11 @@ function valueIn(state: EvaluatorState, e: Expr): Value {
   }
 }
 
-function compute(state: EvaluatorState, e: Expr): Value {
+function evaluateUncached(state: EvaluatorState, e: Expr): Value {
   const { at } = state;
   const taken = state.taken?.(e);
   if (taken !== undefined) return taken ? at(taken) : nil(e);
-  const operation = operationOf(e);
+  const operation = arithmeticOperationOf(e);
   if (operation) {
     const [a = 0, b = 0] = operation.operands.map(at).map((each) => (each.kind === 'number' ? each.value : Number.NaN));
     const value = operation.compute(a, b);
@@ -126,7 +126,7 @@ function compute(state: EvaluatorState, e: Expr): Value {
     case 'charlist':
       return text(
         e,
-        e.parts.flatMap((p) => (typeof p === 'string' ? [p] : piecesOf(at(p)))),
+        e.parts.flatMap((p) => (typeof p === 'string' ? [p] : interpolatedPartsOf(at(p)))),
       );
     case 'sigil':
       return /^[sSC]$/.test(e.name) && e.parts.length === 0 ? text(e, [e.text]) : unknown(e);
@@ -193,12 +193,12 @@ function evaluateBinary(e: Binary, at: (e: Expr) => Value): Value {
     case '--':
       return { ...listOf(at(e.left)), open: true, expr: e };
     case '<>':
-      return text(e, [...piecesOf(at(e.left)), ...piecesOf(at(e.right))]);
+      return text(e, [...interpolatedPartsOf(at(e.left)), ...interpolatedPartsOf(at(e.right))]);
     case '||':
     case 'or': {
       const left = at(e.left);
       if (left.kind === 'unknown' && left.source) return withFallback(e, left, at(e.right));
-      const some = optionsOf(left).filter((o) => !isNil(o));
+      const some = alternativesOf(left).filter((o) => !isNil(o));
       const certain = some.length === 1 && left === some[0] && left.kind !== 'unknown';
       return certain ? left : join(e, [...some, at(e.right)]);
     }
@@ -234,12 +234,12 @@ function evaluateAccess(e: Access, at: (e: Expr) => Value): Value {
 function evaluateVariable(state: EvaluatorState, e: Variable): Value {
   const source = bindingOf(state.file, e)?.source;
   return source?.from === 'element' && source.path.length === 0
-    ? join(e, listOf(valueIn(state, source.expr)).items)
+    ? join(e, listOf(evaluateMemoized(state, source.expr)).items)
     : evaluateDefinitions(state, e);
 }
 
 /** Evaluates a name as the join of its definitions: for a function of the file, its clause bodies, with parameters unknown. */
 function evaluateDefinitions(state: EvaluatorState, e: Expr): Value {
-  const values = definitionsOf(state.file, e).map(state.at);
+  const values = directDefinitionsOf(state.file, e).map(state.at);
   return values.length === 1 ? (values[0] as Value) : join(e, values);
 }

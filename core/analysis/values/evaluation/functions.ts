@@ -5,12 +5,12 @@ import {
   concat,
   flattened,
   fromTemplate,
+  interpolatedPartsOf,
   keyOf,
   list,
   listOf,
   lookUp,
   merge,
-  piecesOf,
   put,
   templateOf,
   text,
@@ -21,13 +21,13 @@ import {
 } from './value';
 
 /** Evaluates the argument at an index. A missing argument is unknown. */
-type Argument = (index: number) => Value;
+type ArgumentEvaluator = (index: number) => Value;
 
 /** The value of a call, or undefined for functions that are not known. */
 export function callValue(e: Call, at: (e: Expr) => Value): Value | undefined {
-  if (!shortNames.has(e.name)) return undefined;
+  if (!unqualifiedModelNames.has(e.name)) return undefined;
   const name = e.module === undefined || e.module === 'Kernel' || e.module === 'Config' ? e.name : calledName(e);
-  const function_ = functions.get(name);
+  const function_ = functionModels.get(name);
   if (!function_) return undefined;
   const argument = (index: number): Value => {
     const given = e.args[index];
@@ -36,32 +36,32 @@ export function callValue(e: Call, at: (e: Expr) => Value): Value | undefined {
   return function_(e, argument, at);
 }
 
-type LibraryFunction = (e: Call, argument: Argument, at: (e: Expr) => Value) => Value;
+type FunctionModel = (e: Call, argument: ArgumentEvaluator, at: (e: Expr) => Value) => Value;
 
-const functions = new Map<string, LibraryFunction>();
+const functionModels = new Map<string, FunctionModel>();
 
 /** The unqualified names in `functionModels`, to reject most calls without building their full name. */
-const shortNames = new Set<string>();
+const unqualifiedModelNames = new Set<string>();
 
 const withoutModule = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
 
-function define(names: string, function_: LibraryFunction): void {
+function defineModel(names: string, function_: FunctionModel): void {
   for (const name of names.split(' ')) {
-    functions.set(name, function_);
-    shortNames.add(withoutModule(name));
+    functionModels.set(name, function_);
+    unqualifiedModelNames.add(withoutModule(name));
   }
 }
 
 // --- environment and configuration
 
-define('config_env Mix.env', (e) => unknown(e, { kind: 'environment' }));
+defineModel('config_env Mix.env', (e) => unknown(e, { kind: 'environment' }));
 
-define('System.get_env System.fetch_env! System.fetch_env', (e, argument) => {
+defineModel('System.get_env System.fetch_env! System.fetch_env', (e, argument) => {
   const name = textOf(argument(0));
   return name === undefined ? unknown(e) : unknown(e, { kind: 'variable', name }, e.args[1] && argument(1));
 });
 
-define(
+defineModel(
   'Application.get_env Application.compile_env Application.compile_env! Application.fetch_env! Application.fetch_env',
   (e, argument) => {
     const [app, key] = [textOf(argument(0)), textOf(argument(1))];
@@ -71,42 +71,44 @@ define(
 
 // --- keyword lists and maps
 
-define('Keyword.merge Map.merge', (e, argument) => merge(e, argument(0), argument(1)));
+defineModel('Keyword.merge Map.merge', (e, argument) => merge(e, argument(0), argument(1)));
 
-define('Keyword.put Map.put', (e, argument) => put(e, argument(0), argument(1), argument(2)));
+defineModel('Keyword.put Map.put', (e, argument) => put(e, argument(0), argument(1), argument(2)));
 
-define('Keyword.put_new Map.put_new', (e, argument) => {
+defineModel('Keyword.put_new Map.put_new', (e, argument) => {
   const key = keyOf(argument(1));
   return key !== undefined && lookUp(argument(0), key) ? argument(0) : put(e, argument(0), argument(1), argument(2));
 });
 
-define('Keyword.delete Map.delete', (e, argument) => {
+defineModel('Keyword.delete Map.delete', (e, argument) => {
   const key = keyOf(argument(1));
   return key === undefined ? openList(e, argument(0)) : withoutKeys(e, argument(0), new Set([key]));
 });
 
-define('Keyword.get Keyword.fetch! Map.get Map.fetch!', (e, argument) => {
+defineModel('Keyword.get Keyword.fetch! Map.get Map.fetch!', (e, argument) => {
   const key = keyOf(argument(1));
   return (key === undefined ? undefined : lookUp(argument(0), key)) ?? unknown(e);
 });
 
 // --- lists
 
-define('Keyword.new Map.new Enum.to_list Map.to_list Enum.uniq Enum.reverse Enum.sort List.wrap', (e, argument) => {
+defineModel('Keyword.new Map.new Enum.to_list Map.to_list Enum.uniq Enum.reverse Enum.sort List.wrap', (e, argument) => {
   if (e.args.length !== 1) return list(e, [], true);
   const given = argument(0);
   if (e.name === 'uniq' && listOf(given).items.some(({ kind }) => kind === 'unknown')) return list(e, listOf(given).items, true);
   return given.kind === 'unknown' ? given : listOf(given);
 });
 
-define('Enum.filter Enum.reject Enum.take Enum.drop Enum.uniq_by Map.take Map.drop', (e, argument) => openList(e, argument(0)));
-define('Keyword.take Keyword.drop Keyword.filter Keyword.reject', (e, argument) => openList(e, argument(0)));
+defineModel('Enum.filter Enum.reject Enum.take Enum.drop Enum.uniq_by Map.take Map.drop', (e, argument) => openList(e, argument(0)));
+defineModel('Keyword.take Keyword.drop Keyword.filter Keyword.reject', (e, argument) => openList(e, argument(0)));
 
-define('List.flatten', (e, argument) => flattened(e, argument(0)));
+defineModel('List.flatten', (e, argument) => flattened(e, argument(0)));
 
-define('Enum.concat', (e, argument) => (e.args.length > 1 ? concat(e, [argument(0), argument(1)]) : concat(e, listOf(argument(0)).items)));
+defineModel('Enum.concat', (e, argument) =>
+  e.args.length > 1 ? concat(e, [argument(0), argument(1)]) : concat(e, listOf(argument(0)).items),
+);
 
-define('Enum.map', (e, argument, at) => {
+defineModel('Enum.map', (e, argument, at) => {
   const source = listOf(argument(0));
   const fun = e.args[1];
   if (fun?.kind === 'capture' && fun.module === 'String' && fun.name === 'to_atom') {
@@ -127,16 +129,16 @@ const openList = (e: Expr, value: Value): Value => ({ ...listOf(value), open: tr
 
 // --- strings
 
-define('String.to_atom String.to_existing_atom', (e, argument) => toAtom(e, argument(0)));
+defineModel('String.to_atom String.to_existing_atom', (e, argument) => toAtom(e, argument(0)));
 
-define('to_string to_charlist String.to_charlist Atom.to_string Atom.to_charlist List.to_string', (e, argument) => {
+defineModel('to_string to_charlist String.to_charlist Atom.to_string Atom.to_charlist List.to_string', (e, argument) => {
   const given = argument(0);
-  return given.kind === 'unknown' ? unknownWithSourceOf(e, given) : text(e, piecesOf(given));
+  return given.kind === 'unknown' ? unknownWithSourceOf(e, given) : text(e, interpolatedPartsOf(given));
 });
 
-define('String.to_integer String.trim String.downcase String.upcase', (e, argument) => unknownWithSourceOf(e, argument(0)));
+defineModel('String.to_integer String.trim String.downcase String.upcase', (e, argument) => unknownWithSourceOf(e, argument(0)));
 
-define('inspect', (e, argument) => {
+defineModel('inspect', (e, argument) => {
   const given = argument(0);
   return given.kind === 'module' ? text(e, [given.name]) : unknown(e);
 });
@@ -155,7 +157,7 @@ function unknownWithSourceOf(e: Expr, given: Value): Value {
 
 const timerUnitsMs: Readonly<Record<string, number>> = { seconds: 1_000, minutes: 60_000, hours: 3_600_000 };
 
-define(':timer.seconds :timer.minutes :timer.hours', (e, argument) => {
+defineModel(':timer.seconds :timer.minutes :timer.hours', (e, argument) => {
   const given = argument(0);
   const unit = timerUnitsMs[e.name];
   return given.kind === 'number' && unit !== undefined ? { kind: 'number', value: given.value * unit, expr: e } : unknown(e);
@@ -163,7 +165,7 @@ define(':timer.seconds :timer.minutes :timer.hours', (e, argument) => {
 
 const timeoutUnitsMs: Readonly<Record<string, number>> = { ...timerUnitsMs, days: 86_400_000, weeks: 604_800_000 };
 
-define('to_timeout', (e, argument) => {
+defineModel('to_timeout', (e, argument) => {
   const [only, ...others] = listOf(argument(0)).items;
   const [key, given] = only?.kind === 'tuple' ? only.items : [];
   const unit = key && timeoutUnitsMs[`${textOf(key)}s`];
@@ -174,20 +176,20 @@ define('to_timeout', (e, argument) => {
 
 // --- paths: a leading `/` means the project's root
 
-define('Path.expand', (e, argument) =>
+defineModel('Path.expand', (e, argument) =>
   pathFrom(e, [argument(0), ...(e.args.length > 1 ? [argument(1)] : [])], (path, from = '') =>
     normalisePath(path.startsWith('/') ? path : `/${from}/${path}`),
   ),
 );
 
-define('Path.join', (e, argument) => {
+defineModel('Path.join', (e, argument) => {
   const first = argument(0);
   return pathFrom(e, e.args.length === 1 ? listOf(first).items : [first, argument(1)], (...parts) => normalisePath(parts.join('/')));
 });
 
-define('Path.dirname', (e, argument) => pathFrom(e, [argument(0)], directoryOf));
+defineModel('Path.dirname', (e, argument) => pathFrom(e, [argument(0)], directoryOf));
 
-define('Path.wildcard', (e, argument) => list(e, [pathFrom(e, [argument(0)], (path) => path)], true));
+defineModel('Path.wildcard', (e, argument) => list(e, [pathFrom(e, [argument(0)], (path) => path)], true));
 
 function pathFrom(e: Expr, values: readonly Value[], make: (...parts: [string, ...string[]]) => string): Value {
   const [first, ...others] = values.map(templateOf);
@@ -221,7 +223,7 @@ const arithmetic: Readonly<Record<string, (a: number, b: number) => number>> = {
 const arithmeticNames = new Set(Object.keys(arithmetic).map(withoutModule));
 
 /** The arithmetic that an operator or a call does. */
-export function operationOf(e: Expr) {
+export function arithmeticOperationOf(e: Expr) {
   if (e.kind !== 'binary' && (e.kind !== 'call' || !arithmeticNames.has(e.name))) return undefined;
   // `Kernel.+(a, b)` is `a + b`.
   const name = e.kind === 'binary' ? e.operator : /^\w/.test(e.name) ? calledName(e) : e.name;

@@ -61,8 +61,8 @@ export type RuntimeSource =
 /** Size limits, so that values built in a loop or by repeated doubling stay small. Beyond them a value is open or unknown. */
 const itemLimit = 1000;
 const textLimit = 10_000;
-const partLimit = 200;
-const optionLimit = 16;
+const maxTextParts = 200;
+const maxAlternatives = 16;
 
 // --- reading
 
@@ -133,7 +133,7 @@ export function templateOf(value: Value | undefined): string | undefined {
 }
 
 /** Returns the alternatives of an `either`, or else the value itself. */
-export function optionsOf(value: Value): readonly Value[] {
+export function alternativesOf(value: Value): readonly Value[] {
   return value.kind === 'either' ? value.options : [value];
 }
 
@@ -172,13 +172,13 @@ export function text(expr: Expr, pieces: readonly (string | Value)[]): Value {
     if (typeof piece === 'string' && typeof parts[last] === 'string') parts[last] += piece;
     else parts.push(piece);
     length += typeof piece === 'string' ? piece.length : 0;
-    if (length > textLimit || parts.length > partLimit) return unknown(expr);
+    if (length > textLimit || parts.length > maxTextParts) return unknown(expr);
   }
   return { kind: 'text', parts, expr };
 }
 
 /** Returns the string parts that a value contributes when it is interpolated. */
-export function piecesOf(value: Value): readonly (string | Value)[] {
+export function interpolatedPartsOf(value: Value): readonly (string | Value)[] {
   if (value.kind === 'text') return value.parts;
   if (value.kind === 'number') return [String(value.value)];
   if (value.kind === 'module') return [`Elixir.${value.name}`];
@@ -198,12 +198,12 @@ export function fromTemplate(expr: Expr, template: string): Value {
 export function join(expr: Expr, values: readonly Value[]): Value {
   if (values.length === 0) return unknown(expr);
   const options = new Set<Value>();
-  for (const value of values) for (const option of optionsOf(value)) options.add(option);
+  for (const value of values) for (const option of alternativesOf(value)) options.add(option);
   const [first] = options;
   if (!first) return unknown(expr);
   if (options.size === 1) return first;
   if ([...options].every((o) => o.kind === 'list')) return listOf({ kind: 'either', options: [...options], expr });
-  return options.size > optionLimit ? unknown(expr) : { kind: 'either', options: [...options], expr };
+  return options.size > maxAlternatives ? unknown(expr) : { kind: 'either', options: [...options], expr };
 }
 
 export function concat(expr: Expr, values: readonly Value[]): ListValue {
@@ -263,5 +263,5 @@ export function range(expr: Expr, from: Value, to: Value): Value {
 }
 
 /** Returns the name of the OS environment variable that the value is read from. */
-export const variableReadBy = (value: Value | undefined): string | undefined =>
+export const envVariableReadBy = (value: Value | undefined): string | undefined =>
   value?.kind === 'unknown' && value.source?.kind === 'variable' ? value.source.name : undefined;

@@ -14,23 +14,32 @@ import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } 
 import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { bindingOf } from '../bindings';
-import { bodiesOf, branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsOf, localCallsOf, partOf } from '../data-flow';
+import {
+  bodiesOf,
+  branchEndsOf,
+  calledFunction,
+  capturesOf,
+  clausesCalledBy,
+  directDefinitionsOf,
+  localCallsOf,
+  partOf,
+} from '../data-flow';
 import { resultOccurrencesOf } from '../result-branches';
-import { argumentParts, resultParts, returnedBy } from './containers';
+import { callbackArgumentParts, resultParts, returnedBy } from './containers';
 import {
   childPathIn,
   everything,
   isWildcard,
   mapValuesPath,
-  type Part,
   partWithin,
   pathForKey,
   patternAround,
   type Selectors,
   stripPathPrefix,
+  type ValuePart,
   withPath,
 } from './parts';
-import { childOptionsIn, placeKeyOf, placeRead, type StoragePlace, storedBy, tagIn, writesTo } from './places';
+import { childOptionsIn, messageTagOf, placeKeyOf, type StoragePlace, storageReadOf, storageWritesOf, writesTo } from './places';
 
 /**
  * Configures a backward trace. `stopAt`, `from` and `through` are called in that order for each visited expression `e`, where `path`
@@ -42,17 +51,17 @@ export interface Flow<Found> {
   /** Identifies a source: returns data about it, which ends this branch of the trace, or false or undefined to continue. */
   from?(file: FileFacts, e: Expr, path: Selectors, isEntered?: boolean): Found | false | undefined;
   /** Returns the parts to visit next, replacing the default step. Undefined keeps the default. */
-  through?(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined;
+  through?(file: FileFacts, e: Expr, path: Selectors): readonly ValuePart[] | undefined;
   /** Returns the parts to visit on entering a function, instead of its return values. */
-  inside?(file: FileFacts, def: FunctionDef, path: Selectors): readonly Part[];
+  inside?(file: FileFacts, def: FunctionDef, path: Selectors): readonly ValuePart[];
   /** Called where the trace would end, except at a barrier. May return parts with which to continue. */
-  beyond?(file: FileFacts, end: TraceEnd): readonly Part[] | undefined;
+  beyond?(file: FileFacts, end: TraceEnd): readonly ValuePart[] | undefined;
   /** The kinds of ports through which the trace enters other files. All by default; each costs parsing those files. */
-  readonly crosses?: readonly Port['kind'][];
+  readonly crosses?: readonly FilePort['kind'][];
   /** Whether the result of an operator, interpolation or unknown function derives from all its operands, as for the path `everything`. */
   readonly isComputed?: boolean;
   /** Returns parts to visit in addition to those of `through` or the default step. */
-  besides?(file: FileFacts, e: Expr, path: Selectors): readonly Part[];
+  besides?(file: FileFacts, e: Expr, path: Selectors): readonly ValuePart[];
   /** How many nested calls are remembered, so that a parameter leads back only to the call that was entered. 3 by default. */
   readonly frames?: number;
   /** How many expressions are visited before the answer is unknown. */
@@ -77,7 +86,7 @@ export interface Visit {
 type FunctionRef = { readonly module: string; readonly name: string; readonly arity: number };
 
 /** Where a value enters a file. */
-export type Port =
+export type FilePort =
   | StoragePlace
   | (FunctionRef & { readonly kind: 'result' })
   | (FunctionRef & { readonly kind: 'argument'; readonly index: number })
@@ -89,7 +98,7 @@ export interface TraceEnd {
   readonly kind: 'literal' | 'barrier' | 'operator' | 'call' | 'parameter' | 'message' | 'stored' | 'unknown';
   readonly at: Visit;
   /** The port and path at which the trace can continue in other files. */
-  readonly port?: readonly [Port, Selectors] | undefined;
+  readonly port?: readonly [FilePort, Selectors] | undefined;
   /** Whether this file has callers or writers for the port, which were followed. */
   readonly isSupplied?: boolean;
 }
@@ -113,7 +122,12 @@ const pathLimit = 6;
  */
 const deepPathLimit = 16;
 
-export function traceBack<Found>(file: FileFacts, flow: Flow<Found>, start: readonly Part[], frames: readonly Frame[] = []): Trace<Found> {
+export function traceBack<Found>(
+  file: FileFacts,
+  flow: Flow<Found>,
+  start: readonly ValuePart[],
+  frames: readonly Frame[] = [],
+): Trace<Found> {
   return new Tracer(file, flow).run(start, frames);
 }
 
@@ -133,7 +147,7 @@ const defaultOf = (def: FunctionDef, index: number): Expr | undefined =>
  * Returns the argument position for parameter `index` in a call of this arity, or -1 if it takes its default. The rightmost optional
  * parameters are omitted first.
  */
-function positionOf(def: FunctionDef, index: number, arity: number): number {
+function argumentPositionOf(def: FunctionDef, index: number, arity: number): number {
   if (arity === def.arity) return index;
   const all = Array.from({ length: def.arity }, (_, at) => at);
   const omitted = all.filter((at) => defaultOf(def, at)).slice(arity - def.arity);
@@ -141,11 +155,16 @@ function positionOf(def: FunctionDef, index: number, arity: number): number {
 }
 
 /** The pattern, in each clause, that gets the argument at `position`. */
-export const parametersAt = (def: FunctionDef, position: number, arity: number): readonly Expr[] =>
-  def.clauses.flatMap(({ clause }) => clause.patterns.filter((_, index) => positionOf(def, index, arity) === position));
+export const parameterPatternsAt = (def: FunctionDef, position: number, arity: number): readonly Expr[] =>
+  def.clauses.flatMap(({ clause }) => clause.patterns.filter((_, index) => argumentPositionOf(def, index, arity) === position));
 
 /** Returns the values that this file passes into a port, and the call frames to trace them with. */
-export function partsAt(file: FileFacts, port: Port, path: Selectors, flow?: Flow<unknown>): readonly [readonly Part[], Frame[]] {
+export function valuesPassedIntoPort(
+  file: FileFacts,
+  port: FilePort,
+  path: Selectors,
+  flow?: Flow<unknown>,
+): readonly [readonly ValuePart[], Frame[]] {
   if (port.kind === 'caller') return [[], []];
   if (port.kind === 'result') {
     const module = findModule(file, port.module);
@@ -183,7 +202,7 @@ class Tracer<Found> {
     this.writers = Number.isFinite(this.limit) ? writerLimit : this.limit;
   }
 
-  run(start: readonly Part[], frames: readonly Frame[]): Trace<Found> {
+  run(start: readonly ValuePart[], frames: readonly Frame[]): Trace<Found> {
     const { file, flow, sources, ends, visits } = this;
     this.add(start, undefined, frames);
     for (const [count, at] of visits.entries()) {
@@ -214,7 +233,7 @@ class Tracer<Found> {
     else this.end('unknown', at);
   }
 
-  private add(parts: readonly Part[], previous: Visit | undefined, frames: readonly Frame[]): readonly Part[] {
+  private add(parts: readonly ValuePart[], previous: Visit | undefined, frames: readonly Frame[]): readonly ValuePart[] {
     for (const [e, path] of parts) {
       const key = path.length + frames.length === 0 ? e.id : `${e.id} ${path.join()} ${frames.map(({ call }) => call ?? 'outer').join()}`;
       if (!this.seen.has(key)) this.visits.push({ e, path, frames, previous });
@@ -223,7 +242,7 @@ class Tracer<Found> {
     return [];
   }
 
-  private end(kind: TraceEnd['kind'], at: Visit, port?: TraceEnd['port'], isSupplied = false): readonly Part[] {
+  private end(kind: TraceEnd['kind'], at: Visit, port?: TraceEnd['port'], isSupplied = false): readonly ValuePart[] {
     const end = { kind, at, port, isSupplied };
     const parts = kind === 'barrier' ? undefined : this.flow.beyond?.(this.file, end);
     if (!parts) this.ends.push(end);
@@ -231,14 +250,14 @@ class Tracer<Found> {
   }
 
   /** Continues with `parts`. If there are none and the whole value is traced, ends the trace at a literal. */
-  private continueOrEndAtLiteral(at: Visit, parts: readonly Part[]): readonly Part[] {
+  private continueOrEndAtLiteral(at: Visit, parts: readonly ValuePart[]): readonly ValuePart[] {
     return at.path.length === 0 && parts.length === 0 ? this.end('literal', at) : parts;
   }
 
-  private followOperands(kind: TraceEnd['kind'], at: Visit, port?: TraceEnd['port']): readonly Part[] {
+  private followOperands(kind: TraceEnd['kind'], at: Visit, port?: TraceEnd['port']): readonly ValuePart[] {
     const { file, flow } = this;
     // A call that stores a value does not return it.
-    const isStored = at.e.kind === 'call' && at.e.name !== 'get_and_update' && storedBy(file, at.e).length > 0;
+    const isStored = at.e.kind === 'call' && at.e.name !== 'get_and_update' && storageWritesOf(file, at.e).length > 0;
     const isComputed = (flow.isComputed || at.path[0] === everything) && !isStored;
     const operands = isComputed ? children(at.e).flatMap((e) => (e.kind === 'fn' ? returnedBy(file, e) : e)) : [];
     if (kind === 'call' || operands.length === 0) this.end(kind, at, port);
@@ -246,7 +265,7 @@ class Tracer<Found> {
   }
 
   /** The default step: returns the parts that the visited part directly comes from. */
-  private inputsOf(at: Visit): readonly Part[] {
+  private inputsOf(at: Visit): readonly ValuePart[] {
     const { file } = this;
     const { e, path } = at;
     const parent = parentOf(file, e);
@@ -261,7 +280,7 @@ class Tracer<Found> {
       case 'variable':
         return this.ofVariable(at, e);
       case 'attribute': {
-        const written = definitionsOf(file, e);
+        const written = directDefinitionsOf(file, e);
         return written.length > 0 ? withPath(written, path) : this.end('unknown', at);
       }
       case 'field':
@@ -313,7 +332,7 @@ class Tracer<Found> {
     }
   }
 
-  private ofVariable(at: Visit, variable: Variable): readonly Part[] {
+  private ofVariable(at: Visit, variable: Variable): readonly ValuePart[] {
     const binding = bindingOf(this.file, variable);
     if (!binding) return this.end('unknown', at);
     const { source, clause } = binding;
@@ -331,7 +350,7 @@ class Tracer<Found> {
     return source.from === 'element' && !isUpdate ? [[source.expr, ['item', ...path]]] : [[pattern, path]];
   }
 
-  private ofCall(at: Visit, call: Call): readonly Part[] {
+  private ofCall(at: Visit, call: Call): readonly ValuePart[] {
     const { file } = this;
     const { path, frames } = at;
     const def = calledFunction(file, call);
@@ -341,7 +360,7 @@ class Tracer<Found> {
       const bodies = clausesCalledBy(file, call).map(({ body }) => body);
       return this.add(this.flow.inside?.(file, def, path) ?? withPath(bodies, path), at, isNew ? [...frames, frame] : frames);
     }
-    const read = placeRead(file, call, path);
+    const read = storageReadOf(file, call, path);
     if (read) return [...this.ofPlace(at, read.place, read.path), ...(read.fallback ?? [])];
     const parts = resultParts(file, call, path);
     if (parts && (parts.length > 0 || !this.flow.isComputed || isMulti(call))) return this.continueOrEndAtLiteral(at, parts);
@@ -350,7 +369,7 @@ class Tracer<Found> {
   }
 
   /** Continues at every write to the place in this file, discarding the call frames. */
-  private ofPlace(at: Visit, place: StoragePlace, path: Selectors): readonly Part[] {
+  private ofPlace(at: Visit, place: StoragePlace, path: Selectors): readonly ValuePart[] {
     const { length } = writesTo(this.file, place);
     const key = `${placeKeyOf(place)} ${path.join()}`;
     if (this.seen.has(key)) return [];
@@ -358,35 +377,35 @@ class Tracer<Found> {
     if (length > this.writers * (place.kind === 'state' ? 5 : 1)) return this.end('unknown', at);
     const kind = place.kind === 'message' ? 'message' : place.kind === 'reply' ? 'call' : 'stored';
     this.end(kind, at, [place, path], length > 0);
-    return this.add(partsAt(this.file, place, path)[0], at, []);
+    return this.add(valuesPassedIntoPort(this.file, place, path)[0], at, []);
   }
 
   /** Returns the values passed to parameter `index` of a closure or capture, by the calls that receive or apply it. */
-  private ofArgument(at: Visit, fun: Expr, index: number): readonly Part[] {
+  private ofArgument(at: Visit, fun: Expr, index: number): readonly ValuePart[] {
     const { file } = this;
     const takers = resultOccurrencesOf(file, fun).flatMap((use) => parentOf(file, use) ?? []);
     return takers.flatMap((taker) => {
       if (taker.kind === 'match' || taker.kind === 'block') return [];
       if (taker.kind === 'apply') return withPath([taker.args[index]], at.path);
       if (taker.kind !== 'call') return this.end('unknown', at);
-      const read = placeRead(file, taker, at.path, index);
-      return read ? this.ofPlace(at, read.place, read.path) : (argumentParts(taker, index, at.path) ?? this.end('unknown', at));
+      const read = storageReadOf(file, taker, at.path, index);
+      return read ? this.ofPlace(at, read.place, read.path) : (callbackArgumentParts(taker, index, at.path) ?? this.end('unknown', at));
     });
   }
 
-  private ofParameter(at: Visit, { def }: FunctionClause, index: number): readonly Part[] {
+  private ofParameter(at: Visit, { def }: FunctionClause, index: number): readonly ValuePart[] {
     const { file } = this;
     const { path, frames } = at;
     const module = def.module.name;
     const passedBy = (calls: readonly Call[]) =>
       withPath(
-        calls.map(({ args }) => args[positionOf(def, index, args.length)] ?? defaultOf(def, index)),
+        calls.map(({ args }) => args[argumentPositionOf(def, index, args.length)] ?? defaultOf(def, index)),
         path,
       );
     const calls = localCallsOf(file, def);
     const top = frames.at(-1);
     if (top?.def === idOf(def)) {
-      const position = positionOf(def, index, top.arity);
+      const position = argumentPositionOf(def, index, top.arity);
       const call = file.byId[top.call ?? -1];
       if (call?.kind === 'call') this.add(passedBy([call]), at, frames.slice(0, -1));
       else if (position < 0) this.add(withPath([defaultOf(def, index)], path), at, []);
@@ -397,22 +416,22 @@ class Tracer<Found> {
     if (def.callback !== undefined) {
       if (def.name === 'init') return this.ofPlace(at, { kind: 'init', module, name: '' }, path);
       if (index === def.arity - 1) return this.ofPlace(at, { kind: 'state', module, name: '' }, path);
-      return this.ofPlace(at, { kind: 'message', module, name: `${def.name} ${index === 0 ? tagIn(at.e) : '?'}` }, path);
+      return this.ofPlace(at, { kind: 'message', module, name: `${def.name} ${index === 0 ? messageTagOf(at.e) : '?'}` }, path);
     }
     if (calls.length > this.writers) return this.end('unknown', at);
     const captures = capturesOf(file, def).filter(({ arity }) => def.minArity <= arity && arity <= def.arity);
     const captured = captures.flatMap((capture) => {
-      const position = positionOf(def, index, capture.arity);
+      const position = argumentPositionOf(def, index, capture.arity);
       return position < 0 ? withPath([defaultOf(def, index)], path) : this.ofArgument(at, capture, position);
     });
     if (def.kind === 'defp') return calls.length + captures.length > 0 ? [...passedBy(calls), ...captured] : this.end('parameter', at);
     const passed = [...withPath([defaultOf(def, index)], path), ...captured];
-    const ports: Port[] = [];
+    const ports: FilePort[] = [];
     for (let arity = def.minArity; arity <= def.arity; arity++) {
-      const position = positionOf(def, index, arity);
+      const position = argumentPositionOf(def, index, arity);
       if (position >= 0) ports.push({ kind: 'argument', module, name: def.name, arity, index: position });
     }
-    for (const port of ports) passed.push(...partsAt(file, port, path)[0]);
+    for (const port of ports) passed.push(...valuesPassedIntoPort(file, port, path)[0]);
     if (passed.length > this.writers + 1) return this.end('unknown', at);
     const isSupplied = passed.some(([e]) => functionClauseOf(file, e)?.def !== def || e === defaultOf(def, index));
     for (const port of ports) this.end('parameter', at, [port, path], isSupplied);
@@ -421,7 +440,7 @@ class Tracer<Found> {
 }
 
 /** Returns the children of a tuple, list or map literal that `path` selects. A key that a map update sets hides that of its base. */
-function partsOfConstructor(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
+function partsOfConstructor(file: FileFacts, e: Expr, path: Selectors): readonly ValuePart[] {
   const held = children(e);
   const parts = held.flatMap((child) => {
     const key = child.kind === 'pair' ? pathForKey(child.key) : mapValuesPath;

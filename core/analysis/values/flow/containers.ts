@@ -9,11 +9,11 @@ import {
   accessPathOf,
   isWildcard,
   mapValuesPath,
-  type Part,
   partWithin,
   pathForKey,
   type Selectors,
   stripPathPrefix,
+  type ValuePart,
   withPath,
 } from './parts';
 
@@ -37,14 +37,14 @@ const setsField = (call: Call): boolean =>
   /^(?:Map|Keyword)\.(?:put|put_new|replace!?)$/.test(calledName(call)) || hasAnyEffect(call, 'sets field');
 
 /** Where the part `path` of a call's result comes from; undefined for a function that is not known. */
-export function resultParts(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
+export function resultParts(file: FileFacts, call: Call, path: Selectors): readonly ValuePart[] | undefined {
   const name = calledName(call).replace(/^Keyword\.(?=get|fetch|pop|update|merge|new|keys|values)/, 'Map.');
   const [first, , third] = call.args;
   if (!first) return call.name === 'new' && (/^Map(?:Set)?\./.test(name) || isMulti(call)) ? [] : undefined;
   if (itemKeepingFunctions.test(name)) return [[first, path]];
   if (itemPickingFunctions.test(name)) return [[first, ['item', ...path]]];
   if (itemDroppingFunctions.test(name)) return [];
-  if (isMulti(call)) return changesOf(file, call, path);
+  if (isMulti(call)) return multiResultParts(file, call, path);
   if (hasAnyEffect(call, 'transaction')) return transactionParts(file, call, first, path);
   if (setsField(call) && call.module !== undefined && third) return fieldWriteParts(call, first, path);
   return (
@@ -53,21 +53,21 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
 }
 
 /** Traces `path` into the call's last argument, a callback whose return value ends up at `place` in the result. */
-const callbackParts = (file: FileFacts, call: Call, place: Selectors, path: Selectors): readonly Part[] =>
+const callbackParts = (file: FileFacts, call: Call, place: Selectors, path: Selectors): readonly ValuePart[] =>
   returnedBy(file, call.args.at(-1)).flatMap((e) => partWithin(place, e, path));
 
 /** Traces `path` into the map entry that the call looks up, and returns at `place` in its result. */
-function lookupParts({ args }: Call, place: Selectors, path: Selectors): readonly Part[] {
+function lookupParts({ args }: Call, place: Selectors, path: Selectors): readonly ValuePart[] {
   const rest = stripPathPrefix(place, path);
   return rest ? withPath([args[0]], [...pathForKey(args[1]), ...rest]) : [];
 }
 
-function transactionParts(file: FileFacts, call: Call, first: Expr, path: Selectors): readonly Part[] {
+function transactionParts(file: FileFacts, call: Call, first: Expr, path: Selectors): readonly ValuePart[] {
   const result = call.name === 'transaction' || definitionOf(file, first).kind !== 'fn' ? ['1/2:ok'] : [];
   return returnedBy(file, first).flatMap((e) => partWithin(result, e, path));
 }
 
-function fieldWriteParts(call: Call, container: Expr, path: Selectors): readonly Part[] {
+function fieldWriteParts(call: Call, container: Expr, path: Selectors): readonly ValuePart[] {
   const [, key, value] = call.args;
   const place = pathForKey(key);
   const isOverwritten = place !== mapValuesPath && place[0] === path[0] && call.name !== 'put_new';
@@ -76,7 +76,7 @@ function fieldWriteParts(call: Call, container: Expr, path: Selectors): readonly
 }
 
 /** Models the functions that read or update maps, keyword lists and structs. */
-function mapParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly Part[] | undefined {
+function mapParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly ValuePart[] | undefined {
   const [, second, third] = call.args;
   switch (name) {
     case 'Map.update':
@@ -111,7 +111,7 @@ function mapParts(file: FileFacts, name: string, call: Call, first: Expr, path: 
 }
 
 /** Models the functions that build or fold an enumerable, or return the result of a callback. */
-function enumerableParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly Part[] | undefined {
+function enumerableParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly ValuePart[] | undefined {
   const [, second, third] = call.args;
   switch (name) {
     case 'Enum.split_with':
@@ -151,7 +151,7 @@ function enumerableParts(file: FileFacts, name: string, call: Call, first: Expr,
   }
 }
 
-function kernelParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly Part[] | undefined {
+function kernelParts(file: FileFacts, name: string, call: Call, first: Expr, path: Selectors): readonly ValuePart[] | undefined {
   const second = call.args[1];
   switch (name) {
     case 'Kernel.put_in':
@@ -179,7 +179,7 @@ function kernelParts(file: FileFacts, name: string, call: Call, first: Expr, pat
 }
 
 /** Models an `Ecto.Multi` as its map of changes: each step's result under the step's name. */
-function changesOf(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
+function multiResultParts(file: FileFacts, call: Call, path: Selectors): readonly ValuePart[] | undefined {
   const [multi, name, value] = call.args;
   if (/^(?:merge|append|prepend)$/.test(call.name)) return withPath([multi, ...returnedBy(file, name)], path);
   if (path[0] === 'step') {
@@ -195,7 +195,7 @@ function changesOf(file: FileFacts, call: Call, path: Selectors): readonly Part[
 }
 
 /** Returns the values that a higher-order call passes as argument `index` of its callback. Undefined for an unknown function. */
-export function argumentParts(call: Call, index: number, path: Selectors): readonly Part[] | undefined {
+export function callbackArgumentParts(call: Call, index: number, path: Selectors): readonly ValuePart[] | undefined {
   const [first, second] = call.args;
   if (!first) return undefined;
   if (isMulti(call)) return index === (call.name === 'run' ? 1 : 0) ? [[first, path]] : undefined;

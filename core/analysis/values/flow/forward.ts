@@ -16,20 +16,29 @@ import {
 import { countSteps } from '../../../elixir/step-budget';
 import { usesOfPattern } from '../bindings';
 import { calledFunction, capturesOf, localCallsOf } from '../data-flow';
-import { parametersAt } from './backward';
-import { argumentParts, resultParts, returnedBy } from './containers';
-import { childPathIn, mapValuesPath, type Part, pathForKey, type Selectors, selectorsOverlap, stripPathPrefix, withPath } from './parts';
+import { parameterPatternsAt } from './backward';
+import { callbackArgumentParts, resultParts, returnedBy } from './containers';
+import {
+  childPathIn,
+  mapValuesPath,
+  pathForKey,
+  type Selectors,
+  selectorsOverlap,
+  stripPathPrefix,
+  type ValuePart,
+  withPath,
+} from './parts';
 
 /** An expression `e` that contains the traced value at `path`. For a closure, the selector `result` means its return value. */
-export interface Holder {
+export interface ValueHolder {
   readonly e: Expr;
   readonly path: Selectors;
   /** The calls that were entered, innermost last; undefined for one in another file. */
   readonly calls: readonly (Call | undefined)[];
-  readonly previous: Holder | undefined;
+  readonly previous: ValueHolder | undefined;
 }
 
-export interface Use extends Holder {
+export interface TracedUse extends ValueHolder {
   /**
    * - `test`: in a condition or guard.
    * - `pattern`: destructured or compared.
@@ -44,14 +53,14 @@ export interface Use extends Holder {
 /** Configures a forward trace. */
 export interface ForwardFlow<Found> {
   /** Whether to treat `by` as a use, although the value could be followed through it. */
-  stopAt?(file: FileFacts, by: Expr, at: Holder): boolean;
+  stopAt?(file: FileFacts, by: Expr, at: ValueHolder): boolean;
   /** Classifies a use: returns data about a sink, or the parts to follow next. Undefined adds the use to `open`. */
-  to(file: FileFacts, use: Use): Found | readonly Part[] | undefined;
+  to(file: FileFacts, use: TracedUse): Found | readonly ValuePart[] | undefined;
 }
 
 export interface ForwardTrace<Found> {
-  readonly sinks: readonly { readonly found: Found; readonly at: Use }[];
-  readonly open: readonly Use[];
+  readonly sinks: readonly { readonly found: Found; readonly at: TracedUse }[];
+  readonly open: readonly TracedUse[];
   /** Whether the trace stopped at a limit, so there may be more uses. */
   readonly isCut: boolean;
 }
@@ -60,7 +69,7 @@ const holderLimit = 200;
 const pathLimit = 6;
 
 /** Every use of the variables of a pattern. */
-export const patternVariableUses = (file: FileFacts, pattern: Expr): readonly Part[] =>
+export const patternVariableUses = (file: FileFacts, pattern: Expr): readonly ValuePart[] =>
   pattern.kind === 'variable'
     ? withPath(usesOfPattern(file, pattern), [])
     : children(pattern).flatMap((part) => patternVariableUses(file, part));
@@ -69,13 +78,13 @@ export const patternVariableUses = (file: FileFacts, pattern: Expr): readonly Pa
 export function traceForward<Found>(
   file: FileFacts,
   flow: ForwardFlow<Found>,
-  start: readonly Part[],
-  calls: Holder['calls'] = [],
+  start: readonly ValuePart[],
+  calls: ValueHolder['calls'] = [],
 ): ForwardTrace<Found> {
-  const [holders, seen]: [Holder[], Set<string>] = [[], new Set()];
-  const [sinks, open]: [{ found: Found; at: Use }[], Use[]] = [[], []];
+  const [holders, seen]: [ValueHolder[], Set<string>] = [[], new Set()];
+  const [sinks, open]: [{ found: Found; at: TracedUse }[], TracedUse[]] = [[], []];
 
-  function add(parts: readonly Part[], previous: Holder | undefined, calls: Holder['calls']): readonly Part[] {
+  function add(parts: readonly ValuePart[], previous: ValueHolder | undefined, calls: ValueHolder['calls']): readonly ValuePart[] {
     for (const [e, path] of parts) {
       const key = `${e.id} ${path.join()} ${calls.at(-1)?.id}`;
       if (!seen.has(key)) holders.push({ e, path, calls, previous });
@@ -84,7 +93,7 @@ export function traceForward<Found>(
     return [];
   }
 
-  function use(kind: Use['kind'], by: Expr, at: Holder): readonly Part[] {
+  function use(kind: TracedUse['kind'], by: Expr, at: ValueHolder): readonly ValuePart[] {
     const used = { ...at, kind, by };
     const found = flow.to(file, used);
     if (Array.isArray(found)) return found;
@@ -93,7 +102,7 @@ export function traceForward<Found>(
     return [];
   }
 
-  function bind(pattern: Expr | undefined, path: Selectors | undefined, at: Holder): readonly Part[] {
+  function bind(pattern: Expr | undefined, path: Selectors | undefined, at: ValueHolder): readonly ValuePart[] {
     if (!pattern || !path) return [];
     if (pattern.kind === 'variable') return withPath(usesOfPattern(file, pattern), path);
     if (pattern.kind === 'match') return children(pattern).flatMap((side) => bind(side, path, at));
@@ -104,7 +113,7 @@ export function traceForward<Found>(
     });
   }
 
-  function returned(clause: Expr, at: Holder): readonly Part[] {
+  function returned(clause: Expr, at: ValueHolder): readonly ValuePart[] {
     const { path, calls } = at;
     const def = functionClauseOf(file, clause)?.def;
     if (calls.length > 0) return add(withPath([calls.at(-1)], path), at, calls.slice(0, -1));
@@ -112,18 +121,18 @@ export function traceForward<Found>(
     return def?.kind === 'defp' && own.length > 0 ? own : [...own, ...use('returned', clause, at)];
   }
 
-  function passed(call: Call, at: Holder): readonly Part[] {
+  function passed(call: Call, at: ValueHolder): readonly ValuePart[] {
     const { e, path, calls } = at;
     const def = calledFunction(file, call);
     const position = call.args.indexOf(e);
     if (def && position >= 0) {
-      return add(withPath(parametersAt(def, position, call.args.length), path), at, calls.includes(call) ? calls : [...calls, call]);
+      return add(withPath(parameterPatternsAt(def, position, call.args.length), path), at, calls.includes(call) ? calls : [...calls, call]);
     }
     const isTakenApart = position <= 0 && path.length === 0;
     const results = isTakenApart ? undefined : resultsHolding(file, call, e, path);
     const fun = call.args.at(-1);
     const given = (position === 0 && fun !== e ? [0, 1] : []).flatMap((index) => {
-      const [way] = argumentParts(call, index, [])?.filter(([from]) => from === e) ?? [];
+      const [way] = callbackArgumentParts(call, index, [])?.filter(([from]) => from === e) ?? [];
       const rest = way && stripPathPrefix(way[1], path);
       const patterns = fun?.kind === 'fn' ? fun.clauses.map(({ patterns }) => patterns[index]) : [];
       return rest ? [patterns.flatMap((pattern) => bind(pattern, rest, at))] : [];
@@ -132,7 +141,7 @@ export function traceForward<Found>(
     return [...given.flat(), ...(results ?? []), ...(isKnown ? [] : use('operand', call, at))];
   }
 
-  function nextOf(at: Holder): readonly Part[] {
+  function nextOf(at: ValueHolder): readonly ValuePart[] {
     const by = parentOf(file, at.e);
     if (!by) return returned(at.e, at);
     if (flow.stopAt?.(file, by, at)) return use('operand', by, at);
@@ -140,7 +149,7 @@ export function traceForward<Found>(
   }
 
   /** Returns undefined if `by` is not a control-flow construct. */
-  function throughControlFlow(by: Expr, at: Holder): readonly Part[] | undefined {
+  function throughControlFlow(by: Expr, at: ValueHolder): readonly ValuePart[] | undefined {
     const { e, path } = at;
     switch (by.kind) {
       case 'block':
@@ -167,7 +176,7 @@ export function traceForward<Found>(
     }
   }
 
-  function throughOperation(by: Expr, at: Holder): readonly Part[] {
+  function throughOperation(by: Expr, at: ValueHolder): readonly ValuePart[] {
     const { e, path } = at;
     switch (by.kind) {
       case 'match':
@@ -195,34 +204,34 @@ export function traceForward<Found>(
     }
   }
 
-  function throughCase(by: Case, at: Holder): readonly Part[] {
+  function throughCase(by: Case, at: ValueHolder): readonly ValuePart[] {
     return by.subject === at.e ? by.clauses.flatMap(({ patterns }) => bind(patterns[0], at.path, at)) : [[by, at.path]];
   }
 
-  function throughClause(by: Clause, at: Holder): readonly Part[] {
+  function throughClause(by: Clause, at: ValueHolder): readonly ValuePart[] {
     const { e, path } = at;
     if (by.body === e) return [[by, path]];
     return by.guard === e || parentOf(file, by)?.kind === 'cond' ? use('test', by, at) : bind(e, path, at);
   }
 
-  function throughArrow(by: Arrow, at: Holder): readonly Part[] {
+  function throughArrow(by: Arrow, at: ValueHolder): readonly ValuePart[] {
     const { e, path } = at;
     if (by.value !== e) return use('test', by, at);
     return bind(by.pattern, parentOf(file, by)?.kind === 'for' && path.length > 0 ? stripPathPrefix(['item'], path) : path, at);
   }
 
-  function throughComprehension(by: For, at: Holder): readonly Part[] {
+  function throughComprehension(by: For, at: ValueHolder): readonly ValuePart[] {
     const { e, path } = at;
     if (by.steps.includes(e)) return e.kind === 'match' ? [] : use('test', by, at);
     if (by.body === e) return [[by, ['item', ...path]]];
     return [[by, e.kind === 'pair' ? path.slice(1) : path]];
   }
 
-  function throughMatch(by: Match, at: Holder): readonly Part[] {
+  function throughMatch(by: Match, at: ValueHolder): readonly ValuePart[] {
     return by.value === at.e ? [...bind(by.pattern, at.path, at), [by, at.path]] : use('operand', by, at);
   }
 
-  function throughAccess(by: Field | Access, at: Holder): readonly Part[] {
+  function throughAccess(by: Field | Access, at: ValueHolder): readonly ValuePart[] {
     const { e, path } = at;
     if (path.length === 0 || by.subject !== e) return use('operand', by, at);
     const rest = stripPathPrefix(by.kind === 'field' ? [`.${by.name}`] : pathForKey(by.key), path);
@@ -246,10 +255,10 @@ function childWithPath(parent: Expr, child: Expr): readonly [Expr, Selectors | u
 }
 
 /** Returns where the traced value ends up in a library call's result. The inverse of `resultParts`. */
-function resultsHolding(file: FileFacts, call: Call, e: Expr, path: Selectors): readonly Part[] | undefined {
+function resultsHolding(file: FileFacts, call: Call, e: Expr, path: Selectors): readonly ValuePart[] | undefined {
   if (!resultParts(file, call, path)) return undefined;
   const [given, wanted] = path[0] === 'result' ? [returnedBy(file, e), path.slice(1)] : [[e], path];
-  const isHeld = ([from, at]: Part) =>
+  const isHeld = ([from, at]: ValuePart) =>
     given.includes(from) && at.length === wanted.length && at.every((selector, index) => selectorsOverlap(selector, wanted[index] ?? ''));
   const places = [[], ['item'], pathForKey(call.args[1]), ['0/2'], ['1/2:ok'], ['item', '1/2:ok']];
   const candidates = [0, 1, 2].flatMap((taken) => (taken > wanted.length ? [] : places.map((place) => [...place, ...wanted.slice(taken)])));

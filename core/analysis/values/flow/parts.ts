@@ -18,7 +18,7 @@ export type Selector = string;
 export type Selectors = readonly Selector[];
 
 /** An expression, and the path to a value inside it. */
-export type Part = readonly [Expr, Selectors];
+export type ValuePart = readonly [Expr, Selectors];
 
 /** The wildcard for a value and everything that it contains. */
 export const everything = '**';
@@ -29,7 +29,7 @@ export const mapValuesPath: Selectors = ['item', '1/2'];
 export const isWildcard = ([first]: Selectors): boolean => first === everything || first === everythingButFields;
 
 /** Pairs each expression with `path`, skipping undefined ones. */
-export const withPath = (exprs: readonly (Expr | undefined)[], path: Selectors): readonly Part[] =>
+export const withPath = (exprs: readonly (Expr | undefined)[], path: Selectors): readonly ValuePart[] =>
   exprs.filter((e) => e !== undefined).map((e) => [e, path]);
 
 /** Returns the path to the value under a key: `.name` for a literal atom or string, otherwise any value of the map. */
@@ -61,7 +61,7 @@ export function stripPathPrefix(place: Selectors, path: Selectors): Selectors | 
 }
 
 /** Given a container that holds `e` at `place`, translates a path in the container to a part of `e`. Empty if it leads elsewhere. */
-export function partWithin(place: Selectors, e: Expr | undefined, path: Selectors): readonly Part[] {
+export function partWithin(place: Selectors, e: Expr | undefined, path: Selectors): readonly ValuePart[] {
   const rest = e && stripPathPrefix(place, path);
   return e && rest ? [[e, rest]] : [];
 }
@@ -76,8 +76,8 @@ export function childPathIn(parent: Expr, child: Expr): Selectors | undefined {
 }
 
 /** Returns the whole pattern that binds a variable, and the variable's path inside it. */
-export function patternAround(file: FileFacts, variable: Expr): Part {
-  let [pattern, path]: Part = [variable, []];
+export function patternAround(file: FileFacts, variable: Expr): ValuePart {
+  let [pattern, path]: ValuePart = [variable, []];
   for (let parent = parentOf(file, pattern); parent && !isOneOf(parent.kind, 'clause', 'arrow'); parent = parentOf(file, pattern)) {
     if (parent.kind === 'match' && !isInPattern(file, parent)) break;
     const isNamed = pattern.kind === 'pair' && pathForKey(pattern.key) !== mapValuesPath;
@@ -96,7 +96,7 @@ function isInPattern(file: FileFacts, e: Expr): boolean {
 }
 
 /** Returns the root collection and the access path of `put_in(a.b[c], …)` or `put_in(a, [:b, c], …)`. */
-export function accessPathOf({ args, name }: Call): Part | undefined {
+export function accessPathOf({ args, name }: Call): ValuePart | undefined {
   const [target, keys] = args;
   if (args.length === (name === 'get_in' ? 2 : 3))
     return target && keys?.kind === 'list' ? [target, keys.items.flatMap(pathForKey)] : undefined;

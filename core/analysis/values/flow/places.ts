@@ -5,7 +5,7 @@ import { atomOrTagOf, type Call, calledName, type Expr, tagOf } from '../../../e
 import { isOneOf } from '../../../text/one-of';
 import { definitionOf } from '../data-flow';
 import { returnedBy } from './containers';
-import { type Part, type Selectors, withPath } from './parts';
+import { type Selectors, type ValuePart, withPath } from './parts';
 
 export interface StoragePlace {
   readonly kind: 'state' | 'agent' | 'table' | 'term' | 'init' | 'message' | 'reply';
@@ -16,7 +16,7 @@ export interface StoragePlace {
 }
 
 /** A write that stores the part of `value` at path `from` into `place`, at path `way`. */
-export interface Write {
+export interface StorageWrite {
   readonly place: StoragePlace;
   readonly way: Selectors;
   readonly value: Expr;
@@ -35,28 +35,31 @@ const storingFunctions = [
   'Supervisor.start_link/3',
 ];
 
-const writesIn = onceFor((file: FileFacts): ReadonlyMap<string, readonly Write[]> => {
-  const writes = [...callsTo(file, storingFunctions).flatMap((call) => storedBy(file, call)), ...file.modules.flatMap(callbackWritesIn)];
+const writesByPlace = onceFor((file: FileFacts): ReadonlyMap<string, readonly StorageWrite[]> => {
+  const writes = [
+    ...callsTo(file, storingFunctions).flatMap((call) => storageWritesOf(file, call)),
+    ...file.modules.flatMap(callbackWritesIn),
+  ];
   return groupBy(writes, ({ place }) => placeKeyOf(place));
 });
 
-export const writesTo = (file: FileFacts, place: StoragePlace): readonly Write[] => writesIn(file).get(placeKeyOf(place)) ?? [];
+export const writesTo = (file: FileFacts, place: StoragePlace): readonly StorageWrite[] => writesByPlace(file).get(placeKeyOf(place)) ?? [];
 
 /** The states and replies that the callbacks of a module return. */
-function callbackWritesIn({ name: module, functions }: ModuleDef): readonly Write[] {
+function callbackWritesIn({ name: module, functions }: ModuleDef): readonly StorageWrite[] {
   return functions
     .flatMap((def) => (def.callback === undefined ? [] : def.clauses))
     .flatMap(({ def, clause: { body: value, patterns } }) => [
-      ...newStateSelectors.map((at): Write => ({ place: { kind: 'state', module, name: '' }, way: [], value, from: [at] })),
+      ...newStateSelectors.map((at): StorageWrite => ({ place: { kind: 'state', module, name: '' }, way: [], value, from: [at] })),
       ...(def.name === 'handle_call' ? ['1/:reply', '2/4:stop'] : []).map(
-        (at): Write => ({ place: { kind: 'reply', module, name: tagIn(patterns[0]) }, way: [], value, from: [at] }),
+        (at): StorageWrite => ({ place: { kind: 'reply', module, name: messageTagOf(patterns[0]) }, way: [], value, from: [at] }),
       ),
     ]);
 }
 
 /** Returns the tag of a message or message pattern, or an empty string if it has none. */
-export function tagIn(e: Expr | undefined): string {
-  return e?.kind === 'match' ? tagIn(e.pattern) || tagIn(e.value) : (atomOrTagOf(e) ?? '');
+export function messageTagOf(e: Expr | undefined): string {
+  return e?.kind === 'match' ? messageTagOf(e.pattern) || messageTagOf(e.value) : (atomOrTagOf(e) ?? '');
 }
 
 const ownModule = (file: FileFacts, e: Expr): string => moduleOf(file, e)?.name ?? '';
@@ -68,7 +71,7 @@ export function tableOf(file: FileFacts, e: Expr): StoragePlace {
   return { kind: 'table', module: name ? '' : ownModule(file, e), name };
 }
 
-function termOf(file: FileFacts, { module }: Call, key: Expr): StoragePlace {
+function keyedTermPlaceOf(file: FileFacts, { module }: Call, key: Expr): StoragePlace {
   const name = definitionOf(file, key);
   return { kind: 'term', module: module === 'Process' ? ownModule(file, key) : '', name: tagOf(name) ?? textOf(file, name.range) };
 }
@@ -85,21 +88,21 @@ function serverOf(file: FileFacts, server: Expr): string {
 }
 
 /** Returns the writes of a call that stores a value or sends it to a process. Empty for any other call. */
-export function storedBy(file: FileFacts, call: Call): readonly Write[] {
+export function storageWritesOf(file: FileFacts, call: Call): readonly StorageWrite[] {
   const [first, second] = call.args;
   if (!first) return [];
   const all = (place: StoragePlace, written: readonly (Expr | undefined)[], way: Selectors = [], from: Selectors = []) =>
     withPath(written, from).map(([value]) => ({ place, way, value, from }));
   const agent = (): StoragePlace => ({ kind: 'agent', module: ownModule(file, call), name: '' });
   const message = (module: string, handler: string) =>
-    all({ kind: 'message', module, name: `${handler} ${tagIn(second && definitionOf(file, second))}` }, [second]);
+    all({ kind: 'message', module, name: `${handler} ${messageTagOf(second && definitionOf(file, second))}` }, [second]);
   switch (calledName(call)) {
     case ':ets.insert':
     case ':ets.insert_new':
       return all(tableOf(file, first), [second], second && isOneOf(definitionOf(file, second).kind, 'list', 'for') ? [] : ['item']);
     case 'Process.put':
     case ':persistent_term.put':
-      return all(termOf(file, call, first), [second]);
+      return all(keyedTermPlaceOf(file, call, first), [second]);
     case 'Agent.start':
     case 'Agent.start_link':
       return all(agent(), returnedBy(file, first));
@@ -124,14 +127,14 @@ export function storedBy(file: FileFacts, call: Call): readonly Write[] {
   }
 }
 
-export interface Read {
+export interface StorageRead {
   readonly place: StoragePlace;
   readonly path: Selectors;
-  readonly fallback?: readonly Part[];
+  readonly fallback?: readonly ValuePart[];
 }
 
 /** Returns the place that a call's result is read from or, with `argument`, the place that it passes to its callback. */
-export function placeRead(file: FileFacts, call: Call, path: Selectors, argument?: number): Read | undefined {
+export function storageReadOf(file: FileFacts, call: Call, path: Selectors, argument?: number): StorageRead | undefined {
   const [first, second, third] = call.args;
   const name = calledName(call);
   if (!first) return undefined;
@@ -144,10 +147,10 @@ export function placeRead(file: FileFacts, call: Call, path: Selectors, argument
     return { place: tableOf(file, first), path: ['item', `${third.value - 1}/`, ...path], fallback: withPath([call.args[3]], path) };
   }
   if (name === 'GenServer.call' && second) {
-    return { place: { kind: 'reply', module: serverOf(file, first), name: tagIn(definitionOf(file, second)) }, path };
+    return { place: { kind: 'reply', module: serverOf(file, first), name: messageTagOf(definitionOf(file, second)) }, path };
   }
   if (!/^(?:Process|:persistent_term)\.get$/.test(name)) return undefined;
-  return { place: termOf(file, call, first), path, fallback: withPath([second], path) };
+  return { place: keyedTermPlaceOf(file, call, first), path, fallback: withPath([second], path) };
 }
 
 /** The `argument` of each `{Module, argument}`, by module: a supervisor passes it to `start_link/1`. */

@@ -26,11 +26,11 @@ export const differencesIn = onceFor((file: FileFacts): readonly TimeOperation[]
   collect(file.exprs, (expr): readonly TimeOperation[] => {
     if (expr.kind === 'binary' && expr.operator === '-')
       return addends(expr.left).map((left) => ({ expr, left, right: expr.right, isDifference: true }));
-    return expr.kind === 'call' && hasAnyEffect(expr, 'subtracts time') ? operandsOf(expr) : [];
+    return expr.kind === 'call' && hasAnyEffect(expr, 'subtracts time') ? asTimeOperation(expr) : [];
   }),
 );
 
-function operandsOf(expr: Binary | Call): readonly TimeOperation[] {
+function asTimeOperation(expr: Binary | Call): readonly TimeOperation[] {
   const [left, right] = expr.kind === 'call' ? expr.args : [expr.left, expr.right];
   return left && right ? [{ expr, left, right, isDifference: !isComparison(expr) }] : [];
 }
@@ -44,10 +44,10 @@ function addends(e: Expr): readonly Expr[] {
 }
 
 export const comparisonsIn = (file: FileFacts, within?: Expr): readonly TimeOperation[] =>
-  (within ? [...descendants(within)] : file.exprs).filter(isComparison).flatMap(operandsOf);
+  (within ? [...descendants(within)] : file.exprs).filter(isComparison).flatMap(asTimeOperation);
 
 /** Whether the value is always an unmodified reading of `clock`. With `shifted`: always a reading plus or minus a duration. */
-export function isReading(file: FileFacts, e: Expr, clock: Clock, { shifted = false } = {}): boolean {
+export function isClockReading(file: FileFacts, e: Expr, clock: Clock, { shifted = false } = {}): boolean {
   return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === clock && o.shifted === shifted);
 }
 
@@ -63,14 +63,17 @@ export function readingOf(file: FileFacts, e: Expr): Call | undefined {
 /** Whether the operands are two different wall-clock readings. */
 export function isWallElapsed(file: FileFacts, { left, right }: TimeOperation): boolean {
   if (sameValue(file, left, right)) return false;
-  return (isReading(file, left, 'wall') && isPassedReading(file, right)) || (isReading(file, right, 'wall') && isPassedReading(file, left));
+  return (
+    (isClockReading(file, left, 'wall') && mayBeWallReading(file, right)) ||
+    (isClockReading(file, right, 'wall') && mayBeWallReading(file, left))
+  );
 }
 
 /** Whether the value is a wall-clock reading in at least one call of its function. Unknown callers may pass something else. */
-function isPassedReading(file: FileFacts, e: Expr): boolean {
+function mayBeWallReading(file: FileFacts, e: Expr): boolean {
   const value = definitionOf(file, e);
   // In `stored || now`, only `stored` matters: the fallback gives no elapsed time.
-  if (value.kind === 'binary' && value.operator === '||') return isPassedReading(file, value.left);
+  if (value.kind === 'binary' && value.operator === '||') return mayBeWallReading(file, value.left);
   const origins = originsOf(file, e);
   const isWall = (o: Origin): boolean => o.kind === 'clock' && o.clock === 'wall' && !o.shifted;
   // Exclude the state parameter of a callback: another rule covers times kept in process state.

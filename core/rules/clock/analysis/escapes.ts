@@ -7,7 +7,7 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { nounOfWrite } from '../../../analysis/stores/operations';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
-import { storedBy } from '../../../analysis/values/flow/places';
+import { storageWritesOf } from '../../../analysis/values/flow/places';
 import {
   callsIn,
   callsTo,
@@ -24,7 +24,7 @@ import { atomOrTagOf, type Call, type Expr, tagOf, tupleItems } from '../../../e
 import { hasAnyEffect } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
-import { hasReadingIn, isStandardLibraryCall, readingsIn, type Trace } from './time-flow';
+import { hasReadingIn, isStandardLibraryCall, readingsIn, type TimeTrace } from './time-flow';
 
 /** Matches modules that are assumed to print a value or compute with it, without storing it. */
 const nonStoringModules =
@@ -32,7 +32,7 @@ const nonStoringModules =
 
 function escapingArgumentsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'apply') return e.args;
-  if (e.kind !== 'call' || storedBy(file, e).length > 0) return [];
+  if (e.kind !== 'call' || storageWritesOf(file, e).length > 0) return [];
   if (isStandardLibraryCall(e)) return /^(?:apply|send)$/.test(e.name) ? e.args : [];
   const def = calledFunction(file, e);
   const stays = def ? def.kind !== 'defdelegate' : nonStoringModules.test(e.module ?? '') || (e.local && e.name === 'assign');
@@ -46,7 +46,7 @@ export const escapingReadings = onceFor((file: FileFacts): ReadonlySet<Call> => 
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...passed]);
 });
 
-const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
+const sentOrStoredReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
   const written = collect(file.exprs, (e) =>
     e.kind === 'call' && nounOfWrite(e.name.replace(/!$/, '')) !== undefined ? escapingArgumentsOf(file, e) : [],
   );
@@ -54,7 +54,7 @@ const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
 });
 
 /** Whether the time is sent to another node or written to a store, where monotonic time would be meaningless. */
-export const isSentOrStored = (file: FileFacts, trace: Trace): boolean => hasReadingIn(trace, sharedReadings(file));
+export const isSentOrStored = (file: FileFacts, trace: TimeTrace): boolean => hasReadingIn(trace, sentOrStoredReadings(file));
 
 /** Returns the clock readings in a clause's result. For a callback, only the reply counts. */
 export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file: FileFacts): ReadonlySet<Call> => {
@@ -72,12 +72,12 @@ const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly Functio
   const stores =
     isProcess(module) ||
     module.functions.some(({ callback }) => callback) ||
-    callsIn(file, module).some((call) => storedBy(file, call).length > 0);
+    callsIn(file, module).some((call) => storageWritesOf(file, call).length > 0);
   return stores ? module.functions.filter(({ kind }) => kind === 'def').flatMap(({ clauses }) => clauses) : [];
 });
 
 /** The stored readings that a public function or a reply returns. */
-export const returnedReadings = (file: FileFacts, module: ModuleDef): readonly Call[] =>
+export const readingsExposedByGetters = (file: FileFacts, module: ModuleDef): readonly Call[] =>
   gettersOf(module, file).flatMap((getter) => [...readingsReturnedBy(getter, file)]);
 
 /**
@@ -98,7 +98,7 @@ function isUsedByOthers(file: FileFacts, { def, clause }: FunctionClause, projec
 }
 
 /** Whether the time that is checked at `at` is passed out of its module, or returned to another module of the project. */
-export function escapesModule(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): boolean {
+export function escapesModule(file: FileFacts, at: Expr, trace: TimeTrace, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, at);
   if (!module || trace.readings.size === 0) return false;
   if (hasReadingIn(trace, escapingReadings(file))) return true;

@@ -3,11 +3,11 @@
 import { bindingOf } from '../../../analysis/values/bindings';
 import { branchesOf, reachedFrom } from '../../../analysis/values/data-flow';
 import { isLogging } from '../../../analysis/values/logging';
-import { hasWord, isLeaseName, wordsIn } from '../../../analysis/values/name-words';
+import { hasWord, isLeaseName, splitIntoWords } from '../../../analysis/values/name-words';
 import { originsOf } from '../../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr, stringValue, tagOf } from '../../../elixir/ir';
-import { isReading } from './clocks';
+import { isClockReading } from './clocks';
 import { purposeOf } from './purposes';
 import type { TimeCheck } from './time-checks';
 import { isOwnWallReading } from './time-flow';
@@ -32,7 +32,7 @@ const credentialWords = /^(?:certs?|certificates?|x509|token|jwt|signed|signatur
 /** Whether the value, its function or its module is named after a credential. Token buckets are excluded. */
 export function isCredential(file: FileFacts, e: Expr): boolean {
   const module = moduleOf(file, e)?.name.split('.').at(-1) ?? '';
-  const words = [...accessNamesOf(file, e), functionClauseOf(file, e)?.def.name ?? '', module].flatMap(wordsIn);
+  const words = [...accessNamesOf(file, e), functionClauseOf(file, e)?.def.name ?? '', module].flatMap(splitIntoWords);
   return words.some((word) => credentialWords.test(word)) && !words.some((word) => /^(?:bucket|refill(?:ed)?)$/.test(word));
 }
 
@@ -69,13 +69,13 @@ export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
 
 /** Whether the check only throttles logs or metrics: the time is named accordingly, or the `if` only logs and resets that time. */
 function throttlesOutput(file: FileFacts, check: Expr, names: readonly string[]): boolean {
-  if (names.flatMap(wordsIn).some((word) => /^(?:log(?:ged)?|warn(?:ed|ing)?|report(?:ed)?|metrics?|alert(?:ed)?)$/.test(word)))
+  if (names.flatMap(splitIntoWords).some((word) => /^(?:log(?:ged)?|warn(?:ed|ing)?|report(?:ed)?|metrics?|alert(?:ed)?)$/.test(word)))
     return true;
   const branch = [...ancestorsOf(file, check)].find(({ kind }) => kind !== 'binary' && kind !== 'unary');
   if (branch?.kind !== 'if') return false;
   const parts = branchesOf(branch).flatMap((body) => [...descendants(body)]);
   const keys = parts.flatMap((e) => (e.kind === 'pair' && e.key.kind === 'atom' ? e.key.value : []));
-  const acts = parts.filter((e) => e.kind === 'call' && !isReading(file, e, 'wall'));
+  const acts = parts.filter((e) => e.kind === 'call' && !isClockReading(file, e, 'wall'));
   const onlyLogs = acts.length > 0 && acts.every(isLogging);
   return onlyLogs && keys.length > 0 && keys.every((key) => names.includes(key));
 }

@@ -3,8 +3,8 @@
  * removes something, stops it or marks it as down.
  */
 
-import { branchesAround, branchesOf, usingClausesOf } from '../../../analysis/values/data-flow';
-import { hasWord, wordsOf } from '../../../analysis/values/name-words';
+import { branchesAround, branchesOf, callingOrCapturingClausesOf } from '../../../analysis/values/data-flow';
+import { hasWord, wordsOfExprs } from '../../../analysis/values/name-words';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr } from '../../../elixir/ir';
 import { accessNamesOf, affectsBehaviour } from './lease-words';
@@ -13,7 +13,7 @@ import type { TimeCheck } from './time-checks';
 const livenessWords =
   /^(?:heartbeats?|beats?|pongs?|alive|dead|liveness|peers?|suspect(?:ed|s)?|unreachable|failover|election|follower|nodes?)$/;
 const startWords = /^(?:init|new|mount|start(?:ed)?|created|boot(?:ed)?|joined|connected)$/;
-const expiryWords =
+const failureReactionWords =
   /^(?:remove|delete|drop|reject|filter|evict|prune|purge|detach|stop|exit|kill|close|terminate|shutdown|(?:dis|re)connect|failover|election|down|up|dead|alive|offline|unreachable|unhealthy|failed|suspect(?:ed|s)?)$/;
 
 /** Returns the clause's function name and the tag of the message it handles. */
@@ -24,8 +24,8 @@ function clauseNamesOf(own: FunctionClause | undefined): readonly string[] {
 const anyHasWord = (names: readonly string[], word: RegExp): boolean => names.some((name) => hasWord(name, word));
 
 /** Whether the code, its function or its module is named after a failure detector. */
-export function namesHeartbeat(file: FileFacts, e: Expr): boolean {
-  const names = [...wordsOf(e), ...clauseNamesOf(functionClauseOf(file, e)), moduleOf(file, e)?.name ?? ''];
+export function hasLivenessName(file: FileFacts, e: Expr): boolean {
+  const names = [...wordsOfExprs(e), ...clauseNamesOf(functionClauseOf(file, e)), moduleOf(file, e)?.name ?? ''];
   return anyHasWord(
     names.filter((name) => name !== 'node'),
     livenessWords,
@@ -43,7 +43,7 @@ export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
   const disconnects = callsTo(file, ['Node.disconnect', ':erlang.disconnect_node'], own).length > 0;
   if (!disconnects && !anyHasWord(names, livenessWords)) return false;
   const isRefreshed = !anyHasWord([...trace.fields.keys()], startWords) && refreshing.length > 0;
-  return isRefreshed && anyHasWord(consequenceWordsOf(file, expr, own), expiryWords);
+  return isRefreshed && anyHasWord(consequenceWordsOf(file, expr, own), failureReactionWords);
 }
 
 /**
@@ -54,7 +54,10 @@ function refreshesOnEvent(file: FileFacts, reading: Call, checking: FunctionClau
   if ([...branchesAround(file, reading)][0]?.branch.kind === 'receive') return true;
   const own = functionClauseOf(file, reading);
   return (
-    own !== undefined && own !== checking && !usingClausesOf(file, checking.def).includes(own) && !anyHasWord([own.def.name], startWords)
+    own !== undefined &&
+    own !== checking &&
+    !callingOrCapturingClausesOf(file, checking.def).includes(own) &&
+    !anyHasWord([own.def.name], startWords)
   );
 }
 
@@ -65,7 +68,7 @@ function refreshesOnEvent(file: FileFacts, reading: Call, checking: FunctionClau
 function consequenceWordsOf(file: FileFacts, expr: Expr, own: FunctionClause): readonly string[] {
   const around = [expr, ...ancestorsOf(file, expr)];
   const branch = around.find((e) => e.kind === 'if' && around.includes(e.condition));
-  const callers = usingClausesOf(file, own.def);
+  const callers = callingOrCapturingClausesOf(file, own.def);
 
-  return [...clauseNamesOf(own), ...wordsOf(...(branch ? branchesOf(branch) : [own, ...callers].map(({ clause }) => clause.body)))];
+  return [...clauseNamesOf(own), ...wordsOfExprs(...(branch ? branchesOf(branch) : [own, ...callers].map(({ clause }) => clause.body)))];
 }

@@ -3,7 +3,7 @@
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import type { RelatedPlace } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { differencesIn, isReading, isWallElapsed } from './clocks';
+import { differencesIn, isClockReading, isWallElapsed } from './clocks';
 import { escapesModule, isSentOrStored, readingsReturnedBy } from './escapes';
 import { decidesLease, isCredential } from './lease-words';
 import { decidesLiveness } from './liveness';
@@ -79,7 +79,7 @@ function isHistoryQuery(file: FileFacts, { expr, trace }: TimeCheck): boolean {
  */
 const isHybridClock = onceFor((module: ModuleDef, file: FileFacts): boolean =>
   callsTo(file, ['Kernel.max', 'Enum.max'], module).some(({ args }) =>
-    args.flatMap((arg) => (arg.kind === 'list' ? arg.items : [arg])).some((e) => isReading(file, e, 'wall')),
+    args.flatMap((arg) => (arg.kind === 'list' ? arg.items : [arg])).some((e) => isClockReading(file, e, 'wall')),
   ),
 );
 

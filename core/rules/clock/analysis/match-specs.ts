@@ -1,26 +1,32 @@
 /** Resolves the variables of an ETS match specification to the values inserted into those columns. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
-import { partsAt } from '../../../analysis/values/flow/backward';
-import { everything, everythingButFields, type Part, type Selectors } from '../../../analysis/values/flow/parts';
+import { valuesPassedIntoPort } from '../../../analysis/values/flow/backward';
+import { everything, everythingButFields, type Selectors, type ValuePart } from '../../../analysis/values/flow/parts';
 import { tableOf } from '../../../analysis/values/flow/places';
 import { ancestorsOf, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import { type Atom, type Call, containsKind, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 
 /** Returns the values at `path` in everything the file inserts into the table of this `:ets` call. */
-export const rowsOf = (file: FileFacts, { args: [table] }: Call, path: Selectors): readonly Part[] =>
-  table ? partsAt(file, tableOf(file, table), path)[0] : [];
+export const insertedValuesAt = (file: FileFacts, { args: [table] }: Call, path: Selectors): readonly ValuePart[] =>
+  table ? valuesPassedIntoPort(file, tableOf(file, table), path)[0] : [];
 
-function columnOf(file: FileFacts, select: Call, head: readonly Expr[], { value }: Atom, path: Selectors): readonly Part[] | undefined {
+function columnOf(
+  file: FileFacts,
+  select: Call,
+  head: readonly Expr[],
+  { value }: Atom,
+  path: Selectors,
+): readonly ValuePart[] | undefined {
   const index = head.findIndex((item) => isAtom(item, value));
-  return index < 0 ? undefined : rowsOf(file, select, ['item', `${index}/${head.length}`, ...path]);
+  return index < 0 ? undefined : insertedValuesAt(file, select, ['item', `${index}/${head.length}`, ...path]);
 }
 
 /** Returns the values an `:ets.select` call may yield: the columns named in the bodies of its match specification, or else whole rows. */
-export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
+export function etsSelectResultsOf(file: FileFacts, call: Call): readonly ValuePart[] {
   const [, spec] = call.args;
   if (!spec || !/^select(?:_reverse)?$/.test(call.name)) return [];
-  const rows = () => rowsOf(file, call, [everything]);
+  const rows = () => insertedValuesAt(file, call, [everything]);
   const clauses = definitionOf(file, spec);
   if (clauses.kind !== 'list') return rows();
   return clauses.items.flatMap((clause) => {
@@ -36,9 +42,9 @@ export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
  * Returns the row parts that `:ets.select` or `:ets.match` uses in ways the tracer cannot follow. The tracer only follows ordering
  * comparisons of a whole column.
  */
-export function untracedColumnsOf(file: FileFacts, call: Call): readonly Part[] {
+export function untracedColumnsOf(file: FileFacts, call: Call): readonly ValuePart[] {
   const spec = call.args[1] && definitionOf(file, call.args[1]);
-  const rows = (depth: string) => rowsOf(file, call, [depth]);
+  const rows = (depth: string) => insertedValuesAt(file, call, [depth]);
   if (spec?.kind !== 'list') return rows(spec?.kind === 'tuple' && !containsKind(spec, 'map') ? everythingButFields : everything);
   return spec.items.flatMap((clause) => {
     const [head, guards, body] = tupleItems(clause, 3);
@@ -59,7 +65,7 @@ export function untracedColumnsOf(file: FileFacts, call: Call): readonly Part[] 
 export const isOrderingGuard = (e: Expr | undefined): boolean => /^(?:<|>|=<|>=)$/.test(tagOf(e) ?? '');
 
 /** Returns the values of the column that a match specification variable such as `:"$1"` refers to. */
-export function matchSpecColumn(file: FileFacts, atom: Atom, path: Selectors): readonly Part[] | undefined {
+export function matchSpecColumn(file: FileFacts, atom: Atom, path: Selectors): readonly ValuePart[] | undefined {
   if (!/^\$\d+$/.test(atom.value)) return undefined;
   const spec = [...ancestorsOf(file, atom)].find((e) => tupleItems(e, 3)[0]?.kind === 'tuple');
   const call = spec && selectsIn(file).find(({ args }) => args[1] && [...descendants(definitionOf(file, args[1]))].includes(spec));

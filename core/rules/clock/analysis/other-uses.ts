@@ -5,8 +5,8 @@ import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-wri
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { calledFunction } from '../../../analysis/values/data-flow';
 import { resultParts, returnedBy } from '../../../analysis/values/flow/containers';
-import { everything, everythingButFields, type Part, withPath } from '../../../analysis/values/flow/parts';
-import { placeRead, type StoragePlace, storedBy } from '../../../analysis/values/flow/places';
+import { everything, everythingButFields, type ValuePart, withPath } from '../../../analysis/values/flow/parts';
+import { type StoragePlace, storageReadOf, storageWritesOf } from '../../../analysis/values/flow/places';
 import {
   callsIn,
   collect,
@@ -24,9 +24,9 @@ import {
 import { type Call, children, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { escapingReadings, returnedReadings } from './escapes';
-import { rowsOf, untracedColumnsOf } from './match-specs';
-import { operationsIn, timeChecksIn } from './time-checks';
+import { escapingReadings, readingsExposedByGetters } from './escapes';
+import { insertedValuesAt, untracedColumnsOf } from './match-specs';
+import { timeChecksIn, timeOperationsIn } from './time-checks';
 import {
   convertsShiftedDate,
   hasReadingIn,
@@ -35,14 +35,19 @@ import {
   isStandardLibraryCall,
   publicResultsOf,
   readingsIn,
-  type Trace,
+  type TimeTrace,
   traceAll,
   traceOf,
 } from './time-flow';
 import { publicResultReadings } from './travels';
 
 /** Whether code that the tracer cannot follow may read or write the time. For uses that it can follow, see `exposedReadings`. */
-export function hasOtherUse(file: FileFacts, module: ModuleDef, traces: readonly Trace[], project: ProjectFacts | undefined): boolean {
+export function hasUntracedUse(
+  file: FileFacts,
+  module: ModuleDef,
+  traces: readonly TimeTrace[],
+  project: ProjectFacts | undefined,
+): boolean {
   if (traces.some(({ isStored }) => isStored) && checksUntracedTime(file, module)) return true;
   return traces.some((trace) => hasUntracedWriter(file, module, trace) || isUsedElsewhere(file, module, trace, project));
 }
@@ -61,7 +66,7 @@ const checksUntracedTime = (file: FileFacts, module: ModuleDef): boolean =>
  * Whether a field that holds the time may have writes that the tracer misses: its key is passed to an unknown function, or it belongs to a
  * map that callers build and the module only updates.
  */
-function hasUntracedWriter(file: FileFacts, module: ModuleDef, trace: Trace): boolean {
+function hasUntracedWriter(file: FileFacts, module: ModuleDef, trace: TimeTrace): boolean {
   const isField = (key: Expr | undefined): boolean => key?.kind === 'atom' && trace.fields.has(key.value);
   const isUntraced = (call: Call): boolean => !resultParts(file, call, []) && !setsField(call) && call.args.slice(1).some(isField);
   if (callsIn(file, module).some(isUntraced)) return true;
@@ -79,7 +84,7 @@ const setsField = (call: Call): boolean => hasAnyEffect(call, 'sets field') || (
  * Whether the time may be used outside the module: other modules pass it in or mention the field or store that holds it, or a template may
  * render it.
  */
-function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, project: ProjectFacts | undefined): boolean {
+function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: TimeTrace, project: ProjectFacts | undefined): boolean {
   const fields = [...trace.fields.keys()];
   const isInTemplate = (field: string) =>
     !findFunction(module, 'render', 1) || new RegExp(String.raw`[@.]${field}\b`).test(templatesIn(file));
@@ -105,8 +110,8 @@ function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, proje
 /** For each kind of store that any code on the node can read, the text to search for to find such reads. */
 const storeReadMarkers: Partial<Record<StoragePlace['kind'], string>> = { table: ':ets.', term: ':persistent_term.', agent: 'Agent.get' };
 
-export function storesHoldingTime(file: FileFacts, module: ModuleDef, trace: Trace): readonly StoragePlace[] {
-  const writes = trace.isStored ? callsIn(file, module).flatMap((call) => storedBy(file, call)) : [];
+export function storesHoldingTime(file: FileFacts, module: ModuleDef, trace: TimeTrace): readonly StoragePlace[] {
+  const writes = trace.isStored ? callsIn(file, module).flatMap((call) => storageWritesOf(file, call)) : [];
   return writes
     .filter(({ place, value }) => place.kind in storeReadMarkers && hasReadingIn(trace, readingsIn(file, [value])))
     .map(({ place }) => place);
@@ -116,17 +121,21 @@ const templatesIn = onceFor((file: FileFacts): string => collect(file.exprs, (e)
 
 /** The readings that are used for more than comparing and subtracting: shown, returned, or passed to code that may expect a date. */
 export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => {
-  const operations = new Set(operationsIn(file).map(({ expr }) => expr));
+  const operations = new Set(timeOperationsIn(file).map(({ expr }) => expr));
   const patterns = patternIds(file);
   const uses = exprsIn(file, module).flatMap((e) => {
     if (patterns.has(e.id)) return matchedAsDate(file, e);
-    return operations.has(e) ? [] : exposedBy(file, e);
+    return operations.has(e) ? [] : valuesExposedBy(file, e);
   });
-  const returned = publicResultsOf(module).flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
-  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...escapingReadings(file), ...returnedReadings(file, module)]);
+  const returned = publicResultsOf(module).flatMap((e): readonly ValuePart[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
+  return new Set([
+    ...traceAll(file, [...uses, ...returned]).readings,
+    ...escapingReadings(file),
+    ...readingsExposedByGetters(file, module),
+  ]);
 });
 
-function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
+function valuesExposedBy(file: FileFacts, e: Expr): readonly ValuePart[] {
   const all = (exprs: readonly (Expr | undefined)[], depth = everythingButFields) => withPath(exprs, [depth]);
   switch (e.kind) {
     case 'string':
@@ -140,9 +149,9 @@ function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
       return /^(?:[*/]|[=!]==?)$/.test(e.operator) && !isAtom(e.right, 'nil') ? [e.left, e.right].map((side) => [side, []]) : [];
     case 'call': {
       if (e.module === 'Enum' && e.args.some(isDateSorter)) return all(e.args.flatMap((arg) => returnedBy(file, arg)));
-      if (storedBy(file, e).some(({ place }) => place.module !== '' && place.module !== moduleOf(file, e)?.name))
+      if (storageWritesOf(file, e).some(({ place }) => place.module !== '' && place.module !== moduleOf(file, e)?.name))
         return all(e.args, everything);
-      const isFollowed = resultParts(file, e, []) ?? placeRead(file, e, []) ?? storedBy(file, e)[0];
+      const isFollowed = resultParts(file, e, []) ?? storageReadOf(file, e, []) ?? storageWritesOf(file, e)[0];
       const def = calledFunction(file, e);
       if (convertsShiftedDate(e)) return [];
       if (isFollowed || (def && def.kind !== 'defdelegate') || hasAnyEffect(e, 'shifts time') || setsField(e)) return [];
@@ -166,7 +175,7 @@ function isDateSorter(e: Expr): boolean {
  * Returns the values that a pattern such as `%DateTime{} = time` requires to be dates. If it binds no used variable, conservatively returns
  * every value in the clause.
  */
-function matchedAsDate(file: FileFacts, pattern: Expr): readonly Part[] {
+function matchedAsDate(file: FileFacts, pattern: Expr): readonly ValuePart[] {
   if (pattern.kind !== 'map' || pattern.struct?.kind !== 'alias' || !isDateModule(pattern.struct.name)) return [];
   const match = parentOf(file, pattern);
   const uses = match?.kind === 'match' ? [match.pattern, match.value].flatMap((side) => usesOfPattern(file, side)) : [];
@@ -174,7 +183,8 @@ function matchedAsDate(file: FileFacts, pattern: Expr): readonly Part[] {
   return uses.length > 0 || !own ? withPath(uses, []) : withPath([...own.clause.patterns, ...exprsIn(file, own)], [everything]);
 }
 
-function exposedByTableCall(file: FileFacts, call: Call): readonly Part[] {
-  if (call.name.startsWith('update')) return [...withPath(call.args, [everythingButFields]), ...rowsOf(file, call, [everythingButFields])];
+function exposedByTableCall(file: FileFacts, call: Call): readonly ValuePart[] {
+  if (call.name.startsWith('update'))
+    return [...withPath(call.args, [everythingButFields]), ...insertedValuesAt(file, call, [everythingButFields])];
   return /^(?:match|select)/.test(call.name) ? untracedColumnsOf(file, call) : [];
 }

@@ -20,13 +20,13 @@ export function isInMemoryOnly(file: FileFacts, read: Expr, name: string, projec
   if (!project || (isProcess(module) && !mayComeFrom(file, read, 'call', 'unknown'))) return true;
   const isColumn = project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name);
   if (!isColumn && modulesWritingField(project.code, name).every((writer) => writer.module === module.name)) return true;
-  const { sources, ends } = recordingModulesFlow.into(file, read, project.code);
+  const { sources, ends } = wallClockSourceModulesFlow.into(file, read, project.code);
   // Assume that a function without callers receives the module's own struct.
   const isTraced = [...ends].every((end) => end === 'literal' || (end === 'parameter' && module.struct?.has(name)));
   return isTraced && (sources.length > 0 || ends.has('parameter')) && sources.every(({ found }) => found === module.name);
 }
 
-const recordingModulesFlow = defineFlow<string>('modules that record a time', {
+const wallClockSourceModulesFlow = defineFlow<string>('modules that record a time', {
   from: (file, e) => wallReadingIn(file, e) && moduleOf(file, e)?.name,
   through(file, e, path) {
     const time = shiftedTime(file, e);

@@ -1,8 +1,8 @@
 /** Classifies how a value is used: to make a decision, to set a timer, or only for display. */
 
 import { branchesOf, calledFunction, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
-import { type ForwardFlow, type Holder, traceForward } from '../../../analysis/values/flow/forward';
-import type { Part } from '../../../analysis/values/flow/parts';
+import { type ForwardFlow, traceForward, type ValueHolder } from '../../../analysis/values/flow/forward';
+import type { ValuePart } from '../../../analysis/values/flow/parts';
 import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import { calledName, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
 import { isOneOf } from '../../../text/one-of';
@@ -52,7 +52,7 @@ const purposeFlow: ForwardFlow<Purpose> = {
   },
 };
 
-function isSelectedByCondition({ e, previous }: Holder): boolean {
+function isSelectedByCondition({ e, previous }: ValueHolder): boolean {
   return (
     previous !== undefined && ((isOneOf(e.kind, 'if', 'cond', 'case') && !isBranchOf(e, previous.e)) || isSelectedByCondition(previous))
   );
@@ -69,7 +69,7 @@ function returnsText(file: FileFacts, e: Expr): boolean {
  * Classifies a comparison. It is `shown` if it only selects a string or controls logging. If it selects between computed values, returns
  * the branching expression to trace further.
  */
-function purposeOfCondition(file: FileFacts, comparison: Expr): Purpose | readonly Part[] {
+function purposeOfCondition(file: FileFacts, comparison: Expr): Purpose | readonly ValuePart[] {
   let condition = comparison;
   let branch = parentOf(file, condition);
   while (branch?.kind === 'binary' || branch?.kind === 'unary') {

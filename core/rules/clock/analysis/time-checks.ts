@@ -2,20 +2,20 @@
 
 import { addToGroup, collect, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { comparisonsIn, differencesIn, isReading, type TimeOperation } from './clocks';
+import { comparisonsIn, differencesIn, isClockReading, type TimeOperation } from './clocks';
 import { isOrderingGuard } from './match-specs';
-import { isDuration, isOwnWallReading, type Trace, traceOf } from './time-flow';
+import { isDuration, isOwnWallReading, type TimeTrace, traceOf } from './time-flow';
 
 /** An operation with the current wall-clock time, possibly plus or minus a duration, as one operand. */
 export interface TimeCheck extends TimeOperation {
   readonly now: Expr;
   readonly time: Expr;
   /** The origins of `time`. */
-  readonly trace: Trace;
+  readonly trace: TimeTrace;
 }
 
 /** Returns the file's differences, then its comparisons, including ETS match specification guards such as `{:<, :"$1", cutoff}`. */
-export const operationsIn = onceFor((file: FileFacts): readonly TimeOperation[] => [
+export const timeOperationsIn = onceFor((file: FileFacts): readonly TimeOperation[] => [
   ...differencesIn(file),
   ...comparisonsIn(file),
   ...collect(file.exprs, (expr) => {
@@ -27,10 +27,10 @@ export const operationsIn = onceFor((file: FileFacts): readonly TimeOperation[] 
 
 export const timeChecksIn = onceFor((file: FileFacts): readonly TimeCheck[] => {
   const checks = new Map<Expr, TimeCheck>();
-  for (const operation of operationsIn(file)) {
+  for (const operation of timeOperationsIn(file)) {
     const { expr, left, right, isDifference } = operation;
     if (checks.has(expr) || moduleOf(file, expr)?.schema) continue;
-    const [ofLeft, ofRight] = [freshness(file, left), freshness(file, right)];
+    const [ofLeft, ofRight] = [currentTimeScore(file, left), currentTimeScore(file, right)];
     const [now, time] = ofLeft >= ofRight ? [left, right] : [right, left];
     if (Math.max(ofLeft, ofRight) === 0 || (ofLeft === ofRight && !isDifference)) continue;
     // A value compared directly with the current time is a timestamp, even if it is named like a duration.
@@ -45,25 +45,28 @@ export const timeChecksIn = onceFor((file: FileFacts): readonly TimeCheck[] => {
  * Ranks how likely an operand is "now": 2 for a wall-clock reading that was never stored, 1 for such a reading plus or minus a duration,
  * else 0.
  */
-function freshness(file: FileFacts, e: Expr): number {
-  if (isReading(file, e, 'wall')) return 2;
-  if (isReading(file, e, 'wall', { shifted: true })) return 1;
+function currentTimeScore(file: FileFacts, e: Expr): number {
+  if (isClockReading(file, e, 'wall')) return 2;
+  if (isClockReading(file, e, 'wall', { shifted: true })) return 1;
   if (e.kind !== 'variable' && e.kind !== 'binary') return 0;
   const trace = traceOf(file, e);
   return !isOwnWallReading(trace) || trace.isStored ? 0 : trace.shifts.size > 0 ? 1 : 2;
 }
 
 /** Returns both the wall-clock and the monotonic readings of a trace. */
-export const readingsOf = ({ readings, monotonic }: Trace): readonly Call[] => [...readings, ...monotonic];
+export const wallAndMonotonicReadingsOf = ({ readings, monotonic }: TimeTrace): readonly Call[] => [...readings, ...monotonic];
 
-const tracesOf = (file: FileFacts, { left, right }: TimeOperation): readonly Trace[] => [traceOf(file, left), traceOf(file, right)];
+const operandTracesOf = (file: FileFacts, { left, right }: TimeOperation): readonly TimeTrace[] => [
+  traceOf(file, left),
+  traceOf(file, right),
+];
 
 /** Maps each clock reading to the operations that use it. Subtracting a duration does not count. */
 const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonly TimeOperation[]> => {
   const found = new Map<Call, TimeOperation[]>();
-  for (const operation of operationsIn(file)) {
+  for (const operation of timeOperationsIn(file)) {
     if (operation.expr.kind === 'binary' && operation.expr.operator === '-' && isDuration(file, operation.right)) continue;
-    for (const reading of tracesOf(file, operation).flatMap(readingsOf)) addToGroup(found, reading, operation);
+    for (const reading of operandTracesOf(file, operation).flatMap(wallAndMonotonicReadingsOf)) addToGroup(found, reading, operation);
   }
   return found;
 });
@@ -77,7 +80,7 @@ const maxConnectedOperations = 40;
  */
 export function connectedOperations(file: FileFacts, start: readonly TimeOperation[], readings: readonly Call[] = []) {
   const operations = new Map(start.map((operation) => [operation.expr, operation]));
-  const own = (operation: TimeOperation) => tracesOf(file, operation).flatMap(readingsOf);
+  const own = (operation: TimeOperation) => operandTracesOf(file, operation).flatMap(wallAndMonotonicReadingsOf);
   const reached = new Set([...readings, ...start.flatMap(own)]);
   for (const reading of reached) {
     for (const other of operationsByReading(file).get(reading) ?? []) {
@@ -87,7 +90,7 @@ export function connectedOperations(file: FileFacts, start: readonly TimeOperati
     }
   }
   const all = [...operations.values()];
-  return { operations: all, traces: all.flatMap((operation) => tracesOf(file, operation)), readings: [...reached] };
+  return { operations: all, traces: all.flatMap((operation) => operandTracesOf(file, operation)), readings: [...reached] };
 }
 
 /** Returns a key for `Finding.about` that identifies the checked time by its field and the readings that set it. */

@@ -12,10 +12,10 @@ import {
   accessPathOf,
   everything,
   isWildcard,
-  type Part,
   partWithin,
   pathForKey,
   type Selectors,
+  type ValuePart,
   withPath,
 } from '../../../analysis/values/flow/parts';
 import { clockOf } from '../../../analysis/values/known-functions';
@@ -24,9 +24,9 @@ import { callsTo, type FileFacts, type FunctionDef, groupBy, type ModuleDef, mod
 import { type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
-import { matchSpecColumn, selectedBy } from './match-specs';
+import { etsSelectResultsOf, matchSpecColumn } from './match-specs';
 
-export interface Trace {
+export interface TimeTrace {
   /** The wall-clock readings that the value may come from. A call of a helper such as `now()` counts as a reading. */
   readonly readings: Set<Call>;
   /** The monotonic readings that the value may come from. Finding one also sets `isUnknown`. */
@@ -36,7 +36,7 @@ export interface Trace {
   /** Integer literals used in place of a time, such as the 0 in `Map.get(seen, peer, 0)`. */
   readonly defaults: Set<Expr>;
   /** The fields that the time passes through, each mapped to the value it is read from. */
-  readonly fields: Map<string, Part>;
+  readonly fields: Map<string, ValuePart>;
   /** The public functions that take the time as a parameter. Other modules may pass them other times. */
   readonly publicFunctions: Set<FunctionDef>;
   /** Whether the time passes through a data structure, store or message, rather than only through arguments. */
@@ -56,11 +56,11 @@ const writerLimit = 28;
 const nestingLimit = 20;
 
 /** Whether the trace reaches a wall-clock reading and has no external or unknown source. Literal defaults are allowed. */
-export const isOwnWallReading = ({ readings, isExternal, isUnknown }: Trace): boolean => readings.size > 0 && !isExternal && !isUnknown;
+export const isOwnWallReading = ({ readings, isExternal, isUnknown }: TimeTrace): boolean => readings.size > 0 && !isExternal && !isUnknown;
 
-const traceCacheOf = onceFor((_: FileFacts) => ({ known: new Map<Expr, Trace>(), open: new Set<Expr>() }));
+const traceCacheOf = onceFor((_: FileFacts) => ({ known: new Map<Expr, TimeTrace>(), open: new Set<Expr>() }));
 
-export function traceOf(file: FileFacts, e: Expr): Trace {
+export function traceOf(file: FileFacts, e: Expr): TimeTrace {
   const { known, open } = traceCacheOf(file);
   const before = known.get(e);
   if (before) return before;
@@ -76,7 +76,7 @@ export function traceOf(file: FileFacts, e: Expr): Trace {
 }
 
 /** Traces several values and merges the results into one trace. */
-export function traceAll(file: FileFacts, parts: readonly Part[], limit = Number.POSITIVE_INFINITY): Trace {
+export function traceAll(file: FileFacts, parts: readonly ValuePart[], limit = Number.POSITIVE_INFINITY): TimeTrace {
   const tracer = new TimeFlow(limit);
   traceBack(file, tracer, parts);
   return tracer.trace;
@@ -87,7 +87,7 @@ export const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet
   traceAll(file, withPath(exprs, [everything])).readings;
 
 /** Whether the traced time may be one of these readings. */
-export const hasReadingIn = ({ readings }: Trace, others: ReadonlySet<Call>): boolean =>
+export const hasReadingIn = ({ readings }: TimeTrace, others: ReadonlySet<Call>): boolean =>
   [...readings].some((reading) => others.has(reading));
 
 /** Returns the call that yields wall-clock time if `e` is a clock reading, `to_unix` of one, or a call of a helper that only does that. */
@@ -132,7 +132,7 @@ const standardModules = /^(?:Kernel|Enum|Stream|Map|MapSet|List|Keyword|Process|
 export const isStandardLibraryCall = (call: Call): boolean => standardModules.test(call.module ?? '');
 
 class TimeFlow implements Flow<never> {
-  readonly trace: Trace = {
+  readonly trace: TimeTrace = {
     readings: new Set(),
     monotonic: new Set(),
     shifts: new Set(),
@@ -152,7 +152,7 @@ class TimeFlow implements Flow<never> {
     this.limit = limit;
   }
 
-  through(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined {
+  through(file: FileFacts, e: Expr, path: Selectors): readonly ValuePart[] | undefined {
     if (path.length > 0 && !isWildcard(path)) this.trace.isStored = true;
     if (lastFieldIn(path) >= 0) return this.traceField(file, e, path);
     if (isUnderStringKey(file, e)) return this.end('isExternal');
@@ -174,7 +174,7 @@ class TimeFlow implements Flow<never> {
     }
   }
 
-  beyond(file: FileFacts, { kind, at: { e, path }, port, isSupplied }: TraceEnd): readonly Part[] {
+  beyond(file: FileFacts, { kind, at: { e, path }, port, isSupplied }: TraceEnd): readonly ValuePart[] {
     const def = parameterAt(file, e)?.owner.def;
     if (kind === 'stored' || (kind === 'message' && port)) this.trace.isStored = true;
     if (port?.[0].kind === 'message' && def?.name === 'handle_call') this.trace.isRequested = true;
@@ -191,13 +191,13 @@ class TimeFlow implements Flow<never> {
     return [];
   }
 
-  private end(reason: 'isUnknown' | 'isExternal'): readonly Part[] {
+  private end(reason: 'isUnknown' | 'isExternal'): readonly ValuePart[] {
     this.trace[reason] = true;
     return [];
   }
 
   /** Returns the values that the module writes to the last field in `path`. */
-  private traceField(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
+  private traceField(file: FileFacts, e: Expr, path: Selectors): readonly ValuePart[] {
     const [field = '', ...rest] = path.slice(lastFieldIn(path));
     const [name, module] = [field.slice(1), moduleOf(file, e)];
     const holder = path.findIndex((selector) => selector.startsWith('.'));
@@ -206,20 +206,20 @@ class TimeFlow implements Flow<never> {
     if (this.visited.has(key)) return [];
     this.visited.add(key);
     const set = module ? withPath([...fieldWritesIn(file, module, name), module.struct?.get(name)], rest) : [];
-    const updates = (module && updatesIn(module, file).get(field)) ?? [];
+    const updates = (module && nestedUpdatesByField(module, file).get(field)) ?? [];
     const count = set.length + updates.length;
     if (count === 0 || (count > writerLimit && this.limit === maxTracedParts)) return this.end('isUnknown');
     return [...set, ...updates.flatMap(([value, way]) => partWithin(way.slice(1), value, rest))];
   }
 
-  private traceShift(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
+  private traceShift(file: FileFacts, e: Expr, path: Selectors): readonly ValuePart[] {
     const time = shiftedTime(file, e);
     if (!time) return path.length > 0 ? [] : this.end('isUnknown');
     this.trace.shifts.add(e);
     return [[time, path]];
   }
 
-  private traceCall(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
+  private traceCall(file: FileFacts, call: Call, path: Selectors): readonly ValuePart[] | undefined {
     if (wallReadingIn(file, call)) {
       if (path.length === 0 || isWildcard(path)) this.trace.readings.add(call);
       return [];
@@ -230,7 +230,7 @@ class TimeFlow implements Flow<never> {
     if (path.length === 0 && calledName(call) === 'Map.put') return this.end('isUnknown');
     if (calledName(call) === 'GenServer.call') return this.end('isExternal');
     return path[0] === everything && /^:ets\.select/.test(calledName(call))
-      ? [...this.end('isUnknown'), ...selectedBy(file, call)]
+      ? [...this.end('isUnknown'), ...etsSelectResultsOf(file, call)]
       : undefined;
   }
 }
@@ -250,7 +250,7 @@ function isUnderStringKey(file: FileFacts, e: Expr): boolean {
  * Groups the values written by `put_in`, `update_in` and `Map.update` by the last field in their access path. Each value comes with the
  * path from that field on.
  */
-const updatesIn = onceFor((module: ModuleDef, file: FileFacts) => {
+const nestedUpdatesByField = onceFor((module: ModuleDef, file: FileFacts) => {
   const writes = callsTo(file, ['Map.update', 'Map.update!', 'Kernel.put_in', 'Kernel.update_in'], module).flatMap((call) => {
     const way = call.module === 'Map' ? pathForKey(call.args[1]) : (accessPathOf(call)?.[1] ?? []);
     const written = call.name === 'put_in' ? call.args.slice(-1) : [...returnedBy(file, call.args.at(-1)), call.args[3] && call.args[2]];

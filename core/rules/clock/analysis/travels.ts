@@ -4,7 +4,7 @@ import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { functionsNamedBy, isOwnNodeCall } from '../../../analysis/values/known-functions';
 import { mayComeFrom } from '../../../analysis/values/origins';
-import { isCompared } from '../../../analysis/values/result-branches';
+import { isMatchedOrOperand } from '../../../analysis/values/result-branches';
 import {
   callsIn,
   callsTo,
@@ -28,11 +28,11 @@ import { sinksIn } from '../../../project/usage/sinks';
 import type { Place } from '../../../text/positions';
 import { readingsReturnedBy } from './escapes';
 import type { TimeCheck } from './time-checks';
-import { hasReadingIn, publicResultsOf, readingsIn, type Trace } from './time-flow';
+import { hasReadingIn, publicResultsOf, readingsIn, type TimeTrace } from './time-flow';
 /** Finds evidence that a module's callers carry a recorded time to another VM, where monotonic time would be meaningless. */
 
 /** Returns a location that shows the time may leave the VM, if there is one. */
-export function findCrossNodeUse(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): RelatedPlace | undefined {
+export function findCrossNodeUse(file: FileFacts, at: Expr, trace: TimeTrace, project: ProjectFacts | undefined): RelatedPlace | undefined {
   const module = moduleOf(file, at);
   if (!module) return undefined;
   const here = (message: string, e: Expr | undefined) => e && { message, range: e.range };
@@ -66,7 +66,12 @@ const usesAgent = onceFor((module: ModuleDef, file: FileFacts) => callsIn(file, 
  * Finds an expression that uses the time as a field of a public struct. A struct defined in this file counts as private if the module
  * records the time but never returns it, or if the file has an `@opaque` type.
  */
-function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }: Trace, makers: readonly FunctionDef[]): Expr | undefined {
+function publicFieldIn(
+  file: FileFacts,
+  module: ModuleDef,
+  { fields, readings }: TimeTrace,
+  makers: readonly FunctionDef[],
+): Expr | undefined {
   const isState = readings.size > 0 && makers.length === 0;
   const isPrivate = (name: string) => findModule(file, name) && (isState || /^[ \t]*@opaque /m.test(file.text));
   return firstFound(fields, ([name, [read]]) => {
@@ -88,12 +93,12 @@ function findRemoteUseByCallers(code: Code, makers: readonly FunctionDef[], chec
     code.gather([lastPart(splitName(name).module), `:${lastPart(name)}`], remoteFunctionsIn).find(({ runs }) => runs === name),
   );
   if (remote) return { message: 'Another node runs the function here.', path: remote.path, range: remote.range };
-  const calls = makers.flatMap((def) => (def.callback ? [] : code.callsTo(fullNameOf(def)))).slice(0, callLimit);
+  const calls = makers.flatMap((def) => (def.callback ? [] : code.callsTo(fullNameOf(def)))).slice(0, maxCallSitesTraced);
   const sink = firstFound(calls, (call) => traceOutOfVm(code, call).sinks[0]);
   return sink && { message: 'The time leaves the VM here.', ...sink };
 }
 
-const callLimit = 10;
+const maxCallSitesTraced = 10;
 
 const remoteFunctionsIn = (file: FileFacts) =>
   callsTo(file, functionsWithEffect('runs on other nodes')).flatMap((call) =>
@@ -130,7 +135,7 @@ const nodeWrittenWith = onceFor((writes: readonly Expr[], file: FileFacts): Expr
 );
 
 const comparedNodeIn = onceFor((module: ModuleDef, file: FileFacts) =>
-  callsIn(file, module).find((call) => isOwnNodeCall(call) && isCompared(file, call)),
+  callsIn(file, module).find((call) => isOwnNodeCall(call) && isMatchedOrOperand(file, call)),
 );
 
 /** Returns the clock readings contained in the results of the module's public functions. */

@@ -29,7 +29,7 @@ export function useMonotonicTime(file: FileFacts, start: TimeOperation): Fix | u
       const binding = bindingOf(file, side);
       if (binding && !isStatement(file, parentOf(file, binding.at) as Expr)) return undefined;
       for (const reader of binding ? usesOf(file, binding) : []) {
-        const difference = elapsedBySide(file).get(reader);
+        const difference = differenceByOperand(file).get(reader);
         if (!difference) return undefined;
         differences.add(difference);
       }
@@ -41,7 +41,7 @@ export function useMonotonicTime(file: FileFacts, start: TimeOperation): Fix | u
 }
 
 /** Maps both operands of each wall-clock difference to that difference. */
-const elapsedBySide = onceFor((file: FileFacts) => {
+const differenceByOperand = onceFor((file: FileFacts) => {
   const elapsed = differencesIn(file).filter((difference) => isWallElapsed(file, difference));
   return new Map(elapsed.flatMap((d) => [[d.left, d] as const, [d.right, d] as const]).reverse());
 });

@@ -13,7 +13,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
 import type { TimeOperation } from '../analysis/clocks';
 import { decidesLease } from '../analysis/lease-words';
-import { exposedReadings, hasOtherUse, storesHoldingTime } from '../analysis/other-uses';
+import { exposedReadings, hasUntracedUse, storesHoldingTime } from '../analysis/other-uses';
 import { connectedOperations, type TimeCheck } from '../analysis/time-checks';
 import { convertsShiftedDate, isOwnWallReading, shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
 import { findCrossNodeUse, publicResultReadings } from '../analysis/travels';
@@ -30,7 +30,7 @@ const longAgo = '-Integer.pow(2, 63)';
 export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
   if (findCrossNodeUse(file, check.expr, check.trace, project)) return [];
   const suggestion =
-    switchWritersAndReaders(file, check, project) ?? (decidesLease(file, check) ? readMonotonicField(file, check, project) : undefined);
+    switchWritersAndReaders(file, check, project) ?? (decidesLease(file, check) ? suggestMonotonicField(file, check, project) : undefined);
   return suggestion ? [suggestion] : [];
 }
 
@@ -40,7 +40,7 @@ export function switchWritersAndReaders(file: FileFacts, start: TimeOperation, p
   const group = connectedOperations(file, [start]);
   if (!module || !group) return undefined;
   const { operations, traces } = group;
-  if (!traces.every(isOwnWallReading) || hasOtherUse(file, module, traces, project)) return undefined;
+  if (!traces.every(isOwnWallReading) || hasUntracedUse(file, module, traces, project)) return undefined;
   const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
   const [first] = readings;
   const exposed = exposedReadings(module, file);
@@ -61,7 +61,7 @@ export function switchWritersAndReaders(file: FileFacts, start: TimeOperation, p
   const comments = new Map<number, TextEdit>();
   for (const zero of traces.flatMap(({ defaults }) => [...defaults])) {
     const unit = integerUnitOf(file, first);
-    if (textOf(file, zero.range) !== '0' || unit === undefined || matchesZero(file, module)) return undefined;
+    if (textOf(file, zero.range) !== '0' || unit === undefined || hasZeroPattern(file, module)) return undefined;
     rewrite.set(zero, functionClauseOf(file, zero) ? `-System.time_offset(${unit})` : longAgo);
     const comment = commentAbove(file, zero, 'Monotonic time is usually negative, so 0 cannot stand for "long ago".');
     comments.set(comment.range.start, comment);
@@ -76,7 +76,7 @@ export function switchWritersAndReaders(file: FileFacts, start: TimeOperation, p
     : undefined;
 }
 
-const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
+const hasZeroPattern = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some((e) => e.kind === 'integer' && e.value === 0 && patternIds(file).has(e.id));
 
 /**
@@ -95,7 +95,7 @@ function unshiftedTimeOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
  * Suggests checking a new field such as `expiry_monotonic` instead of `expiry`, and setting it where the module builds the lease. The
  * edited check fails on a lease that lacks the field. A time passed as a bare parameter becomes `{:monotonic, time}` instead.
  */
-function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): Suggestion | undefined {
+function suggestMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): Suggestion | undefined {
   const module = moduleOf(file, check.expr);
   const shifts: Expr[] = [];
   const time = unshiftedTimeOf(file, check.time, shifts);
@@ -116,7 +116,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
     const isOnlyCheck = connectedOperations(file, [check])?.operations.length === 1;
     const isTyped = /^[ \t]*@(?:typep?|opaque|spec) .*%\{/m.test(textOf(file, module.range));
     const buildsAll = writes.length > 0 && writes.every((write) => isReadingInMap(file, write));
-    if (!buildsAll || !isOnlyCheck || isTyped || hasOtherUse(file, module, [check.trace], project)) return undefined;
+    if (!buildsAll || !isOnlyCheck || isTyped || hasUntracedUse(file, module, [check.trace], project)) return undefined;
   }
 
   const rewrite = new MonotonicRewrite(file, [check], shifts);
@@ -129,7 +129,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
   for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
   const field = `${name}_monotonic`;
   const edits: TextEdit[] = [];
-  if (!renameRead(file, rewrite, time, tabStop(field), edits) || !rewrite.isComplete) return undefined;
+  if (!rewriteTimeRead(file, rewrite, time, tabStop(field), edits) || !rewrite.isComplete) return undefined;
   for (const write of writes) {
     const value = boundTo(file, write) ?? write;
     const deadline = rewrite.shifted(rewrite.clock(reading), shiftedTime(file, value) && value);
@@ -183,7 +183,7 @@ function fieldNameOf(file: FileFacts, e: Expr): string | undefined {
 /**
  * Rewrites `time` to read the new field without a default, or tags a parameter as `{:monotonic, time}`. Returns false if that is not safe.
  */
-function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, field: string, edits: TextEdit[]): boolean {
+function rewriteTimeRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, field: string, edits: TextEdit[]): boolean {
   const name = fieldNameOf(file, time);
   const holder = time.kind === 'call' ? time.args[0] : 'subject' in time ? time.subject : undefined;
   if (holder && name !== undefined) {

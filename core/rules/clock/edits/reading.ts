@@ -4,7 +4,7 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf, dependenciesInFileOf } from '../../../analysis/values/data-flow';
 import { clockOf, isOwnNodeCall } from '../../../analysis/values/known-functions';
-import { wordsOf } from '../../../analysis/values/name-words';
+import { wordsOfExprs } from '../../../analysis/values/name-words';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import { bothOrders, type Call, callsBelow, type Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -12,8 +12,8 @@ import { suggestFix } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
-import { namesHeartbeat } from '../analysis/liveness';
-import { connectedOperations, operationsIn, readingsOf } from '../analysis/time-checks';
+import { hasLivenessName } from '../analysis/liveness';
+import { connectedOperations, timeOperationsIn, wallAndMonotonicReadingsOf } from '../analysis/time-checks';
 import { isDuration, traceOf, wallReadingIn } from '../analysis/time-flow';
 import { parenthesiseIfNeeded, unitCodeAt } from './monotonic-rewrite';
 
@@ -31,7 +31,7 @@ const nativeUnitExprs = onceFor(
 
 /** Returns the monotonic readings that the module compares with a received or loaded time. */
 const readingsComparedWithLoadedTime = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] =>
-  operationsIn(file)
+  timeOperationsIn(file)
     .filter(({ expr }) => moduleOf(file, expr) === module)
     .flatMap(bothOrders)
     .flatMap(([now, other]) => {
@@ -47,10 +47,10 @@ const readingsComparedWithLoadedTime = onceFor((module: ModuleDef, file: FileFac
 export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, duration: number): readonly Suggestion[] {
   const sides = [...dependenciesInFileOf(file, mixed)].filter((e): e is Call => e.kind === 'call' && wallReadingIn(file, e) === clock);
   const connected = connectedOperations(file, [], [clock, ...sides]);
-  if (!connected || connected.traces.some((trace) => readingsOf(trace).length === 0)) return [];
+  if (!connected || connected.traces.some((trace) => wallAndMonotonicReadingsOf(trace).length === 0)) return [];
   const readings = [...new Set(connected.readings.map((reading) => wallReadingIn(file, reading) ?? reading))];
   if (readings.some((reading) => reading.args.length > 0 || nativeUnitExprs(file).has(reading))) return [];
-  const words = wordsOf(...dependenciesInFileOf(file, mixed));
+  const words = wordsOfExprs(...dependenciesInFileOf(file, mixed));
   const isMilliseconds = words.has('timer') || words.has('ms');
   const isSeconds = words.has('seconds') || duration % 1000 !== 0;
   const units = isMilliseconds ? ['millisecond'] : isSeconds ? ['second', 'millisecond'] : ['millisecond', 'second'];
@@ -73,7 +73,7 @@ export function systemTimeSuggestions(file: FileFacts, value: Expr, write: Call,
   const isLocal = (e: Expr): boolean => traceOf(file, e).monotonic.size > 0 && !traceOf(file, e).isStored;
   if (!module || !group || group.operations.some(({ left, right }) => isLocal(left) && isLocal(right))) return [];
   const isStamp = traceOf(file, value).shifts.size === 0;
-  if (namesHeartbeat(file, write) || (isStamp && (group.operations.length > 0 || callsBelow(write).some(isOwnNodeCall)))) return [];
+  if (hasLivenessName(file, write) || (isStamp && (group.operations.length > 0 || callsBelow(write).some(isOwnNodeCall)))) return [];
   const readers = [module.name, write.module ?? module.name].flatMap(
     (name) => project?.code.filesWith([lastPart(name), 'monotonic_time']) ?? [],
   );

@@ -11,7 +11,7 @@ import { freshName } from '../../../lint/edits/names';
 import { placeholderValue } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { isReading, readingOf } from '../analysis/clocks';
+import { isClockReading, readingOf } from '../analysis/clocks';
 import { isCheckedByHolder } from '../analysis/holders';
 import type { TimeCheck } from '../analysis/time-checks';
 import { shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
@@ -61,10 +61,10 @@ const skewSetting = 'max_clock_skew';
  * Finds a skew margin applied to the current time in the check: the `max_clock_skew` setting, or a constant of at most one second (too
  * short to be the lease duration).
  */
-export function marginIn(file: FileFacts, check: Expr): Expr | undefined {
+export function skewMarginIn(file: FileFacts, check: Expr): Expr | undefined {
   return firstFound(dependenciesOf(file, check), (e) => {
     const time = shiftedTime(file, e);
-    const reading = time && isReading(file, time, 'wall') ? readingOf(file, time) : undefined;
+    const reading = time && isClockReading(file, time, 'wall') ? readingOf(file, time) : undefined;
     if (!reading) return undefined;
     const [amount, given] = children(e).filter((part) => part !== time);
     const setting = amount && definitionOf(file, amount, 1);

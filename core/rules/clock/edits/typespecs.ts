@@ -10,7 +10,7 @@ import type { Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import type { Range, TextEdit } from '../../../text/positions';
 import type { TimeOperation } from '../analysis/clocks';
-import type { Trace } from '../analysis/time-flow';
+import type { TimeTrace } from '../analysis/time-flow';
 import { integerUnitOf } from './monotonic-rewrite';
 
 interface TimeType {
@@ -55,7 +55,7 @@ export function typespecEdits(
   file: FileFacts,
   module: ModuleDef,
   operations: readonly TimeOperation[],
-  traces: readonly Trace[],
+  traces: readonly TimeTrace[],
   helpers: readonly string[],
 ): readonly TextEdit[] | undefined {
   const readings = traces.flatMap((trace) => [...trace.readings]);

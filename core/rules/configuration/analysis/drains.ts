@@ -3,7 +3,7 @@
 import { roleOf } from '../../../analysis/sources/file-role';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
-import { variableReadBy } from '../../../analysis/values/evaluation/value';
+import { envVariableReadBy } from '../../../analysis/values/evaluation/value';
 import { collect, type FileFacts, groupBy } from '../../../elixir/facts';
 import { descendants, type Expr, keywordPair, stringValue, tupleItems } from '../../../elixir/ir';
 import { lifeline } from '../../../libraries/oban';
@@ -28,7 +28,7 @@ export function drainsOf(project: ProjectFacts): readonly Drain[] {
     const entries = production.filter(({ keys }) => keys.at(-1) === key && (within?.includes(keys.at(-2) ?? '') ?? keys.length === 2));
     const configured = [...groupBy(entries, ({ app, keys }) => `${app} ${keys.join()}`).values()]
       .flatMap((all) => all.slice(-1))
-      .map((entry) => ({ path: entry.path, range: entry.range, milliseconds: numberIn(project, entry) }));
+      .map((entry) => ({ path: entry.path, range: entry.range, milliseconds: numericValueOf(project, entry) }));
     const set = [...configured, ...inCode.filter((each) => each.key === key)];
     if (set.length > 0)
       return set.flatMap(({ path, range, milliseconds }) =>
@@ -49,9 +49,9 @@ export const isRetried = ({ config }: ProjectFacts, { of }: Drain): boolean =>
   );
 
 /** Returns the setting's numeric value. For an environment variable, uses its default unless a deployment file mentions the variable. */
-function numberIn({ deploymentFiles }: ProjectFacts, { evaluated, value }: ConfigEntry): number | undefined {
+function numericValueOf({ deploymentFiles }: ProjectFacts, { evaluated, value }: ConfigEntry): number | undefined {
   if (evaluated.kind === 'number') return evaluated.value;
-  const variable = variableReadBy(evaluated);
+  const variable = envVariableReadBy(evaluated);
   if (variable === undefined || deploymentFiles.some(({ text }) => text.includes(variable))) return undefined;
   return [...descendants(value)].map((e) => Number(stringValue(e))).find((number) => number > 0);
 }

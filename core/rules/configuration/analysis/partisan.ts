@@ -11,5 +11,5 @@ export const valueName = ({ value }: ConfigEntry): string | undefined =>
 export const isUnsupportedPartisanVersion = (project: ProjectFacts | undefined): boolean =>
   isDependencyOlderThan(project, 'partisan', '5') || isUnreleased(project, 'partisan');
 
-export const isMisnamedManager = ({ app, keys }: ConfigEntry): boolean =>
+export const isMisnamedManagerKey = ({ app, keys }: ConfigEntry): boolean =>
   app === 'partisan' && keys.length === 1 && renamedPartisanKeys[keys[0] ?? ''] === 'peer_service_manager';

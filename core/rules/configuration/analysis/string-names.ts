@@ -6,7 +6,7 @@ import { parameterAt } from '../../../analysis/values/flow/backward';
 import type { Selectors } from '../../../analysis/values/flow/parts';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
 import { calledName, type Expr, isAtom } from '../../../elixir/ir';
-import { configIn, settingOf } from '../../../project/config';
+import { configIn, effectiveSettingOf } from '../../../project/config';
 import type { ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
@@ -75,7 +75,7 @@ const hasTypeCheck = onceFor((about: FunctionClause | FileFacts, file: FileFacts
   exprsIn(file, about).some((e) => /\.is_(?:atom|binary)$/.test(calledName(e))),
 );
 
-const settingsIn = (file: FileFacts) =>
+const stringOriginsOfConfigIn = (file: FileFacts) =>
   configIn(file).map(({ range, value }) => ({
     start: range.start,
     one: stringOriginOf(file, value, 'one'),
@@ -86,8 +86,9 @@ const settingsIn = (file: FileFacts) =>
  * Traces the production value of a setting back to strings. The result is mixed if any environment, or the fallback, may give a non-string.
  */
 function stringOriginOfSetting({ app, keys, shape, isFallbackMixed }: NodeNameSetting, project: ProjectFacts): StringOrigin | undefined {
-  const of = ({ path, range }: Place) => project.code.gatherIn(path, settingsIn).find(({ start }) => start === range.start)?.[shape];
-  const setting = settingOf(project.config, app, keys);
+  const of = ({ path, range }: Place) =>
+    project.code.gatherIn(path, stringOriginsOfConfigIn).find(({ start }) => start === range.start)?.[shape];
+  const setting = effectiveSettingOf(project.config, app, keys);
   const all = project.config.filter((entry) => entry.app === app && entry.keys.join() === keys.join());
   return setting && { source: of(setting)?.source, isMixed: isFallbackMixed || all.some((entry) => of(entry)?.isMixed !== false) };
 }

@@ -6,32 +6,32 @@ import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf, textOf } from '../../../analysis/values/evaluation/value';
 import { ancestorPairsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { type Clause, type Expr, pairsOf } from '../../../elixir/ir';
-import { environmentBit, environmentOf, environmentsAt } from '../../../project/environment';
+import { environmentBit, environmentsAt, singleEnvironmentOf } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 
 /** Whether the topology is used only in tests, or is not used in production and the file defines another topology. */
 export function isDevOrTestTopology(file: FileFacts, topology: TopologyExpr): boolean {
-  const stages = topology.environment === 'test' ? environmentBit('test') : stagesAt(file, topology.options);
+  const stages = topology.environment === 'test' ? environmentBit('test') : stagesUsingValue(file, topology.options);
   return stages === environmentBit('test') || ((stages & environmentBit('prod')) === 0 && topologiesIn(file).length > 1);
 }
 
 const allStages = environmentBit('dev') | environmentBit('test') | environmentBit('prod');
 
 /** Returns a bit mask of the environments in which the value is used, judging by the conditions and keys that select it. */
-function stagesAt(file: FileFacts, e: Expr): number {
+function stagesUsingValue(file: FileFacts, e: Expr): number {
   const { callers } = sameFileUses(file);
-  const ways = callPathsTo([{ use: e, stages: stagesAround(file, e) }], {
+  const ways = callPathsTo([{ use: e, stages: stagesAllowedByEnclosingCode(file, e) }], {
     callers({ use, stages }) {
       const uses = callers(use);
-      return uses.length > maxUses ? [] : uses.map((next) => ({ use: next, stages: stages & stagesAround(file, next) }));
+      return uses.length > maxUses ? [] : uses.map((next) => ({ use: next, stages: stages & stagesAllowedByEnclosingCode(file, next) }));
     },
     limits: { hops: 3 },
   });
   return [...ways].reduce((sum, { site, end }) => (end ? sum | site.stages : sum), 0);
 }
 
-function stagesAround(file: FileFacts, e: Expr): number {
-  const environment = environmentOf(environmentsAt(file, e));
+function stagesAllowedByEnclosingCode(file: FileFacts, e: Expr): number {
+  const environment = singleEnvironmentOf(environmentsAt(file, e));
   let stages = environment ? environmentBit(environment) : allStages;
   for (const [parent, child] of ancestorPairsOf(file, e)) stages &= stagesSelectedBy(file, parent, child);
   const own = functionClauseOf(file, e);

@@ -1,7 +1,7 @@
 /** Turns the names of nodes from strings into atoms. */
 
 import { isOnlyUse } from '../../../analysis/values/bindings';
-import { definitionsOf } from '../../../analysis/values/data-flow';
+import { directDefinitionsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -39,7 +39,7 @@ function atomLiteralEdits(file: FileFacts, e: Expr): readonly TextEdit[] | undef
   const reads = (name: string) =>
     exprsIn(file, moduleOf(file, e) ?? file).filter((each) => each.kind === 'attribute' && each.name === name);
   const isOnly = e.kind === 'attribute' ? reads(e.name).length === 1 : isOnlyUse(file, e);
-  const parts = e.kind === 'list' && !e.tail ? e.items : isOnly ? definitionsOf(file, e) : [];
+  const parts = e.kind === 'list' && !e.tail ? e.items : isOnly ? directDefinitionsOf(file, e) : [];
   const edits = parts.map((part) => atomLiteralEdits(file, part));
   return parts.length > 0 && edits.every((each) => each !== undefined) ? edits.flat() : undefined;
 }

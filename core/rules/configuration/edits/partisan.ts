@@ -41,10 +41,10 @@ export function moveAllUnderHyparview(file: FileFacts, entries: readonly ConfigE
   return { title: 'Move it under hyparview:', edits };
 }
 
-export const isPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
+export const isWrittenAsKeywordPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
 
 export const suggestRemoveSetting = (file: FileFacts, entry: ConfigEntry): readonly Suggestion[] =>
-  suggestFix('Remove this setting', ...(isPair(file, entry) ? [removeItem(file.text, entry.range)] : []));
+  suggestFix('Remove this setting', ...(isWrittenAsKeywordPair(file, entry) ? [removeItem(file.text, entry.range)] : []));
 
 /** Moves one key into the `hyparview:` list, creating the list if needed. */
 export function suggestMoveUnderHyparview(
@@ -55,7 +55,7 @@ export function suggestMoveUnderHyparview(
 ): readonly Suggestion[] {
   const key = oldHyparviewKeys[name] ?? name;
   if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return suggestRemoveSetting(file, entry);
-  if (!isPair(file, entry)) return [];
+  if (!isWrittenAsKeywordPair(file, entry)) return [];
   const pair = textOf(file, entry.range).replace(name, key);
   const list = entries.find(({ keys }) => keys.join() === 'hyparview')?.value;
   if (list && list.kind !== 'list') return [];

@@ -27,7 +27,7 @@ function startedMachines(file: FileFacts): readonly string[] {
 }
 
 /** Functions that start a Raft member on this node. */
-export const serverStarts = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'];
+export const serverStartFunctions = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'];
 
 /** Yields the calls that every replica runs during `apply/3`, grouped by `causeOf` so that each cause is reported once. */
 export function* groupCallsInApply<Cause>(file: FileFacts, machine: ModuleDef, causeOf: (call: Call) => Cause | undefined) {
@@ -62,7 +62,7 @@ const isEffectCallback = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'fn' && [...ancestorsOf(file, e)].some((around) => /^(?:log|log_ext|mod_call|aux)$/.test(tagOf(around) ?? ''));
 
 /** Returns the machine and initial-members arguments of each call that starts a cluster or server. */
-function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly members: Expr }[] {
+function raStartArgumentsIn(file: FileFacts): readonly { readonly machine: Expr; readonly members: Expr }[] {
   return callsTo(file, functionsWithEffect('starts voters')).flatMap((call) => {
     const members = argumentOf(call, 'members');
     const machine = members && call.args[call.args.indexOf(members) - 1];
@@ -72,7 +72,7 @@ function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly 
 
 /** Returns the `config` expression of each `{:module, Machine, config}` passed to a start call or as `machine:`. */
 export function machineConfigsIn(file: FileFacts): readonly Expr[] {
-  const machines = raStarts(file).map(({ machine }) => machine);
+  const machines = raStartArgumentsIn(file).map(({ machine }) => machine);
   machines.push(...collect(file.exprs, (e) => valueOfPair(e, 'machine') ?? []));
   const found = machines.flatMap((machine) => {
     const value = definitionOf(file, machine);
@@ -84,16 +84,16 @@ export function machineConfigsIn(file: FileFacts): readonly Expr[] {
 
 /** Returns the initial member lists: arguments of start calls, and `initial_members:` in a server's configuration. */
 export function initialMembersIn(file: FileFacts): readonly Expr[] {
-  const given = raStarts(file).map(({ members }) => members);
+  const given = raStartArgumentsIn(file).map(({ members }) => members);
   if (!file.calls.has(':ra.start_server') && !file.calls.has(':ra.start_cluster')) return given;
   return [...given, ...collect(file.exprs, (e) => valueOfPair(e, 'initial_members') ?? [])];
 }
 
-export const isScript = (path: string): boolean => path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(path);
+export const isScriptOrTestPath = (path: string): boolean => path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(path);
 
 /** Returns the project's calls to any of the functions, excluding scripts, tests and benchmarks. */
 export const callsInProject = ({ code }: ProjectFacts, names: readonly string[]): readonly Place[] =>
-  names.flatMap((name) => code.callsTo(name)).filter(({ path }) => !isScript(path));
+  names.flatMap((name) => code.callsTo(name)).filter(({ path }) => !isScriptOrTestPath(path));
 
 /** Returns the literal commands that the call sends, including those that arrive through a parameter. */
 export function literalCommands(file: FileFacts, { args: [, command] }: Call): readonly Expr[] {

@@ -23,7 +23,7 @@ import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 import { literalCommands } from '../analysis/ra';
 
-const isApply = ({ def }: FunctionClause): boolean => def.name === 'apply' && def.arity === 3;
+const isApplyClause = ({ def }: FunctionClause): boolean => def.name === 'apply' && def.arity === 3;
 
 /**
  * Suggests replacing the calls with `meta.system_time` or `meta.index`. Replaces all of them or none, because a machine that mixes two
@@ -61,7 +61,7 @@ const testsForReference = onceFor((file: FileFacts): boolean => file.exprs.some(
 
 function isOncePerCommand(file: FileFacts, call: Call, calls: readonly Call[]): boolean {
   const clause = functionClauseOf(file, call);
-  return !!clause && isApply(clause) && !enclosing(file, call, 'for', 'fn') && isAloneInClause(file, call, calls);
+  return !!clause && isApplyClause(clause) && !enclosing(file, call, 'for', 'fn') && isAloneInClause(file, call, calls);
 }
 
 const isAloneInClause = (file: FileFacts, call: Call, calls: readonly Call[]): boolean =>
@@ -98,32 +98,33 @@ function passMeta(
 ): { edits: readonly TextEdit[]; nameAt(e: Expr): string } | undefined {
   const needing = sitesLeadingTo(
     calls.flatMap((call) => functionClauseOf(file, call) ?? []),
-    { callers: (clause) => callingClausesOf(file, clause.def), stopAt: (clause) => isApply(clause) || undefined },
+    { callers: (clause) => callingClausesOf(file, clause.def), stopAt: (clause) => isApplyClause(clause) || undefined },
   );
   const metaOf = (clause: FunctionClause) => variableOfPattern(file, clause.clause.patterns[0] as Expr, 'meta');
-  const nameIn = (clause: FunctionClause): string => (isApply(clause) ? metaOf(clause).name : freshName(file, clause.clause.body, 'meta'));
+  const nameIn = (clause: FunctionClause): string =>
+    isApplyClause(clause) ? metaOf(clause).name : freshName(file, clause.clause.body, 'meta');
   const nameAt = (e: Expr): string => nameIn(functionClauseOf(file, e) as FunctionClause);
-  if (needing.some((clause) => isApply(clause) && clause.def.module !== machine)) return undefined;
-  const edits = needing.filter(isApply).flatMap((clause) => metaOf(clause).edits);
-  for (const def of new Set(needing.filter((clause) => !isApply(clause)).map(({ def }) => def))) {
+  if (needing.some((clause) => isApplyClause(clause) && clause.def.module !== machine)) return undefined;
+  const edits = needing.filter(isApplyClause).flatMap((clause) => metaOf(clause).edits);
+  for (const def of new Set(needing.filter((clause) => !isApplyClause(clause)).map(({ def }) => def))) {
     const hasSpec = textOf(file, machine.range).includes(`@spec ${def.name}(`);
     const isTaken = machine.functions.some(({ name, arity }) => name === def.name && arity === def.arity + 1);
     if (!areAllCallsKnown(file, def) || def.minArity < def.arity || hasSpec || isTaken) return undefined;
     for (const clause of def.clauses) {
       const name = needing.includes(clause) ? nameIn(clause) : '_meta';
-      edits.push(appendTo(file, clause.nameRange.end, clause.clause.patterns.at(-1), name));
+      edits.push(appendArgumentEdit(file, clause.nameRange.end, clause.clause.patterns.at(-1), name));
     }
     for (const site of localCallsOf(file, def)) {
       const last = site.piped && site.args.length === 1 ? undefined : site.args.at(-1);
       if (site.applied || (last?.kind === 'list' && last.bare)) return undefined;
-      edits.push(appendTo(file, site.callee.end, last, nameAt(site)));
+      edits.push(appendArgumentEdit(file, site.callee.end, last, nameAt(site)));
     }
   }
   return { edits, nameAt };
 }
 
 /** Appends a parameter or argument after `last`, or after the function name if there is none yet. */
-function appendTo(file: FileFacts, nameEnd: number, last: Expr | undefined, code: string): TextEdit {
+function appendArgumentEdit(file: FileFacts, nameEnd: number, last: Expr | undefined, code: string): TextEdit {
   if (last) return insertAt(last.range.end, `, ${code}`);
   return file.text[nameEnd] === '(' ? insertAt(nameEnd + 1, code) : insertAt(nameEnd, `(${code})`);
 }
@@ -131,10 +132,10 @@ function appendTo(file: FileFacts, nameEnd: number, last: Expr | undefined, code
 /** Returns the literal commands that the file sends, directly or through a local helper. */
 function commandsIn(file: FileFacts) {
   const commands = new Set(callsTo(file, [':ra.process_command', ':ra.pipeline_command']).flatMap((call) => literalCommands(file, call)));
-  return [...commands].map((e) => ({ path: file.path, shape: shapeOf(e), ...appendElementTemplate(e) }));
+  return [...commands].map((e) => ({ path: file.path, shape: tagAndSizeOf(e), ...appendElementTemplate(e) }));
 }
 
-const shapeOf = (e: Expr): string => `${atomOrTagOf(e)}/${e.kind === 'tuple' ? e.items.length : 0}`;
+const tagAndSizeOf = (e: Expr): string => `${atomOrTagOf(e)}/${e.kind === 'tuple' ? e.items.length : 0}`;
 
 /** Describes how to append an element to a command or its pattern: replace `range` with `before + element + after`. */
 function appendElementTemplate(e: Expr) {
@@ -155,23 +156,23 @@ export function commandSuggestions(file: FileFacts, project: ProjectFacts | unde
     if (clockOf(call) || /^(?::ets|Process|:erlang\.get|:persistent_term)\b/.test(calledName(call))) return [];
     if (!clause || !command || !atomOrTagOf(command) || !isOncePerCommand(file, call, calls)) return [];
     const isShared = clause.def.clauses.some(
-      (other) => other !== clause && shapeOf(other.clause.patterns[1] ?? command) === shapeOf(command),
+      (other) => other !== clause && tagAndSizeOf(other.clause.patterns[1] ?? command) === tagAndSizeOf(command),
     );
     const isOpen = call.args.some((arg) => containsKind(arg, 'variable', 'attribute', 'call'));
     if (isShared || isOpen) return [];
-    const name = freshName(file, call, nameFor(call));
+    const name = freshName(file, call, variableNameForResult(call));
     const own = appendElementTemplate(command);
     edits.push(replace(call.range, tabStop(name)), replace(own.range, own.before + tabStop(name) + own.after));
     const qualified = call.module === 'Kernel' ? '' : `${call.module}.`;
     const code = `${qualified}${call.name}(${call.args.map((arg) => textOf(file, arg.range)).join(', ')})`;
-    for (const { path, range, before, after } of [...commandsIn(file), ...others].filter(({ shape }) => shape === shapeOf(command)))
+    for (const { path, range, before, after } of [...commandsIn(file), ...others].filter(({ shape }) => shape === tagAndSizeOf(command)))
       edits.push(withEditPath(file, path, replace(range, before + code + after)));
   }
   const caveat = 'Check all senders. An existing log needs a new machine version.';
   return suggestTemplate({ title: 'Pass the value in the command', caveat }, ...edits);
 }
 
-function nameFor({ module = '', name }: Call): string {
+function variableNameForResult({ module = '', name }: Call): string {
   if (name === 'self' || name === 'node') return name === 'self' ? 'pid' : 'origin';
   return /uuid|make_ref|unique|generate/i.test(module + name) ? 'id' : /rand/.test(module + name) ? 'random' : 'input';
 }

@@ -1,6 +1,6 @@
 /** Suggestions for the code and configuration that start `:ra`. */
 
-import { lookUpDescription, perModule } from '../../../analysis/summaries/descriptions';
+import { lookUpDefinitionData, perModule } from '../../../analysis/summaries/descriptions';
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
@@ -23,7 +23,12 @@ import type { TextEdit } from '../../../text/positions';
  * Suggests adding a `start_ra_system` helper; `use` builds the edit that calls it. Like `:ra.start/0`, the helper returns `:ok` or raises,
  * but it does not restart a running system.
  */
-function withSystemStart(file: FileFacts, near: Call, label: Label | string, use: (call: string) => TextEdit): readonly Suggestion[] {
+function suggestSystemStartHelper(
+  file: FileFacts,
+  near: Call,
+  label: Label | string,
+  use: (call: string) => TextEdit,
+): readonly Suggestion[] {
   const name = freshName(file, near, 'start_ra_system');
   const helper = addFunction(
     file,
@@ -42,14 +47,14 @@ function withSystemStart(file: FileFacts, near: Call, label: Label | string, use
 }
 
 export const keepRunningSuggestions = (file: FileFacts, start: Call): readonly Suggestion[] =>
-  withSystemStart(file, start, 'Start the default system without restarting :ra', (call) => replace(start.range, call));
+  suggestSystemStartHelper(file, start, 'Start the default system without restarting :ra', (call) => replace(start.range, call));
 
 /** Suggests starting the `:default` system. Other systems get no suggestion, because only the user knows their configuration. */
 export function startSystemSuggestions(file: FileFacts, server: Call): readonly Suggestion[] {
   const [system] = server.args;
   if (!system || !isAtom(definitionOf(file, system), 'default')) return [];
   const label = { title: 'Start the default system first', caveat: 'Every member has to, at each boot.' };
-  return withSystemStart(file, server, label, (call) => insertBefore(file, server, `:ok = ${call}`));
+  return suggestSystemStartHelper(file, server, label, (call) => insertBefore(file, server, `:ok = ${call}`));
 }
 
 export function dataDirSuggestions(project: ProjectFacts): readonly Suggestion[] {
@@ -72,7 +77,7 @@ export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr, 
   const title = isEmpty ? 'Pass an empty map' : 'Pass a map';
   const edit = isAtom(value, 'nil') ? replace(value.range, '%{}') : replaceCode(file, given.range, map);
   const machine = tupleItems(parentOf(file, given))[1];
-  const takesMap = lookUpDescription(file, project?.code, constantOf(file, machine), initAcceptsMapByModule) ?? isEmpty;
+  const takesMap = lookUpDefinitionData(file, project?.code, constantOf(file, machine), initAcceptsMapByModule) ?? isEmpty;
   return (isEmpty || isKeyword) && takesMap
     ? suggestFix(title, edit)
     : suggestTemplate({ title, caveat: '`init/1` has to read it as one.' }, edit);

@@ -16,7 +16,7 @@ export interface SetNeighboursCall {
 }
 
 /** Returns the `set_neighbours` calls in source order. */
-export function neighboursIn(file: FileFacts): readonly SetNeighboursCall[] {
+export function setNeighboursCallsIn(file: FileFacts): readonly SetNeighboursCall[] {
   return callsTo(file, ['DeltaCrdt.set_neighbours/2']).flatMap((call) => {
     const [crdt, given] = call.args;
     const list = given && definitionOf(file, given);
@@ -31,7 +31,7 @@ export function neighboursIn(file: FileFacts): readonly SetNeighboursCall[] {
 export function localReplicaId(file: FileFacts, e: Expr): string | undefined {
   const value = definitionOf(file, e);
   const named = constantOf(file, value);
-  if (named !== undefined) return startedNames(file).has(named) ? named : undefined;
+  if (named !== undefined) return startedReplicaNames(file).has(named) ? named : undefined;
   const source = bindingOf(file, value)?.source;
   if (source?.from !== 'value' || source.expr.kind !== 'call') return undefined;
   const { module, name, id } = source.expr;
@@ -40,7 +40,7 @@ export function localReplicaId(file: FileFacts, e: Expr): string | undefined {
   return module === 'DeltaCrdt' && name === 'start_link' && isPid ? `#${id}` : undefined;
 }
 
-const startedNames = onceFor((file: FileFacts): ReadonlySet<string> => {
+const startedReplicaNames = onceFor((file: FileFacts): ReadonlySet<string> => {
   const names = startsIn(file).flatMap(({ module, options }) => (module === 'DeltaCrdt' && keywordValue(options, 'name')) || []);
   return new Set(names.flatMap((name) => constantOf(file, name) ?? []));
 });

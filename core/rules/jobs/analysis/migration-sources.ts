@@ -7,7 +7,7 @@ import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { type FileFacts, moduleOf } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
-import { makeupInProject } from '../../../project/child-arguments';
+import { compositionInProject } from '../../../project/child-arguments';
 import type { ProjectFacts } from '../../../project/project';
 
 type MigrationFilter = (migration: FileSummary) => boolean;
@@ -20,7 +20,7 @@ const foldersOf = (path: string): readonly string[] => path.split('/').slice(0, 
 export function migrationsRunBy(file: FileFacts, run: Call | undefined, project: ProjectFacts): MigrationFilter {
   const [repo, source] = run?.args ?? [];
   if (!run || !source || run.args.length < 4) return repoMigrationFilter(constantOf(file, repo), project);
-  const { calls, modules, texts } = makeupInProject(project, moduleOf(file, run)?.name, compositionOf(file, [source]));
+  const { calls, modules, texts } = compositionInProject(project, moduleOf(file, run)?.name, compositionOf(file, [source]));
   const listed = modules.filter((module) =>
     project.code.functionsOf(module).some(({ name, arity }) => arity === 0 && /^(?:change|up)$/.test(name)),
   );

@@ -4,7 +4,7 @@ import { compositionOf, entrySetBy, mergeCompositions, type ValueComposition } f
 import { collect, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { isAtom } from '../../../elixir/ir';
 import { addressOptions, listeners, poolerNames, poolerPorts } from '../../../libraries/postgres';
-import { makeupInProject } from '../../../project/child-arguments';
+import { compositionInProject } from '../../../project/child-arguments';
 import { isInProduction } from '../../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import { startsIn } from '../../../project/sites';
@@ -17,21 +17,21 @@ export function poolerOf(project: ProjectFacts, repo: string | undefined): (Conf
   const settings = project.config.filter((entry) => entry.keys.length === 2 && entry.keys[0] === repo && isInProduction(entry));
   const unnamed = settings.find(({ keys, value }) => keys[1] === 'prepare' && isAtom(value, 'unnamed'));
   if (!unnamed || repo === undefined) return undefined;
-  const isNamed = settings.some((entry) => namesPooler(project, entry));
-  return isNamed || !listensThrough(project, repo) ? { ...unnamed, isNamed } : undefined;
+  const isNamed = settings.some((entry) => isPoolerAddress(project, entry));
+  return isNamed || !listensAtRepoAddress(project, repo) ? { ...unnamed, isNamed } : undefined;
 }
 
-function namesPooler(project: ProjectFacts, { keys, path, value }: ConfigEntry): boolean {
+function isPoolerAddress(project: ProjectFacts, { keys, path, value }: ConfigEntry): boolean {
   const written = addressOptions.includes(keys[1] ?? '') ? (project.textOf(path)?.slice(value.range.start, value.range.end) ?? '') : '';
   return poolerNames.test(written) || poolerPorts.test(written);
 }
 
 /** Whether a connection for `LISTEN` is opened with the settings of the repo, and no address of its own. */
-function listensThrough(project: ProjectFacts, repo: string): boolean {
+function listensAtRepoAddress(project: ProjectFacts, repo: string): boolean {
   return listeners
     .flatMap((module) => project.code.gather([module.slice(module.lastIndexOf('.') + 1)], listenerOptionsIn))
     .some(({ within, options }) => {
-      const { calls, modules, ownKeys } = makeupInProject(project, within, options);
+      const { calls, modules, ownKeys } = compositionInProject(project, within, options);
       return (calls.includes(`${repo}.config`) || modules.includes(repo)) && !ownKeys.some((key) => addressOptions.includes(key));
     });
 }

@@ -15,21 +15,21 @@ import type { Place } from '../../../text/positions';
  */
 export function optionsOfPlugin(oban: Value, plugin: Plugin): Value | undefined {
   const service = lookUp(oban, plugin.key);
-  if (service?.kind === 'module' || service?.kind === 'tuple') return optionsIfNamed(service, plugin);
+  if (service?.kind === 'module' || service?.kind === 'tuple') return optionsIfPlugin(service, plugin);
   if (service && service.kind !== 'atom') return service;
   const plugins = lookUp(oban, 'plugins');
-  return (plugins?.kind === 'list' ? plugins.items : []).flatMap((item) => optionsIfNamed(item, plugin) ?? [])[0];
+  return (plugins?.kind === 'list' ? plugins.items : []).flatMap((item) => optionsIfPlugin(item, plugin) ?? [])[0];
 }
 
 /** Returns the options in `item` (`Module` or `{Module, options}`), or undefined if the module is not this plugin. */
-function optionsIfNamed(item: Value, plugin: Plugin): Value | undefined {
+function optionsIfPlugin(item: Value, plugin: Plugin): Value | undefined {
   const [module, options] = item.kind === 'tuple' ? item.items : [item];
   if (module?.kind !== 'module' || !plugin.modules.includes(module.name)) return undefined;
   return options ?? { ...module, kind: 'list', items: [], open: false };
 }
 
 /** The module of a setting that is `Module` or `{Module, options}`. */
-export function moduleIn(value: Value): string | undefined {
+export function moduleOfSetting(value: Value): string | undefined {
   const module = value.kind === 'tuple' ? value.items[0] : value;
   return module?.kind === 'module' ? module.name : undefined;
 }
@@ -52,7 +52,7 @@ function blocksForever(unique: Value): boolean {
 }
 
 /** Whether the file applies to the production environment. */
-export const isProduction = (path: string): boolean => (environmentsOfPath(path) & environmentBit('prod')) !== 0;
+export const isProductionPath = (path: string): boolean => (environmentsOfPath(path) & environmentBit('prod')) !== 0;
 
 /** Returns the keyword lists that may configure Oban's plugins in production, whether in `config`, a child spec or a function. */
 export function obanOptionsIn(file: FileFacts): readonly Value[] {
@@ -75,7 +75,7 @@ const millisecondsPerUnit: Readonly<Record<string, number>> = {
 };
 
 /** Converts a period, either a number or a tuple such as `{5, :minutes}`, to milliseconds. */
-export function periodOf(value: Value | undefined): number | undefined {
+export function periodInMilliseconds(value: Value | undefined): number | undefined {
   if (value?.kind === 'number') return value.value;
   const [amount, unit] = value?.kind === 'tuple' ? value.items : [];
   const size = unit?.kind === 'atom' ? millisecondsPerUnit[unit.value.replace(/s$/, '')] : undefined;
@@ -99,7 +99,7 @@ export function workersIn(file: FileFacts): readonly Worker[] {
     if (!use) return [];
     const [attempts, unique] = ['max_attempts', 'unique'].map((key) => keywordValue(use.options, key)).map((e) => e && evaluate(file, e));
     const results = resultsOfFunction(findFunction(module, 'timeout', 1));
-    const timeouts = results.map((e) => ({ milliseconds: periodOf(evaluate(file, e)) ?? 0, path: file.path, range: e.range }));
+    const timeouts = results.map((e) => ({ milliseconds: periodInMilliseconds(evaluate(file, e)) ?? 0, path: file.path, range: e.range }));
     return {
       name: module.name,
       hasOneAttempt: attempts?.kind === 'number' && attempts.value === 1,

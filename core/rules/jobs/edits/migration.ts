@@ -31,14 +31,14 @@ export function migrationLockSuggestions(project: ProjectFacts): readonly Sugges
   // The advisory lock setting would also apply to any other databases migrated through a dynamic repo.
   const migratesOthers = project.code.filesWith(['dynamic_repo', 'Migrator']).length > 0;
   if (repos.length === 0 || migratesOthers || isDependencyOlderThan(project, 'ecto_sql', '3.9')) return [];
-  const settings = repos.map(({ name, app, isPostgres }) => (isPostgres && app ? lockSetting(project, app, name) : undefined));
+  const settings = repos.map(({ name, app, isPostgres }) => (isPostgres && app ? advisoryLockSettingEdit(project, app, name) : undefined));
   return suggestFix('Migrate under an advisory lock', ...settings, ...removals);
 }
 
 /**
  * Sets the advisory lock for all environments: under Ecto's default lock, a concurrent index without `@disable_migration_lock` would hang.
  */
-function lockSetting(project: ProjectFacts, app: string, repo: string): SuggestedEdit | undefined {
+function advisoryLockSettingEdit(project: ProjectFacts, app: string, repo: string): SuggestedEdit | undefined {
   const settings = project.config.filter(({ keys }) => keys.length === 2 && keys[0] === repo);
   // Keep an existing lock setting. Session-level locks do not work behind a transaction pooler (`prepare: :unnamed`).
   if (settings.some(({ keys, value }) => keys[1] === 'migration_lock' || (keys[1] === 'prepare' && isAtom(value, 'unnamed'))))

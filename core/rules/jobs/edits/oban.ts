@@ -10,7 +10,7 @@ import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import { isDisabled, isSetting, type Worker } from '../analysis/oban';
 
 /** Returns code for 1.5 times the slowest job's timeout (`slowest`, in ms), so that a job times out before it is rescued. */
-function rescueAfter(slowest: number, asTuple = false): string {
+function rescueAfterCode(slowest: number, asTuple = false): string {
   const minutes = Math.ceil((slowest * 1.5) / 60_000);
   if (asTuple) return `{${minutes}, :minutes}`;
   return minutes % 60 === 0 ? `:timer.hours(${minutes / 60})` : `:timer.minutes(${minutes})`;
@@ -26,10 +26,10 @@ export function lifelineSuggestions(
   const isPro = settings.some(({ keys, value }) => keys[1] === 'engine' && value.kind === 'alias' && value.name.startsWith('Oban.Pro.'));
   // 40 minutes times 1.5 gives at least the plugin's default of one hour.
   const slowest = Math.max(40 * 60_000, ...workers.map(({ timeout }) => timeout?.milliseconds ?? 0));
-  const plugin = isPro ? 'Oban.Pro.Plugins.DynamicLifeline' : `{Oban.Plugins.Lifeline, rescue_after: ${rescueAfter(slowest)}}`;
+  const plugin = isPro ? 'Oban.Pro.Plugins.DynamicLifeline' : `{Oban.Plugins.Lifeline, rescue_after: ${rescueAfterCode(slowest)}}`;
   const disabled = settings.filter((entry) => isSetting('lifeline')(entry) && isDisabled(entry.evaluated)).at(-1);
   if (disabled) {
-    const edit = { path: disabled.path, ...replace(disabled.value.range, `[rescue_after: ${rescueAfter(slowest)}]`) };
+    const edit = { path: disabled.path, ...replace(disabled.value.range, `[rescue_after: ${rescueAfterCode(slowest)}]`) };
     return suggestFix({ title: 'Enable Lifeline', caveat: 'A job that runs for longer than `rescue_after` is started again.' }, edit);
   }
   const queues = settings.find(isSetting('queues'));
@@ -51,7 +51,7 @@ export function lifelineSuggestions(
  */
 export function laterRescueSuggestions(file: FileFacts, options: Expr, given: Expr | undefined, slowest: number): readonly Suggestion[] {
   const title = 'Raise rescue_after above the longest timeout';
-  const period = rescueAfter(slowest, given?.kind === 'tuple');
+  const period = rescueAfterCode(slowest, given?.kind === 'tuple');
   if (given) return suggestFix(title, replace(given.range, period));
   if (options.kind === 'list') return suggestFix(title, addItems(file.text, options, [`rescue_after: ${period}`]));
   const isBare = options.kind === 'alias' && parentOf(file, options)?.kind === 'list';

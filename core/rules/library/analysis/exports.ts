@@ -8,7 +8,7 @@ import { packageOf, splitName } from '../../../libraries/functions';
 import { libraries } from '../../../libraries/index';
 import { ambiguous } from '../../../libraries/others';
 import { compareVersions, releaseSeriesOf } from '../../../libraries/versions';
-import { basisOf, type Coverage, coverageOf, exactVersionOf, isReportable } from '../../../lint/coverage';
+import { coverageOf, exactVersionOf, isReportable, unknownNameBasisOf, type VersionCoverage } from '../../../lint/coverage';
 import type { Context } from '../../../lint/rule';
 import { type ProjectFacts, versionOf } from '../../../project/project';
 import { nearest } from '../../../text/nearest';
@@ -35,7 +35,7 @@ export interface UnknownFunction {
   /** The union of the module's exports in those versions. */
   readonly exports: Exports;
   /** How well those versions cover the one that the project uses. */
-  readonly coverage: Coverage;
+  readonly coverage: VersionCoverage;
 }
 
 /** Maps a commonly invented function to advice on what to call instead. */
@@ -46,11 +46,11 @@ export const knownModules = [...new Set(table.match(/\t[:A-Z][\w.]*/g))].map((co
 let cachedModules: ReadonlyMap<string, LibraryModule> | undefined;
 
 function libraryModules(): ReadonlyMap<string, LibraryModule> {
-  cachedModules ??= parse(table);
+  cachedModules ??= parseExportTable(table);
   return cachedModules;
 }
 
-function parse(text: string): ReadonlyMap<string, LibraryModule> {
+function parseExportTable(text: string): ReadonlyMap<string, LibraryModule> {
   const found = new Map<string, { library: string; versions: { version: string; exports: Map<string, number[]> }[] }>();
   for (const row of text.trimEnd().split(/\r?\n/).slice(1)) {
     const [library = '', version = '', module = '', name = '', arity = ''] = row.split('\t');
@@ -71,12 +71,14 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
   const consider = (module: string, library: LibraryModule, at: Call | Capture, arity: number): void => {
     if (generatedFunctionPattern.test(at.name)) return;
     if (codeAround(file, context.project).defines(module)) return;
-    const { versions, coverage } = versionsIn(context.project, module, library);
+    const { versions, coverage } = versionsToCheck(context.project, module, library);
     const exports = mergeExports(versions.map((v) => v.exports));
     if (versions.length === 0 || exports.get(at.name)?.includes(arity) || expectsMissingFunction(file, at)) return;
     const candidates = [...exports].flatMap(([name, arities]) => (arities.includes(arity) ? name : []));
     // Do not treat a wrong arity as a typo: another version may export the function with that arity.
-    const basis = exports.has(at.name) ? 'absent' : basisOf(at.name, candidates, `${module}.${at.name}` in adviceByInventedFunction);
+    const basis = exports.has(at.name)
+      ? 'absent'
+      : unknownNameBasisOf(at.name, candidates, `${module}.${at.name}` in adviceByInventedFunction);
     if (!isReportable(coverage, basis)) return;
     found.push({ coverage, at, module, name: at.name, arity, library: library.library, versions: versions.map((v) => v.version), exports });
   };
@@ -97,11 +99,11 @@ const generatedFunctionPattern = /^(?:__\w+__|module_info|behaviour_info)$/;
  * Returns the versions in the export table to check against: the project's version if listed, else its neighbours. Returns all of them for
  * OTP or an unlocked version, and none if the table does not apply.
  */
-function versionsIn(
+function versionsToCheck(
   project: ProjectFacts | undefined,
   module: string,
   { library, versions }: LibraryModule,
-): { readonly versions: LibraryModule['versions']; readonly coverage: Coverage } {
+): { readonly versions: LibraryModule['versions']; readonly coverage: VersionCoverage } {
   // OTP removes a function only after deprecating it for a release, so the releases between two listed ones are covered.
   if (library === 'otp')
     return { versions, coverage: (project?.otp?.major ?? 0) > Number(versions.at(-1)?.version) ? 'undescribed' : 'known' };
@@ -153,7 +155,7 @@ function expectsMissingFunction(file: FileFacts, at: Call | Capture): boolean {
 }
 
 /** The exported function whose name was probably meant: a few letters differ, or a part of the name is missing. */
-export function meantFunction({ name, exports }: UnknownFunction): string | undefined {
+export function intendedFunctionName({ name, exports }: UnknownFunction): string | undefined {
   const similar = nearest(name, exports.keys());
   if (similar !== undefined) return similar;
   const longer = [...exports.keys()].filter((known) => known.startsWith(`${name}_`) || known.endsWith(`_${name}`));

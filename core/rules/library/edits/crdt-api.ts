@@ -4,7 +4,7 @@ import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/va
 import { type FileFacts, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { argumentCodeOf, codeOf, prefixOf, replaceCode, suggestFix, writtenModuleOf } from '../../../lint/edits/code';
+import { argumentCodeOf, codeOf, modulePrefixOf, replaceCode, suggestFix, writtenModuleOf } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { Range, TextEdit } from '../../../text/positions';
 
@@ -93,6 +93,6 @@ export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readon
 /** Replaces `mutate` with `put` or `delete`, but only if the result is unused: they return the CRDT, while `mutate` returns `:ok`. */
 export function modernCallFix(file: FileFacts, call: Call, name: string, args: readonly Expr[]): Fix | undefined {
   if (call.piped || call.applied || !call.parens || isResultUsed(file, call)) return undefined;
-  const edits = [replace(call.range, `${prefixOf(file, call)}${name}(${args.map((arg) => textOf(file, arg.range)).join(', ')})`)];
+  const edits = [replace(call.range, `${modulePrefixOf(file, call)}${name}(${args.map((arg) => textOf(file, arg.range)).join(', ')})`)];
   return { title: `Call DeltaCrdt.${name}`, edits };
 }

@@ -1,6 +1,6 @@
 /** Suggestions for a `:ra` call that lacks the system argument. */
 
-import { visibleListBehind } from '../../../analysis/nodes/visible-nodes';
+import { unfilteredNodeListBehind } from '../../../analysis/nodes/visible-nodes';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
@@ -24,7 +24,7 @@ export function* systemArgumentSuggestions(file: FileFacts, call: Call, timed: b
 
 function areNodeNames(file: FileFacts, members: Expr): boolean {
   const value = definitionOf(file, members);
-  if (visibleListBehind(file, value) === value) return true;
+  if (unfilteredNodeListBehind(file, value) === value) return true;
   if (value.kind === 'list') return value.items.length > 0 && value.items.every((item) => item.kind === 'atom' && item.value.includes('@'));
   return value.kind === 'variable' && value.name.endsWith('nodes');
 }

@@ -7,14 +7,14 @@ import { codeOf, renameCall, replaceCode, spliceArguments, suggestFix } from '..
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { adviceByInventedFunction, meantFunction, type UnknownFunction } from '../analysis/exports';
+import { adviceByInventedFunction, intendedFunctionName, type UnknownFunction } from '../analysis/exports';
 
 const replacements = libraries.flatMap((library) => library.replacements ?? []);
 
 export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction): readonly Suggestion[] {
   const { at, module, name, arity, exports } = unknown;
   if (at.kind === 'capture') {
-    const meant = meantFunction(unknown);
+    const meant = intendedFunctionName(unknown);
     const code = textOf(file, at.range).replace(`${name}/`, `${meant}/`);
     return meant && exports.get(meant)?.includes(arity) ? suggestFix(`Capture ${meant}`, replace(at.range, code)) : [];
   }
@@ -35,7 +35,7 @@ export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction
 /** Renames the call to the most similar exported function, if that has the same arity. */
 export function renameFix(file: FileFacts, unknown: UnknownFunction): Fix | undefined {
   const { at, name, arity, exports } = unknown;
-  const meant = exports.has(name) || adviceByInventedFunction[`${unknown.module}.${name}`] ? undefined : meantFunction(unknown);
+  const meant = exports.has(name) || adviceByInventedFunction[`${unknown.module}.${name}`] ? undefined : intendedFunctionName(unknown);
   if (meant === undefined || at.kind !== 'call' || at.applied || !exports.get(meant)?.includes(arity)) return undefined;
   return textOf(file, at.callee).endsWith(name) ? { title: `Call ${meant}`, edits: [renameCall(at, meant)] } : undefined;
 }

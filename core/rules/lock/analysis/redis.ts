@@ -47,7 +47,7 @@ export function setsIfAbsent({ verb, rest }: RedisCommand): boolean {
 }
 
 /** Whether the key gets a TTL from this command or another one in the same pipeline. Undefined if the options are not all known. */
-export function expires(file: FileFacts, command: RedisCommand): boolean | undefined {
+export function setsExpiry(file: FileFacts, command: RedisCommand): boolean | undefined {
   const options = command.verb === 'SET' ? command.rest.slice(1) : [];
   if (options.some((e) => /^(?:EX|PX|EXAT|PXAT|KEEPTTL)$/.test(optionOf(e) ?? ''))) return true;
   const pipeline = parentOf(file, command.list);

@@ -7,11 +7,11 @@ import { appendItem, isSigil, replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { type PlaceholderValue, placeholderValue } from '../../../lint/edits/settings';
-import { caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
+import { caseOnCallCode, failureCodeAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
-import { expires, type RedisCommand } from '../analysis/redis';
+import { type RedisCommand, setsExpiry } from '../analysis/redis';
 
 const ttlPlaceholder = (file: FileFacts, project: ProjectFacts | undefined): PlaceholderValue =>
   placeholderValue(file, project, 'lock_ttl', 'a TTL in milliseconds that is longer than the work');
@@ -45,7 +45,7 @@ export function expirySuggestions(file: FileFacts, lock: RedisCommand, project: 
 
 /** Suggests adding `NX` to a `SET` that follows a `GET`, and checking the reply. Supports `Redix.command` and `Redix.command!`. */
 export function setIfAbsentSuggestions(file: FileFacts, write: RedisCommand, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const ttl = expires(file, write) ? undefined : ttlPlaceholder(file, project);
+  const ttl = setsExpiry(file, write) ? undefined : ttlPlaceholder(file, project);
   const call = parentOf(file, write.list);
   const added = appendItems(file, write, ttl ? ['"NX"', '"PX"', ttl.code] : ['"NX"']);
   if (call?.kind !== 'call' || call.module !== 'Redix' || !/^command!?$/.test(call.name) || !added || statementOf(file, call) !== call)
@@ -54,12 +54,12 @@ export function setIfAbsentSuggestions(file: FileFacts, write: RedisCommand, pro
   const reply = (value: string) => (call.name === 'command' ? `{:ok, ${value}}` : value);
   const clauses = [
     clauseCode(reply('"OK"'), rest.code || reply('"OK"')),
-    clauseCode(reply('nil'), failureAt(file, call, ':locked', 'Could not acquire the lock')),
+    clauseCode(reply('nil'), failureCodeAt(file, call, ':locked', 'Could not acquire the lock')),
     ...(call.name === 'command'
-      ? [clauseCode('{:error, reason}', failureAt(file, call, 'reason', 'Redis failed: #{inspect(reason)}'))]
+      ? [clauseCode('{:error, reason}', failureCodeAt(file, call, 'reason', 'Redis failed: #{inspect(reason)}'))]
       : []),
   ];
-  const code = caseOn(file, call, clauses, [added]);
+  const code = caseOnCallCode(file, call, clauses, [added]);
   return suggestTemplate({ title: 'Take the lock with NX', caveat: ttl?.request }, replaceCode(file, rest.range, code));
 }
 

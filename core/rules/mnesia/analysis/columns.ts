@@ -1,6 +1,6 @@
 /** Determines which columns are set and which are copied when a row is read and written back. */
 
-import { pathOf } from '../../../analysis/values/bindings';
+import { pathInPatternOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
@@ -31,6 +31,6 @@ export function independentlySetColumns(file: FileFacts, row: Expr, read: Call):
 
 /** Whether `e` is a variable bound at position `index` of a tuple pattern. */
 export function isColumn(file: FileFacts, e: Expr, index: number): boolean {
-  const last = pathOf(file, e).at(-1);
+  const last = pathInPatternOf(file, e).at(-1);
   return last?.step === 'tuple' && last.index === index;
 }

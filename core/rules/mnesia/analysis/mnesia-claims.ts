@@ -14,13 +14,13 @@ import { clauseMatches } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorPairsOf, collect, type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Clause, calledName, callsBelow, type Expr, isEmptyList, tupleItems } from '../../../elixir/ir';
-import { isDirty, type RowUpdate, rowReads, rowWrites, sameTerm, transactionAround, updateOf } from './mnesia';
+import { isDirtyOperation, type RowUpdate, rowReads, rowWrites, sameTerm, transactionAround, updateOf } from './mnesia';
 
 export function rowClaimsIn(code: Code, file: FileFacts): readonly RowUpdate[] {
   const reads = rowReads(file);
   return collect(reads.size > 0 ? rowWrites(file) : [], (write) => {
     const { items, record, call } = write;
-    if (!write.transaction && !isDirty(file, write.operation)) return [];
+    if (!write.transaction && !isDirtyOperation(file, write.operation)) return [];
     const tested = conditionsOf(file, call).flatMap(([condition]) =>
       [...dependenciesOf(file, condition)].flatMap((e) => reads.get(e) ?? []),
     );
@@ -28,7 +28,9 @@ export function rowClaimsIn(code: Code, file: FileFacts): readonly RowUpdate[] {
       const [table, key] = [each.table, each.key ?? each.operation.args.map(each.given)[1]];
       const holders = items.length === 0 ? [...dependenciesOf(file, record)] : each.key ? items.slice(1, 2) : items;
       const isSameRow = table && key && (!items[0] || sameTerm(file, items[0], table)) && holders.some((item) => sameTerm(file, item, key));
-      return isSameRow && isDirty(file, each.operation) && precedes(file, each.call, call) && isClaim(code, file, each, write, items);
+      return (
+        isSameRow && isDirtyOperation(file, each.operation) && precedes(file, each.call, call) && isClaim(code, file, each, write, items)
+      );
     });
     return read ? { ...updateOf(read, write), isClaim: true as const } : [];
   });
@@ -110,7 +112,7 @@ function evaluateAbstractly(file: FileFacts, read: OperationSite, rows: Abstract
     case 'unary':
       return /^(?:not|!)$/.test(e.operator) ? abstractBoolean(negation(truthOf(of(e.operand)))) : undefined;
     case 'case':
-      return of(e.clauses.find((clause) => matches(clause, of(e.subject)) !== false && of(e.subject) !== undefined)?.body);
+      return of(e.clauses.find((clause) => matchesAbstractValue(clause, of(e.subject)) !== false && of(e.subject) !== undefined)?.body);
     case 'binary': {
       const [left, right] = [of(e.left), of(e.right)];
       if (/^(?:and|&&)$/.test(e.operator)) return [left, right].map(truthOf).includes(false) ? 'false' : left && right;
@@ -121,7 +123,7 @@ function evaluateAbstractly(file: FileFacts, read: OperationSite, rows: Abstract
     }
     case 'call': {
       const [first, second] = e.args;
-      if (e.name === 'match?') return first && abstractBoolean(matches({ patterns: [first] }, of(second)));
+      if (e.name === 'match?') return first && abstractBoolean(matchesAbstractValue({ patterns: [first] }, of(second)));
       const [ifEmpty, otherwise] = emptinessTestResults[calledName(e)] ?? [];
       const value = ifEmpty && !second ? of(first) : undefined;
       return value && (value === '[]' || value === 'nil' ? ifEmpty : otherwise);
@@ -142,7 +144,7 @@ const emptinessTestResults: Readonly<Record<string, readonly [string, string]>> 
 
 const negation = (truth: boolean | undefined): boolean | undefined => (truth === undefined ? undefined : !truth);
 
-const matches = ({ patterns, guard }: Pick<Clause, 'patterns' | 'guard'>, value: AbstractValue): boolean | undefined =>
+const matchesAbstractValue = ({ patterns, guard }: Pick<Clause, 'patterns' | 'guard'>, value: AbstractValue): boolean | undefined =>
   value === undefined ? undefined : clauseMatches({ patterns }, value, literalOf) && (guard ? undefined : true);
 
 /** Whether the part `within` of `branch` runs when expressions are evaluated with `of`. Undefined if unknown. */
@@ -152,11 +154,12 @@ function isBranchTaken(branch: Expr, within: Expr, of: (e: Expr | undefined) => 
   if (branch.kind === 'with' && within.kind !== 'clause') {
     const steps = branch.steps
       .filter(({ range }) => range.end <= within.range.start)
-      .map((step) => step.kind !== 'arrow' || matches({ patterns: [step.pattern], guard: step.guard }, of(step.value)));
+      .map((step) => step.kind !== 'arrow' || matchesAbstractValue({ patterns: [step.pattern], guard: step.guard }, of(step.value)));
     return steps.includes(false) ? false : undefined;
   }
   if ((branch.kind !== 'case' && branch.kind !== 'cond') || within.kind !== 'clause') return undefined;
-  const holds = (clause: Clause) => (branch.kind === 'case' ? matches(clause, of(branch.subject)) : truthOf(of(clause.patterns[0])));
+  const holds = (clause: Clause) =>
+    branch.kind === 'case' ? matchesAbstractValue(clause, of(branch.subject)) : truthOf(of(clause.patterns[0]));
   const earlier = branch.clauses.slice(0, branch.clauses.indexOf(within)).map(holds);
   return earlier.includes(true) ? false : holds(within) && (earlier.includes(undefined) ? undefined : true);
 }

@@ -27,13 +27,13 @@ export function tablesIn(file: FileFacts): readonly MnesiaTable[] {
     const [name, given] = created.args;
     const value = given && definitionOf(file, given);
     const options = value?.kind === 'list' && !value.tail ? value : undefined;
-    const copies = entriesOf(options).filter(({ key }) => key.kind === 'atom' && copyTypes.some((type) => type === key.value));
+    const copies = optionPairsOf(options).filter(({ key }) => key.kind === 'atom' && copyTypes.some((type) => type === key.value));
     return name ? [{ created, name, options, copies }] : [];
   });
 }
 
 /** Returns the options as pairs, including Erlang-style tuples such as `{:disc_copies, nodes}`. */
-function entriesOf(options: Expr | undefined): readonly Pair[] {
+function optionPairsOf(options: Expr | undefined): readonly Pair[] {
   return (options?.kind === 'list' ? options.items : []).flatMap((item): readonly Pair[] => {
     if (item.kind === 'pair') return [item];
     const [key, value] = tupleItems(item);
@@ -42,7 +42,7 @@ function entriesOf(options: Expr | undefined): readonly Pair[] {
 }
 
 export const optionOf = ({ options }: MnesiaTable, name: string): Expr | undefined =>
-  entriesOf(options).find(({ key }) => isAtom(key, name))?.value;
+  optionPairsOf(options).find(({ key }) => isAtom(key, name))?.value;
 
 /** Whether the table has the option, with a value not known to be `false` or `nil`. */
 export function isOptionEnabled(file: FileFacts, table: MnesiaTable, option: string): boolean {
@@ -114,7 +114,7 @@ export const rowReads = onceFor((file: FileFacts): ReadonlyMap<Expr, RowRead> =>
 export const rowWrites = (file: FileFacts): readonly RowWrite[] =>
   callsTo(file, [':mnesia.dirty_write', ':mnesia.write']).flatMap((operation) => {
     const written = operation.args[operation.args.length === 1 ? 0 : 1];
-    const transaction = isDirty(file, operation) ? undefined : transactionAround(file, operation);
+    const transaction = isDirtyOperation(file, operation) ? undefined : transactionAround(file, operation);
     if (!written || (transaction && readingTransactions(file).has(transaction))) return [];
     return operationSitesOf(file, operation).map((site) => {
       const record = site.given(written);
@@ -122,7 +122,7 @@ export const rowWrites = (file: FileFacts): readonly RowWrite[] =>
     });
   });
 
-export const isDirty = (file: FileFacts, call: Call): boolean =>
+export const isDirtyOperation = (file: FileFacts, call: Call): boolean =>
   call.name.startsWith('dirty_') || dirtyActivityAround(file, call) !== undefined;
 
 export const updateOf = (read: RowRead, write: RowWrite): RowUpdate => ({
@@ -140,7 +140,7 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
   return collect(reads.size > 0 ? rowWrites(file) : [], (write) => {
     const { record, items, transaction } = write;
     const isUnguarded = ({ call, operation }: RowRead): boolean =>
-      transaction && call === operation ? transaction !== transactionAround(file, call) : isDirty(file, operation);
+      transaction && call === operation ? transaction !== transactionAround(file, call) : isDirtyOperation(file, operation);
     const inputs = [...reachedFrom([record, ...items], (e) => inputsOf(file, e))].flatMap((e) => reads.get(e) ?? []);
     const read = inputs.find((each) => precedes(file, each.call, write.call) && isUnguarded(each) && changesRow(file, each, write));
     return read

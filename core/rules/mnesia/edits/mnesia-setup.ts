@@ -2,13 +2,13 @@
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
+import { statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { appendItem, replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { configuredNodes, nodesSetting, placeholderValue, withSetting } from '../../../lint/edits/settings';
+import { configuredNodesCode, nodesSetting, placeholderValue, withSetting } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -22,7 +22,7 @@ const mnesiaNodesSetting = nodesSetting('mnesia_nodes');
 
 function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): TextEdit | undefined {
   const visible = replaceableNodeList(file, nodes);
-  const configured = configuredNodes(file, project, mnesiaNodesSetting.key);
+  const configured = configuredNodesCode(file, project, mnesiaNodesSetting.key);
   return visible && configured ? replace(visible.range, configured) : undefined;
 }
 
@@ -98,10 +98,10 @@ const uniqueEdits = (edits: readonly TextEdit[]): readonly TextEdit[] => [
  */
 export function stopFirstSuggestions(file: FileFacts, start: Call, create: Call): readonly Suggestion[] {
   const [starting, creating] = [statementOf(file, start), statementOf(file, create)];
-  if (!isWholeOf(creating, create)) return [];
+  if (!statementConsistsOf(creating, create)) return [];
   const block = parentOf(file, creating);
   const siblings = block?.kind === 'block' ? block.body : [creating];
-  const isAdjacent = siblings[siblings.indexOf(creating) - 1] === starting && isWholeOf(starting, start);
+  const isAdjacent = siblings[siblings.indexOf(creating) - 1] === starting && statementConsistsOf(starting, start);
   const stop = ':stopped = :mnesia.stop()';
   const restart = isAdjacent ? codeOf(file, starting.range) : ':ok = :mnesia.start()';
   const result = siblings.at(-1) === creating ? freshName(file, create, 'result') : undefined;

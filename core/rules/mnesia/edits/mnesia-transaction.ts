@@ -25,7 +25,7 @@ import {
 } from '../../../lint/edits/code';
 import { deferEffects } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
-import { sectionOf } from '../../../lint/edits/sections';
+import { criticalStatementsOf } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { isOneOf } from '../../../text/one-of';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
@@ -86,7 +86,7 @@ function transactionEdits(
     const edits = lockingEdits([activity], read);
     return edits && !activity.piped && !activity.applied ? [...edits, ...asTransaction(file, activity)] : undefined;
   }
-  const statements = activity ? undefined : sectionOf(file, [read, write])?.statements;
+  const statements = activity ? undefined : criticalStatementsOf(file, [read, write])?.statements;
   if (!statements) return undefined;
   const wrapped = () => wrapInTransaction(code, file, statements, read, write, inlined);
   // For a claim, fall back to wrapping all the statements. The existing transaction becomes a nested one, which returns the same result.

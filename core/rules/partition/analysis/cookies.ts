@@ -21,7 +21,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { connectFunctions, startsBeforeDiscovery } from '../../../project/usage/discovery-order';
 import { contains } from '../../../text/positions';
 
-export function isOwnCookie(code: Code, file: FileFacts, { args }: Call): boolean {
+export function restoresOwnCookie(code: Code, file: FileFacts, { args }: Call): boolean {
   const { calls, texts } = extendAcrossFiles(code, compositionOf(file, args.slice(-1)));
   return calls.some((name) => name.endsWith('.get_cookie')) || texts.includes('RELEASE_COOKIE');
 }
@@ -46,20 +46,20 @@ export function isNodeSetup(project: ProjectFacts, site: CallSite): boolean {
   return findOnEveryCallPath(code, site, isSetup) !== undefined;
 }
 
-const closuresIn = (file: FileFacts) =>
+const closuresInTuples = (file: FileFacts) =>
   collect(file.exprs, (e) => (parentOf(file, e)?.kind === 'tuple' && (e.kind === 'fn' || e.kind === 'capture') ? [e.range] : []));
 
 /** Whether a call in `start/2` runs before the supervision tree starts: not after it, and not in a `{Task, fun}` child. */
 function precedesChildren(code: Code, site: CallSite): boolean {
   const { path, range } = placeOf(site);
   const isAfterStart = site.function.steps.slice(0, site.at).some(({ calls }) => calls === 'Supervisor.start_link');
-  return !isAfterStart && !code.gatherIn(path, closuresIn).some((closure) => contains(closure, range));
+  return !isAfterStart && !code.gatherIn(path, closuresInTuples).some((closure) => contains(closure, range));
 }
 
-const nodeIndexOf = ({ calls, arity }: Pick<Step, 'calls' | 'arity'>): number | undefined =>
+const nodeArgumentIndexOf = ({ calls, arity }: Pick<Step, 'calls' | 'arity'>): number | undefined =>
   connectFunctions.includes(calls) ? 0 : libraryFunctionOf({ ...splitName(calls), arity })?.node;
 
-export const connectCallSearch = defineCallSearch(/connect|ping|rpc|spawn/i, (_code, step) => nodeIndexOf(step) !== undefined);
+export const connectCallSearch = defineCallSearch(/connect|ping|rpc|spawn/i, (_code, step) => nodeArgumentIndexOf(step) !== undefined);
 
 /** How many expressions after the call are searched for the connection. */
 const lookAhead = 200;
@@ -99,7 +99,7 @@ export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: C
 export function targetNodeOf(direct: Call, dial: CallSite): Expr | undefined {
   if (connectFunctions.includes(calledName(direct))) return direct.args[0];
   const step = stepAt(dial);
-  const parameter = step.args[nodeIndexOf(step) ?? -1]?.parameter;
+  const parameter = step.args[nodeArgumentIndexOf(step) ?? -1]?.parameter;
   const isCalled = dial.function.module === direct.module && dial.function.name === direct.name;
   return argumentOf(direct, 'node') ?? (isCalled && parameter !== undefined ? direct.args[parameter] : undefined);
 }

@@ -36,7 +36,7 @@ export function ignoreEventsFix(
   };
 }
 
-export function resizeFix(tuple: EventPattern['tuple'], size: 2 | 3): Fix | undefined {
+export function eventTupleSizeFix(tuple: EventPattern['tuple'], size: 2 | 3): Fix | undefined {
   const [, node, info] = tuple.items;
   if (!node) return undefined;
   if (size === 3) return { title: 'Match the third element', edits: [insertAt(node.range.end, ', _info')] };
@@ -46,7 +46,7 @@ export function resizeFix(tuple: EventPattern['tuple'], size: 2 | 3): Fix | unde
 }
 
 /** Suggests changing the subscription's options to get the 3-tuples that the clauses match, if all expect the same format. */
-export function subscribeAsMatched(
+export function suggestSubscriptionOptions(
   file: FileFacts,
   { call, info }: Subscription,
   patterns: readonly EventPattern[],

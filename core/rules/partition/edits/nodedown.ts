@@ -1,6 +1,6 @@
 /** Edits for a process that tracks nodes on `:nodeup`: remove them on `:nodedown`, and start with the nodes that are already connected. */
 
-import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { bindingCreatedBy, bindingOf, usesOf } from '../../../analysis/values/bindings';
 import { precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import {
@@ -85,7 +85,7 @@ const statementLimit = 20;
 /** Derives a `:nodedown` clause from the `:nodeup` clause: turns additions into removals, and drops unneeded statements. */
 function deriveNodedownClause(file: FileFacts, { clause, tuple }: EventPattern): string | undefined {
   const [tag, node] = tuple.items;
-  const binding = bindingAt(file, node);
+  const binding = bindingCreatedBy(file, node);
   const statements = statementsOf(clause.body);
   const result = statements.at(-1);
   if (!tag || !binding || !result || statements.length > statementLimit || resultsOf(result)[0] !== result) return undefined;
@@ -126,7 +126,7 @@ function deriveNodedownClause(file: FileFacts, { clause, tuple }: EventPattern):
 }
 
 /** Suggests initializing the state from `Node.list`. `at` adds a node on `:nodeup`, and `start` is the empty collection in `init/1`. */
-export function startWithNodes(file: FileFacts, subscription: Call, at: Expr, start: Expr): readonly Suggestion[] {
+export function suggestInitialNodeList(file: FileFacts, subscription: Call, at: Expr, start: Expr): readonly Suggestion[] {
   const clause = functionClauseOf(file, at)?.clause;
   const [, node] = tupleItems(clause?.patterns[0]);
   if (!clause || node?.kind !== 'variable' || clause.guard || resultsOf(clause.body).length > 1 || !precedes(file, subscription, start))

@@ -5,9 +5,9 @@ import {
   calleesOf,
   callersOfFunction,
   defineCallSearch,
-  isClauseFor,
   libraryCallsIn,
-  libraryOf,
+  libraryEntryOf,
+  maySelectClause,
   runsInOtherProcess,
   stepAt,
   summaryKeyOf,
@@ -15,7 +15,7 @@ import {
 import { callPathsTo, everyCallPath } from '../../../analysis/solver/call-paths';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Code, onceForName } from '../../../analysis/summaries/project-code';
-import type { Summary, Term } from '../../../analysis/summaries/summary';
+import type { Summary, ValueSummary } from '../../../analysis/summaries/summary';
 import { isTuple, type Shape } from '../../../analysis/values/pattern-matching';
 import { groupBy } from '../../../elixir/facts';
 import { countSteps, withSeparateBudget } from '../../../elixir/step-budget';
@@ -43,7 +43,7 @@ export interface Subscription {
 }
 
 /** Returns the PubSub server passed before the topic, if it is a literal module name. */
-const serverOf = (args: readonly Term[], { topic }: LibraryFunction): string | undefined =>
+const serverOf = (args: readonly ValueSummary[], { topic }: LibraryFunction): string | undefined =>
   topic === 1 && args[0]?.constant?.includes('.') ? args[0].constant : undefined;
 
 /** Whether the broadcast and the subscription may use the same PubSub server. Topics are not shared between servers. */
@@ -52,9 +52,9 @@ export const mayShareServer = ({ server }: Broadcast, { server: other }: Subscri
 /** The maximum number of calls followed between PubSub and the code that supplies the topic. */
 const maxCallDepth = 3;
 
-const unknownTerm: Term = { from: [] };
+const unknownTerm: ValueSummary = { from: [] };
 
-function topicOf(code: Code, term: Term): string | undefined {
+function topicOf(code: Code, term: ValueSummary): string | undefined {
   const [maker, other] = term.answerOf === undefined ? [] : code.functionsNamed(term.answerOf);
   // Do not resolve topic helpers with several arguments, such as `Topics.of(:user, id)`: they may build many different topics.
   const { constant, template } = (maker && !other && maker.arity < 2 && maker.answer) || term;
@@ -63,9 +63,10 @@ function topicOf(code: Code, term: Term): string | undefined {
 }
 
 /** Substitutes the call's arguments for the parameters that occur in `term`. */
-function substituteArguments(term: Term, args: readonly Term[]): Term {
+function substituteArguments(term: ValueSummary, args: readonly ValueSummary[]): ValueSummary {
   if (term.parameter !== undefined) return args[term.parameter] ?? unknownTerm;
-  if (term.template !== undefined) return { ...term, template: term.template.replace(/\{(\d+)\}/g, (_, at) => textOf(args[Number(at)])) };
+  if (term.template !== undefined)
+    return { ...term, template: term.template.replace(/\{(\d+)\}/g, (_, at) => topicTextOf(args[Number(at)])) };
   if (term.first === undefined) return term;
   const { constant, parameter } = args[term.first] ?? unknownTerm;
   const { first: _, ...tuple } = term;
@@ -73,15 +74,15 @@ function substituteArguments(term: Term, args: readonly Term[]): Term {
 }
 
 /** Returns the text of an argument in a topic template: `{n}` for the caller's parameter n, `*` if unknown. */
-const textOf = ({ constant, template, parameter }: Term = unknownTerm): string =>
+const topicTextOf = ({ constant, template, parameter }: ValueSummary = unknownTerm): string =>
   constant?.replace(/^:/, '') ?? template ?? (parameter === undefined ? '*' : `{${parameter}}`);
 
 /** Yields the subscriptions that the process running `fn` makes, directly or through callees. */
-export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly Term[], hops = maxCallDepth): Iterable<Subscription> {
+export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly ValueSummary[], hops = maxCallDepth): Iterable<Subscription> {
   for (const [at, each] of fn.steps.entries()) {
     countSteps();
-    if (runsInOtherProcess(each) || (args && !isClauseFor(fn, each.clause, args))) continue;
-    const library = libraryOf(code, each);
+    if (runsInOtherProcess(each) || (args && !maySelectClause(fn, each.clause, args))) continue;
+    const library = libraryEntryOf(code, each);
     const given_ = args ? each.args.map((arg) => substituteArguments(arg, args)) : each.args;
     if (library) {
       const topic = library.does === 'listens' ? topicOf(code, given_[library.topic ?? -1] ?? unknownTerm) : undefined;
@@ -97,7 +98,7 @@ export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly Term[]
 const isSubscribeFunction = (known: LibraryFunction | undefined): boolean => known?.does === 'listens' && known.topic !== undefined;
 const subscribeWords = new RegExp(`\\b(?:${bareFunctionNames(functionsWhere(isSubscribeFunction)).join('|')})\\b`);
 
-export const subscribeSearch = defineCallSearch(subscribeWords, (code, call) => isSubscribeFunction(libraryOf(code, call)));
+export const subscribeSearch = defineCallSearch(subscribeWords, (code, call) => isSubscribeFunction(libraryEntryOf(code, call)));
 
 const broadcastsByTopicCache = onceForName<ReadonlyMap<string, readonly Broadcast[]>>();
 
@@ -112,11 +113,11 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
 }
 
 const callersOfClause = (code: Code, at: CallSite): readonly CallSite[] =>
-  callersOfFunction(code, at.function).filter((caller) => isClauseFor(at.function, stepAt(at).clause, stepAt(caller).args));
+  callersOfFunction(code, at.function).filter((caller) => maySelectClause(at.function, stepAt(at).clause, stepAt(caller).args));
 
 /** Yields the broadcasts made by a call. If the topic or message is a parameter, yields one per caller. */
 function* broadcastsAt(code: Code, origin: CallSite): Iterable<Broadcast> {
-  const known = libraryOf(code, stepAt(origin));
+  const known = libraryEntryOf(code, stepAt(origin));
   if (known?.does !== 'tells all nodes') return;
   const { args } = stepAt(origin);
   const call = { at: origin, topic: args[known.topic ?? -1] ?? unknownTerm, message: args[known.value ?? -1] ?? unknownTerm };
@@ -138,33 +139,33 @@ function* broadcastsAt(code: Code, origin: CallSite): Iterable<Broadcast> {
     const what = known.isEvent ? eventOf(message) : messageOf(message);
     if (to === undefined || !what) continue;
     const hasId = topic.answerOf === undefined ? topic.template?.includes('{id}') : to.includes('*');
-    if (!hasId || !(announcesRow(what, to) || isAboutNewRow(code, at)))
+    if (!hasId || !(announcesNewRow(what, to) || isAboutNewRow(code, at)))
       yield { topic: to, message: what, at, server: serverOf(args, known) };
   }
 }
 
-const dependsOnParameter = (term: Term): boolean =>
+const dependsOnParameter = (term: ValueSummary): boolean =>
   term.parameter !== undefined || term.first !== undefined || /\{\d+\}/.test(term.template ?? '');
 
 /**
  * Whether the message announces a new row on that row's own topic, such as `{:created, order}` or `{:order_created, order}` on
  * `"order:#{id}"`.
  */
-const announcesRow = (message: Message, topic: string): boolean =>
+const announcesNewRow = (message: Message, topic: string): boolean =>
   'tag' in message && [':created', `:${/\b(\w+):\*$/.exec(topic)?.[1]?.replace(/s$/, '')}_created`].includes(message.tag);
 
 /** Whether every call path to the broadcast inserts a row and updates none. A topic with a new row's id has no subscribers yet. */
 function isAboutNewRow(code: Code, at: CallSite): boolean {
   const stopAt = ({ function: fn }: CallSite): boolean | undefined => {
-    const doings = fn.steps.map((each) => libraryOf(code, each)?.does);
+    const doings = fn.steps.map((each) => libraryEntryOf(code, each)?.does);
     return doings.includes('changes rows') ? false : doings.includes('inserts rows') || undefined;
   };
   return everyCallPath(at, { callers: (site) => callersOfClause(code, site), stopAt, limits: { hops: 2 } }).answer === 'yes';
 }
 
-const eventOf = ({ constant }: Term): Message | undefined => (constant === undefined ? undefined : { event: constant });
+const eventOf = ({ constant }: ValueSummary): Message | undefined => (constant === undefined ? undefined : { event: constant });
 
-function messageOf({ constant, struct, size = 0 }: Term): Message | undefined {
+function messageOf({ constant, struct, size = 0 }: ValueSummary): Message | undefined {
   if (struct !== undefined) return struct.startsWith('Phoenix.') ? undefined : { struct };
   return constant !== undefined && (size > 0 ? /^[:A-Z]/ : /^:/).test(constant) ? { tag: constant, size } : undefined;
 }
@@ -186,11 +187,11 @@ export function isNearMiss(pattern: Shape, message: Message): boolean {
   return 'tag' in message && typeof tag === 'string' && stemOf(tag) === stemOf(message.tag);
 }
 
-export function patternOf(message: Message): string {
+export function messagePatternCode(message: Message): string {
   if ('event' in message) return `%{event: ${JSON.stringify(message.event)}}`;
   if ('struct' in message) return `%${message.struct}{}`;
   return message.size === 0 ? message.tag : `{${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}`;
 }
 
 export const formatMessage = (message: Message): string =>
-  `\`${'event' in message ? `"${message.event}"` : patternOf('struct' in message ? { struct: lastPart(message.struct) } : message)}\``;
+  `\`${'event' in message ? `"${message.event}"` : messagePatternCode('struct' in message ? { struct: lastPart(message.struct) } : message)}\``;

@@ -20,29 +20,33 @@ import type { TextEdit } from '../../../text/positions';
  * Adds the default scope as a supervisor child. The `start_pg` setting only works in a release: under Mix the kernel starts before the
  * config is read.
  */
-function startScope(file: FileFacts, project: ProjectFacts): SuggestedEdit | undefined {
+function startDefaultScopeEdit(file: FileFacts, project: ProjectFacts): SuggestedEdit | undefined {
   const edit = addChildren(project, appAt(project.apps, file.path)?.name, () => ['%{id: :pg, start: {:pg, :start_link, []}}']);
   return edit && withEditPath(file, edit.path ?? file.path, replace(edit.range, edit.newText));
 }
 
-export function scopeSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
-  return suggestFix("Start the default scope in the application's supervisor", startScope(file, project));
+export function startScopeSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
+  return suggestFix("Start the default scope in the application's supervisor", startDefaultScopeEdit(file, project));
 }
 
 /**
  * Suggests migrating all the file's `:pg2` calls to `:pg` at once. Pass the project as `unstarted` if it does not start the default scope.
  */
-export function migrationSuggestions(file: FileFacts, calls: readonly Call[], unstarted: ProjectFacts | undefined): readonly Suggestion[] {
-  const edits = calls.map((call) => migrate(file, call));
+export function pg2MigrationSuggestions(
+  file: FileFacts,
+  calls: readonly Call[],
+  unstarted: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  const edits = calls.map((call) => pg2ToPgEdit(file, call));
   if (!edits.every((edit) => edit !== undefined)) return [];
-  const scope = unstarted && startScope(file, unstarted);
+  const scope = unstarted && startDefaultScopeEdit(file, unstarted);
   const label = scope
     ? { title: 'Use :pg, and start its default scope' }
     : { title: 'Use :pg', caveat: 'Its default scope has to be running.' };
   return suggestFix(label, ...edits, ...(scope ? [scope] : []));
 }
 
-function migrate(file: FileFacts, call: Call): TextEdit | undefined {
+function pg2ToPgEdit(file: FileFacts, call: Call): TextEdit | undefined {
   // These have no equivalent in `:pg`: `delete` removed the members on all nodes, and callers match on the errors of `get_closest_pid`.
   if (call.applied || call.name === 'delete' || call.name === 'get_closest_pid') return undefined;
   if (call.name !== 'create') return replace(call.callee, `:pg.${call.name}`);

@@ -2,7 +2,7 @@
 
 import { type CallSite, placeOf } from '../../../analysis/calls/call-graph';
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
-import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
+import { statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import {
   collect,
   type FileFacts,
@@ -22,24 +22,26 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import type { Message } from '../analysis/broadcasts';
-import { patternOf } from '../analysis/broadcasts';
+import { messagePatternCode } from '../analysis/broadcasts';
 
 /** Returns the code before the state in the callback's return tuple: `:noreply`, plus an empty event list for a GenStage. */
-function replyOf(def: FunctionDef): string | undefined {
+function noreplyPrefixOf(def: FunctionDef): string | undefined {
   const own = resultsOfFunction(def).find((result) => tagOf(result) === 'noreply');
   if (def.module.behaviours.some((behaviour) => /^(?:GenServer|Phoenix\.(?:LiveView|Channel))$/.test(behaviour))) return ':noreply';
   return own?.kind === 'tuple' && own.items.length === 3 && own.items[1]?.kind === 'list' ? ':noreply, []' : undefined;
 }
 
-export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: readonly Message[]): readonly Suggestion[] {
+export function handleInfoClauseSuggestions(file: FileFacts, module: ModuleDef, messages: readonly Message[]): readonly Suggestion[] {
   const def = findFunction(module, 'handle_info', 2);
-  const reply = def && replyOf(def);
+  const reply = def && noreplyPrefixOf(def);
   if (!def || !reply) return [];
   const names = def.clauses
     .map(({ clause }) => clause.patterns[1])
     .flatMap((state) => (state?.kind === 'variable' ? state.name.replace(/^_/, '') : []));
   const state = names.find((name) => name !== '') ?? 'state';
-  const own = messages.map((message) => `def handle_info(${patternOf(message)}, ${state}), do: ${tabStop(`{${reply}, ${state}}`)}`);
+  const own = messages.map(
+    (message) => `def handle_info(${messagePatternCode(message)}, ${state}), do: ${tabStop(`{${reply}, ${state}}`)}`,
+  );
   const caveat = 'It ignores the message: fill in what this process should do with it.';
   const title = `Add a clause for ${own.length > 1 ? 'each message' : 'the message'}`;
   return suggestTemplate({ title, caveat }, addFunctionClause(file, def, own.join('\n')));
@@ -50,7 +52,7 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
  */
 export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: CallSite): readonly Suggestion[] {
   const { path, range } = placeOf(to);
-  const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;
+  const first = code.gatherIn(path, unsubscribeFirstEditsIn).find(({ at }) => at === range.start)?.edit;
   return [...moveToMount(file, call), ...suggestFix('Unsubscribe from the topic first', first && withEditPath(file, path, first))];
 }
 
@@ -76,12 +78,12 @@ function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
  * Returns, for each `subscribe`, an edit that makes it idempotent by unsubscribing first. `unsubscribe` removes all of the process's
  * subscriptions to the topic.
  */
-function unsubscribeFirstIn(file: FileFacts) {
+function unsubscribeFirstEditsIn(file: FileFacts) {
   return collect(file.exprs, (call) => {
     if (call.kind !== 'call' || call.name !== 'subscribe' || call.applied || call.local) return [];
     const statement = statementOf(file, call);
     const holder = parentOf(file, parentOf(file, statement) ?? statement);
-    if (!isWholeOf(statement, call) || (holder?.kind === 'fn' && holder.capture && contains(holder.range, call.range))) return [];
+    if (!statementConsistsOf(statement, call) || (holder?.kind === 'fn' && holder.capture && contains(holder.range, call.range))) return [];
     const args = call.args.slice(0, call.module === 'Phoenix.PubSub' ? 2 : 1).map((arg) => codeOf(file, arg.range));
     const unsubscribe = `${textOf(file, call.callee).replace(/subscribe$/, 'unsubscribe')}(${args.join(', ')})`;
     return { at: call.callee.start, edit: replaceCode(file, statement.range, `${unsubscribe}\n${codeOf(file, statement.range)}`) };

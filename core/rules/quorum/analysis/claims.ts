@@ -1,15 +1,15 @@
 /** Finds leadership claims: places where a node makes itself the leader. */
 
-import { maxFunctions } from '../../../analysis/calls/call-graph';
+import { maxFunctionsVisited } from '../../../analysis/calls/call-graph';
 import { someCallPath } from '../../../analysis/solver/call-paths';
-import { type Callee, calleeOf, lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
+import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
 import { bodiesOf, calledFunction, exprsRunBy } from '../../../analysis/values/data-flow';
 import { traceForward } from '../../../analysis/values/flow/forward';
-import { storedBy } from '../../../analysis/values/flow/places';
-import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { storageWritesOf } from '../../../analysis/values/flow/places';
+import { hasWord, splitIntoWords, wordsOfExprs } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import {
   atomsIn,
@@ -35,10 +35,10 @@ const leaderLoopPattern = /^(?:lead|start_leading|(?:leader|master|primary)_loop
 
 /** Whether an identifier denotes the leader, such as `current_leader` or `master_node`. */
 export function isLeaderName(name: string): boolean {
-  return /leader|master|primary|coordinator/i.test(name) && leaderRolePattern.test(wordsIn(name.replace(/_node$/, '')).at(-1) ?? '');
+  return /leader|master|primary|coordinator/i.test(name) && leaderRolePattern.test(splitIntoWords(name.replace(/_node$/, '')).at(-1) ?? '');
 }
 
-export const mentionsRole = (e: Expr): boolean => [...wordsOf(e)].some((word) => leaderRolePattern.test(word));
+export const mentionsLeaderRole = (e: Expr): boolean => [...wordsOfExprs(e)].some((word) => leaderRolePattern.test(word));
 
 /** Whether the value is certainly the name of this node. */
 export function isThisNode(file: FileFacts, e: Expr): boolean {
@@ -46,16 +46,16 @@ export function isThisNode(file: FileFacts, e: Expr): boolean {
 }
 
 /** Every place at which this node makes itself the leader: `become_leader()`, `%{state | leader: node()}`, `{:next_state, :leader, data}`. */
-export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
+export const leadershipClaimsIn = onceFor((file: FileFacts): readonly Expr[] => {
   const patterns = patternIds(file);
-  const claims = new Set(file.exprs.filter((e) => !patterns.has(e.id) && isClaim(file, e)));
+  const claims = new Set(file.exprs.filter((e) => !patterns.has(e.id) && isLeadershipClaim(file, e)));
   // Also find claims whose role value is computed outside the write, or is stored in a state that is a tuple or a bare value.
   for (const module of file.modules.filter(isProcess)) {
     const isInitial = onceFor((value: Expr) => functionClauseOf(file, value)?.def.name === 'init');
     for (const write of writesIn(module, file)) {
       const { at, place, value } = write;
       if (place.kind === 'store' || claims.has(at) || claims.has(value) || isInitial(value)) continue;
-      if (!claims.has(parentOf(file, at) ?? at) && writesRole(file, module, write) && isReturnedOrStored(file, at)) claims.add(value);
+      if (!claims.has(parentOf(file, at) ?? at) && writesLeaderRole(file, module, write) && isReturnedOrStored(file, at)) claims.add(value);
     }
   }
   return [...claims];
@@ -64,7 +64,7 @@ export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
 /** The claims in the code, and in the functions of the file that it calls. */
 export function claimsRunBy(file: FileFacts, code: Expr): readonly Expr[] {
   const run = new Set(exprsRunBy(file, [code]));
-  return claimsIn(file).filter((claim) => run.has(claim));
+  return leadershipClaimsIn(file).filter((claim) => run.has(claim));
 }
 
 /** False for a new map that is neither returned nor stored, such as a heartbeat that is only sent. True for any other expression. */
@@ -77,32 +77,32 @@ function isReturnedOrStored(file: FileFacts, e: Expr): boolean {
 /** Whether a call only looks like a claim by its name: its code is in the project and makes no node the leader. */
 export function isClaimInNameOnly(file: FileFacts, claim: Expr, code: Code): boolean {
   if (claim.kind !== 'call' || claim.args.some((arg) => isLeaderRole(file, arg) || isThisNode(file, arg))) return false;
-  const effectsOfCall = (callee: Callee) => lookUpDescription(file, code, callee, effectsIn);
-  const own = calledFunction(file, claim) ? effectsOf(file, [claim]) : effectsOfCall(calleeOf(claim));
+  const effectsOfCall = (callee: Callee) => lookUpDefinitionData(file, code, callee, leadershipEffectsByFunction);
+  const own = calledFunction(file, claim) ? leadershipEffectsOf(file, [claim]) : effectsOfCall(calleeOf(claim));
   const { answer } = someCallPath(own, {
     callers: (effects) => effects?.delegates.map(effectsOfCall) ?? [],
     // State that changes in another module may switch on the leader's work.
     stopAt: (effects) => !effects || effects.takesLead || (effects !== own && effects.changesState) || undefined,
-    limits: { functions: maxFunctions },
+    limits: { functions: maxFunctionsVisited },
   });
   return answer === 'no';
 }
 
-const effectsIn = (file: FileFacts) => perFunction(file, (def) => effectsOf(file, bodiesOf(def)));
+const leadershipEffectsByFunction = (file: FileFacts) => perFunction(file, (def) => leadershipEffectsOf(file, bodiesOf(def)));
 
 /**
  * Summarizes the effects of the code:
  * - `takesLead`: it records the role, registers a name, or starts work or heartbeats.
  * - `delegates`: the functions in other files that it calls, which may do the same.
  */
-function effectsOf(file: FileFacts, code: readonly Expr[]) {
+function leadershipEffectsOf(file: FileFacts, code: readonly Expr[]) {
   const run = exprsRunBy(file, code).filter((e) => !patternIds(file).has(e.id) && !(e.kind === 'call' && calledFunction(file, e)));
   const isDelegate = (e: Expr): e is Call => e.kind === 'call' && !callsKnownLibrary(e) && !serviceClientModules.includes(e.module ?? '');
-  const stores = (e: Expr): boolean => e.kind === 'call' && storedBy(file, e).length > 0;
+  const stores = (e: Expr): boolean => e.kind === 'call' && storageWritesOf(file, e).length > 0;
   const takesLead = run.some((e) => {
-    if (claimsIn(file).includes(e)) return !isDelegate(e) || e.args.some((arg) => isThisNode(file, arg));
+    if (leadershipClaimsIn(file).includes(e)) return !isDelegate(e) || e.args.some((arg) => isThisNode(file, arg));
     if (e.kind !== 'call') return isLeaderRole(file, e) || atomOrTagOf(e) === 'heartbeat';
-    return (/^start|register_name$/.test(e.name) && !isDelegate(e)) || (stores(e) && claimsIn(file).length > 0);
+    return (/^start|register_name$/.test(e.name) && !isDelegate(e)) || (stores(e) && leadershipClaimsIn(file).length > 0);
   });
   const changesState = run.some((e) =>
     e.kind === 'call' ? stores(e) || storeWriteOf(e) || hasAnyEffect(e, 'changes rows') : e.kind === 'apply',
@@ -110,7 +110,7 @@ function effectsOf(file: FileFacts, code: readonly Expr[]) {
   return { takesLead, changesState, delegates: run.filter(isDelegate).map(calleeOf) };
 }
 
-export function isClaim(file: FileFacts, e: Expr): boolean {
+export function isLeadershipClaim(file: FileFacts, e: Expr): boolean {
   if (claimedField(file, e) || storedLeader(file, e)) return true;
   if (e.kind === 'call') return isClaimingCall(file, e);
   if (e.kind !== 'tuple') return false;
@@ -124,14 +124,14 @@ export function isClaim(file: FileFacts, e: Expr): boolean {
 }
 
 export function claimedField(file: FileFacts, e: Expr): Field | undefined {
-  return fieldsSetBy(file, e).find(({ key, value }) => takesRole(file, key, value));
+  return fieldsSetBy(file, e).find(({ key, value }) => assignsLeaderRole(file, key, value));
 }
 
 /** Whether the write makes this node the leader, judging by the value and by the name of its target. */
-export function writesRole(file: FileFacts, module: ModuleDef, { place, value }: Write): boolean {
-  if (place.kind === 'store') return isClaim(file, place.call);
-  if (place.kind === 'field') return takesRole(file, place.key, value);
-  return isLeaderRole(file, value) || stateVariableNamesOf(module, place).some((name) => takesRole(file, name, value));
+export function writesLeaderRole(file: FileFacts, module: ModuleDef, { place, value }: Write): boolean {
+  if (place.kind === 'store') return isLeadershipClaim(file, place.call);
+  if (place.kind === 'field') return assignsLeaderRole(file, place.key, value);
+  return isLeaderRole(file, value) || stateVariableNamesOf(module, place).some((name) => assignsLeaderRole(file, name, value));
 }
 
 /**
@@ -145,7 +145,7 @@ function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
   if (!key || !def) return undefined;
   const isUnspecific = /^(?:__MODULE__|[:@]?(?:current|key|name|node|agent|pid|server))$/.test(textOf(file, key.range));
   const isForLeader = isLeaderName(def.module.name) || hasWord(def.name, leaderRolePattern);
-  return isLeaderName([...wordsOf(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
+  return isLeaderName([...wordsOfExprs(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
 }
 
 function isClaimingCall(file: FileFacts, call: Call): boolean {
@@ -156,9 +156,9 @@ function isClaimingCall(file: FileFacts, call: Call): boolean {
   // For example `:persistent_term.put({__MODULE__, :leader}, node())` or `Application.put_env(:shop, :role, :primary)`.
   if (/^(?:put|put_env|set)$/.test(name) && key && value) {
     const last = key.kind === 'tuple' ? key.items.at(-1) : key;
-    return takesRole(file, last?.kind === 'atom' ? last.value : [...wordsOf(key)].join('_').replace(/_key$/, ''), value);
+    return assignsLeaderRole(file, last?.kind === 'atom' ? last.value : [...wordsOfExprs(key)].join('_').replace(/_key$/, ''), value);
   }
-  if (name === 'insert' && value?.kind === 'tuple' && value.items[1]) return takesRole(file, tagOf(value) ?? '', value.items[1]);
+  if (name === 'insert' && value?.kind === 'tuple' && value.items[1]) return assignsLeaderRole(file, tagOf(value) ?? '', value.items[1]);
   if (takeoverNamePattern.test(name) && isAboutRoles(file, call)) return true;
   const written = call.replaces ?? call;
   if (written.local && leaderLoopPattern.test(written.name) && functionClauseOf(file, call)?.def.name !== written.name) return true;
@@ -170,18 +170,18 @@ function isClaimingCall(file: FileFacts, call: Call): boolean {
 
 function isAboutRoles(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e);
-  return clause !== undefined && (mentionsRole(clause.clause) || /Standby|Leader|Failover/.test(clause.def.module.name));
+  return clause !== undefined && (mentionsLeaderRole(clause.clause) || /Standby|Leader|Failover/.test(clause.def.module.name));
 }
 
 /** Whether setting `key` to `value` makes this node the leader: `leader: node()`, `is_leader: true`, `role: :leader`. */
-export function takesRole(file: FileFacts, key: string, value: Expr): boolean {
-  if (value.kind !== 'atom') return isLeaderName(key.replace(/_(?:pid|id)$/, '')) && isSelf(file, value);
+export function assignsLeaderRole(file: FileFacts, key: string, value: Expr): boolean {
+  if (value.kind !== 'atom') return isLeaderName(key.replace(/_(?:pid|id)$/, '')) && isOwnIdentity(file, value);
   if (value.value === 'true' && /^(?:is_)?active\??$/.test(key)) return isAboutRoles(file, value);
   if (value.value === 'true') return leaderRolePattern.test(key.replace(/^(?:is|am|i_am)_|\?$/g, '')) || /^leading\??$/.test(key);
   return /(?:^|_)(?:role|status|state|mode)$/.test(key) && isLeaderRole(file, value);
 }
 
-export const isSelf = (file: FileFacts, e: Expr): boolean =>
+export const isOwnIdentity = (file: FileFacts, e: Expr): boolean =>
   comesOnlyFrom(file, e, 'this-node', 'self') ||
   (e.kind === 'field' && isVariable(e.subject, 'state') && /^(?:id|node|me|self|node_id|my_id)$/.test(e.name));
 

@@ -27,7 +27,7 @@ export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
     // Prefer an inlined copy of the list: it is next to its uses, which may guard it.
     const nodes = lists.find(({ range }) => range.origin) ?? lists[0];
     // Skip modules that pick a node by sort order: there the pick counts as the election.
-    return nodes && !around.some((e) => pickAt(file, e)) ? [nodes] : [];
+    return nodes && !around.some((e) => matchNodePick(file, e)) ? [nodes] : [];
   });
 }
 
@@ -55,16 +55,16 @@ const pickFunctions: ReadonlySet<string> = new Set([
  * Traces a value back to a node pick, through variables, branches, local functions and `node(pid)`. Stops at field reads, because a stored
  * leader is checked where it is written.
  */
-export function pickOf(file: FileFacts, value: Expr, code?: Code): NodePick | undefined {
+export function traceToNodePick(file: FileFacts, value: Expr, code?: Code): NodePick | undefined {
   const picked: Flow<NodePick> = {
     stopAt: (_file, e, path) => path.length > 0 || e.kind === 'field',
-    from: (_file, e) => pickAt(file, e, code),
+    from: (_file, e) => matchNodePick(file, e, code),
     through: (_file, e) => (e.kind === 'call' && calledName(e) === 'Kernel.node' ? withPath(e.args, []) : undefined),
   };
   return traceBack(file, picked, [[value, []]]).sources[0]?.found;
 }
 
-function pickAt(file: FileFacts, e: Expr, code?: Code): NodePick | undefined {
+function matchNodePick(file: FileFacts, e: Expr, code?: Code): NodePick | undefined {
   const source = bindingOf(file, e)?.source;
   const [step, deeper] = source?.from === 'value' ? source.path : [];
   const head = source?.from === 'value' && !deeper && step?.step === 'list' && step.index === 0 ? source.expr : undefined;
@@ -136,5 +136,7 @@ export function firstNodeBranch(file: FileFacts, e: Expr, code?: Code): NodePick
 }
 
 /** Returns a node pick that the value is computed from, if any. */
-export const pickBehind = (file: FileFacts, value: Expr, code?: Code): NodePick | undefined =>
-  [...dependenciesOf(file, value)].flatMap((e) => (e.kind === 'call' || e.kind === 'variable' ? (pickOf(file, e, code) ?? []) : []))[0];
+export const nodePickAmongDependencies = (file: FileFacts, value: Expr, code?: Code): NodePick | undefined =>
+  [...dependenciesOf(file, value)].flatMap((e) =>
+    e.kind === 'call' || e.kind === 'variable' ? (traceToNodePick(file, e, code) ?? []) : [],
+  )[0];

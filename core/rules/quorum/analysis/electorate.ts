@@ -1,9 +1,9 @@
 /** Determines which nodes take part in a module's election, and whether anything but node names decides it. */
 
-import { shrinkageOf, visibleNodesBehind } from '../../../analysis/nodes/visible-nodes';
+import { nodeListingCallBehind, shrinkageOf } from '../../../analysis/nodes/visible-nodes';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { calledFunction, dependenciesInFileOf, dependenciesOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { hasWord, wordsOf } from '../../../analysis/values/name-words';
+import { hasWord, wordsOfExprs } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import { arrowValuesOf, type Call, calledName, containsKind, type Expr, keywordValue, onlyClauseOf } from '../../../elixir/ir';
 import { clusterStorePattern, hasAnyEffect, libraryFunctionOf } from '../../../libraries/functions';
@@ -11,7 +11,7 @@ import { redisModules } from '../../../libraries/redis';
 import type { RelatedPlace } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { guardKindOf } from './guard-operations';
-import { isOrderedWithSelf } from './takeovers';
+import { isOrderComparisonWithSelf } from './takeovers';
 
 /** Whether the candidates may be a subset of the connected nodes: those of a group, of one release, or with some name or role. */
 export function electsAmongSubset(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
@@ -21,7 +21,7 @@ export function electsAmongSubset(file: FileFacts, module: ModuleDef, project: P
   const selectsElsewhere = (e: Expr): boolean => {
     const isForeign = e.kind === 'call' && !calledFunction(file, e) && project.code.functionsNamed(calledName(e)).length > 0;
     const source = isForeign ? shrinkageOf(file, e, project.code) : undefined;
-    return source !== undefined && project.code.gatherIn(source.at.path, selectionsIn).length > 0;
+    return source !== undefined && project.code.gatherIn(source.at.path, nodeSubsetSelectionsIn).length > 0;
   };
   return (
     (project.umbrella && project.releases.length > 1) ||
@@ -47,8 +47,8 @@ export function hasOtherArbiter(file: FileFacts, module: ModuleDef): boolean {
   const ranks = (e: Expr): boolean =>
     e.kind === 'call' &&
     visibleListOf(file, e) !== undefined &&
-    (/_by$/.test(e.name) || testsOf(e).some((test) => isOrderComparison(test) && !isOrderedWithSelf(file, test)));
-  const words = wordsOf(...exprs.filter(({ kind }) => kind === 'field' || kind === 'atom'));
+    (/_by$/.test(e.name) || predicatesOf(e).some((test) => isOrderComparison(test) && !isOrderComparisonWithSelf(file, test)));
+  const words = wordsOfExprs(...exprs.filter(({ kind }) => kind === 'field' || kind === 'atom'));
   return exprs.some((e) => arbitrates(e) || ranks(e)) || ['vote', 'votes', 'ballot', 'priority'].some((word) => words.has(word));
 }
 
@@ -57,7 +57,7 @@ const usesSharedStore = (call: Call): boolean =>
   redisModules.all.test(call.module ?? '') ||
   (clusterStorePattern.test(call.module ?? '') && !/^:e?rpc$/.test(call.module ?? ''));
 
-const selectionsIn = (file: FileFacts): readonly number[] => file.exprs.flatMap((e) => (selectsNodes(file, e) ? e.id : []));
+const nodeSubsetSelectionsIn = (file: FileFacts): readonly number[] => file.exprs.flatMap((e) => (selectsNodes(file, e) ? e.id : []));
 
 /** Whether `e` selects a subset of the nodes: a group's members, or visible nodes filtered by more than order or reachability. */
 function selectsNodes(file: FileFacts, e: Expr): boolean {
@@ -65,13 +65,13 @@ function selectsNodes(file: FileFacts, e: Expr): boolean {
   const filters = e.kind === 'for' || /^Enum\.(?:filter|reject|split_with|group_by)$/.test(calledName(e));
   const nodes = filters ? visibleListOf(file, e) : undefined;
   // The bully algorithm contacts only higher-ranked nodes, which excludes no candidate.
-  if (!nodes || dependenciesInFileOf(file, nodes).some((part) => isOrderedWithSelf(file, part))) return false;
+  if (!nodes || dependenciesInFileOf(file, nodes).some((part) => isOrderComparisonWithSelf(file, part))) return false;
   const looksAtMore = (part: Expr): boolean =>
     part.kind === 'binary'
-      ? /^(?:in|not in|=~)$/.test(part.operator) && !visibleNodesBehind(file, part.right)
+      ? /^(?:in|not in|=~)$/.test(part.operator) && !nodeListingCallBehind(file, part.right)
       : (part.kind === 'capture' || (part.kind === 'call' && !calledFunction(file, part))) &&
         !reachabilityCallPattern.test(calledName(part));
-  return testsOf(e).some((test) => !isOrderComparison(test) && exprsRunBy(file, [test]).some(looksAtMore));
+  return predicatesOf(e).some((test) => !isOrderComparison(test) && exprsRunBy(file, [test]).some(looksAtMore));
 }
 
 const reachabilityCallPattern = /^(?:Kernel\.node|Node\.(?:self|ping|connect|list)|:net_adm\.ping)$/;
@@ -80,10 +80,10 @@ const isOrderComparison = (e: Expr): boolean => e.kind === 'binary' && /^[<>]=?$
 /** The list that a comprehension or a function of `Enum` goes through, if it is made from the visible nodes. */
 function visibleListOf(file: FileFacts, e: Expr): Expr | undefined {
   const [list] = e.kind === 'for' ? arrowValuesOf(e) : e.kind === 'call' && e.module === 'Enum' ? e.args : [];
-  return list && visibleNodesBehind(file, list) ? list : undefined;
+  return list && nodeListingCallBehind(file, list) ? list : undefined;
 }
 
-function testsOf(e: Expr): readonly Expr[] {
+function predicatesOf(e: Expr): readonly Expr[] {
   if (e.kind === 'for') return e.steps.filter(({ kind }) => kind !== 'arrow' && kind !== 'match');
   return e.kind === 'call' ? e.args.slice(1, 2).map((test) => onlyClauseOf(test)?.body ?? test) : [];
 }
@@ -111,7 +111,7 @@ function conditionalChildrenIn(file: FileFacts): readonly { readonly child: stri
  * membership.
  */
 export function loopbackClusterOf(project: ProjectFacts | undefined): RelatedPlace | undefined {
-  const joins = project?.code.gather([joinCallPattern], joinsIn) ?? [];
+  const joins = project?.code.gather([joinCallPattern], clusterJoinCallsIn) ?? [];
   const made = joins.every(({ name }) => name) ? joins.find(({ name }) => name?.includes('#{')) : undefined;
   // A sign of clustering whose label has no dot is a library or a deployment setting rather than a call, so the cluster may span machines.
   if (!made || project?.signs.some(({ what }) => !what.includes('.'))) return undefined;
@@ -120,7 +120,7 @@ export function loopbackClusterOf(project: ProjectFacts | undefined): RelatedPla
 
 const joinCallPattern = /\bNode\.(?:start|connect)\b|:net_kernel\.(?:start|connect_node)\b/;
 
-const joinsIn = (file: FileFacts) =>
+const clusterJoinCallsIn = (file: FileFacts) =>
   file.exprs.flatMap((e) => {
     if ((e.kind !== 'call' && e.kind !== 'capture') || !joinCallPattern.test(`${e.module}.${e.name}`)) return [];
     const inputs = dependenciesOf(file, e.kind === 'call' ? e : (parentOf(file, e) ?? e));

@@ -5,9 +5,9 @@ import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { lockOf } from '../../../analysis/stores/lock-operations';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import type { Part } from '../../../analysis/values/flow/parts';
+import type { ValuePart } from '../../../analysis/values/flow/parts';
 import { clockOf, isOwnNodeCall, sizeFunctions } from '../../../analysis/values/known-functions';
-import { wordsOf } from '../../../analysis/values/name-words';
+import { wordsOfExprs } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { type FileFacts, onceFor, textOf } from '../../../elixir/facts';
 import { bothOrders, type Call, calledName, children, type Expr, isEmptyList, keywordValue } from '../../../elixir/ir';
@@ -17,7 +17,7 @@ export type GuardKind = 'quorum check' | 'lock' | 'conditional write' | 'consens
 
 /** If `e` evaluates to the outcome of a guard, returns the guard's kind. */
 export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
-  if (checksQuorum(file, e) || comparesWithQuorum(file, e) || isMajority(file, e) || isSoleVoter(file, e)) return 'quorum check';
+  if (checksQuorum(file, e) || isQuorumCheckByName(file, e) || isMajorityThreshold(file, e) || isSoleVoter(file, e)) return 'quorum check';
   if (e.kind !== 'call' && (lockOf(file, e)?.keeper ?? 'node') !== 'node') return 'lock';
   if (e.kind === 'string' || e.kind === 'sigil') return conditionalSql.test(textOf(file, e.range)) ? 'conditional write' : undefined;
   if (e.kind !== 'call') return checksNameOwnership(file, e) ? 'name registration' : undefined;
@@ -33,13 +33,13 @@ export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
  * excluded.
  */
 export function checksQuorum(file: FileFacts, e: Expr): boolean {
-  const count = countsIn(file).get(e);
+  const count = countByQuorumComparison(file).get(e);
   if (count)
     return !dependenciesInFileOf(file, count).some(
       (part) => part.kind === 'call' && (clockOf(part) || hasAnyEffect(part, 'subtracts time')),
     );
   const isRequired = (limit: Expr) => limit.kind !== 'integer' || limit.value > 1;
-  return sidesOf(e).some(
+  return comparisonOperandPairs(e).some(
     ([nodes, limit]) => isRequired(limit) && (shrinkingSourceOf(file, nodes) !== undefined || countsReplies(file, nodes)),
   );
 }
@@ -55,16 +55,16 @@ function countsReplies(file: FileFacts, count: Expr): boolean {
   );
 }
 
-const countsIn = onceFor((file: FileFacts) => new Map(quorumComparisonsIn(file).map(({ expr, count }) => [expr, count])));
+const countByQuorumComparison = onceFor((file: FileFacts) => new Map(quorumComparisonsIn(file).map(({ expr, count }) => [expr, count])));
 
-const sidesOf = (e: Expr) => (e.kind === 'binary' && /^[<>]=?$/.test(e.operator) ? bothOrders(e) : []);
+const comparisonOperandPairs = (e: Expr) => (e.kind === 'binary' && /^[<>]=?$/.test(e.operator) ? bothOrders(e) : []);
 
 /** Recognizes `length(votes) >= state.quorum` by its names, because a configured quorum has no arithmetic to analyse. */
-const comparesWithQuorum = (file: FileFacts, e: Expr): boolean =>
-  sidesOf(e).some(
+const isQuorumCheckByName = (file: FileFacts, e: Expr): boolean =>
+  comparisonOperandPairs(e).some(
     ([count, limit]) =>
       !needsOnlyOneVote(e, limit) && dependenciesInFileOf(file, count).some((part) => sizeFunctions.has(calledName(part))),
-  ) && ['quorum', 'majority', 'votes'].some((word) => wordsOf(e).has(word));
+  ) && ['quorum', 'majority', 'votes'].some((word) => wordsOfExprs(e).has(word));
 
 /** Matches `count > 0` or `count >= 1`, in either order or negated. Not `count > 1`, which is a majority of three. */
 function needsOnlyOneVote(e: Expr, limit: Expr): boolean {
@@ -74,7 +74,7 @@ function needsOnlyOneVote(e: Expr, limit: Expr): boolean {
 }
 
 /** Matches `div(n, 2) + 1` by itself, because the comparison may be in another module. */
-function isMajority(file: FileFacts, e: Expr): boolean {
+function isMajorityThreshold(file: FileFacts, e: Expr): boolean {
   const half = e.kind === 'binary' && e.operator === '+' ? halfThresholdOf(file, e) : undefined;
   return half !== undefined && alwaysRequires(half, 'majority');
 }
@@ -109,7 +109,7 @@ export function takesLock(file: FileFacts, call: Call): boolean {
   const lock = lockOf(file, call);
   if (!lock || lock.keeper === 'node') return false;
   if (lock.form !== 'scoped' || /^(?::global|Redlock)$/.test(call.module ?? '')) return true;
-  const isInside = ([e]: Part) => e.range.start > call.range.start || e.range.end < call.range.start;
+  const isInside = ([e]: ValuePart) => e.range.start > call.range.start || e.range.end < call.range.start;
   return exprsRunBy(file, call.args).some(
     (e) => e.kind === 'call' && hasAnyEffect(e, 'writes store') && conditionsOf(file, e).some(isInside),
   );

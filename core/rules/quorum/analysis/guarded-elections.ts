@@ -17,7 +17,7 @@ import {
 } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import type { RelatedPlace } from '../../../lint/rule';
-import { claimsRunBy, isClaimInNameOnly, writesRole } from './claims';
+import { claimsRunBy, isClaimInNameOnly, writesLeaderRole } from './claims';
 import { type GuardScope, guardOfStep, guardOfValue, guardOfWork } from './guards';
 import { readsPlace, writesIn } from './state-writes';
 import { callersAndSendersOf, type Takeover, takeoverPathsIn } from './takeovers';
@@ -58,7 +58,7 @@ const leadsToClaim = onceFor(({ clause }: FunctionClause, file: FileFacts): bool
 function findGuardOfRole(scope: GuardScope, module: ModuleDef): RelatedPlace | undefined {
   const { file } = scope;
   const writes = writesIn(module, file);
-  const roles = new Map(writes.filter((write) => writesRole(file, module, write)).map(({ place }) => [place.id, place]));
+  const roles = new Map(writes.filter((write) => writesLeaderRole(file, module, write)).map(({ place }) => [place.id, place]));
   const places = [...roles.values()];
   const isOutsideElection = (e: Expr) => {
     const clause = functionClauseOf(file, e);

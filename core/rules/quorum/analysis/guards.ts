@@ -8,7 +8,7 @@ import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { conditionsOf, statementsBefore, testedValuesIn } from '../../../analysis/values/control-dependence';
 import { bodiesOf, branchEndsOf, branchesOf, calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { parameterAt } from '../../../analysis/values/flow/backward';
-import { everything, isWildcard, type Part, type Selectors, withPath } from '../../../analysis/values/flow/parts';
+import { everything, isWildcard, type Selectors, type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
 import { hasWord } from '../../../analysis/values/name-words';
 import { isStatement } from '../../../analysis/values/result-branches';
@@ -28,7 +28,7 @@ import { type Call, calledName, children, conditionOf, containsKind, type Expr, 
 import type { RelatedPlace } from '../../../lint/rule';
 import { isOneOf } from '../../../text/one-of';
 import type { Place } from '../../../text/positions';
-import { callsKnownLibrary, claimsIn, isLeaderName } from './claims';
+import { callsKnownLibrary, isLeaderName, leadershipClaimsIn } from './claims';
 import { type GuardKind, guardKindOf, lockKind, takesLock, waitsForLock } from './guard-operations';
 
 /** Where to look, and which kinds of guard do not count. */
@@ -44,7 +44,7 @@ export interface GuardScope {
  */
 export const runsSelector: Selectors = ['#runs'];
 const returnsSelector: Selectors = ['#returns'];
-const worksSelector: Selectors = ['#works'];
+const doesWorkSelector: Selectors = ['#works'];
 const succeedsSelector: Selectors = ['#succeeds'];
 /** Pseudo-selector that judges a function by its name alone. */
 const nameSelector: Selectors = ['#named'];
@@ -65,7 +65,7 @@ export const guardFlow = defineFlow<FoundGuard>('guards', {
   from(file, e, [aspect = '']) {
     if (aspect === nameSelector[0]) return guardImpliedByName(file, e);
     if (aspect === returnsSelector[0]) return waitsForLock(file, e) && { kind: lockKind(e) };
-    if (aspect === worksSelector[0]) return e.kind === 'call' && takesLock(file, e) && { kind: lockKind(e) };
+    if (aspect === doesWorkSelector[0]) return e.kind === 'call' && takesLock(file, e) && { kind: lockKind(e) };
     const kind = aspect === runsSelector[0] ? undefined : guardKindOf(file, e);
     // A write that is only matched against `:ok` is not expected to lose to another node, so it is no guard.
     if (aspect === succeedsSelector[0] && (kind === 'conditional write' || kind === 'name registration')) return undefined;
@@ -74,24 +74,29 @@ export const guardFlow = defineFlow<FoundGuard>('guards', {
   through(file, e, path) {
     if (path[0] === runsSelector[0]) return runPreconditionsOf(file, e);
     if (path[0] === nameSelector[0]) return [];
-    if (path[0] !== returnsSelector[0] && path[0] !== worksSelector[0]) return undefined;
+    if (path[0] !== returnsSelector[0] && path[0] !== doesWorkSelector[0]) return undefined;
     if (isRaiseExitOrThrow(e)) return path[0] === returnsSelector[0] ? conditionsOf(file, e) : [];
     const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
     if (def && path[0] === returnsSelector[0] && !mayRaiseOrBlock(def, file)) return [];
     // Leave project functions to the flow solver, which follows calls into them.
     if (def || (e.kind === 'call' && e.module !== undefined && !callsKnownLibrary(e))) return undefined;
-    return path[0] === returnsSelector[0] ? returnPreconditionsOf(e) : workOf(e);
+    return path[0] === returnsSelector[0] ? returnPreconditionsOf(e) : mainWorkPartsOf(e);
   },
   besides(file, e, path) {
     const [aspect = ''] = path;
     const isCall = e.kind === 'call';
     const mayGuard = aspect === returnsSelector[0] ? isCall && e.name.endsWith('!') : aspect !== runsSelector[0];
     const name = mayGuard && guardImpliedByName(file, e) ? withPath([e], nameSelector) : [];
-    if (aspect === worksSelector[0]) return [...name, ...(isBody(file, e) ? workOf(e) : [])];
+    if (aspect === doesWorkSelector[0]) return [...name, ...(isBody(file, e) ? mainWorkPartsOf(e) : [])];
     if (aspect === returnsSelector[0]) return [...name, ...(isCall ? returnPreconditionsOf(e) : [])];
-    if (aspect.startsWith('#')) return [...name, ...(aspect === succeedsSelector[0] ? choicesOf(file, e) : [])];
+    if (aspect.startsWith('#')) return [...name, ...(aspect === succeedsSelector[0] ? valueDecidersOf(file, e) : [])];
     const isWhole = path.length === 0 || isWildcard(path);
-    return [...name, ...operandsOf(file, e, isWhole), ...withPath(valuesPutFor(file, e), path), ...(isWhole ? choicesOf(file, e) : [])];
+    return [
+      ...name,
+      ...operandsOf(file, e, isWhole),
+      ...withPath(valuesPutFor(file, e), path),
+      ...(isWhole ? valueDecidersOf(file, e) : []),
+    ];
   },
 });
 
@@ -105,9 +110,9 @@ function valuesPutFor(file: FileFacts, read: Expr): readonly Expr[] {
 }
 
 /** Returns what decides whether `e` runs within its function: conditions, earlier statements, and calls that take an enclosing closure. */
-function runPreconditionsOf(file: FileFacts, e: Expr): readonly Part[] {
+function runPreconditionsOf(file: FileFacts, e: Expr): readonly ValuePart[] {
   const runners = [...ancestorsOf(file, e)].flatMap((fn) => (fn.kind === 'fn' ? (parentOf(file, fn) ?? []) : []));
-  return [...conditionsOf(file, e), ...withPath(statementsBefore(file, e), returnsSelector), ...withPath(runners, worksSelector)];
+  return [...conditionsOf(file, e), ...withPath(statementsBefore(file, e), returnsSelector), ...withPath(runners, doesWorkSelector)];
 }
 
 const isRaiseExitOrThrow = (e: Expr): boolean => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e));
@@ -126,7 +131,7 @@ const mayRaiseOrBlock = onceFor((def: FunctionDef, file: FileFacts): boolean =>
 );
 
 /** Returns what a statement needs in order to return: its subexpressions must return, and its pattern must match. */
-function returnPreconditionsOf(e: Expr): readonly Part[] {
+function returnPreconditionsOf(e: Expr): readonly ValuePart[] {
   if (e.kind !== 'match') return e.kind === 'fn' ? [] : withPath(children(e), returnsSelector);
   const asserted = testedValuesIn(e.pattern);
   return [
@@ -136,16 +141,16 @@ function returnPreconditionsOf(e: Expr): readonly Part[] {
 }
 
 /** Returns the parts to trace for a block's main work, which is its last statement with a call. A trailing `:ok` or `state` is skipped. */
-function workOf(e: Expr): readonly Part[] {
+function mainWorkPartsOf(e: Expr): readonly ValuePart[] {
   const results = resultsOf(statementsOf(e).filter(hasCalls).at(-1) ?? e);
-  return [...withPath(results, runsSelector), ...withPath(results, worksSelector)];
+  return [...withPath(results, runsSelector), ...withPath(results, doesWorkSelector)];
 }
 
 const isBody = (file: FileFacts, e: Expr): boolean => functionClauseOf(file, e)?.clause.body === e;
 const hasCalls = (e: Expr): boolean => containsKind(e, 'call', 'apply');
 
 /** Returns the operands that a value is computed from. Collection parts and local calls are left to the flow solver. */
-function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly Part[] {
+function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly ValuePart[] {
   const isComputed =
     e.kind === 'call' ? !calledFunction(file, e) && (isWhole || !utilityModules.has(e.module ?? '')) : isOneOf(e.kind, 'binary', 'unary');
   return isComputed
@@ -154,9 +159,9 @@ function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly Part[]
 }
 
 /** Returns the parts that decide which value `e` takes. A literal `true` is treated as a flag for the branch that sets it. */
-function choicesOf(file: FileFacts, e: Expr): readonly Part[] {
+function valueDecidersOf(file: FileFacts, e: Expr): readonly ValuePart[] {
   const parent = parentOf(file, e);
-  const isFlag = isAtom(e, 'true') && !claimsIn(file).includes(parentOf(file, parent ?? e) ?? e);
+  const isFlag = isAtom(e, 'true') && !leadershipClaimsIn(file).includes(parentOf(file, parent ?? e) ?? e);
   return withPath(branchEndsOf(e) ?? (isFlag || isBody(file, e) ? [e] : []), runsSelector);
 }
 
@@ -202,7 +207,7 @@ export const guardOfStep = (scope: GuardScope, e: Expr, callers = sameFileCaller
 
 /** Returns the call itself if it is a guard, or else the guard that the callee's work depends on. */
 export const guardOfWork = (scope: GuardScope, e: Expr): RelatedPlace | undefined =>
-  guardOf(scope, e, guardKindOf(scope.file, e) ? [] : worksSelector);
+  guardOf(scope, e, guardKindOf(scope.file, e) ? [] : doesWorkSelector);
 
 /** Returns a guard that the value is computed from, or that accompanies each of its uses: `first?() and quorum?()`. */
 export function guardOfValue(scope: GuardScope, value: Expr): RelatedPlace | undefined {
@@ -210,7 +215,7 @@ export function guardOfValue(scope: GuardScope, value: Expr): RelatedPlace | und
   const guardOfUse = (e: Expr) =>
     guardOf(scope, e, []) ??
     guardOfStep(scope, e) ??
-    firstFound(branchesDecidedBy(file, e), (branch) => guardOf(scope, branch, worksSelector));
+    firstFound(branchesDecidedBy(file, e), (branch) => guardOf(scope, branch, doesWorkSelector));
   return guardOnEveryPath(value, (e) => usesOf(file, e), guardOfUse);
 }
 

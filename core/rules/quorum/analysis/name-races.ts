@@ -2,13 +2,13 @@
 
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { bodiesOf, dependenciesInFileOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
-import { wordsOf } from '../../../analysis/values/name-words';
+import { wordsOfExprs } from '../../../analysis/values/name-words';
 import { isDiscarded, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, findFunction, firstFound, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf } from '../../../libraries/functions';
 import { registrationsIn } from '../../../project/usage/cluster-names';
-import { claimedField, claimsIn, claimsRunBy, isLeaderRole, mentionsRole } from './claims';
+import { claimedField, claimsRunBy, isLeaderRole, leadershipClaimsIn, mentionsLeaderRole } from './claims';
 
 export interface NameRace {
   readonly module: ModuleDef;
@@ -31,9 +31,9 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
     if (!registration || !clause) return [];
     const claims = claimsRunBy(file, clause.clause);
     const claim = claims.find((e) => claimedField(file, e)) ?? claims[0];
-    const name = wordsOf(...registration.args.slice(0, 1).flatMap((arg) => dependenciesInFileOf(file, arg)));
+    const name = wordsOfExprs(...registration.args.slice(0, 1).flatMap((arg) => dependenciesInFileOf(file, arg)));
     // A process that passes a conflict resolver and only calls itself "active" is a singleton that expects a duplicate during a partition.
-    const isSingleton = registration.args.length === 3 && claims.every((e) => wordsOf(e).has('active'));
+    const isSingleton = registration.args.length === 3 && claims.every((e) => wordsOfExprs(e).has('active'));
     return (claim && !isSingleton) || name.has('leader') || name.has('master') ? { module, registration, claim } : [];
   });
 }
@@ -41,7 +41,7 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
 const exprsRunByStatement = onceFor((statement: Expr, file: FileFacts) => exprsRunBy(file, [statement]));
 
 /** Returns registrations whose result is discarded, each with the later code in which the loser also acts as the leader. */
-export function uncheckedRacesIn(file: FileFacts): readonly { readonly registration: Call; readonly claim: Expr }[] {
+export function uncheckedRegistrationsIn(file: FileFacts): readonly { readonly registration: Call; readonly claim: Expr }[] {
   const looksUp = (e: Expr) => e.kind === 'call' && hasAnyEffect(e, 'finds processes');
   return registrationsIn(file).flatMap(({ call }) => {
     const after = isDiscarded(file, call) && libraryFunctionOf(call)?.taken ? statementsAfter(file, statementOf(file, call)) : [];
@@ -50,9 +50,9 @@ export function uncheckedRacesIn(file: FileFacts): readonly { readonly registrat
     const results = after.slice(-1).flatMap(resultsOf);
     const followsLookup = conditionsOf(file, call).some(([condition]) => dependenciesInFileOf(file, condition).some(looksUp));
     const claim =
-      firstFound(after, (statement) => exprsRunByStatement(statement, file).find((e) => claimsIn(file).includes(e))) ??
+      firstFound(after, (statement) => exprsRunByStatement(statement, file).find((e) => leadershipClaimsIn(file).includes(e))) ??
       results.find((result) => [result, ...tupleItems(result)].some((e) => isLeaderRole(file, e))) ??
-      (followsLookup && call.args.some(mentionsRole) ? results[0] : undefined);
+      (followsLookup && call.args.some(mentionsLeaderRole) ? results[0] : undefined);
     return claim ? { registration: call, claim } : [];
   });
 }

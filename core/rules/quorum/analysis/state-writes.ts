@@ -2,7 +2,7 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
-import { argumentsPassedTo, definitionOf, definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { argumentsPassedTo, definitionOf, directDefinitionsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { wholePatterns } from '../../../analysis/values/pattern-matching';
 import { addToGroup, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, pairsOf, tagOf, tupleItems } from '../../../elixir/ir';
@@ -60,7 +60,7 @@ function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
   const valuesOfResult = (result: Expr): readonly Expr[] => {
     if (hops === 0 || result.kind === 'atom') return [result];
     const parameter = parameterBehind(file, result);
-    const next = parameter ? argumentsPassedTo(file, parameter.clause.def, parameter.index) : definitionsOf(file, result);
+    const next = parameter ? argumentsPassedTo(file, parameter.clause.def, parameter.index) : directDefinitionsOf(file, result);
     const values = next.flatMap((each) => valuesOf(file, each, hops - 1));
     // Leave a variable that holds `node()` or `self()` unresolved, so that the leadership claim is located at the write.
     const isSelf = result.kind === 'variable' && values.every((value) => /\.(?:node|self)$/.test(calledName(definitionOf(file, value))));

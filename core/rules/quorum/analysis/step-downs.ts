@@ -12,7 +12,7 @@ import { children, conditionOf, descendants, type Expr, isAtom, tagOf, tupleItem
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
 import { contains } from '../../../text/positions';
-import { claimsIn, isLeaderName, isSelf, leaderRolePattern, mentionsRole, writesRole } from './claims';
+import { isLeaderName, isOwnIdentity, leaderRolePattern, leadershipClaimsIn, mentionsLeaderRole, writesLeaderRole } from './claims';
 import { checksQuorum } from './guard-operations';
 import { fieldsSetBy, type Write, writesIn } from './state-writes';
 import { bodyAround, callersAndSendersOf, lossMessageOf, takeoverReasonOf } from './takeovers';
@@ -56,9 +56,9 @@ export function findStepDown(file: FileFacts, module: ModuleDef, gates: readonly
   // Ignore handlers of peer messages, which never reach a partitioned leader.
   const isFromPeer = (message: Expr | undefined): boolean =>
     message?.kind === 'tuple' &&
-    (mentionsRole(message.items[0] ?? message) ||
+    (mentionsLeaderRole(message.items[0] ?? message) ||
       /^(?:DOWN|EXIT|nodeup)$/.test(tagOf(message) ?? '') ||
-      exprsIn(file, module).some((e) => tagOf(e) === tagOf(message) && tupleItems(e).some((item) => isSelf(file, item))));
+      exprsIn(file, module).some((e) => tagOf(e) === tagOf(message) && tupleItems(e).some((item) => isOwnIdentity(file, item))));
   const handlers = module.functions
     .filter(({ kind, name }) => kind === 'def' && !/^(?:init|terminate|handle_continue)$/.test(name))
     .flatMap(({ clauses }) => clauses.filter(({ clause }) => !isFromPeer(clause.patterns[0])));
@@ -69,7 +69,7 @@ export function findStepDown(file: FileFacts, module: ModuleDef, gates: readonly
     ),
   );
   const writes = writesIn(module, file);
-  const roles = new Set(writes.filter((write) => writesRole(file, module, write)).map(({ place }) => place.id));
+  const roles = new Set(writes.filter((write) => writesLeaderRole(file, module, write)).map(({ place }) => place.id));
   const isBesideGate = (e: Expr): boolean => gates.some(({ check }) => functionClauseOf(file, check) === functionClauseOf(file, e));
   const clears = (write: Write): boolean => {
     const { place, value } = write;
@@ -77,13 +77,13 @@ export function findStepDown(file: FileFacts, module: ModuleDef, gates: readonly
       !roles.has(place.id) ||
       !run.has(value) ||
       value.kind !== 'atom' ||
-      (place.kind === 'store' ? leaderRolePattern.test(value.value) : writesRole(file, module, write))
+      (place.kind === 'store' ? leaderRolePattern.test(value.value) : writesLeaderRole(file, module, write))
     )
       return false;
     // Writing `nil` or `:candidate` need not be a step-down: followers do that too when they lose their leader.
-    return runsOnLeader(file, value) || (!/^(?:nil|candidate)$/.test(value.value) && !isBesideGate(value));
+    return mayRunOnLeader(file, value) || (!/^(?:nil|candidate)$/.test(value.value) && !isBesideGate(value));
   };
-  return writes.find(clears)?.value ?? [...run].find((e) => stopsProcess(e) && runsOnLeader(file, e));
+  return writes.find(clears)?.value ?? [...run].find((e) => stopsProcess(e) && mayRunOnLeader(file, e));
 }
 
 export const stopsProcess = (e: Expr): boolean =>
@@ -111,19 +111,22 @@ function claimsGuardedBy(
   if (parent.kind === 'block') return parent.body.at(-1) === e ? from(parent) : [undefined];
   if (parent.kind === 'pair') {
     const isRole = parent.key.kind === 'atom' && (isLeaderName(parent.key.value) || parent.key.value === 'role');
-    return [isRole && !runsOnLeader(file, parent) ? { check, claim: parent } : undefined];
+    return [isRole && !mayRunOnLeader(file, parent) ? { check, claim: parent } : undefined];
   }
   const branch = branchDecidedBy(file, parent, e);
   const run = branch && new Set(exprsRunBy(file, branch));
-  const claim = run && claimsIn(file).find((each) => run.has(each));
-  if (claim) return [endsLeadership(file, module, run, claim) && runsOnLeader(file, e) ? undefined : { check, claim }];
+  const claim = run && leadershipClaimsIn(file).find((each) => run.has(each));
+  if (claim) return [endsLeadership(file, module, run, claim) && mayRunOnLeader(file, e) ? undefined : { check, claim }];
   // A branch with side effects does more than compute the decision, so it may be a step-down.
-  if (run && [...run].some((part) => part.kind === 'map' || part.kind === 'tuple' || (part.kind === 'call' && !isPure(file, part))))
+  if (
+    run &&
+    [...run].some((part) => part.kind === 'map' || part.kind === 'tuple' || (part.kind === 'call' && !hasNoDirectEffect(file, part)))
+  )
     return [undefined];
   return isOneOf(parent.kind, 'binary', 'unary', 'if', 'case', 'cond', 'clause') ? from(parent) : [undefined];
 }
 
-const isPure = (file: FileFacts, e: Extract<Expr, { kind: 'call' }>): boolean =>
+const hasNoDirectEffect = (file: FileFacts, e: Extract<Expr, { kind: 'call' }>): boolean =>
   calledFunction(file, e) !== undefined ||
   /^(?:Enum|List|Node|Logger)$/.test(e.module ?? '') ||
   hasAnyEffect(e, 'reads rows') ||
@@ -148,7 +151,7 @@ export function stepsDownIn(file: FileFacts, branch: Expr, claim: Expr): boolean
       children(branch).filter((part) => part !== conditionOf(branch)),
     ),
   );
-  return module !== undefined && runsOnLeader(file, branch) && endsLeadership(file, module, run, claim);
+  return module !== undefined && mayRunOnLeader(file, branch) && endsLeadership(file, module, run, claim);
 }
 
 /** Whether the code in `run`, apart from the claim's branch, stops the process, writes another role, or calls something that may. */
@@ -156,8 +159,8 @@ function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Exp
   const promotion = new Set(exprsRunBy(file, [bodyAround(file, claim).body]));
   const writes = writesIn(module, file);
   const places = new Set(writes.filter(({ value }) => promotion.has(value)).map(({ place }) => place.id));
-  const isOther = (e: Expr): boolean => run.has(e) && !promotion.has(e) && !claimsIn(file).includes(e);
-  const isUnknown = (e: Expr): boolean => e.kind === 'call' && !isPure(file, e) && !/^(?:Process|System)$/.test(e.module ?? '');
+  const isOther = (e: Expr): boolean => run.has(e) && !promotion.has(e) && !leadershipClaimsIn(file).includes(e);
+  const isUnknown = (e: Expr): boolean => e.kind === 'call' && !hasNoDirectEffect(file, e) && !/^(?:Process|System)$/.test(e.module ?? '');
   return (
     writes.some(
       ({ at, place, value }) =>
@@ -170,7 +173,7 @@ function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Exp
 }
 
 /** Whether a current leader may run `e`. False if it runs only in `init/1`, on followers, or after the leader is lost. */
-export function runsOnLeader(file: FileFacts, e: Expr): boolean {
+export function mayRunOnLeader(file: FileFacts, e: Expr): boolean {
   const callers = (site: Expr) => callersAndSendersOf(file, site);
   return someCallPath(e, { callers, stopAt: (site) => mayLeaderEnter(file, site), limits: { hops: 4 } }).answer !== 'no';
 }

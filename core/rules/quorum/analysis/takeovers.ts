@@ -2,20 +2,20 @@
 
 import { callPathsTo } from '../../../analysis/solver/call-paths';
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { pathOf } from '../../../analysis/values/bindings';
-import { premisesOf } from '../../../analysis/values/control-dependence';
+import { pathInPatternOf } from '../../../analysis/values/bindings';
+import { enclosingConjunctsOf } from '../../../analysis/values/control-dependence';
 import {
   branchesAround,
   clausesCalledBy,
   definitionOf,
-  definitionsOf,
   dependenciesInFileOf,
+  directDefinitionsOf,
   exprsRunBy,
   localCallsOf,
   resultsOf,
 } from '../../../analysis/values/data-flow';
 import { timerFunctions } from '../../../analysis/values/known-functions';
-import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { hasWord, splitIntoWords, wordsOfExprs } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import {
   callsTo,
@@ -45,7 +45,7 @@ import {
 } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
-import { claimsIn, isClaim, isThisNode, leaderRolePattern, mentionsRole, takesRole } from './claims';
+import { assignsLeaderRole, isLeadershipClaim, isThisNode, leaderRolePattern, leadershipClaimsIn, mentionsLeaderRole } from './claims';
 
 export interface Takeover {
   readonly claim: Expr;
@@ -65,7 +65,7 @@ export function takeoversIn(file: FileFacts): readonly Takeover[] {
 
 /** Returns a takeover for each call path to each claim. `path` goes from the site down to the claim. */
 export const takeoverPathsIn = onceFor((file: FileFacts): readonly (Takeover & { readonly path: readonly Expr[] })[] =>
-  claimsIn(file).flatMap((claim) => {
+  leadershipClaimsIn(file).flatMap((claim) => {
     const stopAt = (site: Expr) => (runsOnlyAsLeader(file, site) ? false : takeoverReasonOf(file, site) ? true : undefined);
     return [...callPathsTo([claim], { callers: (site) => callersAndSendersOf(file, site), stopAt, limits: { hops: hopLimit } })].flatMap(
       ({ site, path, end }) => {
@@ -79,23 +79,23 @@ export const takeoverPathsIn = onceFor((file: FileFacts): readonly (Takeover & {
 /** Whether the code runs only while this node already leads, and so is not a takeover. */
 function runsOnlyAsLeader(file: FileFacts, site: Expr): boolean {
   const own = functionClauseOf(file, site);
-  const premises = [...(own?.clause.patterns.slice(1).slice(-1) ?? []), ...premisesOf(file, site)];
+  const premises = [...(own?.clause.patterns.slice(1).slice(-1) ?? []), ...enclosingConjunctsOf(file, site)];
   return own !== undefined && (keepsLeading(own, file) || premises.some((e) => requiresRole(file, e)));
 }
 
 /** Matches the pattern `%{role: :leader} = state`, and the condition `state.role == :leader`. */
 function requiresRole(file: FileFacts, e: Expr): boolean {
   if (e.kind === 'match') return requiresRole(file, e.pattern) || requiresRole(file, e.value);
-  if (e.kind === 'map') return e.pairs.some(({ key, value }) => key.kind === 'atom' && takesRole(file, key.value, value));
+  if (e.kind === 'map') return e.pairs.some(({ key, value }) => key.kind === 'atom' && assignsLeaderRole(file, key.value, value));
   if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return false;
   return bothOrders(e).some(
-    ([read, value]) => read.kind === 'field' && isVariable(read.subject, 'state') && takesRole(file, read.name, value),
+    ([read, value]) => read.kind === 'field' && isVariable(read.subject, 'state') && assignsLeaderRole(file, read.name, value),
   );
 }
 
 const keepsLeading = onceFor(({ def, clause }: FunctionClause, file: FileFacts): boolean =>
   [...descendants(clause.body)].some((e) => {
-    const next = tagOf(e) === 'next_state' && isClaim(file, e) ? atomOrTagOf(tupleItems(e)[1]) : undefined;
+    const next = tagOf(e) === 'next_state' && isLeadershipClaim(file, e) ? atomOrTagOf(tupleItems(e)[1]) : undefined;
     return next !== undefined && (def.name === next || clause.patterns.some((pattern) => isAtom(pattern, next)));
   }),
 );
@@ -176,7 +176,7 @@ export function lossMessageOf(file: FileFacts, clause: FunctionClause): Expr | u
 function isLossMessage(message: Expr): boolean {
   if (message.kind === 'match') return isLossMessage(message.pattern) || isLossMessage(message.value);
   const tag = atomOrTagOf(message) ?? '';
-  const words = wordsIn(tag);
+  const words = splitIntoWords(tag);
   if (/^(?:node_?down|DOWN|pang|badrpc)$/.test(tag) || words.includes('timeout')) return true;
   return (
     words.some((word) => leaderRolePattern.test(word) || heartbeatWordPattern.test(word)) &&
@@ -223,7 +223,7 @@ function impliesLeaderGone(file: FileFacts, e: Expr, holds: boolean, hops = hopL
   const byCall = e.kind === 'call' ? callImpliesLeaderGone(file, e, holds) : undefined;
   const verdict = byCall ?? nameImpliesLeaderGone(e, holds);
   if (verdict !== undefined) return verdict;
-  const definitions = hops > 0 ? definitionsOf(file, e).flatMap(resultsOf) : [];
+  const definitions = hops > 0 ? directDefinitionsOf(file, e).flatMap(resultsOf) : [];
   return definitions.some((definition) => impliesLeaderGone(file, definition, holds, hops - 1));
 }
 
@@ -237,28 +237,28 @@ function comparisonImpliesLeaderGone(file: FileFacts, e: Binary, holds: boolean)
 /** Returns undefined if the call is not a known predicate. */
 function callImpliesLeaderGone(file: FileFacts, e: Call, holds: boolean): boolean | undefined {
   const [first, second] = e.args;
-  if (e.name === 'is_nil' && first) return holds && mentionsRole(first);
+  if (e.name === 'is_nil' && first) return holds && mentionsLeaderRole(first);
   if (e.name === 'member?' && first && second) return !holds && isLeaderOrNodeMembershipTest(file, second, first);
   if (e.module === 'Node' && e.name === 'connect') return !holds;
   if (e.module === 'Enum' && e.name === 'empty?' && first) return holds && isRivalNodeList(file, first);
-  if (e.module === 'Enum' && /^(?:all|any)\?$/.test(e.name) && ranksAgainstSelf(file, e)) return holds === (e.name === 'all?');
+  if (e.module === 'Enum' && /^(?:all|any)\?$/.test(e.name) && dependsOnComparisonWithSelf(file, e)) return holds === (e.name === 'all?');
   return undefined;
 }
 
 /** Judges a condition by its name, such as `leader_alive?`. Returns undefined if the name is inconclusive. */
 function nameImpliesLeaderGone(e: Expr, holds: boolean): boolean | undefined {
-  const words = [...wordsOf(e)];
+  const words = [...wordsOfExprs(e)];
   if (!words.some((word) => leaderRolePattern.test(word) || heartbeatWordPattern.test(word))) return undefined;
   if (words.some((word) => lossWordPattern.test(word))) return holds;
   if (words.some((word) => aliveWordPattern.test(word))) return !holds;
   // A falsy leader value means that there is none: `if leader, do: …, else: become_leader()`.
   const isValue = e.kind === 'variable' || e.kind === 'field' || e.kind === 'access';
-  if (isValue && mentionsRole(e) && !/^is_|\?$/.test('name' in e ? e.name : '')) return !holds;
+  if (isValue && mentionsLeaderRole(e) && !/^is_|\?$/.test('name' in e ? e.name : '')) return !holds;
   return undefined;
 }
 
 const isLeaderOrNodeMembershipTest = (file: FileFacts, node: Expr, list: Expr): boolean =>
-  mentionsRole(node) || mayComeFrom(file, list, 'nodes');
+  mentionsLeaderRole(node) || mayComeFrom(file, list, 'nodes');
 
 /** Whether the comparison tests the age of the last heartbeat, or the number of missed ones. */
 function measuresSilence(file: FileFacts, comparison: Expr): boolean {
@@ -267,17 +267,17 @@ function measuresSilence(file: FileFacts, comparison: Expr): boolean {
   );
   // Include pattern keys: in `%{missed: n}`, only the key has a meaningful name.
   const keys = [...descendants(comparison)].flatMap((e) => {
-    const last = pathOf(file, e).at(-1);
+    const last = pathInPatternOf(file, e).at(-1);
     return last?.step === 'key' ? last.key : [];
   });
-  return [...names, ...keys].flatMap(wordsIn).some((word) => heartbeatWordPattern.test(word) || silenceWordPattern.test(word));
+  return [...names, ...keys].flatMap(splitIntoWords).some((word) => heartbeatWordPattern.test(word) || silenceWordPattern.test(word));
 }
 
 function equalityImpliesLeaderGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolean): boolean {
   for (const [value, other] of bothOrders({ left, right })) {
     if (isAtom(other, 'pong')) return !areEqual;
     if (!areEqual) continue;
-    if (other.kind === 'atom' && absenceAtomPattern.test(other.value)) return mentionsRole(value) || other.value === 'pang';
+    if (other.kind === 'atom' && absenceAtomPattern.test(other.value)) return mentionsLeaderRole(value) || other.value === 'pang';
     if (isEmptyList(other)) return isRivalNodeList(file, value);
     if (other.kind === 'integer' && other.value === 0)
       return value.kind === 'call' && value.args[0] !== undefined && isRivalNodeList(file, value.args[0]);
@@ -290,7 +290,7 @@ function equalityImpliesLeaderGone(file: FileFacts, left: Expr, right: Expr, are
     !asksForOwnRole &&
     clause !== undefined &&
     lossMessageOf(file, clause) !== undefined &&
-    (mentionsRole(left) || mentionsRole(right))
+    (mentionsLeaderRole(left) || mentionsLeaderRole(right))
   );
 }
 
@@ -304,29 +304,29 @@ function matchImpliesLeaderGone(file: FileFacts, subject: Expr, pattern: Expr, e
   }
   const tag = atomOrTagOf(pattern) ?? '';
   if (tag === 'true' || tag === 'false') return impliesLeaderGone(file, subject, tag === 'true');
-  if (tag === 'nil' && subject.kind === 'call' && subject.name === 'find' && ranksAgainstSelf(file, subject)) return true;
+  if (tag === 'nil' && subject.kind === 'call' && subject.name === 'find' && dependsOnComparisonWithSelf(file, subject)) return true;
   return absenceAtomPattern.test(tag) && (tag === 'pang' || tag === 'badrpc' || isProbe(file, subject));
 }
 
 /** Whether `e` seems to query the leader or another node. */
 const isProbe = (file: FileFacts, e: Expr): boolean =>
-  mentionsRole(e) || callsBelow(definitionOf(file, e)).some((part) => hasAnyEffect(part, 'runs on other nodes'));
+  mentionsLeaderRole(e) || callsBelow(definitionOf(file, e)).some((part) => hasAnyEffect(part, 'runs on other nodes'));
 
 /** Whether `e` lists the nodes that could lead instead: the visible nodes, or those ranked against this one, as in the bully algorithm. */
 function isRivalNodeList(file: FileFacts, e: Expr): boolean {
-  return mayComeFrom(file, e, 'nodes') || ranksAgainstSelf(file, e);
+  return mayComeFrom(file, e, 'nodes') || dependsOnComparisonWithSelf(file, e);
 }
 
 /** Like `comparesWithSelf`, but also true for a value derived from such a comparison, such as the higher nodes that answer a ping. */
-const ranksAgainstSelf = (file: FileFacts, e: Expr): boolean =>
-  comparesWithSelf(file, definitionOf(file, e, 1)) || dependenciesInFileOf(file, e).some((part) => isOrderedWithSelf(file, part));
+const dependsOnComparisonWithSelf = (file: FileFacts, e: Expr): boolean =>
+  comparesWithSelf(file, definitionOf(file, e, 1)) || dependenciesInFileOf(file, e).some((part) => isOrderComparisonWithSelf(file, part));
 
-export const isOrderedWithSelf = (file: FileFacts, e: Expr): boolean =>
+export const isOrderComparisonWithSelf = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && (isThisNode(file, e.left) || isThisNode(file, e.right));
 
 /** Whether `e` contains an order comparison with this node's name: `Enum.filter(nodes, &(&1 > node()))`. */
 export function comparesWithSelf(file: FileFacts, e: Expr): boolean {
-  return [...descendants(e)].some((part) => isOrderedWithSelf(file, part));
+  return [...descendants(e)].some((part) => isOrderComparisonWithSelf(file, part));
 }
 
 /** The innermost branch around the site, or else the body of its function. */
@@ -337,7 +337,7 @@ export function bodyAround(file: FileFacts, site: Expr): { readonly branch?: Exp
 }
 
 /** Returns `claim` if it is inside `code`, or else the last call in `code` that leads to the claim. */
-export function siteOf(file: FileFacts, code: Expr, claim: Expr): Expr | undefined {
+export function siteLeadingToClaim(file: FileFacts, code: Expr, claim: Expr): Expr | undefined {
   const parts = [...descendants(code)].reverse();
   return parts.includes(claim) ? claim : parts.find((e) => e.kind === 'call' && exprsRunBy(file, [e]).includes(claim));
 }

@@ -11,14 +11,14 @@ import { callersAndSendersOf } from '../analysis/takeovers';
 import { isPeriodic, timerMessageOf } from './check-timer';
 import { resultKindOf } from './promotion';
 
-export interface Retry {
+export interface ElectionRetry {
   /** The statement that schedules the retry when the takeover is refused. Undefined if none is needed. */
   readonly statement?: string;
   readonly edits: readonly TextEdit[];
 }
 
 /** Returns the code that retries a boot-time election. Undefined if a retry is needed but cannot be generated. */
-export function retryOf(file: FileFacts, site: Expr): Retry | undefined {
+export function bootElectionRetryOf(file: FileFacts, site: Expr): ElectionRetry | undefined {
   const wayTo = (isSought: (e: Expr) => boolean) =>
     someCallPath(site, { callers: (e) => callersAndSendersOf(file, e), stopAt: (e) => isSought(e) || undefined });
   const { answer, path } = wayTo((e) => functionClauseOf(file, e)?.def.name === 'init');

@@ -30,7 +30,7 @@ export const checkMessageOf = (file: FileFacts, module: ModuleDef): string =>
 export const scheduleCheckCode = (message: string): string => `Process.send_after(self(), ${message}, 500)`;
 
 /** Adds a `handle_info/2` clause that runs `check` on `message`, and sends that message from `init/1`. */
-export function checkEdits(file: FileFacts, module: ModuleDef, message: string, check: string): readonly TextEdit[] | undefined {
+export function periodicCheckEdits(file: FileFacts, module: ModuleDef, message: string, check: string): readonly TextEdit[] | undefined {
   const init = module.behaviours.includes('GenServer') ? findFunction(module, 'init', 1) : undefined;
   if (!init) return undefined;
   const firsts = init.clauses.map(({ clause }) => statementsOf(clause.body)[0]?.range ?? clause.body.range);

@@ -1,7 +1,7 @@
 /** Generates code for suggestions: the configured cluster size, and a function that compares the reachable nodes with it. */
 
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
-import { bindingAt } from '../../../analysis/values/bindings';
+import { bindingCreatedBy } from '../../../analysis/values/bindings';
 import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { settingReaders } from '../../../analysis/values/known-functions';
 import {
@@ -91,7 +91,7 @@ export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts
   const local = sizeInScope(file, near);
   if (local) return sizeFrom(local, true);
   const paths = new Set(project?.config.flatMap(({ path, environment }) => (environment === 'test' ? [] : path)));
-  const ofOneNode = [...paths].flatMap((path) => project?.code.gatherIn(path, settingsOfOneNodeIn) ?? []);
+  const ofOneNode = [...paths].flatMap((path) => project?.code.gatherIn(path, singleNodeSettingNamesIn) ?? []);
   const known = firstFound([sizesInModule(file, near), sizesInConfig(file, project)], (candidates) =>
     sizeAmong(candidates.filter(({ name }) => !ofOneNode.includes(name))),
   );
@@ -112,7 +112,7 @@ const defaultsToOneNode = (file: FileFacts, e: Expr): boolean =>
       : part.kind === 'binary' && part.operator === '||' && isOneNode(file, part.right),
   );
 
-const settingsOfOneNodeIn = (file: FileFacts): readonly string[] =>
+const singleNodeSettingNamesIn = (file: FileFacts): readonly string[] =>
   configIn(file).flatMap(({ keys, value }) =>
     keys.length === 1 && (isOneNode(file, value) || defaultsToOneNode(file, value)) ? keys : [],
   );
@@ -137,7 +137,7 @@ function sizeInScope(file: FileFacts, near: Expr): SizeCandidate | undefined {
   const clause = functionClauseOf(file, near);
   if (!clause || [...ancestorsOf(file, near)].includes(clause.clause.guard as Expr)) return undefined;
   const parameters = clause.clause.patterns.flatMap((pattern) => [...descendants(pattern)]);
-  const names = parameters.flatMap((e) => (e.kind === 'variable' && bindingAt(file, e) ? e.name : []));
+  const names = parameters.flatMap((e) => (e.kind === 'variable' && bindingCreatedBy(file, e) ? e.name : []));
   const inModule = exprsIn(file, clause.def.module);
   // Reject a name that may hold the number of visible nodes rather than the configured size.
   const isTainted = (name: string): boolean =>
@@ -230,7 +230,7 @@ type QuorumOptions = Readonly<Partial<Record<'takesNodes' | 'hasReplies' | 'mayE
 
 export const probeDelayCaveat = 'While a node is silent, each check waits half a second.';
 
-export function quorumCheck(file: FileFacts, near: Expr, { code, isLocal }: ClusterSize, options: QuorumOptions = {}): QuorumCheck {
+export function generateQuorumCheck(file: FileFacts, near: Expr, { code, isLocal }: ClusterSize, options: QuorumOptions = {}): QuorumCheck {
   const { takesNodes, hasReplies, mayExist } = options;
   const module = moduleOf(file, near);
   const existing = mayExist && !takesNodes && module ? findFunction(module, 'quorum?', 0)?.clauses[0]?.clause : undefined;

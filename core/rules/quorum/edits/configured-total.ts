@@ -4,7 +4,7 @@ import { halfThresholdOf } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingOf, isOnlyUse, parameterBehind, usesOf } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, calledFunction, definitionOf, onlyCallOf } from '../../../analysis/values/data-flow';
-import { operationOf } from '../../../analysis/values/evaluation/functions';
+import { arithmeticOperationOf } from '../../../analysis/values/evaluation/functions';
 import { type FileFacts, isInGuard, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { replaceCode } from '../../../lint/edits/code';
@@ -17,7 +17,7 @@ import type { Range } from '../../../text/positions';
 import { clusterSizeAt, privateFunction, suggestWithClusterSize } from './cluster-size';
 
 export function configuredTotalSuggestions(file: FileFacts, total: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const counts = countsBehind(file, total, 4);
+  const counts = traceToNodeCounts(file, total, 4);
   const sizes = counts.flatMap((count) => clusterSizeAt(file, count, project) ?? []);
   // An Elixir `when` guard cannot read the configuration.
   if (counts.length === 0 || sizes.length < counts.length || counts.some((count) => isInGuard(file, count))) return [];
@@ -44,17 +44,17 @@ function withParentheses(file: FileFacts, e: Expr): Range {
 }
 
 /** Traces the number back to where the nodes are counted, through variables and functions that only the quorum uses. */
-function countsBehind(file: FileFacts, number: Expr, hops: number): readonly Expr[] {
-  const e = withThisNode(file, number);
+function traceToNodeCounts(file: FileFacts, number: Expr, hops: number): readonly Expr[] {
+  const e = widenToPlusOne(file, number);
   const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
   if (hops === 0 || !(def ? onlyCallOf(file, def) : isOnlyUse(file, e) || isOnlyHalved(file, e))) return [e];
   const source = parameterBehind(file, e);
   if (source) {
     const args = argumentsPassedTo(file, source.clause.def, source.index);
-    return args.filter((arg) => shrinkingSourceOf(file, arg)).flatMap((arg) => countsBehind(file, arg, hops - 1));
+    return args.filter((arg) => shrinkingSourceOf(file, arg)).flatMap((arg) => traceToNodeCounts(file, arg, hops - 1));
   }
   const definition = def?.arity ? e : definitionOf(file, e, 1);
-  return definition === e ? [e] : countsBehind(file, definition, hops - 1);
+  return definition === e ? [e] : traceToNodeCounts(file, definition, hops - 1);
 }
 
 function isOnlyHalved(file: FileFacts, e: Expr): boolean {
@@ -63,8 +63,8 @@ function isOnlyHalved(file: FileFacts, e: Expr): boolean {
 }
 
 /** Widens `others` to an enclosing `others + 1`, where the 1 counts this node. */
-function withThisNode(file: FileFacts, e: Expr): Expr {
+function widenToPlusOne(file: FileFacts, e: Expr): Expr {
   const parent = parentOf(file, e);
-  const sum = parent && operationOf(parent);
+  const sum = parent && arithmeticOperationOf(parent);
   return parent && sum?.name === '+' && sum.operands.some((operand) => operand.kind === 'integer' && operand.value === 1) ? parent : e;
 }

@@ -6,9 +6,9 @@ import { calledName, type Expr, onlyClauseOf } from '../../../elixir/ir';
 import { elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { isThisNode } from '../analysis/claims';
-import { isOrderedWithSelf } from '../analysis/takeovers';
+import { isOrderComparisonWithSelf } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
-import { type ClusterSize, quorumCheck } from './cluster-size';
+import { type ClusterSize, generateQuorumCheck } from './cluster-size';
 
 /** Generated election code. The only variable that it reads is `state`. */
 export interface Election {
@@ -39,7 +39,7 @@ export function generateElection(
   hasTimeout: boolean,
 ): Election | undefined {
   if (size.isLocal && !size.code.includes('state.')) return undefined;
-  const quorum = quorumCheck(file, near, size, { takesNodes: true, hasReplies: true });
+  const quorum = generateQuorumCheck(file, near, size, { takesNodes: true, hasReplies: true });
   const fresh = (name: string): string => freshName(file, near, name);
   const [elected, publish, hold, count] = [fresh('elected_node'), fresh('publish_claim'), fresh('hold_election'), fresh('count_votes')];
   const [parameters, argument] = size.isLocal ? ['(cluster_size)', size.code] : ['', ''];
@@ -122,7 +122,7 @@ function prefersHigherNames(file: FileFacts, module: ModuleDef): boolean {
     if (e.kind === 'call')
       return /^(?:Enum\.max|List\.last|:lists\.max)$/.test(calledName(e)) && e.args.some((arg) => mayComeFrom(file, arg, 'nodes'));
     const test = onlyClauseOf(e)?.body;
-    if (test?.kind !== 'binary' || !isOrderedWithSelf(file, test)) return false;
+    if (test?.kind !== 'binary' || !isOrderComparisonWithSelf(file, test)) return false;
     // The predicate normally selects the nodes that outrank this one, but in `Enum.all?` those that this one outranks.
     const findsHigher = test.operator.startsWith('>') === isThisNode(file, test.right);
     return findsHigher !== (calledName(parentOf(file, e) ?? e) === 'Enum.all?');

@@ -8,12 +8,12 @@ import {
   isMajorityAfter,
   isOperatorExpr,
   namedValuesIn,
-  oppositeAtEquality,
+  operatorWithOppositeStrictness,
   quorumComparisonsIn,
 } from '../../../analysis/nodes/quorum';
 import type { HalfThreshold, QuorumComparison } from '../../../analysis/nodes/quorum-comparison';
 import { countsNodesWithoutSelf } from '../../../analysis/nodes/visible-nodes';
-import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { splitIntoWords, wordsOfExprs } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { children, type Expr } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -23,7 +23,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { usesOfNumber } from './number-uses';
 
-const title = 'Require a majority: more than half';
+const majorityTitle = 'Require a majority: more than half';
 
 type Project = ProjectFacts | undefined;
 
@@ -42,11 +42,11 @@ export function majoritySuggestions(file: FileFacts, half: HalfThreshold | Quoru
   const code = codeOf(file, bound.range);
   if (roundsDown && children(bound)[0] === total && !isExceeded) {
     const text = textOf(file, bound.range);
-    if (bound.kind === 'call' && bound.piped) return suggestFix(title, replace(bound.range, text + pipedIncrement(text)));
+    if (bound.kind === 'call' && bound.piped) return suggestFix(majorityTitle, replace(bound.range, text + pipedIncrement(text)));
     return suggestReplacement(file, bound, `${bound.kind === 'call' ? code : `(${code})`} + 1`);
   }
   // In `div(length(peers) + 1, 2)`, the `+ 1` counts this node and is not there to round up.
-  const addsThisNode = half.needs.length > 1 && [...wordsOf(total)].some((word) => /^(?:peers?|others?|followers?)$/.test(word));
+  const addsThisNode = half.needs.length > 1 && [...wordsOfExprs(total)].some((word) => /^(?:peers?|others?|followers?)$/.test(word));
   const size = `${codeOf(file, total.range)}${addsThisNode || countsNodesWithoutSelf(file, total) ? ' + 1' : ''}`;
   return suggestReplacement(file, bound, `div(${size}, 2)${isExceeded ? '' : ' + 1'}`);
 }
@@ -66,7 +66,7 @@ export function majorityFix(file: FileFacts, comparison: QuorumComparison, proje
   }
   const definition = definitionFix(file, comparison, project);
   if (definition) return definition;
-  const operator = oppositeAtEquality(comparison);
+  const operator = operatorWithOppositeStrictness(comparison);
   if (operator !== undefined && isMajorityAfter(file, comparison, { operator })) {
     return { title: 'Require more than half', edits: [replace(operatorRange, operator)] };
   }
@@ -76,7 +76,7 @@ export function majorityFix(file: FileFacts, comparison: QuorumComparison, proje
 /** Corrects a named quorum where it is defined, so that every reader gets a majority. Undefined if one of them relies on it being half. */
 function definitionFix(file: FileFacts, comparison: QuorumComparison, project: Project): Fix | undefined {
   const { bound, through } = comparison;
-  const named = [bound, ...ancestorsOf(file, bound)].map((e) => namedByValue(file).get(e)).find(Boolean);
+  const named = [bound, ...ancestorsOf(file, bound)].map((e) => namedDefinitionByValue(file).get(e)).find(Boolean);
   const uses = named?.uses() ?? [];
   const half = named && halfThresholdOf(file, named.value);
   if (!half || !alwaysRequires(half, 'half') || !uses.some((use) => through.includes(use))) return undefined;
@@ -91,15 +91,15 @@ function definitionFix(file: FileFacts, comparison: QuorumComparison, project: P
 }
 
 /** Maps a value to its named definition. Skips names that contain "half", whose value must stay a half. */
-const namedByValue = onceFor(
-  (file: FileFacts) => new Map(namedValuesIn(file, (name) => !wordsIn(name).includes('half')).map((named) => [named.value, named])),
+const namedDefinitionByValue = onceFor(
+  (file: FileFacts) => new Map(namedValuesIn(file, (name) => !splitIntoWords(name).includes('half')).map((named) => [named.value, named])),
 );
 
 const comparisonByExpr = onceFor((file: FileFacts) => new Map(quorumComparisonsIn(file).map((other) => [other.expr, other])));
 
 function suggestReplacement(file: FileFacts, { range }: Expr, code: string): readonly Suggestion[] {
   const isCaptured = file.text[range.start - 1] === '&';
-  return suggestFix(title, replaceCode(file, range, isCaptured ? `(${code})` : code));
+  return suggestFix(majorityTitle, replaceCode(file, range, isCaptured ? `(${code})` : code));
 }
 
 /** Returns `|> Kernel.+(1)` to append to a pipeline, on a new line if its last step is on one. */

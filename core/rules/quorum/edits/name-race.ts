@@ -10,11 +10,11 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
 import { contains } from '../../../text/positions';
-import { isSelf } from '../analysis/claims';
+import { isOwnIdentity } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';
 import { readsPlace, writesIn } from '../analysis/state-writes';
-import { electorateSizeAt, probeDelayCaveat, quorumCheck, suggestWithClusterSize } from './cluster-size';
-import { promotionAt, startsWork } from './promotion';
+import { electorateSizeAt, generateQuorumCheck, probeDelayCaveat, suggestWithClusterSize } from './cluster-size';
+import { promotionStatementsAt, startsWork } from './promotion';
 import { holdsLeaderName, type RoleSlot, slotsWrittenBy } from './role';
 
 /**
@@ -24,7 +24,7 @@ import { holdsLeaderName, type RoleSlot, slotsWrittenBy } from './role';
  */
 export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: ProjectFacts | undefined): readonly Suggestion[] {
   const { module, claim, registration } = race;
-  const run = new Set(claim ? exprsRunBy(file, promotionAt(file, claim)) : []);
+  const run = new Set(claim ? exprsRunBy(file, promotionStatementsAt(file, claim)) : []);
   const slots = slotsWrittenBy(file, module, run);
   const effects = new Set([...run].filter((e) => !calledName(e).startsWith(':global.')));
   const exprs = exprsIn(file, module);
@@ -54,7 +54,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   const [first] = all;
   const size = first && electorateSizeAt(file, first, project);
   if (!size || (size.isLocal && all.length > 1) || all.some((e) => isInGuard(file, e))) return [];
-  const quorum = quorumCheck(file, first, size);
+  const quorum = generateQuorumCheck(file, first, size);
   const gated = (test: Expr) => {
     const code = `${codeOf(file, test.range)} && ${quorum.call()}`;
     return replaceCode(file, test.range, isOneOf(parentOf(file, test)?.kind, 'unary', 'binary') ? `(${code})` : code);
@@ -81,6 +81,6 @@ const testsNameOwnership = (file: FileFacts, e: Expr): boolean =>
   e.operator === '==' &&
   bothOrders(e).some(
     ([one, other]) =>
-      (isSelf(file, one) || calledName(one) === 'Process.whereis') &&
+      (isOwnIdentity(file, one) || calledName(one) === 'Process.whereis') &&
       dependenciesInFileOf(file, other).some((part) => calledName(part) === ':global.whereis_name'),
   );

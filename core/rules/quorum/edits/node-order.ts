@@ -16,9 +16,9 @@ import type { TextEdit } from '../../../text/positions';
 import { claimsRunBy, isThisNode } from '../analysis/claims';
 import { type NodePick, usesConnectedNodesVariable } from '../analysis/election';
 import { losesMembers } from '../analysis/shrinking-members';
-import { runsOnLeader, stepsDownIn } from '../analysis/step-downs';
-import { siteOf, type Takeover, takeoverReasonOf, takeoversIn } from '../analysis/takeovers';
-import { electorateSizeAt, labelWithCaveats, probeDelayCaveat, quorumCheck, suggestWithClusterSize } from './cluster-size';
+import { mayRunOnLeader, stepsDownIn } from '../analysis/step-downs';
+import { siteLeadingToClaim, type Takeover, takeoverReasonOf, takeoversIn } from '../analysis/takeovers';
+import { electorateSizeAt, generateQuorumCheck, labelWithCaveats, probeDelayCaveat, suggestWithClusterSize } from './cluster-size';
 import { isRecomputedOnNodeChange, recheckEdits, roleWritesDependingOn } from './stored-leader';
 import { takeoverSuggestions } from './takeover';
 
@@ -37,14 +37,14 @@ function suggestQuorumCheck(file: FileFacts, at: Expr, pick: NodePick, project: 
     functionClauseOf(file, e) === functionClauseOf(file, at) && bindingsUsedIn(file, e).every((binding) => precedes(file, binding.at, at));
   if (!size || (members && !isInScope(members))) return [];
   const hasReplies = members !== undefined && !isKeptByModule;
-  const quorum = quorumCheck(file, at, size, { takesNodes: members !== undefined, hasReplies, mayExist: true });
+  const quorum = generateQuorumCheck(file, at, size, { takesNodes: members !== undefined, hasReplies, mayExist: true });
   // Probe the nodes too: the module's own list keeps a silent node for as long as `Node.list/0` does.
   const checks = [quorum.call(members && codeOf(file, members.range)), ...(isKeptByModule ? [quorum.call()] : [])];
   const gate = edit(checks.join(' and '));
   const helpers = quorum.isDefined ? [] : [addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`)];
   const stored = roleWritesDependingOn(file, at, pick.at);
   // A check that runs only at boot would always fail, because a node starts without its peers.
-  if (stored.length === 0 && !runsOnLeader(file, at) && !takeoverReasonOf(file, at)) return [];
+  if (stored.length === 0 && !mayRunOnLeader(file, at) && !takeoverReasonOf(file, at)) return [];
   const again = isKeptByModule && 'Elect again whenever a node joins, or there is no leader after a partition.';
   const recheck = gate && recheckEdits(file, at, gate, stored.length > 0);
   if (!recheck || !stored.every((write) => isRecomputedOnNodeChange(file, write))) return [];
@@ -100,6 +100,6 @@ function takeoverDecidedBy(file: FileFacts, e: Expr): Takeover | undefined {
   const known = takeoversIn(file).find(({ claim }) => claims.includes(claim));
   const [claim] = claims;
   if (known || !branch || !claim || !moduleOf(file, e)?.behaviours.includes('GenServer')) return known;
-  const site = siteOf(file, branch, claim);
+  const site = siteLeadingToClaim(file, branch, claim);
   return site && roleWritesDependingOn(file, e).length === 0 && !stepsDownIn(file, branch, claim) ? { claim, site, reason: e } : undefined;
 }

@@ -5,7 +5,7 @@ import { defineForwardFlow } from '../../../analysis/solver/flow-onward';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction } from '../../../analysis/values/data-flow';
 import { type ForwardFlow, type ForwardTrace, patternVariableUses, traceForward } from '../../../analysis/values/flow/forward';
-import { type Part, withPath } from '../../../analysis/values/flow/parts';
+import { type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
 import { type FileFacts, fullNameOf, functionClauseOf, groupBy, onceFor, parentOf } from '../../../elixir/facts';
 import { calledName, children, type Expr } from '../../../elixir/ir';
@@ -26,7 +26,7 @@ export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFact
   const key = pair?.kind === 'pair' && pair.key.kind === 'atom' ? pair.key.value : undefined;
   const fields = (key && project?.code.gather([`.${key}`], usesOfFieldsIn)) || [];
   const elsewhere = fields.flatMap(({ path, name, uses }) => (path !== file.path && name === key ? uses : []));
-  return [...usesAlong(traceOf(number, file), except), ...elsewhere].flatMap((use) => {
+  return [...usesInTrace(numberTraceOf(number, file), except), ...elsewhere].flatMap((use) => {
     if (typeof use === 'string') return use;
     const calls = project?.code.callsTo(use.returnedBy).filter(({ path }) => path !== file.path) ?? [];
     const reached = calls.flatMap((call) => (project ? usesOfResult(project.code, call) : []));
@@ -37,16 +37,16 @@ export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFact
 type LocalUse = NumberUse | { readonly returnedBy: string };
 
 /** Traces where a number flows. Memoized, because all comparisons with one named quorum need the same trace. */
-const traceOf = onceFor((number: Expr, file: FileFacts): ForwardTrace<LocalUse> => traceForward(file, numberFlow, [[number, []]]));
+const numberTraceOf = onceFor((number: Expr, file: FileFacts): ForwardTrace<LocalUse> => traceForward(file, numberFlow, [[number, []]]));
 
-const usesAlong = ({ sinks, isCut }: ForwardTrace<LocalUse>, except?: Expr): readonly LocalUse[] =>
+const usesInTrace = ({ sinks, isCut }: ForwardTrace<LocalUse>, except?: Expr): readonly LocalUse[] =>
   isCut ? ['other'] : sinks.flatMap(({ found, at }) => (at.by === except ? [] : found));
 
 const usesOfFieldsIn = (file: FileFacts) =>
   [...groupBy(file.exprs, (e) => e.kind === 'field' && e.name)].map(([name, reads]) => ({
     path: file.path,
     name,
-    uses: usesAlong(traceForward(file, numberFlow, withPath(reads, []))),
+    uses: usesInTrace(traceForward(file, numberFlow, withPath(reads, []))),
   }));
 
 const numberFlow: ForwardFlow<LocalUse> = {
@@ -58,11 +58,11 @@ const numberFlow: ForwardFlow<LocalUse> = {
     !(/^(?:Map|Keyword)\.(?:put|get)$/.test(calledName(by)) && by.args[2] === e),
   to(file, { kind, by, e, path }) {
     if (by.kind === 'string' || isLogged(file, e) || path.some((selector) => selector.endsWith(':error'))) return [];
-    if (by.kind === 'attribute-write') return withPath(readsIn(file).get(`@${by.name}`) ?? [], path);
+    if (by.kind === 'attribute-write') return withPath(readsByNameIn(file).get(`@${by.name}`) ?? [], path);
     // A value under a key may reach another function in the state or a message, so continue at every read of that key.
     const key = path.at(-1);
     const isOption = kind === 'operand' && e.kind === 'list';
-    if (key?.startsWith('.') && !isOption) return readsOfKey(readsIn(file).get(key) ?? [], file);
+    if (key?.startsWith('.') && !isOption) return readsOfKey(readsByNameIn(file).get(key) ?? [], file);
     if (kind === 'returned') {
       const def = functionClauseOf(file, by)?.def;
       return def?.callback ? 'other' : def ? { returnedBy: fullNameOf(def) } : [];
@@ -74,11 +74,11 @@ const numberFlow: ForwardFlow<LocalUse> = {
 
 const usesOfResult = defineForwardFlow('uses of a number', numberFlow);
 
-const readsOfKey = onceFor((reads: readonly Expr[], file: FileFacts): readonly Part[] =>
-  reads.flatMap((e): readonly Part[] => (e.kind === 'pair' ? patternVariableUses(file, e.value) : [[e, []]])),
+const readsOfKey = onceFor((reads: readonly Expr[], file: FileFacts): readonly ValuePart[] =>
+  reads.flatMap((e): readonly ValuePart[] => (e.kind === 'pair' ? patternVariableUses(file, e.value) : [[e, []]])),
 );
 
-const readsIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => nameReadBy(file, e)));
+const readsByNameIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => nameReadBy(file, e)));
 
 /** Returns `@name` if `e` reads an attribute, or `.name` if it looks up or matches a key. */
 function nameReadBy(file: FileFacts, e: Expr): string | undefined {

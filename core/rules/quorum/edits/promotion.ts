@@ -5,17 +5,17 @@ import { calledFunction, clausesCalledBy, exprsRunBy } from '../../../analysis/v
 import { type FileFacts, firstFound, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
-import { claimsIn } from '../analysis/claims';
+import { leadershipClaimsIn } from '../analysis/claims';
 import { storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
-import { bodyAround, callersAndSendersOf, siteOf, timersFor } from '../analysis/takeovers';
+import { bodyAround, callersAndSendersOf, siteLeadingToClaim, timersFor } from '../analysis/takeovers';
 import { atomsSentIn, handlersOf } from './check-timer';
 import { holdsPid, type RoleSlot } from './role';
-import { shapeOf } from './takeover-fallback';
+import { resolveResultExpr } from './takeover-fallback';
 
 /**
  * Returns the statements of the branch around `site`, except the restart of the triggering timer, which is also needed without a takeover.
  */
-export function promotionAt(file: FileFacts, site: Expr): readonly Expr[] {
+export function promotionStatementsAt(file: FileFacts, site: Expr): readonly Expr[] {
   const own = functionClauseOf(file, site);
   const handlers = [own, ...callersAndSendersOf(file, site).map((cause) => functionClauseOf(file, cause))];
   const restarts = handlers.flatMap((handler) => {
@@ -23,7 +23,7 @@ export function promotionAt(file: FileFacts, site: Expr): readonly Expr[] {
     return handler && message ? timersFor(file, handler, message) : [];
   });
   const isRestart = (e: Expr): boolean =>
-    ![site, ...claimsIn(file)].some((claim) => contains(e.range, claim.range)) &&
+    ![site, ...leadershipClaimsIn(file)].some((claim) => contains(e.range, claim.range)) &&
     exprsRunBy(file, [e]).some((run) => restarts.includes(run as Call));
   return statementsOf(bodyAround(file, site).body).filter((e) => !isRestart(e));
 }
@@ -82,7 +82,7 @@ export function onlyWritesRole(file: FileFacts, module: ModuleDef, run: Readonly
 
 /** Returns whether the code evaluates to a bare state or to a `{:noreply, …}` tuple. Undefined for anything else. */
 export function resultKindOf(file: FileFacts, code: Expr): 'noreply' | 'state' | undefined {
-  const shape = shapeOf(file, code);
+  const shape = resolveResultExpr(file, code);
   if (tagOf(shape) === 'noreply') return 'noreply';
   return shape.kind === 'map' || /^(?:Map\.|Kernel\.(?:put_in|struct))/.test(calledName(shape)) ? 'state' : undefined;
 }
@@ -91,11 +91,11 @@ export function resultKindOf(file: FileFacts, code: Expr): 'noreply' | 'state' |
  * Returns the last decision point on the path from `site` to `claim`: in a helper with branches or several clauses, or in the handler of a
  * message to self.
  */
-export function innermostSite(file: FileFacts, site: Expr, claim: Expr, hops = 3): Expr {
+export function lastDecisionSite(file: FileFacts, site: Expr, claim: Expr, hops = 3): Expr {
   if (site === claim || hops === 0) return site;
   const clauses = clausesCalledBy(file, site);
-  const inner = firstFound(clauses, (clause) => siteOf(file, clause, claim));
+  const inner = firstFound(clauses, (clause) => siteLeadingToClaim(file, clause, claim));
   if (!inner) return exprsRunBy(file, [site]).includes(claim) ? site : claim;
-  const deeper = innermostSite(file, inner, claim, hops - 1);
+  const deeper = lastDecisionSite(file, inner, claim, hops - 1);
   return deeper !== inner || clauses.length > 1 || bodyAround(file, inner).branch ? deeper : site;
 }

@@ -6,7 +6,7 @@ import { type FileFacts, findModule, firstFound, functionClauseOf, type ModuleDe
 import { calledName, containsKind, type Expr, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
-import { isLeaderName, isSelf, isThisNode, writesRole } from '../analysis/claims';
+import { isLeaderName, isOwnIdentity, isThisNode, writesLeaderRole } from '../analysis/claims';
 import { stateVariableNamesOf, type Write, type WriteTarget, writesIn } from '../analysis/state-writes';
 
 /**
@@ -31,14 +31,14 @@ export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: Readonly
   for (const write of writesIn(module, file)) {
     const { place, value } = write;
     if (!run.has(value) || slots.has(place.id)) continue;
-    const isRole = writesRole(file, module, write);
+    const isRole = writesLeaderRole(file, module, write);
     const [read, following] = [slotReadCode(file, module, write), followerValueCode(file, module, write, isRole)];
     if (isRole && (!read || !following)) return [];
     const leading = value.kind === 'variable' ? (isThisNode(file, value) ? 'node()' : 'self()') : textOf(file, value.range);
     if (read && following) slots.set(place.id, { write, read, leading, following });
   }
   const rank = (slot: RoleSlot): number =>
-    (writesRole(file, module, slot.write) ? Number(holdsLeaderName(slot)) : 2) + (slot.write.place.kind === 'store' ? 0.5 : 0);
+    (writesLeaderRole(file, module, slot.write) ? Number(holdsLeaderName(slot)) : 2) + (slot.write.place.kind === 'store' ? 0.5 : 0);
   return [...slots.values()].sort((a, b) => rank(a) - rank(b));
 }
 
@@ -51,12 +51,12 @@ const followerRolePattern = /follow|standby|backup|replica|secondary|passive|sla
 
 /** Returns code for the value that a follower holds at the write's target. */
 function followerValueCode(file: FileFacts, module: ModuleDef, { place, value }: Write, isRole: boolean): string | undefined {
-  if (isSelf(file, value)) {
+  if (isOwnIdentity(file, value)) {
     const isOwn = place.kind === 'field' && /^(?:me|self|id|node|name|my_\w+)$/.test(place.key);
     return isOwn ? undefined : isThisNode(file, value) ? 'leader' : 'nil';
   }
   if (value.kind !== 'atom' || /^(?:nil|false)$/.test(value.value)) return undefined;
-  const others = valuesAt(file, module, place).filter((e) => !isAtom(e, value.value));
+  const others = valuesStoredAt(file, module, place).filter((e) => !isAtom(e, value.value));
   if (value.value === 'true') return isRole || others.length > 0 ? 'false' : undefined;
   const atoms = [...new Set(others.flatMap((e) => (e.kind === 'atom' ? textOf(file, e.range) : [])))];
   const named = atoms.find((atom) => followerRolePattern.test(atom));
@@ -68,7 +68,7 @@ function followerValueCode(file: FileFacts, module: ModuleDef, { place, value }:
   return tag.kind === 'atom' && held && more.length === 0 && isName ? `{:${tag.value}, leader}` : undefined;
 }
 
-function valuesAt(file: FileFacts, module: ModuleDef, place: WriteTarget): readonly Expr[] {
+function valuesStoredAt(file: FileFacts, module: ModuleDef, place: WriteTarget): readonly Expr[] {
   const initial = place.kind === 'field' ? firstFound(file.modules, ({ struct }) => struct?.get(place.key)) : undefined;
   return [...(initial ? [initial] : []), ...writesIn(module, file).flatMap((write) => (write.place.id === place.id ? write.value : []))];
 }

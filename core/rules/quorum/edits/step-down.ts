@@ -12,17 +12,17 @@ import { clauseCode, codeOf, elixir, spanOf } from '../../../lint/edits/code';
 import type { TextEdit } from '../../../text/positions';
 import type { Takeover } from '../analysis/takeovers';
 import {
-  checkEdits,
   checkMessageOf,
   handlersOf,
   isPeriodic,
   leftoverTimerEdits,
+  periodicCheckEdits,
   scheduleCheckCode,
   serverTimeoutOf,
   timerMessageOf,
 } from './check-timer';
 import type { Election } from './elected-node';
-import { onlyWritesRole, promotionAt, resultKindOf, startsWork } from './promotion';
+import { onlyWritesRole, promotionStatementsAt, resultKindOf, startsWork } from './promotion';
 import { holdsLeaderName, holdsPid, type RoleSlot, roleTestCode, roleWriteCode, slotsWrittenBy } from './role';
 
 export interface StepDown {
@@ -47,24 +47,25 @@ export function stepDownOf(
   election: Election,
   hasTimeout: boolean,
 ): StepDown | undefined {
-  const statements = promotionAt(file, site);
-  const run = new Set(exprsRunBy(file, [...statements, ...promotionAt(file, claim)]));
+  const statements = promotionStatementsAt(file, site);
+  const run = new Set(exprsRunBy(file, [...statements, ...promotionStatementsAt(file, claim)]));
   const [first, ...others] = slotsWrittenBy(file, module, run);
-  const demotion = demotionIn(file, module);
+  const demotion = ownStepDownCallCode(file, module);
   if (!first || (!demotion && startsWork(file, module, run))) return undefined;
   const slots: Slots = [first, ...others];
   const [message, timeout] = [checkMessageOf(file, module), serverTimeoutOf(file, module)];
   const down = demotion ?? roleWriteCode(file, slots, 'following');
   const withCheck = (check: string, promotion?: TextEdit): StepDown | undefined => {
-    const [edits, leftovers] = [checkEdits(file, module, message, check), leftoverTimerEdits(file, module, run, first, timeout)];
+    const [edits, leftovers] = [periodicCheckEdits(file, module, message, check), leftoverTimerEdits(file, module, run, first, timeout)];
     return edits && leftovers && { edits: [...leftovers, ...edits], promotion };
   };
   if (timeout) {
-    const arms = armsOfLeader(file, module, site, first, down, timeout);
+    const arms = leaderOnlyCheckArms(file, module, site, first, down, timeout);
     const range = spanOf(statements);
     return arms && withCheck(checkBodyCode(election, first, arms), replace(range, `send(self(), ${message})\n${codeOf(file, range)}`));
   }
-  if (!hasTimeout) return onlyWritesRole(file, module, run, slots) ? withCheck(roleCheck(file, election, slots, message)) : undefined;
+  if (!hasTimeout)
+    return onlyWritesRole(file, module, run, slots) ? withCheck(roleUpdatingCheckCode(file, election, slots, message)) : undefined;
   const watchdog = timerMessageOf(file, reason);
   if (watchdog === undefined) return undefined;
   // Restart the follower's timer for a silent leader if the takeover ended it.
@@ -78,7 +79,7 @@ export function stepDownOf(
 }
 
 /** Generates the check that writes the role on every node. While there is no leader, a follower keeps the last one's name. */
-function roleCheck(file: FileFacts, election: Election, slots: Slots, message: string): string {
+function roleUpdatingCheckCode(file: FileFacts, election: Election, slots: Slots, message: string): string {
   const learnsName = slots.some(holdsLeaderName) && !slots.some(holdsPid);
   const arms: CondArm[] = [
     ['leader == node()', roleWriteCode(file, slots, 'leading')],
@@ -92,7 +93,7 @@ function roleCheck(file: FileFacts, election: Election, slots: Slots, message: s
  * Returns the `cond` arms of a check that repeats on the leader only, because any message resets a follower's `GenServer` timeout.
  * Undefined if the leader also does work on `:timeout`.
  */
-function armsOfLeader(
+function leaderOnlyCheckArms(
   file: FileFacts,
   module: ModuleDef,
   site: Expr,
@@ -125,7 +126,7 @@ function checkBodyCode({ round, publish }: Election, slot: RoleSlot, arms: reado
 const stepDownNamePattern = /step_?down|resign|demot|abdicat|relinquish|stand_?down|minority/i;
 
 /** Returns a callback result that calls the module's own step-down function, if it has one. That function knows which work to stop. */
-function demotionIn(file: FileFacts, module: ModuleDef): string | undefined {
+function ownStepDownCallCode(file: FileFacts, module: ModuleDef): string | undefined {
   const def = module.functions.find(
     ({ name, arity }) =>
       arity === 1 && (stepDownNamePattern.test(name) || /^become_(?:follower|standby|backup|replica|secondary)$/.test(name)),

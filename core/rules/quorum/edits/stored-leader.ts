@@ -2,15 +2,15 @@
 
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { calledFunction, dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { hasWord, wordsOf } from '../../../analysis/values/name-words';
+import { hasWord, wordsOfExprs } from '../../../analysis/values/name-words';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Expr, isVariable, statementsOf } from '../../../elixir/ir';
 import { codeOf } from '../../../lint/edits/code';
 import { contains, type TextEdit } from '../../../text/positions';
 import { claimsRunBy, leaderRolePattern } from '../analysis/claims';
 import { stateVariableNamesOf, storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
-import { runsOnLeader } from '../analysis/step-downs';
-import { atomsSentIn, checkEdits, checkMessageOf, isPeriodic, scheduleCheckCode, serverTimeoutOf } from './check-timer';
+import { mayRunOnLeader } from '../analysis/step-downs';
+import { atomsSentIn, checkMessageOf, isPeriodic, periodicCheckEdits, scheduleCheckCode, serverTimeoutOf } from './check-timer';
 import { onlyComputesOrLogs } from './promotion';
 
 /** Returns one write per location in which a `GenServer` stores a role or leader that depends on `e` or `other`. */
@@ -19,17 +19,17 @@ export function roleWritesDependingOn(file: FileFacts, e: Expr, other?: Expr): r
   if (!module?.behaviours.includes('GenServer')) return [];
   const isForRole = ({ place }: Write): boolean => {
     const names =
-      place.kind === 'field' ? [place.key] : place.kind === 'store' ? [...wordsOf(place.key)] : stateVariableNamesOf(module, place);
+      place.kind === 'field' ? [place.key] : place.kind === 'store' ? [...wordsOfExprs(place.key)] : stateVariableNamesOf(module, place);
     return names.some((name) => hasWord(name, leaderRolePattern) || hasWord(name, /^(?:role|leading)$/));
   };
   const writes = writesIn(module, file).filter(
-    (write) => isForRole(write) && codeBehind(file, write).some((part) => part === e || part === other),
+    (write) => isForRole(write) && exprsComputingWrite(file, write).some((part) => part === e || part === other),
   );
   return writes.filter((write, at) => writes.findIndex(({ place }) => place.id === write.place.id) === at);
 }
 
 /** Returns the code that computes the written value, stopping at reads of the state. */
-const codeBehind = (file: FileFacts, { written }: Write): readonly Expr[] =>
+const exprsComputingWrite = (file: FileFacts, { written }: Write): readonly Expr[] =>
   exprsRunBy(
     file,
     dependenciesInFileOf(file, written, (part) => part.kind === 'field' || isVariable(part, 'state')),
@@ -39,11 +39,13 @@ const codeBehind = (file: FileFacts, { written }: Write): readonly Expr[] =>
 export function isRecomputedOnNodeChange(file: FileFacts, { at, place }: Write): boolean {
   const module = moduleOf(file, at) as ModuleDef;
   const listsNodes = (write: Write): boolean =>
-    codeBehind(file, write).some((e) => e.kind === 'call' && /^(?:Node|:erlang|:pg)$/.test(e.module ?? ''));
-  const fresh = writesIn(module, file).filter((write) => write.place.id === place.id && listsNodes(write) && runsOnLeader(file, write.at));
+    exprsComputingWrite(file, write).some((e) => e.kind === 'call' && /^(?:Node|:erlang|:pg)$/.test(e.module ?? ''));
+  const fresh = writesIn(module, file).filter(
+    (write) => write.place.id === place.id && listsNodes(write) && mayRunOnLeader(file, write.at),
+  );
   const messages = (findFunction(module, 'handle_info', 2)?.clauses ?? []).flatMap(({ clause: { patterns, guard, body } }) => {
-    const run = runsOnLeader(file, body) ? exprsRunBy(file, [body]) : [];
-    return fresh.some((write) => run.includes(write.at)) ? [atomOrTagOf(patterns[0]), ...(guard ? wordsOf(guard) : [])] : [];
+    const run = mayRunOnLeader(file, body) ? exprsRunBy(file, [body]) : [];
+    return fresh.some((write) => run.includes(write.at)) ? [atomOrTagOf(patterns[0]), ...(guard ? wordsOfExprs(guard) : [])] : [];
   });
   const isTimed = atomsSentIn(file, module).some(({ call, message }) => call.name !== 'send' && messages.includes(message));
   return isTimed || (messages.includes('nodeup') && messages.includes('nodedown'));
@@ -71,7 +73,7 @@ export function recheckEdits(file: FileFacts, election: Expr, gate: TextEdit, is
       continue;
     const message = checkMessageOf(file, module);
     const repeated = statements.map(({ range }) => codeOf(file, range, contains(range, gate.range) ? [gate] : []));
-    return checkEdits(file, module, message, [scheduleCheckCode(message), ...repeated].join('\n'));
+    return periodicCheckEdits(file, module, message, [scheduleCheckCode(message), ...repeated].join('\n'));
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 /** Generates the `else` branch for a refused takeover: the same kind of result, with the state unchanged and the timer restarted. */
 
 import { bindingOf, bindingsUsedIn } from '../../../analysis/values/bindings';
-import { definitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import { directDefinitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
@@ -12,7 +12,7 @@ import { tabStop } from '../../../lint/suggestion';
 import { isOneOf } from '../../../text/one-of';
 import type { TextEdit } from '../../../text/positions';
 import { contains } from '../../../text/positions';
-import { isSelf } from '../analysis/claims';
+import { isOwnIdentity } from '../analysis/claims';
 import { lossMessageOf, takeoverReasonOf, timersFor } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
 
@@ -39,8 +39,8 @@ export function fallbackOf(
 ): string | undefined {
   const last = statements.at(-1) as Expr;
   const [result = last] = resultsOf(last);
-  const state = stateOf(file, clause, result);
-  const timer = restartedTimer(file, clause, statements, all, state);
+  const state = stateVariableNameOf(file, clause, result);
+  const timer = timerRestartCode(file, clause, statements, all, state);
   if (!timer) return undefined;
   const { before, next = state } = timer;
   const lines = (...all: readonly (string | undefined)[]): string => all.filter(Boolean).join('\n');
@@ -48,13 +48,13 @@ export function fallbackOf(
   if (holder?.kind === 'block' && holder.body.at(-1) !== branch) return lines(before);
 
   const isReturned = resultsOf(clause.clause.body).includes(result);
-  const shape = tagOf(shapeOf(file, result));
+  const shape = tagOf(resolveResultExpr(file, result));
   if (shape === 'next_state') return repeatedStateTimeout(file, clause);
   if (shape === 'noreply' || (isReturned && /^handle_(?:info|cast|continue)$/.test(clause.def.name))) {
-    return next && lines(before, `{:noreply, ${[next, ...serverTimeout(file, clause, isReturned)].join(', ')}}`);
+    return next && lines(before, `{:noreply, ${[next, ...serverTimeoutCode(file, clause, isReturned)].join(', ')}}`);
   }
   if (shape === 'reply') {
-    const reply = failureResultCode(shapeOf(file, tupleItems(shapeOf(file, result))[1] ?? result));
+    const reply = failureResultCode(resolveResultExpr(file, tupleItems(resolveResultExpr(file, result))[1] ?? result));
     return reply ? next && `{:reply, ${reply}, ${next}}` : refusalPlaceholder;
   }
   const loop = callsBelow(clause.clause.body).some((e) => e.local && e.name === clause.def.name);
@@ -65,20 +65,20 @@ export function fallbackOf(
     if (waits) return parameters.every(Boolean) ? `${clause.def.name}(${parameters.join(', ')})` : undefined;
   }
   if (state && returnsState(file, result, state)) return lines(before, next);
-  const outcome = shapeOf(file, result);
+  const outcome = resolveResultExpr(file, result);
   if (shape === 'ok' || isAtom(outcome, 'true') || isAtom(outcome, 'false')) return lines(before, failureResultCode(outcome));
   // Reuse the "nothing to do" result of another branch: an atom, or the current leader.
   const isIdle = (other: Expr): boolean =>
     other.kind === 'atom'
       ? /^(?:ok|noop|follower|standby|false)$/.test(other.value)
-      : isSelf(file, outcome) &&
+      : isOwnIdentity(file, outcome) &&
         isOneOf(other.kind, 'variable', 'field') &&
         bindingsUsedIn(file, other).every(({ at }) => precedes(file, at, last));
   const idle = branch && resultsOf(branch).find((other) => other !== result && isIdle(other));
   if (idle) return lines(before, textOf(file, idle.range));
   const tellsWhoLeads =
-    isSelf(file, outcome) || clause.def.name.endsWith('?') || (outcome.kind === 'atom' && !/^(?:ok|nil)$/.test(outcome.value));
-  return lines(before, isRead(file, result, tellsWhoLeads) ? (failureResultCode(outcome) ?? refusalPlaceholder) : undefined);
+    isOwnIdentity(file, outcome) || clause.def.name.endsWith('?') || (outcome.kind === 'atom' && !/^(?:ok|nil)$/.test(outcome.value));
+  return lines(before, isUsedHereOrByCaller(file, result, tellsWhoLeads) ? (failureResultCode(outcome) ?? refusalPlaceholder) : undefined);
 }
 
 /** The fallback when the code does not show which failure value callers accept. */
@@ -90,20 +90,20 @@ function failureResultCode(outcome: Expr): string | undefined {
 }
 
 /** Whether the value is used, here or in a caller. Returns `unseen` for a function without callers in the file. */
-function isRead(file: FileFacts, e: Expr, unseen: boolean, hops = 4): boolean {
+function isUsedHereOrByCaller(file: FileFacts, e: Expr, unseen: boolean, hops = 4): boolean {
   const own = functionClauseOf(file, e);
   if (!own || !resultsOf(own.clause.body).includes(e)) return isResultUsed(file, e);
   const calls = hops > 0 ? localCallsOf(file, own.def) : [];
-  return calls.length === 0 ? unseen : calls.some((call) => isRead(file, call, unseen, hops - 1));
+  return calls.length === 0 ? unseen : calls.some((call) => isUsedHereOrByCaller(file, call, unseen, hops - 1));
 }
 
 /** Resolves variables and local calls to the expression that determines the result's shape. */
-export function shapeOf(file: FileFacts, e: Expr, hops = 4): Expr {
-  const [next] = hops > 0 ? definitionsOf(file, e).flatMap(resultsOf) : [];
-  return next ? shapeOf(file, next, hops - 1) : e;
+export function resolveResultExpr(file: FileFacts, e: Expr, hops = 4): Expr {
+  const [next] = hops > 0 ? directDefinitionsOf(file, e).flatMap(resultsOf) : [];
+  return next ? resolveResultExpr(file, next, hops - 1) : e;
 }
 
-function stateOf(file: FileFacts, { def, clause }: FunctionClause, result: Expr): string | undefined {
+function stateVariableNameOf(file: FileFacts, { def, clause }: FunctionClause, result: Expr): string | undefined {
   const names = clause.patterns.map(nameInPattern);
   if (/^handle_/.test(def.name)) {
     // Earlier statements may have updated the state under a new name.
@@ -124,11 +124,11 @@ function rootOf(e: Expr | undefined): Expr | undefined {
 
 function returnsState(file: FileFacts, result: Expr, state: string): boolean {
   const root = rootOf(result);
-  return shapeOf(file, result).kind === 'map' || isVariable(root, state);
+  return resolveResultExpr(file, result).kind === 'map' || isVariable(root, state);
 }
 
 /** For a clause that handles `:timeout`, returns the `GenServer` timeout to put in its result. */
-function serverTimeout(file: FileFacts, { def, clause }: FunctionClause, isReturned: boolean): readonly string[] {
+function serverTimeoutCode(file: FileFacts, { def, clause }: FunctionClause, isReturned: boolean): readonly string[] {
   const timeout = isReturned && atomOrTagOf(clause.patterns[0]) === 'timeout' && serverTimeoutOf(file, def.module);
   return timeout ? [hasNoVariables(timeout) ? codeOf(file, timeout.range) : tabStop(codeOf(file, timeout.range))] : [];
 }
@@ -145,7 +145,7 @@ function repeatedStateTimeout(file: FileFacts, { def, clause }: FunctionClause):
  * Returns code that restarts the clause's one-shot timer, unless the rest of the clause does. `before` is a statement, and `next` a state
  * that holds the new timer.
  */
-function restartedTimer(
+function timerRestartCode(
   file: FileFacts,
   clause: FunctionClause,
   statements: readonly Expr[],
@@ -164,14 +164,14 @@ function restartedTimer(
   if (starts.every((start) => functionClauseOf(file, start) !== clause && takeoverReasonOf(file, start))) return {};
   const helper = functionClauseOf(file, timer)?.def;
   const calls = helper?.kind === 'defp' ? localCallsOf(file, helper) : [];
-  if (helper && state && helper.arity === 1 && calls.length > 0 && calls[0] && shapeOf(file, calls[0]).kind === 'map') {
+  if (helper && state && helper.arity === 1 && calls.length > 0 && calls[0] && resolveResultExpr(file, calls[0]).kind === 'map') {
     return { next: `${helper.name}(${state})` };
   }
   const start = calls.find(hasNoVariables) ?? starts.find(hasNoVariables) ?? calls[0] ?? timer;
   const code = adaptCodeToClause(file, clause, start, statements, state);
   if (code === undefined) return undefined;
   const stored = exprsIn(file, clause.def.module).find(
-    (e) => e.kind === 'pair' && [...starts, ...calls].some((call) => call === e.value || definitionsOf(file, e.value).includes(call)),
+    (e) => e.kind === 'pair' && [...starts, ...calls].some((call) => call === e.value || directDefinitionsOf(file, e.value).includes(call)),
   );
   return state && stored?.kind === 'pair' && stored.key.kind === 'atom'
     ? { next: `%{${state} | ${stored.key.value}: ${code}}` }

@@ -4,7 +4,7 @@
  */
 
 import { callingClausesOf, dependenciesInFileOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
-import { wordsOf } from '../../../analysis/values/name-words';
+import { wordsOfExprs } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { bothOrders, children, containsKind, descendants, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
@@ -15,22 +15,22 @@ import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { claimsIn, isThisNode } from '../analysis/claims';
+import { isThisNode, leadershipClaimsIn } from '../analysis/claims';
 import { electsAmongSubset, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
 import type { QuorumGuardedClaim } from '../analysis/step-downs';
-import { bodyAround, isOrderedWithSelf, siteOf, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
-import { retryOf } from './boot-election';
+import { bodyAround, isOrderComparisonWithSelf, siteLeadingToClaim, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
+import { bootElectionRetryOf } from './boot-election';
 import { isPeriodic, timerMessageOf } from './check-timer';
 import {
   type ClusterSize,
   electorateSizeAt,
+  generateQuorumCheck,
   labelWithCaveats,
   probeDelayCaveat,
-  quorumCheck,
   suggestWithClusterSize,
 } from './cluster-size';
 import { generateElection } from './elected-node';
-import { innermostSite, promotionAt } from './promotion';
+import { lastDecisionSite, promotionStatementsAt } from './promotion';
 import { stepDownOf } from './step-down';
 import { bindStateEdits, fallbackOf, refusalPlaceholder } from './takeover-fallback';
 
@@ -48,9 +48,9 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   const takeovers = withSiblingTakeovers(file, takeover);
   if ((size.isLocal && takeovers.length > 1) || leavesUnguardedClaim(file, takeovers)) return [];
   const [, ...others] = takeovers;
-  const inner = { ...takeover, site: innermostSite(file, takeover.site, takeover.claim) };
+  const inner = { ...takeover, site: lastDecisionSite(file, takeover.site, takeover.claim) };
   // Takeovers that reach the same inner site share its quorum check.
-  const apart = others.filter(({ site, claim }) => innermostSite(file, site, claim) !== inner.site);
+  const apart = others.filter(({ site, claim }) => lastDecisionSite(file, site, claim) !== inner.site);
   const [whole = []] = [
     inner.site === takeover.site || size.isLocal ? [] : electionSuggestions(file, clause, [inner, ...apart], project),
     electionSuggestions(file, clause, takeovers, project),
@@ -66,7 +66,9 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
 function leavesUnguardedClaim(file: FileFacts, takeovers: Takeovers): boolean {
   const around = takeovers.map(({ site }) => bodyAround(file, site));
   const isIn = (part: Expr | undefined, claim: Expr): boolean => part !== undefined && contains(part.range, claim.range);
-  return claimsIn(file).some((claim) => around.some(({ branch }) => isIn(branch, claim)) && !around.some(({ body }) => isIn(body, claim)));
+  return leadershipClaimsIn(file).some(
+    (claim) => around.some(({ branch }) => isIn(branch, claim)) && !around.some(({ body }) => isIn(body, claim)),
+  );
 }
 
 /** Whether an edit may elect by node name: every node is a candidate, and nothing else decides who leads. */
@@ -86,7 +88,7 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly QuorumGuar
   const { check, claim } = gate;
   if (claim.kind === 'pair') return [];
   const own = functionClauseOf(file, check);
-  const site = own && siteOf(file, own.clause, claim);
+  const site = own && siteLeadingToClaim(file, own.clause, claim);
   if (!own || !site) return [];
   // Skip takeovers that call the function with the quorum check, as it covers them too.
   const [, ...others] = withSiblingTakeovers(file, { claim, site, reason: check });
@@ -100,17 +102,17 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly QuorumGuar
 function ranksNodes(file: FileFacts, takeovers: Takeovers): boolean {
   const clauses = takeovers.flatMap(({ site }) => functionClauseOf(file, site)?.clause ?? []);
   return exprsRunBy(file, clauses).some((e) => {
-    if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return isOrderedWithSelf(file, e);
-    return bothOrders(e).some(([own, other]) => isThisNode(file, own) && !wordsOf(other).has('leader'));
+    if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return isOrderComparisonWithSelf(file, e);
+    return bothOrders(e).some(([own, other]) => isThisNode(file, own) && !wordsOfExprs(other).has('leader'));
   });
 }
 
 /** Returns the module's own candidate list: `nodes` in `Enum.filter(nodes, &(&1 > node()))`. Other connected nodes have no vote. */
-function rankedList(file: FileFacts, clause: FunctionClause, site: Expr): Expr | undefined {
+function ownCandidateListOf(file: FileFacts, clause: FunctionClause, site: Expr): Expr | undefined {
   for (const e of exprsIn(file, clause)) {
     const [list, test] = e.kind === 'call' && e.module === 'Enum' && e.range.end <= site.range.start ? e.args : [];
     const [only] = test?.kind === 'fn' ? test.clauses : [];
-    if (!list || only?.body.kind !== 'binary' || !isOrderedWithSelf(file, only.body)) continue;
+    if (!list || only?.body.kind !== 'binary' || !isOrderComparisonWithSelf(file, only.body)) continue;
     const holdsNames = only.patterns.every(({ kind }) => kind === 'variable') && children(only.body).every(({ kind }) => kind !== 'field');
     if (holdsNames && !mayComeFrom(file, list, 'nodes')) return list;
   }
@@ -122,11 +124,11 @@ const runsInHandleCall = (file: FileFacts, { def }: FunctionClause): boolean =>
   def.name === 'handle_call' || callingClausesOf(file, def).some((caller) => caller.def.name === 'handle_call');
 
 /** Whether the module has its own timeout for a silent leader. The distribution can take a minute to drop that node. */
-function detectsSilence(file: FileFacts, { reason }: Takeover): boolean {
+function hasLeaderTimeout(file: FileFacts, { reason }: Takeover): boolean {
   const own = functionClauseOf(file, reason);
   if (!own) return false;
   const { clause } = own;
-  const words = [...wordsOf(...clause.patterns, ...dependenciesInFileOf(file, reason))];
+  const words = [...wordsOfExprs(...clause.patterns, ...dependenciesInFileOf(file, reason))];
   if (containsKind(clause, 'try') || words.some((word) => /^(?:nodedown|failures|e?rpc|call)$/.test(word))) return false;
   const waits =
     (clause.patterns[0] === reason && timersFor(file, own, reason).length > 0) ||
@@ -143,11 +145,11 @@ function quorumGuardSuggestions(
   breaksTie: boolean,
 ): readonly Suggestion[] {
   const [{ site }] = takeovers;
-  const retries = takeovers.map((each) => retryOf(file, each.site));
+  const retries = takeovers.map((each) => bootElectionRetryOf(file, each.site));
   if (retries.includes(undefined)) return [];
-  const list = breaksTie || takeovers.length > 1 ? undefined : rankedList(file, clause, site);
+  const list = breaksTie || takeovers.length > 1 ? undefined : ownCandidateListOf(file, clause, site);
   const needsNodes = breaksTie || list !== undefined;
-  const quorum = quorumCheck(file, site, size, { takesNodes: needsNodes });
+  const quorum = generateQuorumCheck(file, site, size, { takesNodes: needsNodes });
   const name = freshName(file, site, 'may_lead?');
   const parameters = [list && 'candidates', size.isLocal && 'cluster_size'].filter(Boolean).join(', ');
   const args = [list && codeOf(file, list.range), size.isLocal && size.code].filter(Boolean).join(', ');
@@ -184,7 +186,7 @@ function electionSuggestions(
 ): readonly Suggestion[] {
   const [takeover, ...others] = takeovers;
   const { module } = clause.def;
-  const hasTimeout = takeovers.some((each) => detectsSilence(file, each));
+  const hasTimeout = takeovers.some((each) => hasLeaderTimeout(file, each));
   // Do not add a second election if the nodes already rank themselves: the two could disagree.
   const hasProtocol = ranksNodes(file, takeovers) && (hasTimeout || others.length > 0);
   if (hasProtocol || !mayElectByNodeName(file, module, project)) return [];
@@ -236,8 +238,8 @@ function guardTakeoverEdits(
   }
   // Keep leading assignments outside the new `if`, so that they also run without a takeover.
   const all = statementsOf(body);
-  const start = promotionAt(file, site).find(
-    (e) => change || e.kind !== 'match' || exprsRunBy(file, [e]).some((run) => run === site || claimsIn(file).includes(run)),
+  const start = promotionStatementsAt(file, site).find(
+    (e) => change || e.kind !== 'match' || exprsRunBy(file, [e]).some((run) => run === site || leadershipClaimsIn(file).includes(run)),
   );
   const statements = all.slice(start ? all.indexOf(start) : 0);
   const [first, last] = [statements[0], statements.at(-1)];

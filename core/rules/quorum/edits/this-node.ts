@@ -1,6 +1,6 @@
 /** Adds this node to a count of the other nodes. */
 
-import { visibleNodesOf } from '../../../analysis/nodes/visible-nodes';
+import { visibleNodeCountOriginsOf } from '../../../analysis/nodes/visible-nodes';
 import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
@@ -13,11 +13,11 @@ import type { TextEdit } from '../../../text/positions';
 import { pipedIncrement } from './majority';
 import { usesOfNumber } from './number-uses';
 
-const title = 'Count this node too';
+const countThisNodeTitle = 'Count this node too';
 
 /** Returns a fix that adds this node to a count of the other visible nodes. `others` are further edits to include. */
-export function thisNodeFix(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix | undefined {
-  const [nodes] = visibleNodesOf(file, count);
+export function countThisNodeFix(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix | undefined {
+  const [nodes] = visibleNodeCountOriginsOf(file, count);
   const counted = count.kind === 'call' ? count : definitionOf(file, count, 1);
   if (!nodes || nodes.part || nodes.at.args.length > 0 || counted.kind !== 'call') return undefined;
   const alone = count === counted || isOnlyUse(file, count);
@@ -29,15 +29,15 @@ export function thisNodeFix(file: FileFacts, count: Expr, others: readonly TextE
     inList ? replace(nodes.at.range, `[node() | ${textOf(file, nodes.at.range)}]`) : insertAt(counted.range.end, ' + 1'),
     ...others,
   ];
-  return { title, edits };
+  return { title: countThisNodeTitle, edits };
 }
 
-export const thisNodeSuggestions = (file: FileFacts, count: Expr, others: readonly TextEdit[] = []): readonly Suggestion[] =>
-  suggestFix(title, plusOne(file, count), ...others);
+export const countThisNodeSuggestions = (file: FileFacts, count: Expr, others: readonly TextEdit[] = []): readonly Suggestion[] =>
+  suggestFix(countThisNodeTitle, plusOne(file, count), ...others);
 
 /** Suggests adding this node to a count with a name like `cluster_size`, unless a use may rely on it excluding this node. */
-export const sizeSuggestions = (file: FileFacts, size: Expr, project: ProjectFacts | undefined): readonly Suggestion[] =>
-  usesOfNumber(file, size, project).every((use) => use === 'halved' || use === 'exceeded') ? thisNodeSuggestions(file, size) : [];
+export const clusterSizePlusOneSuggestions = (file: FileFacts, size: Expr, project: ProjectFacts | undefined): readonly Suggestion[] =>
+  usesOfNumber(file, size, project).every((use) => use === 'halved' || use === 'exceeded') ? countThisNodeSuggestions(file, size) : [];
 
 function plusOne(file: FileFacts, count: Expr): TextEdit {
   const parent = parentOf(file, count);

@@ -12,11 +12,11 @@ export function queryFilterValues(e: Expr): readonly Expr[] {
   return wanted?.kind === 'list' ? wanted.items.flatMap((item) => (item.kind === 'pair' ? [item.value] : [])) : [];
 }
 
-export const namesIn = (e: Expr): ReadonlySet<string> =>
+export const variableNamesIn = (e: Expr): ReadonlySet<string> =>
   new Set([...descendants(e)].flatMap((each) => (each.kind === 'variable' ? [each.name] : [])));
 
 /** Returns the names of the parameters that `e` depends on. For a destructured parameter, returns all variables of its pattern. */
-export function argumentsBehind(file: FileFacts, { clause }: FunctionClause, e: Expr): ReadonlySet<string> {
-  const inner = new Set([...dependenciesOf(file, e)].flatMap((each) => [...namesIn(definitionOf(file, each, 0))]));
-  return new Set(clause.patterns.map(namesIn).flatMap((names) => ([...names].some((name) => inner.has(name)) ? [...names] : [])));
+export function parameterNamesBehind(file: FileFacts, { clause }: FunctionClause, e: Expr): ReadonlySet<string> {
+  const inner = new Set([...dependenciesOf(file, e)].flatMap((each) => [...variableNamesIn(definitionOf(file, each, 0))]));
+  return new Set(clause.patterns.map(variableNamesIn).flatMap((names) => ([...names].some((name) => inner.has(name)) ? [...names] : [])));
 }

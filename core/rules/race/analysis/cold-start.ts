@@ -5,9 +5,9 @@ import {
   type CallSite,
   calleesOf,
   callSitesInFunction,
-  isClauseFor,
-  libraryOf,
+  libraryEntryOf,
   maxCallDepth,
+  maySelectClause,
   placeOf,
   stepAt,
   stepsIn,
@@ -18,7 +18,7 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsAt } from '../../../analysis/values/control-dependence';
 import { collect, exprsIn, type FileFacts, functionClauseOf, groupBy, type ModuleDef, onceFor, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
-import { environmentOf, environmentsAt } from '../../../project/environment';
+import { environmentsAt, singleEnvironmentOf } from '../../../project/environment';
 import { contains, type Place, type Range } from '../../../text/positions';
 
 /** A conditional branch and the values that its condition tests. */
@@ -28,33 +28,34 @@ interface Guard {
   readonly skipsProduction: boolean;
 }
 
-const readsTable = /^:ets\.(?:first|last|info|lookup|lookup_element|member|whereis|tab2list|match\w*|select\w*|insert_new|update_counter)$/;
-const readsOtherState =
+const etsReadPattern =
+  /^:ets\.(?:first|last|info|lookup|lookup_element|member|whereis|tab2list|match\w*|select\w*|insert_new|update_counter)$/;
+const nonEtsStateReadPattern =
   /^(?::persistent_term\.get|:atomics\.\w+|:counters\.get|Agent\.get\w*|Process\.whereis|GenServer\.whereis|Registry\.(?:lookup|count\w*)|:global\.whereis_name|File\.exists\?)$/;
 
-const maxTests = 20;
+const maxConditionsPerBranch = 20;
 
 const guardsIn = (file: FileFacts): readonly Guard[] =>
   collect(file.exprs, (branch) => {
     const parent = parentOf(file, branch);
-    const tested = parent ? conditionsAt(parent, branch).slice(0, maxTests) : [];
+    const tested = parent ? conditionsAt(parent, branch).slice(0, maxConditionsPerBranch) : [];
     if (tested.length === 0) return [];
-    const environment = environmentOf(environmentsAt(file, branch));
+    const environment = singleEnvironmentOf(environmentsAt(file, branch));
     return { range: branch.range, tested: compositionOf(file, tested), skipsProduction: environment === 'dev' || environment === 'test' };
   });
 
 /** Whether the value comes from something that outlives the process: a table of another process, a flag, or the other nodes. */
 function readsLastingState(code: Code, process: string, value: ValueComposition): boolean {
   const creates = stepsIn(code, process).filter(({ calls }) => calls === ':ets.new');
-  const losesTable = creates.length > 0 && !code.gatherAt(process, heirsIn).includes(true);
+  const losesTable = creates.length > 0 && !code.gatherAt(process, mentionsEtsHeirIn).includes(true);
   return extendAcrossFiles(code, value).calls.some((name) =>
-    readsTable.test(name) ? !losesTable : readsOtherState.test(name) || libraryOf(code, { calls: name })?.visible,
+    etsReadPattern.test(name) ? !losesTable : nonEtsStateReadPattern.test(name) || libraryEntryOf(code, { calls: name })?.visible,
   );
 }
 
-const heirsIn = (file: FileFacts): readonly boolean[] => [file.exprs.some((e) => isAtom(e, 'heir'))];
+const mentionsEtsHeirIn = (file: FileFacts): readonly boolean[] => [file.exprs.some((e) => isAtom(e, 'heir'))];
 
-function isGuarded(code: Code, process: string, { path, range }: Place, isGivenState = false): boolean {
+function isSkippedOnRestart(code: Code, process: string, { path, range }: Place, isGivenState = false): boolean {
   return code
     .gatherIn(path, guardsIn)
     .filter((guard) => contains(guard.range, range))
@@ -69,7 +70,7 @@ export function findOnEveryStart(search: CallSearch, code: Code, start: CallSite
   const process = start.function.module;
   const first = { site: start, hops: maxCallDepth, isGivenState: false };
   const stopAt = ({ site, hops, isGivenState }: typeof first): boolean | undefined => {
-    if (!search(code, site, hops) || isGuarded(code, process, placeOf(site), isGivenState)) return false;
+    if (!search(code, site, hops) || isSkippedOnRestart(code, process, placeOf(site), isGivenState)) return false;
     return search(code, site, 0) ? true : undefined;
   };
   const callees = ({ site, hops }: typeof first) => {
@@ -79,7 +80,7 @@ export function findOnEveryStart(search: CallSearch, code: Code, start: CallSite
     // Assume that a multi-clause function tests, in its clause heads, any argument read from state that outlives the process.
     return calleesOf(code, stepAt(site))
       .flatMap((fn) => (isGivenState && fn.heads.length > 1 ? [] : callSitesInFunction(fn)))
-      .filter((inner) => inner.function.callback || isClauseFor(inner.function, stepAt(inner).clause, args))
+      .filter((inner) => inner.function.callback || maySelectClause(inner.function, stepAt(inner).clause, args))
       .map((inner) => ({ site: inner, hops: hops - 1, isGivenState }));
   };
   return someCallPath(first, { callers: callees, stopAt }).found?.site;
@@ -96,7 +97,7 @@ export function isContinuedConditionally(code: Code, file: FileFacts, call: Call
   const { module } = own.def;
   const isOnRequest = (e: Expr): boolean => /^handle_(?:call|cast)$/.test(functionClauseOf(file, e)?.def.name ?? '');
   const requests = continuationsIn(module, file).get(tag);
-  return requests?.every((e) => isOnRequest(e) || isGuarded(code, module.name, { path: file.path, range: e.range })) ?? false;
+  return requests?.every((e) => isOnRequest(e) || isSkippedOnRestart(code, module.name, { path: file.path, range: e.range })) ?? false;
 }
 
 /** The `{:continue, message}` tuples of a module, by the tag of the message. */

@@ -5,12 +5,12 @@ import {
   type CallSite,
   callSiteOf,
   defineCallSearch,
+  filterSchemaNames,
   findInExpr,
   isSiteOfCall,
-  libraryOf,
-  schemasIn,
-  schemasNamed,
-  schemasOf,
+  libraryEntryOf,
+  schemasAffectedByCall,
+  schemasAffectedByFunction,
   stepAt,
 } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
@@ -36,12 +36,12 @@ import type { UnparsedFile } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
 /** Whether the call is on an Ecto repo, such as `Shop.Repo.transaction` or `repo.update`. */
-export function isRepo(call: Call): boolean {
+export function isRepoCall(call: Call): boolean {
   if (call.receiver) return isVariable(call.receiver, 'repo');
   return libraryModuleOf(call.module) === 'Ecto.Repo';
 }
 
-export const readsOneRow = (call: Call): boolean => isRepo(call) && libraryFunctions.get(`Ecto.Repo.${call.name}`)?.oneRow === true;
+export const readsOneRow = (call: Call): boolean => isRepoCall(call) && libraryFunctions.get(`Ecto.Repo.${call.name}`)?.oneRow === true;
 
 /** Whether the step is a repo call that satisfies the predicate `does`. If `repo` is given, calls on other repo modules are excluded. */
 function isWrite({ calls }: Step, does: (call: FunctionReference) => boolean, repo?: string): boolean {
@@ -68,13 +68,13 @@ const otpModulePattern = /^:|^GenServer/;
 const cacheWords = moduleSearchWords(modulesWithEffect('clears cache').filter((module) => !otpModulePattern.test(module)));
 
 const libraryCacheClearSearch = defineCallSearch(new RegExp([...cacheWords, 'Cache'].join('|')), (code, step) => {
-  const library = libraryOf(code, step);
+  const library = libraryEntryOf(code, step);
   return library?.does === 'clears cache' && !otpModulePattern.test(step.calls);
 });
 const ownCacheClearSearch = defineCallSearch(
   /:ets\.\w*(?:delete|take)|:persistent_term\.erase|\bAgent\.\w*update|\bdef handle_(?:call|cast)\b/,
   (code, step, at) => {
-    const name = libraryOf(code, step)?.does === 'clears cache' ? cacheChangedBy(code, at) : undefined;
+    const name = libraryEntryOf(code, step)?.does === 'clears cache' ? cacheChangedBy(code, at) : undefined;
     const cache = name === undefined ? undefined : cacheContentsOf(code, name);
     // Ignore a delete in a clause that also reads the cache: it only evicts expired entries.
     return (
@@ -85,7 +85,7 @@ const ownCacheClearSearch = defineCallSearch(
     );
   },
 );
-const broadcastSearch = defineCallSearch(broadcastPattern, (code, step) => libraryOf(code, step)?.does === 'tells all nodes');
+const broadcastSearch = defineCallSearch(broadcastPattern, (code, step) => libraryEntryOf(code, step)?.does === 'tells all nodes');
 const idOnlyBroadcastSearch = defineCallSearch(
   broadcastPattern,
   (code, step, at) => step.args.at(-1)?.onlyNames === true && broadcastSearch(code, at, 0) !== undefined,
@@ -107,14 +107,15 @@ const findCacheClear = (code: Code, file: FileFacts, e: Expr) =>
   cacheWords.some(code.mentions) ? findInExpr(libraryCacheClearSearch, code, file, e) : undefined;
 
 /** Text prefilter for files that may contain a transaction. */
-export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
+export const transactionTextPattern = /[Rr]epo\.transact|\bMulti\b/;
 
 export function mayHavePreCommitEffect({ text, reaches }: UnparsedFile, { code }: ProjectFacts): boolean {
-  if (transactionText.test(text) && (/\bconn\b/.test(text) || reaches([transactionText, idOnlyBroadcastSearch.word]))) return true;
-  if (transactionText.test(text) && reaches([transactionText, ownCacheClearSearch.word])) return true;
+  if (transactionTextPattern.test(text) && (/\bconn\b/.test(text) || reaches([transactionTextPattern, idOnlyBroadcastSearch.word])))
+    return true;
+  if (transactionTextPattern.test(text) && reaches([transactionTextPattern, ownCacheClearSearch.word])) return true;
   return (
     cacheWords.some(code.mentions) &&
-    reaches([libraryCacheClearSearch.word, transactionText.test(text) ? rowWriteSearch.word : rowChangeSearch.word])
+    reaches([libraryCacheClearSearch.word, transactionTextPattern.test(text) ? rowWriteSearch.word : rowChangeSearch.word])
   );
 }
 
@@ -147,11 +148,10 @@ export function preCommitEffectsIn(file: FileFacts, project: ProjectFacts | unde
 
 /** Whether the call sends the HTTP response, such as `render(conn, :show)` or `json(conn, …)`. */
 export const sendsHttpResponse = ({ name, args: [conn] }: Call): boolean =>
-  /^(?:send_resp|send_file|send_download|render|json|text|html|redirect)$/.test(name) && conn !== undefined && isConnection(conn);
+  /^(?:send_resp|send_file|send_download|render|json|text|html|redirect)$/.test(name) && conn !== undefined && isPlugConn(conn);
 
 /** Whether `e` is `conn`, or a pipeline that starts with it, such as `conn |> put_status(201)`. */
-const isConnection = (e: Expr): boolean =>
-  isVariable(e, 'conn') || (e.kind === 'call' && e.args[0] !== undefined && isConnection(e.args[0]));
+const isPlugConn = (e: Expr): boolean => isVariable(e, 'conn') || (e.kind === 'call' && e.args[0] !== undefined && isPlugConn(e.args[0]));
 
 export interface Transaction {
   readonly body: Expr;
@@ -186,7 +186,7 @@ export function transactionOf(file: FileFacts, call: Call, bodyOf?: (fun: Captur
   return [{ body, steps: steps.filter(({ module }) => module === 'Ecto.Multi'), repo: steps.find(isTransaction)?.module ?? '' }];
 }
 
-const isTransaction = (call: Call): boolean => isRepo(call) && /^transact(?:ion(?:_\w+)?)?$/.test(call.name);
+const isTransaction = (call: Call): boolean => isRepoCall(call) && /^transact(?:ion(?:_\w+)?)?$/.test(call.name);
 
 export function outermostCallsIn(code: Expr): readonly Call[] {
   return code.kind === 'call' ? [code] : children(code).flatMap(outermostCallsIn);
@@ -247,14 +247,17 @@ function clearsAgain(file: FileFacts, early: CacheClear, late: CacheClear): bool
 function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet<string> {
   const site = callSiteOf(file, write);
   const named = [schemaOf(file, write.args[0]) ?? ''];
-  return new Set([...schemasNamed(code, named), ...(site ? schemasOf(code, stepAt(site), new Set(['changes rows'])) : [])]);
+  return new Set([
+    ...filterSchemaNames(code, named),
+    ...(site ? schemasAffectedByCall(code, stepAt(site), new Set(['changes rows'])) : []),
+  ]);
 }
 
 const schemasByCache = onceForName<readonly string[]>();
 
 /** Whether the cache may hold rows that the write changes. False only if the schemas of both are known and disjoint. */
 function mayHoldRowsOf(code: Code, file: FileFacts, cache: string | undefined, write: Call): boolean {
-  const schemasRead = (fn: Summary) => [...schemasIn(code, fn, new Set(['reads rows']))];
+  const schemasRead = (fn: Summary) => [...schemasAffectedByFunction(code, fn, new Set(['reads rows']))];
   const held = cache ? schemasByCache(code, cache, () => [...new Set(cacheContentsOf(code, cache).fillers.flatMap(schemasRead))]) : [];
   if (held.length === 0) return true;
   const written = schemasChangedBy(code, file, write);

@@ -4,8 +4,8 @@ import {
   type CallSite,
   callersOfFunction,
   leadsToEffect,
-  libraryOf,
-  maxFunctions,
+  libraryEntryOf,
+  maxFunctionsVisited,
   placeOf,
   runsInOtherProcess,
   stepAt,
@@ -81,7 +81,7 @@ export function endpointRoutesOf(code: Code, module: string): EndpointRoutes {
 }
 
 /** Returns `request`, `LiveView` or `connection` if the endpoint runs `fn` on behalf of such a client. */
-function clientOf({ module, routes, paths }: EndpointRoutes, fn: Summary): string | undefined {
+function clientKindOf({ module, routes, paths }: EndpointRoutes, fn: Summary): string | undefined {
   if (fn.name === '') return paths.has(fn.path) ? 'request' : undefined;
   const per = /^(?:on_mount|connect)$/.test(fn.name) ? 'connection' : knownBehaviours.get(fn.behaviour ?? '')?.per;
   if (fn.name === 'init' || per === 'job' || per === 'pool') return undefined;
@@ -99,7 +99,7 @@ export interface ChildUse extends Place {
 /** Finds a place where a request, channel or LiveView would fail while the child is not running. */
 export function findChildUse(project: ProjectFacts, served: EndpointRoutes, spec: Spec): ChildUse | undefined {
   const { code } = project;
-  const name = nameOf(spec);
+  const name = childNameOf(spec);
   const isOfEndpoint = spec.module === web.pubSubChild && (pubSubOf(project, served.module) ?? name) === name;
   const channel = isOfEndpoint ? served.routes.find(({ macro }) => macro === 'channel') : undefined;
   if (channel) return { name, isVital: true, path: channel.path, range: channel.range };
@@ -109,7 +109,7 @@ export function findChildUse(project: ProjectFacts, served: EndpointRoutes, spec
   const isUsed = isOwn && usesOneOf(code, spec.module, web.usedProcesses);
   const isUse = (call: Step): boolean => {
     const { module, name: called } = splitName(call.calls);
-    const library = libraryOf(code, call);
+    const library = libraryEntryOf(code, call);
     const first = call.args[0]?.constant;
     if (/^(?:start(?:_link)?|child_spec|whereis|cast|new|info|config)$/.test(called)) return false;
     if (isOfEndpoint && module === served.module && library?.topic !== undefined) return true;
@@ -133,13 +133,14 @@ export function findChildUse(project: ProjectFacts, served: EndpointRoutes, spec
   // For a job queue, look for a use in a request first: on shutdown sockets close at once, but requests run until the web server has
   // drained.
   return firstFound(isJobs ? [true, false] : [false], (onlyRequests) => {
-    const isClient = (fn: Summary): boolean => (onlyRequests ? clientOf(served, fn) === 'request' : clientOf(served, fn) !== undefined);
+    const isClient = (fn: Summary): boolean =>
+      onlyRequests ? clientKindOf(served, fn) === 'request' : clientKindOf(served, fn) !== undefined;
     const place = firstUseReachedByClient(code, uses, isClient);
     return place && { ...place, name, isVital: onlyRequests || isRepo || spec.module === web.pubSubChild };
   });
 }
 
-export const nameOf = ({ name, module }: Spec): string => name ?? module;
+export const childNameOf = ({ name, module }: Spec): string => name ?? module;
 
 function pubSubOf({ config }: ProjectFacts, endpoint: string): string | undefined {
   const setting = config.filter(({ keys }) => keys[0] === endpoint && keys[1] === 'pubsub_server').at(-1);
@@ -165,30 +166,31 @@ function firstUseReachedByClient(
     !runsInOtherProcess(stepAt(site)) && !stepAt(site).under.includes('catch') && !callsWhereis(site.function);
   const followed = new Set<Summary>();
   const mayFollow = (fn: Summary): boolean =>
-    !followed.has(fn) && followed.add(fn).size <= 4 * maxFunctions && fn.callback === undefined && fn.name !== '';
+    !followed.has(fn) && followed.add(fn).size <= 4 * maxFunctionsVisited && fn.callback === undefined && fn.name !== '';
   const callers = (fn: Summary) => callersOfFunction(code, fn).flatMap((site) => (isUnprepared(site) ? site.function : []));
   return uses.find(
     ([start]) => someCallPath(start, { callers, stopAt: (fn) => isClient(fn) || (mayFollow(fn) ? undefined : false) }).found,
   )?.[1];
 }
 
-const reaches = (code: Code, module: string, names: readonly string[], word: RegExp, hops = 3): boolean =>
+const anyFunctionMayReach = (code: Code, module: string, names: readonly string[], word: RegExp, hops = 3): boolean =>
   names.some((name) => code.mayReach(`${module}.${name}`, word, hops));
 
 /** Whether the child may need the endpoint as soon as it runs: for its URL, its secret, or a broadcast. */
 export function needsEndpoint(project: ProjectFacts, served: EndpointRoutes, { module, mentions }: Spec): boolean {
   const { code } = project;
   const ownsPubSub = isDependencyOlderThan(project, web.endpoint.package, web.endpoint.ownsPubSubBefore);
-  if (ownsPubSub && (usesOneOf(code, module, web.trackers) || reaches(code, module, ['start_link', 'init'], /PubSub|pubsub/))) return true;
+  if (ownsPubSub && (usesOneOf(code, module, web.trackers) || anyFunctionMayReach(code, module, ['start_link', 'init'], /PubSub|pubsub/)))
+    return true;
   if (web.draining.test(module)) return true;
   if (mentions.some((each) => each === served.module || each.startsWith(`${served.module}.`))) return true;
   if (mentions.some((each) => /\.[a-z]/.test(each) && code.mayReach(each, web.usingEndpoint, 3))) return true;
   if (module === web.jobsChild || usesOneOf(code, module, [web.jobsChild]))
     return code
       .gather([web.jobsChild, 'Worker'], workersIn)
-      .some((name) => reaches(code, name, ['perform', 'process'], web.usingEndpoint, 6));
-  const later = reaches(code, module, ['init'], /\bsend\(self/, 1) ? ['handle_info'] : [];
-  return reaches(code, module, ['start_link', 'init', 'handle_continue', ...later], web.usingEndpoint);
+      .some((name) => anyFunctionMayReach(code, name, ['perform', 'process'], web.usingEndpoint, 6));
+  const later = anyFunctionMayReach(code, module, ['init'], /\bsend\(self/, 1) ? ['handle_info'] : [];
+  return anyFunctionMayReach(code, module, ['start_link', 'init', 'handle_continue', ...later], web.usingEndpoint);
 }
 
 const workersIn = ({ modules }: FileFacts): readonly string[] =>
@@ -206,8 +208,10 @@ export const isSlowToStart = (code: Code, { module }: Spec): boolean =>
     .some(({ steps }) => steps.some((call) => !runsInOtherProcess(call) && leadsToEffect(code, call, slowEffects)));
 
 export const isDrainer = (code: Code, { module }: Spec): boolean =>
-  web.draining.test(module) || reaches(code, module, ['terminate'], web.draining);
+  web.draining.test(module) || anyFunctionMayReach(code, module, ['terminate'], web.draining);
 
 /** Whether an application seems to drain requests in `prep_stop/1`, which runs before any child is stopped. */
-export const drainsFirst = (code: Code): boolean =>
-  code.filesWith(['prep_stop']).some(({ modules }) => modules.some(({ name }) => reaches(code, name, ['prep_stop'], web.draining)));
+export const drainsInPrepStop = (code: Code): boolean =>
+  code
+    .filesWith(['prep_stop'])
+    .some(({ modules }) => modules.some(({ name }) => anyFunctionMayReach(code, name, ['prep_stop'], web.draining)));

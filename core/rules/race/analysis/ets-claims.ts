@@ -1,7 +1,7 @@
 /** Finds non-atomic ETS claims: code checks a row's state (say `:free`), then sets another without checking that it is unchanged. */
 
 import type { Code } from '../../../analysis/summaries/project-code';
-import { pathOf } from '../../../analysis/values/bindings';
+import { pathInPatternOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn, precedes, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
@@ -10,7 +10,7 @@ import { contains } from '../../../text/positions';
 import { rowWrittenBy } from './ets-columns';
 import { returnsSuccessAndFailure } from './ets-conditional-inserts';
 
-export interface Claim {
+export interface EtsRowClaim {
   readonly asked: Call;
   readonly write: Call;
   readonly table: Expr;
@@ -21,7 +21,7 @@ const etsReadFunctions = ['select', 'match', 'match_object', 'tab2list', 'lookup
 /** The number of reads before a write that are considered as its source. */
 const maxReads = 6;
 
-export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
+export function etsRowClaimsIn(code: Code, file: FileFacts): readonly EtsRowClaim[] {
   return callsTo(file, [':ets.insert/2', ':ets.update_element/3']).flatMap((write) => {
     const [clause, [table, given]] = [functionClauseOf(file, write), write.args];
     if (!clause || !table || !given) return [];
@@ -62,7 +62,7 @@ function columnTestsBefore(file: FileFacts, read: Call, write: Call): readonly C
     if (e.range.start > write.range.start) return [];
     if (e.kind === 'binary' && /^===?$/.test(e.operator))
       return bothOrders(e).flatMap(([column, value]): ColumnTest[] => {
-        const last = pathOf(file, column).at(-1);
+        const last = pathInPatternOf(file, column).at(-1);
         return last?.step === 'tuple' && dependsOn(file, column, read) ? [[last.index, value]] : [];
       });
     const holder = e.kind === 'clause' && contains(e.range, write.range) ? parentOf(file, e) : undefined;

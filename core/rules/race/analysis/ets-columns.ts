@@ -3,10 +3,10 @@
 import { parameterizedFind } from '../../../analysis/solver/flow';
 import type { StoreAccesses } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingOf, boundTo, type Path, parameterOf } from '../../../analysis/values/bindings';
+import { bindingOf, boundTo, type Path, parameterIndexOf } from '../../../analysis/values/bindings';
 import { calledFunction, clausesCalledBy, definitionOf, dependenciesOf, dependsOn, partOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { parametersAt } from '../../../analysis/values/flow/backward';
+import { parameterPatternsAt } from '../../../analysis/values/flow/backward';
 import { asOperand, fillTemplate, parameterSlots, slot, templateOf } from '../../../analysis/values/templates';
 import { callsIn, type FileFacts, type FunctionClause, findFunction, findModule, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import {
@@ -47,7 +47,7 @@ export interface EtsReadContext {
 /** Returns the ETS column that the part of `e` at `path` was read from. */
 export function columnOf(reading: EtsReadContext, e: Expr | undefined, path: Path = []): Column | undefined {
   const { file, read, codeFor = (each) => textOf(file, each.range) } = reading;
-  if (e === read) return columnRead(reading, path, codeFor);
+  if (e === read) return columnReturnedByRead(reading, path, codeFor);
   const withDefault = (found: Column | undefined, otherwise: Expr | undefined): Column | undefined =>
     found && { ...found, missing: otherwise && (found.step ? valueBeforeStep(file, otherwise, found.step) : codeFor(otherwise)) };
   switch (e?.kind) {
@@ -60,7 +60,7 @@ export function columnOf(reading: EtsReadContext, e: Expr | undefined, path: Pat
     case 'tuple':
       return path.length > 0 ? columnOf(reading, partOf(e, path)) : undefined;
     case 'case': {
-      const missing = missingClauseOf(e.clauses);
+      const missing = notFoundClauseOf(e.clauses);
       const [found, other] = e.clauses.filter((clause) => clause !== missing);
       if (!found || other || found.guard || (e.subject !== read && boundTo(file, e.subject) !== read)) return undefined;
       const otherwise = missing && soleStatementOf(missing.body);
@@ -69,7 +69,7 @@ export function columnOf(reading: EtsReadContext, e: Expr | undefined, path: Pat
     // A helper as in `rows |> unwrap()`, with one clause for a row and one for no row.
     case 'call': {
       const clauses = e.args.length === 1 ? clausesCalledBy(file, e) : [];
-      const missing = missingClauseOf(clauses);
+      const missing = notFoundClauseOf(clauses);
       const [found, other] = clauses.filter((clause) => clause !== missing);
       const source = found && !other && !found.guard ? bindingOf(file, soleStatementOf(found.body))?.source : undefined;
       const otherwise = missing && soleStatementOf(missing.body);
@@ -92,7 +92,11 @@ export function columnOf(reading: EtsReadContext, e: Expr | undefined, path: Pat
   }
 }
 
-function columnRead({ code, file, read }: EtsReadContext, path: Path, codeFor: (e: Expr) => string | undefined): Column | undefined {
+function columnReturnedByRead(
+  { code, file, read }: EtsReadContext,
+  path: Path,
+  codeFor: (e: Expr) => string | undefined,
+): Column | undefined {
   const [[, , position, otherwise], [first, second, more]] = [read.args, path];
   if (calledName(read) === ':ets.lookup')
     return first?.step === 'list' && second?.step === 'tuple' && !more ? { at: second.index } : undefined;
@@ -102,7 +106,7 @@ function columnRead({ code, file, read }: EtsReadContext, path: Path, codeFor: (
 }
 
 /** Returns the clause that handles only the "row not found" result of a lookup. */
-export const missingClauseOf = (clauses: readonly Clause[]): Clause | undefined =>
+export const notFoundClauseOf = (clauses: readonly Clause[]): Clause | undefined =>
   clauses.find(({ patterns: [pattern], guard }, at) => {
     const isRest = isUnderscored(pattern) && at > 0 && !clauses[at - 1]?.guard;
     return !guard && (isRest || isEmptyList(pattern) || /^(?:nil|error|not_found)$/.test(atomOrTagOf(pattern) ?? ''));
@@ -131,7 +135,7 @@ function rowsAccessedByHelper(file: FileFacts, { module, name, args, path, isLoc
   const [store, given] = call?.args ?? [];
   if (!home || !own || !call || !store || !given || second) return [];
   const { patterns, body } = own.clause;
-  const positionOf = (index = -1) => args.findIndex((_, at) => parametersAt(own.def, at, args.length)[0] === patterns[index]);
+  const positionOf = (index = -1) => args.findIndex((_, at) => parameterPatternsAt(own.def, at, args.length)[0] === patterns[index]);
   const constant = (word: string) => (word === '__MODULE__' ? home.name : constantOf(file, home.attributes.get(word.slice(1))?.[0]));
   const codeFor = (e: Expr | undefined): string | undefined => {
     const template = e && templateOf(file, boundTo(file, e) ?? e, parameterSlots(file));
@@ -147,7 +151,7 @@ function rowsAccessedByHelper(file: FileFacts, { module, name, args, path, isLoc
   }
   const [[key, value], [first, result, more]] = [tupleItems(given, 2), statementsOf(body)];
   if (call.name !== 'insert' || !value || first !== call || more || (result && result.kind !== 'atom')) return [];
-  const writes = { at: positionOf(parameterOf(file, value)), result: codeFor(result) ?? 'true' };
+  const writes = { at: positionOf(parameterIndexOf(file, value)), result: codeFor(result) ?? 'true' };
   return [{ table, key: codeFor(key), column: undefined, writes }];
 }
 

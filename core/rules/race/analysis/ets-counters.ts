@@ -16,13 +16,17 @@ const isScaling = (e: Expr): boolean => (e.kind === 'binary' ? /^[*/]$/.test(e.o
 /** Whether the update is of a counter or balance: a sum that `:ets.update_counter` could maintain, or that is checked before the write. */
 export function isCounter(file: FileFacts, update: LostUpdate): boolean {
   const { read, write } = update;
-  return isSumOf(file, write.value, read.call) && !isRate(file, update) && (onlyAdds(file, update) || isComparedBeforeWrite(file, update));
+  return (
+    isSumOf(file, write.value, read.call) &&
+    !isRate(file, update) &&
+    (hasOnlyCounterColumns(file, update) || isComparedBeforeWrite(file, update))
+  );
 }
 
 /**
  * False if the write inserts a row with a column that is a map or does not derive from the read. `:ets.update_counter` cannot write those.
  */
-function onlyAdds(file: FileFacts, { read, write }: LostUpdate): boolean {
+function hasOnlyCounterColumns(file: FileFacts, { read, write }: LostUpdate): boolean {
   const row = write.call.args[1] && definitionOf(file, write.call.args[1]);
   if (write.call.name !== 'insert' || row?.kind !== 'tuple') return true;
   return row.items.slice(1).every((column) => dependsOn(file, column, read.call) && definitionOf(file, column).kind !== 'map');

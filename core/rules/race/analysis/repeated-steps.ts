@@ -1,15 +1,15 @@
 /** Finds the side effects that run twice when two requests both pass a check on an Ecto row, and estimates their cost. */
 
-import { type CallSite, callSitesIn, defineCallSearch, libraryOf, placeOf, stepAt } from '../../../analysis/calls/call-graph';
+import { type CallSite, callSitesIn, defineCallSearch, libraryEntryOf, placeOf, stepAt } from '../../../analysis/calls/call-graph';
 import { clientOrWordsPattern, hasExternalEffect } from '../../../analysis/calls/external-effects';
 import type { ProcessEntryPoint } from '../../../analysis/processes/entry-points';
-import type { Race } from '../../../analysis/ranking';
+import type { RaceToRank } from '../../../analysis/ranking';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Stake, valuableKindIn } from '../../../analysis/stores/stakes';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';
 import { dependenciesInFileOf, precedes } from '../../../analysis/values/data-flow';
-import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { hasWord, splitIntoWords, wordsOfExprs } from '../../../analysis/values/name-words';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
 import { type Call, descendants, stringValue } from '../../../elixir/ir';
 import { bareFunctionNames, hasAnyEffect, knownBehaviours, modulesWithEffect, splitName } from '../../../libraries/functions';
@@ -65,7 +65,7 @@ export function observableEffectsIn(
     const site = at.kind === 'call' ? sites.get(at.callee.start) : undefined;
     if (at.kind !== 'call' || !site) return [];
     const sum = additionBy(file, at, undefined, project);
-    const stake: Stake = { kind: valuableKindIn(wordsIn(sum?.field ?? '')) ?? 'money' };
+    const stake: Stake = { kind: valuableKindIn(splitIntoWords(sum?.field ?? '')) ?? 'money' };
     const does = observableEffectSearch(code, site);
     const changed: readonly RepeatedEffect[] =
       sum && isSpendable(sum) ? [{ what: `\`${sum.field}\` is changed twice`, isMild: false, at, isSum: true, stake }] : [];
@@ -105,7 +105,7 @@ function stakeOfStep(code: Code, site: CallSite, wrapper: Call | undefined): Sta
 }
 
 const cumulativeEffectSearch = defineCallSearch(clientOrWordsPattern('insert', 'update_all'), (code, step) =>
-  libraryOf(code, step)?.does === 'inserts rows' ? hasExternalEffect(step) : isObservableEffect(code, step) && !isMail(step),
+  libraryEntryOf(code, step)?.does === 'inserts rows' ? hasExternalEffect(step) : isObservableEffect(code, step) && !isMail(step),
 );
 
 const mailAndJobModuleNames = bareFunctionNames([...modulesWithEffect('sends mail'), ...modulesWithEffect('inserts job')]);
@@ -116,7 +116,7 @@ function isObservableEffect(code: Code, step: Step): boolean {
   if (isJob(step))
     return !args.some(({ from }) => from.some((source) => typeof source === 'string' && isUniqueWorker(code, splitName(source).module)));
   if (/Repo\.update_all$/.test(calls)) return args.some(({ options }) => options !== undefined && 'inc' in options);
-  const { does, idempotent } = libraryOf(code, step) ?? {};
+  const { does, idempotent } = libraryEntryOf(code, step) ?? {};
   return isMail(step) || (does === 'asks another system' && !idempotent && /\.(?:post|request|create|capture)!?$/.test(calls));
 }
 
@@ -144,17 +144,17 @@ export function raceOf(
   project: ProjectFacts | undefined,
   transition: Transition,
   twice: RepeatedEffect | undefined,
-): Race {
+): RaceToRank {
   const { update, row, field, test, value = '' } = transition;
   const code = codeAround(file, project);
   // Use the surrounding names only for status fields: a payment's `reminded_at` has nothing to do with paying.
   const around = hasWord(field, /^(?:status|state|processed|completed)$/)
-    ? [value, functionClauseOf(file, update)?.def.name ?? '', ...wordsOf(row, test)]
+    ? [value, functionClauseOf(file, update)?.def.name ?? '', ...wordsOfExprs(row, test)]
     : [];
   const isPayment =
     [field, ...around].some((name) => hasWord(name, paymentStateWords)) && !hasWord(value, /^(?:failed|expired|cancell?ed)$/);
   // An id set after the side effect is usually the id of what that effect created, not an owner.
-  const setsOwner = value === '' && (field.endsWith('_id') || valuableKindIn(wordsIn(field)) === 'ownership');
+  const setsOwner = value === '' && (field.endsWith('_id') || valuableKindIn(splitIntoWords(field)) === 'ownership');
   const isClaim = !twice || (setsOwner && twice.at !== update && precedes(file, update, twice.at));
   const ofRow: Stake | undefined = isPayment ? { kind: 'payment' } : isClaim ? { kind: 'ownership' } : undefined;
   // Some entry points cannot race with themselves: a LiveView handles a double click sequentially, and a unique job exists once per row.

@@ -3,7 +3,7 @@
 import { calleesOf, enclosingRunnersOf } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { queryOf } from '../../../analysis/stores/queries';
-import { type Callee, calleeOf, lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
+import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { calledFunction, definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { optionsIn } from '../../../analysis/values/evaluation/evaluate';
@@ -12,7 +12,7 @@ import { callsIn, collect, type FileFacts, functionClauseOf, parentOf } from '..
 import { type Call, callsBelow, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
 import { bareFunctionNames, functionsWhere } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepo, readsOneRow } from './commits';
+import { isRepoCall, readsOneRow } from './commits';
 
 interface RowLookup {
   readonly repo: string | undefined;
@@ -54,17 +54,17 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
   const mayReach = (call: Call, word: RegExp, hops: number) =>
     calledFunction(file, call) || project?.code.mayReach(`${call.module}.${call.name}`, word, hops);
   const searchBy = (call: Call) =>
-    mayReach(call, repoLookupPattern, 0) ? lookUpDescription(file, code, calleeOf(call), accessesIn)?.search : undefined;
+    mayReach(call, repoLookupPattern, 0) ? lookUpDefinitionData(file, code, calleeOf(call), lookupsAndInsertsIn)?.search : undefined;
   return collect(file.exprs, (answer): ConditionalInsert[] => {
     const asked = answer.kind === 'block' ? answer.body.at(-1) : answer;
     if (asked?.kind !== 'call' || !testingParentKinds.has(parentOf(file, answer)?.kind)) return [];
     const def = functionClauseOf(file, asked)?.def;
     if (def?.module.name && project && !project.code.mayReachFrom(sourceOf(file), def.name, repoInsertPattern, 2)) return [];
-    const search = isRepo(asked) ? rowLookupOf(file, asked, code) : searchBy(asked);
+    const search = isRepoCall(asked) ? rowLookupOf(file, asked, code) : searchBy(asked);
     if (!search) return [];
     for (const branch of notFoundBranches(file, { call: answer, absent: search.absent })) {
       for (const insert of callsBelow(branch)) {
-        const made = isRepo(insert)
+        const made = isRepoCall(insert)
           ? insertOf(file, insert, code)
           : mayReach(insert, repoInsertPattern, 1) && insertInHelper(code, file, calleeOf(insert), search.schema);
         if (made && made.schema === search.schema) return [{ asked, insert, branch, ...made, ...search }];
@@ -82,19 +82,19 @@ function insertInHelper(code: Code, file: FileFacts, helper: Callee, schema: str
   const steps = calleesOf(code, { calls: `${helper.module}.${helper.name}`, arity: helper.arity }).flatMap((fn) => fn.steps);
   const inner = steps.filter((step) => step.under.length === 0 && code.mayReach(step.calls, repoInsertPattern, 0));
   const all = [helper, ...inner.flatMap((step) => calleesOf(code, step))].flatMap(
-    (fn) => lookUpDescription(file, code, fn, accessesIn) ?? [],
+    (fn) => lookUpDefinitionData(file, code, fn, lookupsAndInsertsIn) ?? [],
   );
   const first = all.flatMap(({ accesses }) => accesses).find((access) => access.schema === schema);
   return first && 'raises' in first ? first : undefined;
 }
 
 /** Returns, per function, its lookups and inserts (`accesses`), and the lookup that is its only result, if any (`search`). */
-const accessesIn = (file: FileFacts) =>
+const lookupsAndInsertsIn = (file: FileFacts) =>
   perFunction(file, (def) => {
     const [only, other] = resultsOfFunction(def).map((e) => (e.kind === 'call' && e.name === 'preload' ? e.args[0] : e));
-    const calls = def.clauses.flatMap((clause) => callsIn(file, clause).filter(isRepo));
+    const calls = def.clauses.flatMap((clause) => callsIn(file, clause).filter(isRepoCall));
     const accesses = calls.flatMap((call) => insertOf(file, call) ?? rowLookupOf(file, call) ?? []);
-    return { search: only?.kind === 'call' && !other && isRepo(only) ? rowLookupOf(file, only) : undefined, accesses };
+    return { search: only?.kind === 'call' && !other && isRepoCall(only) ? rowLookupOf(file, only) : undefined, accesses };
   });
 
 /** Parses a repo call that looks up a single row. */

@@ -1,8 +1,8 @@
 /** Finds checks in Elixir code that guard a change to a numeric Ecto field, and the increments that rely on them. */
 
-import { calleeOf, lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
+import { calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingOf, pathOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
+import { bindingOf, pathInPatternOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { conditionsOf, statementsBefore, testedValuesIn } from '../../../analysis/values/control-dependence';
 import {
   branchesAround,
@@ -28,28 +28,31 @@ import {
   stringValue,
   valueOfPair,
 } from '../../../elixir/ir';
-import { isRepo } from './commits';
+import { isRepoCall } from './commits';
 
 /** Returns the conditions before a write that compare the field, directly or in a project function. */
-export function checksOf(code: Code, file: FileFacts, write: Call, field: string): readonly Expr[] {
+export function fieldChecksBefore(code: Code, file: FileFacts, write: Call, field: string): readonly Expr[] {
   const exits = statementsBefore(file, write).flatMap((e) =>
     e.kind === 'if' && branchesOf(e).some(alwaysAborts) ? e.condition : e.kind === 'match' && testedValuesIn(e.pattern)[0] ? e.value : [],
   );
   const compares = (e: Expr): boolean =>
     fieldsComparedBy(file, e).includes(field) ||
-    (e.kind === 'call' && !isRepo(e) && lookUpDescription(file, code, calleeOf(e), comparedFieldsIn)?.includes(field) === true);
-  return [...conditionsOf(file, write).map(([test]) => test), ...exits].filter((test) => [...partsOf(file, test)].some(compares));
+    (e.kind === 'call' && !isRepoCall(e) && lookUpDefinitionData(file, code, calleeOf(e), comparedFieldsIn)?.includes(field) === true);
+  return [...conditionsOf(file, write).map(([test]) => test), ...exits].filter((test) =>
+    [...inputsAndDescendantsOf(file, test)].some(compares),
+  );
 }
 
 /** Whether every path through the code ends in `raise`, `throw`, `exit` or `rollback`. */
 export const alwaysAborts = (code: Expr): boolean =>
   resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
 
-const partsOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => [...inputsOf(file, at), ...children(at)]);
+const inputsAndDescendantsOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> =>
+  reachedFrom([e], (at) => [...inputsOf(file, at), ...children(at)]);
 
 /** Returns the field that `e` reads: `balance` for `account.balance`, or for a variable bound by `%{balance: b}`. */
 export function fieldOf(file: FileFacts, e: Expr): string | undefined {
-  const last = pathOf(file, e).at(-1);
+  const last = pathInPatternOf(file, e).at(-1);
   return e.kind === 'field' ? e.name : last?.step === 'key' ? last.key : undefined;
 }
 
@@ -65,7 +68,7 @@ const comparedFieldsIn = (file: FileFacts) =>
   ]);
 
 /** A comparison that is true whenever the write runs, normalized to have the field on the left. */
-export interface Bound {
+export interface FieldBound {
   readonly left: Expr;
   readonly operator: string;
   readonly right: Expr;
@@ -73,7 +76,7 @@ export interface Bound {
 
 /** A check that can be moved into a query's `where`. */
 export interface Guard {
-  readonly bounds: readonly Bound[];
+  readonly bounds: readonly FieldBound[];
   /** The code that runs if the check fails. Undefined for an `if` without `else`. */
   readonly refusal: Expr | undefined;
   /** The enclosing `if`, provided that it tests only these bounds. */
@@ -92,7 +95,7 @@ export function guardOf(file: FileFacts, write: Call, test: Expr, field: string)
   const { branch, within = own?.clause } = around ?? {};
   const made = (holds: boolean, refusal: Expr | undefined, body: Expr): Guard | undefined => {
     const parts = conjunctsOf(test, holds);
-    const bounds = parts.flatMap(([e, isTrue]) => (readsField(file, e, field) ? [boundOf(file, e, isTrue, field)] : []));
+    const bounds = parts.flatMap(([e, isTrue]) => (readsField(file, e, field) ? [fieldBoundOf(file, e, isTrue, field)] : []));
     const choice = branch?.kind === 'if' && bounds.length === parts.length ? branch : undefined;
     return bounds[0] && bounds.every((bound) => bound !== undefined) ? { bounds, refusal, choice, body } : undefined;
   };
@@ -136,7 +139,7 @@ const operatorByDecimalTest: Readonly<Record<string, string>> = {
   ...{ 'lt?': '<', 'lte?': '<=', 'gt?': '>', 'gte?': '>=' },
 };
 
-function boundOf(file: FileFacts, e: Expr, holds: boolean, field: string): Bound | undefined {
+function fieldBoundOf(file: FileFacts, e: Expr, holds: boolean, field: string): FieldBound | undefined {
   const call = e.kind === 'binary' ? e.left : e;
   const isDecimal = call.kind === 'call' && /^(?:compare|cmp)$|\?$/.test(call.name);
   const outcomes = isDecimal && e.kind === 'binary' ? testedValuesIn(e.right).map(({ range }) => textOf(file, range)) : [];
@@ -160,9 +163,9 @@ export interface UnguardedIncrement {
 
 export const unguardedIncrements = (code: Code, file: FileFacts): readonly UnguardedIncrement[] =>
   collect(file.text.includes('inc:') ? file.exprs : [], (update) => {
-    if (update.kind !== 'call' || update.name !== 'update_all' || !(isRepo(update) || update.module === 'Ecto.Multi')) return [];
-    const made = update.args.slice(isRepo(update) ? 0 : 2).flatMap((arg) => dependenciesInFileOf(file, arg, isPin));
-    const pinned = new Set(made.filter(isPin).flatMap((pin) => rootsOf(file, pin)));
+    if (update.kind !== 'call' || update.name !== 'update_all' || !(isRepoCall(update) || update.module === 'Ecto.Multi')) return [];
+    const made = update.args.slice(isRepoCall(update) ? 0 : 2).flatMap((arg) => dependenciesInFileOf(file, arg, isPin));
+    const pinned = new Set(made.filter(isPin).flatMap((pin) => variableSourcesOf(file, pin)));
     const found = made
       .flatMap((e) => pairsOf(valueOfPair(e, 'inc')))
       .flatMap(({ key, value }) => {
@@ -178,13 +181,13 @@ export const unguardedIncrements = (code: Code, file: FileFacts): readonly Ungua
             (e.kind === 'integer' && e.value < 0) ||
             /\.(?:negate|minus|neg)$/.test(calledName(e)),
         );
-        return (isInQuery ? [] : checksOf(code, file, update, field)).flatMap((test) => {
+        return (isInQuery ? [] : fieldChecksBefore(code, file, update, field)).flatMap((test) => {
           const guard = guardOf(file, update, test, field);
-          const old = [...partsOf(file, test)].find((e) => fieldOf(file, e) === field) ?? test;
+          const old = [...inputsAndDescendantsOf(file, test)].find((e) => fieldOf(file, e) === field) ?? test;
           // Report only changes towards the bound: adding to a balance cannot make it negative.
           const nears =
             guard?.bounds.some(({ left, operator }) => left !== old || operator === '!=' || operator.startsWith('>') === takes) ?? takes;
-          return nears && rootsOf(file, old).some((root) => pinned.has(root)) ? { update, field, test, guard } : [];
+          return nears && variableSourcesOf(file, old).some((root) => pinned.has(root)) ? { update, field, test, guard } : [];
         });
       });
     return found.slice(0, 1);
@@ -197,7 +200,7 @@ const isColumn = (file: FileFacts, e: Expr, field: string): boolean =>
   e.kind === 'field' && e.name === field && !bindingOf(file, e.subject);
 
 /** Returns the sources of the variables that `e` depends on: parameter indexes and bound expressions. */
-const rootsOf = (file: FileFacts, e: Expr): readonly (Expr | number)[] =>
+const variableSourcesOf = (file: FileFacts, e: Expr): readonly (Expr | number)[] =>
   [...dependenciesOf(file, e)].flatMap((part) => {
     const source = bindingOf(file, part)?.source;
     return source?.from === 'parameter' || source?.from === 'argument' ? source.index : source && 'expr' in source ? source.expr : [];

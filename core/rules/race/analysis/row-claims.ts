@@ -1,7 +1,7 @@
 /** Finds code that runs only after a claim: a conditional Ecto update that succeeds for just one of two concurrent requests. */
 
 import { queryClausesOf } from '../../../analysis/stores/queries';
-import { boundTo, parameterOf } from '../../../analysis/values/bindings';
+import { boundTo, parameterIndexOf } from '../../../analysis/values/bindings';
 import { clausesCalledBy, reachedFrom, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { ancestorPairsOf, type FileFacts } from '../../../elixir/facts';
 import {
@@ -16,7 +16,7 @@ import {
   tupleItems,
 } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
-import { isRepo } from './commits';
+import { isRepoCall } from './commits';
 import { alwaysAborts, conjunctsOf } from './row-checks';
 import { isFalsifiedBy, type Transition } from './row-transitions';
 import { literalTextOf } from './row-updates';
@@ -31,10 +31,10 @@ interface ClaimSearch extends Pick<Transition, 'field' | 'value'> {
 /** Finds a claim before `e`: a step that succeeds only if an `update_all` has moved the row out of its old state. */
 export const claimBefore = (file: FileFacts, { row, field, value }: Transition, e: Expr): Expr | undefined =>
   file.text.includes('update_all')
-    ? followsClaim({ file, field, value, isRow: (other) => sameValue(file, other, row), hops: 2 }, e)
+    ? findPrecedingClaim({ file, field, value, isRow: (other) => sameValue(file, other, row), hops: 2 }, e)
     : undefined;
 
-function followsClaim(search: ClaimSearch, e: Expr, within?: Expr): Expr | undefined {
+function findPrecedingClaim(search: ClaimSearch, e: Expr, within?: Expr): Expr | undefined {
   for (const [above, below] of ancestorPairsOf(search.file, e)) {
     if (below === within) break;
     if (above.kind === 'case' && below.kind === 'clause' && matchesClaim(search, below.patterns[0], above.subject)) return above.subject;
@@ -45,7 +45,7 @@ function followsClaim(search: ClaimSearch, e: Expr, within?: Expr): Expr | undef
       (each) => (each.kind === 'match' || each.kind === 'arrow') && matchesClaim(search, each.pattern, each.value),
     );
     if (claim) return claim;
-    if (above.kind === 'call' && calledName(above) === 'Ecto.Multi.run' && below.kind === 'fn' && hasClaim(search, above.args[0]))
+    if (above.kind === 'call' && calledName(above) === 'Ecto.Multi.run' && below.kind === 'fn' && multiRequiresClaim(search, above.args[0]))
       return above.args[0];
   }
   return undefined;
@@ -55,23 +55,24 @@ function followsClaim(search: ClaimSearch, e: Expr, within?: Expr): Expr | undef
  * Whether the match requires a successful claim: `{1, _}` against the update's result, or `:ok` against code that fails without the claim.
  */
 function matchesClaim(search: ClaimSearch, pattern: Expr | undefined, value: Expr): boolean {
-  if (isOneRow(pattern)) return needsClaim(search, value, true);
-  return atomOrTagOf(pattern) === 'ok' && needsClaim(search, value);
+  if (matchesRowCountOfOne(pattern)) return succeedsOnlyAfterClaim(search, value, true);
+  return atomOrTagOf(pattern) === 'ok' && succeedsOnlyAfterClaim(search, value);
 }
 
 /** Whether the code succeeds only after a claim. With `isCount`, whether it returns the claim's own result. */
-function needsClaim(search: ClaimSearch, code: Expr, isCount = false): boolean {
+function succeedsOnlyAfterClaim(search: ClaimSearch, code: Expr, isCount = false): boolean {
   const { file, hops, isRow } = search;
   const successes = resultsOf(code).filter((e) => atomOrTagOf(e) !== 'error' && !alwaysAborts(e));
   const isAfterClaim = (result: Expr): boolean => {
-    if (!isCount && followsClaim(search, result, code)) return true;
+    if (!isCount && findPrecedingClaim(search, result, code)) return true;
     const e = boundTo(file, result) ?? result;
     if (e.kind !== 'call') return false;
-    if (isRepo(e)) return isCount ? isClaim(search, e) : /^transact(?:ion)?$/.test(e.name) && hasClaim(search, e.args[0]);
+    if (isRepoCall(e))
+      return isCount ? isClaimingUpdateAll(search, e) : /^transact(?:ion)?$/.test(e.name) && multiRequiresClaim(search, e.args[0]);
     const rows = e.args.map(isRow);
-    const inside = { ...search, hops: hops - 1, isRow: (other: Expr) => rows[parameterOf(file, other) ?? -1] === true };
+    const inside = { ...search, hops: hops - 1, isRow: (other: Expr) => rows[parameterIndexOf(file, other) ?? -1] === true };
     const clauses = hops > 0 && rows.includes(true) ? clausesCalledBy(file, e) : [];
-    return clauses.length > 0 && clauses.every(({ body }) => needsClaim(inside, body, isCount));
+    return clauses.length > 0 && clauses.every(({ body }) => succeedsOnlyAfterClaim(inside, body, isCount));
   };
   return successes.length > 0 && successes.every(isAfterClaim) && ![...descendants(code)].some(maySucceedEarly);
 }
@@ -80,17 +81,17 @@ function needsClaim(search: ClaimSearch, code: Expr, isCount = false): boolean {
 const maySucceedEarly = (e: Expr): boolean =>
   e.kind === 'with' &&
   e.otherwise.length === 0 &&
-  e.steps.some((each) => each.kind === 'arrow' && !isAnyOk(each.pattern) && !isOneRow(each.pattern));
+  e.steps.some((each) => each.kind === 'arrow' && !matchesAnyOkTuple(each.pattern) && !matchesRowCountOfOne(each.pattern));
 
-const isAnyOk = (pattern: Expr): boolean => atomOrTagOf(pattern) === 'ok' && tupleItems(pattern, 2)[1]?.kind === 'variable';
+const matchesAnyOkTuple = (pattern: Expr): boolean => atomOrTagOf(pattern) === 'ok' && tupleItems(pattern, 2)[1]?.kind === 'variable';
 
-const isOneRow = (pattern: Expr | undefined): boolean => tupleItems(pattern, 2).map(literalTextOf)[0] === '1';
+const matchesRowCountOfOne = (pattern: Expr | undefined): boolean => tupleItems(pattern, 2).map(literalTextOf)[0] === '1';
 
 /** Whether an `Ecto.Multi` has a step that fails without a claim. */
-function hasClaim(search: ClaimSearch, multi: Expr | undefined): boolean {
+function multiRequiresClaim(search: ClaimSearch, multi: Expr | undefined): boolean {
   return pipelineOf(search.file, multi).some((call) => {
     const body = calledName(call) === 'Ecto.Multi.run' ? onlyClauseOf(call.args[2])?.body : undefined;
-    return body !== undefined && needsClaim(search, body);
+    return body !== undefined && succeedsOnlyAfterClaim(search, body);
   });
 }
 
@@ -98,7 +99,7 @@ function hasClaim(search: ClaimSearch, multi: Expr | undefined): boolean {
  * Whether the call is an `update_all` that selects the row by id, under a condition that is false both for the value it sets and for the
  * value that the transition sets later.
  */
-function isClaim({ file, field, value: last, isRow }: ClaimSearch, { name, args: [query, updates] }: Call): boolean {
+function isClaimingUpdateAll({ file, field, value: last, isRow }: ClaimSearch, { name, args: [query, updates] }: Call): boolean {
   const set = name === 'update_all' ? keywordValue(keywordValue(updates, 'set'), field) : undefined;
   if (!set) return false;
   const parts = pipelineOf(file, query).flatMap(queryClausesOf);

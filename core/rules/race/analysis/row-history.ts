@@ -5,21 +5,21 @@ import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { capturesOf, dependenciesInFileOf, inputsOf } from '../../../analysis/values/data-flow';
-import { parameterAt, parametersAt } from '../../../analysis/values/flow/backward';
+import { parameterAt, parameterPatternsAt } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
 import { accessPathOf, everythingButFields, type Selectors, stripPathPrefix, withPath } from '../../../analysis/values/flow/parts';
 import { callsTo, type FileFacts, type FunctionDef, fullNameOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
-import { isRepo } from './commits';
-import { checksOf, readsField } from './row-checks';
+import { isRepoCall } from './commits';
+import { fieldChecksBefore, readsField } from './row-checks';
 
 export type ExprInFile = readonly [e: Expr, file: FileFacts];
 
 /** Whether code may set a field of the struct in memory, which a reload would overwrite. A reload keeps the fields in `kept`. */
-export const isChangedInMemory = (code: Code, rows: readonly ExprInFile[], kept: readonly string[] = []): boolean =>
-  isSetInMemory(code, rows, (field) => !kept.includes(field));
+export const reloadMayLoseChanges = (code: Code, rows: readonly ExprInFile[], kept: readonly string[] = []): boolean =>
+  maySetFieldInMemory(code, rows, (field) => !kept.includes(field));
 
-export const isSetInMemory = (code: Code, rows: readonly ExprInFile[], isWanted: (field: string) => boolean): boolean =>
+export const maySetFieldInMemory = (code: Code, rows: readonly ExprInFile[], isWanted: (field: string) => boolean): boolean =>
   mayBeInHistory(code, rows, ([e]) => fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
 
 /** Whether a caller may test the field before it passes the row on. A lock in the callee leaves that check stale. */
@@ -28,7 +28,7 @@ export function isCheckedByCaller(code: Code, row: ExprInFile, field: string): b
     const call = parentOf(file, e);
     if (call?.kind !== 'call') return false;
     return (
-      checksOf(code, file, call, field).length > 0 ||
+      fieldChecksBefore(code, file, call, field).length > 0 ||
       (e !== row[0] && conditionsOf(file, call).some(([test]) => readsField(file, test, field)))
     );
   });
@@ -39,7 +39,7 @@ export function argumentsOf(code: Code, home: FileFacts, def: FunctionDef, index
   const pattern = def.clauses[0]?.clause.patterns[index];
   return referencesTo(code, home, def).flatMap(([e, file]) => {
     const call = e.kind === 'call' ? e : index === 0 ? parentOf(file, e) : undefined;
-    const isPassed = (at: number) => (e.kind === 'call' ? parametersAt(def, at, e.args.length)[0] === pattern : at === 0);
+    const isPassed = (at: number) => (e.kind === 'call' ? parameterPatternsAt(def, at, e.args.length)[0] === pattern : at === 0);
     return call?.kind === 'call' ? call.args.filter((_, at) => isPassed(at)).map((arg): ExprInFile => [arg, file]) : [];
   });
 }
@@ -94,7 +94,7 @@ const isInMap = (path: Selectors): boolean => path.some((selector) => selector.s
 const rowModificationFlow = defineFlow('row changes', {
   frames: 8,
   from(file, e, path) {
-    const [way, parameter, isDirect] = [accessOf(e)?.[1], parameterAt(file, e), path.at(-1) === everythingButFields];
+    const [way, parameter, isDirect] = [putInPathOf(e)?.[1], parameterAt(file, e), path.at(-1) === everythingButFields];
     if (isInMap(path)) return way && stripPathPrefix(path, way)?.length ? e.id : undefined;
     if (parameter) return isDirect && parameter.owner.def.callback === undefined && e.id;
     return (isDirect || e.kind !== 'map' || e.base) && fieldsSetBy(e).length > 0 && e.id;
@@ -102,7 +102,7 @@ const rowModificationFlow = defineFlow('row changes', {
   through(file, e, path) {
     if (isInMap(path) && path.at(-1) === everythingButFields) return [[e, path.slice(0, -1)]];
     if (e.kind === 'call' && e.name === 'preload') return withPath([e.args[0]], path);
-    if (e.kind !== 'call' || !isRepo(e) || !/^(?:get|one|all)/.test(e.name)) return undefined;
+    if (e.kind !== 'call' || !isRepoCall(e) || !/^(?:get|one|all)/.test(e.name)) return undefined;
     // A query's `select` can fill a field with something other than its column's value.
     const query = dependenciesInFileOf(file, e.args[0] ?? e, (at) => at.kind === 'unary');
     return query.filter((at) => (at.kind === 'map' ? at.base : selectMergeOf(at))).map((at) => [at, path]);
@@ -119,7 +119,7 @@ const rowModificationFlow = defineFlow('row changes', {
 /** The struct in which `e` sets a field. */
 function baseOf(e: Expr): Expr | undefined {
   if (e.kind === 'map') return e.base;
-  return e.kind === 'call' && fieldsSetBy(e).length > 0 ? (accessOf(e)?.[0] ?? e.args[0]) : undefined;
+  return e.kind === 'call' && fieldsSetBy(e).length > 0 ? (putInPathOf(e)?.[0] ?? e.args[0]) : undefined;
 }
 
 /** The values that any callback or plug of the file assigns to a key. */
@@ -130,7 +130,7 @@ const assignedIn = (file: FileFacts, key: string): readonly Expr[] =>
     return value?.kind === 'fn' ? inputsOf(file, value) : (value ?? []);
   });
 
-const accessOf = (e: Expr) => (e.kind === 'call' && /^Kernel\.(?:put|update)_in$/.test(calledName(e)) ? accessPathOf(e) : undefined);
+const putInPathOf = (e: Expr) => (e.kind === 'call' && /^Kernel\.(?:put|update)_in$/.test(calledName(e)) ? accessPathOf(e) : undefined);
 
 const selectMergeOf = (e: Expr) => (e.kind === 'call' && e.name === 'select_merge' ? e.args.at(-1) : valueOfPair(e, 'select_merge'));
 
@@ -142,7 +142,7 @@ function fieldsSetBy(e: Expr): readonly (string | undefined)[] {
   if (e.kind !== 'call') return [];
   const [name, [, second]] = [calledName(e), e.args];
   if (/^Map\.(?:put|replace|replace_lazy|update|get_and_update)!?$/.test(name)) return [nameOf(second)];
-  if (/^Kernel\.(?:put|update|get_and_update|pop)_in$/.test(name)) return [accessOf(e)?.[1][0]?.match(/^\.(.+)/)?.[1]];
+  if (/^Kernel\.(?:put|update|get_and_update|pop)_in$/.test(name)) return [putInPathOf(e)?.[1][0]?.match(/^\.(.+)/)?.[1]];
   if (/^(?:apply_changes|apply_action!?|put_meta)$/.test(e.name)) return [undefined];
   if (!second || !/^(?:Map\.merge|Kernel\.struct!?)$/.test(name)) return [];
   // Ignore a merge of the columns from `__schema__/1`: that is an existing reload.

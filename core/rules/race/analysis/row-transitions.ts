@@ -1,13 +1,13 @@
 /** Finds Ecto updates that change a row's state without checking in the database that it still has the state that was read. */
 
-import { type Callee, calleeOf, lookUpDescription, perFunction } from '../../../analysis/summaries/descriptions';
-import { bindingOf, parameterOf } from '../../../analysis/values/bindings';
+import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
+import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
 import { branchesAround, dependenciesOf, precedes, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepo, readsOneRow } from './commits';
+import { isRepoCall, readsOneRow } from './commits';
 import { alwaysAborts } from './row-checks';
 import { literalTextOf, resolveUpToLoad, updatesBy } from './row-updates';
 
@@ -36,7 +36,7 @@ export function transitionsIn(file: FileFacts, project: ProjectFacts | undefined
         const isRow = ({ id }: Reference): boolean => id !== undefined && sameValue(file, file.byId[id] as Expr, row);
         // In a query condition, treat any variable as the row.
         const isQueried = ({ id = -1 }: Reference): boolean => file.byId[id]?.kind === 'variable';
-        const ends = falsifiedBy(file, project, field, text);
+        const ends = falsificationTestFor(file, project, field, text);
         const test = tests.find(({ demand, read }) => (read ? ends(demand, isQueried, 0) : ends(demand, isRow)));
         if (test) return [{ row, update, field, value: text, ...test }];
       }
@@ -50,7 +50,7 @@ type Reference = Partial<ReturnType<typeof referenceTo>>;
 
 const referenceTo = (file: FileFacts, e: Expr) => ({
   id: resolveUpToLoad(file, e).id,
-  parameter: parameterOf(file, resolveUpToLoad(file, e)),
+  parameter: parameterIndexOf(file, resolveUpToLoad(file, e)),
 });
 
 /**
@@ -68,7 +68,7 @@ const noCondition = allConditions([]);
  * Returns a predicate for whether a condition becomes false once `field` is set to `set`. An undefined `set` means a computed value,
  * assumed to be truthy.
  */
-function falsifiedBy(file: FileFacts, project: ProjectFacts | undefined, field: string, set: string | undefined) {
+function falsificationTestFor(file: FileFacts, project: ProjectFacts | undefined, field: string, set: string | undefined) {
   return function ends(demand: RowCondition, isRow: (of: Reference) => boolean, hops = 3): boolean {
     countSteps();
     if ('parts' in demand) {
@@ -79,7 +79,7 @@ function falsifiedBy(file: FileFacts, project: ProjectFacts | undefined, field: 
       const rows = demand.args.map(isRow);
       const inner =
         hops > 0 && rows.includes(true)
-          ? lookUpDescription(file, project?.code, demand.callee, resultConditionsIn)?.[demand.answer]
+          ? lookUpDefinitionData(file, project?.code, demand.callee, resultConditionsIn)?.[demand.answer]
           : undefined;
       return inner !== undefined && ends(inner, ({ parameter = -1 }) => rows[parameter] === true, hops - 1);
     }
@@ -91,7 +91,7 @@ function falsifiedBy(file: FileFacts, project: ProjectFacts | undefined, field: 
 
 /** Whether a query condition becomes false for a row once `field` has the value `set`. */
 export const isFalsifiedBy = (file: FileFacts, condition: Expr, field: string, set: string | undefined): boolean =>
-  falsifiedBy(file, undefined, field, set)(rowConditionOf(file, condition, true), () => true, 0);
+  falsificationTestFor(file, undefined, field, set)(rowConditionOf(file, condition, true), () => true, 0);
 
 /** Yields the checks that the row passes before the update, innermost first. */
 function* testsBefore(
@@ -100,7 +100,7 @@ function* testsBefore(
   row: Expr,
 ): Iterable<Pick<Transition, 'test' | 'guarded' | 'read'> & { demand: RowCondition }> {
   for (const { branch, within } of branchesAround(file, update)) {
-    for (const [test, demand] of testsOf(file, branch, within, update))
+    for (const [test, demand] of rowTestsOfBranch(file, branch, within, update))
       yield { test, demand, guarded: branch.kind === 'with' ? branch : within };
   }
   // Early exits, such as `if order.paid_at, do: Repo.rollback(:paid)`.
@@ -120,14 +120,14 @@ function* testsBefore(
   if (clause.guard) yield { test: clause.guard, guarded, demand: rowConditionOf(file, clause.guard, true) };
   if (binding.source.from !== 'value' && binding.source.from !== 'element') return;
   const read = [...dependenciesOf(file, binding.source.expr)].find(
-    (e): e is Call => e.kind === 'call' && isRepo(e) && (readsOneRow(e) || e.name === 'all'),
+    (e): e is Call => e.kind === 'call' && isRepoCall(e) && (readsOneRow(e) || e.name === 'all'),
   );
   if (!read) return;
   for (const test of dependenciesOf(file, read))
     if (test.kind !== 'field') yield { test, guarded, read, demand: rowConditionOf(file, test, true) };
 }
 
-function* testsOf(file: FileFacts, branch: Expr, within: Expr, update: Call): Iterable<readonly [Expr, RowCondition]> {
+function* rowTestsOfBranch(file: FileFacts, branch: Expr, within: Expr, update: Call): Iterable<readonly [Expr, RowCondition]> {
   if (branch.kind === 'if') yield [branch.condition, rowConditionOf(file, branch.condition, within === branch.consequent)];
   for (const e of branch.kind === 'with' ? branch.steps : []) {
     if (e.kind === 'arrow' && e.range.end <= update.range.start) yield [e, matchCondition(file, e.pattern, e.value)];
@@ -166,7 +166,7 @@ function matchCondition(file: FileFacts, pattern: Expr, value: Expr): RowConditi
 }
 
 const callResultCondition = (file: FileFacts, e: Expr, answer: 'true' | 'false' | 'ok'): RowCondition =>
-  e.kind === 'call' && !isRepo(e) ? { callee: calleeOf(e), args: e.args.map((arg) => referenceTo(file, arg)), answer } : noCondition;
+  e.kind === 'call' && !isRepoCall(e) ? { callee: calleeOf(e), args: e.args.map((arg) => referenceTo(file, arg)), answer } : noCondition;
 
 /** Returns the condition on rows that is implied when `e` evaluates to `isTrue`. */
 function rowConditionOf(file: FileFacts, e: Expr, isTrue: boolean): RowCondition {

@@ -9,18 +9,18 @@ import { defineFlow } from '../../../analysis/solver/flow';
 import { rowReadEffects } from '../../../analysis/stores/local-caches';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
-import { bindingOf, parameterOf } from '../../../analysis/values/bindings';
+import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
 import { calledFunction, definitionOf, dependenciesOf, resultsOf, resultsOfFunction, sameValue } from '../../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
-import { type Part, withPath } from '../../../analysis/values/flow/parts';
+import { type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { comesOnlyFrom, originsOf } from '../../../analysis/values/origins';
 import { callsIn, collect, type FileFacts, type FunctionDef, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
 import { ectoFunctions, isMulti } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepo, readsOneRow } from './commits';
+import { isRepoCall, readsOneRow } from './commits';
 import { fieldOf } from './row-checks';
 
 interface Addition {
@@ -49,7 +49,7 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
     return updatesBy(file, update, project, 3).flatMap(({ row, changes }) =>
       changes.flatMap(({ sum, addsToRow, value }) => {
         if (!row || !sum || !addsToRow || (isHanded && (!value || !isRunByMany(code, file, update)))) return [];
-        const source = readOf(code, file, row);
+        const source = loadingCallOf(code, file, row);
         const read = source && functionClauseOf(file, source) === functionClauseOf(file, update) ? source : undefined;
         return source || isHanded || isPassedIn(file, row) || isAssociation(file, row) ? { update, row, ...sum, value, read } : [];
       }),
@@ -69,9 +69,9 @@ const passesSpendableSum = (file: FileFacts, { args: [, given] }: Call): boolean
   });
 
 /** Returns the call that loads the row: a repo call, an `Ecto.Multi.one` step, or a function such as `Accounts.get_user!(id)`. */
-export function readOf(code: Code, file: FileFacts, row: Expr): Call | undefined {
+export function loadingCallOf(code: Code, file: FileFacts, row: Expr): Call | undefined {
   const reads = (call: Call): boolean => {
-    if (isRepo(call)) return readsOneRow(call) || /^(?:fetch|reload)/.test(call.name);
+    if (isRepoCall(call)) return readsOneRow(call) || /^(?:fetch|reload)/.test(call.name);
     return calledName(call) === 'Ecto.Multi.one' || leadsToEffect(code, { calls: calledName(call) }, rowReadEffects, 1);
   };
   const from: Flow<Call>['from'] = (_, e, [part = '']) => e.kind === 'call' && !/^(?:item$|\.)/.test(part) && reads(e) && e;
@@ -82,7 +82,7 @@ export function readOf(code: Code, file: FileFacts, row: Expr): Call | undefined
  * Returns the expressions that may have loaded the row: calls, and anonymous function parameters, since an `Ecto.Multi` step receives rows
  * from earlier steps.
  */
-export const readsOf = (file: FileFacts, row: Expr): readonly Expr[] =>
+export const possibleRowSourcesOf = (file: FileFacts, row: Expr): readonly Expr[] =>
   [...dependenciesOf(file, row)].filter((e) => e.kind === 'call' || bindingOf(file, e)?.source.from === 'argument');
 
 /**
@@ -156,7 +156,7 @@ const updateFlow = defineFlow('row updates', {
     const [part, route = '', field = ''] = path;
     if (isParameter(file, e)) return undefined;
     if (resolveUpToLoad(file, e) !== e) return [[resolveUpToLoad(file, e), path]];
-    if (part === 'fields') return entriesOf(file, e).flatMap(({ key, value }) => changeOf(route, key, value));
+    if (part === 'fields') return entriesOf(file, e).flatMap(({ key, value }) => fieldChangeTraceParts(route, key, value));
     if (part === 'sum') return addendsOf(file, e).flatMap((old) => (old.field === field ? withPath([old.row], ['old', route, field]) : []));
     if (e.kind !== 'call' || mayBeHelper(e)) return undefined;
     if (part !== 'updates') return withPath([e.args[0]], path);
@@ -167,7 +167,7 @@ const updateFlow = defineFlow('row updates', {
     if (e.kind !== 'call' || (part !== 'changeset' && part !== 'guess')) return [];
     const [base, fields, value] = e.args;
     const changes =
-      fields && /^(?:put|force)_change$/.test(e.name) ? changeOf(route, fields, value) : withPath([fields], ['fields', route]);
+      fields && /^(?:put|force)_change$/.test(e.name) ? fieldChangeTraceParts(route, fields, value) : withPath([fields], ['fields', route]);
     return mayBeHelper(e) && !calledFunction(file, e) ? [...changes, ...withPath([base], ['guess', route])] : changes;
   },
   inside(file, def, path) {
@@ -186,7 +186,7 @@ const followedCallsIn = onceFor(({ clauses }: FunctionDef, file: FileFacts) => {
   return clauses.length > 3 || calls.length > 100 ? [] : calls;
 });
 
-const isParameter = (file: FileFacts, e: Expr): boolean => (parameterOf(file, e) ?? parameterAt(file, e)) !== undefined;
+const isParameter = (file: FileFacts, e: Expr): boolean => (parameterIndexOf(file, e) ?? parameterAt(file, e)) !== undefined;
 
 const shouldTraceFurther = (e: Expr, part: string | undefined): boolean =>
   part === 'changeset' || part === 'guess' ? e.kind === 'call' && e.args.length > 0 && !findsRow(e) : part !== 'value' && part !== 'old';
@@ -197,14 +197,14 @@ const mayBeHelper = (call: Call): boolean =>
 const mayUpdate = (call: Call, hops: number): boolean => changesetOf(call) !== undefined || (hops > 0 && mayBeHelper(call));
 
 function changesetOf(call: Call): Expr | undefined {
-  return /^update!?$/.test(call.name) && (isRepo(call) || isMulti(call)) ? call.args[isMulti(call) ? 2 : 0] : undefined;
+  return /^update!?$/.test(call.name) && (isRepoCall(call) || isMulti(call)) ? call.args[isMulti(call) ? 2 : 0] : undefined;
 }
 
 /** Returns the pairs of a map or keyword list, across all branches of `e`. */
 const entriesOf = (file: FileFacts, e: Expr) =>
   collect(resultsOf(e), (result) => pairsOf(result === e ? e : resolveUpToLoad(file, result)));
 
-function changeOf(route: string, key: Expr, value: Expr | undefined): readonly Part[] {
+function fieldChangeTraceParts(route: string, key: Expr, value: Expr | undefined): readonly ValuePart[] {
   const field = literalTextOf(key);
   return field === undefined ? [] : ['written', 'value', 'sum'].flatMap((part) => withPath([value], [part, route, field]));
 }
@@ -223,7 +223,7 @@ function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly ro
 }
 
 /** Whether the call seems to load a row: it is a repo call, or is named `get…`, `fetch…` or `find…`. */
-const findsRow = (call: Call): boolean => isRepo(call) || /^(?:get|fetch|find)/.test(call.name);
+const findsRow = (call: Call): boolean => isRepoCall(call) || /^(?:get|fetch|find)/.test(call.name);
 
 /** Follows variables to their definitions, but stops at a variable bound to a call that loads a row. */
 export function resolveUpToLoad(file: FileFacts, e: Expr, hops = 12): Expr {

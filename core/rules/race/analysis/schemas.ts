@@ -2,23 +2,23 @@
 
 import type { CriticalSection } from '../../../analysis/stores/guards';
 import { queryOf } from '../../../analysis/stores/queries';
-import { lookUpDescription, perModule } from '../../../analysis/summaries/descriptions';
+import { lookUpDefinitionData, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { inputsOf, reachedFrom } from '../../../analysis/values/data-flow';
 import { enclosing, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, callsBelow, type Expr, isAtom, isVariable, keywordValue, stringValue, tupleItems } from '../../../elixir/ir';
-import { readOf } from './row-updates';
+import { loadingCallOf } from './row-updates';
 
 /** Returns a test of whether a lock protects `row`: it is on that row, or on its parent's schema. Undefined if `row` has no known schema. */
 export function lockProtectionTest(code: Code, file: FileFacts, row: Expr): CriticalSection['isProtectedBy'] {
   const { schema, isSeen } = queryOf(file, row, code);
   if (!schema || !isSeen) return undefined;
-  const read = readOf(code, file, row);
-  const own = read && functionClauseOf(file, read) === functionClauseOf(file, row) ? keysOf(read, file) : [];
+  const read = loadingCallOf(code, file, row);
+  const own = read && functionClauseOf(file, read) === functionClauseOf(file, row) ? queryFilterKeysOf(read, file) : [];
   return (locked, lock) => {
-    if (locked !== schema) return lookUpDescription(file, code, schema, schemasDefinedIn)?.parents.includes(locked) === true;
-    const other = lock ? keysOf(lock, file) : [];
+    if (locked !== schema) return lookUpDefinitionData(file, code, schema, schemasDefinedIn)?.parents.includes(locked) === true;
+    const other = lock ? queryFilterKeysOf(lock, file) : [];
     return !own[0] || !other[0] || own.some((a) => other.some((b) => a.startsWith(b) || b.startsWith(a)));
   };
 }
@@ -27,7 +27,7 @@ export function lockProtectionTest(code: Code, file: FileFacts, row: Expr): Crit
  * Returns the source text of the parameters and fields (or else the integers) that the query around `part` filters by; empty if unknown.
  * Each ends in a dot, so that `order.` is a prefix of `order.user_id.`.
  */
-const keysOf = onceFor((part: Expr, file: FileFacts): readonly string[] => {
+const queryFilterKeysOf = onceFor((part: Expr, file: FileFacts): readonly string[] => {
   let query = part.kind === 'call' ? part : (enclosing(file, part, 'call') ?? part);
   for (let at = parentOf(file, query); at?.kind === 'call' && at.args[0] === query; at = parentOf(file, at)) query = at;
   const isField = (e: Expr) => (e.kind === 'access' || (e.kind === 'field' && e.name !== 'id')) && bindingOf(file, e.subject);

@@ -5,7 +5,7 @@ import { groupBy } from '../../../elixir/facts';
 import { overwritingFunctions } from './stores';
 
 /** Matches a write to a library's store, or one sent as a message, a remote call or a Redis command. */
-const writesKnownStore = new RegExp(
+const knownStoreWritePattern = new RegExp(
   [
     String.raw`[{,]\s*:(?:${writeVerbs})(?:_\w+)?!?,\s*[^:\s]|\{:(?:${writeVerbs}), :|Agent\.(?:update|cast)|"(?:H?SET|SETEX|h?set|setex)"|~w.(?:H?SET|h?set)`,
     ...overwritingFunctions.map((name) => name.split('.').slice(-2).join('\\.')),
@@ -19,8 +19,8 @@ const writeCallSource = String.raw`(?:${writeVerbs})(?:_\w+)?!?\(`;
  * Matches `knownStoreWritePattern`, a write call on a module that may be a store, the definition of a write function, or a local write call
  * with a sum.
  */
-export const writesStore = new RegExp(
-  String.raw`${writesKnownStore.source}|\.(?=${writeCallSource})(?<!\b(?:${modulesWithoutStore.join('|')})\.)|\bdefp? ${writeCallSource}| ${writeCallSource}.{0,200} [-+] `,
+export const storeWritePattern = new RegExp(
+  String.raw`${knownStoreWritePattern.source}|\.(?=${writeCallSource})(?<!\b(?:${modulesWithoutStore.join('|')})\.)|\bdefp? ${writeCallSource}| ${writeCallSource}.{0,200} [-+] `,
 );
 
 /** Matches calls and definitions. Captures the last module segment, if any, and the function name. */
@@ -28,7 +28,7 @@ const callPattern = /(?:(\b\w+|\))\.|(?<![\w.]))([a-z_]\w*)!?\(/g;
 
 /** Whether the text writes to a known store, or calls both a write and a possibly matching read on the same module. */
 export function mayLoseUpdate(text: string): boolean {
-  if (writesKnownStore.test(text)) return true;
+  if (knownStoreWritePattern.test(text)) return true;
   const hasSum = / [-+] |\.(?:[-+]|add|sub)/.test(text);
   const found = [...text.matchAll(callPattern)].map(([, module = '', name = '']) => ({ module, name }));
   return [...groupBy(found, ({ module }) => module)].some(([module, each]) => {

@@ -11,7 +11,7 @@ import { atomOrTagOf, type Call, type Expr, stringValue, tupleItems } from '../.
 import { argumentOf, functionsWhere, libraryFunctionOf, libraryFunctions } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
 
-export function etsApi(file: FileFacts): StoreAccesses {
+export function etsAccessesIn(file: FileFacts): StoreAccesses {
   return callsTo(file, [':ets.lookup/2', ':ets.lookup_element', ':ets.insert/2', ':ets.update_element/3']).flatMap(
     (call): StoreAccesses => {
       const [store, second, third] = call.args;
@@ -24,12 +24,13 @@ export function etsApi(file: FileFacts): StoreAccesses {
 }
 
 /** Returns the `:ets.new` call that creates the table, if it is in this file. */
-export const tableCreationOf = (file: FileFacts, table: Expr): Call | undefined => tablesCreated(file).get(nameOf(file, table))?.[0];
+export const tableCreationOf = (file: FileFacts, table: Expr): Call | undefined =>
+  tablesCreated(file).get(tableIdentityOf(file, table))?.[0];
 
-const nameOf = (file: FileFacts, e: Expr): string | Expr => constantOf(file, e) ?? definitionOf(file, e);
+const tableIdentityOf = (file: FileFacts, e: Expr): string | Expr => constantOf(file, e) ?? definitionOf(file, e);
 
 const tablesCreated = onceFor((file: FileFacts) =>
-  groupBy(callsTo(file, [':ets.new/2']), ({ args: [name] }) => name && nameOf(file, name)),
+  groupBy(callsTo(file, [':ets.new/2']), ({ args: [name] }) => name && tableIdentityOf(file, name)),
 );
 
 /** Whether the `:ets.new` call has the option, as an atom (`:public`) or as a tuple tag (`{:heir, pid, data}`). */
@@ -58,12 +59,12 @@ export const overwritingFunctions = functionsWhere(({ atomic }) => atomic);
 const keyedStoreFunctions = functionsWhere(({ does, key, atomic }) => atomic || (does.startsWith('reads') && key !== undefined));
 
 /** Returns the file's accesses to library and OTP key-value stores other than ETS and Mnesia, grouped by library. */
-export const libraryStores = (file: FileFacts): readonly StoreAccesses[] => [
-  ...[...groupBy(callsTo(file, keyedStoreFunctions), ({ module }) => module).values()].map((calls) => calls.flatMap(accessBy)),
+export const libraryStoreAccessesIn = (file: FileFacts): readonly StoreAccesses[] => [
+  ...[...groupBy(callsTo(file, keyedStoreFunctions), ({ module }) => module).values()].map((calls) => calls.flatMap(libraryAccessOf)),
   [...file.calls].flatMap(([name, calls]) => (/command!?$/.test(name) ? calls.flatMap((call) => redisAccess(file, call)) : [])),
 ];
 
-function accessBy(call: Call): StoreAccesses {
+function libraryAccessOf(call: Call): StoreAccesses {
   if (libraryFunctionOf(call)?.commands) return [];
   return [{ call, store: argumentOf(call, 'store'), key: argumentOf(call, 'key'), value: argumentOf(call, 'value') }];
 }

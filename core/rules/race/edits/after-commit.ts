@@ -2,9 +2,9 @@
 
 import { findInExpr } from '../../../analysis/calls/call-graph';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingAt, bindingsUsedIn } from '../../../analysis/values/bindings';
+import { bindingCreatedBy, bindingsUsedIn } from '../../../analysis/values/bindings';
 import { dependenciesOf } from '../../../analysis/values/data-flow';
-import { isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { statementConsistsOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, enclosing, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, containsKind, descendants, type Expr, isUnderscored, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -13,8 +13,8 @@ import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
-import { namesIn } from '../analysis/cache-keys';
-import { isRepo, rowWriteSearch } from '../analysis/commits';
+import { variableNamesIn } from '../analysis/cache-keys';
+import { isRepoCall, rowWriteSearch } from '../analysis/commits';
 
 /**
  * Suggests running the statements `moved` after the commit. `body` is the transaction function or `Ecto.Multi` step that contains them.
@@ -27,9 +27,9 @@ export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, 
   if (!holder || kept.length === 0 || moved.some((call) => !statements.includes(call) || findInExpr(rowWriteSearch, code, file, call)))
     return [];
   if (moved.some((call) => isReboundIn(file, call, statementsAfter(file, call)))) return [];
-  const move = isRepo(holder) ? moveOutOfTransactionFn(file, holder, statements, moved) : moveOutOfMulti(file, holder, kept);
+  const move = isRepoCall(holder) ? moveOutOfTransactionFn(file, holder, statements, moved) : moveOutOfMulti(file, holder, kept);
   const statement = move && statementOf(file, move.transaction);
-  if (!statement || !isWholeOf(statement, move.transaction)) return [];
+  if (!statement || !statementConsistsOf(statement, move.transaction)) return [];
   const { transaction, edits, pattern, returned } = move;
   const calls = moved.map(({ range }) => codeOf(file, range));
   const then = returned ? [...calls, returned] : [...calls.slice(0, -1), `{:ok, ${calls.at(-1)}}`];
@@ -53,9 +53,9 @@ type TransactionRewrite = {
 
 /** Whether the statements rebind a variable that the call uses. */
 function isReboundIn(file: FileFacts, call: Call, statements: readonly Expr[]): boolean {
-  const names = namesIn(call);
+  const names = variableNamesIn(call);
   const patterns = statements.flatMap((e) => (e.kind === 'match' ? [...descendants(e.pattern)] : []));
-  return patterns.some((e) => e.kind === 'variable' && names.has(e.name) && bindingAt(file, e));
+  return patterns.some((e) => e.kind === 'variable' && names.has(e.name) && bindingCreatedBy(file, e));
 }
 
 function moveOutOfTransactionFn(
@@ -99,16 +99,18 @@ function moveOutOfTransactionFn(
 function moveOutOfMulti(file: FileFacts, step: Call, kept: readonly Expr[]): TransactionRewrite | undefined {
   const [multi, name, fun] = step.args;
   const [repo, changes] = fun?.kind === 'fn' ? (fun.clauses[0]?.patterns ?? []) : [];
-  const transaction = [...ancestorsOf(file, step)].find((e): e is Call => e.kind === 'call' && isRepo(e) && e.name === 'transaction');
+  const transaction = [...ancestorsOf(file, step)].find((e): e is Call => e.kind === 'call' && isRepoCall(e) && e.name === 'transaction');
   const isConstant = kept.length === 1 && tagOf(kept[0]) === 'ok' && !containsKind(kept[0] as Expr, 'call');
   if (!multi || !changes || !transaction || !step.piped || !isConstant || name?.kind !== 'atom' || !isUnderscored(repo)) return undefined;
   const range = { start: multi.range.end, end: step.range.end };
-  const isRead = (keysIn(file).get(name.value)?.length ?? 0) > 1;
+  const isRead = (atomsAndFieldsByName(file).get(name.value)?.length ?? 0) > 1;
   if (isRead || losesComment(file, range)) return undefined;
   return { transaction, edits: [replace(range, '')], pattern: codeOf(file, changes.range), returned: freshName(file, step, 'result') };
 }
 
-const keysIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => (e.kind === 'atom' ? e.value : e.kind === 'field' ? e.name : '')));
+const atomsAndFieldsByName = onceFor((file: FileFacts) =>
+  groupBy(file.exprs, (e) => (e.kind === 'atom' ? e.value : e.kind === 'field' ? e.name : '')),
+);
 
 /** Suggests moving the cache invalidation to after the statement that contains the write. */
 export function afterWriteSuggestions(code: Code, file: FileFacts, clear: Call, write: Call): readonly Suggestion[] {

@@ -1,7 +1,7 @@
 /** Repeats a change of a local cache on every node. */
 
 import { conditionsOf } from '../../../analysis/values/control-dependence';
-import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
+import { statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsAt, type FileFacts } from '../../../elixir/facts';
 import { calledName, callsBelow, containsKind } from '../../../elixir/ir';
 import { argumentCodeOf, suggestToLab, writtenModuleOf } from '../../../lint/edits/code';
@@ -20,7 +20,7 @@ export function multicastSuggestions(file: FileFacts, callee: Range): readonly S
   const statement = statementOf(file, call);
   // The edit evaluates the arguments twice, so they must have no calls.
   const isRepeatable = call.args.every((arg) => !containsKind(arg, 'call', 'fn'));
-  if (!isRepeatable || /fetch|store/.test(call.name) || !isWholeOf(statement, call)) return [];
+  if (!isRepeatable || /fetch|store/.test(call.name) || !statementConsistsOf(statement, call)) return [];
   const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');
   const remote = `:erpc.multicast(Node.list(), ${writtenModuleOf(file, call)}, :${call.name}, [${args}])`;
   return suggestToLab(

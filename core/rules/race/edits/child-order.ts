@@ -27,7 +27,7 @@ const isRestForOneList = (file: FileFacts, list: Range): boolean =>
 /** Moves the items in `moved` to after the item at `index`, or to the front if `index` is -1. */
 export function moveItemsAfter(file: FileFacts, list: List, moved: readonly Expr[], index: number): TextEdit | undefined {
   const items = itemsOf(file, list);
-  const staying = (some: readonly Item[]): readonly Item[] => some.filter(({ e }) => !moved.includes(e));
+  const staying = (some: readonly CommentedListItem[]): readonly CommentedListItem[] => some.filter(({ e }) => !moved.includes(e));
   const moving = items?.filter(({ e }) => moved.includes(e)) ?? [];
   return items && rewriteList(file, list, [...staying(items.slice(0, index + 1)), ...moving, ...staying(items.slice(index + 1))]);
 }
@@ -61,7 +61,7 @@ export function moveToEnd(file: FileFacts, list: List, moved: readonly Expr[], r
   ];
 }
 
-interface Item {
+interface CommentedListItem {
   readonly e: Expr;
   readonly code: string;
   /** `above` holds the comment and blank lines before the item, `behind` its trailing comment. */
@@ -73,10 +73,10 @@ const restOfLine = ({ text }: FileFacts, offset: number): string =>
   /^,?(?:[ \t]*#[^\r\n]*)?/.exec(text.slice(offset, offset + 1000))?.[0] ?? '';
 
 /** Returns the list's items with their comments, or undefined if it cannot be reordered. */
-function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly Item[] | undefined {
+function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly CommentedListItem[] | undefined {
   if (tail || bare || items.length === 0 || items.some(({ kind }) => kind === 'pair') || isRestForOneList(file, range)) return undefined;
   let start = range.start + 1;
-  const found = items.map((e, at): Item => {
+  const found = items.map((e, at): CommentedListItem => {
     const lines = textOf(file, { start, end: e.range.start })
       .split('\n')
       .map((line) => line.trim());
@@ -89,7 +89,7 @@ function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly 
   return gaps.every((gap) => /^,?$/.test(gap.replace(/#.*/g, '').trim())) ? found : undefined;
 }
 
-function rewriteList(file: FileFacts, list: List, items: readonly Item[]): TextEdit {
+function rewriteList(file: FileFacts, list: List, items: readonly CommentedListItem[]): TextEdit {
   const end = list.items.at(-1)?.range.end ?? list.range.end;
   const below = textOf(file, { start: end + restOfLine(file, end).length, end: list.range.end }).match(/#.*/g) ?? [];
   const isBroken = textOf(file, list.range).includes('\n');
@@ -97,7 +97,7 @@ function rewriteList(file: FileFacts, list: List, items: readonly Item[]): TextE
   return replace(list.range, indented(codeOfList(items, isBroken, below), indentationAt(file.text, closing)));
 }
 
-function codeOfList(items: readonly Item[], isBroken: boolean, below: readonly string[]): string {
+function codeOfList(items: readonly CommentedListItem[], isBroken: boolean, below: readonly string[]): string {
   if (!isBroken && items.every(({ above, behind, code }) => above.length === 0 && behind === '' && !code.includes('\n')))
     return `[${items.map(({ code }) => code).join(', ')}]`;
   const lines = items.flatMap(({ above, code, behind }, at) => [...above, `${code}${at < items.length - 1 ? ',' : ''}${behind}`]);

@@ -5,14 +5,14 @@ import type { AccessorUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
-import { patternsAt, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { directPatternsMatching, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, enclosing, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { assignmentCode, codeOf, doBlock, indented, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { effectsIn, isBoundTwice, retryOf } from '../../../lint/edits/retries';
+import { effectsIn, isBoundTwice, retryCallCode } from '../../../lint/edits/retries';
 import type { EditClass, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { type Label, labelOf } from '../../../text/labels';
@@ -63,11 +63,11 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const chain = parent?.kind === 'arrow' && atomOrTagOf(parent.pattern) === 'ok' ? parentOf(file, parent) : undefined;
   const statement = chain ?? piped?.pipe ?? (parent?.kind === 'match' ? parent : write.call);
   const rest = statementsAfter(file, statement);
-  if (!clause || statementOf(file, statement) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
+  if (!clause || statementOf(file, statement) !== statement || !isInTailPosition(file, clause, rest.at(-1) ?? statement)) return undefined;
   // A retry would repeat any side effects before the write.
   const others = effectsIn(clause, code, file).filter((call) => call !== read.call && call !== write.call && call !== piped?.pipe);
   if (others.some((call) => precedes(file, call, write.call) || isWriteOnOtherBranch(call, write.call, rest))) return undefined;
-  const retry = retryOf(file, clause);
+  const retry = retryCallCode(file, clause);
   const bound = boundValueOf(file, read.call, write.call);
   const expected = bound ?? freshName(file, read.call, 'current');
   const reads = statementOf(file, read.call);
@@ -133,7 +133,7 @@ function pipedWriteOf(file: FileFacts, { write }: LostUpdate): { readonly pipe: 
 const isWriteOnOtherBranch = (call: Call, write: Call, rest: readonly Expr[]): boolean =>
   call.module === write.module && call.name === write.name && !rest.some((e) => contains(e.range, call.range));
 
-function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
+function isInTailPosition(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
   const isResult = resultsOf(clause.body).some((result) => contains(e.range, result.range));
   return isResult && !enclosing(file, e, 'try');
 }
@@ -141,7 +141,7 @@ function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
 /** The variable that holds the stored value: `value = read` or `{:ok, value} = read`. */
 function boundValueOf(file: FileFacts, read: Call, write: Call): string | undefined {
   const isInScope = (holder: Expr | undefined) => holder?.kind !== 'clause' || contains(holder.range, write.range);
-  const patterns = patternsAt(file, read).filter((pattern) => isInScope(parentOf(file, pattern)));
+  const patterns = directPatternsMatching(file, read).filter((pattern) => isInScope(parentOf(file, pattern)));
   const held = patterns.find((pattern) => tagOf(pattern) === 'ok') ?? patterns.at(-1);
   if (held?.kind === 'tuple' && held.items.length !== (libraryFunctionOf(read)?.raft ? 3 : 2)) return undefined;
   return nameInPattern(tagOf(held) === 'ok' ? tupleItems(held)[1] : held);

@@ -7,7 +7,7 @@ import { calledFunction } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { codeOf, elixir } from '../../../lint/edits/code';
-import { exprsOf, isKnownBefore, type Section, wrapSection } from '../../../lint/edits/sections';
+import { type CriticalStatements, exprsOf, isKnownBefore, wrapSection } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 
 export interface Lock {
@@ -28,7 +28,7 @@ export interface Lock {
 export function lockSuggestion(
   code: Code,
   file: FileFacts,
-  section: Section,
+  section: CriticalStatements,
   { resource, isLocal, mayBeApart, barrier }: Lock,
 ): Suggestion | undefined {
   const own = section.statements[0] && functionClauseOf(file, section.statements[0])?.def;

@@ -1,7 +1,7 @@
 /** Helpers for generating queries: how to refer to `Ecto.Query` macros and to a row's schema. */
 
 import { schemaOf } from '../../../analysis/stores/queries';
-import { lookUpDescription } from '../../../analysis/summaries/descriptions';
+import { lookUpDefinitionData } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, callBehind, usesOf } from '../../../analysis/values/bindings';
 import { sameValue } from '../../../analysis/values/data-flow';
@@ -10,7 +10,7 @@ import type { Call, Expr } from '../../../elixir/ir';
 import { writtenModuleOf } from '../../../lint/edits/code';
 import { addDirective } from '../../../lint/edits/definitions';
 import type { TextEdit } from '../../../text/positions';
-import { isRepo } from '../analysis/commits';
+import { isRepoCall } from '../analysis/commits';
 import { schemasDefinedIn } from '../analysis/schemas';
 
 /** The name to call, and the edits that make it available: a directive, or a private function. */
@@ -42,7 +42,7 @@ export function schemaOfRow(code: Code, file: FileFacts, row: Expr) {
   const head = binding && parentOf(file, binding.at);
   const struct = head?.kind === 'match' ? [head.pattern, head.value].find((e) => e.kind === 'map')?.struct : undefined;
   const read = callBehind(file, row);
-  const named = struct ?? (read && isRepo(read) && /^get(?:_by)?!?$/.test(read.name) ? read.args[0] : undefined);
+  const named = struct ?? (read && isRepoCall(read) && /^get(?:_by)?!?$/.test(read.name) ? read.args[0] : undefined);
   const changer = (binding ? usesOf(file, binding) : [])
     .map((use) => parentOf(file, use))
     .find(
@@ -55,7 +55,7 @@ export function schemaOfRow(code: Code, file: FileFacts, row: Expr) {
     );
   const [module, name] =
     named?.kind === 'alias' ? [named.name, textOf(file, named.range)] : changer ? [changer.module, writtenModuleOf(file, changer)] : [];
-  const home = module ?? (read && schemaOf(file, isRepo(read) ? read.args[0] : undefined));
-  const schema = lookUpDescription(file, code, home, schemasDefinedIn);
+  const home = module ?? (read && schemaOf(file, isRepoCall(read) ? read.args[0] : undefined));
+  const schema = lookUpDefinitionData(file, code, home, schemasDefinedIn);
   return { ...schema, module: home, name: name ?? `${textOf(file, row.range)}.__struct__`, key: schema?.key?.name ?? 'id' };
 }

@@ -24,7 +24,7 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
   if (!filled || !table || !given || !isBareCall(cleared, clear) || !sameValue(file, table, clear.args[0] as Expr)) return [];
   const isOther = (e: Expr) => e.kind === 'call' && e.module === ':ets' && e !== fill;
   if (fill.name !== 'insert' || later.slice(0, later.indexOf(filled) + 1).some((e) => [...descendants(e)].some(isOther))) return [];
-  const isLoop = filled.kind === 'for' ? filled.body === fill && filled.options.length === 0 : isEachOf(filled, fill);
+  const isLoop = filled.kind === 'for' ? filled.body === fill && filled.options.length === 0 : isEnumEachWithBody(filled, fill);
   const isUsed = isResultUsed(file, filled);
   if (isLoop ? given.kind !== 'tuple' || (isUsed && filled.kind === 'for') : !isBareCall(filled, fill)) return [];
 
@@ -69,5 +69,5 @@ const hasDuplicateBag = onceFor((file: FileFacts) =>
   callsTo(file, [':ets.new/2']).some((call) => hasTableOption(file, call, 'duplicate_bag')),
 );
 
-const isEachOf = (e: Expr, body: Call): boolean =>
+const isEnumEachWithBody = (e: Expr, body: Call): boolean =>
   e.kind === 'call' && e.module === 'Enum' && e.name === 'each' && e.args[1]?.kind === 'fn' && e.args[1].clauses[0]?.body === body;

@@ -9,7 +9,7 @@ import { type Expr, soleStatementOf, statementsOf, stringValue } from '../../../
 import { codeOf, commentLinesIn, losesComment, replaceCode, spanOf } from '../../../lint/edits/code';
 import type { EditClass, Suggestion } from '../../../lint/rule';
 import { type Label, labelOf } from '../../../text/labels';
-import { amountOf } from './update-counter';
+import { signedAmountCode } from './update-counter';
 import type { LostUpdateContext } from './update-function';
 
 export interface Increment {
@@ -80,7 +80,7 @@ export function additionOf(file: FileFacts, { read, write }: LostUpdate) {
 
   const step = { by, subtracts: sum.operator === '-' };
   const isSame = (a: Expr) => (b: Expr | undefined) => b !== undefined && through(a, /^$/) === through(b, /^$/);
-  return { ...step, sum, amount: codeOf(file, by.range), signed: amountOf(file, step), isSum: isSame(sum), isOld: isSame(stored) };
+  return { ...step, sum, amount: codeOf(file, by.range), signed: signedAmountCode(file, step), isSum: isSame(sum), isOld: isSame(stored) };
 }
 
 /** Returns `n` if `e` is the string `"#{n}"`. */

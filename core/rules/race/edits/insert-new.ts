@@ -19,8 +19,8 @@ import {
   replaceCode,
   suggestFix,
 } from '../../../lint/edits/code';
-import { effectsIn, retryOf } from '../../../lint/edits/retries';
-import { isKnownBefore, sectionOf } from '../../../lint/edits/sections';
+import { effectsIn, retryCallCode } from '../../../lint/edits/retries';
+import { criticalStatementsOf, isKnownBefore } from '../../../lint/edits/sections';
 import { restOfBlock } from '../../../lint/edits/statements';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { contains, lineEnding } from '../../../text/positions';
@@ -68,7 +68,7 @@ export function insertNewSuggestions(code: Code, file: FileFacts, found: Conditi
   const { asked, insert, table, key, absent, choice } = found;
   const clause = functionClauseOf(file, insert);
   const statement = statementOf(file, insert);
-  const retry = clause && retryOf(file, clause);
+  const retry = clause && retryCallCode(file, clause);
   const rest = restOfBlock(file, statement);
   if (rest.code === retry) return suggestFix('Use :ets.insert_new', renameCall(insert, 'insert_new'));
   const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
@@ -92,7 +92,7 @@ export function insertNewSuggestions(code: Code, file: FileFacts, found: Conditi
     );
   }
   if (isRunByMany(code, file, insert) || hasOtherWriter(code, file, insert, (choice ?? absent).range)) return [];
-  const section = sectionOf(file, [asked, insert]);
+  const section = criticalStatementsOf(file, [asked, insert]);
   const resource = `{${codeOf(file, table.range)}, ${codeOf(file, key.range)}}`;
   const lock = section && isKnownBefore(file, key, section) ? lockSuggestion(code, file, section, { resource, isLocal: true }) : undefined;
   return lock ? [lock] : [];

@@ -2,10 +2,10 @@
  * Chooses the suggestions for a lost update: the store's own atomic operation, or else a compare-and-set, plus a lock for the lab to try.
  */
 
-import { callSiteOf, defineCallSearch, findInExpr, libraryOf } from '../../../analysis/calls/call-graph';
+import { callSiteOf, defineCallSearch, findInExpr, libraryEntryOf } from '../../../analysis/calls/call-graph';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
 import { sitesLeadingTo } from '../../../analysis/solver/call-paths';
-import { backingOf, reachesExternalStore } from '../../../analysis/stores/backing';
+import { reachesExternalStore, storageKindsOf } from '../../../analysis/stores/backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { type AccessorUpdate, isAccessorUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -14,8 +14,8 @@ import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, functionsIn, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
-import { codeOf, indented, prefixOf, writtenModuleOf } from '../../../lint/edits/code';
-import { exprsOf, isKnownBefore, sectionOf, wrapSection } from '../../../lint/edits/sections';
+import { codeOf, indented, modulePrefixOf, writtenModuleOf } from '../../../lint/edits/code';
+import { criticalStatementsOf, exprsOf, isKnownBefore, wrapSection } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { clusterEvidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
@@ -30,7 +30,7 @@ import { oneRequestSuggestion } from './one-request';
 import { redisSuggestion } from './redis';
 import { selectReplaceSuggestion } from './select-replace';
 import { requestOf } from './state-requests';
-import { updateCounter } from './update-counter';
+import { updateCounterSuggestion } from './update-counter';
 import { type LostUpdateContext, updateFunctionSuggestion } from './update-function';
 
 /**
@@ -46,7 +46,7 @@ export function lostUpdateSuggestions(
 ): readonly Suggestion[] {
   const overlaps = ({ read, write }: LostUpdate) => read.call.id < update.write.call.id && update.read.call.id < write.call.id;
   const together = all.filter(overlaps);
-  const section = sectionOf(
+  const section = criticalStatementsOf(
     file,
     together.flatMap(({ read, write }) => [read.call, write.call]),
   );
@@ -56,7 +56,7 @@ export function lostUpdateSuggestions(
   const isWrapped = isAccessorUpdate(update) && (update.reading.isWrapped || update.writing.isWrapped);
   const own = isAlone && !isWrapped ? atomicSuggestion(subject) : undefined;
   if (own && !own.caveat) return [own];
-  const counted = updateCounter(code, file, update, all);
+  const counted = updateCounterSuggestion(code, file, update, all);
   const swap = counted && !counted.caveat ? undefined : selectReplaceSuggestion(code, file, update);
   const atomic = [own, counted, swap, oneRequestSuggestion(subject, together)].flatMap((each) => each ?? []);
   // Suggest no lock if the store has an atomic operation, even if no edit for it can be generated here.
@@ -67,7 +67,7 @@ export function lostUpdateSuggestions(
   const isOneKey = together.every((each) => keysOf(each).every((key, at) => sameOrAbsent(file, key, keysOf(update)[at])));
   if (call.module === ':ets') {
     const isHot = together.some((each) => isRate(file, each)) || isRunByMany(code, file, call);
-    return [isHot ? undefined : lockFor(subject, isOneKey)].flatMap((each) => each ?? []);
+    return [isHot ? undefined : lostUpdateLockSuggestion(subject, isOneKey)].flatMap((each) => each ?? []);
   }
   const isUnknown = isAccessorUpdate(update) && update.writing.via === 'function' && !call.local && !code.defines(update.writing.module);
   // A store defined outside the project may be external. Unconnected nodes would all reach it, and each would acquire the lock.
@@ -76,7 +76,7 @@ export function lostUpdateSuggestions(
   const isOwn = !isUnknown || !project?.dependencies.has(snakeCaseOf(call.module?.split('.')[0] ?? ''));
   const optimistic = isAlone && isOwn && isAccessorUpdate(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
   const isUnsound = reachesExternalStore(code, callSiteOf(file, call)) || (mayBeApart && !isOwn);
-  const lock = isUnsound ? undefined : lockFor(subject, isOneKey, mayBeApart);
+  const lock = isUnsound ? undefined : lostUpdateLockSuggestion(subject, isOneKey, mayBeApart);
   return [optimistic, lock].flatMap((each) => each ?? []);
 }
 
@@ -94,10 +94,10 @@ function optimisticSuggestion({ code, file }: LostUpdateContext, update: Accesso
 
 const cacheAccessSearch = defineCallSearch(
   /./,
-  (code, step) => /^(?:reads|fills) cache$/.test(libraryOf(code, step)?.does ?? '') || step.calls === ':persistent_term.get',
+  (code, step) => /^(?:reads|fills) cache$/.test(libraryEntryOf(code, step)?.does ?? '') || step.calls === ':persistent_term.get',
 );
 const backingStoreSearch = defineCallSearch(/./, (code, step) =>
-  /rows$|^(?:writes store|asks another system)$/.test(libraryOf(code, step)?.does ?? ''),
+  /rows$|^(?:writes store|asks another system)$/.test(libraryEntryOf(code, step)?.does ?? ''),
 );
 
 /** Whether the read is served from a node-local cache of another store. A lock would not make that copy any fresher. */
@@ -116,7 +116,7 @@ const asyncCallSearch = defineCallSearch(/async|noreply_|Task\.start|spawn/, (_,
 );
 
 /** Whether `e` is in a loop body, or in a function that a loop in this file calls. */
-function isPerElement(file: FileFacts, e: Expr): boolean {
+function runsInLoop(file: FileFacts, e: Expr): boolean {
   const isLoopBody = (part: Expr): boolean => {
     const loop = parentOf(file, part);
     if (loop?.kind !== 'call') return loop?.kind === 'for' && loop.body === part;
@@ -127,10 +127,14 @@ function isPerElement(file: FileFacts, e: Expr): boolean {
   return sitesLeadingTo([e], { callers, limits: { hops: 3 } }).some((site) => [site, ...ancestorsOf(file, site)].some(isLoopBody));
 }
 
-function lockFor({ code, file, update, section }: LostUpdateContext, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
+function lostUpdateLockSuggestion(
+  { code, file, update, section }: LostUpdateContext,
+  isOneKey: boolean,
+  mayBeApart = false,
+): Suggestion | undefined {
   const { read, write } = update;
   const { call } = write;
-  const backing = backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length });
+  const backing = storageKindsOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length });
   const isCast = backing.has('cast');
   // If the function both writes a table and casts, it is unknown which of the two performs the write.
   if (isCast && backing.has('table')) return undefined;
@@ -140,7 +144,7 @@ function lockFor({ code, file, update, section }: LostUpdateContext, isOneKey: b
   // Other writers would not take the lock. This includes the application, if the code is a migration.
   if (isOneOff(file, call) || hasOtherWriter(code, file, call, section.range)) return undefined;
   // Suggest no lock inside a loop: one per element would probably cost more than the work itself.
-  if (section.statements.some((statement) => isPerElement(file, statement))) return undefined;
+  if (section.statements.some((statement) => runsInLoop(file, statement))) return undefined;
   // `:atomics` and `:counters` are used precisely to avoid locks.
   if (/^:(?:atomics|counters)$/.test(call.module ?? '')) return undefined;
   const isLocal = /^(?::ets|:persistent_term|Application|Registry)$/.test(call.module ?? '');
@@ -202,7 +206,7 @@ function atomicSuggestion(subject: LostUpdateContext): Suggestion | undefined {
   if (update.writing.via !== 'function') return undefined;
   if (!code.moduleNamed(update.writing.module)?.uses.some(({ module }) => module === 'Nebulex.Cache'))
     return storeFunctionSuggestion(subject, update);
-  const prefix = prefixOf(file, call);
+  const prefix = modulePrefixOf(file, call);
   if (code.versions?.('nebulex', '3.0.0')) return within(`${prefix}transaction`, `[keys: [${key}]], fn`);
   const transaction = (body: string) => {
     const run = `${prefix}transaction(\n  fn ->\n    ${indented(body, '    ')}\n  end,\n  keys: [${key}]\n)`;
@@ -227,7 +231,7 @@ function storeFunctionSuggestion(subject: LostUpdateContext, { reading, writing,
         names.test(name) && name !== writing.name && isCallable && !isRacy && !(own?.name === name && own.module.name === writing.module)
       );
     });
-    return found && prefixOf(file, writing.call) + found.name;
+    return found && modulePrefixOf(file, writing.call) + found.name;
   };
   const caveat = 'Check that this function is atomic, and what it returns.';
   const takesFunction = code.gatherAt(writing.module, functionsTakingFunction);

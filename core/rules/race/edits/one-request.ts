@@ -1,29 +1,29 @@
 /** Merges a get, a computation and a set into a single request to the GenServer or Agent that owns the state. */
 
-import { backingOf, isPureCall } from '../../../analysis/stores/backing';
+import { isPureCall, storageKindsOf } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { branchesOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
-import { isWholeOf } from '../../../analysis/values/result-branches';
+import { statementConsistsOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
-import { assignmentCode, codeOf, elixir, fnCode, indented, prefixOf, replaceCode, withEditPath } from '../../../lint/edits/code';
+import { assignmentCode, codeOf, elixir, fnCode, indented, modulePrefixOf, replaceCode, withEditPath } from '../../../lint/edits/code';
 import { deferEffects } from '../../../lint/edits/deferred';
 import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
-import { exportsOf, exprsOf, withResult } from '../../../lint/edits/sections';
+import { exportsTupleCode, exprsOf, withResultStatement } from '../../../lint/edits/sections';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 import {
+  type CallbackScope,
   callbackBodyOf,
   codeForModule,
+  createCallbackScope,
   fillRequestTemplate,
   handlerCodeOf,
-  hasWord,
+  mentionsVariable,
   replyTupleCode,
-  type Scope,
-  scopeOf,
   untranslatableMarker,
 } from './state-callback';
 import { type InsertionPoint, type Request, requestOf, serverOf } from './state-requests';
@@ -32,7 +32,7 @@ import { type LostUpdateContext, updateFunctionSuggestion } from './update-funct
 /** Suggests replacing the section with one request. `updates` are its lost updates; a transfer has two. */
 export function oneRequestSuggestion(subject: LostUpdateContext, updates: readonly LostUpdate[]): Suggestion | undefined {
   const { code, file, update, section: given } = subject;
-  const section = branchesOf(given.statements.at(-1) as Expr)[0] ? given : withResult(file, given);
+  const section = branchesOf(given.statements.at(-1) as Expr)[0] ? given : withResultStatement(file, given);
   const requests = exprsOf(section).flatMap((e) => (e.kind === 'call' && requestOf(code, file, e)) || []);
   const write = requests.find(({ call }) => call === update.write.call);
   const [, other] = updates;
@@ -45,16 +45,17 @@ export function oneRequestSuggestion(subject: LostUpdateContext, updates: readon
   if (!requests.every(isSameOwner)) return undefined;
   const generic = () => (other ? undefined : getAndUpdateSuggestion({ ...subject, section }, requests, write));
   // For a generic key-value store, prefer passing a function over moving the caller's logic into the store.
-  const isGeneric = /^(?:put|set|write|store|save)$/.test(write.call.name) && section.statements.some((e) => isWholeOf(e, write.call));
+  const isGeneric =
+    /^(?:put|set|write|store|save)$/.test(write.call.name) && section.statements.some((e) => statementConsistsOf(e, write.call));
   return (isGeneric ? generic() : undefined) ?? moveIntoProcessSuggestion({ ...subject, section }, updates, requests, write) ?? generic();
 }
 
 const block = (head: string, body: string): string => `${head} do\n  ${indented(body, '  ')}\nend`;
 
 /** The code to run in the owning process. `isUpdate` means that it returns only the new state, with no reply. */
-type Callback = { readonly scope: Scope; readonly body: string; readonly isUpdate?: boolean };
+type Callback = { readonly scope: CallbackScope; readonly body: string; readonly isUpdate?: boolean };
 
-const parameterFor = (name: string, body: string): string => (hasWord(body, name) ? name : `_${name}`);
+const parameterFor = (name: string, body: string): string => (mentionsVariable(body, name) ? name : `_${name}`);
 
 function requestCode({ kind }: Request, target: string, message: string, { scope, body, isUpdate }: Callback, timeout?: string): string {
   const name = kind === 'Agent' ? `Agent.${isUpdate ? 'update' : 'get_and_update'}` : 'GenServer.call';
@@ -71,7 +72,7 @@ function clientAndHandlerEdits(file: FileFacts, requests: readonly Request[], me
     withEditPath(file, path, insertAt(at, indented(`\n\n${code}`, indentation)));
   const edits = client && afterClient ? [added(afterClient, client)] : [];
   const opening = requests.find(({ afterHandler }) => afterHandler)?.afterHandler;
-  const head = `def handle_call(${message}, ${hasWord(body, scope.from) ? scope.from : '_from'}, ${parameterFor(scope.state, body)})`;
+  const head = `def handle_call(${message}, ${mentionsVariable(body, scope.from) ? scope.from : '_from'}, ${parameterFor(scope.state, body)})`;
   return kind === 'Agent' ? edits : opening && [...edits, added(opening, block(head, body))];
 }
 
@@ -103,7 +104,7 @@ function moveIntoProcessSuggestion(
   // The server can read its own table.
   const isOwnTable = (call: Call): boolean =>
     call.module === write.front &&
-    [...backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length })].join() === 'table';
+    [...storageKindsOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length })].join() === 'table';
   const isPartOf = (call: Call, e: Expr): boolean =>
     call.module === 'Agent' ? contains(call.range, e.range) : call === e || (call.module === 'GenServer' && call.args[0] === e);
   const isForeign = (e: Expr): boolean => {
@@ -112,7 +113,7 @@ function moveIntoProcessSuggestion(
     return /^(?:raise|throw|exit|self|node)$/.test(e.name) || (e.local && e.name.endsWith('!')) || !(isPureCall(code, e) || clockOf(e));
   };
   const deferral = deferEffects(file, statements, [...reads, ...calls], write.call, isForeign);
-  const exports = section.exports.length > 0 && !bound ? exportsOf(section) : undefined;
+  const exports = section.exports.length > 0 && !bound ? exportsTupleCode(section) : undefined;
   if (!deferral || (deferral.tails.length > 0 && (exports || bound))) return undefined;
 
   const writes = new Set([...updates.map((each) => each.write), ...requests.filter(({ handling }) => handling.state)].map((e) => e.call));
@@ -136,15 +137,15 @@ function moveIntoProcessSuggestion(
   const wanted = own.callback || /^(?:handle_\w+|perform|call|run)$/.test(own.name) ? 'update' : own.name.replace(/^do_|[?!]$/g, '');
   const tag = [wanted, `atomic_${wanted}`, `atomic_${wanted}2`].find((name) => !isTaken(name));
   const outside = (name: string): string => moving.attributes.get(name) ?? name;
-  const sent = variables.filter((name) => hasWord(made.body, name));
+  const sent = variables.filter((name) => mentionsVariable(made.body, name));
   const messageOf = (names: readonly string[]): string => (names.length > 0 ? `{:${tag}, ${names.join(', ')}}` : `:${tag}`);
   const call = requestCode(write, target, messageOf(isLocal ? sent.map(outside) : sent), made, timeout);
-  const parameters = variables.filter((each) => hasWord(call, each));
+  const parameters = variables.filter((each) => mentionsVariable(call, each));
   const client = isLocal ? undefined : block(`def ${tag}${parameters[0] ? `(${parameters.join(', ')})` : ''}`, call);
   const added = clientAndHandlerEdits(file, [write, ...requests], messageOf(sent), made, client);
   if (!tag || !added || variables.some((each) => each.startsWith('&'))) return undefined;
 
-  const asked = isLocal ? call : `${prefixOf(file, write.call)}${tag}(${parameters.map(outside).join(', ')})`;
+  const asked = isLocal ? call : `${modulePrefixOf(file, write.call)}${tag}(${parameters.map(outside).join(', ')})`;
   const result = deferral.after(asked, made.scope.fresh('result'));
   const pattern = bound ? codeOf(file, bound.pattern.range) : exports;
   const logs = write.home !== own.module.name && /\bLogger\./.test(made.body);
@@ -165,7 +166,7 @@ function getAndUpdateSuggestion(subject: LostUpdateContext, requests: readonly R
   if (read.call.args.length !== place.length || write.parameters.includes(undefined) || read.front !== write.front) return undefined;
   const nameOf = (e: Expr): string => write.parameters[write.given.indexOf(e)] ?? untranslatableMarker;
   const names = place.map(nameOf);
-  const scope = scopeOf(new Set([...names, 'fun', 'result', 'value']), read.handling.stateName);
+  const scope = createCallbackScope(new Set([...names, 'fun', 'result', 'value']), read.handling.stateName);
   const readName = (e: Expr): string => names[read.call.args.indexOf(e)] ?? untranslatableMarker;
   const [got, put] = [
     handlerCodeOf(read, readName, scope),
@@ -175,14 +176,14 @@ function getAndUpdateSuggestion(subject: LostUpdateContext, requests: readonly R
   const target = fillRequestTemplate(write, write.target, nameOf);
   if (!got || !put || !current || !target || put.reply !== ':ok') return undefined;
   // A branch without a write would store the old value again, so that must be a no-op.
-  const isAlways = section.statements.some((e) => isWholeOf(e, write.call));
+  const isAlways = section.statements.some((e) => statementConsistsOf(e, write.call));
   if (!isAlways && (put.before.length > 0 || /fetch\(|\{:/.test(current))) return undefined;
   const body = [...got.before, `{result, value} = fun.(${current})`, ...put.before, replyTupleCode(write.kind, 'result', put.state)].join(
     '\n',
   );
-  const message = `{:get_and_update, ${[...names.filter((name) => hasWord(body, name)), 'fun'].join(', ')}}`;
+  const message = `{:get_and_update, ${[...names.filter((name) => mentionsVariable(body, name)), 'fun'].join(', ')}}`;
   const call = requestCode(write, target, message, { scope, body });
-  const client = updateFunctionSuggestion(subject, { place, getAndUpdate: `${prefixOf(file, write.call)}get_and_update` });
+  const client = updateFunctionSuggestion(subject, { place, getAndUpdate: `${modulePrefixOf(file, write.call)}get_and_update` });
   const definition = elixir`
     @doc "Reads and writes in one step. The function returns a result and the new value."
     ${block(`def get_and_update(${[...names, 'fun'].join(', ')})`, call)}`;

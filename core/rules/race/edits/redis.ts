@@ -2,7 +2,7 @@
 
 import { bindingsUsedOutside, usesOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { branchesOf, dependsOn } from '../../../analysis/values/data-flow';
-import { isStatement, isWholeOf, statementOf } from '../../../analysis/values/result-branches';
+import { isStatement, statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
 import { callsBelow, containsKind, type Expr, statementsOf } from '../../../elixir/ir';
@@ -45,7 +45,7 @@ export function redisSuggestion(subject: LostUpdateContext): Suggestion | undefi
     },
     expiry: expire && seconds ? [send([expire, key, seconds])] : [],
   };
-  const counted = !more && (expire || !option || /KEEPTTL/i.test(option)) ? countingSuggestion(subject, commands) : undefined;
+  const counted = !more && (expire || !option || /KEEPTTL/i.test(option)) ? redisIncrementSuggestion(subject, commands) : undefined;
   const script = freshName(file, call, 'set_if_unchanged');
   return (
     counted ??
@@ -78,7 +78,7 @@ interface CounterCommands {
   readonly expiry: readonly string[];
 }
 
-function countingSuggestion(subject: LostUpdateContext, commands: CounterCommands): Suggestion | undefined {
+function redisIncrementSuggestion(subject: LostUpdateContext, commands: CounterCommands): Suggestion | undefined {
   const { raises, isHash, add, expiry } = commands;
   const plain = ({ subtracts, amount, sum, isResultUsed }: Increment) => {
     const { title, command } = add(subtracts, amount);
@@ -107,7 +107,8 @@ function incrementThenUndoSuggestion(
   const range = spanOf(steps);
   const isStep = (e: Expr): boolean => e.kind === 'match' && dependsOn(file, e.value, read.call);
   const isFixed = !containsKind(addition.by, 'call') && !usesVariableBoundIn(file, addition.by, spanOf(statements));
-  const isDropped = isWholeOf(written, write.call) && isStatement(file, written) && !bindingsUsedOutside(file, [written], written.range)[0];
+  const isDropped =
+    statementConsistsOf(written, write.call) && isStatement(file, written) && !bindingsUsedOutside(file, [written], written.range)[0];
   const isAlone = callsBelow(choice).every(
     (call) => call === write.call || !redisCommandOf(file, call) || call.module !== write.call.module,
   );

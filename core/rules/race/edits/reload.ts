@@ -1,5 +1,5 @@
 /** Decides whether an edit may reload a struct's row, and generates the code. Used by both the editor and `race --fix`. */
-import { lookUpDescription, perModule } from '../../../analysis/summaries/descriptions';
+import { lookUpDefinitionData, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { reachedFrom } from '../../../analysis/values/data-flow';
 import { type FileFacts, fullNameOf, functionClauseOf } from '../../../elixir/facts';
@@ -28,15 +28,15 @@ export function harmOfReload(code: Code, file: FileFacts, near: Expr, schema: st
   if (reaches(unsavedStructMarkers)) return 'the function may get a struct that is not stored yet, for which the reload raises.';
   if (code.filesWith([queryFilterMarkers]).length > 0)
     return "the Repo's `prepare_query/3` may hide the row from the reload, which then raises.";
-  const embedsOf = (module: string | undefined) => lookUpDescription(file, code, module, embedsIn);
+  const embedsOf = (module: string | undefined) => lookUpDefinitionData(file, code, module, embedsIn);
   const all = [...reachedFrom([schema], (module) => embedsOf(module)?.modules ?? [])];
   const resets = all.some(
-    (each, at) => embedsOf(each)?.hasVirtual || (at && lookUpDescription(file, code, each, schemasDefinedIn)?.unloaded[0]),
+    (each, at) => embedsOf(each)?.hasVirtual || (at && lookUpDefinitionData(file, code, each, schemasDefinedIn)?.unloaded[0]),
   );
   return resets ? 'the reload would reset the virtual fields and preloads of an embed.' : undefined;
 }
 
-export const usesPrefixes = (code: Code): boolean => code.filesWith([queryPrefixMarkers]).some(({ path }) => path.endsWith('.ex'));
+export const usesQueryPrefixes = (code: Code): boolean => code.filesWith([queryPrefixMarkers]).some(({ path }) => path.endsWith('.ex'));
 
 /**
  * Returns code generators for a reload. `get` queries the row. `merge` copies its columns into the old struct, keeping preloads, virtual

@@ -5,7 +5,7 @@ import { type Code, codeAround } from '../../../analysis/summaries/project-code'
 import { boundTo } from '../../../analysis/values/bindings';
 import { dependenciesOf, sameValue } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
-import { isResultUsed, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { isResultUsed, statementConsistsOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
 import {
@@ -23,7 +23,16 @@ import {
   valueOfPair,
 } from '../../../elixir/ir';
 import { appendItem } from '../../../lint/edits/basic';
-import { assignmentCode, clauseCode, codeOf, codeRangeOf, losesComment, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
+import {
+  assignmentCode,
+  clauseCode,
+  codeOf,
+  codeRangeOf,
+  losesComment,
+  modulePrefixOf,
+  replaceCode,
+  suggestFix,
+} from '../../../lint/edits/code';
 import { leavesUnusedVariable, removeUnusedCode } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import { wrapArgumentInCall } from '../../../lint/edits/pipes';
@@ -31,11 +40,11 @@ import { caseCode, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';
-import { isRepo } from '../analysis/commits';
+import { isRepoCall } from '../analysis/commits';
 import { fieldOf, type Guard, guardOf, readsField, type UnguardedIncrement } from '../analysis/row-checks';
 import type { FieldUpdate } from '../analysis/row-updates';
 import { queryMacro, schemaOfRow } from './ecto-query';
-import { amountOf } from './update-counter';
+import { signedAmountCode } from './update-counter';
 
 /** The size limit of a clause, in expressions. The whole clause is scanned for each of its updates. */
 const maxClauseSize = 1000;
@@ -93,14 +102,22 @@ function singleFieldChangeOf(file: FileFacts, { update, field, value }: FieldUpd
   const [row, changes] = changeset?.kind === 'call' && changeset.name === 'change' ? changeset.args : [];
   const [[pair, other], clause] = [pairsOf(changes), functionClauseOf(file, update)];
   if (!clause || clause.ids.end - clause.ids.start > maxClauseSize) return undefined;
-  if (row?.kind !== 'variable' || options || other || !value || pair?.value !== value || !isRepo(update) || !isWholeOf(statement, update))
+  if (
+    row?.kind !== 'variable' ||
+    options ||
+    other ||
+    !value ||
+    pair?.value !== value ||
+    !isRepoCall(update) ||
+    !statementConsistsOf(statement, update)
+  )
     return undefined;
   return { update, row, field, value, statement, clause };
 }
 
 function incrementOf(file: FileFacts, change: SingleFieldChange, [test, otherTest]: readonly Expr[]): Increment | undefined {
   const { update, field, value, statement } = change;
-  const [old, by, subtracts] = termsOf(boundTo(file, value) ?? value) ?? [];
+  const [old, by, subtracts] = sumOperandsOf(boundTo(file, value) ?? value) ?? [];
   const guard = test && guardOf(file, update, test, field);
   if (!old || !by || fieldOf(file, old) !== field || otherTest || (test && !guard) || losesComment(file, statement.range)) return undefined;
   return { ...change, old, by, subtracts: subtracts === true, test, guard };
@@ -121,7 +138,7 @@ function planUpdateAll(code: Code, file: FileFacts, project: ProjectFacts | unde
   const schema = schemaOfRow(code, file, row);
   const target = resultPatternOf(increment);
   const isUsed = (target && !isUnderscored(target)) || isResultUsed(file, statement);
-  const conditions = guard ? conditionOfQuery(file, guard, field, 'r', old) : '';
+  const conditions = guard ? guardAsWhereCode(file, guard, field, 'r', old) : '';
   if (schema.isKeyless || conditions === undefined || (isUsed && project?.dependencies.has('myxql'))) return undefined;
   if (target && !statementsAfter(file, statement)[0]) return undefined;
   return { ...increment, schema, target, isUsed, conditions };
@@ -152,9 +169,9 @@ function suggestUpdateAll(code: Code, file: FileFacts, plan: UpdateAllPlan): rea
 function updateAllCode(file: FileFacts, plan: UpdateAllPlan, macro: { readonly name: string }): string {
   const { update, row, field, value, by, subtracts, schema, isUsed, conditions } = plan;
   const isDecimal = (boundTo(file, value) ?? value).kind === 'call';
-  const amount = subtracts && isDecimal ? `Decimal.negate(${codeOf(file, by.range)})` : amountOf(file, { by, subtracts });
+  const amount = subtracts && isDecimal ? `Decimal.negate(${codeOf(file, by.range)})` : signedAmountCode(file, { by, subtracts });
   const query = `${macro.name}(r in ${schema.name}, where: r.${schema.key} == ^${row.name}.${schema.key}${conditions && ` and ${conditions}`}${isUsed ? `, select: r.${field}` : ''})`;
-  return `${query}\n|> ${prefixOf(file, update)}update_all(inc: [${field}: ${amount}]${schema.hasUpdatedAt ? ', set: [updated_at: DateTime.utc_now()]' : ''})`;
+  return `${query}\n|> ${modulePrefixOf(file, update)}update_all(inc: [${field}: ${amount}]${schema.hasUpdatedAt ? ', set: [updated_at: DateTime.utc_now()]' : ''})`;
 }
 
 /** Returns code that rebuilds the update's result, if it is used, from `fresh`, the variable that holds the new value. */
@@ -166,7 +183,7 @@ function resultCode(file: FileFacts, { update, row, field, statement, target, is
 }
 
 /** Parses `old + by`, `old - by`, `Decimal.add(old, by)` or `Decimal.sub(old, by)`. */
-function termsOf(e: Expr): readonly [old: Expr | undefined, by: Expr | undefined, subtracts: boolean] | undefined {
+function sumOperandsOf(e: Expr): readonly [old: Expr | undefined, by: Expr | undefined, subtracts: boolean] | undefined {
   const operator = e.kind === 'binary' ? e.operator : { 'Decimal.add': '+', 'Decimal.sub': '-' }[calledName(e)];
   return operator === '+' || operator === '-' ? [children(e)[0], children(e)[1], operator === '-'] : undefined;
 }
@@ -175,7 +192,7 @@ function termsOf(e: Expr): readonly [old: Expr | undefined, by: Expr | undefined
  * Translates the guard into a query condition on the binding `row`. Undefined if it cannot be expressed in SQL, or checks another row than
  * `old`.
  */
-function conditionOfQuery(file: FileFacts, { bounds }: Guard, field: string, row: string, old?: Expr): string | undefined {
+function guardAsWhereCode(file: FileFacts, { bounds }: Guard, field: string, row: string, old?: Expr): string | undefined {
   const isOfRow = (e: Expr) =>
     e.kind === 'field' &&
     bounds.some(({ left }) =>
@@ -188,7 +205,7 @@ function conditionOfQuery(file: FileFacts, { bounds }: Guard, field: string, row
       return old?.kind === 'field' && e.kind === 'field' && !sameValue(file, e, old) ? undefined : `${row}.${field}`;
     if (isOfRow(e)) return `${row}.${fieldOf(file, e)}`;
     if (!readsField(file, e, field)) return e.kind === 'integer' ? codeOf(file, e.range) : `^${asOperand(codeOf(file, e.range))}`;
-    const [first, second, subtracts] = termsOf(boundTo(file, e) ?? e) ?? [];
+    const [first, second, subtracts] = sumOperandsOf(boundTo(file, e) ?? e) ?? [];
     const [left, right] = [first && termOf(first), second && termOf(second)];
     return left && right && `${left} ${subtracts ? '-' : '+'} ${asOperand(right)}`;
   };
@@ -239,8 +256,8 @@ export function guardedIncrementSuggestions(
     source?.kind === 'binary' && source.left.kind === 'variable' && clauses?.kind === 'list'
       ? { row: source.left.name, clauses }
       : undefined;
-  const conditions = guard && conditionOfQuery(file, guard, field, own?.row ?? 'r');
-  if (!conditions || !isRepo(update) || !isWholeOf(statement, update)) return [];
+  const conditions = guard && guardAsWhereCode(file, guard, field, own?.row ?? 'r');
+  if (!conditions || !isRepoCall(update) || !statementConsistsOf(statement, update)) return [];
   const macro = queryMacro(file, update, 'where');
   const added = own
     ? appendItem(file, own.clauses, `where: ${conditions}`)

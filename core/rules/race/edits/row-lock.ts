@@ -1,6 +1,6 @@
 /** Suggests reading an Ecto row with `FOR UPDATE`, in one transaction with its update. */
 
-import { defineCallSearch, findInExpr, libraryOf } from '../../../analysis/calls/call-graph';
+import { defineCallSearch, findInExpr, libraryEntryOf } from '../../../analysis/calls/call-graph';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
@@ -10,17 +10,23 @@ import { ancestorsOf, type FileFacts, type FunctionDef, onceFor, parentOf, textO
 import { type Call, containsKind, descendants, type Expr, keywordValue } from '../../../elixir/ir';
 import type { LibraryFunction } from '../../../libraries/library';
 import { insertAt } from '../../../lint/edits/basic';
-import { assignmentCode, codeOf, doBlock, elixir, indented, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
-import { type Deferral, deferEffects, isCallOutside } from '../../../lint/edits/deferred';
+import { assignmentCode, codeOf, doBlock, elixir, indented, modulePrefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
+import { type Deferral, deferEffects, isCallDisjointFrom } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
-import { exportsOf, exprsOf, type Section, sectionOf, withResult } from '../../../lint/edits/sections';
+import {
+  type CriticalStatements,
+  criticalStatementsOf,
+  exportsTupleCode,
+  exprsOf,
+  withResultStatement,
+} from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { isRepo, readsOneRow, sendsHttpResponse, transactionOf } from '../analysis/commits';
-import { isChangedInMemory } from '../analysis/row-history';
+import { isRepoCall, readsOneRow, sendsHttpResponse, transactionOf } from '../analysis/commits';
+import { reloadMayLoseChanges } from '../analysis/row-history';
 import { queryMacro, schemaOfRow } from './ecto-query';
-import { harmOfReload, reloadCode, usesPrefixes } from './reload';
+import { harmOfReload, reloadCode, usesQueryPrefixes } from './reload';
 
 const cachedUsesOf = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
 
@@ -41,14 +47,14 @@ export const hasExternalEffect = (library: LibraryFunction | undefined): boolean
 
 /** Searches for effects outside the database. A dynamic call such as `handler.run(…)` counts, since it may do anything. */
 const externalEffectSearch = defineCallSearch(/./, (code, step) => {
-  const library = libraryOf(code, step);
+  const library = libraryEntryOf(code, step);
   return library ? hasExternalEffect(library) : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
 });
 
 /** The call depth searched for effects. Deeper than in rules, because a missed request would run while the row is locked. */
-const effectDepth = 8;
+const effectSearchDepth = 8;
 
-const rowInsertSearch = defineCallSearch(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
+const rowInsertSearch = defineCallSearch(/insert/, (code, step) => libraryEntryOf(code, step)?.does === 'inserts rows');
 
 /**
  * Suggests locking the row in a transaction. If the edit adds the transaction, it moves mail, requests, broadcasts and cache invalidations
@@ -64,13 +70,17 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const sharesKey = around && insertsBeforeSection(file, plan, around);
   if (sharesKey && project?.dependencies.has('myxql') && !project.dependencies.has('postgrex')) return [];
   const lock = (use.lock ?? 'FOR UPDATE').replace('UPDATE', sharesKey ? 'NO KEY UPDATE' : 'UPDATE');
-  const prefix = prefixOf(file, plan.repo);
+  const prefix = modulePrefixOf(file, plan.repo);
   const { reload, edits, directives } = lockingCode(file, plan, prefix, lock);
   const title = `${read ? 'Lock' : 'Reload'} the row with ${lock} in a transaction`;
   if (around) return suggestFix(title, ...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits)));
   const deferral = canWrapInTransaction(file, plan) && deferExternalEffects(file, plan);
   if (!deferral || (deferral.tails.length > 0 && section.exports.length > 0)) return [];
-  return suggestFix(title, ...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral)));
+  return suggestFix(
+    title,
+    ...directives,
+    replaceCode(file, section.range, sectionInTransactionCode(file, section, prefix, reload, edits, deferral)),
+  );
 }
 
 interface RowSource {
@@ -89,7 +99,7 @@ interface LockPlan extends RowSource {
   readonly name: string;
   readonly schema: ReturnType<typeof schemaOfRow>;
   /** The statements that run under the lock. */
-  readonly section: Section;
+  readonly section: CriticalStatements;
 }
 
 function lockableSourceOf(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): RowSource | undefined {
@@ -98,14 +108,14 @@ function lockableSourceOf(file: FileFacts, project: ProjectFacts | undefined, us
   const source = binding?.source;
   const given = use.read ?? (source?.from === 'value' ? source.expr : undefined);
   const read = given?.kind === 'call' && readsOneRow(given) ? given : undefined;
-  const repo = [read, update].find((call) => call && isRepo(call));
+  const repo = [read, update].find((call) => call && isRepoCall(call));
   // A reload would not refresh the fields that a pattern has already extracted from the row.
   const head = binding && parentOf(file, binding.at);
   const isTakenApart = head?.kind === 'match' && containsKind(head, 'pair');
   if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3')) return undefined;
   if (!read && (!binding || isTakenApart)) return undefined;
   // A read through a different repo may go to a replica, which takes no lock.
-  if (read?.module && update.module && isRepo(update) && read.module !== update.module) return undefined;
+  if (read?.module && update.module && isRepoCall(update) && read.module !== update.module) return undefined;
   return { binding, read, repo };
 }
 
@@ -119,15 +129,15 @@ function planLock(file: FileFacts, project: ProjectFacts | undefined, use: RowUs
   const schema = schemaOfRow(code, file, row);
   if (!read && !isSafeToReload(code, file, use, schema)) return undefined;
   if (uses.length > maxRowUses || (read ? dependenciesInFileOf(file, read).some(forbidsRowLock) : schema.isKeyless)) return undefined;
-  const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
-  const section = found && withResult(file, found);
+  const found = criticalStatementsOf(file, [update, ...(read ? [read] : uses), ...guarded]);
+  const section = found && withResultStatement(file, found);
   if (!section || (reloaded && contains(section.range, reloaded.at.range))) return undefined;
   return { ...source, code, update, guarded, name, schema, section };
 }
 
 function isSafeToReload(code: Code, file: FileFacts, { row, update }: RowUse, schema: LockPlan['schema']): boolean {
   // The reload would overwrite a changed field, or look in another tenant's table.
-  if (isChangedInMemory(code, [[row, file]], schema.unloaded) || keywordValue(update.args.at(-1), 'prefix')) return false;
+  if (reloadMayLoseChanges(code, [[row, file]], schema.unloaded) || keywordValue(update.args.at(-1), 'prefix')) return false;
   return !harmOfReload(code, file, update, schema.module);
 }
 
@@ -145,8 +155,8 @@ interface LockingCode {
 
 function lockingCode(file: FileFacts, { code, read, update, name, schema }: LockPlan, prefix: string, lock: string): LockingCode {
   const macro = queryMacro(file, update, 'lock');
-  const locking = read && lockedRead(file, read, lock);
-  const { get, merge } = reloadCode(name, schema.key, !read && usesPrefixes(code));
+  const locking = read && addLockToQuery(file, read, lock);
+  const { get, merge } = reloadCode(name, schema.key, !read && usesQueryPrefixes(code));
   const locked = prefix + get(`${macro.name}(${schema.name}, "${lock}")`);
   const current = freshName(file, update, 'locked');
   const merged = `${current} = ${locked}\n${name} = ${merge(current, schema.name)}\n`;
@@ -161,7 +171,7 @@ function canWrapInTransaction(file: FileFacts, { code, update, section }: LockPl
   if (exprsOf(section).some(isTransaction)) return false;
   // An insert that fails in another branch would abort the transaction, and lose its error. A later `raise` would undo an insert.
   const isAlternative = (e: Expr) => e.kind === 'call' && !precedes(file, e, update) && !precedes(file, update, e) && e !== update;
-  const isUndone = (e: Expr) => exprsOf(section).some((later) => raises(later) && precedes(file, e, later));
+  const isUndone = (e: Expr) => exprsOf(section).some((later) => isRaiseThrowOrExit(later) && precedes(file, e, later));
   return !exprsOf(section).some((e) => (isAlternative(e) || isUndone(e)) && findInExpr(rowInsertSearch, code, file, e));
 }
 
@@ -169,9 +179,9 @@ function deferExternalEffects(file: FileFacts, { code, read, update, guarded, se
   const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
   const mayActLater = (call: Call): boolean => precedes(file, update, call) && callsImpureForeignCode(code, file, call);
   const isEffect = (e: Expr): boolean =>
-    isCallOutside(e, operations) &&
+    isCallDisjointFrom(e, operations) &&
     (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) ||
-      findInExpr(externalEffectSearch, code, file, e, effectDepth) !== undefined ||
+      findInExpr(externalEffectSearch, code, file, e, effectSearchDepth) !== undefined ||
       mayActLater(e));
   return deferEffects(file, section.statements, operations, update, isEffect);
 }
@@ -181,7 +191,7 @@ function deferExternalEffects(file: FileFacts, { code, read, update, guarded, se
  * effect.
  */
 function callsImpureForeignCode(code: Code, file: FileFacts, call: Call, seen = new Set<FunctionDef>()): boolean {
-  if (!call.local) return !isRepo(call) && !isPureCall(code, call) && !call.module?.startsWith('Ecto.');
+  if (!call.local) return !isRepoCall(call) && !isPureCall(code, call) && !call.module?.startsWith('Ecto.');
   const def = calledFunction(file, call);
   if (!def || seen.has(def)) return false;
   seen.add(def);
@@ -194,11 +204,12 @@ function callsImpureForeignCode(code: Code, file: FileFacts, call: Call, seen = 
 export const forbidsRowLock = (e: Expr): boolean =>
   /^(?:distinct|group_by|union|(?:left|right|full)(?:_join)?)$/.test(e.kind === 'call' ? e.name : e.kind === 'atom' ? e.value : '');
 
-export const isTransaction = (e: Expr): boolean => e.kind === 'call' && isRepo(e) && e.name.startsWith('transact');
+export const isTransaction = (e: Expr): boolean => e.kind === 'call' && isRepoCall(e) && e.name.startsWith('transact');
 
-export const raises = (e: Expr): boolean => e.kind === 'call' && e.module === 'Kernel' && /^(?:raise|reraise|throw|exit)$/.test(e.name);
+export const isRaiseThrowOrExit = (e: Expr): boolean =>
+  e.kind === 'call' && e.module === 'Kernel' && /^(?:raise|reraise|throw|exit)$/.test(e.name);
 
-export function lockedRead(file: FileFacts, read: Call, lock: string): { edit: TextEdit; directives: readonly TextEdit[] } {
+export function addLockToQuery(file: FileFacts, read: Call, lock: string): { edit: TextEdit; directives: readonly TextEdit[] } {
   const { name: macro, edits: directives } = queryMacro(file, read, 'lock');
   const query = read.args[0] as Expr;
   const clauses = query.kind === 'call' && query.name === 'from' ? query.args[1] : undefined;
@@ -219,15 +230,23 @@ export const transactionCall = (callee: string, body: string, isImmediate = fals
     : `${callee}(fn ->\n  ${indented(body, '  ')}\nend)`;
 
 /** Returns code that runs the section in a transaction and preserves its result. */
-function inTransaction(file: FileFacts, section: Section, repo: string, reload: string, edits: readonly TextEdit[], deferral: Deferral) {
+function sectionInTransactionCode(
+  file: FileFacts,
+  section: CriticalStatements,
+  repo: string,
+  reload: string,
+  edits: readonly TextEdit[],
+  deferral: Deferral,
+) {
   const last = section.statements.at(-1) as Expr;
   const transaction = (code: string) => transactionCall(`${repo}transaction`, reload + code);
   const [body, name] = [codeOf(file, section.range, [...edits, ...deferral.edits]), freshName(file, last, 'outcome')];
-  if (section.exports.length > 0) return assignmentCode(`{:ok, ${exportsOf(section)}}`, transaction(`${body}\n${exportsOf(section)}`));
+  if (section.exports.length > 0)
+    return assignmentCode(`{:ok, ${exportsTupleCode(section)}}`, transaction(`${body}\n${exportsTupleCode(section)}`));
   const bound = assignmentCode(name, transaction(body));
   if (deferral.tails.length > 0) return `${bound}\n\n${doBlock(`with {:ok, ${name}} <- ${name}`, deferral.after(name, name))}`;
   if (!isResultUsed(file, last)) return transaction(body);
-  if (last.kind === 'call' && isRepo(last) && last.name === 'update' && !edits.some(({ range }) => contains(last.range, range))) {
+  if (last.kind === 'call' && isRepoCall(last) && last.name === 'update' && !edits.some(({ range }) => contains(last.range, range))) {
     const code = codeOf(file, last.range);
     const unwrapped = elixir`
       ${last.piped && code.includes('\n') ? `${code}\n|> case` : `case ${code}`} do

@@ -3,7 +3,7 @@
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { dependenciesOf, precedes } from '../../../analysis/values/data-flow';
-import { endsFunction, isWholeOf, statementOf } from '../../../analysis/values/result-branches';
+import { endsFunction, statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, findFunction, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, calledName } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -11,12 +11,12 @@ import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { addFunction, addFunctionClause } from '../../../lint/edits/definitions';
 import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
-import { effectsIn, retryOf } from '../../../lint/edits/retries';
-import { isKnownBefore, sectionOf } from '../../../lint/edits/sections';
+import { effectsIn, retryCallCode } from '../../../lint/edits/retries';
+import { criticalStatementsOf, isKnownBefore } from '../../../lint/edits/sections';
 import { restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
-import { columnOf, type EtsReadContext, missingClauseOf, rowWrittenBy, type WrittenRow } from '../analysis/ets-columns';
+import { columnOf, type EtsReadContext, notFoundClauseOf, rowWrittenBy, type WrittenRow } from '../analysis/ets-columns';
 import { isKeyedSet } from '../analysis/stores';
 
 const swapMissingRowClause = 'defp swap_row(table, [], row), do: :ets.insert_new(table, row)';
@@ -33,7 +33,7 @@ const swapFoundRowClause = elixir`
  */
 export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { call: read }, write }: LostUpdate): Suggestion | undefined {
   const [clause, own] = [functionClauseOf(file, read), rowWrittenBy(code, file, write.call)];
-  const retry = clause && retryOf(file, clause);
+  const retry = clause && retryCallCode(file, clause);
   if (!retry || !own || !isKeyedSet(file, write.store)) return undefined;
   const inserts = callsIn(file, clause).filter(
     (call) => call.name === write.call.name || /^:ets\.(?:insert|update_\w+)$/.test(calledName(call)),
@@ -49,7 +49,7 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
     const [row, statement] = [rowWrittenBy(code, file, insert), statementOf(file, insert)];
     if (!row || !(row.inserts || isLookup) || row.table !== own.table || row.key !== own.key || !precedes(file, read, insert))
       return undefined;
-    if (!isWholeOf(statement, insert) || !endsFunction(file, statement) || contains(insert.range, read.range)) return undefined;
+    if (!statementConsistsOf(statement, insert) || !endsFunction(file, statement) || contains(insert.range, read.range)) return undefined;
     if (effects.some((call) => call !== insert && (precedes(file, call, insert) || contains(insert.range, call.range)))) return undefined;
     const [expected, before] = isLookup ? [found] : expectedRows({ code, file, read }, insert, row);
     if (!expected) return undefined;
@@ -64,7 +64,7 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
       end`;
     edits.push(replaceCode(file, rest.range, before ? `${before}\n\n${conditional}` : conditional));
   }
-  const section = sectionOf(file, [reads]);
+  const section = criticalStatementsOf(file, [reads]);
   if (isLookup && !bound) {
     if (!section || !isKnownBefore(file, read, section)) return undefined;
     const inner = edits.filter(({ range }) => contains(reads.range, range));
@@ -97,7 +97,7 @@ function rowCodeOf(file: FileFacts, { module, args: [, given] }: Call, { key, co
 function expectedRows(reading: EtsReadContext, insert: Call, { table, key, columns }: WrittenRow): readonly (string | undefined)[] {
   const { file, read } = reading;
   const parent = parentOf(file, read);
-  const missing = parent?.kind === 'case' ? missingClauseOf(parent.clauses) : undefined;
+  const missing = parent?.kind === 'case' ? notFoundClauseOf(parent.clauses) : undefined;
   if (missing && contains(missing.range, insert.range)) return ['[]'];
   const [value, other] = columns.values();
   for (const e of value && !other ? dependenciesOf(file, value) : []) {

@@ -1,6 +1,6 @@
-import { bindingAt, bindingsUsedIn, boundTo } from '../../../analysis/values/bindings';
+import { bindingCreatedBy, bindingsUsedIn, boundTo } from '../../../analysis/values/bindings';
 import { branchesOf, calledFunction } from '../../../analysis/values/data-flow';
-import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
+import { statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand, fillTemplate, slot, slotsIn } from '../../../analysis/values/templates';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { calledName, children, containsKind, descendants, type Expr, isAtom, onlyClauseOf, statementsOf } from '../../../elixir/ir';
@@ -25,13 +25,13 @@ export function fillRequestTemplate(
 }
 
 /** The variable names used in the generated callback. */
-export interface Scope {
+export interface CallbackScope {
   readonly state: string;
   readonly from: string;
   fresh(wanted: string): string;
 }
 
-export function scopeOf(taken: Set<string>, state: string | undefined, isStateTaken = false): Scope {
+export function createCallbackScope(taken: Set<string>, state: string | undefined, isStateTaken = false): CallbackScope {
   const fresh = (wanted: string): string => {
     let name = wanted;
     for (let count = 1; taken.has(name); count++) name = count === 1 ? `new_${wanted}` : `${wanted}${count}`;
@@ -48,7 +48,7 @@ interface HandlerCode {
 }
 
 /** Returns the code that the process runs for a request. A non-trivial argument that is used twice is first bound to a variable. */
-export function handlerCodeOf(request: StateAccess, render: (e: Expr) => string, scope: Scope): HandlerCode | undefined {
+export function handlerCodeOf(request: StateAccess, render: (e: Expr) => string, scope: CallbackScope): HandlerCode | undefined {
   const { handling, args = request.given.map((_, at) => slot(at)) } = request;
   const templates = [...handling.before, handling.reply, handling.state ?? ''];
   const uses = templates.flatMap(slotsIn);
@@ -74,7 +74,7 @@ export function handlerCodeOf(request: StateAccess, render: (e: Expr) => string,
 export const replyTupleCode = (kind: StateAccess['kind'], reply: string, state: string): string =>
   kind === 'Agent' ? `{${reply}, ${state}}` : `{:reply, ${reply}, ${state}}`;
 
-export const hasWord = (code: string, word: string): boolean =>
+export const mentionsVariable = (code: string, word: string): boolean =>
   new RegExp(String.raw`(?<![\w.:@])${word.replace('?', '\\?')}(?![\w?!:(])`).test(code);
 
 interface MovedSection {
@@ -126,14 +126,18 @@ export function callbackBodyOf(moving: MovedSection, all: readonly Expr[], write
   // If the first statement reads the whole state, as in `n = Agent.get(agent, & &1)`, reuse its variable as the state's name.
   const isWhole = reading?.handling.before.length === 0 && reading.handling.reply === slot('state') && reading.result === slot('reply');
   const named = isWhole && reads?.kind === 'match' && writes.size === 1 ? textOf(file, reads.pattern.range) : undefined;
-  const isBoundOnce = variables.filter((e) => bindingAt(file, e)?.name === named).length === 1;
+  const isBoundOnce = variables.filter((e) => bindingCreatedBy(file, e)?.name === named).length === 1;
   const isNamed = named !== undefined && isBoundOnce && !write.handling.before[0];
-  const scope = scopeOf(new Set(names), isNamed ? named : requests.map(({ handling }) => handling.stateName).find(Boolean), isNamed);
+  const scope = createCallbackScope(
+    new Set(names),
+    isNamed ? named : requests.map(({ handling }) => handling.stateName).find(Boolean),
+    isNamed,
+  );
   const replies: string[] = [];
   const hoisted = new Map<Expr, string[]>();
 
   function isOfAgent(variable: Expr): boolean {
-    const at = (bindingAt(file, variable) ?? bindingsUsedIn(file, variable)[0])?.at;
+    const at = (bindingCreatedBy(file, variable) ?? bindingsUsedIn(file, variable)[0])?.at;
     return at !== undefined && requests.some(({ call }) => contains(call.range, at.range));
   }
   const holdsWrite = (e: Expr): boolean => [...writes].some(({ range }) => contains(e.range, range));
@@ -157,11 +161,11 @@ export function callbackBodyOf(moving: MovedSection, all: readonly Expr[], write
     const { before, reply, state } = run(request);
     const [statement, parent] = [statementOf(file, e), parentOf(file, e)];
     const changes = storing(state);
-    const isFirst = isWholeOf(statement, e) || (parent === statement && parent.kind === 'case');
+    const isFirst = statementConsistsOf(statement, e) || (parent === statement && parent.kind === 'case');
     const isKnown = !bindingsUsedIn(file, e).some(({ at }) => contains(statement.range, at.range) && !contains(e.range, at.range));
-    if (changes[0] ? !isFirst || hasWord(reply, scope.state) : before[0] && !(isFirst || isKnown))
+    if (changes[0] ? !isFirst || mentionsVariable(reply, scope.state) : before[0] && !(isFirst || isKnown))
       return [replace(e.range, untranslatableMarker)];
-    const name = reply.includes('\n') && !isWholeOf(statement, e) ? scope.fresh('current') : undefined;
+    const name = reply.includes('\n') && !statementConsistsOf(statement, e) ? scope.fresh('current') : undefined;
     if (name && !(isFirst || isKnown)) return [replace(e.range, untranslatableMarker)];
     hoisted.set(statement, [...(hoisted.get(statement) ?? []), ...before, ...changes, ...(name ? [assignmentCode(name, reply)] : [])]);
     if (name) return [replace(e.range, name)];
@@ -241,7 +245,7 @@ export function callbackBodyOf(moving: MovedSection, all: readonly Expr[], write
   const body = (comments + returning(isNamed ? all.slice(1) : all))
     .replace(/^( *)\{:ok, (\w+)\} = \{:ok, (.*)\}$/gm, '$1$2 = $3')
     .replace(/\{:reply, (\w+), \w+\} = /g, (match, reply, _, whole) =>
-      hasWord(whole.replace(match, ''), reply) ? match : match.replace(`, ${reply},`, ', _,'),
+      mentionsVariable(whole.replace(match, ''), reply) ? match : match.replace(`, ${reply},`, ', _,'),
     );
   return body.includes(untranslatableMarker) ? undefined : { body, scope, isUpdate, repliesOk: replies.every((each) => each === ':ok') };
 }

@@ -1,12 +1,12 @@
 /** Describes a request to one of the project's GenServers or Agents, and how the process handles it, as code templates. */
 
-import { calleeOf, lookUpDescription, perFunction, perModule } from '../../../analysis/summaries/descriptions';
+import { calleeOf, lookUpDefinitionData, perFunction, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
-import { bindingAt, bindingOf, boundTo, parameterOf, usesOfPattern } from '../../../analysis/values/bindings';
+import { bindingCreatedBy, bindingOf, boundTo, parameterIndexOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { dependenciesInFileOf, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
-import { argumentsFor, defaultsOf, type SlotNamer, slot, slotsIn, templateOf } from '../../../analysis/values/templates';
+import { argumentsByParameter, defaultTextsOf, type SlotNamer, slot, slotsIn, templateOf } from '../../../analysis/values/templates';
 import {
   type FileFacts,
   type FunctionClause,
@@ -90,12 +90,12 @@ const isRequest = (call: Call): boolean => /^(?:GenServer\.(?:call|cast)|Agent\.
 /** Describes the request that the call makes, directly or through a client function that does nothing else. */
 export function requestOf(code: Code, file: FileFacts, call: Call): Request | undefined {
   const isWorthReading = !isRequest(call) && (call.local || code.mayReach(`${call.module}.${call.name}`, /GenServer|Agent/, 0));
-  const client = isWorthReading ? lookUpDescription(file, code, calleeOf(call), clientsIn) : undefined;
+  const client = isWorthReading ? lookUpDefinitionData(file, code, calleeOf(call), clientFunctionsIn) : undefined;
   const sent = isRequest(call) ? describeSentRequest(file, call, () => undefined) : client?.sent;
   const front = client ? call.module : functionClauseOf(file, call)?.def.module.name;
   if (!sent || front === undefined) return undefined;
   const { defaults, result = slot('reply'), after: afterClient, names: parameters = [] } = client ?? {};
-  const given = defaults ? argumentsFor(call, defaults).map((arg, at) => arg ?? defaults[at]) : messageOf(file, call).slice(1);
+  const given = defaults ? argumentsByParameter(call, defaults).map((arg, at) => arg ?? defaults[at]) : messageOf(file, call).slice(1);
   const shared = { target: sent.target, timeout: sent.timeout, call, front, given, result, afterClient, parameters };
   if (sent.handling) return { ...shared, kind: 'Agent', home: front, handling: sent.handling };
   const handlerIn = (home: string) => serverOf(code, file, home)?.handlers.find(({ message }) => message === sent.message);
@@ -138,23 +138,23 @@ function describeClient(file: FileFacts, { clauses: [own, other] }: FunctionDef)
   if (!first || !call || second || more || (last && (last.kind !== 'atom' || first !== call))) return undefined;
   if (callsBelow(first).some((each) => !contains(call.range, each.range) && !utilityModules.has(each.module ?? ''))) return undefined;
   const slots: SlotNamer = (variable) =>
-    parameterOf(file, variable) ?? (bindingOf(file, variable)?.source.from === 'parameter' ? 'unknown' : undefined);
+    parameterIndexOf(file, variable) ?? (bindingOf(file, variable)?.source.from === 'parameter' ? 'unknown' : undefined);
   return {
     sent: describeSentRequest(file, call, slots),
     result: templateOf(file, last ?? first, slots, last ? [] : [replace(call.range, slot('reply'))]),
-    defaults: defaultsOf(file, own),
+    defaults: defaultTextsOf(file, own),
     names: own.clause.patterns.map((pattern) => (pattern.kind === 'variable' ? pattern.name : undefined)),
     after: insertionPointAfter(file, own.clause.range),
   };
 }
 
-const clientsIn = (file: FileFacts) => perFunction(file, (def) => describeClient(file, def));
+const clientFunctionsIn = (file: FileFacts) => perFunction(file, (def) => describeClient(file, def));
 
 /** Maps the variables of a clause to template slots. The clause's last parameter is the state. */
 function slotsOf(file: FileFacts, clause: Clause, outer: SlotNamer): SlotNamer {
   const state = new Set(clause.patterns.slice(-1).flatMap((pattern) => [...descendants(pattern)]));
   return (variable) => {
-    const binding = bindingOf(file, variable) ?? bindingAt(file, variable);
+    const binding = bindingOf(file, variable) ?? bindingCreatedBy(file, variable);
     if (!binding || !state.has(binding.at)) {
       const isOwn = binding && contains(clause.body.range, binding.at.range) && !/^[_&]/.test(binding.name);
       return isOwn ? `=${binding.name}` : outer(variable);
@@ -179,7 +179,7 @@ function agentHandlerTemplate(file: FileFacts, { name, args: [, fun, called, lis
   return done(statements.slice(0, -1), statements.at(-1) ?? 'nil');
 }
 
-export const serverOf = (code: Code, file: FileFacts, module: string) => lookUpDescription(file, code, module, serversIn);
+export const serverOf = (code: Code, file: FileFacts, module: string) => lookUpDefinitionData(file, code, module, serversIn);
 
 const serversIn = (file: FileFacts) => perModule(file, (module) => describeServer(file, module));
 
@@ -225,7 +225,7 @@ function inlinedHandlerTemplate(file: FileFacts, own: FunctionClause): HandlerTe
     stateName: nameInPattern(clause.patterns.at(-1)),
     names: items.map(nameInPattern),
   };
-  const isKept = outcomes.every(({ state }) => parameterOf(file, state) === def.arity - 1);
+  const isKept = outcomes.every(({ state }) => parameterIndexOf(file, state) === def.arity - 1);
   const replies = outcomes.map(({ at, reply }) => replace(at.range, reply ? template(reply) : ':ok'));
   const [only] = outcomes;
   if (!isKept && only?.at !== last) return undefined;

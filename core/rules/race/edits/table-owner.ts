@@ -16,7 +16,7 @@ import { isOneOf } from '../../../text/one-of';
 import { indentationAt } from '../../../text/positions';
 import { hasTableOption } from '../analysis/stores';
 
-const placeholder = 'create_table()';
+const createTablePlaceholder = 'create_table()';
 
 /**
  * Suggests creating the table at application start. Empty if the table is not public, if the application is unknown, or if the table counts
@@ -50,7 +50,7 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
   const call = isSetup ? `${def.module.name}.${def.name}()` : `:ets.new(${name}, [${items.join(', ')}])`;
   const edit = replace(
     start.range,
-    start.newText.replace(placeholder, () => call),
+    start.newText.replace(createTablePlaceholder, () => call),
   );
   return suggestFix('Create the table when the application starts', withEditPath(file, start.path, edit), ...exported);
 }
@@ -81,5 +81,5 @@ const applicationStartEditsIn = (file: FileFacts) =>
           /^\s*$/.test(file.text.slice(file.text.lastIndexOf('\n', range.start), range.start)),
       );
       const range = { start: (comment ?? statement).range.start, end: statement.range.end };
-      return { path: file.path, ...replaceCode(file, range, `${placeholder}\n${comment ? '\n' : ''}${codeOf(file, range)}`) };
+      return { path: file.path, ...replaceCode(file, range, `${createTablePlaceholder}\n${comment ? '\n' : ''}${codeOf(file, range)}`) };
     });

@@ -3,7 +3,7 @@
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { type Binding, bindingAt, bindingOf, bindingsUsedOutside, usesOf } from '../../../analysis/values/bindings';
+import { type Binding, bindingCreatedBy, bindingOf, bindingsUsedOutside, usesOf } from '../../../analysis/values/bindings';
 import {
   branchesAround,
   definitionOf,
@@ -12,7 +12,7 @@ import {
   dependsOn,
   sameValue,
 } from '../../../analysis/values/data-flow';
-import { isResultUsed, isStatement, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { isResultUsed, isStatement, statementConsistsOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import { callsTo, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import {
@@ -30,7 +30,7 @@ import { replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, codeRangeOf, indented, losesComment, removeWithSpaceAfter, replaceCode } from '../../../lint/edits/code';
 import { removeUnusedHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
-import { isKnownBefore, type Section, sectionOf } from '../../../lint/edits/sections';
+import { type CriticalStatements, criticalStatementsOf, isKnownBefore } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
@@ -38,7 +38,7 @@ import {
   type CounterStep,
   columnOf,
   type EtsReadContext,
-  missingClauseOf,
+  notFoundClauseOf,
   rowWrittenBy,
   valueBeforeStep,
   type WrittenRow,
@@ -51,16 +51,16 @@ export interface CounterEdit extends Suggestion {
   readonly isPlain: boolean;
 }
 
-interface Counter extends EtsReadContext {
+interface CounterUpdate extends EtsReadContext {
   readonly code: Code;
   readonly write: Call;
   readonly row: WrittenRow;
-  readonly section: Section;
+  readonly section: CriticalStatements;
   /** `sums` are the incremented columns, and `sets` are those set independently of the read. */
-  readonly sums: readonly Sum[];
+  readonly sums: readonly ColumnIncrement[];
   readonly sets: readonly (readonly [at: number, value: Expr])[];
   /** The first element of `sums`. */
-  readonly sum: Sum;
+  readonly sum: ColumnIncrement;
   /** `lookup` is the `case` on the read that contains the write, and `first` is its clause that inserts a missing row. */
   readonly lookup: Case | undefined;
   readonly first: Clause | undefined;
@@ -70,7 +70,7 @@ interface Counter extends EtsReadContext {
   readonly start: string | undefined;
 }
 
-interface Sum extends CounterStep {
+interface ColumnIncrement extends CounterStep {
   readonly at: number;
 }
 
@@ -78,11 +78,18 @@ interface Sum extends CounterStep {
  * Suggests `:ets.update_counter`. `all` holds the file's lost updates. If `all` is omitted, or another write could overwrite the count, the
  * edit has class `lab` instead of `fix`.
  */
-export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, all?: readonly LostUpdate[]): CounterEdit | undefined {
+export function updateCounterSuggestion(
+  code: Code,
+  file: FileFacts,
+  update: LostUpdate,
+  all?: readonly LostUpdate[],
+): CounterEdit | undefined {
   const counter = counterOf(code, file, update);
   const tests = counter && testsBefore(counter);
   if (!counter || !tests || tests.length > 1) return undefined;
-  const edits = tests[0] ? countUpTo(counter, tests[0]) : (countAtWrite(counter) ?? countInCase(counter));
+  const edits = tests[0]
+    ? clampedIncrementEdits(counter, tests[0])
+    : (replaceWriteWithIncrement(counter) ?? incrementInCaseSubject(counter));
   if (!edits) return undefined;
   const isConstant = counter.sums.every(({ by }) => by.kind === 'integer');
   const replaced = counter.section.statements.flatMap(callsBelow).filter((call) => edits.some(({ range }) => contains(range, call.range)));
@@ -97,7 +104,7 @@ export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, a
 }
 
 /** Whether no other lost update in this file overwrites the count, and no insert stores a float in it. */
-function hasNoConflictingWriter({ code, file, row, sums }: Counter, all: readonly LostUpdate[]): boolean {
+function hasNoConflictingWriter({ code, file, row, sums }: CounterUpdate, all: readonly LostUpdate[]): boolean {
   const mayBeSame = (other: WrittenRow): boolean => {
     const [own, theirs] = [row, other].map(({ key }) => /^\{?:\w+/.exec(key)?.[0]);
     return other.table === row.table && (own === undefined || theirs === undefined || own === theirs);
@@ -106,18 +113,20 @@ function hasNoConflictingWriter({ code, file, row, sums }: Counter, all: readonl
 }
 
 /** Returns the rows written by lost updates that `update_counter` cannot replace, and the columns in which an insert stores a float. */
-const conflictingWritesIn = onceFor((all: readonly LostUpdate[], { code, file }: Pick<Counter, 'code' | 'file'>): readonly WrittenRow[] => {
-  const rowsOf = (calls: readonly Call[]): readonly WrittenRow[] => calls.flatMap((call) => rowWrittenBy(code, file, call) ?? []);
-  const fractional = rowsOf(callsTo(file, [':ets.insert/2'])).flatMap((row) => {
-    const columns = new Map([...row.columns].filter(([, value]) => isFractional(definitionOf(file, value))));
-    return columns.size > 0 ? { ...row, columns } : [];
-  });
-  return [...fractional, ...rowsOf(all.filter((each) => !updateCounter(code, file, each)).map(({ write }) => write.call))];
-});
+const conflictingWritesIn = onceFor(
+  (all: readonly LostUpdate[], { code, file }: Pick<CounterUpdate, 'code' | 'file'>): readonly WrittenRow[] => {
+    const rowsOf = (calls: readonly Call[]): readonly WrittenRow[] => calls.flatMap((call) => rowWrittenBy(code, file, call) ?? []);
+    const fractional = rowsOf(callsTo(file, [':ets.insert/2'])).flatMap((row) => {
+      const columns = new Map([...row.columns].filter(([, value]) => isFractional(definitionOf(file, value))));
+      return columns.size > 0 ? { ...row, columns } : [];
+    });
+    return [...fractional, ...rowsOf(all.filter((each) => !updateCounterSuggestion(code, file, each)).map(({ write }) => write.call))];
+  },
+);
 
-function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: { call: write } }: LostUpdate): Counter | undefined {
-  const [row, section, reading] = [rowWrittenBy(code, file, write), sectionOf(file, [read, write]), { code, file, read }];
-  if (!row || !section || !isWholeOf(statementOf(file, write), write)) return undefined;
+function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: { call: write } }: LostUpdate): CounterUpdate | undefined {
+  const [row, section, reading] = [rowWrittenBy(code, file, write), criticalStatementsOf(file, [read, write]), { code, file, read }];
+  if (!row || !section || !statementConsistsOf(statementOf(file, write), write)) return undefined;
   const columns = [...row.columns].map(([at, value]) => ({ at, value, old: columnOf(reading, value) }));
   if (columns.some(({ at, value, old }) => (old ? old.at !== at : dependsOn(file, value, read)))) return undefined;
   const sums = columns.flatMap(({ at, old }) => (old?.step ? { at, ...old.step } : []));
@@ -126,7 +135,7 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
 
   const parent = parentOf(file, read);
   const lookup = parent?.kind === 'case' && contains(parent.range, write.range) ? parent : undefined;
-  const missing = lookup && missingClauseOf(lookup.clauses);
+  const missing = lookup && notFoundClauseOf(lookup.clauses);
   const [opening] = missing ? statementsOf(missing.body) : [];
   const initial = opening?.kind === 'call' ? rowWrittenBy(code, file, opening) : undefined;
   const isFirst = initial?.table === row.table && initial.key === row.key && initial.columns.size >= row.columns.size;
@@ -154,7 +163,7 @@ const isFractional = (e: Expr): boolean => e.kind === 'float' || (e.kind === 'bi
 type WriteCondition = readonly [condition: Expr, holds: boolean];
 
 /** Returns the conditions that guard the write within the section. Undefined if a pattern match decides whether it runs. */
-function testsBefore({ file, write, section, lookup }: Counter): readonly WriteCondition[] | undefined {
+function testsBefore({ file, write, section, lookup }: CounterUpdate): readonly WriteCondition[] | undefined {
   const tests: WriteCondition[] = [];
   for (const { branch, within } of branchesAround(file, write)) {
     if (!contains(section.range, branch.range)) break;
@@ -162,7 +171,7 @@ function testsBefore({ file, write, section, lookup }: Counter): readonly WriteC
     else if (branch.kind === 'cond' || branch === lookup) {
       for (const clause of branch.clauses.filter(({ id, range }) => id === within.id || range.start < within.range.start)) {
         const condition = branch.kind === 'cond' ? clause.patterns[0] : clause.guard;
-        if (branch === lookup && clause !== missingClauseOf(branch.clauses) && !takesAnyRow(clause.patterns[0])) return undefined;
+        if (branch === lookup && clause !== notFoundClauseOf(branch.clauses) && !takesAnyRow(clause.patterns[0])) return undefined;
         if (condition && !isAtom(condition, 'true')) tests.push([condition, clause === within]);
       }
     } else return undefined;
@@ -174,22 +183,22 @@ const takesAnyRow = (pattern: Expr | undefined): boolean =>
   pattern !== undefined &&
   ![...descendants(pattern)].some((e) => isOneOf(e.kind, 'integer', 'string', 'map') || (e.kind === 'atom' && e.value !== 'ok'));
 
-export const amountOf = (file: FileFacts, { by, subtracts }: CounterStep): string =>
+export const signedAmountCode = (file: FileFacts, { by, subtracts }: CounterStep): string =>
   subtracts ? `-${asOperand(codeOf(file, by.range))}` : codeOf(file, by.range);
 
 export const oldValueCode = (file: FileFacts, sum: string, { by, subtracts }: CounterStep): string =>
   `${sum} ${subtracts ? '+' : '-'} ${asOperand(codeOf(file, by.range))}`;
 
-const updateCounterCode = ({ row, ifMissing }: Counter, operation: string): string =>
+const updateCounterCode = ({ row, ifMissing }: CounterUpdate, operation: string): string =>
   `:ets.update_counter(${[row.table, row.key, operation, ...ifMissing].join(', ')})`;
 
 const itemOrListCode = (items: readonly string[]): string => (items.length === 1 ? items.join() : `[${items.join(', ')}]`);
 
-const incrementCode = (counter: Counter): string =>
-  updateCounterCode(counter, itemOrListCode(counter.sums.map((sum) => `{${sum.at + 1}, ${amountOf(counter.file, sum)}}`)));
+const incrementCode = (counter: CounterUpdate): string =>
+  updateCounterCode(counter, itemOrListCode(counter.sums.map((sum) => `{${sum.at + 1}, ${signedAmountCode(counter.file, sum)}}`)));
 
 /** Returns the lines still needed after `update_counter`: an update of the other columns, and the write's result. */
-function restOfWrite({ file, write, row, sets }: Counter): readonly string[] {
+function restOfWrite({ file, write, row, sets }: CounterUpdate): readonly string[] {
   const changes = sets.map(([at, value]) => `{${at + 1}, ${codeOf(file, value.range)}}`);
   const setting = changes.length > 0 ? [`:ets.update_element(${row.table}, ${row.key}, ${itemOrListCode(changes)})`] : [];
   const isReturned = isResultUsed(file, write) && statementOf(file, write) === write;
@@ -197,7 +206,7 @@ function restOfWrite({ file, write, row, sets }: Counter): readonly string[] {
 }
 
 /** Replaces the write with `update_counter`, binds the values that later code uses, and removes the statements that computed the sum. */
-function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
+function replaceWriteWithIncrement(counter: CounterUpdate): readonly TextEdit[] | undefined {
   const { file, read, write, row, section, sums, sum, lookup, first } = counter;
   const own = lookup?.clauses.find(({ body }) => contains(body.range, write.range));
   const statements = own ? statementsOf(own.body) : section.statements;
@@ -211,9 +220,11 @@ function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
 
   const remaining = (binding: Binding) =>
     usesOf(file, binding).filter(({ range }) => ![...steps, written].some((e) => contains(e.range, range)));
-  const bindings = [...steps, ...(own?.patterns ?? [])].flatMap((e) => [...descendants(e)].flatMap((part) => bindingAt(file, part) ?? []));
+  const bindings = [...steps, ...(own?.patterns ?? [])].flatMap((e) =>
+    [...descendants(e)].flatMap((part) => bindingCreatedBy(file, part) ?? []),
+  );
   const uses = bindings.flatMap(remaining);
-  const isSum = (e: Expr | undefined): boolean => isSumOf(counter, e);
+  const isSum = (e: Expr | undefined): boolean => isNewCounterValue(counter, e);
   if (uses.some((use) => sums.length > 1 || use.range.start < written.range.start || columnOf(counter, use)?.at !== sum.at))
     return undefined;
   const repeated = uses.map((use) => parentOf(file, use)).filter((e): e is Expr => e?.kind === 'binary' && isSum(e));
@@ -250,42 +261,48 @@ function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
 
   const isKeyBound = bindings.some((binding) => binding.name === row.key);
   const body = codeOf(file, codeRangeOf(own.body), edits);
-  if (lookup.clauses.length > 2 || (isKeyBound && !isKnownKey(counter)) || losesComment(file, lookup.range, [codeRangeOf(own.body)]))
+  if (lookup.clauses.length > 2 || (isKeyBound && !isKeyPassedToRead(counter)) || losesComment(file, lookup.range, [codeRangeOf(own.body)]))
     return undefined;
   const isInline = statementOf(file, lookup) === lookup || !body.includes('\n');
   return isInline && branchesContinueAlike(counter) ? [replaceCode(file, lookup.range, body)] : undefined;
 }
 
-const isKnownKey = ({ file, read, row }: Counter): boolean => read.args.some(({ range }) => codeOf(file, range) === row.key);
+const isKeyPassedToRead = ({ file, read, row }: CounterUpdate): boolean => read.args.some(({ range }) => codeOf(file, range) === row.key);
 
 /** Returns edits that prefix the row pattern's now unused variables with an underscore. */
-function underscoreUnusedBindings({ row }: Counter, { patterns: [pattern] }: Clause, bindings: readonly Binding[]): readonly TextEdit[] {
+function underscoreUnusedBindings(
+  { row }: CounterUpdate,
+  { patterns: [pattern] }: Clause,
+  bindings: readonly Binding[],
+): readonly TextEdit[] {
   const gone = bindings.filter(({ at, name }) => pattern && contains(pattern.range, at.range) && !name.startsWith('_') && name !== row.key);
   return gone.map(({ at, name }) => replace(at.range, `_${name}`));
 }
 
 /** Whether the code after the initial insert equals the code after the write, with the initial value substituted for the sum. */
-function branchesContinueAlike(counter: Counter): boolean {
+function branchesContinueAlike(counter: CounterUpdate): boolean {
   const { code, file, write, sum, first } = counter;
   const [opening] = first ? statementsOf(first.body) : [];
   const initial = opening?.kind === 'call' ? rowWrittenBy(code, file, opening)?.columns.get(sum.at) : undefined;
   const after = (statement: Expr | undefined): string => {
     const rest = statement ? statementsAfter(file, statement) : [];
     const firstValues = (e: Expr) =>
-      [...descendants(e)].flatMap((part) => (initial && isSumOf(counter, part) ? replace(part.range, codeOf(file, initial.range)) : []));
+      [...descendants(e)].flatMap((part) =>
+        initial && isNewCounterValue(counter, part) ? replace(part.range, codeOf(file, initial.range)) : [],
+      );
     return rest.map((e) => codeOf(file, e.range, firstValues(e))).join('\n');
   };
   return after(opening) === after(statementOf(file, write));
 }
 
 /** Whether `e` is the new value of the first incremented column. */
-function isSumOf(counter: Counter, e: Expr | undefined): boolean {
+function isNewCounterValue(counter: CounterUpdate, e: Expr | undefined): boolean {
   const [{ at, step } = { at: 0, step: undefined }, { sum }] = [columnOf(counter, e), counter];
   return at === sum.at && step?.subtracts === sum.subtracts && sameValue(counter.file, step.by, sum.by);
 }
 
 /** Keeps the `case`, but matches on the counter's old value. Needed if the branch for a missing row does something different. */
-function countInCase(counter: Counter): readonly TextEdit[] | undefined {
+function incrementInCaseSubject(counter: CounterUpdate): readonly TextEdit[] | undefined {
   const { sum, sums } = counter;
   if (sums.length > 1 || sum.by.kind !== 'integer') return undefined;
   return caseOnOldValue(counter, oldValueCode(counter.file, incrementCode(counter), sum), (old) => old);
@@ -295,12 +312,12 @@ function countInCase(counter: Counter): readonly TextEdit[] | undefined {
  * Rewrites a step of 1 that is guarded by a limit. `update_counter` clamps at the limit, and also returns the old value for the existing
  * check.
  */
-function countUpTo(counter: Counter, test: WriteCondition): readonly TextEdit[] | undefined {
+function clampedIncrementEdits(counter: CounterUpdate, test: WriteCondition): readonly TextEdit[] | undefined {
   const { code, file, read, write, section, sums, sum, sets, lookup, start } = counter;
   const limit = !sums[1] && sets.length === 0 && sum.by.kind === 'integer' && sum.by.value === 1 ? limitOf(counter, test) : undefined;
   // If the default is already at the limit, `update_counter` would insert a row that the original code refuses.
   if (limit === undefined || limit === start) return undefined;
-  const operation = `[{${sum.at + 1}, 0}, {${sum.at + 1}, ${amountOf(file, sum)}, ${limit}, ${limit}}]`;
+  const operation = `[{${sum.at + 1}, 0}, {${sum.at + 1}, ${signedAmountCode(file, sum)}, ${limit}, ${limit}}]`;
   if (lookup) return caseOnOldValue(counter, updateCounterCode(counter, operation), (old) => (old === '_' ? old : `[${old}, _]`));
   const [reads, ...later] = section.statements;
   const [old, other] = reads?.kind === 'match' ? bindingsUsedOutside(file, [reads], reads.range) : [];
@@ -308,11 +325,14 @@ function countUpTo(counter: Counter, test: WriteCondition): readonly TextEdit[] 
   const mayFail = later.slice(0, -1).some((e) => callsBelow(e).some((call) => call.name === 'raise' || !isPureCall(code, call)));
   if (!reads || !old || other || columnOf(counter, use)?.at !== sum.at || columnOf(counter, use)?.step || mayFail) return undefined;
   if (!contains(reads.range, read.range) || losesComment(file, reads.range)) return undefined;
-  return [replaceCode(file, reads.range, `[${old.name}, _] = ${updateCounterCode(counter, operation)}`), ...withoutWrite(counter, write)];
+  return [
+    replaceCode(file, reads.range, `[${old.name}, _] = ${updateCounterCode(counter, operation)}`),
+    ...removeWriteEdits(counter, write),
+  ];
 }
 
 /** Returns code for the highest value that the check lets the counter reach, or the lowest if it counts down. */
-function limitOf(counter: Counter, [condition, holds]: WriteCondition): string | undefined {
+function limitOf(counter: CounterUpdate, [condition, holds]: WriteCondition): string | undefined {
   const { file, read, section, sum } = counter;
   if (condition.kind !== 'binary') return undefined;
   for (const [value, limit] of bothOrders(condition)) {
@@ -333,7 +353,7 @@ function limitOf(counter: Counter, [condition, holds]: WriteCondition): string |
 }
 
 /** Removes a write that `update_counter` replaces, and any sum variable that only it used. */
-function withoutWrite(counter: Counter, write: Call): readonly TextEdit[] {
+function removeWriteEdits(counter: CounterUpdate, write: Call): readonly TextEdit[] {
   const { file, row } = counter;
   const statement = statementOf(file, write);
   const parent = parentOf(file, statement);
@@ -348,14 +368,14 @@ function withoutWrite(counter: Counter, write: Call): readonly TextEdit[] {
 }
 
 /** Rewrites the lookup's `case` to match on the counter's old value instead of on the row. */
-function caseOnOldValue(counter: Counter, subject: string, patternFor: (old: string) => string): readonly TextEdit[] | undefined {
+function caseOnOldValue(counter: CounterUpdate, subject: string, patternFor: (old: string) => string): readonly TextEdit[] | undefined {
   const { file, write, sum, sets, lookup, first, start } = counter;
   const opening = first && statementsOf(first.body)[0];
   if (!lookup || !first || opening?.kind !== 'call' || !start || sets.length > 0) return undefined;
   const found = lookup.clauses.filter((clause) => clause !== first);
   const bodies = lookup.clauses.map(({ body }) => codeRangeOf(body));
   if (losesComment(file, lookup.range, bodies)) return undefined;
-  const edits = [...withoutWrite(counter, write), ...withoutWrite(counter, opening)];
+  const edits = [...removeWriteEdits(counter, write), ...removeWriteEdits(counter, opening)];
   const bodyOf = ({ body }: Clause): string =>
     codeOf(
       file,

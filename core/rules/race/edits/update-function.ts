@@ -9,7 +9,7 @@ import { slot } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, isAtom } from '../../../elixir/ir';
 import { assignmentCode, codeOf, fnCode, replaceCode } from '../../../lint/edits/code';
-import { exportsOf, exprsOf, isKnownBefore, type Section, withResult } from '../../../lint/edits/sections';
+import { type CriticalStatements, exportsTupleCode, exprsOf, isKnownBefore, withResultStatement } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 import { callbackBodyOf } from './state-callback';
@@ -19,7 +19,7 @@ export interface LostUpdateContext {
   readonly code: Code;
   readonly file: FileFacts;
   readonly update: LostUpdate;
-  readonly section: Section;
+  readonly section: CriticalStatements;
 }
 
 export interface UpdateFunctions {
@@ -42,7 +42,7 @@ export function updateFunctionSuggestion(
   how: UpdateFunctions,
 ): Suggestion | undefined {
   const { read, write } = update;
-  const section = withResult(file, given);
+  const section = withResultStatement(file, given);
   const { statements, range } = section;
   const isForeign = (e: Expr) =>
     e.kind === 'call' && e !== read.call && e !== write.call && (!isPureCall(code, e) || /^(?:raise|throw|exit|self)$/.test(e.name));
@@ -61,7 +61,7 @@ export function updateFunctionSuggestion(
   const reply = how.fallback ? `if(is_nil(${state}), do: ${how.fallback}, else: ${state})` : state;
   const get = { ...agent, call: read.call, given: [], handling: { before: [], reply, stateName: 'current' } };
   const put = { ...agent, call: write.call, given: [write.value], handling: { before: [], reply: ':ok', state: slot(0) } };
-  const exports = section.exports[0] && exportsOf(section);
+  const exports = section.exports[0] && exportsTupleCode(section);
   const isLast = written === statements.at(-1);
   const isPlain = isLast && !exports && how.update !== undefined;
   const name = isPlain ? how.update : how.getAndUpdate;

@@ -18,14 +18,14 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, callsBelow, keywordPair, pairsOf } from '../../../elixir/ir';
-import { codeOf, prefixOf, replaceCode, spliceArguments, suggestToLab } from '../../../lint/edits/code';
+import { codeOf, modulePrefixOf, replaceCode, spliceArguments, suggestToLab } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { effectsIn, retryOf } from '../../../lint/edits/retries';
+import { effectsIn, retryCallCode } from '../../../lint/edits/retries';
 import { caseCode } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { isDependencyOlderThan, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
-import { isRepo } from '../analysis/commits';
+import { isRepoCall } from '../analysis/commits';
 import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
 
 export const atomListCode = (columns: readonly string[]): string => `[${columns.map((column) => `:${column}`).join(', ')}]`;
@@ -37,9 +37,9 @@ export function upsertOptions(columns: readonly string[], target = atomListCode(
 
 /** Returns the edit that turns the insert into an upsert. Not possible on MySQL, which has neither a conflict target nor `RETURNING`. */
 function upsertOf(file: FileFacts, project: ProjectFacts | undefined, { insert: given, schema, columns = [] }: ConditionalInsert) {
-  const helper = isRepo(given) ? undefined : calledFunction(file, given);
+  const helper = isRepoCall(given) ? undefined : calledFunction(file, given);
   const [insert, other] = helper ? resultsOfFunction(helper) : [given];
-  if (insert?.kind !== 'call' || !isRepo(insert) || project?.dependencies.has('myxql')) return undefined;
+  if (insert?.kind !== 'call' || !isRepoCall(insert) || project?.dependencies.has('myxql')) return undefined;
   if (other || (helper && schemaOf(file, insert.args[0]) !== schema) || !/^insert!?$/.test(insert.name)) return undefined;
   // Ecto 2 has no `{:replace, fields}`.
   if (isDependencyOlderThan(project, 'ecto', '3')) return undefined;
@@ -76,18 +76,19 @@ export function upsertOrRetrySuggestions(
     return suggestToLab({ title: 'Upsert, and return the stored row', caveat }, upsertOf(file, project, found));
 
   const clause = functionClauseOf(file, insert);
-  const [retry, [row, options], site] = [clause && retryOf(file, clause), insert.args, callSiteOf(file, insert)];
-  if (!clause || !retry || !row || options || !site || !isRepo(insert)) return [];
+  const [retry, [row, options], site] = [clause && retryCallCode(file, clause), insert.args, callSiteOf(file, insert)];
+  if (!clause || !retry || !row || options || !site || !isRepoCall(insert)) return [];
   if (statementOf(file, insert) !== insert || later[0] || !endsFunction(file, insert) || statementsAfter(file, insert)[0]) return [];
   // A failed insert aborts the transaction around it.
   if (mayRunInside(code, site, 'transaction')) return [];
-  const isRepeated = (call: Call) => call !== asked && precedes(file, call, insert) && !contains(insert.range, call.range) && !isRepo(call);
+  const isRepeated = (call: Call) =>
+    call !== asked && precedes(file, call, insert) && !contains(insert.range, call.range) && !isRepoCall(call);
   if (effectsIn(clause, code, file).some(isRepeated)) return [];
   const steps = [
     codeOf(file, row.range),
     ...(definitionOf(file, row).kind === 'map' ? ['Ecto.Changeset.change()'] : []),
     `Ecto.Changeset.unique_constraint(${atomListCode(columns)})`,
-    `${prefixOf(file, insert)}insert()`,
+    `${modulePrefixOf(file, insert)}insert()`,
   ];
   const unwrapped = '{:ok, row} -> row\n{:error, changeset} -> raise Ecto.InvalidChangesetError, action: :insert, changeset: changeset';
   const retrying = caseCode(steps.join('\n|> '), freshName(file, insert, 'inserted'), [

@@ -8,17 +8,17 @@ import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { everything } from '../../../analysis/values/flow/parts';
 import { callsTo, collect, type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { keywordValue } from '../../../elixir/ir';
-import { childOf, restartIn } from '../../../project/on-demand';
+import { parseChildSpec, restartOptionOf } from '../../../project/on-demand';
 import type { ProjectFacts } from '../../../project/project';
 
 const restartChildFunctions = ['Supervisor.restart_child/2', ':supervisor.restart_child/2'];
 const startChildFunctions = ['Supervisor.start_child/2', 'DynamicSupervisor.start_child/2', ':supervisor.start_child/2'];
 const monitorCallPattern = /^(?::net_kernel\.monitor_nodes|Node\.monitor|Process\.monitor|:erlang\.monitor(?:_node)?)$/;
 
-export function restartOf(module: ModuleDef): string | undefined {
+export function restartModeOf(module: ModuleDef): string | undefined {
   const spec = findFunction(module, 'child_spec', 1);
   const written = spec ? resultsOfFunction(spec) : module.uses.flatMap(({ options }) => options ?? []);
-  return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
+  return written.map((options) => restartOptionOf(options).restart).find((restart) => restart !== undefined);
 }
 
 /** Traces a value to the modules and atoms that name a child or a supervisor. A result of `which_children` gives `all`. */
@@ -29,7 +29,7 @@ const childNameFlow = defineFlow<string>('names of children', {
   },
 });
 
-const restartsIn = (file: FileFacts) =>
+const childStartCallsIn = (file: FileFacts) =>
   callsTo(file, [...restartChildFunctions, ...startChildFunctions]).flatMap((call) => {
     const site = callSiteOf(file, call);
     return site ? { within: site.function.module, key: summaryKeyOf(site.function), at: site.at, args: call.args.map(({ id }) => id) } : [];
@@ -39,10 +39,10 @@ const restartsIn = (file: FileFacts) =>
 const childIdsIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     const id = keywordValue(e.kind === 'call' ? e.args[1] : e, 'id');
-    return id ? { id: constantOf(file, id), child: childOf(file, e)?.module } : [];
+    return id ? { id: constantOf(file, id), child: parseChildSpec(file, e)?.module } : [];
   });
 
-const supervisorsIn = (file: FileFacts) =>
+const supervisorOptionsIn = (file: FileFacts) =>
   callsTo(file, ['Supervisor.start_link']).flatMap(({ args }) => args.slice(1).map((e) => ({ within: moduleOf(file, e)?.name, id: e.id })));
 
 /** Whether a process that reacts to messages, such as node events or a timer, restarts the module's child. */
@@ -54,7 +54,7 @@ export function isRestartedElsewhere(project: ProjectFacts, module: string): boo
   const specs = [...code.gatherAt(module, childIdsIn), ...places.flatMap(({ path }) => code.gatherIn(path, childIdsIn))];
   const ids = [module, ...[...options, ...specs.filter(({ child }) => child === module)].flatMap(({ id }) => id ?? [])];
   const supervisors = places.flatMap(({ path, supervisor }) =>
-    code.gatherIn(path, supervisorsIn).flatMap(({ within, id }) => (within === supervisor ? namesAt(path, id) : [])),
+    code.gatherIn(path, supervisorOptionsIn).flatMap(({ within, id }) => (within === supervisor ? namesAt(path, id) : [])),
   );
   // The supervisor drops the specification of a temporary child that returns `:ignore`.
   const isTemporary = options.some(({ restart }) => restart === ':temporary');
@@ -63,7 +63,7 @@ export function isRestartedElsewhere(project: ProjectFacts, module: string): boo
     code.functionsOf(fn.module).some(({ steps, callback }) => !callback && steps.some(({ calls }) => monitorCallPattern.test(calls))) ||
     undefined;
 
-  return code.gather([/start_child\b/], restartsIn).some(({ within, key, at, args }) => {
+  return code.gather([/start_child\b/], childStartCallsIn).some(({ within, key, at, args }) => {
     const fn = code.functionsOf(within).find((each) => summaryKeyOf(each) === key);
     if (!fn?.steps[at] || (isTemporary && fn.steps[at].calls.endsWith('restart_child'))) return false;
     const site = { function: fn, at };

@@ -1,7 +1,7 @@
 /** Determines how a process with a cluster-wide name is started: on every node, or on demand. */
 
 import { roleOf } from '../../../analysis/sources/file-role';
-import { lookUpDescription, perModule } from '../../../analysis/summaries/descriptions';
+import { lookUpDefinitionData, perModule } from '../../../analysis/summaries/descriptions';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { calledFunction, definitionOf, dependenciesInFileOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../../analysis/values/evaluation/evaluate';
@@ -14,7 +14,7 @@ import type { ChildPlace, ProjectFacts } from '../../../project/project';
 import { resultWhenNameTaken } from '../../../project/usage/already-started';
 import { lookupOf, nameSharingOf, placeOfClusterName } from '../../../project/usage/cluster-names';
 import { contains, type Range } from '../../../text/positions';
-import { restartOf } from './restarted-children';
+import { restartModeOf } from './restarted-children';
 
 /** Returns where supervisors list the module as a child, outside tests and singleton wrappers. Every node is assumed to start these. */
 export function staticChildren(project: ProjectFacts, module: string): readonly ChildPlace[] {
@@ -30,7 +30,7 @@ function isUnderSingleton(project: ProjectFacts, place: ChildPlace, hops = 3): b
 }
 
 /** Returns the offsets of child specs that are templates of a `:simple_one_for_one` supervisor, and so are not started at boot. */
-export const templatesIn = (file: FileFacts): readonly number[] =>
+export const simpleOneForOneSpecsIn = (file: FileFacts): readonly number[] =>
   callsTo(file, childListFunctions)
     .filter(({ args }) => constantOf(file, optionsIn(file, args[1]).get('strategy')) === ':simple_one_for_one')
     .flatMap(({ args: [children] }) => (children ? dependenciesInFileOf(file, children).map(({ range }) => range.start) : []));
@@ -58,7 +58,7 @@ export function findRestartedOnDemandChild(
   project: ProjectFacts | undefined,
 ): StartedChild | undefined {
   const code = codeAround(file, project);
-  const { restart, trapsExits, takesConflict } = lookUpDescription(file, code, module, serversIn) ?? {};
+  const { restart, trapsExits, takesConflict } = lookUpDefinitionData(file, code, module, conflictHandlingByModule) ?? {};
   const started = startedOnDemand(code).filter((child) => child.module === module);
   // If the process traps exits, Horde's conflict signal is only a message. The process keeps running, or stops with a reason that restarts
   // only a permanent child.
@@ -75,9 +75,9 @@ export function findRestartedOnDemandChild(
   });
 }
 
-export const serversIn = (file: FileFacts) =>
+export const conflictHandlingByModule = (file: FileFacts) =>
   perModule(file, (module) => ({
-    restart: restartOf(module),
+    restart: restartModeOf(module),
     trapsExits: atomsIn(module, file).has('trap_exit'),
     takesConflict: atomsIn(module, file).has('name_conflict'),
     failsIfTaken: callsIn(file, module).some((call) => call.name === 'start_link' && resultWhenNameTaken(file, call)?.kind === 'error'),
@@ -99,9 +99,9 @@ function clausesExpectingDuplicateIn(file: FileFacts): readonly Range[] {
  * or has a `name:` read from options.
  */
 export const startsWithGivenName = (file: FileFacts, module: ModuleDef): readonly Call[] =>
-  resultsOfFunction(findFunction(module, 'start_link', 1)).filter((e): e is Call => e.kind === 'call' && isGivenName(file, e));
+  resultsOfFunction(findFunction(module, 'start_link', 1)).filter((e): e is Call => e.kind === 'call' && mayPassCallersName(file, e));
 
-function isGivenName(file: FileFacts, call: Call): boolean {
+function mayPassCallersName(file: FileFacts, call: Call): boolean {
   const last = call.name === 'start_link' ? call.args.at(-1) : undefined;
   if (!last || last.kind === 'variable') return last !== undefined;
   const name = optionsIn(file, last).get('name');

@@ -9,11 +9,11 @@ import { replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
+import { addCaseClause, caseOnCallCode, removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
-import { restartOf } from '../analysis/restarted-children';
+import { restartModeOf } from '../analysis/restarted-children';
 import { startsWithGivenName } from '../analysis/supervised-starts';
 
 type Edits = readonly (TextEdit | undefined)[];
@@ -24,7 +24,7 @@ type Edits = readonly (TextEdit | undefined)[];
  * `result` is the expression currently returned for a taken name: the start call itself, or a clause's last expression.
  */
 export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Call, result: Expr, singletons = 1): readonly Suggestion[] {
-  if ((restartOf(module) ?? 'permanent') !== 'permanent') return [];
+  if ((restartModeOf(module) ?? 'permanent') !== 'permanent') return [];
   const name = freshName(file, start, 'stand_by');
   const helper = elixir`
     # Exits after the running process does, so the supervisor calls start_link again and one node
@@ -77,18 +77,18 @@ function addClauseForStart(file: FileFacts, start: Call, clause: string): TextEd
   if (parent?.kind === 'case') return addCaseClause(file, parent, clause);
   if (parent?.kind === 'match' && parent.pattern.kind === 'variable') return undefined;
   if (parent?.kind !== 'match' && parent?.kind !== 'arrow')
-    return replaceCode(file, start.range, caseOn(file, start, [clause, 'other -> other']));
+    return replaceCode(file, start.range, caseOnCallCode(file, start, [clause, 'other -> other']));
   const whole = parentOf(file, parent);
   const isOnlyStep = whole?.kind === 'with' && whole.steps.length === 1 && whole.otherwise.length === 0;
   if (parent.kind === 'arrow' && (!isOnlyStep || parent.guard || losesComment(file, whole.range, [whole.body.range]))) return undefined;
   const rest = isOnlyStep ? { range: whole.range, code: codeOf(file, whole.body.range) } : restOfBlock(file, parent);
   if (!rest.code) return undefined;
   const success = clauseCode(codeOf(file, parent.pattern.range), rest.code);
-  return replaceCode(file, rest.range, caseOn(file, start, [success, clause, 'other -> other']));
+  return replaceCode(file, rest.range, caseOnCallCode(file, start, [success, clause, 'other -> other']));
 }
 
 /** For each module whose `start_link` passes on a caller-supplied name, returns the standby suggestion. */
-export const standbyIn = (file: FileFacts) =>
+export const standbySuggestionsByModule = (file: FileFacts) =>
   perModule(file, (module) => {
     const [start, other] = startsWithGivenName(file, module);
     const [found] = start && !other ? standbySuggestions(file, module, start, start) : [];

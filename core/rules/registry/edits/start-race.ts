@@ -1,13 +1,19 @@
 /** Lets the caller that loses the race to start a named process use the winner's process. */
 
-import { branchesFor, endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import {
+  branchesMatchingResultOf,
+  endsFunction,
+  statementConsistsOf,
+  statementOf,
+  statementsAfter,
+} from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, containsKind, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, indented, replaceCode, suggestFix, suggestToLab } from '../../../lint/edits/code';
-import { retryOf } from '../../../lint/edits/retries';
-import { sectionOf, wrapSection } from '../../../lint/edits/sections';
-import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
+import { retryCallCode } from '../../../lint/edits/retries';
+import { criticalStatementsOf, wrapSection } from '../../../lint/edits/sections';
+import { addCaseClause, caseOnCallCode, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { starterOf } from '../../../project/usage/cluster-names';
 import { contains } from '../../../text/positions';
@@ -26,7 +32,9 @@ export function startRaceSuggestions(file: FileFacts, race: Race): readonly Sugg
 
 /** Whether the code after the start makes a call that the "found" branch does not. The loser of the race would repeat that setup. */
 function setsUpProcess(file: FileFacts, { lookup, start }: Race, following: readonly Expr[]): boolean {
-  const whenFound = branchesFor(file, lookup).flatMap(({ body }) => (contains(body.range, start.range) ? [] : callsBelow(body)));
+  const whenFound = branchesMatchingResultOf(file, lookup).flatMap(({ body }) =>
+    contains(body.range, start.range) ? [] : callsBelow(body),
+  );
   const isShared = (call: Call): boolean => whenFound.some((other) => textOf(file, other.range) === textOf(file, call.range));
   return following.some((e) => !calledName(e).startsWith('Logger.') && !callsBelow(e).every(isShared));
 }
@@ -46,7 +54,8 @@ function acceptAlreadyStarted(file: FileFacts, race: Race): readonly Suggestion[
     return suggest(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd(), 1));
   if (statementOf(file, parent) !== parent) return [];
   const [after, rest] = [statementsAfter(file, parent), restOfBlock(file, parent)];
-  const both = (body: string, name = pid.name) => caseOn(file, start, [clauseCode(`{:ok, ${name}}`, body), clauseCode(taken(name), body)]);
+  const both = (body: string, name = pid.name) =>
+    caseOnCallCode(file, start, [clauseCode(`{:ok, ${name}}`, body), clauseCode(taken(name), body)]);
   if (after.length === 0) return suggest(title, replaceCode(file, parent.range, both('{:ok, pid}', 'pid')));
   const isOnlyReturned = !rest.code.includes('\n') && !after.some((e) => containsKind(e, 'call'));
   if (isOnlyReturned) return suggest(title, replaceCode(file, rest.range, both(rest.code)));
@@ -59,13 +68,13 @@ function acceptAlreadyStarted(file: FileFacts, race: Race): readonly Suggestion[
 function stopLoser(file: FileFacts, { lookup, start }: Race, registration: Call): readonly Suggestion[] {
   const [own, statement, pid] = [functionClauseOf(file, start), statementOf(file, registration), registration.args[1]];
   if (!own || registration.module !== ':global' || pid?.kind !== 'variable' || !endsFunction(file, statement)) return [];
-  const retry = retryOf(file, own);
+  const retry = retryCallCode(file, own);
   const first = statementsOf(own.clause.body)[0];
   const stop = stopCodeFor(file, starterOf(file, registration), pid.name);
-  if (!stop || !retry || first !== statementOf(file, lookup) || !isWholeOf(statement, registration)) return [];
+  if (!stop || !retry || first !== statementOf(file, lookup) || !statementConsistsOf(statement, registration)) return [];
   const rest = restOfBlock(file, statement);
   const lost = `# Another caller was faster: use its process.\n${stop}\n${retry}`;
-  const code = caseOn(file, registration, [clauseCode(':yes', rest.code || ':yes'), clauseCode(':no', lost)]);
+  const code = caseOnCallCode(file, registration, [clauseCode(':yes', rest.code || ':yes'), clauseCode(':no', lost)]);
   return suggestFix('Stop the new process if the name is taken', replaceCode(file, rest.range, code));
 }
 
@@ -84,7 +93,7 @@ function stopCodeFor(file: FileFacts, start: Call | undefined, pid: string): str
  */
 function suggestStartUnderLock(file: FileFacts, { lookup, start }: Race): readonly Suggestion[] {
   const name = textOf(file, lookup.callee) === ':global.whereis_name' ? lookup.args[0] : undefined;
-  const section = sectionOf(file, [lookup, start]);
+  const section = criticalStatementsOf(file, [lookup, start]);
   if (!name || !section || isInCapture(file, lookup)) return [];
   const locked = (body: string) => `:global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->\n  ${indented(body, '  ')}\nend)`;
   return suggestToLab('Look it up and start it under a cluster-wide lock', wrapSection(file, section, locked));

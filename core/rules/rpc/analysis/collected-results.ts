@@ -2,8 +2,8 @@
  * Follows a remote call's result through lists, tuples, accumulators and local functions, to a use that assumes that the call succeeded.
  */
 
-import { type Holder, traceForward, type Use } from '../../../analysis/values/flow/forward';
-import { type Part as Held, type Selectors, withPath } from '../../../analysis/values/flow/parts';
+import { type TracedUse, traceForward, type ValueHolder } from '../../../analysis/values/flow/forward';
+import { type ValuePart as Held, type Selectors, withPath } from '../../../analysis/values/flow/parts';
 import { ancestorsOf, type CodeUnit, exprsIn, type FileFacts, functionClauseOf, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, isEnumeration } from '../../../elixir/ir';
 
@@ -26,28 +26,29 @@ export const namesBadrpc = onceFor((about: CodeUnit | FileFacts, file: FileFacts
  */
 export function misuseOf(file: FileFacts, results: readonly Expr[], takesApart: (by: Expr) => boolean): Misuse | undefined {
   const isChecking = (e: Expr) => namesBadrpc(functionClauseOf(file, e) ?? file, file);
-  const to = (_: FileFacts, use: Use): Misuse['effect'] | readonly Held[] | undefined => {
+  const to = (_: FileFacts, use: TracedUse): Misuse['effect'] | readonly Held[] | undefined => {
     const { kind, by, path } = use;
     if (isChecking(by)) return undefined;
     if (kind === 'returned' || by.kind === 'if' || by.kind === 'string') return [];
     if (kind !== 'operand') return undefined;
     if (path.length === 0) return calledName(by) === 'Task.await' ? [[by, path]] : takesApart(by) ? 'raises' : undefined;
-    return by.kind === 'call' ? effectOf(file, by, path) : undefined;
+    return by.kind === 'call' ? failureEffectInCall(file, by, path) : undefined;
   };
-  const stopAt = (_: FileFacts, by: Expr, { path }: Holder) =>
+  const stopAt = (_: FileFacts, by: Expr, { path }: ValueHolder) =>
     isChecking(by) ||
     (by.kind === 'call' &&
-      (effectOf(file, by, path) !== undefined || (path[0] === 'item' && truthTestCallPattern.test(calledName(by)) && by.args.length > 1)));
+      (failureEffectInCall(file, by, path) !== undefined ||
+        (path[0] === 'item' && truthTestCallPattern.test(calledName(by)) && by.args.length > 1)));
   const { sinks, open, isCut } = traceForward(file, { stopAt, to }, withPath(results, []));
   const misuse = open.length > 0 || isCut ? undefined : sinks.find(({ at }) => !isRescued(file, at.by));
-  return misuse && { effect: misuse.found, by: misuse.at.by, over: lastCollection(file, misuse.at) };
+  return misuse && { effect: misuse.found, by: misuse.at.by, over: lastCollectionCall(file, misuse.at) };
 }
 
 const isRescued = (file: FileFacts, e: Expr): boolean =>
   [...ancestorsOf(file, e)].some((above) => above.kind === 'try' && above.rescue.length + above.catch.length > 0);
 
 /** Returns how the call treats a failure that is an item of its argument or the result of its callback. */
-function effectOf(file: FileFacts, call: Call, path: Selectors): Misuse['effect'] | readonly Held[] | undefined {
+function failureEffectInCall(file: FileFacts, call: Call, path: Selectors): Misuse['effect'] | readonly Held[] | undefined {
   const [name, fun] = [calledName(call), call.args.at(-1)];
   if (path.join() === 'result') {
     if (/\.(?:flat_map|sum_by|map_join)$/.test(name) && isEnumeration(call)) return 'raises';
@@ -61,8 +62,8 @@ function effectOf(file: FileFacts, call: Call, path: Selectors): Misuse['effect'
   return name === 'Enum.max' ? 'is the largest' : /^Enum\.(?:all|any)\?$/.test(name) ? 'is truthy' : undefined;
 }
 
-function lastCollection(file: FileFacts, use: Use): Misuse['over'] {
-  for (let at: Holder | undefined = use; at; at = at.previous) {
+function lastCollectionCall(file: FileFacts, use: TracedUse): Misuse['over'] {
+  for (let at: ValueHolder | undefined = use; at; at = at.previous) {
     const call = parentOf(file, at.e);
     const isLoop = call?.kind === 'call' && call.args[0] === at.e && /^(?:Enum|Stream|List|Map|:lists)$/.test(call.module ?? '');
     if (isLoop && at.path[0] === 'item' && !/^(?:all|any)\?$/.test(call.name)) return { call, layers: at.path.slice(1) };

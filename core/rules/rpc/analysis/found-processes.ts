@@ -3,7 +3,7 @@
 import { defineFlow } from '../../../analysis/solver/flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
 import { withPath } from '../../../analysis/values/flow/parts';
-import { tagIn } from '../../../analysis/values/flow/places';
+import { messageTagOf } from '../../../analysis/values/flow/places';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
 import { libraryFunctions } from '../../../libraries/functions';
@@ -34,7 +34,7 @@ function mayReturnRemotePids(file: FileFacts, call: Call): boolean {
 const receivedMessageFlow: Flow<true> = {
   from(file, e, path) {
     const { owner, index = 0 } = parameterAt(file, e) ?? {};
-    if (!owner || path.length === 0 || /^[A-Z]+$/.test(tagIn(owner.clause.patterns[0]))) return false;
+    if (!owner || path.length === 0 || /^[A-Z]+$/.test(messageTagOf(owner.clause.patterns[0]))) return false;
     return /\.handle_(?:call\/3|cast\/2|info\/2)$/.test(owner.def.callback ?? '') && index < owner.def.arity - 1;
   },
 };

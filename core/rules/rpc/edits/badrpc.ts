@@ -11,18 +11,25 @@ import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestFix, sugg
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { wrapArgumentInCall, wrapInCall } from '../../../lint/edits/pipes';
-import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
+import { addCaseClause, caseOnCallCode, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 import type { Misuse } from '../analysis/collected-results';
-import { canHoistCall, constantResultOf, type FailureBranch, failureIn, failureInNodeLoop, failureOf } from './failure-flow';
+import {
+  canHoistCall,
+  constantResultOf,
+  type FailureBranch,
+  failureBranchForNewClause,
+  failureBranchForStatement,
+  failureBranchInNodeLoop,
+} from './failure-flow';
 
-const failureHead = (call: Call, reason: string): string =>
+const failureClauseHead = (call: Call, reason: string): string =>
   call.module === ':rpc' ? `{:badrpc, ${reason}}` : `{tag, ${reason}} when tag in [:badrpc, :badtcp]`;
 
-const logOf = (reason: string): string => `Logger.error("Remote call failed: #{inspect(${reason})}")`;
+const logFailureCode = (reason: string): string => `Logger.error("Remote call failed: #{inspect(${reason})}")`;
 
 /** Builds the "Handle {:badrpc, reason}" suggestion. `build` returns the edit that inserts the new clause. */
 function suggestBadrpcClause(
@@ -34,12 +41,12 @@ function suggestBadrpcClause(
   const reason = freshName(file, call, 'reason');
   if (!failure) return [];
   const isPassedOn = failure.code === tabStop(`{:error, ${reason}}`) && !failure.caveat;
-  const body = isPassedOn ? failure.code : `${logOf(reason)}\n${failure.code}`.trimEnd();
+  const body = isPassedOn ? failure.code : `${logFailureCode(reason)}\n${failure.code}`.trimEnd();
   return suggestTemplate(
     { title: 'Handle {:badrpc, reason}', caveat: failure.caveat },
     ...(isPassedOn ? [] : requireLogger(file, moduleOf(file, call))),
     ...failure.edits,
-    build(clauseCode(failureHead(call, reason), body)),
+    build(clauseCode(failureClauseHead(call, reason), body)),
   );
 }
 
@@ -54,7 +61,8 @@ export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: 
   if (miss && resultsOf(miss.body).every((e) => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e)))) return [];
   const isLast = isLastStatement(file, branching);
   const own =
-    failureIn(file, branching, reason, project) ?? (isLast ? failureInNodeLoop(file, call, branching, reason, project) : undefined);
+    failureBranchForNewClause(file, branching, reason, project) ??
+    (isLast ? failureBranchInNodeLoop(file, call, branching, reason, project) : undefined);
   const code = own && !own.caveat ? undefined : constantResultOf(file, miss);
   const failure = code ? { code: tabStop(code), edits: [], caveat: 'A node that is down then looks like a miss.' } : own;
   const open = branching.clauses.findIndex((clause) => clauseMatches(clause, ['badrpc', undefined]) !== false);
@@ -68,8 +76,8 @@ export function checkedCallSuggestions(file: FileFacts, call: Call, project: Pro
   // A final `:ok = call` is an assertion that the code after the loop relies on, so a failed node must not be skipped.
   const isAssertion =
     statement.kind === 'match' && !containsKind(statement.pattern, 'variable') && statementsAfter(file, statement).length === 0;
-  const skipped = isAssertion ? undefined : failureInNodeLoop(file, call, statement, reason, project);
-  const failure = skipped ?? failureOf(file, statement, reason, project);
+  const skipped = isAssertion ? undefined : failureBranchInNodeLoop(file, call, statement, reason, project);
+  const failure = skipped ?? failureBranchForStatement(file, statement, reason, project);
 
   const [rest, parent] = [restOfBlock(file, statement), parentOf(file, call)];
   const bound = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? parent : undefined;
@@ -83,12 +91,12 @@ export function checkedCallSuggestions(file: FileFacts, call: Call, project: Pro
       : clauseCode(`${head} = ${name}`, name);
   const isOpen = mayMatch(pattern, ['badrpc', undefined]);
   return suggestBadrpcClause(file, call, failure, (clause) =>
-    replaceCode(file, rest.range, caseOn(file, call, isOpen ? [clause, success] : [success, clause])),
+    replaceCode(file, rest.range, caseOnCallCode(file, call, isOpen ? [clause, success] : [success, clause])),
   );
 }
 
 /** Whether the remote function is named like a predicate: `ready?` or `is_ready`. */
-export const isPredicate = ({ args }: Call): boolean => args.some((arg) => arg.kind === 'atom' && /\?$|^is_/.test(arg.value));
+export const callsRemotePredicate = ({ args }: Call): boolean => args.some((arg) => arg.kind === 'atom' && /\?$|^is_/.test(arg.value));
 
 /** Makes a failed call of a predicate count as `false`. */
 export function comparedWithTrue(file: FileFacts, call: Call): readonly TextEdit[] {
@@ -102,8 +110,8 @@ export function comparedWithTrue(file: FileFacts, call: Call): readonly TextEdit
 }
 
 /** Returns suggestions for a result that is tested for truthiness. */
-export const truthSuggestions = (file: FileFacts, call: Call): readonly Suggestion[] =>
-  isPredicate(call)
+export const truthinessSuggestions = (file: FileFacts, call: Call): readonly Suggestion[] =>
+  callsRemotePredicate(call)
     ? suggestFix('Compare with true', ...comparedWithTrue(file, call))
     : fallbackSuggestions(file, call, needsBoolean(file, call) ? 'false' : 'nil');
 
@@ -115,13 +123,13 @@ const needsBoolean = (file: FileFacts, call: Call): boolean =>
 /** Passes the result through a function that logs a failure and returns `fallback` for it. */
 export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil' | 'false' | '[]'): readonly Suggestion[] {
   const isThere = textOf(file, moduleOf(file, call)?.range ?? call.range).includes(
-    `defp result_or(${failureHead(call, 'reason').split(' when')[0]}`,
+    `defp result_or(${failureClauseHead(call, 'reason').split(' when')[0]}`,
   );
   const name = isThere ? 'result_or' : freshName(file, call, 'result_or');
-  const [pattern, guard] = failureHead(call, 'reason').split(/(?= when )/);
+  const [pattern, guard] = failureClauseHead(call, 'reason').split(/(?= when )/);
   const helper = elixir`
     defp ${name}(${pattern ?? ''}, fallback)${guard ?? ''} do
-      ${logOf('reason')}
+      ${logFailureCode('reason')}
       fallback
     end
 
@@ -133,7 +141,7 @@ export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil'
 const skipFailedNodesLabel = { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' };
 
 /** Drops the failures from the collected results before they are used. */
-export function skippedFailureSuggestions(file: FileFacts, call: Call, { over, by }: Misuse): readonly Suggestion[] {
+export function collectedResultFilterSuggestions(file: FileFacts, call: Call, { over, by }: Misuse): readonly Suggestion[] {
   if (!over && calledName(by) === 'Enum.flat_map') return fallbackSuggestions(file, call, '[]');
   if (!over || over.layers.some((layer) => !/^\d/.test(layer)) || isInCapture(file, over.call)) return [];
   const pattern = over.layers.reduceRight((inside, layer) => {
@@ -147,7 +155,7 @@ export function skippedFailureSuggestions(file: FileFacts, call: Call, { over, b
  * Suggests filtering failures out of `:rpc.multicall` results. Only for `sum`, `concat` and `join`: a use that needs at least one result
  * could still crash.
  */
-export function failedResultsSuggestions(file: FileFacts, use: Expr): readonly Suggestion[] {
+export function multicallFilterSuggestions(file: FileFacts, use: Expr): readonly Suggestion[] {
   const by = parentOf(file, use);
   if (by?.kind !== 'call' || !/^(?:sum|concat|join)$/.test(by.name) || isInCapture(file, by)) return [];
   return suggestTemplate(skipFailedNodesLabel, wrapArgumentInCall(file, by, 0, 'Enum.reject', '&match?({:badrpc, _}, &1)'));

@@ -25,7 +25,7 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
 import { indentationAt, type TextEdit } from '../../../text/positions';
-import { failureIn, failureInNodeLoop, failureOf, returnsError } from './failure-flow';
+import { failureBranchForNewClause, failureBranchForStatement, failureBranchInNodeLoop, returnsError } from './failure-flow';
 
 const tryCatch = (body: string, clauses: string): string => elixir`
   try do
@@ -45,7 +45,7 @@ export function catchExitSuggestions(file: FileFacts, call: Call, project: Proje
   const isAlone = statement.kind !== 'match' && isStatement(file, statement);
   const failure = isAlone
     ? { code: '', edits: [], caveat: 'Check that the code below may run after a failure.' }
-    : (failureInNodeLoop(file, call, statement, reason, project) ?? failureOf(file, statement, reason, project));
+    : (failureBranchInNodeLoop(file, call, statement, reason, project) ?? failureBranchForStatement(file, statement, reason, project));
   if (!failure) return [];
   const { range } = isAlone ? statement : restOfBlock(file, statement);
   const body = `${log}\n${failure.code}`.trimEnd();
@@ -71,7 +71,7 @@ export function missingExitSuggestions(
   const [down] = tupleItems(unreachable?.patterns[1], 2);
   const isCopied = unreachable && down && ![...descendants(down)].some((e) => usesOfPattern(file, e).length > 0);
   const isBoolean = clauses.some(({ body }) => resultsOf(body).some((e) => isAtom(e, 'true') || isAtom(e, 'false')));
-  const failureFor = (reason: string) => (isBoolean ? undefined : failureIn(file, attempt, `:${reason}`, project));
+  const failureFor = (reason: string) => (isBoolean ? undefined : failureBranchForNewClause(file, attempt, `:${reason}`, project));
   const added = missing.map((reason) => {
     if (isCopied) return codeOf(file, unreachable.range, [replace(down.range, `:${reason}`)]).trimEnd();
     const failure = failureFor(reason);

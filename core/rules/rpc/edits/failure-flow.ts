@@ -12,8 +12,8 @@ import {
   isLastStatement,
   isResultUsed,
   isStatement,
+  type ResultUse,
   statementsAfter,
-  type Use,
   usesOfValue,
 } from '../../../analysis/values/result-branches';
 import {
@@ -76,7 +76,12 @@ export interface FailureBranch {
  * Returns the code to run instead of `statement` and the rest of its block after a failure. A callback keeps its state and timer; any other
  * function returns an error. Undefined if no such result suits the callers.
  */
-export function failureOf(file: FileFacts, statement: Expr, reason: string, project?: ProjectFacts): FailureBranch | undefined {
+export function failureBranchForStatement(
+  file: FileFacts,
+  statement: Expr,
+  reason: string,
+  project?: ProjectFacts,
+): FailureBranch | undefined {
   const own = functionClauseOf(file, statement);
   const skipped = [statement, ...statementsAfter(file, statement)];
   const timer = own && endsFunction(file, statement) ? timerRestartCode(file, skipped) : undefined;
@@ -121,7 +126,7 @@ function mayReturnError(file: FileFacts, def: FunctionDef, project: ProjectFacts
     textOf(file, def.module.range),
   );
   if (/[?!]$/.test(def.name) || (spec && !/:error,/.test(spec[0]))) return false;
-  const isHandled = (use: Use): boolean => {
+  const isHandled = (use: ResultUse): boolean => {
     if (use.kind !== 'matched') return use.kind === 'unused' || (use.kind === 'returned' && isTagged);
     return use.at.kind === 'arrow' || use.patterns.some((pattern) => mayMatch(pattern, ['error', 'badrpc']));
   };
@@ -134,10 +139,10 @@ function mayReturnError(file: FileFacts, def: FunctionDef, project: ProjectFacts
 }
 
 /**
- * Like `failureOf`, but for a loop over nodes that continues with the next node. The loop's results must be unused, or go to callers that
+ * Like `failureBranchForStatement`, but for a loop over nodes that continues with the next node. The loop's results must be unused, or go to callers that
  * accept an error.
  */
-export function failureInNodeLoop(
+export function failureBranchInNodeLoop(
   file: FileFacts,
   call: Call,
   statement: Expr,
@@ -158,8 +163,13 @@ export function failureInNodeLoop(
 }
 
 /** Returns the failure result for a new clause of `branching`. Undefined if statements follow, since a clause cannot skip them. */
-export const failureIn = (file: FileFacts, branching: Expr, reason: string, project?: ProjectFacts): FailureBranch | undefined =>
-  isLastStatement(file, branching) ? failureOf(file, branching, reason, project) : undefined;
+export const failureBranchForNewClause = (
+  file: FileFacts,
+  branching: Expr,
+  reason: string,
+  project?: ProjectFacts,
+): FailureBranch | undefined =>
+  isLastStatement(file, branching) ? failureBranchForStatement(file, branching, reason, project) : undefined;
 
 /** Whether the clause returns `{:error, _}`, which shows that its callers accept one. */
 export const returnsError = ({ body }: Clause): boolean => resultsOf(body).some((e) => tagOf(e) === 'error');

@@ -79,11 +79,11 @@ function fromCapture(file: FileFacts, fn: Capture): NamedFunction | undefined {
   const written = /^&\s*([\w.:]+)\.[^.]+$/.exec(textOf(file, fn.range))?.[1];
   if (written) return { title: sendByNameTitle, module: written, name: fn.name, args: [], edits: [] };
   const module = moduleOf(file, fn);
-  return ownFunction(file, module && findFunction(module, fn.name, fn.arity), []);
+  return fromLocalFunction(file, module && findFunction(module, fn.name, fn.arity), []);
 }
 
 /** Refers to a function of this module by name, with edits that make it public if needed. */
-function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readonly string[]): NamedFunction | undefined {
+function fromLocalFunction(file: FileFacts, def: FunctionDef | undefined, args: readonly string[]): NamedFunction | undefined {
   if (def?.kind !== 'def' && def?.kind !== 'defp') return undefined;
   const named = { title: sendByNameTitle, module: '__MODULE__', name: def.name, args };
   if (def.kind === 'def') return { ...named, edits: [] };
@@ -105,7 +105,7 @@ function fromForwardingClosure(file: FileFacts, { clauses, range }: Fn): NamedFu
     return { title: sendByNameTitle, module: 'Function', name: 'identity', args: [codeOf(file, body.range)], edits: [] };
   if (body?.kind !== 'call' || body.applied || body.blocks || !body.args.every(isData)) return undefined;
   const args = body.args.map((arg) => argumentCodeOf(file, arg));
-  if (body.local) return ownFunction(file, calledFunction(file, body), args);
+  if (body.local) return fromLocalFunction(file, calledFunction(file, body), args);
   const module = writtenModuleOf(file, body);
   // A macro cannot be called by name.
   const mayBeMacro = /^(?:Kernel|Logger)$/.test(module) || file.text.includes(`require ${body.module}`);

@@ -18,14 +18,14 @@ import { timeoutPlaceholder } from './timeout';
  * Suggests running the call on `node(pid)`. `reported` lists the file's reported uses. Similar ones in the same clause are changed
  * together, since any of them raises.
  */
-export function onOwnNodeSuggestions(
+export function runOnPidNodeSuggestions(
   file: FileFacts,
   use: Call | Capture,
   reported: readonly (Call | Capture)[],
   project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
   if (use.name === 'register' || (use.kind === 'call' && use.applied)) return [];
-  if (use.name === 'terminate_child') return use.kind === 'call' ? terminateOnOwnNode(file, use) : [];
+  if (use.name === 'terminate_child') return use.kind === 'call' ? suggestTerminateOnPidNode(file, use) : [];
   const arity = arityOf(use);
   const isAlike = (other: Call | Capture): boolean =>
     calledName(other) === calledName(use) && arityOf(other) === arity && !(other.kind === 'call' && other.applied);
@@ -78,7 +78,7 @@ const withoutSpaces = (code: string): string => code.replace(/\s/g, '');
 
 const arityOf = (use: Call | Capture): number => (use.kind === 'call' ? use.args.length : use.arity);
 
-function terminateOnOwnNode(file: FileFacts, call: Call): readonly Suggestion[] {
+function suggestTerminateOnPidNode(file: FileFacts, call: Call): readonly Suggestion[] {
   const [supervisor, pid] = call.args;
   if (!supervisor || !pid || call.piped) return [];
   const title = "Call the supervisor on the process's node";

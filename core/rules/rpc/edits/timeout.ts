@@ -18,8 +18,8 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { optionsWithoutTimeout } from '../../../project/usage/remote';
 import { contains, overlaps, type TextEdit } from '../../../text/positions';
-import { comparedWithTrue, isPredicate } from './badrpc';
-import { constantResultOf, failureIn, hasErpc, returnsError } from './failure-flow';
+import { callsRemotePredicate, comparedWithTrue } from './badrpc';
+import { constantResultOf, failureBranchForNewClause, hasErpc, returnsError } from './failure-flow';
 
 /** Returns the call's arguments without the trailing timeout or options of `:erpc`. */
 const argsWithoutOptions = ({ module, args }: Call): readonly Expr[] =>
@@ -35,7 +35,7 @@ function remoteFunctionOf(call: Call): string {
 const checksLiveness = (call: Call): boolean => /alive/.test(remoteFunctionOf(call));
 
 /** Whether the caller chooses the remote function, so that no single timeout fits. */
-function runsAnyFunction(call: Call): boolean {
+function hasDynamicRemoteFunction(call: Call): boolean {
   const work = argsWithoutOptions(call);
   const [, name, last] = work.slice(-3);
   return call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn';
@@ -62,7 +62,7 @@ export function finiteTimeoutSuggestions(file: FileFacts, call: Call, project: P
 
 /** Suggests a timeout for all `calls` together: they share a caller, which can hang as long as one of them has none. */
 export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
-  if (calls.some((call) => runsAnyFunction(call) || swallowsErrors(file, call))) return [];
+  if (calls.some((call) => hasDynamicRemoteFunction(call) || swallowsErrors(file, call))) return [];
   const { code, request } = timeoutPlaceholder(file, project);
   const each = calls.map((call) => suggestTimeoutForCall(file, call, code, project)[0]);
   if (!each.every((one) => one !== undefined)) return [];
@@ -97,21 +97,21 @@ function suggestTimeoutForCall(file: FileFacts, call: Call, timeout: string, pro
   if (call.module === ':erpc' && call.name === 'multicall' && dropsFailures(file, call)) return [];
   if (!known?.badrpc) return suggestTemplate(title, added);
   if (isTruthTest(file, call) && !checksLiveness(call))
-    return isPredicate(call)
+    return callsRemotePredicate(call)
       ? suggestTemplate('Add a timeout and compare with true', added, ...comparedWithTrue(file, call))
       : suggestTemplate(title, added);
   if (isTakenForData(file, call) && hasErpc(project) && textOf(file, call.callee) === ':rpc.call' && added.range.start > call.callee.end)
     return suggestTemplate('Add a timeout and raise if the call fails', replace(call.callee, ':erpc.call'), added);
   if (isPassedOnUnchecked(file, call)) return [];
   const branching = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' && use.at.kind === 'case' ? use.at : []))[0];
-  const index = branching && indexForTimeout(branching, checksLiveness(call));
+  const index = branching && timeoutClauseIndex(branching, checksLiveness(call));
   const caveat = branching ? undefined : 'Handle `{:badrpc, :timeout}`, which the call can now return.';
   if (!branching || index === undefined)
     return checksLiveness(call) && !isReturned(file, call) ? [] : suggestTemplate({ title, caveat }, added);
 
   // Treat a timeout like `:nodedown`, except in a liveness check: a slow node's processes are still alive.
   const whenDown = constantResultOf(file, clauseFor(branching, ['badrpc', 'nodedown']));
-  const failure = failureIn(file, branching, ':timeout', project);
+  const failure = failureBranchForNewClause(file, branching, ':timeout', project);
   const same = checksLiveness(call) ? (whenDown === 'false' ? 'true' : undefined) : whenDown;
   const result = failure && !failure.caveat ? failure : same ? { code: tabStop(same), edits: [] } : failure;
   return result
@@ -194,7 +194,7 @@ function withTimeout(file: FileFacts, call: Call, timeout: string): TextEdit | u
  * Returns where to insert a timeout clause. One is needed if the `case` matches only specific failures, or would treat a slow node as a
  * dead process.
  */
-function indexForTimeout({ clauses }: Case, isLiveness: boolean): number | undefined {
+function timeoutClauseIndex({ clauses }: Case, isLiveness: boolean): number | undefined {
   const patterns = clauses.map(({ patterns: [pattern] }) => pattern);
   const reasons = patterns.flatMap((pattern) =>
     pattern?.kind === 'tuple' && patternHasTag(pattern, 'badrpc') ? pattern.items.slice(1) : [],

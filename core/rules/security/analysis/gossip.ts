@@ -6,13 +6,13 @@ import { ancestorPairsOf, type FileFacts, parentOf } from '../../../elixir/facts
 import type { Expr } from '../../../elixir/ir';
 import { application, gossip, supervisor } from '../../../libraries/libcluster';
 import type { Context } from '../../../lint/rule';
-import { settingOf } from '../../../project/config';
+import { effectiveSettingOf } from '../../../project/config';
 import { environmentsAt, isInProduction } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 import { isOneOf } from '../../../text/one-of';
 
 export const isOpenGossip = (file: FileFacts, context: Context, topology: TopologyExpr): boolean =>
-  lacksSecret(file, context, topology) && !hasAlternative(file, topology);
+  lacksSecret(file, context, topology) && !hasNonGossipAlternative(file, topology);
 
 function lacksSecret(file: FileFacts, context: Context, topology: TopologyExpr): boolean {
   const { strategy, strategyName, config } = topology;
@@ -33,7 +33,7 @@ export const isConditional = (file: FileFacts, e: Expr): boolean =>
   );
 
 /** Whether the file offers a non-Gossip production strategy as an alternative. Gossip is then usually only for trying the project out. */
-function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
+function hasNonGossipAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
   const listOf = (e: Expr): Expr | undefined => {
     const entry = parentOf(file, e);
     return entry && parentOf(file, entry);
@@ -49,7 +49,7 @@ function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
 
 /** Whether another file of the configuration adds the secret. */
 function hasSecretElsewhere({ project }: Context, name: string): boolean {
-  return settingOf(project?.config ?? [], application, ['topologies', name, 'config', 'secret']) !== undefined;
+  return effectiveSettingOf(project?.config ?? [], application, ['topologies', name, 'config', 'secret']) !== undefined;
 }
 
 /** Whether a config file that production loads later redefines this topology. That definition is checked instead. */

@@ -26,7 +26,7 @@ const untrustedDataFlow = defineFlow<InputSourceKind>('data from outside', {
       return parentOf(file, clause)?.kind === 'receive' && sourceKindOfMessage(path);
     return e.kind === 'field' && isVariable(e.subject, 'conn') && requestFields.test(e.name) && 'request';
   },
-  stopAt: (file, e) => (e.kind === 'field' && e.name === 'cookies' && hasSignedCookies(file)) || fixesTermType(e),
+  stopAt: (file, e) => (e.kind === 'field' && e.name === 'cookies' && hasSignedCookies(file)) || hasLiteralTermHeader(e),
   through: (_file, e) =>
     e.kind === 'call' && (taintPropagatingPattern.test(calledName(e)) || hasAnyEffect(e, 'decodes'))
       ? withPath([e.args[0]], [])
@@ -63,7 +63,7 @@ const requestFields = /^(?:params|body_params|query_params|path_params|cookies|r
 /**
  * Matches a binary such as `<<131, 90, data::binary>>`, where the code itself writes the version byte and the type tag of the encoded term.
  */
-const fixesTermType = (e: Expr): boolean =>
+const hasLiteralTermHeader = (e: Expr): boolean =>
   e.kind === 'bitstring' && e.items[0]?.kind === 'integer' && e.items[0].value === 131 && e.items[1]?.kind === 'integer';
 
 /** Whether the file reads cookies that are verified: `fetch_cookies(conn, signed: ["name"])`. */

@@ -58,12 +58,12 @@ function replaceCookieInCall(file: FileFacts, call: Call, variable: string): Edi
     return [isEvaluated ? replace(literal.range, code) : undefined];
   }
   // Inline the module attribute, which would otherwise read the environment variable at compile time.
-  const reads = readsOf(file, write.name, write);
+  const reads = attributeReadsOf(file, write.name, write);
   const edits = reads.map((e) => (isInBody(file, e) ? replace(e.range, code) : undefined));
   return [removeLines(file.text, write.range), ...edits];
 }
 
-const readsOf = (file: FileFacts, name: string, near: Expr): readonly Expr[] =>
+const attributeReadsOf = (file: FileFacts, name: string, near: Expr): readonly Expr[] =>
   file.exprs.filter((e) => e.kind === 'attribute' && e.name === name && moduleOf(file, e) === moduleOf(file, near));
 
 /** Whether the expression is in a function body, and not in a pattern or guard, where calls are not allowed. */

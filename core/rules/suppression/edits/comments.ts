@@ -3,7 +3,7 @@
 import type { Fix, SuppressedRule, Suppression } from '../../../lint/rule';
 import type { Range } from '../../../text/positions';
 
-export function replaceBy(range: Range, newText: string): Fix {
+export function replacementFix(range: Range, newText: string): Fix {
   return { title: `Replace with ${newText}`, safety: 'unsafe', edits: [{ range, newText }] };
 }
 

@@ -59,15 +59,15 @@ function iteratesOver(file: FileFacts, node: Expr, list: Call): boolean {
 }
 
 /** Whether the ring is traced to a constructor call that has no initial nodes. Nodes that are added afterwards are ignored. */
-export function isEmptyRing(file: FileFacts, ring: Expr): boolean {
+export function isRingCreatedEmpty(file: FileFacts, ring: Expr): boolean {
   const source = bindingOf(file, ring)?.source;
-  if (source?.from === 'accumulator') return source.path.length === 0 && isEmptyRing(file, source.initial);
+  if (source?.from === 'accumulator') return source.path.length === 0 && isRingCreatedEmpty(file, source.initial);
   // `callBehind` also resolves `ring` in `{:ok, ring} = start_link(…)`.
   const behind = callBehind(file, ring);
   const made = behind && isRingModule(behind.module) ? behind : definitionOf(file, ring);
   if (made?.kind !== 'call' || !isRingModule(made.module)) return false;
   const [first] = made.args;
-  if (addNodesPattern.test(made.name)) return first !== undefined && isEmptyRing(file, first);
+  if (addNodesPattern.test(made.name)) return first !== undefined && isRingCreatedEmpty(file, first);
   return createRingPattern.test(made.name) && made.args.every((arg) => isSetting(arg));
 }
 

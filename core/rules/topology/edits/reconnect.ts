@@ -10,18 +10,18 @@ import type { Fix } from '../../../lint/rule';
 import type { TopologyExpr } from '../../../project/topologies';
 import type { TextEdit } from '../../../text/positions';
 
-const interval = 'timeout: 30_000';
+const reconnectOptionCode = 'timeout: 30_000';
 
 export const reconnectTitle = 'Reconnect every 30 seconds';
 
 export function addInterval(file: FileFacts, { config, options }: TopologyExpr): Fix | undefined {
   const list = config ? config.value : options;
   if (list.kind !== 'list' || entriesOf(evaluate(file, list))?.some(({ name }) => name === 'timeout')) return undefined;
-  const edit = appendItem(file, list, config ? interval : `config: [${interval}]`);
+  const edit = appendItem(file, list, config ? reconnectOptionCode : `config: [${reconnectOptionCode}]`);
   return edit && { title: reconnectTitle, edits: [edit] };
 }
 
-export function replacedInfinity(file: FileFacts, { config }: TopologyExpr): TextEdit | undefined {
+export function finiteTimeoutEdit(file: FileFacts, { config }: TopologyExpr): TextEdit | undefined {
   const timeout = config && keywordValue(definitionOf(file, config.value), 'timeout');
   return timeout && replace(timeout.range, '30_000');
 }

@@ -5,7 +5,7 @@
 import type { SourceFile } from './code';
 import { expandAliases, unitNode } from './graph';
 
-function signatures(files: readonly SourceFile[]): ReadonlyMap<string, string> {
+function fingerprintsByNode(files: readonly SourceFile[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const file of [...files].sort((a, b) => (a.path < b.path ? -1 : 1))) {
     const attributes = new Map<string, string>();
@@ -24,6 +24,6 @@ function signatures(files: readonly SourceFile[]): ReadonlyMap<string, string> {
 
 /** Returns the call graph nodes whose code was added, changed or removed. */
 export function editedNodes(former: readonly SourceFile[], present: readonly SourceFile[]): readonly string[] {
-  const [before, now] = [signatures(former), signatures(present)];
+  const [before, now] = [fingerprintsByNode(former), fingerprintsByNode(present)];
   return [...new Set([...now.keys(), ...before.keys()])].filter((node) => before.get(node) !== now.get(node));
 }

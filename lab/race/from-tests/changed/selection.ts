@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Project } from '../../../nodes/project';
 import { request } from '../../../nodes/protocol';
 import type { Vm } from '../../../nodes/vm';
-import type { ApplicationCode, Change, Plan, Scenario, WriteGroup } from '../../scenario';
+import type { ApplicationCode, ChangedSinceSummary, Plan, Scenario, WriteGroup } from '../../scenario';
 import type { RecordedEvent } from '../recording';
 import type { Changes, ProjectCode } from './code';
 import { isDocOrAsset, isElixir, mentionsFile, type ProjectDirectories, pathIn } from './files';
@@ -19,7 +19,7 @@ function changedFiles({ files, sources }: Changes, root: string): readonly Chang
   const changed = files.map(({ file }) => ({ path: path.relative(root, file), namedBy: [] as string[] }));
   const data = changed.filter((file) => !file.path.endsWith('.ex') && !file.path.endsWith('_test.exs'));
   for (const source of data.length > 0 ? sources : []) {
-    const text = textOf(source);
+    const text = readFileOrEmpty(source);
     for (const file of data) if (mentionsFile(source, text, file.path)) file.namedBy.push(path.relative(root, source));
   }
   return changed;
@@ -34,7 +34,7 @@ export function projectDirectoriesOf({ root, applications, dependencySources, co
   };
 }
 
-function textOf(file: string): string {
+function readFileOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
@@ -44,7 +44,7 @@ function textOf(file: string): string {
 }
 
 /** Returns an empty plan, without compiling, if only docs or assets changed and no code mentions them. Otherwise `undefined`. */
-export function planWithoutCode(changes: Changes, root: string): Plan | undefined {
+export function planForDocsOnlyChange(changes: Changes, root: string): Plan | undefined {
   const files = changedFiles(changes, root);
   if (files.some((file) => !isDocOrAsset(file.path) || file.namedBy.length > 0)) return undefined;
   const { since, commit } = changes;
@@ -54,7 +54,7 @@ export function planWithoutCode(changes: Changes, root: string): Plan | undefine
 export class ChangeSelection {
   /** The arguments for `mix test`. Empty means that no test should run. */
   readonly args: readonly string[];
-  readonly #change: Omit<Change, 'scenariosLeftOut'>;
+  readonly #change: Omit<ChangedSinceSummary, 'scenariosLeftOut'>;
   /** The function names of the selected calls. Selection is by function, because equivalent calls share their scenarios. */
   readonly #selected = new Set<string>();
   readonly #seen = new Set<string>();
@@ -62,7 +62,7 @@ export class ChangeSelection {
   /** `asked` are the files, folders and lines that the user named, relative to the root. */
   constructor(
     private readonly impact: Impact,
-    changed: Pick<Change, 'since' | 'commit' | 'files'>,
+    changed: Pick<ChangedSinceSummary, 'since' | 'commit' | 'files'>,
     tests: readonly string[],
     asked: readonly string[],
   ) {

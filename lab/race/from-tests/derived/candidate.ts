@@ -3,10 +3,10 @@
 import type { Snapshot } from '../../../database/database';
 import type { Derivation } from '../../scenario';
 import type { CallEvent } from '../recording';
-import type { Row, Rows } from './rows';
+import type { Row, RowIndex } from './rows';
 import type { Substitution } from './substitution';
 
-export type RowsOf = (call: CallEvent) => Rows;
+export type RowsLoader = (call: CallEvent) => RowIndex;
 
 export interface SubstitutedCall {
   readonly call: CallEvent;
@@ -17,14 +17,14 @@ export interface PairDraft {
   /** The recorded call whose snapshot both calls start from. */
   readonly start: CallEvent;
   /** Chooses the rows to leave out. */
-  without?(rows: Rows): readonly Row[];
+  without?(rows: RowIndex): readonly Row[];
   /** Rows to start from in place of those of `start`. */
   readonly snapshot?: Snapshot;
   readonly a: SubstitutedCall;
   readonly b: SubstitutedCall;
 }
 
-export interface Candidate {
+export interface PairCandidate {
   /** An id that is stable across runs. */
   readonly key: string;
   readonly kind: Derivation;

@@ -2,16 +2,16 @@
  * Pairs a call with the same call on a copy of a row that its arguments refer to: the last two lines of an order, or another user with the
  * same voucher.
  */
-import type { Candidate, PairDraft, RowsOf } from './candidate';
+import type { PairCandidate, PairDraft, RowsLoader } from './candidate';
 import { copyRows } from './copy-rows';
-import { type Row, type Rows, retargetReference, stateOf } from './rows';
+import { abstractRowState, type Row, type RowIndex, retargetReference } from './rows';
 import { groupedBy, minByCost, overlaps, type Sample } from './samples';
 
 const maxCopiesPerRequest = 2;
 const maxChildRows = 10;
 
 /** Returns the best candidates that copy a row, for each operation. `samples` are calls that succeeded. */
-export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsLoader): readonly PairCandidate[] {
   const deciding = samples.filter(({ reads, writes, searches }) => overlaps(reads, writes) && (searches.size > 0 || reads.size > 1));
   return groupedBy(deciding, ({ request }) => request).flatMap((own) => {
     const found = own.flatMap((sample) => {
@@ -34,7 +34,7 @@ export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsOf):
  * Returns the child rows to copy along with `row`, such as a user's wallet. Rows that the call's arguments refer to, or that it counts
  * against a limit, stay shared.
  */
-function childRowsToCopy(row: Row, { call, reads, writes, alters }: Sample, rows: Rows): readonly Row[] {
+function childRowsToCopy(row: Row, { call, reads, writes, alters }: Sample, rows: RowIndex): readonly Row[] {
   const named = rows.namedBy(call).map((reference) => reference.row);
   const isNeeded = ({ table }: Row) => reads.has(table) && table !== row.table && (alters.has(table) || !writes.has(table));
   return rows.childrenOf(row).filter((child) => isNeeded(child) && !named.includes(child));
@@ -44,7 +44,7 @@ function childRowsToCopy(row: Row, { call, reads, writes, alters }: Sample, rows
  * Ranks copying `row`, lower being more likely to fail. Returns `undefined` if the calls would share nothing, or would conflict just as a
  * double submit does.
  */
-function rankOf(row: Row, sample: Sample, rows: Rows): number | undefined {
+function rankOf(row: Row, sample: Sample, rows: RowIndex): number | undefined {
   const { call, reads, writes, alters, searches, sets, locks } = sample;
   const belongings = childRowsToCopy(row, sample, rows);
   const named = rows.namedBy(call).map((reference) => reference.row);
@@ -68,15 +68,15 @@ function rankOf(row: Row, sample: Sample, rows: Rows): number | undefined {
  * Returns the rows that share a parent and a state with `row`. Removing them leaves the row and its copy as the last two awaiting the
  * change.
  */
-function peersOf(row: Row, { call, alters, searches }: Sample, rows: Rows): readonly Row[] {
+function peersOf(row: Row, { call, alters, searches }: Sample, rows: RowIndex): readonly Row[] {
   if (!alters.has(row.table) || !searches.has(row.table)) return [];
   const named = rows.namedBy(call).map((reference) => reference.row);
-  const state = stateOf(row);
+  const state = abstractRowState(row);
   const isRelated = (other: Row) => [...row.parents].some(([column, id]) => other.parents.get(column) === id);
-  return rows.inTable(row.table).filter((other) => !named.includes(other) && isRelated(other) && stateOf(other) === state);
+  return rows.inTable(row.table).filter((other) => !named.includes(other) && isRelated(other) && abstractRowState(other) === state);
 }
 
-function draftsOf(sample: Sample, index: number, rows: Rows): readonly PairDraft[] {
+function draftsOf(sample: Sample, index: number, rows: RowIndex): readonly PairDraft[] {
   const { call } = sample;
   const references = rows.namedBy(call);
   const row = references[index]?.row;

@@ -1,7 +1,7 @@
 /** Copies recorded rows, with new ids and with other values where a unique index or a lookup needs them. */
 import { createHash } from 'node:crypto';
 import { stateNamePattern } from './literals';
-import { isId, type Reference, type Row, type Rows } from './rows';
+import { isId, type Reference, type Row, type RowIndex } from './rows';
 import type { Sample } from './samples';
 
 /** Matches columns that applications use as lookup keys even without a unique index. */
@@ -13,7 +13,7 @@ const naturalKeyPattern = /^(?:uuid|code|slug|token|reference|email|username|han
  */
 export function copyRows(
   originals: readonly Row[],
-  rows: Rows,
+  rows: RowIndex,
   references: readonly Reference[],
   { reads, writes }: Pick<Sample, 'reads' | 'writes'>,
 ): ReadonlyMap<Row, Row> | undefined {
@@ -24,7 +24,7 @@ export function copyRows(
     const all = [...rows.inTable(table), ...copies.values()];
     const taken = new Set(all.flatMap((other) => (other.table === table ? other.values.get(column) : [])));
     let value = values.get(column) ?? undefined;
-    while (value !== undefined && taken.has(value)) value = successorOf(value);
+    while (value !== undefined && taken.has(value)) value = differentValueFor(value);
     return value;
   }
 
@@ -64,7 +64,7 @@ export function copyRows(
 const dayMs = 86_400_000;
 
 /** Another value of the same type. Undefined for a boolean, an array or JSON. */
-function successorOf(value: string): string | undefined {
+function differentValueFor(value: string): string | undefined {
   if (/^\d+$/.test(value)) return String(BigInt(value) + 1n).padStart(value.length, '0');
   if (isId(value) || /^\\x[\da-f]{8,}$/.test(value)) return value.slice(0, -8) + createHash('md5').update(value).digest('hex').slice(0, 8);
   const date = /^\d{4}-\d\d-\d\d/.test(value) ? Date.parse(value.slice(0, 10)) : Number.NaN;

@@ -6,13 +6,13 @@
 import type { Columns } from '../../../database/database';
 import { functionOf, type Pair } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
-import type { Candidate, PairDraft, RowsOf, SubstitutedCall } from './candidate';
+import type { PairCandidate, PairDraft, RowsLoader, SubstitutedCall } from './candidate';
 import { copiedRowCandidates } from './copies';
 import { limitCandidates } from './limits';
-import { repeatsOf } from './repeats';
+import { repeatedCallPairs } from './repeats';
 import { rivalCandidates } from './rivals';
-import { Rows } from './rows';
-import { compareText, samplesOf } from './samples';
+import { RowIndex } from './rows';
+import { compareText, sampleRecordedCalls } from './samples';
 import { siblingCandidates } from './siblings';
 import { substituteSource, substituteTerm } from './substitution';
 
@@ -34,7 +34,7 @@ const minCandidateBudget = 80;
 /** Candidates with copied rows get this extra fraction of the budget, so that they displace no candidate that uses a test's real rows. */
 const shareOfCopies = 0.25;
 
-const likeliestFirst = (x: Candidate, y: Candidate): number => x.rank - y.rank || compareText(x.key, y.key);
+const likeliestFirst = (x: PairCandidate, y: PairCandidate): number => x.rank - y.rank || compareText(x.key, y.key);
 
 export async function derivePairs(
   events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>,
@@ -42,7 +42,7 @@ export async function derivePairs(
   columns: Readonly<Record<string, Columns>>,
   made: readonly Pair[],
 ): Promise<DerivedPairs> {
-  const all = await samplesOf(events);
+  const all = await sampleRecordedCalls(events);
   const samples = all.filter(({ call, writes }) => typeof call.refusal !== 'string' && writes.size > 0);
   const refusals = all.filter(({ call, writes }) => typeof call.refusal === 'string' && writes.size === 0);
   const refusing = new Set(
@@ -61,7 +61,10 @@ export async function derivePairs(
   const known = new Set(made.map(pairContentKey));
   const isNew = (pair: Pair) => !known.has(pairContentKey(pair)) && known.add(pairContentKey(pair));
   const pairs = tried.flatMap((candidate) => candidate.drafts().flatMap((draft, index) => pairOf(candidate, draft, index, files, rowsOf)));
-  return { pairs: [...pairs.filter(isNew), ...repeatsOf(samples, refusing)], untried: candidates.length + copies.length - tried.length };
+  return {
+    pairs: [...pairs.filter(isNew), ...repeatedCallPairs(samples, refusing)],
+    untried: candidates.length + copies.length - tried.length,
+  };
 }
 
 /** Returns a key for deduplicating pairs. File names suffice, because they are content hashes. */
@@ -69,11 +72,11 @@ const pairContentKey = ({ a, b }: Pair): string =>
   JSON.stringify([a.snapshot, [a, b].map((call) => `${functionOf(call)} ${call.arguments}`).sort()]);
 
 function pairOf(
-  { key, kind }: Candidate,
+  { key, kind }: PairCandidate,
   { start, without, snapshot: edited, ...calls }: PairDraft,
   index: number,
   files: RecordingFiles,
-  rowsOf: RowsOf,
+  rowsOf: RowsLoader,
 ): readonly Pair[] {
   const [a, b] = [applySubstitution(calls.a, files), applySubstitution(calls.b, files)];
   if (!a || !b) return [];
@@ -109,8 +112,8 @@ function applySubstitution({ call, substitution }: SubstitutedCall, files: Recor
 /** Parsed rows take some twenty times the size of their text. */
 const maxCachedBytes = 1_000_000;
 
-function cachedRows(files: RecordingFiles, columns: Readonly<Record<string, Columns>>): RowsOf {
-  const cache = new Map<string, { readonly rows: Rows; readonly size: number }>();
+function cachedRows(files: RecordingFiles, columns: Readonly<Record<string, Columns>>): RowsLoader {
+  const cache = new Map<string, { readonly rows: RowIndex; readonly size: number }>();
   let bytes = 0;
   return ({ snapshot, size }) => {
     const key = JSON.stringify(snapshot);
@@ -121,7 +124,7 @@ function cachedRows(files: RecordingFiles, columns: Readonly<Record<string, Colu
       cache.delete(oldest);
       bytes -= entry.size;
     }
-    const rows = new Rows(
+    const rows = new RowIndex(
       Object.fromEntries(Object.entries(snapshot).map(([repo, name]) => [repo, files.bytes(name).toString()])),
       columns,
     );

@@ -1,8 +1,8 @@
 /** Derives pairs from a test in which a call is rejected at a row-count limit: two calls race, starting one row below the limit. */
 import { functionOf } from '../pairs';
-import type { Candidate, PairDraft, RowsOf, SubstitutedCall } from './candidate';
+import type { PairCandidate, PairDraft, RowsLoader, SubstitutedCall } from './candidate';
 import { stateNamePattern, stringsOf } from './literals';
-import { isId, type Row, type Rows, retargetReference } from './rows';
+import { isId, type Row, type RowIndex, retargetReference } from './rows';
 import { groupedBy, type Sample } from './samples';
 import { transplant } from './transplant';
 
@@ -10,7 +10,7 @@ import { transplant } from './transplant';
  * Matches rejected calls with inserting calls that run the same check query. The rejection may come from the inserting function itself, or
  * from a separate one such as `can_create?`.
  */
-export function limitCandidates(samples: readonly Sample[], refusals: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+export function limitCandidates(samples: readonly Sample[], refusals: readonly Sample[], rowsOf: RowsLoader): readonly PairCandidate[] {
   const inserting = samples.flatMap((writer) =>
     writer.checks.flatMap((check) => {
       const table = check.tables.find((name) => writer.writes.has(name) && !writer.alters.has(name));
@@ -38,7 +38,7 @@ export function limitCandidates(samples: readonly Sample[], refusals: readonly S
  * Guesses which rows count towards the limit: those in `table` with the most foreign keys to the call's argument rows, except the argument
  * rows themselves.
  */
-function rowsCountedTowardsLimit({ call }: Sample, table: string, rows: Rows): readonly Row[] {
+function rowsCountedTowardsLimit({ call }: Sample, table: string, rows: RowIndex): readonly Row[] {
   const named = rows.namedBy(call).map(({ row }) => row);
   const ids = new Set([...call.identifiers, ...named.map(({ id }) => id)]);
   const others = rows.inTable(table).filter((row) => !named.includes(row));
@@ -47,10 +47,10 @@ function rowsCountedTowardsLimit({ call }: Sample, table: string, rows: Rows): r
   return others.filter((_, index) => ties[index] === most);
 }
 
-function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsOf): readonly PairDraft[] {
+function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsLoader): readonly PairDraft[] {
   const { call: start } = refusal;
   const rows = rowsOf(start);
-  const without = (all: Rows) => rowsCountedTowardsLimit(refusal, table, all).slice(-1);
+  const without = (all: RowIndex) => rowsCountedTowardsLimit(refusal, table, all).slice(-1);
   const [gone] = without(rows);
   if (!gone) return [];
 

@@ -33,7 +33,7 @@ function literalsOf(source: string): readonly Literal[] {
  * Returns the literals that make calls of one function different operations, as in `decide(offer, :accepted)` or `update(offer, %{status:
  * "refused"})`. `isWhole` means that `source` includes the call itself, and perhaps a nested call that builds a changeset.
  */
-export function variantOf(source: string, isWhole: boolean): string {
+export function distinguishingLiteralsOf(source: string, isWhole: boolean): string {
   const outer = isWhole ? 2 : 0;
   const tells = ({ text, key, depth }: Literal) =>
     /^(?::\w+|true|false|"[a-z_]{2,20}")$/.test(text) &&

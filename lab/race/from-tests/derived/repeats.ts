@@ -2,7 +2,7 @@
  * Selects calls that read a table that they write, and so may use up something such as a balance. `screen.ts` repeats each to find the
  * limit.
  */
-import { functionOf, type Pair, titleOf } from '../pairs';
+import { displayTitleOf, functionOf, type Pair } from '../pairs';
 import { tableName } from './rows';
 import { groupedBy, overlaps, type Sample } from './samples';
 
@@ -21,11 +21,11 @@ const amountOf = ({ call }: Sample): number =>
  * Returns `limit` pairs that repeat one call. `samples` are calls that succeeded and wrote rows. `refusing` are the functions that rejected
  * a call in some test.
  */
-export function repeatsOf(samples: readonly Sample[], refusing: ReadonlySet<string>): readonly Pair[] {
+export function repeatedCallPairs(samples: readonly Sample[], refusing: ReadonlySet<string>): readonly Pair[] {
   const readers = samples.filter(
     ({ call, queries, writes }) => !call.check && overlaps(new Set([...queries, ...(call.loads ?? []).map(tableName)]), writes),
   );
-  const keyOf = ({ call, writes }: Sample) => `repeated ${titleOf(call)} ${[...writes].sort()}`;
+  const keyOf = ({ call, writes }: Sample) => `repeated ${displayTitleOf(call)} ${[...writes].sort()}`;
   return groupedBy(readers, keyOf).flatMap((group) => {
     const { statements, calls } = refusing.has(functionOf(group[0].call)) ? repeatBudgets.refusing : repeatBudgets.other;
     // A larger amount reaches a limit sooner.

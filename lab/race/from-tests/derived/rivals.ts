@@ -1,14 +1,14 @@
 /** Pairs competing operations from different tests, such as accept and decline, on the rows of one of those tests. */
-import type { Candidate, PairDraft, RowsOf } from './candidate';
+import type { PairCandidate, PairDraft, RowsLoader } from './candidate';
 import { stateNamePattern } from './literals';
-import { stateMismatchDistance, stateOf } from './rows';
+import { abstractRowState, stateMismatchDistance } from './rows';
 import { groupedBy, minByCost, overlaps, type Sample } from './samples';
 import { transplant } from './transplant';
 
 const maxWritersPerTable = 40;
 const maxStartStates = 4;
 
-interface Request extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> {
+interface SampledOperation extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> {
   readonly name: string;
   readonly isGuarded: boolean;
   /** Returns one sample per distinct state of the rows that the arguments refer to, up to `maxStartStates`. */
@@ -19,9 +19,13 @@ interface Request extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> 
  * Pairs operations of which each reads a table that the other writes. `samples` are calls that succeeded. `refused` returns whether the
  * sample's function rejected a call in some test.
  */
-export function rivalCandidates(samples: readonly Sample[], refused: (sample: Sample) => boolean, rowsOf: RowsOf): readonly Candidate[] {
+export function rivalCandidates(
+  samples: readonly Sample[],
+  refused: (sample: Sample) => boolean,
+  rowsOf: RowsLoader,
+): readonly PairCandidate[] {
   const readers = samples.filter((sample) => sample.reads.size > 0 && !isBookkeeping(sample));
-  const requests = groupedBy(readers, ({ request }) => request).map((own) => requestOf(own, refused(own[0]), rowsOf));
+  const requests = groupedBy(readers, ({ request }) => request).map((own) => operationOfSamples(own, refused(own[0]), rowsOf));
   requests.sort((x, y) => Number(setsState(y)) - Number(setsState(x)));
   const writers = requests.flatMap((request) => [...request.writes].map((table) => ({ table, request })));
   const kept = groupedBy(writers, ({ table }) => table).map((group) => group.slice(0, maxWritersPerTable));
@@ -29,7 +33,7 @@ export function rivalCandidates(samples: readonly Sample[], refused: (sample: Sa
   return [...new Set([...byTable.values()].flat())].flatMap((x) =>
     // Require that each operation reads a table that the other writes. Without that cycle, an interleaving is unlikely to differ from a
     // serial order.
-    [...new Set([...x.reads].flatMap((table) => byTable.get(table) ?? []))].flatMap((y): Candidate[] => {
+    [...new Set([...x.reads].flatMap((table) => byTable.get(table) ?? []))].flatMap((y): PairCandidate[] => {
       if (x.name >= y.name || !overlaps(x.writes, y.reads)) return [];
       return [{ key: `rival ${x.name} ${y.name}`, kind: 'rival', rank: rankOf(x, y), drafts: () => draftsOf(x, y, rowsOf) }];
     }),
@@ -46,12 +50,12 @@ function isBookkeeping({ writes, alters, sets }: Sample): boolean {
   );
 }
 
-function requestOf(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rowsOf: RowsOf): Request {
+function operationOfSamples(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rowsOf: RowsLoader): SampledOperation {
   const all = (part: 'writes' | 'reads' | 'queries' | 'sets') => new Set(own.flatMap((sample) => [...sample[part]]));
   const statesOf = ({ call }: Sample) =>
     rowsOf(call)
       .namedBy(call)
-      .map(({ row }) => stateOf(row))
+      .map(({ row }) => abstractRowState(row))
       .join();
   let starts: readonly Sample[] | undefined;
   return {
@@ -70,14 +74,14 @@ function requestOf(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rows
   };
 }
 
-const isState = (name: string) => stateNamePattern.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
-const setsState = ({ sets }: Request) => [...sets].some(isState);
+const isStateColumn = (name: string) => stateNamePattern.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
+const setsState = ({ sets }: SampledOperation) => [...sets].some(isStateColumn);
 
 /** Ranks a pair of operations. Lower means more evidence that one causes the other to be rejected. */
-function rankOf(x: Request, y: Request): number {
+function rankOf(x: SampledOperation, y: SampledOperation): number {
   const shared = [...x.sets].filter((column) => y.sets.has(column));
-  if (shared.some(isState)) return 1;
-  const checksOther = (one: Request, other: Request) => one.isGuarded && overlaps(one.queries, other.writes);
+  if (shared.some(isStateColumn)) return 1;
+  const checksOther = (one: SampledOperation, other: SampledOperation) => one.isGuarded && overlaps(one.queries, other.writes);
   if (shared.length > 0 || (setsState(x) && setsState(y)) || checksOther(x, y) || checksOther(y, x)) return 3;
   return setsState(x) || setsState(y) || (x.isGuarded && y.isGuarded) ? 4 : 5;
 }
@@ -86,8 +90,8 @@ function rankOf(x: Request, y: Request): number {
  * Retargets each call's arguments to the other test's rows, and keeps the direction whose rows match better. If neither matches well, keeps
  * both: only a run shows in which one both calls succeed.
  */
-function draftsOf(x: Request, y: Request, rowsOf: RowsOf): readonly PairDraft[] {
-  const onto = (hosts: Request, guests: Request) => {
+function draftsOf(x: SampledOperation, y: SampledOperation, rowsOf: RowsLoader): readonly PairDraft[] {
+  const onto = (hosts: SampledOperation, guests: SampledOperation) => {
     const fits = hosts.starts().flatMap(({ call: host }) =>
       guests.starts().flatMap((guest) => {
         const found = transplant(guest, host, rowsOf);

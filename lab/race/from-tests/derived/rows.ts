@@ -38,7 +38,7 @@ function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   if (!lists.get(key)?.push(value)) lists.set(key, [value]);
 }
 
-export class Rows {
+export class RowIndex {
   readonly #tables = new Map<string, Row[]>();
   readonly #byId = new Map<string, Row>();
   readonly #byKey = new Map<string, Required<Reference>[]>();
@@ -147,18 +147,19 @@ function advanceSequences(sequences: NonNullable<PostgresSnapshot['sequences']>,
 }
 
 /** Abstracts a column value: a status, role or boolean is kept, NULL becomes `-` and anything else `+`. */
-const stateIn = (column: string, value: string | null | undefined): string =>
+const abstractColumnValue = (column: string, value: string | null | undefined): string =>
   typeof value !== 'string' ? '-' : /^[tf]$/.test(value) || (stateNamePattern.test(column) && !isId(value)) ? value : '+';
 
-export const stateOf = ({ table, values }: Row): string => `${table}(${[...values].map(([column, value]) => stateIn(column, value))})`;
+export const abstractRowState = ({ table, values }: Row): string =>
+  `${table}(${[...values].map(([column, value]) => abstractColumnValue(column, value))})`;
 
 /** The distance that a different status, role or boolean adds between two rows. A NULL versus a non-NULL adds 1. */
 export const stateMismatchDistance = 5;
 
-export function distanceOf(x: Row, y: Row): number {
+export function rowStateDistance(x: Row, y: Row): number {
   let distance = 0;
   for (const [column, value] of x.values) {
-    const states = [stateIn(column, value), stateIn(column, y.values.get(column))];
+    const states = [abstractColumnValue(column, value), abstractColumnValue(column, y.values.get(column))];
     if (states[0] !== states[1]) distance += states.every((state) => state === '-' || state === '+') ? 1 : stateMismatchDistance;
   }
   return distance;
@@ -167,10 +168,10 @@ export function distanceOf(x: Row, y: Row): number {
 const maxChildRows = 50;
 
 /** Describes the rows in `tables` that refer to `row`. They are part of its state: a membership row makes a user an owner. */
-export function childStatesOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
+export function childStatesOf(row: Row, rows: RowIndex, tables: ReadonlySet<string>): readonly string[] {
   const children = rows.childrenOf(row).filter(({ table }) => tables.has(table));
   const kindOf = ({ table, values }: Row) =>
-    `${table}(${[...values].map(([column, value]) => stateIn(column, value)).filter((state) => state !== '-' && state !== '+')})`;
+    `${table}(${[...values].map(([column, value]) => abstractColumnValue(column, value)).filter((state) => state !== '-' && state !== '+')})`;
   return [...new Set(children.slice(-maxChildRows).map(kindOf))].sort();
 }
 

@@ -3,9 +3,9 @@
  * order.
  */
 import { checksum } from '../../../../core/text/checksum';
-import { accessOf, skipReason, titleOf } from '../pairs';
+import { displayTitleOf, parseSqlAccess, skipReason } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
-import { variantOf } from './literals';
+import { distinguishingLiteralsOf } from './literals';
 import { tableName } from './rows';
 
 export interface Sample {
@@ -38,18 +38,18 @@ export const compareText = (x: string, y: string): number => (x < y ? -1 : Numbe
 const placeOf = ({ place }: CallEvent) => `${place?.path ?? '~'}:${String(place?.line ?? 0).padStart(6, '0')}`;
 
 /** Returns the samples, sorted by `request` and then by test location. */
-export async function samplesOf(events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>): Promise<readonly Sample[]> {
+export async function sampleRecordedCalls(events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>): Promise<readonly Sample[]> {
   const statements = new Map<number, string>();
   const kinds = new Map<string, Map<string, Map<string, CallEvent>>>();
   for await (const event of events) {
     if (event.type === 'statement') statements.set(event.id, event.sql.replace(/\s+/g, ' '));
     if (event.type !== 'call' || skipReason(event) || event.statementCount === 0) continue;
-    const kind = `${titleOf(event)} ${event.refusal ?? ''} ${[...new Set(event.statements.map(({ id }) => id))]}`;
+    const kind = `${displayTitleOf(event)} ${event.refusal ?? ''} ${[...new Set(event.statements.map(({ id }) => id))]}`;
     const variants = kinds.get(kind) ?? new Map<string, Map<string, CallEvent>>();
-    const variant = variantOf(event.argumentsText ?? '', event.arity === null);
+    const variant = distinguishingLiteralsOf(event.argumentsText ?? '', event.arity === null);
     const calls = variants.get(variant) ?? new Map<string, CallEvent>();
     if (event.size < (calls.get(placeOf(event))?.size ?? Number.POSITIVE_INFINITY)) calls.set(placeOf(event), event);
-    kinds.set(kind, keepFirst(variants.set(variant, keepFirst(calls, maxCallsPerVariant)), maxVariants));
+    kinds.set(kind, keepSmallestKeys(variants.set(variant, keepSmallestKeys(calls, maxCallsPerVariant)), maxVariants));
   }
   const samples = [...kinds.values()].flatMap((variants) =>
     [...variants].flatMap(([variant, calls]) => [...calls.values()].map((call) => sampleOf(call, variant, statements))),
@@ -60,7 +60,7 @@ export async function samplesOf(events: AsyncIterable<RecordedEvent> | Iterable<
   );
 }
 
-function keepFirst<T>(map: Map<string, T>, most: number): Map<string, T> {
+function keepSmallestKeys<T>(map: Map<string, T>, most: number): Map<string, T> {
   for (const key of map.size > most ? [...map.keys()].sort().slice(most) : []) map.delete(key);
   return map;
 }
@@ -69,7 +69,7 @@ function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<numb
   const ran = [...new Map(call.statements.map((statement) => [`${statement.id} ${statement.wrote}`, statement])).values()].map(
     ({ id, wrote, tables: changed }) => {
       const sql = statements.get(id) ?? '';
-      const { verb, tables } = accessOf(sql);
+      const { verb, tables } = parseSqlAccess(sql);
       const named = tables.map(tableName);
       const written = wrote ? (changed?.length ? changed.map(tableName) : named.slice(0, 1)) : [];
       return { id, sql, verb, written, queried: wrote ? named.slice(1) : named };
@@ -79,11 +79,11 @@ function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<numb
   const queries = ran.flatMap(({ queried }) => queried);
   return {
     call,
-    request: variant === '' ? titleOf(call) : `${titleOf(call)} ${checksum(variant)}`,
+    request: variant === '' ? displayTitleOf(call) : `${displayTitleOf(call)} ${checksum(variant)}`,
     writes: new Set(ran.flatMap(({ written }) => written)),
     alters: new Set(alters),
     queries: new Set(queries),
-    searches: new Set(ran.flatMap(({ sql, queried }) => (isLookup(sql) ? queried.slice(1) : queried))),
+    searches: new Set(ran.flatMap(({ sql, queried }) => (isSelectById(sql) ? queried.slice(1) : queried))),
     locks: ran.some(({ sql }) => /FOR (?:NO KEY )?UPDATE|advisory_/i.test(sql)),
     reads: new Set([...queries, ...alters, ...(call.loads ?? []).map(tableName)]),
     sets: new Set(ran.flatMap(({ sql, written: [table] }) => (table ? columnsSetBy(sql).map((column) => `${table}.${column}`) : []))),
@@ -93,7 +93,7 @@ function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<numb
   };
 }
 
-const isLookup = (sql: string): boolean => /^SELECT /i.test(sql) && /[. (]"?id"? = [$?]/.test(sql);
+const isSelectById = (sql: string): boolean => /^SELECT /i.test(sql) && /[. (]"?id"? = [$?]/.test(sql);
 
 function columnsSetBy(sql: string): readonly string[] {
   const [assignments = ''] = sql.split(/ SET /i, 2)[1]?.split(/ (?:WHERE|FROM|RETURNING) /i, 1) ?? [];

@@ -1,15 +1,15 @@
 /** Pairs a call with the same call on a similar row, as when two owners remove each other. */
 import { checksum } from '../../../../core/text/checksum';
-import type { Candidate, PairDraft, RowsOf } from './candidate';
+import type { PairCandidate, PairDraft, RowsLoader } from './candidate';
 import {
+  abstractRowState,
   childStatesOf,
-  distanceOf,
   type Reference,
   type Row,
-  type Rows,
+  type RowIndex,
   retargetReference,
+  rowStateDistance,
   stateMismatchDistance,
-  stateOf,
   symmetricDifferenceSize,
 } from './rows';
 import { compareText, groupedBy, minByCost, overlaps, type Sample } from './samples';
@@ -26,18 +26,21 @@ interface SiblingMatch {
 }
 
 /** Returns the best candidates that use a similar row, for each operation. `samples` are calls that succeeded. */
-export function siblingCandidates(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+export function siblingCandidates(samples: readonly Sample[], rowsOf: RowsLoader): readonly PairCandidate[] {
   return groupedBy(samples, ({ request }) => request).flatMap((own) => {
     const found = own.flatMap((sample) => (overlaps(sample.reads, sample.writes) ? findSiblingMatches(sample, rowsOf) : []));
     const best = groupedBy(found, ({ key }) => key).flatMap((group) => minByCost(group, ({ distance }) => distance) ?? []);
     best.sort((x, y) => Number(y.counts) - Number(x.counts) || x.distance - y.distance || compareText(x.key, y.key));
     return best
       .slice(0, maxSiblingsPerRequest)
-      .map(({ key, counts, drafts }): Candidate => ({ key, kind: 'sibling', rank: counts ? 0 : 2, drafts: () => drafts }));
+      .map(({ key, counts, drafts }): PairCandidate => ({ key, kind: 'sibling', rank: counts ? 0 : 2, drafts: () => drafts }));
   });
 }
 
-function findSiblingMatches({ call, request, reads, writes, alters, queries, checks }: Sample, rowsOf: RowsOf): readonly SiblingMatch[] {
+function findSiblingMatches(
+  { call, request, reads, writes, alters, queries, checks }: Sample,
+  rowsOf: RowsLoader,
+): readonly SiblingMatch[] {
   const rows = rowsOf(call);
   const references = rows.namedBy(call);
   const looksAround = overlaps(queries, writes);
@@ -49,7 +52,7 @@ function findSiblingMatches({ call, request, reads, writes, alters, queries, che
       return [];
     const links = childStatesOf(row, rows, reads);
     const others = rowsToCompare(row, rows, references).flatMap((other) => {
-      const distance = distanceOf(row, other) + 3 * symmetricDifferenceSize(links, childStatesOf(other, rows, reads));
+      const distance = rowStateDistance(row, other) + 3 * symmetricDifferenceSize(links, childStatesOf(other, rows, reads));
       const isApart = symmetricDifferenceSize(relatedParentIds(row, rows, reads), relatedParentIds(other, rows, reads));
       return distance < 2 * stateMismatchDistance ? [{ other, distance: distance + Math.min(isApart, 4) }] : [];
     });
@@ -62,20 +65,20 @@ function findSiblingMatches({ call, request, reads, writes, alters, queries, che
     const spare = others.flatMap(({ other, distance }) => (distance === nearest.distance && !isNamed(other) ? (other.id ?? []) : []));
     const lastTwo: PairDraft = { ...draft, without: (all) => spare.flatMap((id) => all.withId(id) ?? []) };
     const drafts = spare.length > 0 && looksAround && alters.size > 0 ? [draft, lastTwo] : [draft];
-    const key = `sibling ${request} ${index} ${checksum([stateOf(row), ...links, counts].join())}`;
+    const key = `sibling ${request} ${index} ${checksum([abstractRowState(row), ...links, counts].join())}`;
     return [{ key, distance: nearest.distance, counts, drafts, exchanged: JSON.stringify([...substitution].sort()) }];
   });
   return groupedBy(found, ({ exchanged }) => exchanged).map(([first]) => first);
 }
 
 /** Returns the rows of the same table to compare with `row`: those in the call's arguments, then the newest. */
-function rowsToCompare(row: Row, rows: Rows, references: readonly Reference[]): readonly Row[] {
+function rowsToCompare(row: Row, rows: RowIndex, references: readonly Reference[]): readonly Row[] {
   const named = references.flatMap((reference) => (reference.row.table === row.table ? [reference.row] : []));
   return [...new Set([...named, ...rows.inTable(row.table).slice(-maxRowsCompared)])].filter((other) => other !== row);
 }
 
 /** Returns the ids of the parents of `row` and of its children's parents, such as a user's organization through a membership. */
-function relatedParentIds(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
+function relatedParentIds(row: Row, rows: RowIndex, tables: ReadonlySet<string>): readonly string[] {
   const children = rows.childrenOf(row).filter(({ table }) => tables.has(table));
   return [...new Set([row, ...children.slice(-maxRowsCompared)].flatMap(({ parents }) => [...parents.values()]))].filter(
     (id) => id !== row.id,
@@ -86,7 +89,7 @@ function relatedParentIds(row: Row, rows: Rows, tables: ReadonlySet<string>): re
  * Builds the substitution that swaps a row with `sibling`, and their parents likewise. If the call refers to both, as actor and target,
  * they trade places.
  */
-function swapSubstitution(reference: Reference, sibling: Row, references: readonly Reference[], rows: Rows): Substitution {
+function swapSubstitution(reference: Reference, sibling: Row, references: readonly Reference[], rows: RowIndex): Substitution {
   const pairs: (readonly [Row | undefined, Row | undefined])[] = [
     [reference.row, sibling],
     ...[...reference.row.parents].map(([column, id]) => [rows.withId(id), rows.withId(sibling.parents.get(column))] as const),

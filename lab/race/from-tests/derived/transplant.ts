@@ -1,8 +1,8 @@
 /** Rewrites the arguments of a call (the guest) to refer to the rows of a call from another test (the host). */
 import type { CallEvent } from '../recording';
-import type { RowsOf } from './candidate';
+import type { RowsLoader } from './candidate';
 import { stringsOf } from './literals';
-import { childStatesOf, distanceOf, isId, type Row, retargetReference, stateMismatchDistance, symmetricDifferenceSize } from './rows';
+import { childStatesOf, isId, type Row, retargetReference, rowStateDistance, stateMismatchDistance, symmetricDifferenceSize } from './rows';
 import { minByCost, type Sample } from './samples';
 import type { Substitution } from './substitution';
 
@@ -18,7 +18,7 @@ const maxRowsCompared = 20;
  * Maps the guest's rows to the host's most similar ones. Returns `undefined` if the guest refers by id to a row of a table that is empty in
  * the host's snapshot.
  */
-export function transplant({ call: guest, reads, alters }: Sample, host: CallEvent, rowsOf: RowsOf): Transplant | undefined {
+export function transplant({ call: guest, reads, alters }: Sample, host: CallEvent, rowsOf: RowsLoader): Transplant | undefined {
   const [own, rows] = [rowsOf(guest), rowsOf(host)];
   const references = own.namedBy(guest);
   const hosts = rows.namedBy(host).map(({ row }) => row);
@@ -29,7 +29,7 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
   const partners = new Map<Row, Row>();
   const isTaken = (row: Row) => [...partners.values()].includes(row);
   const unlikeness = (from: Row, to: Row) =>
-    distanceOf(from, to) + symmetricDifferenceSize(childStatesOf(from, own, reads), childStatesOf(to, rows, reads));
+    rowStateDistance(from, to) + symmetricDifferenceSize(childStatesOf(from, own, reads), childStatesOf(to, rows, reads));
 
   /** Maps `from` to `to`, and their parents recursively: one offer's seller maps to the other offer's seller. */
   const assign = (from: Row, to: Row): void => {
