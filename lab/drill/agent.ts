@@ -11,15 +11,15 @@ export interface DrillProgram extends Pick<DrillSpec, 'prelude' | 'setup' | 'obs
   readonly steps?: Expression;
   /** The drill's calls that apply to this node's version, each with its index in the full list. */
   readonly traffic?: readonly { readonly index: number; readonly expression: Expression }[];
-  /** The version that the node runs. Set only in a deploy drill. */
+  /** The version that the node runs. Set only on a cluster that was booted for the `deploy` scenario. */
   readonly version?: Version | undefined;
 }
 
 export interface PreparedProgram {
   readonly landmarks: DrillHistory['landmarks'];
-  /** The user's function that each expression calls. */
+  /** For each expression, the definition of the first of the user's functions that it calls directly, if any. */
   readonly targets: Readonly<Partial<Record<'setup' | 'observe' | 'write', Place>>>;
-  /** The expressions that have no entry in `targets`, but reach the user's code in another way. */
+  /** The expressions that have no entry in `targets`, but name a user's module or process, or reach one through a drill file's helper. */
   readonly own: readonly ('setup' | 'observe' | 'write')[];
   readonly invariants: readonly Invariant[];
   readonly calls: readonly { readonly index: number; readonly target?: Place; readonly own: boolean }[];
@@ -29,7 +29,7 @@ export interface AgentLook extends Look {
   readonly observed?: Exclude<Observation, ObservedValue> | (ObservedValue & { readonly elements?: readonly string[] });
 }
 
-/** The return value of a `start` call, encoded so that it can be passed to any node. */
+/** The value of the `started` variable: a `start` call's result without a wrapper such as `{:ok, _}`, encoded for any node. */
 export interface StartResult {
   readonly term: string;
   readonly isPid: boolean;
@@ -44,7 +44,7 @@ interface AgentCall extends Pick<CallOutcome, 'call' | 'key'> {
 }
 
 export interface AgentOutcome extends CallOutcome {
-  /** A digest of the call's return value. */
+  /** A digest of the call's return value. Absent if the call failed, or if the value is sent as `started`. */
   readonly answer?: string;
   readonly started?: StartResult;
 }

@@ -10,12 +10,12 @@ export type KeyedCall = Pick<CallOutcome, 'call' | 'key'>;
 const replyTimeoutMs = 60_000;
 
 export class DrillCaller {
-  /** The results of `start` calls, keyed by call index and key. */
+  /** The first result of each `start` call for each key, and the node that made the call. Indexed by `"CALL_INDEX KEY"`. */
   readonly #started = new Map<string, StartResult & { readonly on: Member }>();
   readonly #lastReads = new WeakMap<Member, string>();
   /**
-   * Pids returned for keys up to this one are stale, since a fault may have moved their processes. Higher keys are used only between two
-   * faults, so their pids stay valid.
+   * The highest key whose `start` result is not reused if it is a pid, since a fault may have ended that process. Higher keys are
+   * temporary: each is created and used with no fault in between.
    */
   #lastStaleKey = 0;
 
@@ -67,7 +67,8 @@ export class DrillCaller {
 
   #startedFor(member: Member, call: number, key: number, text: string): string | undefined {
     const starts = this.withRole('start').filter((index) => index < call);
-    // Use the nearest preceding `start`, skipping only version-specific ones that have no result for this key.
+    // `started` comes from the nearest `start` above this call. Skip a `start` that only one version makes, if it has no result for this
+    // key.
     const index = starts.filter((each) => !this.calls[each]?.only || this.#started.has(`${each} ${key}`)).at(-1);
     const started = this.#started.get(`${index} ${key}`);
     if (!started || (started.isPid && key <= this.#lastStaleKey)) return undefined;

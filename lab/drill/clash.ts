@@ -66,12 +66,12 @@ function kindOf({ raised, problem }: SuspectedClash): { readonly kind: ClashKind
 
 type Failure = Omit<DrillFailure, 'runs' | 'cluster'>;
 
-/** Groups the clashes into failures. An exit or data loss that accompanies an exception is treated as its consequence. */
+/** Groups the clashes into failures. If any raised an error, the others (such as an exit or data loss) usually become its consequences. */
 export function describeClashes(history: DrillHistory, timeline: Timeline, clashes: readonly SuspectedClash[]): readonly Failure[] {
   const rank = (each: SuspectedClash) => {
     if (!each.problem.place) return 3;
     if (each.problem.kind === 'crash') return 1;
-    // A call that exits may only have been waiting for the process that crashed.
+    // Do not rank a call first if it exited: it may only have been waiting for the process that crashed.
     return kindOf(each).kind.isAtCaller && !each.raised?.error.includes('exited in') ? 0 : 2;
   };
   const raised = clashes.filter((each) => each.raised).sort((a, b) => rank(a) - rank(b));
@@ -101,7 +101,8 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
       details,
     };
   };
-  // A change that one module silently ignores is unrelated to an exception in another module.
+  // Whether a clash that raised no error gets its own failure: either nothing raised at all, or it is a change that the other version
+  // ignored, and nothing raised in the same file.
   const isApart = ({ problem }: SuspectedClash) =>
     raised.length === 0 || (problem.kind === 'change-unheard' && !raised.some((each) => each.problem.place?.path === problem.place?.path));
   const quiet = causesOf(others.filter(isApart)).map((cause) => describe(cause, dataClash));
@@ -127,8 +128,8 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
 }
 
 /**
- * Returns one detail line for each version's location. For a database error, the new location is the migration that mentions the column,
- * table or constraint in the error.
+ * Returns one detail line for each version's location. For a database error, the new location is the migration line that mentions the
+ * error's column, table or constraint, or else the first line of the new migrations.
  */
 function versionLocationLines({ drill, deploy }: DrillHistory, place: Place, sqlError: string | undefined): readonly string[] {
   const name = /(?:column|relation|constraint|field) ["`:]*(?:\w+\.)?(\w+)/.exec(sqlError ?? '')?.[1];

@@ -25,7 +25,7 @@ export interface ClusterOptions {
   readonly mixEnv: string;
   readonly traits: ProjectTraits;
   readonly signal: AbortSignal;
-  /** Runs in each new VM before the application starts. */
+  /** Runs for each new VM except the console's, before the application starts. */
   prepare(node: LabNode, version?: Version): Promise<void>;
   /** Receives errors from background work that no caller awaits. */
   fail(error: unknown): void;
@@ -161,7 +161,7 @@ export class Cluster extends Recorder {
     return error === undefined;
   }
 
-  /** The application's `net_ticktime`, as of the last `readTickTime`. */
+  /** The application's `net_ticktime`: from the last `readTickTime`, or else the release's files, or else OTP's default. */
   get tickMs(): number {
     return this.#tickMs ?? this.options.traits.releaseTickMs ?? defaultTickMs;
   }
@@ -211,7 +211,8 @@ export class Cluster extends Recorder {
   }
 
   /**
-   * Makes `newcomers` reachable. All nodes get the ports first, because `:global` connects a new node to every peer of its first contact.
+   * Makes `newcomers` reachable. Running nodes learn each other's ports first, because once a newcomer connects to one node, `:global`
+   * connects it to all the others.
    */
   async #admit(newcomers: readonly Member[], state: NodeState): Promise<void> {
     const present = [...this.#members.values()].filter(
@@ -234,7 +235,7 @@ export class Cluster extends Recorder {
     if (!failure) {
       if (member.exit) return this.#end(member, 'exited', member.exit);
       this.#set(member, 'up');
-      // Connect the node regardless, since the application may not start its discovery process in this Mix environment.
+      // Connect the node even if no `discoveryStarted` event came: the application may not start discovery in this Mix environment.
       return this.#discovery.keepConnected(member);
     }
     const { state, cause } = await explainFailedBoot(member, failure, this.options);

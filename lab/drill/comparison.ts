@@ -15,7 +15,7 @@ interface ObservedElements {
 export class ObservationDiffer {
   /** The digest of the value after the setup. */
   expected: string | undefined;
-  /** The expected value and those of the latest look that observed any, keyed by digest. */
+  /** The elements of the expected value and of the most recently observed values, keyed by each value's digest. */
   #values = new Map<string, ObservedElements>();
 
   /** `hide` masks secrets. It runs before truncation, which could remove the prefix that identifies a secret. */

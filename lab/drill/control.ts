@@ -8,15 +8,16 @@ type ControlHistory = Pick<DrillHistory, 'clusters'> & { control: Timeline };
 
 /** How long the control runs before the first cluster when the two cannot run concurrently. */
 const soloRunMs = 5000;
-/** The control node may have booted a little later than the cluster. */
+/** Extra time for the control to reproduce a cluster's crash or failed boot, since its node may have booted later. */
 const bootLagMarginMs = 3000;
 const catchUpTimeoutMs = 20_000;
-/** The rounds of changes that the control makes if it runs before the clusters. Exceeds those of a default chain of scenarios. */
+/** How many rounds of `change` calls the control makes if it runs before the clusters, whose own count is not yet known. */
 const defaultChangeRounds = 16;
 
 export class ControlRun {
   /**
-   * Resolves when the node's boot has ended or is waiting for other nodes. With `runsAlone`, resolves only after the control has closed.
+   * Resolves when the node's boot has ended or stalled. With `runsAlone`, resolves only after the control has closed. Undefined before
+   * `start`.
    */
   ready: Promise<Stage> | undefined;
   #exercised: Promise<void> | undefined;
@@ -70,8 +71,8 @@ export class ControlRun {
   }
 
   /**
-   * Repeats the changes on the control up to `rounds`. Repetition alone can cause a failure or crash (e.g. a full room), or bring a field
-   * back to its initial value.
+   * Repeats the `change` calls on the control until it has made `rounds` rounds. Repetition alone can make a call fail (e.g. joining a chat
+   * room that is now full) or bring a state field back to its initial value, and that must not be blamed on a fault.
    */
   async outlastChanges(rounds: number): Promise<void> {
     const stage = await this.ready;
@@ -98,7 +99,7 @@ export class ControlRun {
     if (!control || !first || !alone) return;
     const hasFailed = () => alone.state !== 'up' && alone.state !== 'booting';
     if (!this.runsAlone && !hasFailed()) await control.until(hasFailed, bootLagMarginMs);
-    // A node that waits for a quorum never finishes booting alone.
+    // The control may just be waiting for a quorum, so an unfinished boot there does not by itself show that the application is broken.
     const isWaiting = alone.state === 'booting' || alone.state === 'boot-hung';
     if (alone.state === 'up' || (isWaiting && first.state !== 'boot-hung' && !(this.runsAlone && first.bootError))) return;
     const advice = `the application exits even on one node. Fix it so that \`MIX_ENV=${mixEnv} mix run --no-halt\` keeps running.`;

@@ -76,7 +76,8 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     gaps,
     ...(split && { splitRead: predicate?.text ?? `${split.text} in [true, node(), :leader, :primary, :master]` }),
     ...(traffic.caveat && { caveat: traffic.caveat }),
-    // A caveat means that `--explore` called or wrote nothing. Its calls then do not count, but the user's own expressions still do.
+    // A caveat means that `--explore` called or wrote nothing, so its calls do not count. The drill then needs a user-written check, or a
+    // `setup` together with something of the user's that was watched.
     checked: traffic.caveat
       ? own.expressions.length > traffic.checked.length || (amounts.length > 0 && !!expressions.setup)
       : amounts.length > 0,

@@ -28,9 +28,7 @@ export class Discovery {
     return this.recorder.race(Promise.all(members.map((member) => ignoreNodeExit(member, work(member.node)))));
   }
 
-  /**
-   * Sends the list of discoverable nodes to running nodes and `newcomers`. Sends are serialized, so that no node ends up with a stale list.
-   */
+  /** Sends the list of discoverable nodes to running nodes and `newcomers`. Sends are queued, so that an older list cannot arrive last. */
   advertise(newcomers: readonly Member[] = []): Promise<unknown> {
     const send = () => {
       const running = [...this.members.values()].filter(({ state }) => state === 'booting' || state === 'up');

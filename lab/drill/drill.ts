@@ -25,7 +25,7 @@ export interface DrillOptions extends LabOptions {
   readonly overrides: Partial<DrillSpec>;
   /** The time limit, measured from the start of the first scenario. */
   readonly budgetMs?: number | undefined;
-  /** Runs only this shard of the drills. A drill with the default scenarios is also sharded by scenario chain. */
+  /** Runs only the scenario chains that fall into this shard, so one drill may be divided among several shards. */
   readonly shard?: Shard | undefined;
   /** Runs one cluster at a time, as if they shared a store, even if none was detected. */
   readonly serial?: boolean;
@@ -39,7 +39,7 @@ export interface DrillOptions extends LabOptions {
  */
 export const drillMixEnv = 'dev';
 
-/** Plans and runs the drills. If aborted, resolves with partial results once scenarios have started, and rejects before that. */
+/** Plans and runs the drills. An abort rejects during planning; once the drills are running, it resolves with partial results. */
 export async function drill(planner: DrillPlanner, options: DrillOptions): Promise<DrillRun> {
   try {
     return await planAndRun(planner, options);

@@ -20,10 +20,10 @@ export interface Timetable {
 /** Scenarios that act on each node in turn, so their duration scales with the cluster. Their `seconds` assume three nodes. */
 const perNodeScenarios: readonly ScenarioName[] = ['boot', 'rolling', 'replace', 'deploy'];
 
-/** Smooths the estimate: the pace is computed as if this much time had already passed at the typical pace. */
+/** Added to both the actual and the typical time in `paceOf`, so that the first few scenarios do not swing the estimate. */
 const paceSmoothingMs = 5000;
 
-/** A scenario that ends this quickly was skipped, and is excluded from the pace. */
+/** A scenario that ends this quickly is assumed to have been skipped, and `paceOf` ignores it. */
 const skipThresholdMs = 100;
 
 export function timetableOf(
@@ -74,7 +74,7 @@ function drillTimeLeft({ chains, clusters }: Timetable, pace: number, now: numbe
   const ended = chains.flat().filter((slot) => slot.ended !== undefined);
   const slotLeft = (slot: ScenarioTiming): number => {
     if (slot.ended !== undefined) return 0;
-    // A repetition takes as long as the earlier ones.
+    // If this scenario has run before, expect the average of those durations.
     const same = ended.filter(({ name }) => name === slot.name);
     const expected = same.length > 0 ? same.reduce((sum, each) => sum + elapsedOf(each, now), 0) / same.length : slot.usualMs * pace;
     // Assume that an overdue scenario needs another quarter of its elapsed time.

@@ -86,7 +86,8 @@ export async function explore(
     const functions = [...new Set(sides.flatMap((side) => side.functions))].filter(isAllowed).sort();
     if (!(await confirm({ functions, leftOut }))) return undefined;
 
-    // The old version tries the new one's arguments first, since values that only one version accepts would cause a false clash.
+    // The old version first tries the arguments that the new one chose. Otherwise each might pick values that only it accepts, and the
+    // drill would report that as a version clash.
     const rehearsals: Rehearsal[] = [];
     for (const { node, fence, pair } of sides)
       rehearsals.push(
@@ -154,7 +155,10 @@ async function rehearseOn(
   }
 }
 
-/** Merges both versions' calls. An old-only call stays after its predecessor, which may be the `start` that it depends on. */
+/**
+ * Merges both versions' calls. A call that only the old version makes stays right after the call that preceded it there, which may be the
+ * `start` that it depends on.
+ */
 function mergeVersionCalls(now: Rehearsal['calls'], old: Rehearsal['calls']): readonly Call[] {
   const calls: Call[] = now.map(({ role, text }) => {
     const same = old.find((call) => call.text === text);

@@ -21,7 +21,8 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   const all = [...cause.sightings, ...cause.consequences];
   const problems = cause.sightings.map(({ problem }) => problem);
   const { kind } = first.problem;
-  // The name may belong to a library process whose child is the user's process. Fall back to that child's location.
+  // A lost name may have belonged to a library's process, which has no source location. Fall back to the user's process that disappeared
+  // with it, presumably its child.
   const below = kind === 'no-holder' ? cause.consequences.find(({ problem }) => problem.kind === 'runs-nowhere') : undefined;
   const place = first.problem.place ?? below?.problem.place ?? history.landmarks.application;
   // Two before/after examples are enough for a state reset.
@@ -111,10 +112,13 @@ function truncatedMessageOf(problem: Problem, subjects: number, occasion: string
   return truncateLine(message.replace(/^the /, 'The '), maxMessageLength);
 }
 
-/** Lists no labels for several nodes, because each may be missing different writes. */
+/** Names a single node, but gives "at least one node" for several, because each may be missing different writes. */
 const nodesMissingWritesText = (nodes: readonly string[]): string => (nodes.length > 1 ? 'at least one node' : nodesText(nodes));
 
-/** Returns the message up to its time clause, or a shorter conventional wording such as "Two leaders". */
+/**
+ * Returns a short headline. Some problem kinds have their own wording, such as "Two leaders". The others use the message up to its
+ * description of the fault ("after node b is killed").
+ */
 function headlineOf(problem: Problem, subjects: number, written: number, observe = 'the state'): string {
   const { kind, nodes, count = 0 } = problem;
   const subject = truncateSubject(problem.subject, 60);
@@ -279,7 +283,7 @@ function stepsOf(
     const key = `${event.node} ${event.report.kind === 'crash' || event.report.kind === 'child-exit' ? event.report.module : step.text}`;
     if (!reports.has(key)) reports.set(key, step);
   }
-  // For an exit, also keep the earliest reports, since the first crash is the root cause.
+  // For an exit or a failed boot, also keep the earliest reports, since the first crash is usually the root cause.
   const all = [...reports.values()];
   const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, maxReports / 2) : [];
   return [...timelineRowsOf(past), ...new Set([...earliest, ...all.slice(-maxReports)])].sort((one, other) => one.at - other.at);

@@ -9,8 +9,9 @@ interface Outcome {
 }
 
 /**
- * Discards the run's failures and marks it inconclusive if the fence blocked anything in this cluster up to time `to`. A blocked access can
- * crash a process or lose state, immediately or in a later scenario.
+ * Adjusts a run that lasted from `from` to `to`. If it failed and the fence had blocked anything in this cluster by `to`, it becomes
+ * inconclusive: a blocked access can crash a process or lose state, even in a later scenario.
+ * A run without failures gets a note on the accesses blocked during it, or is inconclusive if one may have come from a user-written call.
  */
 export function discountFenceFailures<Run extends Outcome>(events: readonly DrillEvent[], from: number, to: number, run: Run): Run {
   const met = events.flatMap((event) => (event.type === 'fence' && event.at <= to ? [event] : []));

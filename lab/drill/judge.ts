@@ -15,7 +15,7 @@ import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './
 interface ScenarioRun {
   readonly scenario: ScenarioName;
   readonly durationMs: number;
-  /** Why the run is inconclusive or did not finish. Undefined if it is conclusive. */
+  /** Why the run did not finish, or could not check everything. Makes the run inconclusive unless it has `failures`. */
   readonly doubt: string | undefined;
   readonly failures: readonly Omit<DrillFailure, 'runs'>[];
   readonly notes: readonly string[];

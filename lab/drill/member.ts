@@ -12,11 +12,16 @@ export interface Member {
   /** The version that the node runs. Set only in a deploy. */
   readonly version?: Version | undefined;
   state: NodeState | 'loaded';
-  /** Whether the node's discovery has started, so that the other nodes connect to it. */
+  /**
+   * Whether the node is advertised to its peers while it is alive. Set before the boot if the application has no discovery library, and
+   * otherwise when that library starts, or the boot succeeds or stalls.
+   */
   isDiscoverable?: boolean;
   /** Resolves once the outcome of the boot has been recorded. */
   booted?: Promise<void>;
-  /** The error to report if the application boots on no node. */
+  /**
+   * Set if this node's boot failed or hung. Thrown if that turns out to be bad input, e.g. if the application fails on a single node too.
+   */
   bootError?: Error;
   exit?: ExitCause;
 }

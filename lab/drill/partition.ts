@@ -8,9 +8,9 @@ import type { Stage } from './stage';
 
 export interface Cut {
   readonly sides: readonly (readonly Label[])[];
-  /** The side that notices last: the one with the most important role or name, or else the smallest. */
+  /** The side that `letNodesNoticeCut` delays: that of the most important node with a role or name, or else the smallest. */
   readonly last: readonly Label[];
-  /** The roles and names that the `last` side held when the links went silent. */
+  /** The roles and long-lived names that the `last` side held when the links went silent, except for Oban leadership. */
   readonly held: readonly Holder[];
 }
 
@@ -63,8 +63,8 @@ export async function letNodesNoticeCut(stage: Stage, { sides, last, held }: Cut
   close();
 
   const isNoticed = await stage.until(() => haveNoticed(stage, sides, sides.flat()), stage.takeoverMs);
-  // Wait for each side to reconnect, since `:global` may drop connections within it, and for duplicate holders to resolve. A duplicate that
-  // resolves now was caused only by the detection delay.
+  // Wait for the nodes within each side to reconnect, since `:global` may drop those connections too. Also give an old holder time to step
+  // down: if it does so now, there were two holders only because it noticed the cut late.
   const isSingle = () => exclusiveHolders(stage).every((holders) => holders.length === 1);
   await stage.until(() => sides.every((side) => stage.watch.areConnected(side)) && isSingle(), nodedownReactionMs);
   stage.watch.isPatient = false;
@@ -80,8 +80,8 @@ export async function untilHandedOver(stage: Stage, cut: Cut): Promise<void> {
 }
 
 /**
- * Isolates the nodes of a leaderless `side` from each other, so that they promote themselves again. Nodes that promote themselves
- * simultaneously can each yield to the other, which would hide an old leader that never steps down.
+ * If a role's only holder is outside `side`, cuts the nodes of `side` off from each other to provoke a second holder. They may all have
+ * claimed the role at once and then yielded to each other, which would hide an old leader that never steps down.
  */
 export async function provokeRivalLeader(stage: Stage, side: readonly Label[]): Promise<void> {
   const state = stateOf(stage.timeline);
@@ -96,7 +96,10 @@ export async function provokeRivalLeader(stage: Stage, side: readonly Label[]): 
   if (await stage.until(() => unchallenged.some(isChallenged), nodedownReactionMs)) await untilHoldersStable(stage);
 }
 
-/** Waits until the holders of roles and unique names have been stable for long enough to confirm that two hold one at the same time. */
+/**
+ * Waits, with a timeout, until the holders of `at_most_one` roles and unique names have not changed for `overlapMs`. The oracle needs that
+ * long to confirm two simultaneous holders.
+ */
 export async function untilHoldersStable(stage: Stage): Promise<void> {
   const invariants = stage.history.drill.invariants.filter(isExclusive);
   if (invariants.length === 0) return;

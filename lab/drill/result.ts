@@ -4,7 +4,7 @@ import type { DrillHistory, DrillOutline, Label, ScenarioName } from '../history
 import type { Place } from '../history/place';
 import type { DrillSpec } from './spec';
 
-/** `survived` is a weak pass: nothing failed, but no expression, name or view of the user's was checked, or `--explore` wrote nothing. */
+/** `survived` is a weak pass: nothing failed, but beyond staying up, the user's code was not really checked (see `Coverage.checked`). */
 export type DrillStatus = 'failed' | 'passed' | 'survived' | 'inconclusive' | 'not-run';
 
 export interface DrillStep {
@@ -84,7 +84,10 @@ export interface DrillResult {
 export type DrillProgress =
   | { readonly type: 'planned'; readonly root: string; readonly drills: readonly DrillOutline[] }
   | { readonly type: 'started'; readonly drill: DrillOutline }
-  /** Sent at each step and once a second. `finished` and `total` count scenarios across all drills and repetitions. */
+  /**
+   * Sent at each step, and once a second after a drill's first step. `finished` and `total` count scenarios across all drills and
+   * repetitions.
+   */
   | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly text: string; readonly remainingMs: number }
   | { readonly type: 'finished'; readonly history: DrillHistory };
 
@@ -92,6 +95,6 @@ export interface DrillRun {
   /** The root of the Mix project, to which all places are relative. */
   readonly root: string;
   readonly histories: readonly DrillHistory[];
-  /** The specs that ran, including explored calls. Absent when a saved history is rendered. */
+  /** The selected specs, with overrides and explored calls. Absent when a saved history is rendered, or the user declined `--explore`. */
   readonly specs?: readonly DrillSpec[];
 }

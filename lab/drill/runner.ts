@@ -38,7 +38,9 @@ export interface RunnerOptions {
   onScenarioEnd(scenario: ScenarioName): void;
 }
 
-/** After this many failed cluster boots in one repetition, scenarios that need a running cluster are skipped. */
+/**
+ * After this many failed sequential boots in one repetition, a scenario that needs a new cluster is skipped unless it has its own `form`.
+ */
 const maxFailedBoots = 2;
 
 /** Whether the first cluster is expected to boot its nodes sequentially. If not, the drill boots a separate reference cluster that way. */
@@ -51,7 +53,7 @@ export class Runner {
   readonly history: MutableHistory;
   readonly capacity: Capacity;
   readonly secrets = new SecretMasker();
-  /** Whether a scenario has run to its end. */
+  /** Whether any scenario ended on a cluster without throwing, even if its `run` was skipped. */
   hasResults = false;
   readonly #clusters: Timeline[] = [];
   readonly #skipped: { scenario: ScenarioName; reason: string }[] = [];
@@ -59,12 +61,15 @@ export class Runner {
   readonly #signal: AbortSignal;
   readonly #names: ReadonlyMap<Label, string>;
   readonly #stages: Stage[] = [];
-  /** The number of failed cluster boots, keyed by repetition. */
+  /** How many sequentially booted clusters were unhealthy from the start, keyed by repetition. */
   readonly #failedBoots = new Map<number, number>();
   readonly #control: ControlRun;
   readonly #alone: Partial<Record<Version, Timeline>> = {};
   readonly #singleVersions: SingleVersionControls;
-  /** Resolves once a sequentially booted cluster has provided the baseline of normal behaviour, or has failed to. */
+  /**
+   * Resolves when the first sequentially booted cluster has formed, healthy or not. Clusters that boot in another order wait for it, since
+   * the oracles learn normal behaviour from it.
+   */
   #reference: Promise<void> | undefined;
   #onUsualBoot = () => {};
 
@@ -122,7 +127,8 @@ export class Runner {
     await this.#singleVersions.finish();
     if (!this.#signal.aborted) await this.#control.outlastCrashes(this.history).catch(this.#fail);
     if (!this.#signal.aborted) await this.#control.outlastOutages(this.history).catch(this.#fail);
-    // Multiply by the node count, since a cluster makes a keyless call once per node in each round.
+    // The one-node control must repeat each `change` call as often as a cluster did. In a cluster, a call that takes no key runs up to once
+    // per node in each round, so multiply by the node count.
     const rounds = outline.nodes * Math.max(...this.#stages.map(({ traffic }) => traffic?.round ?? 0));
     const hasSighting = () => this.#clusters.some((timeline) => examine(this.history, timeline).sightings.length > 0);
     if (!this.#signal.aborted && rounds > 0 && hasSighting()) await this.#control.outlastChanges(rounds).catch(this.#fail);
@@ -170,8 +176,8 @@ export class Runner {
   }
 
   /**
-   * Boots a cluster sequentially for the baseline, which is needed to tell a duplicate process from a standby, and a split Mnesia from a
-   * local one.
+   * Boots an extra cluster sequentially, from which the oracles learn normal behaviour: whether a second process is a standby or a
+   * duplicate, and whether Mnesia is meant to span nodes.
    */
   async #runReference(): Promise<void> {
     const stage = await this.#open(1, 'reference');
@@ -247,8 +253,9 @@ export class Runner {
       end(reason);
       this.hasResults = true;
     } catch (error) {
-      // End only this scenario if a script step was invalid, or if an unusual boot order or the fence may have broken the expression. An
-      // error that is unrelated to the boot order recurs on a sequentially booted cluster.
+      // End only this scenario if a script step is invalid, or if a user's expression may have failed because of blocked outside access or
+      // a non-sequential boot. If the boot order was not the cause, the expression fails again after a sequential boot, and stops the drill
+      // there.
       const bootsUsually = (each: ScenarioName) => (scenarios[each].form ?? bootOneByOne) === bootOneByOne;
       const mayBeBoot = stage.cluster.up.length > 0 && !bootsUsually(name) && this.drill.outline.scenarios.some(bootsUsually);
       const mayBeFence = stage.cluster.events.some(({ type }) => type === 'fence');

@@ -1,6 +1,6 @@
 /**
- * Control runs for a deploy: the same restarts with only the old version, and with only the new. They run only if a mixed cluster has a
- * problem.
+ * Control runs for a deploy: the same restarts with only the old version, and with only the new. They run only if a cluster with both
+ * versions has a problem.
  */
 import type { DrillHistory } from '../history/drill';
 import type { Version } from '../history/versions';
@@ -11,7 +11,10 @@ export class SingleVersionControls {
   #running: Promise<unknown> | undefined;
   /** The highest number of node replacements in any mixed-version cluster. */
   #replaced = 0;
-  /** The replacement count when the latest new problem appeared. The controls make at least this many replacements. */
+  /**
+   * How many replacements the controls need to reproduce the problems: `#replaced` when the latest one was found, or its current value if
+   * any is `lasting`.
+   */
   #needed = 0;
   #suspects = 0;
   #haveMixturesEnded = false;
@@ -46,7 +49,8 @@ export class SingleVersionControls {
 
   #review(): void {
     const suspects = this.history.clusters.flatMap((timeline) => suspectedClashesOf(this.history, timeline));
-    // A lasting problem may depend on where a process happens to run, so the controls get the full number of replacements to reproduce it.
+    // A problem that outlasted a recovery wait may depend on which node a process happens to run on. To give the controls the same chance
+    // of hitting it, they make as many replacements as the mixed clusters.
     if (suspects.length > this.#suspects || suspects.some(({ lasting }) => lasting)) this.#needed = this.#replaced;
     this.#suspects = suspects.length;
   }

@@ -44,7 +44,7 @@ export interface DrillSpec {
   readonly observe?: Expression;
   readonly write?: Expression;
   readonly calls?: readonly Call[];
-  /** The number of keys for which each call is made. */
+  /** How many values of `key` the calls are made with, counting from 1. */
   readonly keys?: number;
   /** Set if `--explore` generated the calls. */
   readonly explored?: Exploration;

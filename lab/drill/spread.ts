@@ -11,7 +11,10 @@ type ReadDigests = ReadonlyMap<number, ReadonlyMap<Label, string>>;
 const pollDelaysMs = [20, 80, 300, 600];
 
 export class PropagationProbe {
-  /** Change/read pairs that did not propagate even to a node of the same version. They are node-local, and not awaited again. */
+  /**
+   * Change/read pairs for which a node of the same version did not see the change. They are assumed to be node-local, and not awaited
+   * again.
+   */
   readonly #local = new Set<string>();
 
   constructor(

@@ -18,7 +18,7 @@ import { defaultSettleMs, type ProjectTraits } from './traits';
 import { ClusterPoller } from './watch';
 import { Workload } from './workload';
 
-/** Thrown when a drill expression fails even on a healthy cluster. */
+/** Thrown when a drill expression does not compile, or fails while a new cluster is being set up. */
 export class ExpressionError extends LabError {}
 
 /** The versions that a deploy moves between. They are equal in its control runs. */
@@ -49,7 +49,10 @@ export interface StageOptions extends ClusterOptions {
 const settleThreshold = { ms: 1500, looks: 4 };
 /** If looks average longer than this, a wait's time limit is extended, up to threefold. */
 const slowLookMs = 750;
-/** How long a restarted process gets to restore its state, unless `settle` is set. */
+/**
+ * How long a restarted process gets, at least, to restore its state within the settle time. An explicit `settle` is waited out in full
+ * instead.
+ */
 const stateRestoreMs = 6000;
 const setupTimeoutMs = 60_000;
 const firstSuccessTimeoutMs = 8000;
@@ -60,7 +63,7 @@ export class Stage {
   readonly timeline: Timeline;
   readonly history: DrillHistory;
   readonly traits: ProjectTraits;
-  /** The labels that the cluster starts with, then the spare ones. */
+  /** The labels that the cluster starts with, then the spare ones for `replace`, then the console's. */
   readonly labels: readonly Label[];
   /** Undefined if the drill has no calls. */
   readonly traffic: Traffic | undefined;
@@ -111,14 +114,16 @@ export class Stage {
   }
 
   /**
-   * Whether writes still failed after the cluster settled. This does not end the scenario, since the control run may show that the errors
-   * are by design.
+   * Whether writes kept failing after the cluster had settled. The next scenario then gets a new cluster, but this one continues, since the
+   * control run may yet show that the errors are by design.
    */
   get isUnavailable(): boolean {
     return outagesOf(this.history, this.timeline).some(({ isFailure, period }) => isFailure && period.kind === 'recovered');
   }
 
-  /** The longest wait for a takeover during a cut. Uses an explicit `settle`, but not the longer settle times of slow libraries. */
+  /**
+   * The longest wait for a takeover: the user's `settle` if set, or else the default settle time, even if a library needs longer to settle.
+   */
   get takeoverMs(): number {
     return this.history.settle === this.traits.settle ? defaultSettleMs : this.history.settle.ms;
   }
@@ -143,14 +148,17 @@ export class Stage {
     };
   }
 
-  /** Returns the roles and names held on this node, excluding short-lived names. */
+  /**
+   * Returns the roles (`at_most_one` claims, Oban and `:ra` leaders) and registered names held on this node, excluding short-lived names.
+   */
   heldBy(label: Label): readonly Holder[] {
     const { names } = stateOf(this.timeline);
     return this.watch.heldBy(label).filter((holder) => isRole(holder) || names.get(nameKey(holder))?.isLasting);
   }
 
   /**
-   * Returns the nodes that are up, most important first: ranked by roles, then `:ra` leaders, names, Oban leaders and the user's processes.
+   * Returns the nodes that are up, most important first. Importance is a weighted sum of, from heaviest to lightest: `at_most_one` roles,
+   * `:ra` leaders, registered names, Oban leaders and the user's processes.
    */
   byImportance(labels = this.cluster.up): readonly Label[] {
     const weightOf = (label: Label) => {
@@ -177,7 +185,10 @@ export class Stage {
     }
   }
 
-  /** Waits up to `takeoverMs` until every role seen so far has a holder. Faults target the holder, which the last look may have missed. */
+  /**
+   * Waits up to `takeoverMs` until every `at_most_one` role seen so far has a holder. Faults are aimed at the holder, so the latest look
+   * must show one.
+   */
   async untilRolesAreHeld(): Promise<void> {
     const roles = [...stateOf(this.timeline).names].filter(([, { registry }]) => registry === 'role');
     const areHeld = () => roles.every(([key]) => liveHolders(stateOf(this.timeline)).has(key));
@@ -185,8 +196,8 @@ export class Stage {
   }
 
   /**
-   * Waits until each of `held`, except on-demand names, has a holder among `labels`, and one of those nodes accepts writes, if the drill
-   * makes any. A timeout is not a failure, since not every application fails over.
+   * Waits until the nodes in `labels` hold everything in `held`, except names that only a call would start again. In a drill with `write`,
+   * one of them must also acknowledge a write. A timeout is not a failure, since not every application fails over.
    */
   async untilTakenOver(held: readonly Holder[], labels: readonly Label[], limitMs: number): Promise<void> {
     const since = this.cluster.now();
@@ -214,7 +225,8 @@ export class Stage {
     const traffic = this.#isSetUp ? this.traffic : undefined;
     await traffic?.recover();
     await this.#judge();
-    // Make changes only after the verdict, since they could hide a loss. The control makes none, to reveal state that changes by itself.
+    // Make the `change` calls only after the verdict, since they could recreate lost state. The control skips them here, so that it shows
+    // which state changes by itself.
     if (traffic && !this.options.isControl && !this.isDamaged) {
       if (!this.roll) await traffic.compare();
       await traffic.change();
@@ -226,7 +238,10 @@ export class Stage {
     await this.#whileCallsFail();
   }
 
-  /** Makes the `remove` calls after a cluster's last scenario. Before a fault, they would hide a loss. */
+  /**
+   * Makes the `remove` calls after the last scenario of a chain. If they ran before a fault, they could delete state that it would have
+   * lost.
+   */
   async finish(): Promise<void> {
     if (this.#isSetUp && !this.isDamaged && (await this.traffic?.remove())) await this.#judge();
   }
@@ -253,7 +268,7 @@ export class Stage {
   async #whileCallsFail(): Promise<void> {
     const limitMs = 3 * Math.max(this.history.settle.ms, defaultSettleMs);
     for (const since = this.cluster.now(); this.cluster.now() - since < limitMs; await this.watch.next()) {
-      // A call that hangs has not failed yet.
+      // Wait for the writes in flight, since a hanging write is recorded as failed only when it times out.
       await this.#workload.answered();
       if (!isOutageUndecided(this.history, this.timeline)) return;
     }
@@ -295,7 +310,7 @@ export class Stage {
     if (!observed || expressions.write || this.history.drill.calls?.some(({ role }) => role === 'change') || this.isDamaged) return;
     this.cluster.record({ type: 'expected', observed });
     if ('digest' in observed) this.#comparison.expected = observed.digest;
-    // The control shows whether the value changes without a fault.
+    // The control keeps observing, to show whether the value changes without a fault.
     this.watch.isObserving = this.options.isControl;
   }
 
@@ -318,7 +333,7 @@ export class Stage {
     const { cluster } = this;
     const host = await cluster.race(this.group.boot(scriptLabel, `netsplit-steps-${cluster.nameOf('a')}`));
     await cluster.race(this.options.prepare(host, undefined));
-    // Binding also gives all VMs the same compiled module, without which a closure cannot run.
+    // Bind even if the drill has no setup: that loads the same compiled module on all VMs, which they need to run the script's closures.
     if (this.#variables === undefined) await this.#bindAll(await cluster.race(host.call(setup, {})));
     else await cluster.race(host.call(bind, { variables: this.#variables }));
     return host;
@@ -369,7 +384,8 @@ export class Stage {
       const problems = problemsNow(this.history, this.timeline).filter(isAwaited);
       const isTakenOver = problems.length > 0 && problems.every(({ kind }) => kind === 'state-reset');
       takenOverAt = isTakenOver ? Math.min(takenOverAt, now) : Infinity;
-      // Wait at least twice the takeover time, since a problem counts only if it spans the second half of the wait.
+      // If only state resets remain, a new process has taken over, and the wait may end early. A problem is reported only if it spans the
+      // second half of the wait, so wait at least twice as long as the takeover took.
       const restoredBy =
         this.history.settle === this.traits.settle ? Math.max(2 * (takenOverAt - since), takenOverAt - since + stateRestoreMs) : Infinity;
       if (this.watch.isConnected && problems.length === 0) {

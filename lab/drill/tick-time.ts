@@ -8,7 +8,7 @@ export const defaultTickMs = 60_000;
 
 const tickTime = request<NoArgument, number | null>('Netsplit.Cluster', 'tick_time');
 
-/** Returns the `net_ticktime` in milliseconds, if the node's code or configuration has set one. */
+/** Returns the `net_ticktime` in milliseconds, if the node's code or configuration has changed it from the default. */
 export async function tickMsOn(node: LabNode): Promise<number | undefined> {
   const seconds = await node.call(tickTime, {}, 20_000).catch(() => null);
   return seconds ? seconds * 1000 : undefined;

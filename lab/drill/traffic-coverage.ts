@@ -14,7 +14,7 @@ export interface TrafficCoverage {
   readonly checked: readonly string[];
   readonly lines: readonly string[];
   readonly doubts: readonly string[];
-  /** Explains why `--explore` created no state that could be lost. Undefined if it did, or was not used. */
+  /** A warning that `--explore` created no state that could be lost, with the reason. Undefined if it created some, or was not used. */
   readonly caveat: string | undefined;
 }
 
@@ -50,7 +50,8 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
   const { calls = [] } = drill;
   const outcomes = clusters.flatMap(({ events }) => events.flatMap((event) => (event.type === 'calls' ? event.outcomes : [])));
   const worked = workingCalls(history);
-  // Accept any success for version-specific calls and removals, which may first be made mid-deploy or after the last fault.
+  // A call normally counts only if it worked before the first fault. Version-specific and `remove` calls may first be made later, so any
+  // success counts for them.
   const works = (index: number) =>
     worked.has(index) ||
     ((calls[index]?.only || calls[index]?.role === 'remove') && outcomes.some(({ call, error }) => call === index && !error));

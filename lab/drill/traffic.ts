@@ -22,11 +22,11 @@ export class Traffic {
   readonly #caller: DrillCaller;
   readonly #spread: PropagationProbe;
   readonly #keys: readonly number[];
-  /** Maps each on-demand name to the index of the call that first started its holder. */
+  /** For each name that a call in `fill` registered and that no distributed supervisor restarts, that call's index. Keyed by `nameKey`. */
   readonly #origins = new Map<string, number>();
   #lastKey: number;
   #isReading = false;
-  /** Whether the registries failed to converge in the last wait. If so, later waits are skipped. */
+  /** Whether the nodes still listed different names after the last wait. If so, the next wait takes only one look. */
   #registriesDiffer = false;
 
   constructor(
@@ -61,7 +61,7 @@ export class Traffic {
     this.#isReading = false;
   }
 
-  /** Whether a call started the holder of this name, and no supervisor will start it again. */
+  /** Whether a call started the holder of this name, and no distributed supervisor is known to restart it. */
   isOnDemand(name: string): boolean {
     return this.#origins.has(name);
   }
@@ -84,7 +84,8 @@ export class Traffic {
       }
     }
     await this.change();
-    // Replay the calls that `recover` would make, to record their effect on a process that has lost nothing.
+    // `recover` restarts a lost process by repeating the call that started it. Repeat such `change` calls now, while nothing is lost, so
+    // that the oracles do not mistake their normal effect for a state reset.
     for (const call of this.#caller.withRole('change'))
       if ([...this.#origins.values()].includes(call)) await this.#onEachKey(call, 1, true);
     await this.watch.now();
@@ -101,12 +102,12 @@ export class Traffic {
     if (missing().length === 0) return;
     for (const call of new Set(missing().map(([, origin]) => origin))) await this.#onEachKey(call, 1, true);
     await this.#untilRegistered();
-    // Stop tracking names that did not return: their call starts a different process each time.
+    // Stop tracking names that did not return: their call presumably registers a different name each time.
     for (const [name] of missing()) this.#origins.delete(name);
     await this.#readAll();
   }
 
-  /** Repeats each change, moving each key to a different node than in the previous round. */
+  /** Makes another round of `change` calls. Each round rotates which node makes the calls for a key. */
   async change(): Promise<void> {
     const round = ++this.round;
     for (const call of this.#caller.withRole('change')) await this.#onEachKey(call, round);
@@ -120,7 +121,10 @@ export class Traffic {
     return this.#spread.compare(this.#keys);
   }
 
-  /** Changes a fresh key on the first node and another on the last, and records to which nodes each change propagates. */
+  /**
+   * Makes the `change` calls for a fresh key on the first node of `order`, records which nodes see each change, and makes the `remove`
+   * calls. Then does the same on the last node.
+   */
   async exchange(order: readonly Label[]): Promise<void> {
     const up = order.map((label) => this.cluster.member(label)).filter(({ state }) => state === 'up');
     for (const member of new Set([...up.slice(0, 1), ...up.slice(-1)])) {

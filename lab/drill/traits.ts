@@ -11,7 +11,10 @@ export interface ProjectTraits {
   readonly warmUpMs: number;
   /** The pause between nodes that boot one after the other. */
   readonly bootGapMs: number;
-  /** An external store that all clusters would share, such as `redix`. Undefined if there is none. */
+  /**
+   * An external store that all clusters would share, such as `redix`, or a generic phrase under `--serial`. If set, clusters run one at a
+   * time.
+   */
   readonly shared: string | undefined;
   /** Whether the node names appear to be fixed by the user, the code or the configuration. */
   readonly hasFixedNames: boolean;

@@ -11,7 +11,7 @@ const lookTimeoutMs = 20_000;
 export class ClusterPoller {
   /** Whether looks evaluate `observe` and `eventually`. */
   isObserving = false;
-  /** Whether looks wait 3 s instead of 1 s for an invariant, which may first have to time out on silent peers. */
+  /** Whether looks wait 3 s instead of 1 s for invariants and library queries. An invariant may first have to time out on silent peers. */
   isPatient = false;
   /** The most recent look, for each node that answered it. */
   latest: ReadonlyMap<Label, Look> = new Map();

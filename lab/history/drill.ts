@@ -28,13 +28,13 @@ export type Pid = string;
 
 export interface Process {
   readonly module: string;
-  /** Where the module starts the process or names it. Only for the user's own modules. */
+  /** Where the module registers or starts its process, or else its `defmodule`. Set only for the user's own modules. */
   readonly place?: Place;
-  /** Whether the module declares `restart: :temporary`, so that no restart is expected. */
+  /** Whether the module declares `restart: :temporary`, so that no restart is expected. Set only for name holders in the user's modules. */
   readonly temporary?: boolean;
-  /** Whether the user's code started or named this holder, although its module belongs to a library. */
+  /** Whether this is a name holder that runs a library's module, but that the user's code appears to have started or named. */
   readonly own?: boolean;
-  /** Whether a distributed supervisor should restart the process if its node goes down. */
+  /** Whether Horde or Swarm should restart the process if its node goes down. Set only for registered processes, in a drill with calls. */
   readonly failsOver?: boolean;
   /** Sampled only in a drill with calls, and only for a limited number of the user's registered processes. */
   readonly state?: ProcessState;
@@ -43,15 +43,24 @@ export interface Process {
 }
 
 export interface Holder {
-  /** `role` is an `at_most_one` invariant, and `oban` and `ra` are leaders. A node lists those only while it holds them. */
+  /**
+   * `role` means that an `at_most_one` invariant is true on the node, and `oban` and `ra` that it is that library's leader. Only the
+   * holding node lists these three. The others are process registries.
+   */
   readonly registry: 'global' | 'horde' | 'syn' | 'swarm' | 'oban' | 'ra' | 'role';
-  /** As `inspect` prints it. For Horde and syn it is `{registry or scope, key}`, as in a `:via` tuple. */
+  /**
+   * The name as `inspect` prints it, shortened if long. For Horde and syn it is `{registry or scope, key}`, and for `role` the invariant's
+   * name.
+   */
   readonly name: string;
-  /** For a role, the node's label. */
+  /** The holding process, or the node's label if `registry` is `role`. */
   readonly pid: Pid;
 }
 
-/** A membership that all nodes must agree on: a `:pg` group, Horde's members, a tracker, Mnesia's running nodes, or a `:ra` cluster. */
+/**
+ * A membership that nodes should agree on: a `:pg` or syn group, Horde's members, a Phoenix tracker, Mnesia's running nodes, or a `:ra`
+ * cluster.
+ */
 export interface MembershipView {
   readonly kind: 'pg' | 'horde' | 'tracker' | 'mnesia' | 'ra';
   readonly name: string;
@@ -72,7 +81,9 @@ export interface ObservedValue {
   readonly digest: string;
   /** The elements that this node has and another lacks. Set only if the nodes disagree at this look. */
   readonly unshared?: ElementSample;
-  /** `lost` and `added` are the difference from the `expected` value. Set only if there is one. */
+  /**
+   * The elements of the value after the setup that are now missing; `added` has the new ones. Both are set only if the value has changed.
+   */
   readonly lost?: ElementSample;
   readonly added?: ElementSample;
   /** The elements that mention a node's name, keyed by that node. */
@@ -81,7 +92,7 @@ export interface ObservedValue {
 
 export type Observation =
   | ObservedValue
-  /** In a drill with `write`: the stored counter values, including duplicates. */
+  /** In a drill with `write`: the values of its counter `i` that `observe` read back, including duplicates. */
   | { readonly values: readonly number[] }
   | { readonly error: string };
 
@@ -92,7 +103,10 @@ export interface Look {
   /** The registered names and roles. A holder may be dead: it is alive if its own node lists it in `processes`. */
   readonly names: readonly Holder[];
   readonly views: readonly MembershipView[];
-  /** Local processes that run the user's modules, hold or held a name, or are blocked in a watched library. */
+  /**
+   * Local processes that run the user's modules, hold or held a name, are core servers of Horde, Swarm, DeltaCrdt or Phoenix.Tracker, or
+   * are blocked while serving an `:erpc` call.
+   */
   readonly processes: Readonly<Record<Pid, Process>>;
   /** The names of the `always` invariants that returned `false` or `nil`. */
   readonly broken: readonly string[];
@@ -100,13 +114,16 @@ export interface Look {
   readonly unread: readonly string[];
   /** The `:global` names of development and test tools, which are not among `names`. */
   readonly tooling?: readonly string[];
-  /** The result of `observe`. Evaluated while the drill waits for the cluster to settle, with the workload paused. */
+  /**
+   * The result of `observe`. Evaluated only after the setup: in a first trial, during waits for the cluster to settle, and on the control
+   * node while it checks whether the value changes by itself.
+   */
   readonly observed?: Observation;
   /** The `eventually` invariants that are not true, each with its result or error. Evaluated at the same times as `observed`. */
   readonly unmet?: readonly { readonly name: string; readonly answer: string }[];
 }
 
-/** An event on a node, from OTP's log or a process monitor. */
+/** An event on a node, from OTP's log, a process monitor or, in a deploy, a hook for failed jobs and remote calls. */
 export type NodeReport =
   /**
    * `place` is the innermost frame in the user's code, or else the location of the user's module that crashed. Only a deploy reports failed
@@ -135,7 +152,7 @@ export type NodeReport =
     }
   | { readonly kind: 'application-exit'; readonly application: string; readonly reason: string; readonly place?: Place }
   | { readonly kind: 'mnesia-inconsistent' }
-  /** A process that held a name has ended. `reason` is `:normal` if it finished its work. */
+  /** A process that held a name has exited. `reason` is its printed exit reason, such as `:normal`. */
   | { readonly kind: 'holder-down'; readonly pid: Pid; readonly reason: string };
 
 export type NodeState =
@@ -147,19 +164,19 @@ export type NodeState =
   | 'stopped'
   /** Killed by the drill, as a fault. */
   | 'killed'
-  /** The VM exited by itself, or an application exited, which would stop a release. */
+  /** The VM exited by itself, or a permanent application exited, which would stop a release. */
   | 'exited'
   | 'boot-failed'
   | 'boot-hung'
   | 'stop-hung';
 
-/** `at` is in milliseconds since the cluster's start, on the driver's monotonic clock. Events are in the order of `at`. */
+/** `at` is in milliseconds since the cluster's start, on the CLI's monotonic clock. Events are in the order of `at`. */
 export type DrillEvent = { readonly at: number } & (
   | { readonly type: 'scenario'; readonly scenario: ScenarioName }
   | { readonly type: 'scenario-end'; readonly scenario: ScenarioName; readonly aborted?: string }
   /** A human-readable description of the drill's next action: `a is cut off from b and c`. */
   | { readonly type: 'step'; readonly text: string }
-  /** `reason` and `place` say why a node exited or did not boot. In `deploy`, a node that is `booting` has a `version`. */
+  /** `reason` and `place` explain an exit, a failed boot or a hung stop. In `deploy`, a node that is `booting` has a `version`. */
   | {
       readonly type: 'node';
       readonly node: Label;
@@ -179,7 +196,7 @@ export type DrillEvent = { readonly at: number } & (
       readonly sides: readonly (readonly Label[])[];
       /** The nodes that have not noticed yet that the links are `closed`: their ends stay silent. */
       readonly unaware?: readonly Label[];
-      /** The application's `net_ticktime`. Histories of earlier releases lack it. */
+      /** The application's `net_ticktime`. Absent if the links are `open`, and in histories from older releases. */
       readonly tickMs?: number;
     }
   | { readonly type: 'clock'; readonly node: Label; readonly offsetMs: number }
@@ -196,7 +213,10 @@ export type DrillEvent = { readonly at: number } & (
   | { readonly type: 'report'; readonly node: Label; readonly report: NodeReport }
   /** The fence blocked an access, such as `run git`. `blocksCalls` means that it may have come from a user-written call. */
   | { readonly type: 'fence'; readonly node: Label; readonly target: string; readonly blocksCalls: boolean }
-  /** The `setup` event marks the end of the setup. The later `expected` event holds the result of `observe` once the nodes agreed. */
+  /**
+   * The `setup` event marks the end of the setup and the initial calls. The later `expected` event holds the first node's result of
+   * `observe` after the wait to settle. A drill with `write` or `change` calls has no `expected` event.
+   */
   | { readonly type: 'setup'; readonly node: Label }
   | { readonly type: 'expected'; readonly observed: Observation }
   /**
@@ -212,7 +232,10 @@ export type DrillEvent = { readonly at: number } & (
       readonly answer?: string;
       readonly place?: Place;
     }
-  /** A batch of the drill's calls that began at `since`. Reads are recorded only when their outcomes change. */
+  /**
+   * A batch of the drill's calls that began at `since`. A batch of only reads is omitted if its outcomes equal those of the node's previous
+   * batch.
+   */
   | { readonly type: 'calls'; readonly since: number; readonly node: Label; readonly outcomes: readonly CallOutcome[] }
   /** In a settled cluster, the nodes gave different answers to this read. */
   | { readonly type: 'disagreement'; readonly call: number }
@@ -236,7 +259,7 @@ export type DrillEvent = { readonly at: number } & (
 
 /** The events of one cluster. Its boot counts as part of the first scenario, and further scenarios follow until it is damaged. */
 export interface Timeline {
-  /** Counts from 1, for `--repeat`. */
+  /** The `--repeat` iteration, counted from 1. It is 0 for a deploy's single-version control runs. */
   readonly repetition: number;
   readonly events: readonly DrillEvent[];
 }
@@ -244,12 +267,12 @@ export interface Timeline {
 export interface Invariant {
   /**
    * `at-most-one`: true on at most one node. `always`: true on each node. `eventually`: true on each node once the cluster has settled.
-   * `unique-name`: this name has one holder even during a cut.
+   * `unique-name`: this name has at most one holder, even during a cut.
    */
   readonly kind: 'at-most-one' | 'always' | 'eventually' | 'unique-name';
   readonly name: string;
   readonly place?: Place;
-  /** The user's function that the expression calls. */
+  /** The definition of the first of the user's functions that the expression calls directly. */
   readonly target?: Place;
   /**
    * Whether the expression has no `target` but reaches the user's code through a helper or a name, as in `GenServer.call(Shop.Stock,
@@ -287,16 +310,22 @@ export interface DrillOutline {
 
 export interface DrillHistory {
   readonly drill: DrillOutline;
-  /** The longest wait for the cluster to settle, and the library or flag that it follows from. */
+  /**
+   * The time limit for the cluster to settle, which is extended on a slow machine. `because` names its source: a library, `settle` or the
+   * default.
+   */
   readonly settle: { readonly ms: number; readonly because: string };
   /**
-   * Fallback locations for failures with no process to blame: the application's `start/2`, and the user's first setup call for each
-   * library.
+   * Fallback locations for failures with no process to blame: the application's `start/2` and, for each library, a line where the user's
+   * code sets it up or else uses it.
    */
   readonly landmarks: { readonly application: Place } & Readonly<Partial<Record<MembershipView['kind'] | Holder['registry'], Place>>>;
   /** One node alone, without faults. */
   readonly control: Timeline;
-  /** A sequentially booted cluster, added if the first scenario may not provide one. It only feeds the baseline, and is not judged. */
+  /**
+   * An extra, sequentially booted cluster, added if the first scenario may not boot one. The oracles learn normal behaviour from it, and
+   * report none of its problems.
+   */
   readonly reference?: Timeline;
   readonly clusters: readonly Timeline[];
   readonly explored?: Exploration;

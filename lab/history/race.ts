@@ -52,38 +52,45 @@ export type Store =
 
 /** One operation on shared state, plus the code that the process ran before its next such operation. */
 export interface Step {
-  /** A name for the process that is stable across runs. The two calls' own processes are `a` and `b`. */
+  /** A name for the process that is stable across runs. The processes that make the two racing calls are `a` and `b`. */
   readonly actor: string;
   /** The processes that could have run instead. */
   readonly alternatives: readonly string[];
   readonly side: Side;
-  /** Index of the node. */
+  /** The index of the node on which the step ran. */
   readonly node: number;
   /** The process's module, if the step ran in another process on behalf of the call. */
   readonly process: string | null;
   readonly store: Store;
-  /** A `message` to a process, or a transaction, may read or write. */
+  /** `message` is for operations that may either read or write, such as a message to a process or an unclassified SQL statement. */
   readonly effect: 'read' | 'write' | 'message' | 'lock';
   /** A short description, e.g. `SELECT items` or `:ets.insert :cache`. */
   readonly label: string;
-  /** The name of the table or cache. */
+  /** The name of the table or cache, if any. An SQL statement has `tables` instead. */
   readonly target: string | null;
   /** The tables that an SQL statement names or changes. */
   readonly tables?: readonly string[];
   /** Set if an SQL statement changed rows. Lists the affected tables, as far as the server reports them. */
   readonly changed?: readonly string[];
-  /** The id of the transaction that an SQL statement is in or ends. One process may have several open, in different Repos. */
+  /**
+   * The transaction that an SQL statement is in or ends, as an index into its process's open transactions (there may be several, in
+   * different Repos).
+   */
   readonly transaction?: number;
   /** Set if an SQL statement releases a session advisory lock. */
   readonly unlocks?: true;
   /** Innermost first. */
   readonly stack: readonly Frame[];
-  /** If the step loads an argument of the call: the called function's first use of each of the argument's fields, in order. */
+  /**
+   * Set if the step reads a record that is then passed to the raced function: where that function first uses each of the record's fields,
+   * in order.
+   */
   readonly uses?: readonly ArgumentUse[];
-  /** If the step loads an argument: its index. */
+  /** Set together with `uses`: the position of that record among the function's arguments. */
   readonly argument?: number;
   /**
-   * An SQL read's text from `FROM` on, or all of it if it selects a function's result. Never shown in reports, since it may contain values.
+   * The text of an SQL read or lock from `FROM` on, or all of it if the select list may call a function. Absent if it is very long. Never
+   * shown in reports, since it may contain values.
    */
   readonly source?: string;
 }
@@ -120,7 +127,10 @@ export interface Run {
   /** Whether the run followed the requested schedule prefix. */
   readonly followed: boolean;
   readonly answers: Readonly<Partial<Record<Side, Answer>>>;
-  /** The result of `observe` on each node. */
+  /**
+   * The result of `observe` on each node, or of the lab's own reading of in-memory state. Empty if neither was requested, or the calls did
+   * not finish.
+   */
   readonly observed: readonly Answer[];
   /** The rows after the setup. `rows` has those after the calls. */
   readonly before: Rows;
@@ -129,7 +139,7 @@ export interface Run {
 
 export interface History {
   readonly version: 1;
-  /** Milliseconds since the epoch, to recognise timestamps. */
+  /** When the scenario began, in milliseconds since the epoch. The oracles treat numbers near it as timestamps. */
   readonly startedAt: number;
   readonly nodeNames: readonly string[];
   /** The primary key column of each table that has a single-column key. */

@@ -26,7 +26,7 @@ export interface ScriptEnd {
   readonly place: Place;
   /** What failed, or why the script is invalid. */
   readonly text: string;
-  /** The values of a failed assertion. */
+  /** The lines that describe a failed assertion or match: its message and values. */
   readonly details: readonly string[];
   /** How many lines have an assertion or a `wait_until` that held. */
   readonly assertions: number;

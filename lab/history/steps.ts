@@ -26,7 +26,7 @@ export interface StoreAccess {
   readonly does: 'read' | 'miss' | 'write';
   /** A hash of the accessed entry's key, if the access addresses a single entry. */
   readonly key?: number | null;
-  /** A hash of the result's shape: its atoms, small numbers and sizes. */
+  /** A hash of the result's shape: its atoms, small numbers and sizes. Like `key`, it is null after a step's first 100 accesses. */
   readonly saw?: number | null;
   readonly node: ServingNode;
   readonly place?: Place | null;
@@ -60,13 +60,13 @@ export interface Test extends Place {
 
 /** Where the steps of one trial run. Numbers are indexes of steps. */
 export interface Placement {
-  /** The first and the last step that `b` serves. */
+  /** The inclusive range of steps that `b` serves. `event` and `look` steps instead run where their socket or data is. */
   readonly onB?: readonly [number, number];
   /** Both nodes restart before this step. */
   readonly restartAt?: number;
   /** The `reads` are repeated on both nodes after each of the `writes`. */
   readonly repeats?: { readonly reads: readonly number[]; readonly writes: readonly number[] };
-  /** The `look` steps that set up a store, and therefore run on both nodes. */
+  /** The steps in which the test itself writes to a store (kind `look`). They are setup, so they run on both nodes. */
   readonly everywhere: readonly number[];
   /** The stores that the lab shares between the nodes, or keeps over the restart. */
   readonly shared: readonly string[];
@@ -74,12 +74,14 @@ export interface Placement {
   readonly pauseMs: number;
 }
 
-/** A read that was made again after a write: on `a`, on `b`, and on `a` once more. */
+/**
+ * The read step `read`, repeated after step `after`, with different results on the two nodes. `answers` are from `a`, `b`, and `a` again.
+ */
 export interface RepeatedRead {
   readonly read: number;
   readonly after: number;
   readonly answers: readonly [string, string, string];
-  /** Whether node `b` still returns its result from before the write. */
+  /** Whether node `b` returned the same result as the previous time that this read was repeated. */
   readonly isStale: boolean;
 }
 

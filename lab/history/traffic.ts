@@ -3,13 +3,16 @@ import type { Place } from './place';
 import type { Version } from './versions';
 
 export interface CallOutline {
-  /** A `start` is made once for each key, a `change` again after each fault, a `read` throughout, and a `remove` last, for a key of its own. */
+  /**
+   * When the call is made: `start` at first, for each key; `change` at first and after each fault; `read` throughout; `remove` on a fresh
+   * key, after the last fault and during a deploy.
+   */
   readonly role: 'start' | 'change' | 'read' | 'remove';
   /** Elixir source, which may use `key`, `i` and `started`. */
   readonly text: string;
   /** If set, only nodes of this version make the call. */
   readonly only?: Version;
-  /** The user's function that the expression calls. */
+  /** The definition of the first of the user's functions that the expression calls directly. */
   readonly target?: Place;
   /** Whether the call has no `target` but reaches the user's code indirectly. */
   readonly own?: boolean;
@@ -22,13 +25,16 @@ export interface CallOutcome {
   /** Set if the call raised or exited, locally or on another node, or timed out (`no answer`). */
   readonly error?: string;
   readonly place?: Place;
-  /** Whether a read returned `true`, the name of its own node, or a role such as `:leader`. */
+  /**
+   * Whether the result looks like a claim of leadership: `true`, the node's own name, `:leader`, `:primary` or `:master`, also inside
+   * `{:ok, _}`.
+   */
   readonly isTrue?: boolean;
 }
 
 /**
- * The fields of a server's state. `text` is shortened, and starts with the field name so that secrets can be recognised. `digest` ignores
- * pids, times and list order.
+ * The fields of a server's state, and the sizes of its ETS tables. `text` is shortened, and starts with the field name so that secrets can
+ * be recognised. `digest` ignores pids, times, node names and list order.
  */
 export type ProcessState = readonly { readonly field: string; readonly text: string; readonly digest: string }[];
 
@@ -46,8 +52,11 @@ export interface FunctionSurvey {
 
 export interface Exploration extends FunctionSurvey {
   readonly seed: number;
-  /** The functions that were dropped because their trial calls failed. */
+  /** The selected functions that were dropped during the trial calls, e.g. because they failed, added nothing, or time ran out. */
   readonly dropped: readonly SkippedFunction[];
-  /** Whether any trial call started a process or changed state. Absent in histories from older releases. */
+  /**
+   * Whether a kept `start` or `change` call had an observed effect, or is assumed to have one (in a deploy, or judging by its code). Absent
+   * in histories from older releases.
+   */
   readonly wrote?: boolean;
 }

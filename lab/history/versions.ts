@@ -11,10 +11,10 @@ export interface Clause {
   readonly handler: string;
   /** The shape of the matched message, e.g. `{:sold, _, _}`. */
   readonly message: string;
-  /** A digest of its pattern and guards. */
+  /** A hash of the clause's message pattern and guards, ignoring variable names. */
   readonly pattern: number;
   readonly place: Place;
-  /** Where this version builds such a message. */
+  /** Up to eight places where this version builds a literal of that shape, and so presumably sends it. */
   readonly senders: readonly { readonly function: string; readonly place: Place }[];
 }
 

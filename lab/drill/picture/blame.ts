@@ -17,8 +17,8 @@ export function spanShowsProblem(span: Span, { problem, at }: DetectedProblem, n
 }
 
 /**
- * Sets `isBlamed` on the spans that show a reported problem, on adjoining earlier spans of the same kind, and on later alarming spans of
- * that kind. Other earlier spans are not blamed, since they may be by design.
+ * Sets `isBlamed` on the first span that shows a reported problem, on the unbroken run of same-kind spans before it, and on later spans of
+ * any kind that shows one. Earlier spans may be by design. A `sees` span (a node's own view) is blamed only if it shows the problem itself.
  */
 export function withBlame(spans: readonly Span[], sightings: readonly DetectedProblem[], node?: Label): readonly Span[] {
   const shows = (span: Span) => sightings.some((sighting) => spanShowsProblem(span, sighting, node));

@@ -21,7 +21,7 @@ interface TrackedName {
   /** The `subject` that oracles use for this name in their problems. */
   readonly subject: string;
   holders: readonly Pid[];
-  /** Processes that lost the name but keep running. */
+  /** Former holders that keep running without any name. Excludes standbys, and holders of short-lived names such as locks. */
   twins: readonly Pid[];
   /** Whether having no holder is expected, e.g. because the process finished its work. */
   isRetired: boolean;
@@ -104,8 +104,8 @@ function isRunning({ nodes }: ClusterState, node: Label): boolean {
 }
 
 /**
- * Computes `twins` and `isRetired`, allowing for locks, jobs and standbys, which release names by design. `unnamed` returns a pid's process
- * if it is alive and holds no name.
+ * Computes `twins` and `isRetired`. Locks and jobs release their names by design, and standbys run without one, so none of them is a twin.
+ * `unnamed` returns a pid's process if it is alive and holds no name.
  */
 function formerHolderStatus(
   { key, title }: TrackedName,

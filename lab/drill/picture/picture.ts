@@ -21,11 +21,11 @@ export type { Picture };
 interface Run extends TimeRange {
   readonly scenario: ScenarioName;
   readonly timeline: Timeline;
-  /** When the cluster's first node began to boot. */
+  /** The time of the cluster's first step or node event, which is when it began to boot. */
   readonly origin: number;
 }
 
-/** How much time is shown before a scenario's first step. */
+/** How much time is shown before a scenario's first step, and after its end if a label needs the room. */
 const paddingMs = 1000;
 
 const writeProblemKinds: readonly Problem['kind'][] = ['write-lost', 'write-duplicated', 'calls-fail', 'calls-keep-failing'];
@@ -42,7 +42,10 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
   const scenes: Scene[] = [];
   const indexes = new Map<string, number>();
 
-  /** Adds the scene if it is new, and returns its index. Without `hasFailed` no write is marked lost, since a later scenario lost it. */
+  /**
+   * Adds the scene if it is new, and returns its index. Writes are highlighted only if `hasFailed`: a write made in a passing scenario may
+   * have been lost in a later one.
+   */
   function draw(run: Run, hasFailed: boolean, { from, to }: TimeRange = run): number {
     const { timeline } = run;
     const key = `${runs.indexOf(run)} ${from} ${to}`;
@@ -102,15 +105,15 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
   };
 }
 
-/** Returns the writes to highlight. Includes every failing outage of a deploy, although the failure describes only the first. */
+/** Returns the writes to highlight: lost, duplicated, or failed in any outage long enough to count, not just the one that is reported. */
 function blamedWrites(history: DrillHistory, timeline: Timeline, { lost, duplicated }: Examination): BlamedWrites {
   const failed = outagesOf(history, timeline).flatMap((outage) => (outage.isFailure ? outage.failed : []));
   return { lost, duplicated, failing: new Set(failed.map(({ value }) => value)) };
 }
 
 /**
- * Appends the failure as the last step so that it gets a marker, unless that step has the same time. A sole detail becomes the new step's
- * text.
+ * Appends the failure to its steps so that it gets a marker, unless the last step already has the same time. If the failure has exactly one
+ * detail line, that becomes the new step's text.
  */
 function withLastStep({ at, message, steps, details }: DrillFailure): Pick<Failure, 'steps' | 'details'> {
   if (steps.at(-1)?.at === at) return { steps, details };

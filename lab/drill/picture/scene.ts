@@ -43,7 +43,7 @@ export function sceneOf(material: SceneInput, window: TimeRange): Scene {
     (a, b) => a.length - b.length || a.localeCompare(b),
   );
   const ranked = rankTracks(material, window);
-  // Tracks that show a failure's main problem are exempt from the limit.
+  // Keeps the first `most` tracks, plus any that show a failure's headline problem.
   const first = (some: readonly RankedTrack[], most: number) => some.filter(({ isHeadline }, index) => isHeadline || index < most);
   const summarised = first(ranked, 6);
   const drawn = first(
@@ -93,8 +93,8 @@ interface RankedTrack {
 }
 
 /**
- * Sorts tracks by relevance: related to a failure, then temporarily wrong, then merely changed. Omits checks that show no failure and were
- * never wrong for `lookToleranceMs`.
+ * Sorts tracks by relevance: those related to a failure, then names that were in an alarming state, then tracks that merely changed. Omits
+ * a check (a track without names) unless it shows a failure or was alarming for at least `lookToleranceMs`.
  */
 function rankTracks({ tracks, sightings, headlines }: SceneInput, window: TimeRange): readonly RankedTrack[] {
   return tracks

@@ -58,7 +58,8 @@ export function fallbackTracksOf(
   for (const sighting of sightings) {
     const { kind, module, subject } = sighting.problem;
     const key = `${kind} ${module ?? subject}`;
-    // Skip crashes that the track of the resulting exit already shows, except in a deploy, where the crash is the headline.
+    // Skip a crash that led to an exit or a failed boot, whose track shows the same module. Keep it in a deploy, where the crash is the
+    // headline.
     const isCovered = kind === 'crash' && sighting.scenario !== 'deploy' && consequences.has(sighting) && exited.has(module);
     if (kind !== 'unknown' && !isCovered && !groups.get(key)?.push(sighting)) groups.set(key, [sighting]);
   }
@@ -118,7 +119,10 @@ function problemsInWindow(history: DrillHistory, timeline: Timeline, { from, to 
   });
 }
 
-/** Returns the time ranges of one-off (not lasting) problems. An exit's range starts at the first crash that led to it. */
+/**
+ * Returns which of the `sightings` are active over time, for problems that are single events rather than `lasting`. An exit starts at the
+ * first recent report about the failing module.
+ */
 function oneOffProblemRanges(sightings: readonly DetectedProblem[], { events }: Timeline): readonly Change<readonly Problem[]>[] {
   const stretches = sightings.map(({ problem, at }) => {
     const isCause = (event: DrillEvent) =>
@@ -137,8 +141,8 @@ function oneOffProblemRanges(sightings: readonly DetectedProblem[], { events }: 
 }
 
 /**
- * Returns the label for `node`, or for the cluster if it is omitted. `count` is cluster-wide, so a node shows it only if no other is
- * affected.
+ * Returns the label for `node`, or for the cluster if `node` is omitted. A problem's `count` covers the whole cluster, so a node's label
+ * includes it only if that is the only affected node.
  */
 function problemSpanValue(problems: readonly Problem[], hasSeveral: boolean, node?: Label): SpanValue | undefined {
   const [first] = problems;

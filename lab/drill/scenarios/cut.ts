@@ -12,7 +12,7 @@ export async function partition(stage: Stage): Promise<readonly Label[]> {
   const rest = [...stage.byImportance()];
   const sides = [...stage.history.drill.split].sort((a, b) => a - b).map((size) => rest.splice(0, size).sort());
   const cut = await silenceLinks(stage, sides);
-  // With a short `net_ticktime`, the first side notices sooner.
+  // Stay silent for at most 0.75 × `net_ticktime`, the earliest time at which a real node would notice the cut.
   await cluster.sleep(Math.min(silenceMs, 0.75 * cluster.tickMs));
   await letNodesNoticeCut(stage, cut);
   await stage.hold(1000);

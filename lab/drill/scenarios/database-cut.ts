@@ -12,7 +12,7 @@ export const databaseCut: Scenario = {
     const locking = stage.byImportance(await cluster.lockHolders());
     const [victim] = [...holding('role'), ...locking, ...holding('oban'), ...ranked];
     if (victim === undefined) return;
-    // The nodes stay connected, so a registered name has no reason to move.
+    // Expect only roles and Oban leadership to move: the nodes stay connected, so registered names are unaffected.
     const held = stage.heldBy(victim).filter(({ registry }) => registry === 'role' || registry === 'oban');
     const others = ranked.filter((label) => label !== victim);
 
@@ -25,7 +25,7 @@ export const databaseCut: Scenario = {
     await stage.untilTakenOver(held, others, stage.history.settle.ms);
     const lockMovesUntil = locking.includes(victim) ? cluster.now() + stage.takeoverMs : 0;
     while (cluster.now() < lockMovesUntil && (await cluster.lockHolders()).length === 0) await watch.next();
-    // Two holders break an invariant only if they last for a second.
+    // Keep the fault long enough for the oracle to confirm two simultaneous holders, which takes `overlapMs`.
     await stage.hold(1500);
     stage.step(`${victim} reaches the database again`);
     cluster.setDatabase(victim, 'open');

@@ -4,7 +4,10 @@ import type { Stage } from '../stage';
 import { bootOneByOne } from './boot';
 import type { Scenario } from './scenario';
 
-/** Restarts each node with `version`. The most important node goes last, so that the other version calls its processes first. */
+/**
+ * Restarts each node with `version`. The node with the most important roles and names goes last, so that its processes get calls from nodes
+ * that have already changed version.
+ */
 async function rollOutVersion(stage: Stage, version: Version, verb: string): Promise<void> {
   const { cluster, traffic } = stage;
   const order = [...stage.byImportance()].reverse();

@@ -23,7 +23,7 @@ export const freeze: Scenario = {
     cluster.setFrozen(victim, false);
     // Look immediately: the stale state may last only until the node's timers fire.
     await watch.now();
-    // Two holders break an invariant only if they last for a second.
+    // With invariants, stay disconnected long enough for the oracle to confirm two simultaneous holders, which takes `overlapMs`.
     await Promise.all([stage.hold(stage.history.drill.invariants.length > 0 ? 1500 : 500), untilHoldersStable(stage)]);
     stage.step(`${victim} reconnects`);
     cluster.setLinks('open');

@@ -6,7 +6,10 @@ import type { ProjectTraits } from '../traits';
 export interface Scenario {
   /** The scenario's typical duration, used to estimate the remaining time. */
   readonly seconds: number;
-  /** Boots a new cluster from loaded nodes. If absent, the scenario reuses the previous cluster as long as that is undamaged. */
+  /**
+   * Boots a new cluster from loaded nodes. If absent, the scenario reuses the previous cluster, or gets a sequentially booted one if there
+   * is none or it is damaged or unavailable.
+   */
   form?(stage: Stage, labels: readonly Label[]): Promise<void>;
   /** Injects the fault into a healthy cluster, and waits for the oracles' verdict. */
   run?(stage: Stage): Promise<void>;

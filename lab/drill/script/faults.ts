@@ -35,7 +35,7 @@ export class FaultInjector {
   /** Gives the invariants time to see the state that the script has left. */
   async finish(): Promise<void> {
     await this.#queue;
-    // Wait for the election that follows a final `kill`, since it may produce two leaders.
+    // If the script ended by killing a leader, wait for the next election, since it may produce two leaders.
     if (hasMajority(this.stage.history, stateOf(this.stage.timeline))) await this.stage.untilRolesAreHeld();
     await this.#watchInvariants();
   }

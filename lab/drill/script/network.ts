@@ -30,7 +30,9 @@ export class Network {
     return this.#sides.length > 1;
   }
 
-  /** Partitions the cluster. A single given side is split off on top of any existing cut; several sides replace that cut. */
+  /**
+   * Partitions the cluster. If `given` has one side, its nodes are cut off in addition to any existing cut. Several sides replace that cut.
+   */
   async cut(given: Sides, noticing: readonly Label[]): Promise<void> {
     const { stage, labels } = this;
     this.#sides = this.#complete(given);
@@ -38,7 +40,8 @@ export class Network {
     const cut = await silenceLinks(stage, this.#parts());
     if (noticing.length === 0) return;
     const { invariants, expressions } = stage.history.drill;
-    // Stagger the detection only if invariants or writes can observe it, since the script itself is blocked in this step.
+    // Let the sides notice one after the other only if a single-holder invariant or the background writes can observe the interval. The
+    // script cannot, since it is blocked in this step.
     if (this.#unaware.length === 0 && (invariants.some(isExclusive) || expressions.write)) await letNodesNoticeCut(stage, cut);
     else {
       const running = noticing.filter((label) => stage.cluster.up.includes(label));
@@ -84,7 +87,7 @@ export class Network {
       const mayStay = (peer: Label) => (side.includes(peer) ? isAlive(cluster.member(peer)) : this.#unaware.includes(label));
       return peers?.every(mayStay) && side.every((peer) => peer === label || !cluster.up.includes(peer) || peers.includes(peer));
     };
-    // After a lost connection, `:global` may drop others within a side, so one look is not enough.
+    // After a lost connection, `:global` may also disconnect nodes on the same side, so require two good looks in a row.
     let looks = 0;
     const isStable = () => {
       looks = cluster.up.every(isCurrent) ? looks + 1 : 0;

@@ -20,11 +20,14 @@ export interface ScriptOutcome extends Pick<ScriptEnd, 'outcome'>, Partial<Pick<
 }
 
 export interface CallResult extends Pick<ScriptCall, 'outcome' | 'answer' | 'origin'> {
-  /** The value or the exception, encoded for the script. */
+  /** The value or the exception, encoded for the script. Null if the call was not answered. */
   readonly result: string | null;
 }
 
-/** The reply to an `on` step. `down` and `failure` are the messages to report if the script does not catch the resulting error. */
+/**
+ * The reply to an `on` step. `down` (the node is not up) and `failure` (used if the call raised or timed out) are the messages to report if
+ * the script does not catch the error.
+ */
 export type CallReply = { readonly down: string } | { readonly result: string | null; readonly failure: string };
 
 /** Returns when the script has ended. `waitMs` is the default timeout of `wait_until`. */

@@ -1,6 +1,6 @@
 /**
  * Checks that writes succeed on healthy nodes during a deploy, and on all nodes after recovery from a fault. Errors that also occur without
- * a fault are ignored, and a brief handover only gets a note.
+ * a fault are ignored, and a brief outage only gets a note.
  */
 import { countWithNoun, formatSeconds, truncateLine } from '../../../core/text/words';
 import {
@@ -18,7 +18,7 @@ import type { Problem } from './problem';
 import { applyEvent, emptyState, incrementalFold, upNodes } from './state';
 import { errorKey, isErrorOrTimeout, nodesText } from './text';
 
-/** The outage that is tolerated as a handover, measured between the starts of the first and the last failed write. */
+/** How long writes may fail while work moves to another node (a handover), from the start of the first failed write to that of the last. */
 const handoverMs = 2000;
 /** An outage is over when no call has failed for this long. */
 const outageGapMs = 1500;
@@ -27,7 +27,7 @@ const minFailures = 6;
 
 type Write = EventOf<'write'>;
 
-/** The time between consecutive faults or `judged` events. `sound` means before the first fault that hits the workload. */
+/** The time between consecutive faults or `judged` events. `sound` means that no fault has occurred since the writes began. */
 interface Period {
   readonly kind: 'sound' | 'deploy' | 'fault' | 'recovered';
   readonly since: number;
@@ -36,7 +36,7 @@ interface Period {
   /** The nodes that have been up since the cluster was last judged. */
   readonly healthy: readonly Label[];
   readonly up: number;
-  /** Whether a killed node is still down, and so may still hold a lease or a lock. */
+  /** Whether a killed node is still down. Its lease or lock may not have expired yet, so the application may rightly refuse writes. */
   readonly awaitsKilled: boolean;
 }
 
@@ -94,7 +94,9 @@ const isUnhandledFailure = ({ answer = '' }: Write): boolean =>
 
 const isAcknowledged = ({ outcome }: Write) => outcome === 'acknowledged';
 
-/** Whether the control node accepted any write. If not, it lacks a quorum, and its errors must not excuse a cluster's. */
+/**
+ * Whether the control node accepted any write. If not, it presumably lacks a quorum, so its errors are not treated as normal for a cluster.
+ */
 const controlAcceptsWrites = (history: Pick<DrillHistory, 'control'>): boolean =>
   availabilityStateOf(history.control).state.writes.some(isAcknowledged);
 
@@ -111,7 +113,10 @@ export interface Outage {
   readonly failed: readonly [Write, ...Write[]];
   /** When the last failed write ended. */
   readonly until: number;
-  /** Whether the outage is reported: it outlasted a handover in a deploy, or the settle time after a fault. */
+  /**
+   * Whether the outage counts as a failure: it was more than stray errors, and outlasted `handoverMs` or, outside a deploy, the settle
+   * time.
+   */
   readonly isFailure: boolean;
 }
 
@@ -156,8 +161,8 @@ export function isOutageUndecided(history: DrillHistory, timeline: Timeline): bo
 }
 
 /**
- * Returns the most writes that any cluster had made by the first few failures of an outage. The control makes as many, to reveal an
- * intended limit.
+ * Returns how many writes a cluster had made when an outage began, including its first few failures; the maximum over all clusters. If the
+ * control also fails after that many, the cause is a limit such as a quota, not the fault.
  */
 export function writesBeforeOutages(history: DrillHistory): number {
   if (!controlAcceptsWrites(history)) return 0;
@@ -201,7 +206,7 @@ export function outageProblem(history: DrillHistory, timeline: Timeline, { perio
     writes: failed.map(({ value }) => value),
     since,
     until,
-    // An error that the application returns may be intended.
+    // Only a warning if the application itself returned every error, since it may refuse writes on purpose.
     doubtful: !failed.some(isUnhandledFailure),
     details: [
       `${failed.length} of ${countWithNoun(made, 'call')} failed within ${formatSeconds(until - since)}, from ${formatSeconds(since)} on.`,

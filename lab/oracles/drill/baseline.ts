@@ -8,20 +8,32 @@ export type Crash = Extract<NodeReport, { kind: 'crash' }>;
 type ChildExit = Extract<NodeReport, { kind: 'child-exit' }>;
 
 export interface Baseline {
-  /** The names that the control node holds permanently, excluding those created by the setup or the workload. */
+  /**
+   * The roles and long-lived names that the control node never released voluntarily, excluding those created by the setup or the workload.
+   */
   readonly permanent: ReadonlyMap<string, NameRecord>;
   /** The names that any cluster has held. */
   readonly seenInCluster: ReadonlySet<string>;
-  /** Locks and jobs: the names that come and go without a fault, and the modules that hold them. */
+  /**
+   * The names that were released without a fault, as locks and jobs are. `transientModules` has their holders' modules, and those that held
+   * a name only briefly on the control node.
+   */
   readonly transientNames: ReadonlySet<string>;
   readonly transientModules: ReadonlySet<string>;
   /** Modules of which each node runs its own named processes. */
   readonly perNodeModules: ReadonlySet<string>;
-  /** Modules that run unregistered standby processes in a healthy cluster. Undefined if no cluster formed without a fault. */
+  /**
+   * Modules that run unregistered standby processes in a healthy cluster. Undefined if no sequentially booted cluster settled before its
+   * setup.
+   */
   readonly standbyModules: ReadonlySet<string> | undefined;
-  /** Modules with exactly one unregistered process, both on a single node and across a whole cluster. */
+  /**
+   * The user's modules that never hold a cluster-wide name, and run exactly one process both on a single node and across a whole cluster.
+   */
   readonly singletons: ReadonlyMap<string, Process>;
-  /** The views that have spanned nodes, by `viewKey`. */
+  /**
+   * The views that have had more than one member in some cluster, by `viewKey`. For Mnesia, Horde and `:ra`, that means they span nodes.
+   */
   readonly sharedViews: ReadonlySet<string>;
   /** The views that every node of a healthy cluster has, by `viewKey`. */
   readonly viewsOnEachNode: ReadonlySet<string>;
@@ -29,7 +41,7 @@ export interface Baseline {
   readonly controlExits: readonly ChildExit[];
   /** The locations at which processes of the control run were blocked in a call, by `waitKey`. */
   readonly controlWaits: ReadonlySet<string>;
-  /** The `always` invariants that are false on one node alone. */
+  /** The `always` invariants that were false at some look of the control run. */
   readonly controlBroken: ReadonlySet<string>;
   /** Whether the result of `observe` changes without a fault. */
   readonly observationDrifts: boolean;
@@ -92,7 +104,7 @@ function learnFrom(learned: TimelineBaseline, event: DrillEvent): void {
   if (event.type === 'report' && event.report.kind === 'child-exit') learned.exits.push(event.report);
   if (!allAnswered(state)) return;
   if (event.type === 'look') learnFromLook(learned);
-  // Nodes that boot together may start the same process twice.
+  // Do not learn process counts from `boot-together`, where a race may start the same process twice.
   if (event.type === 'judged' && event.settled && state.scenario !== 'boot-together') {
     if (state.setupAt === undefined)
       learned.formed ??= { census: groupProcessesByModule(state), nodes: state.looks.size, views: viewsOnEachNode(state) };
@@ -107,7 +119,7 @@ function learnFromLook(learned: TimelineBaseline): void {
     for (const [pid, { module }] of learned.processes) if (!processes.has(pid)) learned.shortLived.add(module);
   }
   learned.processes = processes;
-  // A call that waited only while the node was starting does not excuse one that never returns.
+  // Forget calls that blocked only during startup. Otherwise they would count as normal, and hide a later hang at the same location.
   if (state.judgedAt.length === 0) learned.waits.clear();
   for (const process of processes.values()) if (process.waits) learned.waits.add(waitKey(process));
   for (const { broken, observed } of state.looks.values()) {
@@ -137,7 +149,8 @@ function groupProcessesByModule(state: ClusterState): ProcessesByModule {
 }
 
 /**
- * Whether some node runs more unregistered processes than a holder's node does. Those are standbys; helpers also run next to the holder.
+ * Whether the module has standbys: some node runs more of its unregistered processes than a node with a name holder does. Unregistered
+ * processes that also run on the holder's node are assumed to be helpers.
  */
 function hasStandby({ pids, named }: ModuleProcesses): boolean {
   const unnamedOn = (node: Label) => pids.filter((pid) => nodeOf(pid) === node).length - (named.get(node) ?? 0);
@@ -167,7 +180,7 @@ export function baselineOf(history: DrillHistory): Baseline {
   const alone = control.formed?.census ?? groupProcessesByModule(control.state);
   const formed = clusters.flatMap(({ formed }) => (formed && formed.nodes > 1 ? [formed] : []));
   const released = all.flatMap(({ state }) => [...state.names].filter(([, record]) => record.releasedWithoutFault && !isRole(record)));
-  // Treat the control's short-lived holders as transient, since a fault can delay one until it looks permanent.
+  // Names that the control held only briefly make their modules transient too: a fault can stall such a holder until it looks permanent.
   const brief = [...control.state.names.values()].filter((record) => !record.isLasting && record.heldSince.size === 0 && !isRole(record));
   const modulesWhere = (holds: (entry: ModuleProcesses, module: string, nodes: number) => boolean) =>
     new Set(formed.flatMap(({ census, nodes }) => [...census].flatMap(([module, entry]) => (holds(entry, module, nodes) ? [module] : []))));

@@ -12,7 +12,8 @@ export interface BlindSpot {
 }
 
 export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): readonly BlindSpot[] {
-  // Expect full sampling only if the sides noticed the cut one after the other. A script may end any other cut immediately.
+  // The drill waits for enough looks only if it made the sides notice the cut one after the other. A script may end any other cut
+  // immediately, so there, check only for invariants that never answered.
   const isStaggered = partition.unaware.length > 0 && partition.lastNoticedAt !== Infinity;
   if (!isStaggered && partition.scenario !== 'steps') return [];
   const find = isStaggered ? staggeredCutBlindSpot : unansweredBlindSpot;
@@ -39,7 +40,7 @@ function staggeredCutBlindSpot(invariant: Invariant, partition: Partition): Blin
     up.filter((label) => some.every(({ looks }) => isUnanswered(looks.get(label), name)));
   const holdersIn = ({ holders }: Snapshot) => [...holders.values()].find(([first]) => first && invariantCovers(invariant, first)) ?? [];
   const isShared = (snapshot: Snapshot): boolean => holdersIn(snapshot).length > 1;
-  /** Whether the last evidence is an overlap: no later look had an answer from every node. */
+  /** Whether some look showed several holders, and no later look with answers from every node showed that this had ended. */
   const endsInOverlap = (some: readonly Snapshot[]): boolean => {
     const last = some.filter((snapshot) => isShared(snapshot) || unreadIn([snapshot]).length === 0).at(-1);
     return last !== undefined && isShared(last);

@@ -15,7 +15,8 @@ export function updateCallRecords(state: ClusterState, event: DrillEvent): void 
     const hasFlipped = Boolean(isTrue) !== record.trueOn.has(event.node);
     if (isTrue) record.trueOn.add(event.node);
     else record.trueOn.delete(event.node);
-    // A read that flips without a fault reflects data, not leadership: e.g. `empty?/1` on the only node that no change has reached.
+    // A result that changes with no fault in progress depends on data, so stop treating the read as a leader check. For example, `empty?/1`
+    // is true on one node only until a change reaches that node.
     if (hasFlipped && (state.fault?.at ?? 0) <= lastVerdict) record.onlyOn = undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** One cause gives one finding: problems of one kind and place are grouped, and consequences are folded into their cause. */
+/** One cause gives one finding: problems with the same rule and place are grouped, and consequences are folded into their cause. */
 
 import { isOneOf } from '../../../core/text/one-of';
 import type { DetectedProblem } from './index';
@@ -6,7 +6,7 @@ import { crashCascadeMs } from './lifecycle';
 import type { ProblemKind } from './problem';
 
 export interface Cause {
-  /** All have the same rule and place. */
+  /** The problems that make up the cause. All have the same rule and place. */
   readonly sightings: readonly [DetectedProblem, ...DetectedProblem[]];
   readonly consequences: readonly DetectedProblem[];
 }
@@ -79,7 +79,8 @@ function isCauseOf(cause: DetectedProblem, effect: DetectedProblem): boolean {
   const { kind, module, subject, nodes } = cause.problem;
   const { problem } = effect;
   const sameProcess = (module !== undefined && module === problem.module) || (problem.place !== undefined && samePlace(cause, effect));
-  // A state reset belongs to one known process, whereas `observe` may read the state of any.
+  // Whether the effect is a state problem that this cause could explain. A state reset needs a cause in the same process. The other state
+  // problems come from the drill's `observe` expression, which may read any process.
   const isState = problem.kind === 'state-reset' ? sameProcess : problem.kind.startsWith('state-') || problem.kind === 'dead-node';
   // Never treat lost or duplicated writes, violated safety invariants or failed assertions as consequences: the user asked for these
   // checks.
@@ -116,7 +117,7 @@ function isCauseOf(cause: DetectedProblem, effect: DetectedProblem): boolean {
     case 'runs-twice':
       return isState || problem.kind === kind || sameProcess;
     case 'name-unknown':
-      // Subjects have the form `{registry, key}`, so this compares the registries.
+      // Compare the text before the first comma: the registry or scope for Horde and syn, otherwise the name or its first element.
       return isState || (problem.kind === kind && subject.split(',')[0] === problem.subject.split(',')[0]);
     case 'views-differ':
       return isState;

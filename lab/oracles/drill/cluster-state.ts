@@ -16,12 +16,12 @@ export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
   lastSeenAt: number;
   /** The name's holders at `lastSeenAt`. */
   last: readonly Pid[];
-  /** Every holder that the name has had. The process is undefined for a role. */
+  /** Every holder that the name has had. The process is undefined for an `at_most_one` role, whose holder is a node. */
   readonly holders: Map<Pid, Process | undefined>;
   readonly exits: Map<Pid, { readonly reason: string; readonly finished: boolean; readonly withNode: boolean }>;
   /** The holder's successive states since the cluster formed, sampled while the name had exactly one holder. */
   readonly samples: HolderStateSample[];
-  /** When each holder in `last` was first seen holding the name. */
+  /** Since when each current holder has held the name. Emptied once the name is seen to have no holder. */
   heldSince: ReadonlyMap<Pid, number>;
   /**
    * Whether a holder has kept the name for about a second. A shorter-lived name, such as an upload's, is not reported as lost unless it is
@@ -35,7 +35,7 @@ export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
 export interface CallRecord extends Pick<CallOutcome, 'call' | 'key'> {
   /** The first node to make the call. */
   readonly firstOn: Label;
-  /** The running nodes on which the call last returned true. */
+  /** The nodes that are up and whose last outcome of this call had `isTrue`. */
   readonly trueOn: Set<Label>;
   /**
    * The only node on which the read was true after the setup. Undefined if there was no such node, or a result later changed without a
@@ -51,11 +51,11 @@ export interface ClusterState {
   /** The version that each node last booted with. Empty outside a deploy. */
   readonly versions: Map<Label, Version>;
   links: Pick<EventOf<'links'>, 'state' | 'sides' | 'unaware' | 'tickMs'>;
-  /** The offsets of the clocks that are stepped. */
+  /** The wall-clock offset in milliseconds, for each node whose clock is currently shifted. */
   readonly clocks: Map<Label, number>;
   /** Each node's last answer, however old. */
   readonly lastLooks: Map<Label, Look>;
-  /** Each node's look before the one in `lastLooks`. */
+  /** Each node's answer to the poll before the one in `lastLooks`. It is the same object if nothing changed. */
   readonly earlierLooks: Map<Label, Look>;
   /** The current looks: only from application nodes that answered the latest poll and are still up. */
   readonly looks: Map<Label, Look>;
@@ -67,7 +67,7 @@ export interface ClusterState {
   readonly judgedAt: number[];
   /** When the latest sequence of faults began. A `judged` event ends a sequence. */
   unsettledAt: number;
-  /** For each node that is up, the calls that failed when it last made them. */
+  /** For each node that is up or frozen, the calls that failed when it last made them. */
   readonly failedCalls: Map<Label, readonly CallOutcome[]>;
   /** Keyed by call index and key. */
   readonly calls: Map<string, CallRecord>;
@@ -78,9 +78,15 @@ export interface ClusterState {
   readonly writes: EventOf<'write'>[];
   /** Every name that has had a live holder, by `nameKey`. */
   readonly names: Map<string, NameRecord>;
-  /** How each holder exited. An exit may be reported before the look that saw the holder is recorded. */
+  /**
+   * How each holder exited. Kept apart from `names`, since an exit may arrive before the look that saw the holder. `withNode`: its node was
+   * not up. `forced`: either that, or a supervisor there had just exceeded its restart limit.
+   */
   readonly exits: Map<Pid, { readonly reason: string; readonly withNode: boolean; readonly forced: boolean }>;
-  /** For each node, what `observe` returned when the cluster was last judged with that node up. */
+  /**
+   * For each node, the result of `observe` at the last `judged` event for which it was up. The result is that of the first node with a
+   * look, not necessarily its own.
+   */
   readonly observedWith: Map<Label, Observation | undefined>;
   /** For each node, when a supervisor last exceeded its restart limit. */
   readonly gaveUpAt: Map<Label, number>;

@@ -7,14 +7,17 @@ import type { OracleContext, Problem } from './problem';
 
 const clusterErrorPattern = /noconnection|nodedown|badrpc|erpc|already_started/;
 
-/** Matches intentional exits: the loser of a name conflict, or a watcher that returns `{:stop, reason, state}` in order to be restarted. */
+/**
+ * Matches exits that are assumed to be intentional: the loser of a name conflict, or a process that stops itself in order to be restarted,
+ * e.g. when a singleton that it monitors goes down.
+ */
 export const deliberateExitPattern = /name_conflict|syn_resolve_kill|^\(exit\) (?:no connection$|killed$|:\w+$|\{:nodedown,)/;
 
 const databaseConnectionErrorPattern = /DBConnection\.|Postgrex\.(?!Error)|query_canceled/;
 
 /**
- * Whether a database cut explains the crash: a connection error, or a caller's exit on the cut-off node. Application exits are checked
- * separately.
+ * Whether a database cut explains the crash: a connection error on any node, or an exit (as from a failed call) on the cut-off node. If
+ * such crashes take down the application, `lifecycleProblem` still reports that.
  */
 function isCausedByDatabaseCut({ fault }: OracleContext['state'], node: Label, reason: string): boolean {
   return (

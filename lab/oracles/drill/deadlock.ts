@@ -36,7 +36,7 @@ export const deadlockOracle: LookOracle = ({ baseline, state }) => {
     const chain = blockedCallChain(pid, processes);
     const last = processes.get(chain.at(-1) ?? '');
     if (last?.waits?.on === pid) add('deadlock', chain);
-    // Registry servers reply immediately unless their own protocol is stuck.
+    // A library's server, such as a registry, normally replies at once. Treat a wait for one as stuck, unless the control waits there too.
     else if (isLibraryServer(callee) && !baseline.controlWaits.has(waitKey(process))) add('stuck', chain);
   }
   return [...problems.values()];

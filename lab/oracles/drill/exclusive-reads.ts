@@ -12,11 +12,12 @@ export function exclusiveReadRecords(
   call: number,
 ): readonly CallRecord[] {
   if (calls[call]?.role !== 'read') return [];
-  // In a two-node drill the read may mean "is follower", which is rightly true twice while a third node is up.
+  // With two nodes, a read that is true on exactly one may mean "is follower". That is rightly true twice once `replace` adds a third node.
   if (nodes === 2 && upNodes(state).length > 2) return [];
   const all = [...state.calls.values()];
   const own = all.filter((record) => record.call === call && record.onlyOn !== undefined);
-  // A read that is true only where `start` ran may just see local data, which can later be replicated or die with that node.
+  // A keyed read that is true only on the node that ran `start` for the key may just see local data, not leadership. Ignore it, since
+  // replication can rightly make it true elsewhere. With two nodes, also ignore its inverse, which is true only on the other node.
   const followsStart = ({ key, onlyOn }: CallRecord) =>
     all.some((other) => other.key === key && calls[other.call]?.role === 'start' && other.firstOn === onlyOn);
   const isElsewhere = nodes === 2 && calls.some(({ role }) => role === 'start') && !own.some(followsStart);
@@ -24,8 +25,8 @@ export function exclusiveReadRecords(
 }
 
 /**
- * Yields the keyless exclusive reads that were true on several nodes when a partition ended, unless the drill has an `at_most_one`
- * invariant. Not a failure, since an AP design allows it.
+ * Yields the leader checks (see `exclusiveReadRecords`) that take no key and were true on several nodes when a partition ended. That is not
+ * a failure, since a design that favours availability allows it. Yields nothing if the drill has an `at_most_one` invariant.
  */
 export function* splitBrainReads(history: DrillHistory): Iterable<{ readonly text: string; readonly nodes: readonly Label[] }> {
   const { calls, invariants } = history.drill;

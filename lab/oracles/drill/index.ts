@@ -74,7 +74,8 @@ function awaitedRoles({ history: { drill }, state }: OracleContext): readonly Pr
 /** Whether the next scenario needs a new cluster, because a node has failed or a problem has persisted. */
 export function isDamaged(history: DrillHistory, timeline: Timeline): boolean {
   if ([...stateOf(timeline).nodes].some(([label, state]) => label !== consoleLabel && isBroken(state))) return true;
-  // A deploy continues despite lasting problems, since restarts may cause them with a single version too.
+  // A deploy continues despite lasting problems: they may come from the restarts alone, and stopping would leave the mix of versions
+  // untested.
   if (stateOf(timeline).versions.size > 0) return false;
   if (!timeline.events.some((event) => event.type === 'judged' && !event.settled)) return false;
   return examine(history, timeline).sightings.some(({ lasting, problem }) => lasting && !awaitsRestart(problem));
@@ -105,7 +106,10 @@ export interface Examination {
   readonly sightings: readonly DetectedProblem[];
   /** Remarks on behaviour that is not reported as a failure. */
   readonly notes: readonly { readonly scenario: ScenarioName; readonly text: string }[];
-  /** The acknowledged values that some node lacked when the cluster was judged. `duplicated` has those that a node stored twice. */
+  /**
+   * The acknowledged values that some or all nodes still lacked when a wait to settle timed out, except those that came back with a
+   * restarted node. `duplicated` has the values that a node stored more than once.
+   */
   readonly lost: ReadonlySet<number>;
   readonly duplicated: ReadonlySet<number>;
   /** The acknowledged values that were neither read back after the last fault nor found to be lost. */
@@ -133,7 +137,7 @@ interface Examiner {
   readonly down: Set<Label>;
   /** The writes that no running node has while others are down, and that problem's key in `sightings`. */
   absent: { readonly key: string; readonly values: readonly number[] } | undefined;
-  /** The values that were read back since the last fault. */
+  /** The acknowledged values that some node had at the latest `judged` event. Cleared by each fault. */
   found: readonly number[];
   /** The problems at each look in the second half of a wait that did not settle. */
   looks: (readonly Problem[])[];
@@ -170,7 +174,7 @@ function createExaminer(history: DrillHistory, timeline: Timeline): Examiner {
   return {
     history,
     timeline,
-    // Skip partitions recorded by older releases (no `tickMs`), so that their histories keep the same verdict and notes.
+    // Skip partitions recorded by older releases (no `tickMs`), so that rendering an old history gives its original verdict and notes.
     partitions: partitionsOf(timeline).filter(({ tickMs }) => tickMs !== undefined),
     unsettledWaits: events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : [])),
     firstScenario: events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot',
@@ -344,7 +348,7 @@ const intermittentRoleAdvice =
 function neverSettledProblem(problems: readonly Problem[]): Problem | undefined {
   const problem = problems.find(({ kind, key }) => kind !== 'views-differ' && key !== 'unanswered');
   if (!problem) return undefined;
-  // Only the subject of an `at_most_one` role is quoted.
+  // A subject in quotes is an `at_most_one` role, rather than an Oban or `:ra` leader (see `subjectOf`).
   const advice = problem.kind === 'no-leader' && problem.subject.startsWith('"') ? intermittentRoleAdvice : 'Try a longer --settle.';
   const details = [`The cluster kept changing and did not settle: ${problem.details[0]}. ${advice}`];
   return { ...problem, kind: 'unknown', key: 'unrest', details };

@@ -29,8 +29,8 @@ export function confirmedOverlaps({ state }: OracleContext, claims: HeldSinceByN
   for (const key of new Set([...claims.keys(), ...shared])) {
     const before = claims.get(key) ?? new Map<Pid, number>();
     const holders = (held.get(key) ?? []).map(({ pid }) => pid);
-    // A running node keeps its claim if it missed this look or, during a cut, its invariant timed out (not in histories of older releases).
-    // A frozen node's claim restarts when it wakes.
+    // Assume that a running node still holds the name if it missed this look, or if its invariant timed out during a cut (`tickMs` is set
+    // only then, and never in older histories). A frozen node is not up, so its holding time starts again when it wakes.
     const hasMissed = (look: Look | undefined) =>
       state.links.tickMs === undefined ? !look : isUnanswered(look, state.names.get(key)?.name ?? '');
     const silent = [...before].filter(([pid]) => up.includes(nodeOf(pid)) && hasMissed(state.looks.get(nodeOf(pid))));

@@ -61,10 +61,16 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
   };
 }
 
-/** Another process's crash counts as the trigger if it precedes the failing child's first failure by at most this long. */
+/**
+ * A crash of another process can be the root cause if it came at most this long before the first failure of the child that exceeded the
+ * restart limit.
+ */
 const triggerCrashWindowMs = 500;
 
-/** Returns the crash in the user's code that started the cascade. Later crashes are often just restarts that hit its leftovers. */
+/**
+ * Returns the crash in the user's code that started the cascade. `culprit` is the module that exceeded the restart limit. Later crashes are
+ * often just restarts that fail on state left by the first.
+ */
 function rootCrashOf(recent: readonly EventOf<'report'>[], culprit: string | undefined, baseline: Baseline): Crash | undefined {
   const began = recent.find(
     ({ report }) =>
@@ -80,7 +86,7 @@ function rootCrashOf(recent: readonly EventOf<'report'>[], culprit: string | und
     )?.report;
 }
 
-/** Whether this crash or exit did not occur in the control run. */
+/** Whether the control run had no crash or exit with the same module and line. */
 export function isAbsentFromControl(
   { module, place }: Extract<NodeReport, { kind: 'crash' | 'child-exit' }>,
   { controlCrashes, controlExits }: Baseline,

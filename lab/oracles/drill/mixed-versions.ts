@@ -18,7 +18,7 @@ import { viewText } from './views';
 export interface SuspectedClash extends DetectedProblem {
   /** A key for matching this problem against those of the single-version controls. */
   readonly signature: string;
-  /** The raised error and the version that raised it, if any. */
+  /** The error, and the version of the node that reported it. Absent for problems other than a crash or a failed call. */
   readonly raised?: { readonly error: string; readonly version: Version; readonly inJob: boolean; readonly message?: string | undefined };
 }
 
@@ -29,7 +29,10 @@ export interface MixedVersionVerdict {
   readonly doubt: string | undefined;
 }
 
-/** Matches errors that any restart can cause, and that a control may miss by chance. They count only if they persist. */
+/**
+ * Matches errors that any restart can cause, and that a single-version control may miss by chance. One such error is not a suspected clash,
+ * but other oracles still report calls that keep failing.
+ */
 const restartErrorPattern =
   /:(?:noconnection|nodedown|noproc|already_started|shutdown|timeout|node_not_running)\b|\((?:EXIT|exit)\) (?:normal|killed|shutdown|time out|no process|no connection)|^no answer|ETS table|unknown registry|ConnectionError|cached plan/;
 /**
@@ -81,7 +84,10 @@ function suspectsFromErrors({ drill }: DrillHistory, event: DrillEvent, state: C
 const propagationKey = ({ calls }: DrillOutline, { change, call }: EventOf<'spread'>): string =>
   `${calledFunctionName(calls?.[change]?.text ?? '')} ${call}`;
 
-/** Finds changes that never reached a node of the other version in two or more tries, per read and direction. */
+/**
+ * Finds `change` calls that were tried at least twice, and whose effect no node of the other version ever saw. Tries are counted separately
+ * for each read, and for each version that made the change.
+ */
 function unpropagatedChanges({ drill }: DrillHistory, timeline: Timeline): readonly SuspectedClash[] {
   const tries = new Map<string, { event: EventOf<'spread'>; from: Version | undefined; node: Label; fault: DetectedProblem['fault'] }[]>();
   for (const [event, { versions, fault }] of replay(timeline)) {
@@ -140,7 +146,8 @@ export function suspectedClashesOf(history: DrillHistory, timeline: Timeline): r
 }
 
 /**
- * Whether the single-version run `alone` has the feature that the suspect reports as broken, so that a mixed cluster should have it too.
+ * Whether the single-version run `alone` has the thing that the suspect reports as broken: the change usually propagates there, or the
+ * name, view or process exists. True for other kinds of problem.
  */
 function controlHasFeature(
   { drill }: DrillHistory,
@@ -168,7 +175,7 @@ export function judgeMixedVersions(history: DrillHistory, timeline: Timeline): M
   const hasBroken = (each: Timeline) => [...stateOf(each).nodes.values()].some(isBroken);
   const known = new Set(alone.flatMap((each) => deployProblemsIn(history, each)).map(({ signature }) => signature));
   const isCompared = alone.filter(hasEnded).length === 2;
-  // The result of `observe` may have a different shape in the new version.
+  // If the two single-version controls observed different values, the result of `observe` depends on the version and cannot be compared.
   const isReshaped = new Set(alone.map((each) => JSON.stringify(stateOf(each).expected))).size > 1;
   const isUntold = ({ problem: { kind } }: SuspectedClash) => isReshaped && (kind === 'state-lost' || kind === 'state-differs');
   const unexplained = suspects.filter(

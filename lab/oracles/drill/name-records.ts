@@ -26,7 +26,7 @@ export function updateNameRecords(
   }
   for (const [key, record] of state.names)
     if (record.heldSince.size > 0 && !held.has(key) && !holderMissedLook(state, record)) record.heldSince = new Map();
-  // Infer no voluntary release after a fault, or while nodes join, when name conflicts also remove names.
+  // A name can be lost through a fault, or through a name conflict while the cluster forms. So set `releasedWithoutFault` at neither time.
   if (state.fault || (state.nodes.size > 1 && state.judgedAt.length === 0)) return;
 
   for (const [key, record] of state.names) {
@@ -53,7 +53,7 @@ function newRecord({ registry, name }: Holder, at: number): NameRecord {
   return { registry, name, firstSeenAt: at, lastSeenAt: at, ...unheld, isLasting: false, releasedWithoutFault: false };
 }
 
-/** An exit within this time after a supervisor on its node exceeded its restart limit is treated as forced. */
+/** An exit within this time after a supervisor on its node exceeded its restart limit never counts as the process finishing its work. */
 const forcedExitWindowMs = 5000;
 
 export function recordHolderExit(state: ClusterState, node: Label, pid: Pid, reason: string): void {
@@ -69,7 +69,8 @@ function copyExit(state: ClusterState, record: NameRecord, pid: Pid): void {
 }
 
 /**
- * Whether the exit reason means that the process finished its work. Distributed supervisors also use `:shutdown` to move or drop a child.
+ * Whether the exit reason suggests that the process finished its work. A plain `:shutdown` counts only for `:global` and syn, because Horde
+ * and Swarm also use it to move or drop a child.
  */
 function isVoluntary({ registry }: NameRecord, reason: string): boolean {
   if (reason === ':normal') return true;

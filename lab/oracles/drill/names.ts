@@ -13,7 +13,7 @@ export const namesOracle: LookOracle = (moment) => {
   const processes = liveProcesses(state);
   const holding = new Set([...held.values()].flat().map(({ pid }) => pid));
 
-  // The control node runs the new version, whose names the old one may lack.
+  // In a deploy, do not require the control node's names: it runs the new version, and the old one may lack them.
   const expected = state.versions.size > 0 ? [] : baseline.permanent;
 
   return [...new Map([...expected, ...state.names])].flatMap(([key, record]): readonly Problem[] => {
@@ -47,12 +47,14 @@ export const namesOracle: LookOracle = (moment) => {
         },
       ];
     }
-    // Also consult the previous look: nodes answer at different moments, so a single look can catch a name mid-registration or mid-removal.
+    // Whether the node's previous look showed `pid` as the holder. Nodes answer at different moments, so a single look can catch a name
+    // mid-registration or mid-removal.
     const saw = (label: Label, pid: Pid) => {
       const earlier = state.earlierLooks.get(label);
       return earlier && holdersIn(earlier).get(key) === pid;
     };
-    // The holder's own node may answer before the registration ends, and another node after it.
+    // Whether the holder registered only since the previous look, so that nodes may still disagree. Its own node may have answered just
+    // before the registration; the holder is then new if no node listed it in the previous look.
     const isNew = ({ pid }: Holder) =>
       !isRole(record) &&
       saw(nodeOf(pid), pid) === false &&
@@ -101,7 +103,10 @@ export function subjectOf({ registry, name }: Pick<Holder, 'registry' | 'name'>)
   return isRole({ registry }) ? `the leader of ${name}` : name;
 }
 
-/** Whether some node failed to report this role or Oban leader. Those need a call, whereas registries are read from their tables. */
+/**
+ * Whether some node failed to report this role or Oban leader. Reading those runs a query that can fail or time out, whereas registries are
+ * read from ETS.
+ */
 function isRoleUnreadable(state: ClusterState, { registry, name }: NameRecord): boolean {
   if (registry !== 'role' && registry !== 'oban') return false;
   const word = registry === 'role' ? name : 'Oban';
@@ -122,12 +127,13 @@ function holderExpectation({ history, baseline, state }: OracleContext, key: str
   if (containsNodeName(record.name) || baseline.transientNames.has(key)) return 'none';
   const fromSetup = here && isFromSetup(state, record);
   if (!fromSetup && modules.some((module) => baseline.perNodeModules.has(module))) return 'none';
-  // A name with a number or a string may be different at each start.
+  // A name with a number or a string may be generated anew at each start, so expect the control's name only if a cluster has had it too.
   if (baseline.permanent.has(key)) return baseline.seenInCluster.has(key) || !/[\d"]/.test(record.name) ? 'certain' : 'none';
 
   if (!record.isLasting || !hasMajority || isFromWorkload(state, record) || record.last.some((pid) => record.exits.get(pid)?.finished))
     return 'none';
-  // After a fault, the drill restarts only the processes of its initial calls, so later ones may stay gone.
+  // After a fault, the drill restarts only the processes that its initial calls started. A name that first appeared later may stay
+  // unregistered.
   if (!fromSetup && history.drill.calls?.length && record.firstSeenAt > (state.setupAt ?? Infinity)) return 'none';
   if (!fromSetup && modules.some((module) => baseline.transientModules.has(module))) return 'none';
   if (!fromSetup && !state.judgedAt.some((at) => at >= record.firstSeenAt)) return 'none';
@@ -135,12 +141,13 @@ function holderExpectation({ history, baseline, state }: OracleContext, key: str
   if (!diedWithNode || record.last.some((pid) => state.looks.get(nodeOf(pid))?.processes[pid])) return 'certain';
   if (record.last.every((pid) => record.holders.get(pid)?.temporary)) return 'none';
   if (fromSetup && record.last.some((pid) => record.holders.get(pid)?.failsOver === false)) return 'likely';
-  // These registries promise no takeover, and the process may start again on demand. If so, `observe` tells whether anything is lost.
+  // `:global` and syn promise no takeover, and the process may start again on demand, so this is at most a warning. If the setup started it
+  // and the drill has `observe`, leave it to that check to find a loss.
   if (record.registry === 'global' || record.registry === 'syn') return fromSetup && history.drill.expressions.observe ? 'none' : 'likely';
   return 'certain';
 }
 
-/** Whether a name contains that of a node, as `{:worker, node()}` does. */
+/** Whether the text contains a node name on `127.0.0.1` or `localhost`, as `{:worker, node()}` does in the lab. */
 export function containsNodeName(name: string): boolean {
   return /@(?:127\.0\.0\.1|localhost)\b/.test(name);
 }
@@ -152,7 +159,8 @@ function isUnregisteredDuplicate(
   process: Process | undefined,
 ): boolean {
   if (!process || !isLasting || baseline.transientNames.has(key)) return false;
-  // Without a healthy baseline cluster, a process that lost the race for the name may be a standby, except with Horde.
+  // If no healthy cluster has shown which modules run standbys, assume that a process that lost its name is one, unless the registry is
+  // Horde.
   return baseline.standbyModules ? !baseline.standbyModules.has(process.module) : registry === 'horde';
 }
 
@@ -171,7 +179,7 @@ export function placeOf({ history, baseline, state }: OracleContext, record: Nam
     return invariant?.target ?? invariant?.place;
   }
   const places = [...record.holders.values()].flatMap((process) => process?.place ?? []);
-  // Line 1 is a fallback for modules that neither start nor register a process, so prefer any other.
+  // A module that neither starts nor registers a process is located at its `defmodule`, usually line 1, so prefer any other line.
   const own = places.find(({ line }) => line > 1);
   if (own) return own;
   const words: readonly string[] = record.name.match(/[A-Z][\w.]*/g) ?? [];

@@ -33,13 +33,18 @@ export function workingCalls({ clusters }: DrillHistory): ReadonlySet<number> {
   return new Set(clusters.flatMap((timeline) => [...preFaultOutcomesOf(timeline).worked]));
 }
 
-/** Whether this error also occurs without a fault. The control is ignored if the call never works there, as it then lacks a quorum. */
+/**
+ * Whether this error also occurs without a fault. The control is ignored if the call never works there, since it may just lack a quorum.
+ */
 export function occursWithoutFault({ control, clusters }: DrillHistory, outcome: CallOutcome): boolean {
   const timelines = preFaultOutcomesOf(control).worked.has(outcome.call) ? [control, ...clusters] : clusters;
   return timelines.some((timeline) => preFaultOutcomesOf(timeline).errors.has(failureKey(outcome)));
 }
 
-/** Whether the drill repeats the call. Starts and removals run once per key, so their failures cannot be shown to persist. */
+/**
+ * Whether the drill retries the call while it fails. Failed `start` and `remove` calls are not retried, so their errors cannot be shown to
+ * persist.
+ */
 export const isRepeatedCall = (call: CallOutline | undefined): boolean => call?.role === 'change' || call?.role === 'read';
 
 type FailingCall = CallOutcome & { readonly node: Label };

@@ -22,9 +22,12 @@ export function targetOf(
 }
 
 /**
- * Guesses the source location of the process that holds the observed state, among named processes that moved or restarted. Prefers a
- * process that `observe` names, or that is defined in the file it calls. Otherwise uses the sole candidate, unless `observe` calls a user
- * function and the nodes disagree, which suggests that they do not all query one process.
+ * Guesses the source location of the process that holds the observed state. Candidates are the named processes that have had several
+ * holders.
+ * Prefers one in the file of the function that `observe` calls. If it calls no user function, prefers one that it names, then one in the
+ * file that the setup calls.
+ * Falls back to the only candidate, unless `observe` calls a user function and the nodes disagree: they then probably do not query one
+ * process.
  */
 function guessStateHolderPlace({ history: { drill }, state }: OracleContext, nodesAgree: boolean): Place | undefined {
   const { observe, setup } = drill.expressions;
@@ -41,8 +44,8 @@ function guessStateHolderPlace({ history: { drill }, state }: OracleContext, nod
 }
 
 /**
- * Whether the observed value must survive faults unchanged. False if the drill has no setup, if the value changes without faults, or if it
- * contains a node name, which a takeover may change.
+ * Whether the observed value must survive faults unchanged. False if the drill has no setup or no `expected` value, if the value changes
+ * without faults, or if its shortened text contains a node name, which a takeover may change.
  */
 export function mustSurvive(
   { history, baseline }: Pick<OracleContext, 'history' | 'baseline'>,
@@ -65,7 +68,7 @@ export const observedValueOracle: LookOracle = (moment) => {
   ];
 
   const failing = all.flatMap(([label, observation]) => ('error' in observation ? [label] : []));
-  // A store that needs a quorum refuses to answer without one.
+  // Ignore failed reads unless a majority is up, since a store that needs a quorum rightly refuses them.
   if (failing.length > 0 && upNodes(state).length * 2 <= size) return [];
   if (failing.length === all.length && !state.expected && state.writes.length === 0) {
     return [{ kind: 'unknown', key: 'unobserved', subject, nodes: failing, details: [`${subject} failed on every node: ${details[0]}`] }];

@@ -15,7 +15,7 @@ const isOwn = (process: Process | undefined): boolean => process?.place !== unde
 export const reachesOwnCode = (expression: Pick<Invariant, 'target' | 'own'> | undefined): boolean =>
   expression?.target !== undefined || expression?.own === true;
 
-/** Extracts the pid from a view member. A presence has the form `topic key pid`. */
+/** Extracts the pid from a view member. A presence has the form `{topic, key} pid`. */
 const pidOf = (member: string): string => member.slice(member.lastIndexOf(' ') + 1);
 
 export function ownCodeOf({ landmarks }: DrillHistory, baseline: Baseline, looks: readonly Look[]): OwnCode {
@@ -26,7 +26,8 @@ export function ownCodeOf({ landmarks }: DrillHistory, baseline: Baseline, looks
   const checked = new Set([...baseline.singletons.keys(), ...[...pids].map((pid) => processes.get(pid)?.module)]);
   return {
     isName: ({ registry, holders }) => (registry === 'ra' ? landmarks.ra !== undefined : [...holders.values()].some(isOwn)),
-    // Mnesia and `:ra` count if the user sets them up. Other views need a user process as a member: Horde's nodes agree even without one.
+    // Mnesia and `:ra` count if the user's code uses them. Other views need one of the user's processes as a member. Horde's list of nodes
+    // therefore never counts: it would agree even if Horde ran none of the user's processes.
     isView: ({ kind, members }) =>
       kind === 'mnesia' || kind === 'ra' ? landmarks[kind] !== undefined : members.some((member) => processes.has(pidOf(member))),
     otherModules: [...new Set([...processes.values()].map(({ module }) => module))].filter((module) => !checked.has(module)).sort(),

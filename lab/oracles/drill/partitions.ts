@@ -25,13 +25,16 @@ export interface Partition {
   /** When the first side noticed, and when the last one did. */
   firstNoticedAt: number;
   lastNoticedAt: number;
-  /** The nodes of the side that noticed last. */
+  /** The nodes that had not yet noticed the cut when others had. Empty if all noticed at once, or none did. */
   unaware: readonly Label[];
   readonly snapshots: Snapshot[];
   readonly writes: EventOf<'write'>[];
 }
 
-/** Returns the partitions after the cluster formed, so booting apart is not one. Times of events that never happened are `Infinity`. */
+/**
+ * Returns the partitions that began after the cluster formed, which excludes the isolated boots of `meet`. Times of events that never
+ * happened are `Infinity`.
+ */
 export function partitionsOf(timeline: Timeline): readonly Partition[] {
   const partitions: Partition[] = [];
   let current: Partition | undefined;

@@ -46,7 +46,7 @@ export interface Problem {
   readonly kind: ProblemKind;
   /** Identifies the problem across looks. */
   readonly key: string;
-  /** The name, module, view or invariant. */
+  /** The thing that has the problem, as messages print it: e.g. a name, module, view, invariant, expression or application. */
   readonly subject: string;
   /** The module of the process concerned. */
   readonly module?: string | undefined;
@@ -58,14 +58,14 @@ export interface Problem {
   readonly writes?: readonly number[];
   readonly since?: number;
   readonly until?: number;
-  /** For `dead-node`, the dead nodes that the value mentions. For lost writes, the stopped nodes that may have them on disk. */
+  /** For `dead-node`, the dead nodes that the value mentions. For lost writes, the stopped or killed nodes that may have them on disk. */
   readonly dead?: readonly Label[];
   /** The old holder's node, if an overlap ended as soon as that node noticed the cut. */
   readonly unaware?: readonly Label[];
   readonly details: readonly string[];
   /** Whether the process that lost the name is still running. */
   readonly runsOn?: boolean;
-  /** Whether the behaviour may be by design, which makes the failure a warning. */
+  /** Whether the behaviour may be by design. A failure whose problems are all doubtful is only a warning. */
   readonly doubtful?: boolean;
 }
 
@@ -75,5 +75,5 @@ export interface OracleContext {
   readonly state: ClusterState;
 }
 
-/** Returns the problems at the latest look of a connected cluster. They become failures only if they persist. */
+/** Returns the problems at the latest look, which every running node must have answered. They become failures only if they persist. */
 export type LookOracle = (moment: OracleContext) => readonly Problem[];

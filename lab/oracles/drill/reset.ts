@@ -27,8 +27,8 @@ const differingFields = (one: ProcessState, other: ProcessState): readonly strin
   [...new Set([...one, ...other].map(({ field }) => field))].filter((field) => digestOf(one, field) !== digestOf(other, field));
 
 /**
- * Whether the field has returned to its first sampled value. False if the current process started at a value never sampled in the first
- * process: polling then missed the true initial value, and the match is only an intermediate state.
+ * Whether the field has returned to its first sampled value. False if the current process began with a value never sampled in the name's
+ * first process: the first sample then came too late to be the initial value, and a restarted process is merely passing through it.
  */
 function hasCycled(samples: readonly HolderStateSample[], now: HolderStateSample, field: string): boolean {
   const valueIn = (sample: HolderStateSample | undefined) => digestOf(sample?.fields, field);
@@ -61,8 +61,8 @@ const fieldBehaviourOf = incrementalFold<FieldBehaviour>(
 );
 
 /**
- * Returns the fields that the calls changed, excluding those that change by themselves in the control, the only run that idles without
- * faults.
+ * Returns the fields that differ between two samples, excluding those that change by themselves while the control is idle. Empty if the
+ * idle control never sampled this module.
  */
 function fieldsChangedByCalls(history: DrillHistory, first: HolderStateSample, later: HolderStateSample): readonly string[] {
   const { watched, restless } = fieldBehaviourOf(history.control);
@@ -100,8 +100,8 @@ export const stateResetOracle: LookOracle = (moment) => {
     const moved = fieldsChangedByCalls(history, first, before);
     const isBack = (field: string) => digestOf(now.fields, field) === digestOf(first.fields, field);
     const lost = moved.filter((field) => isBack(field) && !isCyclic(history, now.module, field));
-    // A randomly initialized field, such as a shuffled deck, resets to an unseen value. Any other non-initial value means the state was
-    // recovered.
+    // The state counts as reset only if every changed field is back at an initial value; otherwise some of it was recovered. For a randomly
+    // initialized field, such as a shuffled deck, any value not seen before counts as initial.
     const isNew = (field: string) =>
       initialValueVaries(history, now.module, field) && !past.some(({ fields }) => digestOf(fields, field) === digestOf(now.fields, field));
     if (lost.length === 0 || !moved.every((field) => isBack(field) || isNew(field))) return [];

@@ -39,7 +39,10 @@ export function hasMajority({ drill }: DrillHistory, state: ClusterState): boole
   return sides.some((side) => side.filter((label) => up.includes(label)).length * 2 > drill.nodes);
 }
 
-/** Notes the roles left without a holder, since they satisfy `at_most_one` trivially. `largerSideNotes` covers the same during a cut. */
+/**
+ * Returns a note for each role without a holder, since `at_most_one` then passes trivially. During a cut, `largerSideNotes` does this
+ * instead.
+ */
 export function vacancyNotes({ history, state }: OracleContext): readonly string[] {
   if (state.links.state !== 'open' || !allAnswered(state) || !hasMajority(history, state)) return [];
   return [...state.names]

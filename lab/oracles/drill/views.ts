@@ -15,7 +15,10 @@ export const fullMeshOracle: LookOracle = ({ state }) => {
   return [{ kind: 'no-mesh', key: 'no-mesh', subject: 'the cluster', nodes: missing.map(([label]) => label), details }];
 };
 
-/** How many disputed members are tracked per view: enough to find a persistent disagreement in a group with changing members. */
+/**
+ * Each member that the nodes disagree on is its own problem, so that one lasting disagreement shows in a group whose other members keep
+ * changing. This caps those problems per view.
+ */
 const maxDisputedMembers = 20;
 
 export const viewsOracle: LookOracle = (moment) => {
@@ -38,8 +41,8 @@ function viewDisagreements(
   const { kind } = view;
   // A Mnesia, `:ra` or Horde cluster that never spanned nodes is local to each node.
   if ((kind === 'mnesia' || kind === 'ra' || kind === 'horde') && !baseline.sharedViews.has(viewKey(view))) return [];
-  // Treat a missing `:pg` group or Mnesia as empty, since nodes omit those when empty or stopped. Likewise a `:ra` server that every
-  // healthy node runs: its node has left that cluster. Other views exist only where their server runs.
+  // A node omits an empty `:pg` group or a stopped Mnesia, so count those as empty. Also count a missing `:ra` view as empty if every node
+  // normally has it, since that node has left the `:ra` cluster. Skip a node that lacks any other view: it may not run that server.
   const isExpected = kind === 'ra' && baseline.viewsOnEachNode.has(viewKey(view));
   const answers = [...state.looks].flatMap(([label, { unread }]): (readonly [Label, readonly string[]])[] => {
     const members = listed.get(label) ?? (kind === 'pg' || kind === 'mnesia' || (isExpected && unread.length === 0) ? [] : undefined);

@@ -9,9 +9,9 @@ import type { LookOracle, Problem } from './problem';
 import { joinTruncated, linesByAnswer } from './text';
 
 export interface WriteCheck {
-  /** Acknowledged, and on at least one node. */
+  /** The acknowledged values that at least one node has. */
   readonly found: readonly number[];
-  /** Acknowledged, and on no node. */
+  /** The acknowledged values that no running node has. Empty if `observe` failed on some node. */
   readonly lost: readonly number[];
   /** For each node, the acknowledged writes that it lacks and another node has. */
   readonly missing: ReadonlyMap<Label, readonly number[]>;
@@ -20,7 +20,7 @@ export interface WriteCheck {
   readonly duplicated: ReadonlyMap<Label, readonly number[]>;
 }
 
-/** Undefined if no node returned its values at the last look. */
+/** Compares the writes with the values that the nodes returned at the last look. Returns undefined if no node could be read. */
 export function checkWrites(state: ClusterState): WriteCheck | undefined {
   const reads = observations(state).flatMap(([label, read]) => ('values' in read ? [{ label, counts: countsOf(read.values) }] : []));
   if (reads.length === 0) return undefined;
