@@ -5,8 +5,8 @@ import type { Scenario } from './scenario';
 import { judgeSuccesses } from './two-successes';
 
 /**
- * Returns the scenario's `accept`, or the default. Recorded pairs accept three kinds by default: the user did not choose those pairs, and
- * most such failures are a double delete or a unique index doing its job.
+ * Returns the failure kinds that the scenario tolerates. By default, calls recorded from tests tolerate all but `state`: the user did not
+ * choose those pairs, and most such failures are a double delete or a unique index doing its job.
  */
 function acceptedKinds({ accept, a }: Pick<Scenario, 'accept' | 'a'>): readonly FailureKind[] {
   return accept ?? (a.kind === 'recorded' ? ['hangs', 'raises', 'answers'] : []);
@@ -23,7 +23,8 @@ export function isAccepted(scenario: ScenarioCalls, failed: FailedVerdict): bool
 }
 
 /**
- * Returns the other failure kinds, with reasons, that a race file for a `reported` failure must accept. A race file cannot accept `state`.
+ * Returns the `accept` entries for a saved race file, so that the file fails only for the `reported` kind of failure. Omits `state`, which
+ * a race file cannot accept.
  */
 export function acceptedFailuresFor(accepted: readonly FailedVerdict[], reported: FailureKind): AcceptedFailures {
   const needed = accepted.filter(({ kind }) => kind !== reported && kind !== 'state');
@@ -43,8 +44,8 @@ const retryableErrorPattern = /stale|serializ|lock_not_available|lock_timeout|qu
 const mockErrorPattern = /UnexpectedCall|\b(?:mock|stub)s?\b/i;
 
 /**
- * Whether a call raises and its valid request is lost, as when two new rows get the same slug. False for retryable or mock errors, with an
- * explicit `accept`, and for a double delete or submit, where a serial order also keeps only one call's rows.
+ * Whether a call raises and so loses a write that every serial order keeps, as when two new rows get the same slug. A double delete or
+ * double submit loses no such write. False for retryable or mock errors, and if the scenario sets `accept`.
  */
 function failsValidRequest({ accept }: ScenarioCalls, { losesRequest, run }: FailedVerdict): boolean {
   const exceptions = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [`${answer.raised} ${answer.message}`] : []));
@@ -66,8 +67,8 @@ export function judgeDoubleSuccess(
 }
 
 /**
- * Whether this is an `answers` failure whose double success has the given judgement. Always false with an explicit `accept`, which takes
- * precedence.
+ * Whether only the calls' results are wrong (kind `answers`), and `judgeDoubleSuccess` returns `judgement`. False if the scenario sets
+ * `accept`, since the user's choice takes precedence.
  */
 export const isDoubleSuccessJudged = (
   judgement: ReturnType<typeof judgeSuccesses>,

@@ -7,7 +7,7 @@ const clauseAfterWherePattern = /^(?:ORDER|GROUP|HAVING|LIMIT|OFFSET|FOR|UNION|W
 /** A token, or a parenthesized group. */
 type TokenTree = string | readonly TokenTree[];
 
-/** Whether a query aggregates the rows that match, or picks one of them by rank. */
+/** Guesses whether a query expects several matching rows: it aggregates or groups them, or uses `OFFSET`, or `ORDER BY` with `LIMIT`. */
 export function expectsSeveralRows(source: string): boolean {
   const words = source.match(sqlTokenPattern) ?? [];
   const has = (word: RegExp) => words.some((each) => word.test(each));

@@ -4,7 +4,7 @@ import type { Coverage, ScenarioResult, WriteCoverage } from './result';
 import type { ApplicationCode, Plan, WriteGroup } from './scenario';
 
 export interface RunResults {
-  /** The results of this shard only. */
+  /** The scenarios' results. With `--shard`, those of other shards are missing. */
   readonly results: readonly ScenarioResult[];
   readonly stopped?: string;
   /** Returns the application's own functions, such as `Shop.buy/2`, that the scenario with this id ran. */
@@ -72,8 +72,8 @@ function mergeWriteGroups(groups: readonly WriteGroup[]): readonly WriteGroup[] 
 const nameCallsAdvice = 'Name the calls with --call, or in a race file.';
 
 /**
- * Returns why the run checked too little to count as a pass. Skips runs that failed, were inconclusive or ended early, which report their
- * own reason.
+ * Returns why the run checked too little to count as a pass, or undefined. Also undefined if the run has its own reason not to pass: a
+ * failed or inconclusive scenario, an interrupt, an error, or a timeout before the first verdict.
  */
 function whyUnchecked(
   plan: Plan,
@@ -87,10 +87,12 @@ function whyUnchecked(
   const isEmptyShard = results.length === 0 && (plan.scenarios.length > 0 || !writes);
   if (isEmptyShard) return undefined;
 
-  // If a library makes most writes to the application's tables, it runs the business logic, and the raced calls are only a small remainder.
+  // Find the unraced writes that a library makes to the application's tables. If they are at least as many as the raced writes, the
+  // business logic is mostly in that library, and a pass would be misleading.
   const hidden = writes?.leftOut.filter(({ reason, isOwnTable }) => reason === 'library' && isOwnTable) ?? [];
   const libraries = [...new Set(hidden.flatMap(({ library }) => library ?? []))];
-  // Do not count writes in callbacks of such a library: each is only part of an action.
+  // Count the writes that have a scenario. Exclude callbacks that those libraries invoke: racing a callback tests only part of the
+  // library's operation.
   const planned = countStatements(
     plan.writes?.filter(
       ({ scenarios = [], caller = '', reason }) => (scenarios.length > 0 || reason === 'unchanged') && !libraries.includes(caller),

@@ -52,9 +52,14 @@ const hasWrongAmount = ({ total, changes }: Damage): boolean =>
 const placeOf = (frame: Frame | undefined): Place | undefined => frame && { path: frame.path, line: frame.line };
 
 interface Blame {
-  /** The killed call's durable step that the retry repeats, or that makes the retry stop early. */
+  /**
+   * The commit, write or external effect that the first attempt completed, and that the retry either repeats or takes as a sign that the
+   * work is done.
+   */
   readonly durable: DurableStep | undefined;
-  /** The step of an uninterrupted run that should have been atomic with `durable`. */
+  /**
+   * The later step that the crash prevented, and that should have been atomic with `durable`. Undefined if a completed job was run again.
+   */
   readonly missed: DurableStep | undefined;
   readonly frame: Frame | undefined;
 }
@@ -66,7 +71,8 @@ function blameOf({ run, whole }: RetryFailure, { fault, table }: Damage): Blame 
   const durable = (fault === 'done-twice' ? done.filter(isAtTable).at(-1) : undefined) ?? done.at(-1);
   const missed = (fault === 'half-done' ? rest.find(isAtTable) : rest.find((later) => !isAtTable(later))) ?? rest[0];
   if (!durable) return { durable, missed, frame: undefined };
-  // Blame the function that leads from `durable` to `missed`. If a completed job is repeated, that is its `perform/1`.
+  // Blame the function that runs both `durable` and `missed`. A completed job that runs again has no missed step: blame the repeated
+  // statement if it is in a transaction, and otherwise the outermost function, normally `perform/1`.
   const step = (missed ? undefined : durable.writes.find((one) => table !== undefined && involvesTable(one, table))) ?? durable.step;
   const sequel: Step = missed?.step ?? { ...step, stack: [] };
   const isInTransaction = step !== durable.step;
@@ -74,7 +80,7 @@ function blameOf({ run, whole }: RetryFailure, { fault, table }: Damage): Blame 
   return { durable, missed, frame };
 }
 
-/** Names a durable step for a message: "`UPDATE orders`" or "the commit of `UPDATE orders`". */
+/** Returns the step's name for a message: "`UPDATE orders`" or "the commit of `UPDATE orders`". */
 function describeDurableStep({ step, writes: [first = step] }: DurableStep): string {
   return first === step ? `\`${step.label}\`` : `the commit of \`${first.label}\``;
 }

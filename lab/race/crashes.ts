@@ -21,8 +21,8 @@ const confirmationReplays = 2;
 const stepsOf = ({ steps }: Run, side: Side) => steps.filter((step) => step.side === side);
 
 /**
- * Whether the call returned and had at least two durable steps. A job with attempts left needs only one, since it can die before it is
- * acknowledged. A job's last attempt is never crashed.
+ * Whether the call returned, and a crash could fall between two of its commits, autocommitted writes or external effects. A job needs only
+ * one such step, since it can die before Oban marks it complete. False for a job's last attempt, which is not retried.
  */
 function canBeCrashed(run: Run, side: Side): boolean {
   const job = run.jobs?.[side];
@@ -31,15 +31,15 @@ function canBeCrashed(run: Run, side: Side): boolean {
 
 /** Runs the crash-and-retry checks for the calls of one scenario. */
 export class CrashChecker {
-  /** Why an outcome could be neither confirmed nor dismissed. */
+  /** Set if a suspected failure did not recur in every replay: the explanation for the user. */
   doubt: string | undefined;
   readonly #failures: RaceFailure[] = [];
   readonly #notes = new Set<string>();
   #points = 0;
-  /** For each side, whether the call had a crash point in a serial order in which it ran first. */
+  /** For each call, whether `canBeCrashed` held in a serial run that began with that call. */
   readonly #isWorthIt: Partial<Record<Side, boolean>> = {};
 
-  /** `beforeRun` may throw to end the examination. */
+  /** `beforeRun` is called before each run, and may throw to abort the scenario. */
   constructor(
     private readonly scenario: Scenario,
     private readonly limits: Limits,
@@ -52,7 +52,10 @@ export class CrashChecker {
     return { ...summary, failures, notes: [...summary.notes, ...this.#notes], crashes: this.#points };
   }
 
-  /** Wraps `stage` to observe the serial runs of the interleaving search, which show without extra runs which calls have no crash point. */
+  /**
+   * Wraps `stage` so that the serial runs of the interleaving search also fill `#isWorthIt`. Calls that cannot be crashed are then skipped
+   * without extra runs.
+   */
   watching(stage: Stage): Stage {
     const run: Stage['run'] = async (request) => {
       const done = await stage.run(request);
@@ -64,7 +67,10 @@ export class CrashChecker {
     return Object.assign(Object.create(stage), { run });
   }
 
-  /** Kills and retries each call. `loaded`, the scenario's own stage, is reused if there is only one distinct call. */
+  /**
+   * Kills and retries each distinct call. If there is only one, the already `loaded` scenario is reused. Otherwise `stageOf` loads a
+   * scenario per call.
+   */
   async run(loaded: Stage, stageOf: Runner['stage']): Promise<void> {
     const { a, b, crashes } = this.scenario;
     const isOneCall = crashes === 'only' || a.text === b.text;
@@ -114,9 +120,9 @@ export class CrashChecker {
   }
 
   /**
-   * Collects uninterrupted reference runs: the call alone on each side, and twice in a row. The first call of each must have the same
-   * durable steps. If not, retries with restarts and then on one node, since leftover or node-local memory may be the cause. Returns
-   * `undefined` if there is nothing to crash.
+   * Makes the reference runs without a crash: the call as `a`, as `b`, and twice in a row. The first call of each run must make the same
+   * commits, writes and external effects. If they differ, in-memory state may be the cause, so this tries again with application restarts
+   * allowed, then on one node, and finally throws. Returns `undefined` if there is nothing to crash.
    */
   async #wholeRuns(scenario: Scenario, stage: Stage): Promise<{ trials: Trials; once: Run; twice: Run } | undefined> {
     const { nodes: allowed = [2, 1], optional = false } = scenario;
@@ -143,8 +149,8 @@ export class CrashChecker {
   }
 
   /**
-   * Handles a call without crash points. A user-written call with one durable step passes, since that is the result of wrapping two writes
-   * in a transaction.
+   * Handles a call that cannot be crashed halfway. In a crash-only scenario this throws, unless the user wrote the scenario and the call
+   * did commit or send something. That case must pass, because it is how a call looks once a transaction has fixed it.
    */
   #nothingToCrash(once: Run, stage: Stage): undefined {
     const { crashes, optional } = this.scenario;
@@ -162,7 +168,9 @@ export class CrashChecker {
     return undefined;
   }
 
-  /** Notes which tables were not compared. Recorded calls are numerous, so they share one generic note. */
+  /**
+   * Adds a note on the tables that were not compared. Calls recorded from tests are numerous, so they share one note without table names.
+   */
   #noteUnjudged(name: string, tables: readonly string[]): void {
     if (tables.length === 0) return;
     const names = tables.map((table) => (effectKindOf(table) ? effectNoun(table, 2) : table));

@@ -36,7 +36,10 @@ export function localWritesFirst(steps: readonly Step[]): readonly Step[] {
 
 export interface StaleRead {
   readonly read: Step;
-  /** The next write of the same call, if it makes one. */
+  /**
+   * The same call's write that may act on the stale value, usually its next write. Failing that, a message that may cause a write.
+   * Undefined if there is neither.
+   */
   readonly write: Step | undefined;
   /** `write`, or else the call's last step: the stale value may have made the call skip its write. */
   readonly sequel: Step;
@@ -44,8 +47,8 @@ export interface StaleRead {
 
 /**
  * Finds the read whose result went stale. In order of preference:
- * - If an update to the table `lostIn` was lost, the read that fed the last write to it.
- * - A read just before a context switch. The search tries earlier switches first, so switching before this read did not fail this way.
+ * - If an update to the table `lostIn` was lost, the read that the last write to that table was based on.
+ * - A read just before a context switch. The search already tried switching earlier without this failure, which implicates the read.
  * - A read of something that the other call then writes or commits.
  */
 export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead | undefined {
@@ -61,7 +64,8 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
       const commit = other.store === 'sql' ? ownLater(other).find(endsTransaction) : undefined;
       return later(read).includes(commit ?? other);
     });
-  // A message to a server or an Mnesia transaction may be a read, which its step does not show. A broadcast never is.
+  // The trace does not show whether a server message or an Mnesia transaction reads. Assume that it does if a write may follow. Broadcasts
+  // read nothing.
   const mayRead = (step: Step) => mayWrite(step) && step.store !== 'pubsub' && step.store !== 'sql' && writeAfter(step) !== undefined;
   // A DELETE followed by an INSERT acts like a read: the call assumes that the rows are still gone.
   const clears = (step: Step) => {
@@ -121,15 +125,17 @@ export function causeOf({ read, sequel }: StaleRead, written: readonly Change[])
 }
 
 /**
- * Finds the function that carries the read's result to the write, since a getter alone is not at fault. That is the first function on both
- * stacks at different lines or, because tail calls leave no frame, the outermost frame that is only on the read's stack.
+ * Finds the function that passes the read's result to the write, since a getter alone is not at fault. Prefers the innermost function that
+ * is on both stacks at different lines. A tail call to the write removes that function from the write's stack, so the fallback is the
+ * outermost frame that only the read has.
  */
 function decidingFrame(read: readonly Frame[], write: readonly Frame[]): Frame | undefined {
   const own = read.filter((frame) => frame.own);
   const linesInWrite = (frame: Frame) => write.filter((other) => other.function === frame.function).map(({ line }) => line);
   const parting = own.find((frame) => linesInWrite(frame).length > 0 && !linesInWrite(frame).includes(frame.line));
   const outermost = own.filter((frame) => !linesInWrite(frame).includes(frame.line)).at(-1);
-  // `save(get(id))` on one line gives the same stacks as a tail call, so recognise the getter by name and blame its caller.
+  // In `save(get(id))` the caller has the same line on both stacks, so `outermost` is the getter. Recognise getters by name, and blame
+  // their caller.
   const caller = outermost && getterNamePattern.test(outermost.function) ? own[own.lastIndexOf(outermost) + 1] : undefined;
   // An Ash action that both reads and writes is blamed rather than its caller.
   return parting ?? caller ?? outermost ?? own.find((frame) => isAshAction(frame.function)) ?? own.at(-1) ?? read[0];

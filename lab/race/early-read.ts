@@ -14,7 +14,10 @@ export interface EarlyRead extends CrossProcessRead {
 /** How long each replay waits for timers. A subscriber that reloads again within a second passes. */
 const replayTimerWaitsMs = [0, 0, 1200];
 
-/** Tests the first call of the `serial` run, but only if its steps show that a reload can happen before a commit. */
+/**
+ * Reruns the first call of `serial` alone with delayed commits, and returns the early read if every replay leaves stale data. Skips the
+ * runs if the steps of `serial` show no chance of an early read.
+ */
 export async function findEarlyRead(serial: Run, stage: Stage, beforeRun: () => void): Promise<EarlyRead | undefined> {
   const order = serial.order === 'ab' ? 'a' : 'b';
   if (!mayReadEarly(serial.steps.filter(({ side }) => side === order))) return undefined;

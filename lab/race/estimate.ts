@@ -7,7 +7,7 @@ export interface RacePace {
   readonly elapsedMs: number;
   readonly runs: number;
   readonly queued: number;
-  /** The number of scenarios that have not started. */
+  /** The number of scenarios that have yet to start, per parallel worker. May be fractional. */
   readonly waiting: number;
 }
 

@@ -19,7 +19,10 @@ export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subjec
   return { calls, tables: tablesOf(calls, [run, ...runs], subject), isCrash: false, ...(subject.isSqlite && { isSqlite: true }) };
 }
 
-/** Blames the killed call's last durable write and the writes that follow it in an uninterrupted run: they should be atomic. */
+/**
+ * Builds the evidence for a crash. Marks as blamed the last commit, write or external effect before the kill, and all those that should
+ * have followed, since together they should be atomic.
+ */
 export function evidenceOfCrash({ run, whole }: { readonly run: Run; readonly whole: Run }, subject: EvidenceContext): Evidence {
   const done = durableSteps(run.steps.slice(0, run.diedAfter).filter(({ side }) => side === 'a')).length;
   const together = durableSteps(whole.steps)
@@ -113,7 +116,7 @@ function tableEvidence({ name, primaryKey, foreignKeys, unbounded }: Table, runs
 
 const valueKindOf = (value: string) => (/^-?\d+(?:\.\d+)?$/.test(value) ? 'number' : /^\d{4}-\d\d-\d\d/.test(value) ? 'time' : 'other');
 
-/** Only this many inserted rows are searched for duplicates. A call that inserts more is a bulk import, with no single duplicate pair. */
+/** Only this many inserted rows are searched for duplicates. A call that inserts more is probably a bulk import. */
 const maxRowsToPair = 40;
 
 /** Finds the two most similar inserted rows, and returns the columns in which they agree with each other and with the `earlier` rows. */

@@ -30,7 +30,10 @@ export class NoSharedStateError extends ScenarioError {}
 
 export class Examination {
   readonly failures: RaceFailure[] = [];
-  /** Schedules that are known and have not run yet. */
+  /**
+   * The number of schedules left with the current number of context switches, including the running one. Used to estimate the remaining
+   * time.
+   */
   queued = 0;
   readonly #trials: Trials;
   #schedules = 0;
@@ -38,13 +41,13 @@ export class Examination {
   /** A failure with a wrong but harmless state. It is reported only until a harmful one is found. */
   #excused: RaceFailure | undefined;
   #switches: number[] = [];
-  /** The most harmful failure of an interleaving so far, and how it is reported. */
+  /** The most harmful confirmed, unaccepted failure of an interleaving so far. `reported` is its entry in `failures`. */
   #worst: (FailedVerdict & { readonly reported: RaceFailure }) | undefined;
   readonly #explored: NodeCount[] = [];
   /** The first accepted failure of each kind. */
   readonly #accepted = new Map<FailureKind, FailedVerdict>();
 
-  /** `beforeRun` may throw to end the examination. */
+  /** `beforeRun` is called before each run, and may throw to abort the scenario. */
   constructor(
     private readonly scenario: Scenario,
     private readonly stage: Stage,
@@ -54,7 +57,7 @@ export class Examination {
     this.#trials = new Trials(scenario, stage, limits, beforeRun);
   }
 
-  /** Why an outcome could be neither confirmed nor dismissed. */
+  /** Why the result is unreliable, e.g. because a failure did not recur in every replay. Undefined if there is no such reason. */
   get doubt(): string | undefined {
     return this.#trials.doubt;
   }
@@ -91,8 +94,9 @@ export class Examination {
   async #examine(): Promise<void> {
     const { nodes = [2, 1], optional, requiresWrite } = this.scenario;
     const main = nodes.includes(2) ? 2 : 1;
-    // Start without restarts for recorded calls, as their tests had none. Pause at in-memory operations only if both calls run on one node:
-    // they are judged by rows, and two nodes share no memory.
+    // Calls recorded from tests (`optional`) begin without application restarts between runs, as in `mix test`. They pause at in-memory
+    // operations only on a single node: on two nodes the calls share no memory, so the order of those operations should not affect the
+    // rows.
     if (optional) [this.#trials.localPauses, this.#trials.keepsMemory] = [main === 1, true];
     if (requiresWrite) await this.#checkWrites(main);
     let serial = await this.#serial(main);
@@ -104,7 +108,7 @@ export class Examination {
     if (compares) await this.#serial(1);
     const agree = !compares || (await this.#compareNodes());
     if (agree) await this.#explore(main);
-    // Explore one node only for in-memory state: a database-only race is the same on one node as on two.
+    // Repeat the search on a single node only if the calls use in-memory state. A database-only race is the same on one node as on two.
     const isFound = agree && this.#isHarmFound();
     if (compares && !isFound && this.#trials.touchesMemory && this.#trials.localPauses) await this.#explore(1);
     if (agree) await this.#checkSubscribers(serial);
@@ -117,7 +121,8 @@ export class Examination {
       throw new NoSharedStateError(
         'the two calls share no state that Netsplit can pause. Race calls that use the same table, process or cache; if the state is in a dependency, add --pause-in NAME.',
       );
-    // A call that counts failed attempts returns an error and still writes.
+    // Reject the setup only if the failing calls also write nothing. A call that counts failed logins returns an error, yet is worth
+    // racing.
     const mayWrite = ({ effect }: Step) => effect === 'write' || (effect === 'message' && this.scenario.observe !== undefined);
     if (serial.every((run) => firstCallReturnsError(run) && !run.steps.some(mayWrite)))
       throw new NoSharedStateError('both calls return an error even when they run first. Use a setup in which they succeed.');
@@ -143,7 +148,10 @@ export class Examination {
     return runs;
   }
 
-  /** Repeats the serial orders to see whether memory left by one run changes the next. Only then are the slow restarts turned on. */
+  /**
+   * Repeats the serial orders to see whether in-memory state from one run affects the next. If their steps differ, or a first call returned
+   * an error, turns on the slow application restarts and starts over.
+   */
   async #serialWithMemory(nodes: NodeCount, first: readonly Run[]): Promise<readonly Run[]> {
     const shapeOf = (runs: readonly Run[]) =>
       runs
@@ -198,7 +206,8 @@ export class Examination {
     const serial = serialOrders.flatMap(
       (order) => this.#trials.history.runs.find((run) => run.nodes === nodes && run.order === order) ?? [],
     );
-    // A user-written setup fills only the first node's memory, so the nodes differ. A recorded setup only restores rows.
+    // Identical calls on identical nodes are symmetric, so only schedules that start with `a` are needed. With in-memory state the nodes
+    // may differ: a user-written setup runs only on the first node, while a recorded setup treats both alike.
     const areNodesAlike = nodes === 1 || !this.#trials.touchesMemory || (a.kind === 'recorded' && isMirrored(serial));
     const isSymmetric = JSON.stringify(a) === JSON.stringify(b) && areNodesAlike;
     this.#explored.push(nodes);
@@ -218,7 +227,8 @@ export class Examination {
         else this.#unfollowed++;
         if (run.followed && switches + 1 < most) next.push(...schedulesWithOneMoreSwitch(schedule, run.steps));
         await this.#consider(run);
-        // Stop early: each hang is slow, and without a database wrong states cannot be ranked.
+        // Stop looking for a worse failure after a hang, since each hang costs a timeout. Also stop after a wrong state if there is no
+        // database, since states are ranked by their rows.
         if (this.#worst?.kind === 'hangs' || (this.#worst?.kind === 'state' && !this.stage.hasDatabase)) return;
       }
       switches++;

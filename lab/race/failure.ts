@@ -70,8 +70,8 @@ const harmlessReasonTexts: Readonly<Record<HarmlessReason, string>> = {
 };
 
 /**
- * Adds context to call names. A get-or-create reads "create after get", since the write alone would duplicate in a serial order too. A call
- * on a similar row is marked, so that it does not read as a double submit.
+ * Adds context to the call names for a message. A lookup followed by an insert is named "create after get", because the race needs both
+ * parts. A second call on a different row is named as such, so that the failure is not mistaken for a double submit.
  */
 function qualifyCallNames(names: CallNames, scenario: Scenario): CallNames {
   const titled = (side: Side, call = scenario[side]) =>
@@ -100,7 +100,10 @@ export function raceFileFields(
   return { raceFile, ...(!scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }) };
 }
 
-/** Whether the failure is only an extra mail, and so a warning. False if both calls succeeding is itself an error. */
+/**
+ * Whether the failure is only a warning, because the state differs in nothing but mail. If both calls succeed where one should be rejected,
+ * that must also be judged harmless or unclear, with no explicit `accept`.
+ */
 function isOnlyExtraMail(failed: FailedVerdict, scenario: Scenario): boolean {
   if (!failed.isOnlyMail) return false;
   return !failed.bothSucceed || (scenario.accept === undefined && /harmless|unclear/.test(judgeDoubleSuccess(scenario, failed) ?? ''));

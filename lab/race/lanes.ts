@@ -2,7 +2,7 @@
 import type { ConnectionUsage } from '../database/isolation';
 import type { Machine } from '../nodes/machine';
 
-/** With fewer scenarios than this, a lane takes longer to start than it saves. */
+/** The minimum number of scenarios per lane. With fewer, starting another lane takes longer than it saves. */
 const scenariosPerLane = 20;
 /** Capped because the CLI judges the runs of all lanes on one thread. */
 const maxLanes = 4;

@@ -16,8 +16,9 @@ export const collectEffects = request<{ nodes: readonly string[] }, CollectedEff
 const isObanJobsTable = (table: string): boolean => /(?:^|[.:])oban_jobs$/.test(table);
 
 /**
- * Adds the effects as pseudo-tables, and splits `oban_jobs` into one table per worker, whose primary key is added to `keys`. `ignore`
- * entries for `oban_jobs` apply to those tables too, and `mail` ignores all mail.
+ * Returns `rows` plus tables such as `mail:sent` for the external effects. Splits `oban_jobs` into one table per worker, and adds those
+ * tables' primary keys to `keys`. In `ignore`, an `oban_jobs` entry applies to all workers, and `mail` or `provider` drops that kind of
+ * effect.
  */
 export function withEffects(rows: Rows, effects: CollectedEffects['rows'], ignore: readonly string[], keys: Record<string, string>): Rows {
   const all = new Map<string, Rows[string][number][]>();

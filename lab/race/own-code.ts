@@ -11,7 +11,10 @@ export interface PublicFunction extends Place {
   readonly name: string;
   /** `null` for an Ash action. */
   readonly arity: number | null;
-  /** Whether it calls a writing function of a Repo or runs raw SQL that may write, itself or through private functions. */
+  /**
+   * Whether the function writes, itself or through private functions: through a Repo, raw SQL or, in a project without a Repo, to shared
+   * memory.
+   */
   readonly writes: boolean;
 }
 

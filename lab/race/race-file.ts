@@ -9,8 +9,8 @@ import type { FailureKind, Scenario } from './scenario';
 export type AcceptedFailures = ReadonlyMap<FailureKind, string>;
 
 /**
- * Returns `undefined` if part of the scenario has no source text. The file tests either the crash or the interleaving, not both, so that it
- * passes once this one failure is fixed.
+ * Returns the name and text of a race file for the scenario, or `undefined` if a part cannot be printed as source. The file tests either
+ * the crash or the interleaving, not both, so that it passes once this one failure is fixed.
  */
 export function raceFileOf(
   scenario: Scenario,

@@ -21,8 +21,8 @@ import type { Plan, Scenario } from './scenario';
 import { screenDerivedPairs } from './screen';
 
 /**
- * Produces the scenarios of a run. In its context, `node` boots the nodes if needed and returns the first, and `warmUp` prepares them in
- * the background. Neither starts the application.
+ * Produces the scenarios of a run. `context.node()` boots the nodes if needed and returns the first. `context.warmUp()` boots and
+ * instruments them in the background. Neither starts the application.
  */
 export interface Planner {
   (context: {
@@ -44,11 +44,11 @@ export interface RaceOptions extends LabOptions, RunOptions {
   readonly ignore?: readonly string[];
   readonly pauseIn?: readonly string[];
   readonly shard?: Shard | undefined;
-  /** One scenario at a time. */
+  /** Whether to run one scenario at a time instead of in parallel. */
   readonly serial?: boolean;
   /** Called after a complete run while its nodes are still up, to run further experiments. */
   readonly afterwards?: (finished: FinishedRun) => Promise<void>;
-  /** Chooses the findings of a finished run for which edits are tried. */
+  /** Set for `--fix`: returns the findings in the report to try to fix. */
   readonly toFix?: ((report: RaceReport) => Promise<readonly RaceTarget[]>) | undefined;
 }
 
@@ -119,8 +119,8 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownObanNote);
     const lanes = new Lanes(runner);
-    // Run in parallel only for recorded two-node scenarios. A user-written race may use and clear any shared store, and an application
-    // raced on one node may not allow a second instance.
+    // Run in parallel only if the scenarios come from tests and allow two nodes. A user-written race may use or clear an external store
+    // that parallel workers would share. An application that is limited to one node may not tolerate a second instance.
     if (planner.runsTests && !options.serial && scenarios.every(({ nodes }) => nodes?.includes(2) ?? true))
       await addLanes(lanes, { lab, runner, scenarios: scenarios.length, dependencies }, options);
     if (hasDerived) {

@@ -1,4 +1,4 @@
-/** A failure as the reports and the editor get it. Types only. */
+/** Types for a race failure, as passed to the reports and the editor. */
 import type { Severity } from '../../core/lint/rule';
 import type { Evidence } from '../../core/text/race-evidence';
 import type { Place } from '../history/place';
@@ -21,7 +21,10 @@ export interface ShownStep {
 export interface Conflicts {
   /** The source lines on the stacks of a write that both calls made, each without seeing the other's write. */
   readonly bothWrite: readonly Place[];
-  /** The statement that went stale, and the innermost line that runs it. */
+  /**
+   * The read whose result went stale, and the innermost project line that runs it. `isArgument` means that the read loads one of the call's
+   * arguments.
+   */
   readonly staleRead?: { readonly label: string; readonly place: Place | undefined; readonly isArgument: boolean };
   /** Set if both calls pass a check that rejects one of them in every serial order. */
   readonly bothSucceed?: true;
@@ -34,20 +37,23 @@ export interface RaceFailure {
   readonly severity: Severity;
   readonly kind: FailureKind;
   readonly message: string;
-  /** The read or the check that went stale; without one, the write. */
+  /**
+   * The line to report. For an interleaving, this is the stale read or its use, or else the write. Other failures point at the step before
+   * the crash, the leaked lock, or the message sent before a commit.
+   */
   readonly place: Place;
-  /** The write that acts on the stale read, if it is at another place. */
+  /** The location of the write that is most likely at fault, if it differs from `place`. */
   readonly write?: Place;
   readonly conflicts?: Conflicts;
   readonly nodes: NodeCount;
-  /** The two calls are one call and its retry, rather than an interleaving. */
+  /** Set for a crash-and-retry failure, in which `b` is the retry of `a` and the two do not overlap. */
   readonly isRetry?: true;
   readonly calls: Readonly<Record<Side, string>>;
   readonly steps: readonly ShownStep[];
   readonly differences: readonly string[];
   /** A stored number is wrong. Such failures are most often real, so reports list them first. */
   readonly differsInAmount?: true;
-  /** Advice on what to do, if the run alone determines it. */
+  /** Advice on what to do. Set for a leaked lock or a read before a commit, where the advice needs no analysis of the source. */
   readonly remedy?: string;
   /** Of two failures at one line, the one with the lower rank is shown. */
   readonly rank: number;

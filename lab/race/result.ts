@@ -11,18 +11,24 @@ export type Status = 'passed' | 'failed' | 'skipped' | 'inconclusive' | 'not-run
 export interface ScenarioResult {
   readonly scenario: Scenario;
   readonly status: Status;
-  /** Why it was skipped, is inconclusive or did not run. */
+  /** Why the scenario was skipped, was inconclusive or did not run. */
   readonly reason?: string;
   readonly failures: readonly RaceFailure[];
   /** The kinds of failure that occurred but that the scenario accepts. */
   readonly accepted: readonly FailureKind[];
-  /** The number of runs that were judged, including the serial orders. */
+  /**
+   * The number of serial orders and interleavings that ran. Excludes confirmation replays, crash runs, and schedules that the calls did not
+   * follow.
+   */
   readonly schedules: number;
-  /** All schedules with up to this many forced switches were tried. */
+  /**
+   * The number of forced context switches up to which the search was exhaustive: the minimum over the searches (on one node or two) that
+   * finished, or 0 if none did.
+   */
   readonly switches: number;
-  /** The number of points at which a call was killed and retried. Absent if crashes were not tried. */
+  /** The number of crashes that were tried, counting a completed job's rerun as one. Absent if the scenario ran no crash checks. */
   readonly crashes?: number;
-  /** The numbers of nodes on which interleavings were tried. */
+  /** The cluster sizes, 1 or 2, on which interleavings were tried. */
   readonly nodes: readonly NodeCount[];
   /** The shape of each call's result when `a` ran before `b`, with data removed: `{:ok, _}` or `a value`. */
   readonly returned?: Readonly<Record<Side, string>>;
@@ -34,7 +40,10 @@ export interface ScenarioResult {
 export type RaceEvent =
   | { readonly type: 'planned'; readonly root: string; readonly scenarios: readonly Scenario[] }
   | { readonly type: 'started'; readonly scenario: Scenario }
-  /** After each schedule. `remainingMs` is an estimate for the whole run. */
+  /**
+   * Sent before each run of the calls. `schedules` counts this scenario's runs so far, and `remainingMs` estimates the time left for all
+   * scenarios.
+   */
   | {
       readonly type: 'progress';
       readonly finished: number;
@@ -53,13 +62,13 @@ export interface WriteCoverage {
 }
 
 export interface Coverage {
-  /** The application's own functions that ran in the scenarios that were judged. */
+  /** The application's functions that the passed or failed scenarios cover. For recorded calls, these are taken from the recording. */
   readonly functions: readonly string[];
   /** How many of the application's public writing functions were raced. */
   readonly writers: { readonly raced: number; readonly total: number };
   readonly writes?: WriteCoverage;
   readonly change?: ChangedSinceSummary;
-  /** Why a run without a failure is not a pass, and what to do. */
+  /** Set if nothing failed but too little was tested to count as a pass: the reason and advice for the user. */
   readonly unchecked?: string;
 }
 
@@ -71,9 +80,9 @@ export interface RaceReport extends Pick<Plan, 'unexercised'> {
   readonly checked: Coverage;
   /** Whether there is an Ecto Repo. Absent if no scenario ran. */
   readonly hasDatabase?: boolean;
-  /** The user turned crashes off for the whole run. */
+  /** Whether the user passed `--no-crashes`. */
   readonly areCrashesOff?: boolean;
-  /** One for each finding that was chosen to be fixed, in that order. */
+  /** The result of `--fix` for each finding that `RaceOptions.toFix` returned, in the same order. */
   readonly fixes?: readonly Fix[];
   /** The time spent trying candidate edits. */
   readonly proofMs?: number;

@@ -46,7 +46,8 @@ export async function runScenarios(
       const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
       const found = crashes?.addedTo(raced) ?? raced;
       const summary = { ...found, failures: found.failures.map((failure) => downgradeIfUnlikely(failure, scenario)) };
-      // Discard the failures if the fence blocked an access, which may have caused any of them.
+      // If `--offline` blocked an outside access, the scenario is inconclusive. Discard its failures, since the blocking may have caused
+      // them.
       if (met.length > 0 && status !== 'not-run') {
         const why = `${blockedAccessText(met)}. Stub that in this Mix environment, or run without --offline.`;
         return {

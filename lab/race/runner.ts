@@ -1,4 +1,6 @@
-/** Runs single schedules of a scenario on the lab's nodes, each from a fresh state. */
+/**
+ * Runs single schedules of a scenario on the lab's nodes. Before each one, restores the database and, if needed, restarts the application.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { truncateLine } from '../../core/text/words';
@@ -31,17 +33,20 @@ export interface RunRequest {
   /** In a serial order: kill call `a` after this many steps, unless it has returned. */
   readonly crashAfter?: number;
   /**
-   * Whether to schedule commits before or after the call's other processes. If set, those processes' memory is read instead of running
-   * `observe`.
+   * Set to check for reads before a commit. `last` delays each commit until no other process can run, and `first` keeps the normal order.
+   * With either, `Run.observed` holds in-memory state instead of the result of `observe`.
    */
   readonly commits?: 'first' | 'last';
-  /** Restart the application even if no write to its memory was seen. */
+  /** Whether to restart the application first, even if no write to its in-memory state was detected. */
   readonly restart: boolean;
-  /** Do not restart the application although its memory was written. */
+  /** Whether to keep the application running even if earlier runs changed its in-memory state. Overrides `restart`. */
   readonly keepsMemory: boolean;
   /** Whether to pause at operations on a node's own memory, such as ETS. */
   readonly localPauses: boolean;
-  /** Whether the run is compared across an edit. If so, random values must not depend on line numbers, which the edit shifts. */
+  /**
+   * Whether the run will be compared with one on the other side of a source edit. If so, random values are seeded without line numbers,
+   * which the edit shifts.
+   */
   readonly spansEdit?: boolean;
   /** How long timers may still fire before the state is read. */
   readonly lingerMs: number;
@@ -58,7 +63,7 @@ export interface Stage {
   /** The scenario's initial history, with no runs yet. */
   readonly history: History;
   readonly hasDatabase: boolean;
-  /** `Shop.buy/2`, or the source of a call that is no plain function call. */
+  /** Each call's display name: `Shop.buy/2`, or the start of its source if it is not a plain function call. */
   readonly names: Readonly<Record<Side, string>>;
   readonly isSqlite?: boolean;
   /** Returns the database's tables as of the last run. */
@@ -68,7 +73,10 @@ export interface Stage {
   run(request: RunRequest): Promise<Run>;
   /** Runs call `a` up to `most` times in a row, from the scenario's state. */
   repeat?(nodes: NodeCount, most: number, withinMs?: number): Promise<RepeatResult>;
-  /** Throws if the calls wrote to a table that is not compared. Call it before the scenario passes. */
+  /**
+   * Throws if the calls wrote to a table that the lab cannot compare and that the scenario does not ignore. Call this before reporting a
+   * pass.
+   */
   checkCompared(): void;
 }
 
@@ -127,9 +135,10 @@ export class Runner {
     readonly nodes: readonly [LabNode, ...LabNode[]],
   ) {}
 
-  /** Boots two nodes, or one for SQLite. One scheduler each makes the order in which woken processes run repeatable. */
+  /** Boots two nodes, or one for SQLite. Each has a single BEAM scheduler, so that woken processes run in a repeatable order. */
   static async boot(lab: Lab): Promise<Runner> {
-    // Wait for the database only if it may be SQLite, so that other projects copy their files during the migrations.
+    // The node count depends on whether the database is SQLite, which is known only after the database setup. Wait for that only if the
+    // SQLite adapter is a dependency, so that other projects can prepare their nodes while the migrations run.
     const mayBeEmbedded = lab.project.dependencies.some((ebin) => path.basename(path.dirname(ebin)) === 'ecto_sqlite3');
     if (mayBeEmbedded) await lab.isolated;
     const count = mayBeEmbedded && lab.database?.isEmbedded ? 1 : 2;
@@ -178,8 +187,8 @@ export class Runner {
   }
 
   /**
-   * Calls `onMet` for each access that the fence blocks from now on. An application that was blocked earlier is stopped first: it may still
-   * be retrying or crashing.
+   * Calls `onMet` for each outside access that `--offline` blocks from now on, except during startup. If an access was blocked in the
+   * previous scenario, first stops the application, which may still be retrying or crashing.
    */
   async watchFence(onMet: (target: string) => void): Promise<void> {
     const { fence } = this.lab;
@@ -338,8 +347,8 @@ export class Runner {
       return part?.kind === 'source' ? [[name, part] as const] : [];
     });
     if (parts.length === 0) return undefined;
-    // Skip parts from a race file. They are already parsed, and their text is printed from the AST, which Elixir gets wrong for some
-    // escapes.
+    // Check the syntax only of parts without an AST (`quoted`). Parts from a race file have already parsed, and their `text` is printed
+    // from the AST, which Elixir gets wrong for some escapes.
     for (const [, { text }] of parts.filter(([, { quoted }]) => quoted === undefined)) {
       const error = await this.nodes[0].call(syntaxError, { text });
       if (error !== null) throw new ScenarioError(`\`${text}\` is not valid Elixir: ${error}`);

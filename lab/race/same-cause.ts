@@ -21,7 +21,7 @@ export function withSharedCauses(results: readonly ScenarioResult[]): ScenarioRe
 function hasSameCause(call: RaceFailure, request: RaceFailure): boolean {
   const [inner, outer] = [call.conflicts?.staleRead, request.conflicts?.staleRead];
   if (!inner || !outer || call.rule !== request.rule || call.severity !== request.severity) return false;
-  // A check that only the request makes needs its own fix.
+  // If only the requests both pass a check that should reject one, that check is outside the function and needs its own fix.
   if (request.conflicts?.bothSucceed && !call.conflicts?.bothSucceed) return false;
   const isSameRead = inner.isArgument ? inner.label === outer.label : isSamePlace(inner.place, outer.place);
   return isSameRead && isSamePlace(call.write ?? call.place, request.write ?? request.place);

@@ -22,7 +22,9 @@ export interface RecordedCall {
   readonly function: string;
   /** `null` for an Ash action. Then `module` is the resource and `function` is the action. */
   readonly arity: number | null;
-  /** For a get-or-create: the preceding lookup that found nothing, such as `Shop.get/1`. */
+  /**
+   * The lookup, such as `Shop.get/1`, whose result led the caller to make this call, as in a get-or-create. It is replayed before the call.
+   */
   readonly after?: string;
   /** For a web request: its parameters and assigns as source, without the path and headers. `function` is then the action. */
   readonly parameters?: string;
@@ -48,8 +50,8 @@ export interface RecordedState {
   /** Absolute path of a directory with the .beam files of test modules, which closures and stubs among the arguments need. */
   readonly codeDirectory?: string;
   /**
-   * Returns Elixir source that recreates this state, for a saved race file. `effects` includes the pseudo-tables of the failing run's
-   * external effects.
+   * Returns Elixir source that recreates this state, for a saved race file, or undefined if a stub cannot be printed. `effects` are the
+   * failing run's table names, in which `provider:…` entries show which fakes need a stub.
    */
   source?(effects?: readonly string[]): string | undefined;
   /** Returns a copy of this state with another database snapshot. */
@@ -65,17 +67,17 @@ export interface Limits {
   readonly schedules: number;
   /** The maximum number of rows in the database. */
   readonly rows: number;
-  /** How long one call may go without a step. */
+  /** How long a run may go without progress before an unfinished call counts as hanging. */
   readonly callMs: number;
-  /** Time for the whole scenario; absent: no limit. */
+  /** The time limit for the whole scenario. Unlimited if absent. */
   readonly scenarioMs?: number;
 }
 
 /**
- * How a pair that no test makes was derived:
+ * How a pair of calls that no test makes was built from recorded calls:
  * - `sibling`: a call, and the same call on a similar row.
  * - `copy`: a call, and the same call on a copy of a row that its arguments refer to.
- * - `rival`: two competing operations from different tests, on one row.
+ * - `rival`: two operations that may exclude each other, such as accept and decline, on the same rows.
  * - `limit`: two calls that start one row or one call below a limit.
  */
 export type Derivation = 'sibling' | 'copy' | 'rival' | 'limit';
@@ -84,13 +86,13 @@ export interface Scenario {
   /** Unique within a run and stable across runs, because `--shard` partitions by it. */
   readonly id: string;
   readonly name: string;
-  /** The `race` in a race file, or the test that made the calls. */
+  /** The location of the `race` block in a race file, or of the test that made the calls. */
   readonly place?: Place;
-  /** Runs on the first node before each schedule. */
+  /** The starting state of each schedule: source that runs on the first node, or a recorded state that is restored. */
   readonly setup?: Source | RecordedState;
   readonly a: Call;
   readonly b: Call;
-  /** Runs on each node after each schedule. */
+  /** An expression that is evaluated on each node after each schedule. Its result is compared along with the rows. */
   readonly observe?: Source;
   /** The `alias`, `import` and `require` lines that the source needs. */
   readonly prelude?: Source;
@@ -98,7 +100,10 @@ export interface Scenario {
   readonly ignore?: readonly string[];
   /** Kinds of failure that are counted but not reported. `accepted.ts` has the default. */
   readonly accept?: readonly FailureKind[];
-  /** The user's reason for allowing a fix to reject a call that used to succeed. */
+  /**
+   * The reason given with `accept_unavailable` in the race file. If set, `netsplit verify` allows a change to reject a call that used to
+   * succeed.
+   */
   readonly acceptUnavailable?: string;
   /** The numbers of nodes to try; default: `[2, 1]`. */
   readonly nodes?: readonly (1 | 2)[];
@@ -111,17 +116,20 @@ export interface Scenario {
   readonly restart?: boolean;
   /** The application names of dependencies to instrument with pause points too. Once loaded, the pauses apply to all scenarios. */
   readonly pauseIn?: readonly string[];
-  /** Whether each call is also, or only, killed after each durable step and run again. Absent: the calls are only interleaved. */
+  /**
+   * Whether to kill each call between its commits, writes and external effects, and retry it: in addition to interleaving the calls
+   * (`also`), or instead (`only`). If absent, no crashes are tried.
+   */
   readonly crashes?: 'also' | 'only';
-  /** Whether mail, calls of mocks and inline jobs are steps and are compared. A race file of version 1 has it off. */
+  /** Whether sent mail, calls to mocks and inline jobs are scheduled as steps and compared like rows. Off for race files of version 1. */
   readonly hasEffects?: boolean;
   readonly limits?: Partial<Limits>;
   /**
-   * True for a generated pair rather than a user-written one. It is skipped and counted if it cannot run, shares no state or exceeds a
-   * limit.
+   * True for a scenario generated from tests. If it cannot run, shares no state or exceeds a limit, it is reported as skipped instead of
+   * inconclusive.
    */
   readonly optional?: boolean;
-  /** Set if no test makes this pair. It is dropped without a result unless screening shows that one call affects the other. */
+  /** Set if no test makes this pair of calls. `screen.ts` drops the scenario unless serial runs show that one call affects the other. */
   readonly derived?: Derivation;
   /** For a `limit` scenario whose limit is not yet known: the maximum number of times to repeat `a` to find it. */
   readonly repeats?: number;
@@ -133,7 +141,7 @@ export interface Scenario {
   readonly requiresWrite?: boolean;
   /** Whether reports may carry a race file that holds secrets. */
   readonly revealsRaceFile?: boolean;
-  /** For recorded calls: the public functions that were running when a row changed. */
+  /** For recorded calls: the public functions that were running when a row changed in the test, plus the function of `b`. */
   readonly functions?: readonly string[];
 }
 
@@ -159,19 +167,21 @@ export type LeftOutReason =
   | SkipReason
   | ('skipped' | 'not-run' | 'other-shard' | 'unchanged');
 
-/** Statements that changed rows while the tests ran. Each such statement is in one group. */
+/**
+ * A group of SQL statements that changed rows while the tests ran, for the coverage report. Each such statement is counted in one group.
+ */
 export interface WriteGroup {
   readonly statements: number;
   /** The ids of the scenarios that race these writes. The writes count as raced only once one of those has a verdict. */
   readonly scenarios?: readonly string[];
   readonly reason: LeftOutReason;
-  /** The dependency that writes for the user's code: `Ash`. */
+  /** The dependency that made these writes on the application's behalf, such as `Ash`. */
   readonly library?: string;
   /** Whether the library wrote to a table of one of the application's schemas, rather than to its own. */
   readonly isOwnTable?: boolean;
-  /** The library that made the calls. */
+  /** The library that invoked the application's function as a callback, if any. */
   readonly caller?: string;
-  /** Why the scenario was skipped. */
+  /** If `reason` is `skipped`: the first line of the reason that the scenario was skipped. */
   readonly detail?: string;
   /** The application's function: `Shop.buy/2`. */
   readonly name?: string;
@@ -185,11 +195,11 @@ export interface ChangedSinceSummary {
   /** The merge base. */
   readonly commit: string;
   readonly files: readonly string[];
-  /** The changed functions and attributes, and the modules that changed otherwise. */
+  /** The names of the changed functions and attributes. A change to a test or to other module-level code is listed as the module's name. */
   readonly code: readonly string[];
-  /** The file or the function whose change can affect any call. */
+  /** Set if a change can affect any call, so that everything is selected: the changed file or function. */
   readonly selectsAll?: string;
-  /** The test files that were and were not recorded. Absent if no changed file can affect code. */
+  /** The test files that were and were not recorded. Absent if only docs or assets changed, so that the project was not compiled. */
   readonly tests?: { readonly recorded: readonly string[]; readonly leftOut: readonly string[] };
   /** The scenarios from the recorded tests that cannot reach the change. */
   readonly scenariosLeftOut: readonly Pick<Scenario, 'id' | 'name'>[];

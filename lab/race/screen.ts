@@ -1,6 +1,6 @@
 /**
- * Screens derived pairs before the scenarios are announced. Keeps a pair only if up to two serial runs show that one call affects the
- * other, and repeats calls to find their limits.
+ * Filters the derived pairs (guessed pairs of calls that no test makes) before the races begin. A pair is kept if two serial runs show that
+ * one call affects the other. A pair with `repeats` is kept if repeating its call hits a limit.
  */
 import { countWithNoun } from '../../core/text/words';
 import type { History, Run, Side } from '../history/race';
@@ -75,7 +75,7 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, () => {});
   [trials.localPauses, trials.keepsMemory] = [false, true];
   if (scenario.derived === 'copy') {
-    // The two calls are symmetric, so one serial order is enough.
+    // A row and its copy are interchangeable, so `ba` would mirror `ab`. Compare `b` alone with `b` after `a` instead.
     for (const order of ['b', 'ab'] as const) {
       const run = await trials.run({ nodes: nodeCountOf(scenario), order });
       trials.add([run]);
@@ -83,7 +83,7 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
     }
     return secondCallDependsOnFirst(trials.history);
   }
-  // Start with `b`, which has never run on these rows and so is more likely to fail.
+  // Run `b` first: it has never run on these rows, so it is more likely to fail, which saves the second run.
   for (const order of ['ba', 'ab'] as const) {
     const run = await trials.run({ nodes: nodeCountOf(scenario), order });
     trials.add([run]);
@@ -105,7 +105,8 @@ async function scenarioBelowLimit({ repeats: _, ...scenario }: Scenario, most: n
   if (ending !== 'refused' || successes < 2) return false;
   const again = await repeat(nodeCountOf(scenario), successes - 1);
   const rows = again.ending === 'bound' && (await runner.lab.database?.snapshot());
-  // A rejection on the second pass suggests a limit in memory, such as a rate limiter. Restart, or it would reject other scenarios' calls.
+  // These calls succeeded before the database was restored, so a rejection now suggests a limit in memory, such as a rate limiter. Restart
+  // the application, or that limit would reject other scenarios' calls too.
   if (!rows) await runner.stop();
   return rows ? { ...scenario, setup: setup.withRows(rows) } : false;
 }
@@ -120,7 +121,10 @@ export function firstSucceeds(history: History, run: Run): boolean {
   );
 }
 
-/** Whether the kind of result that a call returns depends on the order. `history` must contain both serial orders. */
+/**
+ * Whether a call's result tag, such as `{:ok, _}`, depends on the order, other than by finding its row deleted. `history` must contain both
+ * serial orders.
+ */
 export function dependsOnOrder(history: History): boolean {
   const outcomes = outcomeNormalizerOf(history);
   const [ab, ba] = ['ab', 'ba'].map((order) => history.runs.find((run) => run.order === order));

@@ -2,7 +2,10 @@
 import type { Run, Step } from '../history/race';
 
 export interface Schedule {
-  /** The processes to resume, one per step. After the prefix, the agent keeps running the current process. */
+  /**
+   * The process to resume at each of the first steps. After those, the agent forces no switch: it prefers the current process, then others
+   * of the same call.
+   */
   readonly prefix: readonly string[];
   readonly switches: number;
 }
@@ -12,14 +15,14 @@ export function schedulesWithOneMoreSwitch(schedule: Schedule, steps: readonly S
   const actors = steps.map(({ actor }) => actor);
   return steps.flatMap(({ actor, alternatives }, index) => {
     const previous = steps[index - 1];
-    // A start or a sleep touches nothing, so a switch after it is the same as one before it.
+    // Starting a call or sleeping accesses no shared state, so switching just after such a step is equivalent to switching just before it.
     const isRedundant = previous?.actor === actor && !isOperation(previous);
     if (index < schedule.prefix.length || isRedundant) return [];
     return alternatives.map((next) => ({ prefix: [...actors.slice(0, index), next], switches: schedule.switches + 1 }));
   });
 }
 
-/** The schedules with one switch. */
+/** Returns the schedules that follow one of the `serial` runs up to some step, and then force one context switch. */
 export function schedulesWithOneSwitch(serial: readonly Run[]): readonly Schedule[] {
   return serial.flatMap(({ steps }) =>
     schedulesWithOneMoreSwitch({ prefix: steps.slice(0, 1).map(({ actor }) => actor), switches: 0 }, steps),
@@ -42,7 +45,7 @@ export function sharesState(runs: readonly Run[]): boolean {
   const mayMeet = (x: Step, y: Step) =>
     [x.store, y.store].some((store) => store === 'remote' || store === 'pubsub') ||
     (x.store === y.store && (x.target === null || y.target === null || x.target === y.target));
-  // One call can also race with other processes that work on its behalf.
+  // Even if one call accesses nothing, the other may race with processes that it triggers, such as a Task or a server.
   const hasHelpers = [a, b].some((own, index) => own.some(({ process }) => process !== null) && [b, a][index]?.length === 0);
   return hasHelpers || a.some((x) => b.some((y) => mayMeet(x, y)));
 }

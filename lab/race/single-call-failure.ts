@@ -29,7 +29,7 @@ export function describeLockLeak({ side, stack, waiter }: LockLeak, run: Run, sc
 export function describeEarlyRead(early: EarlyRead, scenario: Scenario, { names }: Stage, accepted: AcceptedFailures): RaceFailure {
   const { run, table, read, commit, differences } = early;
   const earlier = run.steps.slice(0, run.steps.indexOf(read));
-  // The message that woke the reader is the last one before the reader was first ready.
+  // Assume that the reader was woken by the last message that the committing process sent before the reader became runnable.
   const woken = earlier.findIndex(({ alternatives }) => alternatives.includes(read.actor));
   const message = earlier
     .slice(0, woken < 0 ? undefined : woken)

@@ -14,7 +14,10 @@ import type { Limits, Scenario } from './scenario';
 export const serialOrders = ['ab', 'ba'] as const;
 
 const confirmationReplays = 3;
-/** How long a replay waits for timers, so that eventually consistent state is not reported as a failure. */
+/**
+ * How long a `careful` run waits for timers if the scenario has in-memory state or `observe`, so that eventually consistent state is not
+ * reported as a failure.
+ */
 const timerWaitMs = 200;
 
 /** Thrown when a run leaks a session lock. Such a run cannot be compared with others, but is a failure in itself. */
@@ -29,7 +32,7 @@ export class LockLeakError extends ScenarioError {
 }
 
 export class Trials {
-  /** Why an outcome could be neither confirmed nor dismissed. */
+  /** Why the result is unreliable, e.g. because a failure did not recur in every replay. Undefined if there is no such reason. */
   doubt: string | undefined;
   touchesMemory = false;
   localPauses = true;
@@ -50,7 +53,7 @@ export class Trials {
     this.#restarts = scenario.restart ?? !stage.hasDatabase;
   }
 
-  /** The runs that others are compared with. */
+  /** The reference runs (serial orders and single calls) that interleavings and crashes are compared with. */
   get history(): History {
     return this.#history;
   }
@@ -70,7 +73,8 @@ export class Trials {
   async run(request: Omit<RunRequest, 'restart' | 'keepsMemory' | 'localPauses' | 'lingerMs'>, careful = false): Promise<Run> {
     this.beforeRun();
     const { optional, observe } = this.scenario;
-    // Writes to a dependency's memory are not detected, so restart before each careful run of a user-written scenario.
+    // Writes to a dependency's in-memory state go undetected and could leak between runs. So restart whenever a run confirms a failure
+    // (`careful`) of a user-written scenario.
     const restart = this.#restarts || (careful && !optional);
     const lingers = this.#lingers || (careful && (this.touchesMemory || observe !== undefined));
     const memory = { keepsMemory: this.keepsMemory, localPauses: this.localPauses };
@@ -99,8 +103,9 @@ export class Trials {
   }
 
   /**
-   * Confirms a suspected failure by replaying its schedule. Serial runs before and after the replays reveal nondeterministic values, even
-   * if the clock crosses a boundary in between. Skips a suspect that is no worse than `knownHarm`.
+   * Replays the schedule of a suspected failure, and returns the failure if every replay fails. Skips one that is no worse than
+   * `knownHarm`. The serial orders run both before and after the replays, so that a clock-based value that changes meanwhile is seen to
+   * vary and is masked.
    */
   async confirm(suspect: Run, knownHarm: number): Promise<FailedVerdict | undefined> {
     const { nodes } = suspect;
@@ -134,7 +139,10 @@ export class Trials {
     return undefined;
   }
 
-  /** Repeats the serial orders as `careful` runs on one node and on two, and compares the results. */
+  /**
+   * Confirms a difference between one node and two: runs the serial orders twice more on each, allowing restarts and waits for timers, and
+   * compares again.
+   */
   async confirmNodes(): Promise<Verdict> {
     const keptMemory = this.keepsMemory;
     this.keepsMemory = false;
@@ -154,8 +162,8 @@ export class Trials {
   }
 
   /**
-   * Makes later runs restart or wait for timers. Called when careful runs pass but a quick one failed: state leaked between runs, or
-   * converges on a timer.
+   * Makes all later runs restart the application or wait for timers. Called when a failure disappeared under those precautions, which
+   * suggests that state leaked between runs or settles only after a timer.
    */
   #beCareful(): void {
     this.#restarts ||= !this.scenario.optional;

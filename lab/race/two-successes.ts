@@ -6,11 +6,11 @@ import { holdsAmount } from '../oracles/race/weigh';
 import type { RecordedCall, Scenario } from './scenario';
 
 /**
- * Classifies a double success:
+ * Rates two calls that both succeeded although one should have been rejected:
  * - `harmful`: the calls are different operations, or both get something that only one may have.
  * - `harmless`: the same operation sets a status or deletes a row twice.
  * - `unclear`: for example, it looks harmless but the row holds an amount, like a prize collected twice.
- * `hasHistory` means that each call inserted an audit row.
+ * `hasHistory` means that the calls left an extra audit log row.
  */
 export function judgeSuccesses(
   a: RecordedCall,
@@ -26,11 +26,13 @@ export function judgeSuccesses(
   if (isNamedForSpending([a, b], successes)) return 'harmful';
   // A double delete is harmless: in a serial order the second one merely finds nothing.
   if (touched.length > 0 && touched.every(({ after }) => !after)) return 'harmless';
-  // Treat the calls as one operation if they differ only in who is credited, as when two admins approve an order, or in remarks that audit
-  // rows preserve.
+  // The two orders may differ only in a column like `approved_by_id`, as when two admins approve an order, or in a note. That counts as one
+  // operation done twice if audit rows preserve both versions. For a pair that no test makes, the `approved_by_id` case needs no audit
+  // rows.
   const isOneStep = winner === 'credit' ? derived || hasHistory : winner === 'remarks' && hasHistory && a.function === b.function;
   if (winner !== 'unseen') return isOneStep && touched.some(setsStatus) ? 'unclear' : 'harmful';
-  // Derived calls that leave the same rows in either order are one request, such as `cancel(order)` and `move(order, :cancelled)`.
+  // Both orders leave the same rows. Different calls from one test still count as different operations. In a pair that no test makes, they
+  // are taken as synonyms, such as `cancel(order)` and `move(order, :cancelled)`.
   if (!derived && (a.module !== b.module || a.function !== b.function || differInArguments(a, b))) return 'harmful';
   return touched.some(({ before }) => holdsAmount(withoutIds(before))) ? 'unclear' : 'harmless';
 }
@@ -38,8 +40,8 @@ export function judgeSuccesses(
 const withoutIds = (row: ModifiedRow['before']) => Object.fromEntries(Object.entries(row).filter(([, value]) => !isId(value)));
 
 /**
- * Whether a call returns a value stored in the row, such as a code or an amount. Ignores 0 and 1 (row counts), and results that contain the
- * key (the row itself).
+ * Whether the calls' results (`given`) contain an unchanged value of the row, such as a code or an amount. Ignores 0 and 1, which may be
+ * row counts. False if the results contain the primary key, since the call then just returns the row.
  */
 function returnsStoredValue({ key, before, after = before, columns }: ModifiedRow, given: readonly string[]): boolean {
   const isHeld = ([column, value]: readonly [string, string]) =>
@@ -48,8 +50,8 @@ function returnsStoredValue({ key, before, after = before, columns }: ModifiedRo
 }
 
 /**
- * Whether the calls delete a token and update its owner, as a confirmation link does. The effect is then in the rows, and happened only
- * once.
+ * Whether the calls delete a token row and update the row that it references, as a confirmation link does. That update is presumably the
+ * token's only effect, and the rows show that it was not doubled. False for vouchers, coupons and codes.
  */
 function consumesOwnedToken(touched: readonly ModifiedRow[]): boolean {
   const isOwned = ({ before }: ModifiedRow) => touched.some(({ after, key = '' }) => after && Object.values(before).includes(key));
@@ -65,7 +67,9 @@ const setsStatus = ({ before, after, columns }: ModifiedRow): boolean =>
 const literalsOf = ({ text = '', parameters = text }: RecordedCall): readonly string[] =>
   parameters.match(/"(?:[^"\\]|\\.)*"|<<[\d, ]+>>|\b\d+\b/g) ?? [];
 const hasLiteral = (call: RecordedCall, value: string): boolean => literalsOf(call).some((text) => text === value || text === `"${value}"`);
-/** A longer string is assumed to be a generated link token, which only its recipient can use twice. */
+/**
+ * The maximum length of a redeemable code. A longer string is assumed to be a token from a private link, which no second person could use.
+ */
 const maxCodeLength = 20;
 
 /**
@@ -81,7 +85,9 @@ function redeemsCode(row: ModifiedRow, call: RecordedCall): boolean {
   return texts.some((text) => !isId(text) && !isStored(text) && (isGone || text.length <= maxCodeLength));
 }
 
-/** Whether the call returns a row that its arguments do not identify, as when two workers claim the same job. */
+/**
+ * Whether the call returns a row that its arguments do not identify, as when two workers each ask for the next job and get the same one.
+ */
 function claimsUnspecifiedRow({ key, before }: ModifiedRow, call: RecordedCall, given: readonly string[]): boolean {
   const isTold =
     literalsOf(call).some((text) => text.length > maxCodeLength) || Object.values(before).some((value) => hasLiteral(call, value));
@@ -93,8 +99,8 @@ const spendingWordPattern = wholeWordPattern('(?<!last_)used|redeem(?:ed)?|consu
 const spendableTablePattern = wholeWordPattern('vouchers?|coupons?|codes?|otps?');
 
 /**
- * Whether function, error, column or table names suggest spending something. Only names distinguish redeeming a voucher by id from
- * publishing a post, and they can only raise the harm.
+ * Whether function, error, column or table names suggest using something up. Redeeming a voucher by id and publishing a post change rows in
+ * the same way, so only names tell them apart. A match raises the harm; no match does not lower it.
  */
 function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals }: DoubleSuccess): boolean {
   const reasons = refusals.flatMap(
@@ -111,8 +117,8 @@ function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals 
 }
 
 /**
- * Whether the calls' arguments differ. Ignores trailing options such as a request id, which leave no trace in the rows. Returns false for
- * `%{row | field: …}`: two structs of one row may differ in a preload or a virtual field.
+ * Whether the calls' arguments differ as source text, ignoring a trailing keyword list of options such as a request id. False if a call has
+ * no source, or contains `%{row | field: …}`, since two structs of the same row may differ in just a preload or a virtual field.
  */
 function differInArguments(a: RecordedCall, b: RecordedCall): boolean {
   const [x, y] = [a, b]

@@ -17,7 +17,7 @@ export interface ValueChange {
   readonly column: string;
   readonly got: string;
   readonly wanted: string;
-  /** The row that has `got`. */
+  /** The actual row, whose `column` has the value `got`. */
   readonly row: Row;
 }
 

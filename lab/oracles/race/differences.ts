@@ -53,7 +53,10 @@ export function differenceLines(comparison: Comparison, where: string): readonly
   ];
 }
 
-/** Elides the struct fields of a long result, since only its tag is compared. */
+/**
+ * Shortens a long result by replacing the fields of its first map or struct with `…`. Results are compared mainly by tag, such as `{:ok,
+ * _}`.
+ */
 function elideStructFields(answer: string): string {
   const struct = answer.length > maxValueLength && /%[\w.]*\{/.exec(answer);
   if (!struct) return answer;
@@ -74,8 +77,8 @@ const closingBrackets = (opening: string): string =>
   );
 
 /**
- * Drops changed row references unless nothing else changed. A new row's placeholder is a hash of its content, so they only repeat another
- * change.
+ * Drops differences between two row ids, unless there are no others. A new row's id is compared as a hash of the row's content, so a
+ * differing id usually just repeats a difference in that content.
  */
 export function withoutReferenceChanges(changes: readonly Change[]): readonly Change[] {
   const telling = changes.filter((change) => !(isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)));

@@ -2,12 +2,12 @@
 import { effectKindOf } from '../../history/effects';
 import type { Step } from '../../history/race';
 
-/** A commit, a write outside a transaction, a mail or a call of a provider. */
+/** A step whose effect survives a crash: a commit, a write outside a transaction, a sent mail, or a writing call to an external service. */
 export interface DurableStep {
   readonly step: Step;
   /** The writes that the step makes permanent: a transaction's row-changing statements, or the step itself. */
   readonly writes: readonly Step[];
-  /** Whether this is a mail or provider call made while a transaction has uncommitted writes. */
+  /** Whether this step sends a mail or calls an external service while a transaction has uncommitted writes. */
   readonly isBeforeCommit: boolean;
 }
 
@@ -47,8 +47,9 @@ export interface CrashPoints {
 }
 
 /**
- * Picks a crash point after each durable step except the last; in a loop, only in the first two iterations and the last. Skips points where
- * a session lock may be held, since the pooled connection would keep it after the kill.
+ * Picks up to `maxCrashPoints` points at which to kill the call: after each of its `durableSteps` except the last. In a loop, picks only
+ * the first two iterations and the last. Skips points where a session-level advisory lock may be held, since the pooled connection would
+ * keep the lock after the kill.
  */
 export function crashPoints(steps: readonly Step[]): CrashPoints {
   const all = durableSteps(steps)

@@ -16,7 +16,10 @@ export interface CrossProcessRead {
   readonly write: Step;
 }
 
-/** For each committed table, the last read of it by each other process of the same call. */
+/**
+ * For each table that a committed transaction wrote, returns the last read of that table by each other process that works for the same
+ * call, such as a Task or a subscriber.
+ */
 function crossProcessReadsIn(steps: readonly Step[]): readonly CrossProcessRead[] {
   return steps.flatMap((commit, index) => {
     if (commit.label !== 'COMMIT') return [];
@@ -33,7 +36,8 @@ function crossProcessReadsIn(steps: readonly Step[]): readonly CrossProcessRead[
 }
 
 /**
- * Whether another process of the call read a table after its commit, and some other process of that call was runnable before the commit.
+ * Whether delaying a commit might expose an early read. True if a process that the call triggered read a written table after the commit,
+ * and some such process was already runnable before the commit.
  */
 export function mayReadEarly(steps: readonly Step[]): boolean {
   return crossProcessReadsIn(steps).some(

@@ -9,10 +9,10 @@ import { secretPlaceholder } from './secrets';
 export interface SerialComparisons {
   /** One comparison per serial order, closest first. Each lists its worst change first. */
   readonly comparisons: readonly [Comparison, ...Comparison[]];
-  /** The outcomes after no call and after each call alone, if those have run. */
+  /** The outcomes of the setup alone (key `''`) and of each call alone. Undefined for a run that was not made. */
   readonly alone: Readonly<Record<'' | 'a' | 'b', Outcome | undefined>>;
   readonly keys: Readonly<Record<string, string>>;
-  /** The weight of the worst change. */
+  /** The `harmWeights` value of the worst row difference from the closest serial order, or 0 if no row differs. */
   readonly weight: number;
 }
 

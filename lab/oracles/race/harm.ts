@@ -14,13 +14,13 @@ export const harmWeights = {
   newNumber: 128,
   rows: 256,
   amount: 512,
-  /** A wrong row count in a table that the calls check before writing. */
+  /** A wrong row count that suggests a broken limit: in a serial order, the second call reads the table and does not write to it. */
   limit: 1024,
   lostAmount: 2048,
   provider: 4096,
 } as const;
 
-/** Whether a failure is so minor that the search continues with longer schedules. */
+/** Whether a failure is so minor that the search should try more context switches, to look for a worse one. */
 export const isHarmless = (harm: number): boolean => harm < harmWeights.hangs;
 
 export const hasWrongAmount = (harm: number): boolean =>
@@ -42,7 +42,7 @@ export function harmOf(
 
 const orderingColumnPattern =
   /^(?:(?:\w+_)?(?:position|ordering|sort_order)|pos|order|rank|ordinal|index|sort(?:_(?:index|key|rank))?|order_index|(?:display|list|row|menu)_(?:order|index))$/;
-/** Matches names for which a position must be unique to one row, rather than just a display order. */
+/** Matches table and column names in which a shared position is a real conflict, as with seats, and not just an ambiguous display order. */
 const uniquePositionPattern = /seat|slot|queue|wait|ledger|journal|stream|booking|reservation/;
 
 /** Whether the table and column names suggest that the column is only a display order. */

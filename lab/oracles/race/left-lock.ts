@@ -1,9 +1,9 @@
-/** Judges a session lock that a run left on a pooled connection. */
+/** Decides whether a session-level advisory lock that is still held on a pooled connection after a run is a leak. */
 import type { LeakedLock, Run, Side } from '../../history/race';
 import { sides } from './outcome';
 
 export interface LockLeak extends LeakedLock {
-  /** The call that waits for the lock. */
+  /** The call that timed out while waiting for an advisory lock, if any. */
   readonly waiter: Side | undefined;
 }
 

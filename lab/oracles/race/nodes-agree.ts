@@ -1,4 +1,4 @@
-/** The second oracle of `netsplit race`: in each serial order, two nodes behave as one node does. */
+/** Checks that running the calls one after the other gives the same outcome on two nodes as on one. */
 import type { History } from '../../history/race';
 import { changesOf } from './changes';
 import { differenceLines } from './differences';

@@ -9,14 +9,14 @@ export type Tables = Readonly<Record<string, readonly Row[]>>;
 
 export interface Outcome {
   readonly answers: Readonly<Record<Side, string>>;
-  /** The calls' results reduced to their tags, e.g. `{:ok, _}`. */
+  /** Each call's result reduced to its tag, e.g. `{:ok, _}`. A result without a tag, such as a number or a list, is kept whole. */
   readonly kinds: Readonly<Record<Side, string>>;
   /** The result of `observe` on each node. */
   readonly observed: readonly string[];
   readonly tables: Tables;
   /** The rows after the setup. */
   readonly before: Tables;
-  /** The rows and the distinct observations in one string. */
+  /** A comparison key for the final state: the sorted rows and the distinct `observed` values. */
   readonly state: string;
 }
 
@@ -43,7 +43,8 @@ function createOutcomeNormalizer(history: History): OutcomeNormalizer {
     const earlier = history.runs.slice(0, index).filter(({ nodes, order }) => nodes === run.nodes && order === run.order);
     return earlier.map((first) => [first, run] as const);
   });
-  // Mask only differences between runs with identical steps. Other runs may differ because of the defect itself.
+  // Mask a value as nondeterministic if it differs between two runs with identical steps. If the steps differ too, the cause may be the bug
+  // under test, which must not be masked.
   const masked = new Set(
     repeats.filter(([x, y]) => stepSignature(x) === stepSignature(y)).flatMap(([x, y]) => differingPaths(history, x, y)),
   );
@@ -96,8 +97,8 @@ function outcomeOf(history: History, run: Run, leaf: LeafMapper, namesRows: bool
       Object.entries(row).map(([column, value]) => [column, value === null ? 'NULL' : scalar(`${table}.${column}`, value)]),
     );
 
-  // Replace each id with a hash of its row's content (as of the setup, for existing rows). The second round makes the hash cover referenced
-  // rows, one level deep.
+  // Generated ids vary between runs, so replace each with a hash of its row's content. Rows from the setup are hashed as they were before
+  // the calls. Hash twice, so that a row's hash also includes the hashes of the rows that it references.
   for (const all of namesRows ? [before, rows] : []) {
     const unnamed = Object.entries(all).flatMap(([table, list]) =>
       list.flatMap((row) => {
@@ -121,7 +122,7 @@ function outcomeOf(history: History, run: Run, leaf: LeafMapper, namesRows: bool
     b: text(run.answers.b, 'b', scalar),
   });
   const state = JSON.stringify([lines.sort(), [...new Set(observed)].sort()]);
-  // Computed lazily, since only failures need the earlier rows.
+  // Normalize the rows from before the calls lazily, since most comparisons do not use them.
   let earlier: Tables | undefined;
   return {
     answers: bySide(answerText),
@@ -157,7 +158,7 @@ export const isId = (text: string): boolean => isSequenceId(text) || (text.lengt
 const sequenceOf = (text: string): number => Math.floor(Number(text) / idRange.size);
 const dayMs = 86_400_000;
 
-/** Replaces ids, times, pids and node names in a text. */
+/** Returns a function that replaces the ids, times, pids and node names in a text with placeholders. */
 function createMask({ startedAt, nodeNames, keys }: History, ids: ReadonlyMap<string, string>, all: readonly Rows[]) {
   const sequences = new Set(
     all

@@ -1,4 +1,7 @@
-/** Describes differences in external effects: mail, jobs and provider calls. */
+/**
+ * Describes differences in external effects: mail, jobs and calls to external services (providers). Each effect is stored as a row of a
+ * pseudo-table, such as `mail:sent`.
+ */
 import { effectKindOf, effectNoun } from '../../history/effects';
 import { type Change, isValueChange, multisetDifference } from './changes';
 import type { Outcome } from './outcome';
@@ -11,7 +14,7 @@ export const isOnlyMail = (changes: readonly Change[]): boolean =>
 export const maskKeyLikeWords = (text: string): string =>
   text.replace(/[\w+/=-]{4,}/g, (word) => (word.length >= 20 || (/\d/.test(word) && !/^-?\d{1,5}$/.test(word)) ? secretPlaceholder : word));
 
-/** Returns the label of an effect table in a difference line, e.g. `mails ("Welcome" to ann@example.com)`. */
+/** Returns the label for a difference in mails, jobs or external calls, e.g. `mails ("Welcome" to ann@example.com)`. */
 export function subjectOf(
   change: Change,
   { actual, expected, hide }: { actual: Outcome; expected: Outcome; hide(text: string): string },
@@ -27,8 +30,8 @@ export function subjectOf(
 }
 
 /**
- * Describes a change in an effect table, e.g. "two mails where any serial order sends one". `numeral` spells out a count; `earlier` is the
- * number of rows before the calls.
+ * Describes a difference in mails, jobs or external calls, e.g. "two mails where any serial order sends one". `earlier` is their count
+ * before the calls, and `numeral` spells out a count. Returns undefined for an ordinary table, or if a count fell below `earlier`.
  */
 export function describeExternalEffectChange(
   change: Change,

@@ -11,9 +11,12 @@ export type RetrySeverity = 'error' | 'warning' | 'info';
 export interface RatedDamage {
   readonly damage: Damage;
   readonly severity: RetrySeverity;
-  /** Ranks crash points: the highest weight is reported, and the earliest on a tie. */
+  /** The severity as a number, slightly lower for mail. Of all the crashes of one call, the first with the highest weight is reported. */
   readonly weight: number;
-  /** The column of a lease, or the table of pending work, through which the work may still be finished. */
+  /**
+   * Set if half-done work may still be finished later: names the column of an expiring lock, or the table that still holds a job or outbox
+   * row.
+   */
   readonly resumedBy?: string;
 }
 
@@ -33,7 +36,7 @@ export function harmOfRetry(damaged: RetryFailure): RatedDamage {
   const harms = damaged.damages.map((damage): RatedDamage => {
     const isResumed = resumedBy !== undefined && damage.fault === 'half-done';
     const severity = isResumed ? 'info' : severityOf(damage, damaged);
-    // Rank mail lower, even across scenarios: a lost refund matters more than the mail about it.
+    // Rank mail below other damage of the same severity: a lost refund matters more than the mail about it.
     const weight = severityRanks[severity] - (effectKindOf(damage.table ?? '') === 'mail' ? 0.5 : 0);
     return { damage, severity, weight, ...(isResumed && { resumedBy }) };
   });
@@ -51,13 +54,14 @@ function severityOf({ fault, table, changes }: Damage, { run, actual }: RetryFai
   if (kind === undefined) return logTablePattern.test(table) || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
   if (kind !== 'mail') return 'warning';
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
-  // Only `info` if the retry returns "already exists": the user then knows, and can request the mail again.
+  // A lost mail is only `info` if the call is not a job and its retry returns a validation error, presumably "already exists". The user
+  // sees that error, and can request the mail again.
   return !run.jobs?.a && alreadyExistsPattern.test(actual.answers.b) ? 'info' : 'warning';
 }
 
 /**
- * Returns the lease column or queue table through which the killed call's work may resume: a lease that will expire, or a job or outbox row
- * that a complete run would have removed.
+ * Looks for a sign that the killed call's work will resume later, and returns its column or table. The sign is a lock column such as
+ * `locked_until` that is still set, or a leftover job or outbox row, where a complete run leaves neither.
  */
 function findResumeMechanism({ actual, expected }: RetryFailure): string | undefined {
   for (const [table, rows] of Object.entries(actual.tables)) {

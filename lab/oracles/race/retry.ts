@@ -1,7 +1,7 @@
 /**
- * The crash-and-retry oracle. If a second complete run leaves a table unchanged, then a crash plus a retry must leave it as one run does. A
- * job's second run must not repeat the first run's work. The history holds the complete runs: each call alone (`a`, `b`) and both in
- * sequence (`ab`).
+ * The crash-and-retry oracle. If calling twice leaves a table as calling once does, then a crash and a retry must leave it that way too. In
+ * addition, running a job twice must not repeat its work.
+ * Calls `a` and `b` are the same call. The history holds the runs without a crash: `a`, `b` and `ab`.
  */
 import { effectKindOf } from '../../history/effects';
 import type { History, Rows, Run } from '../../history/race';
@@ -27,13 +27,16 @@ export interface RetryFailure {
   readonly run: Run;
   readonly damages: readonly Damage[];
   readonly actual: Outcome;
-  /** A single complete run. `expected` is its outcome. */
+  /** A reference run in which the call ran once without a crash. `expected` is that run's outcome. */
   readonly whole: Run;
   readonly expected: Outcome;
 }
 
 export type RetryVerdict =
-  /** `unjudged` lists the tables that a second complete run changes again, so that no expected state exists for a retry. */
+  /**
+   * `unjudged` lists the tables that differ among the runs without a crash, usually because a second call changes them again. A retry has
+   * no single expected state for those tables.
+   */
   | { readonly status: 'pass'; readonly unjudged: readonly string[] }
   | RetryFailure
   | { readonly status: 'unknown'; readonly reason: string };
@@ -44,7 +47,8 @@ export function survivesRetry(history: History, run: Run): RetryVerdict {
   const [[whole, ...again], others, doubles] = [inOrder('a'), inOrder('b'), inOrder('ab')];
   if (!whole || others.length === 0 || doubles.length === 0) return { status: 'unknown', reason: 'the whole runs have not run' };
 
-  // The retry draws different random values. Treating the runs of `b` as repeats of `a` gets those masked.
+  // The retry (`b`) draws other random values than `a`. Relabel the runs of `b` as runs of `a`, so that the normalizer sees those values
+  // vary and masks them.
   const singles = [whole, ...again, ...others].map((one): Run => ({ ...one, order: 'a', steps: [], answers: {} }));
   const ignore = [...history.ignore, ...attemptCounterColumns(whole.rows)];
   const { of } = outcomeNormalizerOf({ ...history, ignore, runs: [...singles, ...doubles] });
@@ -78,7 +82,10 @@ const partition = <T>(items: readonly T[], test: (item: T) => boolean) =>
   [items.filter(test), items.filter((item) => !test(item))] as const;
 const countIn = (tables: Tables, table: string): number => tables[table]?.length ?? 0;
 
-/** Whether the table is equal in both. Effect tables compare only counts, since a mail or job may contain the time or attempt number. */
+/**
+ * Whether the table has the same rows in `x` and `y`. For mails, jobs and external calls only the count is compared, since they may contain
+ * the time or attempt number.
+ */
 function isTableEqual(x: Tables, y: Tables, table: string): boolean {
   if (countIn(x, table) !== countIn(y, table)) return false;
   return effectKindOf(table) !== undefined || multisetDifference(x[table] ?? [], y[table] ?? [], rowText).length === 0;
@@ -98,7 +105,7 @@ function changesIn(table: string, { actual, expected, keys }: RetryComparison): 
   return effectKindOf(table) ? changes.filter((change) => !isValueChange(change)) : changes;
 }
 
-/** Whether a value or row count went past the result of one complete run, in the same direction. */
+/** Whether a value or row count moved further than one complete run moves it, e.g. from 100 to 80 instead of to 90. */
 function overshoots(change: Change, { expected, keys }: RetryComparison): boolean {
   const goesOn = (from: number, to: number, end: number) => to !== from && Math.sign(end - to) === Math.sign(to - from);
   if (!isValueChange(change)) return goesOn(countIn(expected.before, change.table), change.wanted, change.got);
@@ -109,7 +116,8 @@ function overshoots(change: Change, { expected, keys }: RetryComparison): boolea
   const days = [earlier ?? '', wanted, got].map((text) => (/^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN));
   if (!days.some(Number.isNaN)) return goesOn(...(days as [number, number, number]));
   if (!isNumber(got) || !isNumber(wanted)) return false;
-  // With no earlier number, require exactly double: a value that merely differs may be a duration.
+  // If there is no starting number, only exactly twice the expected value counts as repeated work. Any other difference may be noise, such
+  // as a measured duration.
   return earlier !== undefined && isNumber(earlier)
     ? goesOn(Number(earlier), Number(wanted), Number(got))
     : Number(got) === 2 * Number(wanted);
@@ -124,8 +132,8 @@ function valueBefore({ table, column, row }: ValueChange, before: Tables, keys: 
 }
 
 /**
- * Checks a table that a second complete run leaves unchanged. If that run changes other tables (not `isIdempotent`), a retry may
- * legitimately compute different values here.
+ * Returns the damage to a table that is the same after two complete calls as after one. `isIdempotent` means that this holds for all
+ * tables. If it does not, the retry may legitimately compute different values from the other tables.
  */
 function damageIn(table: string, compared: RetryComparison, isIdempotent: boolean): readonly Damage[] {
   const { run, actual, expected } = compared;
@@ -142,7 +150,7 @@ function damageIn(table: string, compared: RetryComparison, isIdempotent: boolea
   return [{ fault: 'half-done', table, changes }];
 }
 
-/** Reports a changed column total that complete runs preserve, as repeated transfers between accounts do. */
+/** Reports a column whose sum changed although runs without a crash preserve it, as a transfer preserves the sum of all balances. */
 function changedTotals(table: string, compared: RetryComparison, doubles: readonly Outcome[]): readonly Damage[] {
   const { actual, expected } = compared;
   const changes = effectKindOf(table) ? [] : changesIn(table, compared);
@@ -163,13 +171,19 @@ function changedTotals(table: string, compared: RetryComparison, doubles: readon
   });
 }
 
-/** Compares `observe` only on the retry's node, since the other's in-memory state may have died with the call. */
+/**
+ * Reports an unexpected `observe` result, if the call is idempotent and all runs without a crash agree. Checks only the retry's node, since
+ * the first node's in-memory state may have died with the call.
+ */
 function observedDamage({ actual }: RetryComparison, wholes: readonly Outcome[], isIdempotent: boolean): readonly Damage[] {
   const values = new Set(wholes.map(({ observed }) => observed.at(-1)));
   return isIdempotent && values.size === 1 && !values.has(actual.observed.at(-1)) ? [{ fault: 'half-done', changes: [] }] : [];
 }
 
-/** Whether a job's second run repeats the first. Not if the job failed or snoozed, or if it moves on to other rows of a backlog. */
+/**
+ * Whether a job's second run seems to redo the first run's work. False if the first run returned an error or snoozed, or if two runs change
+ * more existing rows than one, as when a job works through a backlog.
+ */
 function repeatsWork(double: Run, whole: Run, history: History, { kinds }: Outcome): boolean {
   const touched = ({ before, rows }: Run) =>
     Object.entries(withoutIgnored(before, history)).flatMap(([table, list]) =>
@@ -185,7 +199,8 @@ function repeatedWorkIn(table: string, compared: RetryComparison): readonly Dama
 }
 
 /**
- * Whether the second run's new rows all have different parent rows than the first run's, as when a job works through an unmarked backlog.
+ * Whether none of the second run's new rows has the same parent rows as one of the first run's. The job then moved on to other records, and
+ * did not repeat itself.
  */
 function addsRowsForOtherParents(table: string, { actual, expected, keys }: RetryComparison): boolean {
   const earlier = new Set(Object.entries(expected.before).flatMap(([name, list]) => list.flatMap((row) => row[keys[name] ?? ''] ?? [])));

@@ -46,7 +46,7 @@ export function createSecretMasker(runs: readonly Run[]): (text: string) => stri
 export const holdsSecretOf = (runs: readonly Run[], text: string): boolean =>
   secretsOf(runs).some((secret) => secret.length >= minSecretLength && text.includes(secret));
 
-/** Masks Elixir source only if a string literal in it is a secret, so `token: token` is left alone. */
+/** Masks Elixir source only if masking would change one of its string literals, so `token: token` is left alone. */
 export function maskSource(source: string): string {
   const masked = mask(source);
   return (source.match(/"[^"]+"?|'[^']+'/g) ?? []).every((literal) => masked.includes(literal)) ? source : masked;

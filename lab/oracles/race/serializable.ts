@@ -1,4 +1,7 @@
-/** The first oracle of `netsplit race`: the outcome of an interleaving equals that of some serial order. */
+/**
+ * The main oracle of `netsplit race`: checks that an interleaving has the same outcome as running the calls one after the other, in either
+ * order.
+ */
 import type { History, Run, Side } from '../../history/race';
 import { changesOf, rowChangesIn } from './changes';
 import { type Comparison, differenceLines, observedText } from './differences';
@@ -30,7 +33,7 @@ export function serializable(history: History, run: Run): Verdict {
   }
 
   const alone = { '': inOrder('')[0], a: inOrder('a')[0], b: inOrder('b')[0] };
-  // A lookup that consumes what it finds returns nil the second time.
+  // Count an unexpected `nil` as a rejection too: a call that consumes a one-time token, for example, returns `nil` the second time.
   const isRefused = (kind: string, side: Side) => isRefusal(kind, asFirst[side]) || (kind === 'nil' && kind !== asFirst[side]);
   const refusals = serial.map(({ kinds, answers }) => sides.flatMap((side) => (isRefused(kinds[side], side) ? [answers[side]] : [])));
   const succeeds = (side: Side) => actual.kinds[side] === asFirst[side] && !/^(?:\*\* |\{?:error\b)/.test(asFirst[side]);
@@ -86,14 +89,16 @@ export function serializable(history: History, run: Run): Verdict {
   const [loser] = losers;
   if (loser === undefined) return fail(sameState.length > 0 ? 'answers' : 'state');
 
-  // A call may be rejected, as by a unique constraint or an optimistic lock, if it leaves the state unchanged.
+  // A rejection, as by a unique constraint or an optimistic lock, is acceptable if the rejected call changed nothing. Checking that needs
+  // the state after the setup and after each call alone.
   const needs = (['', 'a', 'b'] as const).filter((order) => !alone[order]);
   if (needs.length > 0) return { status: 'unknown', reason: 'the calls have not run alone', needs };
   const winner = losers.length === 2 ? '' : otherSide[loser];
   const leftNoTrace = alone[winner]?.state === actual.state && (winner === '' || actual.kinds[winner] === asFirst[winner]);
   if (!leftNoTrace && sameState.length === 0) return fail('state');
   if (sides.some(raises)) return fail('raises');
-  // Only a call that writes may be rejected. From a read-only call, `{:error, :not_found}` is a wrong result.
+  // Accept a rejection only from a call that changes the state when run alone. From a read-only call, `{:error, :not_found}` is simply a
+  // wrong result.
   const areWriters = losers.every((side) => alone[side]?.state !== alone['']?.state);
   return leftNoTrace && areWriters ? { status: 'pass', because: 'refused' } : fail('answers');
 }

@@ -6,16 +6,22 @@ import { outcomeNormalizerOf } from './outcome';
 import { isRead } from './weigh';
 
 export interface DoubleSuccess {
-  /** The answers of the refused calls. */
+  /** The results of the calls that were rejected in the serial runs. */
   readonly refusals: readonly string[];
   /** The rows that were there before, and that the calls changed or deleted. */
   readonly touched: readonly ModifiedRow[];
   /**
-   * How the final state reveals which call came first: not at all (`unseen`), only in columns like `approved_by_id` (`credit`), also in
-   * text written to empty columns (`remarks`), or in other data (`stored`).
+   * How the final states of the two serial orders differ, and so reveal which call won:
+   * - `unseen`: not at all.
+   * - `credit`: only in columns like `approved_by_id`.
+   * - `remarks`: in non-numeric values, such as a note, that overwrite no earlier value.
+   * - `stored`: in other data.
    */
   readonly winner: 'unseen' | 'credit' | 'remarks' | 'stored';
-  /** Whether the calls changed an amount in a table that the refused call reads, or in any table if that call makes no reads. */
+  /**
+   * Whether the calls changed an amount that may have been checked: one in a table that the second call of a serial order reads, or in any
+   * table if that call reads none.
+   */
   readonly takesAmount: boolean;
   /** The numbers and strings in the calls' results. `plain` excludes those inside structs. */
   readonly given: Readonly<Record<'plain' | 'all', readonly string[]>>;
@@ -27,7 +33,7 @@ export const nonAmountColumnPattern = /(?:^|_)(?:id|at|status|state|stage|phase|
 export function doubleSuccessOf(history: History, run: Run, [ab, ba]: readonly [Run, Run], refusals: readonly string[]): DoubleSuccess {
   const touched = modifiedRowsIn(run, history);
   const refused = [ab, ba].flatMap(({ steps, order }) => steps.filter(({ side }) => side === order?.[1]));
-  // Assume that a call refused without any read received the row as an argument.
+  // If the rejected call reads nothing, it presumably checked a row that was passed as an argument, so any table may be the checked one.
   const isChecked = (table: string) => !refused.some(({ effect }) => effect === 'read') || refused.some(isRead(table));
   const isAmount = ({ table, before, after }: ModifiedRow, column: string) =>
     [before, after].every((row) => isNumber(row?.[column] ?? '')) &&
@@ -47,7 +53,7 @@ function winnerVisibilityOf(history: History, ab: Run, ba: Run, touched: readonl
   const { of } = outcomeNormalizerOf(history);
   if (of(ab).state === of(ba).state) return 'unseen';
   const changes = changesOf(of(ab).tables, of(ba).tables, history.keys);
-  // Ignore primary keys: a new row's placeholder is a hash of its content, so it differs whenever another column does.
+  // Ignore primary keys: a new row's id is compared as a hash of the row's content, so the id differs whenever another column does.
   const telling = changes.filter(
     (change) => !(isValueChange(change) && change.column === history.keys[change.table] && referencedTable(change.got)),
   );

@@ -11,9 +11,9 @@ export interface FailedVerdict {
   readonly status: 'fail';
   readonly kind: FailureKind;
   readonly run: Run;
-  /** One line for each difference from the nearest expected outcome. */
+  /** Descriptions of the differences from the closest expected outcome, one per line. A long list is truncated. */
   readonly differences: readonly string[];
-  /** The sum of the `harmWeights` that apply. */
+  /** The sum of the `harmWeights` that apply. A difference between one node and two always gets `harmWeights.value`. */
   readonly harm: number;
   /** A phrase that describes the wrong state, for use in a message. */
   readonly effect?: string;
@@ -25,11 +25,11 @@ export interface FailedVerdict {
   readonly isOnlyMail?: true;
   /** Set if only a mail's subject differs. */
   readonly isOnlySubject?: true;
-  /** The calls' changes to the rows, in this run or in a serial order. */
+  /** The calls' changes to the rows, in this run and in the last two serial runs. Empty for a difference between one node and two. */
   readonly written: readonly Change[];
-  /** A call raises and its write is missing, although in any serial order both calls succeed and write. */
+  /** Set if a call raises and its write is lost, although every serial order changes rows and rejects neither call. */
   readonly losesRequest?: true;
-  /** Both calls answer as if they came first, although any serial order refuses the second. */
+  /** Set if each call succeeds as if it had run first, although every serial order rejects one of them. */
   readonly bothSucceed?: DoubleSuccess;
 }
 

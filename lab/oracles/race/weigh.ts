@@ -53,7 +53,8 @@ export function createChangeWeigher(history: History, run: Run): (changes: reado
     alone: ofLength(1).map(of),
     keys: history.keys,
   };
-  // Among lost amounts, rank first the one whose table is read earliest: amounts that are read later or never are probably derived from it.
+  // If updates to several amounts were lost, rank first the table that is read earliest. The other amounts are probably computed from that
+  // one.
   const readAt = ({ change, weight }: WeightedChange) => {
     const index = weight === harmWeights.lostAmount ? run.steps.findIndex(isRead(change.table)) : -1;
     return index < 0 ? run.steps.length : index;
@@ -81,7 +82,7 @@ function weightOf(change: Change, scene: WeighingContext): number {
 
 /** Breaks ties between equal weights: prefers the larger numeric error, and a parent table to its children. */
 function tieBreakScore(change: Change, scene: WeighingContext): number {
-  // A new row's placeholder is a hash of its content, so a changed reference to it only repeats another change.
+  // Rank differing ids last. A new row's id is compared as a hash of the row's content, so it usually just repeats another difference.
   if (isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)) return -1;
   if (isValueChange(change)) return Math.abs(Number(change.got) - Number(change.wanted)) + Math.abs(Number(change.wanted)) / 1e6 || 0;
   return Number(rowsAddedTo(change.table, scene.actual).some((row) => isReferredTo(change.table, row, scene)));
@@ -90,7 +91,7 @@ function tieBreakScore(change: Change, scene: WeighingContext): number {
 function harmlessReasonFor(change: Change, scene: WeighingContext): HarmlessReason | undefined {
   if (effectKindOf(change.table)) return undefined;
   if (!isValueChange(change)) return isAuditEntry(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
-  // A new row's placeholder is a hash of its content, so its key differs whenever another column does.
+  // A differing primary key is no harm in itself: a new row's id is compared as a hash of its other columns, which are weighed separately.
   if (change.column === scene.keys[change.table] && referencedTable(change.got) && referencedTable(change.wanted)) return 'merge';
   if (isOrderingColumn(change.table, change.column)) return 'order';
   if (isNumber(change.got) || isNumber(change.wanted)) return undefined;
@@ -145,9 +146,10 @@ function isToggle(change: ValueChange, scene: WeighingContext): boolean {
 }
 
 /**
- * Whether the extra rows look like audit entries: no limit check reads their table, they hold no amount, and nothing references them. One
- * must reference a row that the calls changed, and name that row's table or repeat its new value. A single match in a column of the same
- * name does not count, since it may be the entry's own data, like a shipment's status.
+ * Whether the surplus rows look like audit log entries. This requires that:
+ * - `hasLimitCheck` is false for the table, and no added row holds an amount or is referenced.
+ * - Some added row references a changed row, and contains that row's table name or new value.
+ * One equal value in a column of the same name is not enough: a shipment's own `status` may equal its order's.
  */
 function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContext): boolean {
   const { actual, keys } = scene;
@@ -168,7 +170,7 @@ function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContex
     );
   };
   const added = rowsAddedTo(table, actual);
-  // One match is enough, since the value that the earlier call set may have been overwritten.
+  // Require only one entry to describe the change: the earlier call's entry may log a value that has since been overwritten.
   return added.some(describes) && added.every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene));
 }
 
@@ -182,7 +184,10 @@ function isMixOfSerialRows(table: string, { actual, serial }: WeighingContext): 
   return (actual.tables[table] ?? []).every((row) => excess.some((texts) => !texts.has(rowText(row))));
 }
 
-/** Whether both calls replace a set of rows without reading it, and the result mixes rows of both. */
+/**
+ * Whether both calls replace a set of rows without reading it first, and the result is a mix of both sets. False if the rows hold amounts
+ * or the calls depend on their order.
+ */
 function isBlindMerge(table: string, scene: WeighingContext): boolean {
   const { actual, serial, serialRuns } = scene;
   const replaces = (steps: readonly Step[]) => steps.find((step) => involvesTable(step, table))?.label.startsWith('DELETE') === true;
@@ -195,8 +200,8 @@ function isBlindMerge(table: string, scene: WeighingContext): boolean {
 }
 
 /**
- * Whether a serial order gives this row the same value, and some serial order gives that value to at least as many rows. For an existing
- * row the calls must also be order-independent, since they may have checked its value.
+ * Whether the unexpected value is harmless because another serial order gives this row the same value. False if more rows hold the value
+ * than in any serial order. For an existing row, also false if the calls depend on their order, since they may have checked the value.
  */
 function isMergedValue(change: ValueChange, scene: WeighingContext): boolean {
   const { table, column, got } = change;

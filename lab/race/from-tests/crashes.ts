@@ -6,7 +6,7 @@ import { countDurableSteps, effectsOf } from './durable';
 import { displayTitleOf, nameWithArityOf, type Pair, parseSqlAccess, skipReason } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
-/** A function that dispatches on its argument, such as a webhook handler, can have many distinct calls. */
+/** Caps the calls to crash per function, since one that dispatches on its argument, such as a webhook handler, can have many variants. */
 const maxCallsPerFunction = 8;
 
 export interface CrashSelection {
@@ -21,8 +21,9 @@ function isWorthCrashing(call: CallEvent): boolean {
 }
 
 /**
- * Picks one call per distinct set of statements, also distinguished by whether each changed rows: the smallest recording may have had
- * nothing to delete. A SELECT or INSERT is identified by its table, and other writes by their SQL, which includes the columns set.
+ * Picks one call to crash for each function and distinct set of statements and external effects, up to `maxCallsPerFunction`. Statements
+ * differ by `statementKeyOf` and by whether they changed rows, so that a call whose DELETE found nothing cannot replace one that did
+ * delete.
  */
 export async function selectCrashes(events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>): Promise<CrashSelection> {
   const statements = new Map<number, string>();

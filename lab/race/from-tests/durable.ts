@@ -1,7 +1,7 @@
-/** The durable results of a recorded call: committed writes and external effects. */
+/** Finds the parts of a recorded call that would survive a crash: committed writes and external effects. */
 import type { CallEvent } from './recording';
 
-/** How many commits, writes outside a transaction and effects the call had in its test. */
+/** Counts the call's commits, writes outside a transaction, mails and writing calls to external services. */
 export function countDurableSteps({ statements, timeline = [] }: CallEvent): number {
   let [count, depth, isPending, seen] = [0, 0, false, 0];
   const write = () => {
@@ -16,7 +16,7 @@ export function countDurableSteps({ statements, timeline = [] }: CallEvent): num
     if (kind === 'begin') depth++;
     else if (kind === 'mail' || kind === 'provider') count++;
     else if (depth > 0) {
-      // A nested transaction belongs to another Repo, so its commit counts separately.
+      // Ecto sends no second BEGIN within one Repo, so a nested transaction belongs to another Repo and its commit counts separately.
       if (kind === 'commit' && (isPending || depth > 1)) count++;
       if (--depth === 0) isPending = false;
     }
@@ -29,7 +29,7 @@ export function countDurableSteps({ statements, timeline = [] }: CallEvent): num
 export const hasCommittedWrites = (call: CallEvent): boolean =>
   countDurableSteps({ ...call, timeline: call.timeline?.filter((moment) => !('table' in moment)) ?? [] }) > 0;
 
-/** Returns the pseudo-table names of the call's external effects: mail sent and changes at providers. */
+/** Returns the names, such as `mail:sent`, under which the call's mails and writing calls to external services are recorded. */
 export const effectsOf = ({ timeline = [] }: CallEvent): readonly string[] => [
   ...new Set(timeline.flatMap((moment) => ('table' in moment ? [moment.table] : []))),
 ];

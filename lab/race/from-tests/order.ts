@@ -36,7 +36,7 @@ export async function sortByPriority(
     }));
     if (ran.some(({ sql, written }) => written.some(({ name }) => assignedIn(sql).includes(name)))) return weights.changesAmount;
     const inserted = ran.flatMap(({ sql, written }) => (/^\s*INSERT\b/i.test(sql) ? written : []));
-    // A balance may be the sum of a ledger's rows.
+    // Treat an insert as changing an amount if the call also runs `sum()`: a balance may be the sum of a ledger's rows.
     if (inserted.length > 0 && ran.some(({ sql }) => /\bsum\(/i.test(sql))) return weights.changesAmount;
     return inserted.some(({ type }) => fractionalTypePattern.test(type)) ? weights.insertsAmount : 0;
   };

@@ -6,10 +6,10 @@ import type { CallEvent, RecordedEvent } from './recording';
 
 /**
  * How a pair was formed:
- * - `self`: a writing call, twice. It may return an error, like one that counts a failed login.
- * - `refused`: a writing call and a following call of its test, which was rejected.
- * - `next`: a writing call and its test's next writing call.
- * - Other kinds occur in no single test: see `derived/`.
+ * - `self`: a writing call, twice. This includes a call that writes and returns an error, as when counting a failed login.
+ * - `refused`: a writing call, and a later call in the same test that was rejected.
+ * - `next`: a writing call, and the next writing call in the same test.
+ * - The other kinds are built by varying recorded calls: see `derived/`.
  */
 export type PairKind = 'self' | 'refused' | 'next' | Derivation;
 
@@ -19,12 +19,12 @@ export interface Pair {
   readonly kind: PairKind;
   readonly a: CallEvent;
   readonly b: CallEvent;
-  /** For a `limit` pair: the maximum number of times to repeat `a` to find the limit. */
+  /** Set for a `limit` pair whose limit is not yet known: the maximum number of times to repeat `a` until it is rejected. */
   readonly repeats?: number;
 }
 
 export interface PairSelection {
-  /** The most promising first, so that a run that is cut short has tried those. */
+  /** Sorted with the pairs most likely to fail first, and slow pairs last, in case the run ends early. */
   readonly pairs: readonly Pair[];
   readonly tests: number;
   readonly failedTests: number;
@@ -134,7 +134,8 @@ export async function selectPairs(
   const addSuccessive = (a: CallEvent, b: CallEvent) => {
     if (skipReason(a) || skipReason(b) || (nameWithArityOf(a) === nameWithArityOf(b) && a.arguments === b.arguments)) return;
     const kind = isRefused(b) ? 'refused' : 'next';
-    // A rejection that ran no SQL gets its own key, so that input validation cannot displace a rejection based on rows.
+    // Only one pair is kept per key. Give a rejection that ran no SQL its own key, so that mere input validation does not replace a
+    // rejection that depends on the rows.
     const key = `${kind} ${a.route ?? nameWithArityOf(a)} ${b.route ?? nameWithArityOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
     if (isBest(key, a) && touchesWrittenTable(a, b) && !needsLaterRow(a, b)) best.set(key, { key, kind, a, b });
   };

@@ -13,7 +13,10 @@ export function postgresSetup(repo: string, recorded: PostgresSnapshot, initial:
   return statementsOf(recorded, initial, columns).map((sql) => `${repo}.query!(${heredoc(sql)})`);
 }
 
-/** Whether `text` is the value of a column that is not of a time type, and so is not shifted on replay. */
+/**
+ * Whether some column that is not a date or timestamp has exactly this value. Such a value stays literal when a race file makes times
+ * relative to now.
+ */
 export function isTextInPostgres(text: string, contents: PostgresSnapshot, columns: Columns): boolean {
   return Object.entries(contents.tables ?? {}).some(([table, rows]) => {
     const types = columnsOf(table, contents, columns);
@@ -55,7 +58,8 @@ function columnsOf(table: string, recorded: PostgresSnapshot, migrated: Columns)
 
 function statementsOf(recorded: PostgresSnapshot, initial: PostgresSnapshot, columns: Columns): readonly string[] {
   const seeds = Object.entries(initial.tables ?? {});
-  // Keep the rows that migrations seed only if they are unchanged and have no UUIDs, which differ in each run.
+  // The setup can rely on the rows that migrations insert only if all are unchanged and have no UUIDs, which differ each time migrations
+  // run. Otherwise it replaces them with the recorded rows.
   const keepsSeeds = seeds.every(([table, rows]) => {
     const present = new Set(recorded.tables?.[table]);
     return rows.every((row) => present.has(row) && !/-[\da-f]{4}-[\da-f]{12}/.test(row));
@@ -65,7 +69,8 @@ function statementsOf(recorded: PostgresSnapshot, initial: PostgresSnapshot, col
     const rows = all.filter((row) => !kept.has(row)).map(fieldsOf);
     return rows.length > 0 ? [insertOf(table, columnsOf(table, recorded, columns), rows)] : [];
   });
-  // Other tests advanced sequences too, so skip those whose id range does not occur in these rows.
+  // Each sequence has its own range of ids. Restore only the sequences whose range occurs in these rows, since other tests advanced the
+  // rest. Sequences below all the ranges are restored whenever they changed.
   const rangeOf = (id: number) => Math.floor((id - idRange.first) / idRange.size);
   const ranges = new Set(inserts.flatMap((sql) => sql.match(/\d{9,10}/g) ?? []).map((id) => rangeOf(Number(id))));
   const isUsed = (value: number) => value < idRange.first || ranges.has(rangeOf(value));

@@ -17,10 +17,13 @@ export type TimelineEvent =
    */
   | { readonly after: number; readonly kind: EffectKind; readonly table: string };
 
-/** A top-level application call, HTTP request or LiveView event that changed rows or was rejected, or a job with external effects. */
+/**
+ * A top-level application call, HTTP request or LiveView event that changed rows or may have been rejected. Some calls with only external
+ * effects, such as jobs, are logged too.
+ */
 export interface CallEvent {
   readonly type: 'call';
-  /** Identifies the test that made the call. */
+  /** Identifies the test that made the call. A test's requests share a different id from its plain calls. */
   readonly test: string;
   /** The line of the test. */
   readonly place?: Place | null;
@@ -28,7 +31,10 @@ export interface CallEvent {
   readonly function: string;
   /** `null` for an Ash action. Then `module` is the resource, `function` is the action, and `argumentsText` is the whole call. */
   readonly arity: number | null;
-  /** Set for an HTTP request or a LiveView event, whose `function` is its action. `ownWrites` counts its writes outside any logged call. */
+  /**
+   * Set for an HTTP request or a LiveView event. `ownWrites` counts an HTTP request's writes outside any logged call. `chooseRequests` adds
+   * the writes of the inner calls that it drops.
+   */
   readonly request?: { readonly id: string; readonly ownWrites: number };
   /** The arguments of `Netsplit.Request.run/4`. A request's `argumentsText` has only its parameters and assigns. */
   readonly requestText?: string | null;
@@ -41,11 +47,16 @@ export interface CallEvent {
   /** The library that invoked this function as a callback. */
   readonly caller?: string | null;
   /**
-   * Why the call was rejected: the reason in `{:error, reason}`. If it wrote nothing, this can also be `false`, `raised`, or `no write`
-   * when it repeats the last writing function.
+   * Set if the call seems to have been rejected: its error reason, or `error`. A call that wrote nothing can also have:
+   * - `false`: it returned `false` or no records.
+   * - `raised`: it raised an exception.
+   * - `no write`: the same function made the test's previous write, or this is a request other than GET.
    */
   readonly refusal?: string | null;
-  /** Whether a getter or validator could give the same result. If so, `refusal` counts only if the function can write. */
+  /**
+   * Whether the supposed rejection, such as `false`, may be the normal result of a getter or validator. If so, `selectPairs` uses the call
+   * only if its function is known to write.
+   */
   readonly mayBeReader?: boolean;
   /** Set for a worker's `perform/1`: `retried` if the job has attempts left, otherwise `last`. */
   readonly job?: 'retried' | 'last' | null;
@@ -74,8 +85,8 @@ export interface CallEvent {
   /** The base name of the `.answers` and `.stubs` files, which exist if the call used a mock. */
   readonly answers?: string;
   /**
-   * For a get-or-create in a plug or similar: the preceding lookup, and its result that led to this write. Both calls are replayed
-   * together.
+   * Set if the caller looked something up and then made this call in a branch, as in a get-or-create: the lookup and its result. The lookup
+   * is replayed together with the call.
    */
   readonly check?: {
     readonly name: string;
@@ -83,7 +94,7 @@ export interface CallEvent {
     readonly argumentsText?: string | null;
     readonly result: string;
   } | null;
-  /** The integers and UUIDs among the arguments. */
+  /** Possible row ids: the integers, numeric strings and UUIDs in the arguments and in the saved process dictionary. */
   readonly identifiers: readonly string[];
   /** The tables of the structs among the arguments. */
   readonly loads?: readonly string[];

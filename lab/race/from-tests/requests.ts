@@ -5,7 +5,10 @@ import type { CallEvent, RecordedEvent } from './recording';
 
 type Events = () => AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
 
-/** Views of a recording. A request is paired only with requests: a bare context call would skip the checks and locks of its controller. */
+/**
+ * The recorded events, filtered to plain calls, to requests, or to both. The two are paired separately, since a direct call would bypass
+ * the checks and locks in the controller.
+ */
 export type RecordingViews = Readonly<Record<'all' | 'calls' | 'requests', () => AsyncIterable<RecordedEvent>>>;
 
 /** The tables that a writing request reads and writes. */
@@ -30,7 +33,7 @@ interface Footprint {
 export async function chooseRequests(events: Events, tables: readonly string[]): Promise<RecordingViews> {
   const statements = new Map<number, readonly string[]>();
   const footprints = new Map<string, Footprint>();
-  /** By id of each request that opens a transaction: the number of writes by the calls inside it. */
+  /** Maps the id of a request to the number of writes by the logged calls that ran inside the request's transactions. */
   const enclosed = new Map<string, number>();
   const footprintOf = (event: CallEvent) => footprint(event, statements, enclosed.has(event.request?.id ?? ''));
   const replayable = new Set<string>();
@@ -69,8 +72,8 @@ export async function chooseRequests(events: Events, tables: readonly string[]):
 }
 
 /**
- * Whether `writer` writes a table that `checker` checked, and also reads one that `checker` writes. Without this cycle, the outcome equals
- * running `checker` first. So looking up the logged-in user does not by itself make a request worth racing.
+ * Whether `writer` writes a table that `checker` checked, and also reads a table that `checker` writes. With only the first condition, the
+ * outcome equals running `checker` first. The second keeps a mere lookup of the logged-in user from making every request worth racing.
  */
 function invalidatesCheck(writer: Footprint, checker: Footprint): boolean {
   return checker.checks.some((table) => writer.writes.includes(table)) && checker.writes.some((table) => writer.reads.includes(table));

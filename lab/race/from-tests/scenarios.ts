@@ -28,7 +28,10 @@ export interface PlanInputs extends RecordingReport {
   readonly unrecorded: readonly string[];
   readonly crashes?: CrashSelection;
   readonly derived?: DerivedPairs;
-  /** Returns the state before the call. Its source still contains time markers: see `times.ts`. */
+  /**
+   * Returns the state before the call, with `rows` as its snapshot if given. Pass the result of its `source()` through `relativeTimes`
+   * before use.
+   */
   stateOf(call: CallEvent, rows?: Snapshot): RecordedState;
   /** Whether the rows before the call have this string in a column that holds no times. */
   isText(call: CallEvent, text: string): boolean;
@@ -95,7 +98,7 @@ export function planOf(selection: PairSelection, context: PlanInputs): Plan {
     ...(kind === 'sibling' || kind === 'copy' || kind === 'rival' || kind === 'limit'
       ? { derived: kind }
       : { requiresWrite: kind !== 'self' || !!b.request }),
-    // Include `b` even if it was rejected in its test: it either writes here, or the scenario is skipped.
+    // Count the function of `b` as raced even if it wrote nothing in its test: the scenario is dropped or skipped unless `b` writes.
     functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
       (name) => arities.get(name) ?? (name === functionOf(b) ? nameWithArityOf(b) : name),
     ),

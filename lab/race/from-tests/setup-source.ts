@@ -22,7 +22,10 @@ export function setupSource(snapshot: Snapshot, initial: Snapshot, columns: Colu
   return [...queries, ...settings].join('\n\n') || ':ok';
 }
 
-/** Whether `text` is the value of a column that is not of a time type, and so is not shifted on replay. */
+/**
+ * Whether some column that is not a date or timestamp has exactly this value. Such a value stays literal when a race file makes times
+ * relative to now.
+ */
 export function isStoredAsText(text: string, snapshot: Snapshot, columns: ColumnsByRepo): boolean {
   return Object.entries(snapshot).some(([repo, json]) => {
     const [contents, known] = [parse(json), columns[repo] ?? {}];

@@ -13,7 +13,10 @@ function columnsOf(table: string, contents: FileContents, columns: Columns) {
   return (contents.columns[table] ?? []).map((name) => ({ name, type: columns[table]?.find((known) => known?.name === name)?.type ?? '' }));
 }
 
-/** Whether `text` is stored as a value that is not treated as a time, and so is not shifted on replay. */
+/**
+ * Whether some row stores `text` other than as a date or timestamp. Such a value stays literal when a race file makes times relative to
+ * now.
+ */
 export function isTextInSqlite(text: string, contents: FileContents, columns: Columns): boolean {
   const sql = literal(text);
   return Object.entries(contents.tables).some(([table, rows]) => {
@@ -61,7 +64,8 @@ export function sqliteRowWith(
  */
 export function sqliteSetup(repo: string, recorded: FileContents, initial: FileContents, columns: Columns): readonly string[] {
   const ownTables = ({ tables, versionsTables }: FileContents) => Object.entries(tables).filter(([name]) => !versionsTables.includes(name));
-  // Keep the rows that migrations seed only if they are unchanged and have no UUIDs, which differ in each run.
+  // The setup can rely on the rows that migrations insert only if all are unchanged and have no UUIDs, which differ each time migrations
+  // run. Otherwise it replaces them with the recorded rows.
   const keepsSeeds = ownTables(initial).every(([table, rows]) => {
     const present = new Set(recorded.tables[table]);
     return rows.every(

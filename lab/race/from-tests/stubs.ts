@@ -31,7 +31,7 @@ export interface FakeFunction {
   readonly usual: string | null;
   /** A capture of the function, or `null` if it is defined in a test file. */
   readonly capture: string | null;
-  /** Whether recorded results are replayed. False for a function that only computes its result. */
+  /** Whether recorded results are replayed. False for a pure, read-only function, which can simply be called again. */
   readonly isReplayed: boolean;
 }
 
@@ -41,8 +41,8 @@ export function readMockResponses(file: string): readonly MockResponse[] {
 }
 
 /**
- * Returns the stubs as Elixir source, or `undefined` if a response has no source form. `effects` includes the pseudo-tables of the failing
- * run's external effects.
+ * Returns the stubs for calls `a` and `b` as Elixir source, or `undefined` if a response cannot be printed as source. `effects` are the
+ * failing run's table names, in which `provider:…` entries show which fakes were called.
  */
 export function stubsSource(
   a: readonly MockResponse[],

@@ -1,7 +1,8 @@
 /**
- * Rewrites recorded times as offsets from the current time, so that a race file does not expire. Rows and arguments use the same
- * expressions.
- * Until `relativeTimes` replaces it, a time in source is a marker, `\0KIND TEXT\0`. Neither SQL nor inspected terms contain NUL.
+ * Rewrites recorded times as offsets from the current time, so that a saved race file still works later. A time in a row and the same time
+ * in an argument get the same offset.
+ * Generated source first holds each time as a marker, `\0KIND TEXT\0`, which `relativeTimes` replaces. NUL is a safe delimiter, since
+ * neither SQL nor inspected terms contain it.
  */
 import { elixirString } from '../../../core/text/elixir';
 

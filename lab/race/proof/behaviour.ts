@@ -1,4 +1,4 @@
-/** Compares what the calls of a scenario do without an overlap, before and after an edit. */
+/** Checks that an edit does not change what a scenario's calls do when they run alone or one after the other. */
 import type { History, Run } from '../../history/race';
 import { changesOf } from '../../oracles/race/changes';
 import { differenceLines, differingParts } from '../../oracles/race/differences';
@@ -22,7 +22,7 @@ export async function runSerially(
 ): Promise<History> {
   const { a, b, crashes, nodes, optional } = scenario;
   const isOneCall = JSON.stringify(a) === JSON.stringify(b);
-  // For a crash, run the call only once: a valid fix may make a second run do less.
+  // In a crash-only scenario, do not compare two calls in a row: a fix that makes the call idempotent rightly changes the second.
   const orders = crashes === 'only' ? (['a'] as const) : isOneCall ? (['a', 'ab'] as const) : (['a', 'b', 'ab', 'ba'] as const);
   const limits = { ...defaultLimits, ...scenario.limits };
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, beforeRun);

@@ -1,4 +1,4 @@
-/** Reasons to withhold a candidate whose races pass, and the caveat about slow work inside its new transaction. */
+/** Finds reasons not to apply a candidate edit even though its races pass, and warns about slow work inside its new transaction. */
 import type { NamedPlace, TransactionScope, WithholdReason } from './edit';
 
 const describeCallSite = ({ name, path, line }: NamedPlace): string => `\`${name}\` at ${path}:${line}`;
@@ -10,7 +10,8 @@ export function withholdReasonOf(
 ): WithholdReason | undefined {
   if (harm) return harm;
   const [handled] = aborting;
-  // Coverage cannot prove this branch safe: a failed validation takes it too, without aborting the transaction.
+  // Withhold the edit even if a race ran the error branch. A failed validation takes that branch too, but only a database error aborts the
+  // transaction.
   if (handled) {
     const reason = `the code goes on after a failure of ${describeCallSite(handled)}, which would now abort the whole transaction.`;
     return { because: 'handled-failure', path: handled.path, line: handled.line, reason };

@@ -31,18 +31,21 @@ export interface NamedPlace extends Place {
   readonly name: string;
 }
 
-/** The code that an edit puts into a transaction. */
+/** The code that an edit puts into a transaction or under a lock, grouped by risk. */
 export interface TransactionScope {
-  /** The edited sources that the lab runs, by path, with a coverage probe around each call that may write or block. */
+  /**
+   * The sources that the lab runs, by path, with a probe around each enclosed call that may write or block. A probe records that its call
+   * ran.
+   */
   readonly texts: ReadonlyMap<string, string>;
   readonly probes: readonly (NamedPlace & { readonly id: string })[];
   /** Writes whose failure the code handles, but which would now abort the transaction. */
   readonly aborting: readonly NamedPlace[];
   /** Calls that may raise, throw or exit after a write, which would now be rolled back. */
   readonly undoing: readonly NamedPlace[];
-  /** The edit's own `harm`, at the place of its finding. */
+  /** Set if the edit is already known to break a call: `Edit.harm`, with the finding's location. */
   readonly harm?: WithholdReason;
-  /** Waits and writing loops, which may exceed the transaction's timeout. */
+  /** Blocking calls, and loops that write. They may exceed the transaction's timeout. */
   readonly slow: readonly NamedPlace[];
 }
 
@@ -64,6 +67,6 @@ export type Fix = { readonly tried: readonly RejectedEdit[] } & (
   | { readonly status: 'proven'; readonly edit: Edit; readonly proof: string; readonly turn: number }
   /** `by` is the index of the finding whose edit fixes this one too, on top of the earlier edits. */
   | { readonly status: 'cured'; readonly by: number; readonly proof: string }
-  /** `stopped` is why not every edit was tried. */
+  /** `stopped` is set if an interrupt, the time budget or an error ended the attempt before all candidates were tried. */
   | { readonly status: 'unproven'; readonly stopped?: string; readonly withheld?: WithheldEdit }
 );

@@ -15,8 +15,9 @@ export interface ProofRound {
 const countProvenEdits = ({ fixes }: ProofRound): number => fixes.filter(({ status }) => status === 'proven').length;
 
 /**
- * Runs a second round with the `overtaken` findings last, and uses it if it fixes the same findings with fewer edits. It costs as much as
- * the first round, so it runs only if the cheaper `maySave` finds a redundant edit in that order.
+ * Proves the fixes in `order`. If later edits may have made earlier ones redundant, proves them again with those earlier findings moved
+ * back, and keeps that result if it fixes the same findings with fewer edits. The second round is as slow as the first, so the cheaper
+ * `maySave` must first find a redundant edit.
  */
 export async function withFewestEdits(
   order: readonly number[],
@@ -31,7 +32,8 @@ export async function withFewestEdits(
   const saves = await maySave(edited, first);
   if (!saves) return first;
   const second = saves === true ? await run([...edited, ...withStatus('cured'), ...withStatus('unproven')]) : { ...first, stop: saves };
-  // The first round's proofs are complete, so return them, and report the stop only if the user interrupted.
+  // If the second round was cut short, the first round's proofs still hold. Return those, and report the early end only if the user
+  // interrupted.
   if (second.stop) return second.stop.why === 'interrupted' ? { fixes, stop: second.stop } : first;
   const losesFix = second.fixes.some(({ status }, index) => status === 'unproven' && fixes[index]?.status !== 'unproven');
   return !losesFix && countProvenEdits(second) < countProvenEdits(first) ? second : first;

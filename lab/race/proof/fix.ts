@@ -14,7 +14,7 @@ export async function fixRaces(
   finished: FinishedRun,
   { signal, crashes = true, budgetMs = Number.POSITIVE_INFINITY, progress }: RunOptions & Pick<ProofOptions, 'progress'>,
 ): Promise<Pick<RaceReport, 'fixes' | 'proofMs' | 'stopped'>> {
-  // Use only the lanes that are open now: one that opens later would run the unedited code.
+  // Use only the parallel workers (lanes) that have already started. One that starts later would run the unedited code.
   const [first, ...others] = finished.lanes.all;
   if (!first || targets.length === 0) return { fixes: [], proofMs: 0 };
   const lanes = new Lanes(first);

@@ -1,4 +1,4 @@
-/** The experiments that prove the fix of a race or a crash. */
+/** Checks a candidate edit for a race or crash finding by rerunning scenarios on the edited code. */
 import { countWithNoun } from '../../../core/text/words';
 import type { History } from '../../history/race';
 import { OutOfTime } from '../../stop';
@@ -22,12 +22,12 @@ interface Occurrence {
   readonly source: ScenarioResult;
 }
 
-/** A finding of a race. */
+/** A finding to fix, with the scenario failures that it groups. */
 export interface RaceTarget extends ProofTarget {
   readonly occurrences: readonly Occurrence[];
   /**
-   * Returns candidate edits, best first. `texts` are the sources after earlier edits, by path. `areSeenEdited` means that the failures'
-   * line numbers refer to `texts`.
+   * Returns candidate edits, best first. `texts` maps paths to the sources after earlier edits. Pass true for `areSeenEdited` if `failures`
+   * came from running those edited sources, so that their line numbers need no mapping.
    */
   editsFor(failures: readonly RaceFailure[], texts: ReadonlyMap<string, string>, areSeenEdited?: boolean): Promise<readonly Edit[]>;
 }
@@ -70,7 +70,7 @@ export class RaceJudge implements Judge<RaceTarget> {
   readonly #behaviour = new Map<Scenario, History | string>();
   /** Each scenario's latest result with the accepted edits applied. */
   readonly #accepted = new Map<Scenario, ObservedResult>();
-  /** The results with the current candidate applied as well. */
+  /** The results of the scenarios that were rerun with the current candidate on top of the accepted edits. */
   #pending = new Map<Scenario, ObservedResult>();
   /** Caches results by code digest and scenario id, because findings with a common cause try the same edits. */
   readonly #judged = new Map<string, ObservedResult>();
@@ -161,7 +161,7 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   liesWithin(target: RaceTarget, reaches: readonly EditReach[]): boolean {
-    // The call graph over-approximates, especially through schemas, so consider only edits to files on the failures' stacks.
+    // The call graph links too much, especially through Ecto schemas, so consider only edits to files in the failures' stack traces.
     const calls = target.occurrences.flatMap(({ failure }) => failure.evidence?.calls ?? []);
     const files = new Set(calls.flatMap(({ steps }) => steps.flatMap(({ stack }) => stack.map(({ path }) => path))));
     const near = reaches.filter(({ paths }) => paths.some((path) => files.has(path)));
@@ -181,8 +181,8 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   /**
-   * Returns why one of the finding's scenarios does not count as fixed. Only its unrelated earlier failures may remain: even a new `info`
-   * failure rejects the edit.
+   * Returns why the scenario of `source` does not count as fixed, judging by its result in `known`, or undefined if it does. Earlier
+   * failures that belong to other findings may remain. Any other failure, even an `info` one, rejects the edit.
    */
   #objection({ occurrences }: RaceTarget, source: ScenarioResult, known: ReadonlyMap<Scenario, ObservedResult>): string | undefined {
     const former = this.finished.sightings.of(source.scenario);
@@ -255,15 +255,16 @@ export class RaceJudge implements Judge<RaceTarget> {
     };
     const wanted = { ...scenario, limits, ...(switches > 1 && { switches: Math.max(switches, scenario.switches ?? 0) }) };
     const examined = await run(wanted);
-    // After a transaction fix, the call has one durable step. A recorded crash scenario is then skipped while a user-written one passes, so
-    // rerun it as user-written.
+    // Once an edit wraps the call in one transaction, there is no point between two commits at which to crash it. An `optional` scenario is
+    // then skipped, which proves nothing. Rerun it with `optional: false`, where a single commit counts as a pass.
     return scenario.crashes === 'only' && examined.result.status === 'skipped' ? run({ ...wanted, optional: false }) : examined;
   }
 }
 
 /**
- * Describes a regression in a scenario that the edit was not made for. If a call already raised, a different exception does not count, as
- * when a deleted row is now reloaded.
+ * Describes how the edit made another scenario worse, or returns undefined. A new exception does not count if a call already raised or
+ * hung, since the edit may only change the error: reloading a deleted row raises `NoResultsError` where updating it raised
+ * `StaleEntryError`.
  */
 function describeRegression(before: ObservedResult | undefined, { result, mishaps }: ObservedResult): string | undefined {
   const hasRun = before !== undefined && isJudged(before.result);

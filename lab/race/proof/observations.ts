@@ -8,7 +8,7 @@ export interface ScenarioObservations {
   /** Exceptions, deadlocks and hangs, as phrases such as `a call raises Ecto.ConstraintError`. */
   readonly mishaps: Set<string>;
   readonly tables: Set<string>;
-  /** The kinds of run in which a call returned an error. */
+  /** Where a call returned an error: in a serial run (`in turn`), in an interleaving (`overlapping`), or both. */
   readonly refused: Set<'in turn' | 'overlapping'>;
 }
 

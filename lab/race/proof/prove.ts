@@ -35,7 +35,7 @@ export interface Judge<Target> {
   editsFor(target: Target, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
   /** The first check after a candidate is applied: the finding is gone, and the code otherwise behaves as before. */
   verifyFix(target: Target): Promise<readonly string[]>;
-  /** If `verifyFix` rejected `edit` because of a second cause, returns `edit` combined with each candidate for that cause. */
+  /** If `edit` was rejected because it uncovered a second race, returns `edit` combined with each candidate for that race. */
   completionsOf?(target: Target, edit: Edit, rejection: Error, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
   /** Returns the test files that were observed to run the edited code, which the call graph may miss. */
   testsThrough(reach: EditReach): readonly string[];
@@ -82,8 +82,8 @@ interface ProofTools<Target> {
 }
 
 /**
- * Whether some fix is redundant. Regenerates the proven edits in `order` without proving them, and races each `overtaken` finding before
- * adding its own edit.
+ * Whether some finding in `overtaken` is fixed even without its own edit. Regenerates the edits in `order` without proving them, and reruns
+ * each such finding's scenarios with only the edits before its own.
  */
 async function hasNeedlessEdit<Target extends ProofTarget>(
   targets: readonly Target[],
@@ -127,7 +127,7 @@ interface TargetProgress<Target> {
 
 interface RoundState<Target> extends ProofTools<Target>, ProofOptions {
   readonly entries: readonly TargetProgress<Target>[];
-  /** The reach of each accepted edit, in the order of acceptance. */
+  /** The code and tables that each accepted edit can affect, in the order of acceptance. */
   readonly reaches: EditReach[];
   readonly withheld: Map<Target, WithheldEdit>;
 }
@@ -193,7 +193,8 @@ async function tryCandidates<Target extends ProofTarget>(entry: TargetProgress<T
     if (result instanceof LabError) {
       tried.push({ title: edit.title, reason: oneLineError(result.message) });
       edits.splice(at + 1, 0, ...deadlockFallback(result, afterDeadlock));
-      // Queue combined edits only once per finding, and last: a single sufficient edit is better.
+      // If the edit uncovered a second race, queue edits that fix both. Do so once per finding, and at the end, since a single sufficient
+      // edit is better.
       if (completions.length === 0) {
         completions = (await judge.completionsOf?.(target, edit, result, bench.texts)) ?? [];
         edits.push(...completions);
@@ -214,7 +215,7 @@ const deadlockFallback = (rejection: LabError, alternative: Edit | undefined): r
   alternative && rejection.message.includes(deadlockText) ? [alternative] : [];
 
 function keepBestWithheld<Target>(target: Target, result: WithheldEdit, { withheld }: RoundState<Target>): void {
-  // An edit with no known fault is a better suggestion than one that fails a test.
+  // Prefer to show an edit whose only flaw is an untested branch (`not-run`) to one with a known problem, such as a failing test.
   if (!withheld.has(target) || result.because === 'not-run') withheld.set(target, result);
 }
 
@@ -227,8 +228,8 @@ async function markAlsoFixedBy<Target>({ index }: TargetProgress<Target>, { entr
 }
 
 /**
- * Applies and checks one candidate. `hasFallback` means that a withheld edit already exists to show, so another doubtful one is rejected
- * before the tests run.
+ * Applies and checks one candidate, and reverts it unless it is proven. `hasFallback` means that an earlier unproven candidate is already
+ * kept to show to the user. If `withholdReasonOf` then objects to this one, it is rejected without running the tests.
  */
 async function applyAndCheckCandidate<Target extends ProofTarget>(
   target: Target,

@@ -69,8 +69,9 @@ export class EditTestRunner {
   }
 
   /**
-   * Runs `files` with the pending edit. One newly failing test is returned as `failing`; several throw a `Rejection`. `ran` is a phrase for
-   * the proof text. Unless a test is `failing`, the edit is still applied afterwards.
+   * Runs the test `files` with the candidate edit. Returns a single newly failing test as `failing`, and throws a `Rejection` for several.
+   * `ran` summarizes the results for the user. The edit may be reverted to see whether a test failed before; `applyAgain` then restores it
+   * if no failure is new.
    */
   async compare(
     files: readonly string[],
@@ -104,7 +105,8 @@ export class EditTestRunner {
   }
 
   /**
-   * Returns the code with the accepted edits. The candidate's files are passed as `former`, since the diff is the same in either direction.
+   * Returns the input from which `Impact` finds what the candidate changes. `files` has the accepted edits, and `former` has the
+   * candidate's newer text. The reversed roles do not matter, since the same functions differ either way.
    */
   async #codeWith(edited: readonly EditedFile[]): Promise<ProjectCode> {
     const code = await this.readCode();

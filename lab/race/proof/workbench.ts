@@ -11,11 +11,11 @@ import type { Vm } from '../../nodes/vm';
 import type { Edit, EditedFile, TransactionScope } from './edit';
 import { Rejection } from './rejection';
 
-/** Nodes with their own scratch databases. */
+/** A group of nodes to load the edits into. Each group has its own scratch databases. */
 export interface EditTargetNodes {
   readonly lab: Lab;
   readonly nodes: readonly [LabNode, ...LabNode[]];
-  /** Stops the application until the next experiment starts it. */
+  /** Stops the application. The next run starts it again. */
   stop(): Promise<void>;
 }
 
@@ -77,8 +77,8 @@ export class Workbench {
   /**
    * Applies an edit on top of the accepted ones, and returns the compiler's new warnings. Call `accept` or `revert` afterwards, even on
    * error.
-   * `probed` holds versions of files with coverage probes, which run instead. If one does not compile, it is ignored and its probes never
-   * fire.
+   * `probed` maps paths to sources with coverage probes, which are loaded in place of the plain sources. If one does not compile, the plain
+   * source is used and its probes count as not run.
    */
   async apply({ files }: Edit, probed: TransactionScope['texts'] = new Map()): Promise<readonly string[]> {
     for (const file of files) this.#check(file);

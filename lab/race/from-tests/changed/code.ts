@@ -11,7 +11,10 @@ export interface Changes {
   readonly sources: readonly string[];
 }
 
-/** A call through a variable. `null` means unknown. */
+/**
+ * A call whose module is not known statically, such as `mod.run(x)` or the callback that handles a message. `null` means that the name or
+ * arity is unknown too.
+ */
 export interface DynamicCall {
   readonly name: string | null;
   readonly arity: number | null;
@@ -24,7 +27,10 @@ interface References {
   readonly locals: readonly string[];
   /** The modules that the code uses as values. */
   readonly mentions: readonly string[];
-  /** The atoms in the code, as Elixir prints them: `:buy`. */
+  /**
+   * The atoms in the code other than module names, as Elixir prints them: `:buy`. Empty for a compiled function that neither mentions a
+   * module nor calls `Application`.
+   */
   readonly atoms: readonly string[];
   readonly dynamic: readonly DynamicCall[];
 }
@@ -36,19 +42,19 @@ export interface CompiledFunction extends References {
   readonly arities: readonly number[];
   /** The modules on which the function makes a call with a computed function name. */
   readonly applies: readonly string[];
-  /** Whether it attaches a telemetry handler, or is part of a migration. */
+  /** Whether the function attaches a telemetry handler or calls `Ecto.Migration`, and so can affect code that never calls it. */
   readonly isAmbient: boolean;
 }
 
 export interface CompiledModule {
   readonly name: string;
   readonly path: string;
-  /** `web` is a controller, a LiveView, a component, a channel or a plug. */
+  /** `web` is a controller, LiveView, component, channel or plug, or any other module that calls `Plug.Conn`. */
   readonly kind: 'router' | 'endpoint' | 'web' | 'struct' | 'plain';
   readonly hasBehaviour: boolean;
   /** For a protocol implementation, the type that it is for. */
   readonly implements: string | null;
-  /** Other files that it was compiled from, such as templates. */
+  /** The module's `@external_resource` files, such as templates. */
   readonly resources: readonly string[];
   /** The routes of a router, or the sockets of an endpoint. */
   readonly routes: readonly { readonly path: string; readonly modules: readonly string[]; readonly takesForms: boolean }[];
@@ -90,7 +96,7 @@ export interface SourceFile {
 /** Paths are relative to the project's root. */
 export interface ProjectCode {
   readonly modules: readonly CompiledModule[];
-  /** The sources of the modules, the tests, and the other scripts beside them. */
+  /** The parsed source files of the compiled modules, and the Elixir files in the test directories. */
   readonly files: readonly SourceFile[];
   /** The previous versions of the changed files. */
   readonly former: readonly SourceFile[];

@@ -10,12 +10,12 @@ export interface ProjectDirectories {
 }
 
 /**
- * The scope that a change to a file affects:
+ * What a change to a file affects:
  * - `all`: every test and scenario.
  * - `tests`: the tests of the file's application.
  * - `code`: whatever can reach the file's changed functions.
- * - `data`: the code that mentions the file or was compiled from it, or everything if there is none.
  * - `named`: only the code that mentions the file or was compiled from it.
+ * - `data`: like `named`, but like `all` if there is no such code.
  */
 export type ChangeScope = 'all' | 'tests' | 'code' | 'data' | 'named' | 'none';
 
@@ -68,7 +68,7 @@ export function isDocOrAsset(file: string): boolean {
 /** Whether the text of the Elixir file `source` has the name of `file` at the end of a string. */
 export function mentionsFile(source: string, text: string, file: string): boolean {
   const name = path.basename(file);
-  // Ignore routine mentions: config files name assets and other environments' files, and `mix.exs` names the docs.
+  // Ignore mentions that do not affect tests: those of assets, of docs in `mix.exs`, and of one non-test config file in another.
   if (/(?:^|\/)(?:assets|static)\//.test(file) || (path.basename(source) === 'mix.exs' && /\.md$|^LICENSE/.test(name))) return false;
   if (isOtherEnvConfig(name) && isOtherEnvConfig(path.basename(source))) return false;
   return text.includes(`"${name}"`) || text.includes(`/${name}"`);

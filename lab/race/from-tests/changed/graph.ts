@@ -42,11 +42,15 @@ function transitiveClosure(
   return found;
 }
 
-/** Pseudo-nodes for groups of functions: a module's public functions, its macro-generated functions, and all functions with one name. */
+/** Returns the pseudo-node that has a path to every public function of the module. */
 export const allFunctionsNode = (module: string) => nodeOf(module, '(whole)');
+/** Returns the pseudo-node for the public functions that macros generate in the module, and for its protocol implementations. */
 const generatedFunctionsNode = (module: string) => nodeOf(module, '(generated)');
+/** Returns the pseudo-node for the functions that a call on an unknown module, such as `mod.run(x)`, may reach. */
 const dynamicCallNode = ({ name, arity }: DynamicCall) => nodeOf('(any)', `${name ?? ''}/${arity ?? ''}`);
+/** The pseudo-node for the code that any HTTP request may run: all routers and endpoints. */
 const pipelinesNode = nodeOf('(any)', 'request');
+/** The pseudo-node for a request with an unknown path, which may reach every route. */
 const allRoutesNode = nodeOf('(any)', 'route');
 
 const isRouterOrEndpoint = (module?: CompiledModule) => module?.kind === 'router' || module?.kind === 'endpoint';
@@ -67,14 +71,14 @@ export class Graph {
   /** The edges of `calls`, plus possible calls through a variable, a library, a message or a request. */
   readonly all = new Edges();
   /**
-   * The nodes that can affect every test and call: startup of the application and its children, migrations, telemetry handlers, and modules
-   * in the config of dependencies.
+   * The nodes that can affect any test without being called by it: application startup, migrations, code that attaches telemetry handlers,
+   * test helpers, and modules named in a dependency's config.
    */
   readonly ambient: ReadonlySet<string>;
   readonly modules: ReadonlyMap<string, CompiledModule>;
-  /** The nodes that have source text. */
+  /** The nodes that appear in a current or former source file, as opposed to those that macros generate. */
   readonly written = new Set<string>();
-  /** The modules of tests and their support. */
+  /** The modules that are defined in a `test/` directory or in an uncompiled `.exs` script. */
   readonly testing = new Set<string>();
   readonly #defined = new Set<string>();
   readonly #known: ReadonlySet<string>;
@@ -147,12 +151,13 @@ export class Graph {
   }
 
   /**
-   * Adds edges for a module used as a value: a library may call any of its functions. A weak mention (by default, of a struct module)
-   * reaches only the macro-generated functions and those named in `atoms`, unless the module has a behaviour.
+   * Adds edges for a module that is used as a value. Whoever receives the module may call any of its public functions. With `isWeak` (the
+   * default for a struct), assumes calls only to macro-generated functions and those named in `atoms`, unless the module implements a
+   * behaviour.
    */
   #mention(from: string, name: string, atoms: readonly string[] = [], isWeak = this.modules.get(name)?.kind === 'struct'): void {
     const module = this.modules.get(name);
-    // Verified routes mention the router and the endpoint everywhere, but only a request runs them.
+    // Ignore a mention of a router or endpoint, unless it comes from another one. Every `~p` path mentions both without running them.
     if (isRouterOrEndpoint(module) && (moduleOfNode(from) === name || !isRouterOrEndpoint(this.modules.get(moduleOfNode(from))))) return;
     this.all.add(from, isWeak && !module?.hasBehaviour ? generatedFunctionsNode(name) : allFunctionsNode(name));
     for (const atom of atoms) if (this.#defined.has(nodeOf(name, atom.slice(1)))) this.all.add(from, nodeOf(name, atom.slice(1)));
@@ -164,13 +169,12 @@ export class Graph {
     this.all.add(generatedFunctionsNode(name), nodeOf(name));
     if (type !== null) this.all.add(generatedFunctionsNode(type), allFunctionsNode(name));
     if (isRouterOrEndpoint(module)) this.all.add(pipelinesNode, allFunctionsNode(name));
-    // A controller or LiveView is reached only by a request that matches its route. The paths of a forwarded-to router are relative, so all
-    // its targets count.
+    // Normally a test is linked to a controller or LiveView by matching its request path against the routes. A router behind `forward` has
+    // relative paths that cannot be matched, so link that router to all its controllers and LiveViews.
     const isForwarded = this.#routes.some(({ modules }) => modules.includes(name));
     const routed = new Set(module.routes.flatMap(({ modules }) => modules));
     if (isForwarded) for (const target of routed) this.all.add(allFunctionsNode(name), allFunctionsNode(target));
-    // A pipeline runs the modules that it mentions. The router's other functions mention route targets only for lookups or compile-time
-    // checks.
+    // Endpoints and generated `__*` functions name the modules of their routes without running them, so add no edges to those modules.
     const looksUp = (each: CompiledFunction) => module.kind === 'endpoint' || each.name.startsWith('__');
     for (const each of module.functions) this.#addFunction(module, each, looksUp(each) ? routed : new Set());
   }
@@ -188,8 +192,8 @@ export class Graph {
     for (const target of applies) this.all.add(node, allFunctionsNode(target));
     if (isWritten || !isWeb) for (const call of dynamic) this.all.add(node, dynamicCallNode(call));
     for (const target of mentions) {
-      // In handwritten code, a module's own name may come from `Logger`, so it is a weak mention. Generated code mentions it to pass it to
-      // a library.
+      // Logger macros insert `__MODULE__`, so a self-reference in handwritten code does not imply calls to the whole module (`isWeak`).
+      // Generated code, except `__*` functions, is assumed to pass the module to a library, which may call any function.
       if (target === module.name) this.#mention(node, target, atoms, isWritten || name.startsWith('__'));
       else if (!routed.has(target)) this.#mention(node, target, atoms);
     }
@@ -223,7 +227,7 @@ export class Graph {
       const node = unitNode(file, unit);
       const module = moduleOfNode(node);
       this.#call(node, nodeOf(module));
-      // Assume that a macro reads an attribute that the module's code does not, so the whole module depends on it.
+      // If no code in the module reads this attribute, assume that a macro does, and make the whole module depend on the attribute.
       if (unit.kind === 'attribute' && !read.has(node)) this.#call(nodeOf(module), node);
       if (!this.modules.has(module) && unit.kind !== 'test') {
         this.all.add(allFunctionsNode(module), node);

@@ -26,14 +26,17 @@ function nameOfNode(node: string): string {
 export class Impact {
   /** The changed file or function that affects every test, if there is one. */
   readonly all: string | undefined;
-  /** The changed functions and attributes, and the modules that changed otherwise. */
+  /** The names of the changed functions and attributes. A change to a test or to other module-level code is listed as the module's name. */
   readonly changed: readonly string[];
   /** The test files that can reach the change. */
   readonly tests: readonly string[];
   readonly #graph: Graph;
   readonly #changed = new Set<string>();
   readonly #reaching: ReadonlySet<string>;
-  /** Changed controller, LiveView and plug functions, and the functions that they call. */
+  /**
+   * The changed functions of web modules, their callers in the same module, and their callees up to the first function outside the web
+   * layer.
+   */
   readonly #entered: ReadonlySet<string>;
   /** The tests, setups and fixtures that have changed or that use changed ones. */
   readonly #changedTests: ReadonlySet<string>;
@@ -67,7 +70,10 @@ export class Impact {
     this.#entered = graph.calls.from(web, (known) => this.#isWeb(known));
   }
 
-  /** Marks the code that a changed file affects other than through edited functions. Returns whether the file can affect everything. */
+  /**
+   * Adds to `#changed` the code that depends on the file as a whole, such as a module compiled from a template. Returns whether the file
+   * can affect every test. `isNamed` means that the file is included because it mentions a changed file.
+   */
   #addFile({ path, namedBy }: ChangedFile, isNamed = false): boolean {
     const { code, places } = this;
     const isSource = code.tests.includes(path) || code.modules.some((module) => module.path === path && /\.exs?$/.test(path));
@@ -108,7 +114,8 @@ export class Impact {
     const node = nodeOfName(name);
     const module = moduleOfNode(node);
     if (this.all !== undefined || this.#reaching.has(node) || !this.#graph.modules.has(module)) return true;
-    // An undefined function may be a resource's action, which a library runs using anything that the module declares.
+    // A name with no function definition may be an Ash action. Ash may use anything in the resource's module to run it, so check the whole
+    // module.
     return !this.#graph.isDefined(node) && this.#reaching.has(allFunctionsNode(module));
   }
 
@@ -117,8 +124,8 @@ export class Impact {
     const called = [`${module}.${name}`, ...(check ? [check.name] : [])];
     if ([...called, ...writers].some((each) => this.reaches(each))) return true;
     if (called.some((each) => this.#entered.has(nodeOfName(each)))) return true;
-    // Select when unsure: arguments with no source form may hold a closure from the test, and the caller of a get-or-create and the plugs
-    // of a request are unknown.
+    // Select the call if its dependencies are unknown. Arguments that cannot be printed as source may hold a closure from the test. Nor
+    // does the log record the code between a lookup (`check`) and its write, or the plugs that a request ran.
     if (typeof argumentsText !== 'string' || check || request) return true;
     const modules = argumentsText.match(/\b[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
     return modules.some((each) => ectoBuilderStructs.includes(each) || this.#reaching.has(nodeOf(each))) || this.#isInChangedTest(place);

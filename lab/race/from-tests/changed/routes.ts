@@ -1,4 +1,4 @@
-/** Which routes a test's request can take. */
+/** Matches the request paths in tests against router paths. */
 
 const segmentsOf = (path: string) => (path.split(/[?#]/)[0] ?? '').split('/').filter(Boolean);
 

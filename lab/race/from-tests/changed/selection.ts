@@ -55,7 +55,10 @@ export class ChangeSelection {
   /** The arguments for `mix test`. Empty means that no test should run. */
   readonly args: readonly string[];
   readonly #change: Omit<ChangedSinceSummary, 'scenariosLeftOut'>;
-  /** The function names of the selected calls. Selection is by function, because equivalent calls share their scenarios. */
+  /**
+   * The functions that have at least one selected call. All calls of such a function count as selected, since its scenario may have been
+   * built from a different, equivalent call.
+   */
   readonly #selected = new Set<string>();
   readonly #seen = new Set<string>();
 
@@ -117,7 +120,7 @@ export class ChangeSelection {
   narrow(plan: Plan): Plan {
     const isSelected = ({ a, b }: Scenario) =>
       [a, b].some((call) => call.kind !== 'recorded' || this.#selected.has(`${call.module}.${call.function}`));
-    // Derived pairs are not listed as left out: they count as scenarios only after the trial runs of `screen.ts`.
+    // Do not list derived pairs (which no test makes) as left out: they are only guesses, which `screen.ts` might have discarded anyway.
     const made = plan.scenarios.filter(({ derived }) => !derived);
     const leftOut = new Map(made.flatMap((scenario) => (isSelected(scenario) ? [] : [[scenario.id, scenario.name] as const])));
     const writes = plan.writes?.map((group): WriteGroup => {
@@ -126,7 +129,7 @@ export class ChangeSelection {
       return { ...group, scenarios, ...(scenarios.length === 0 && { reason: 'unchanged' }) };
     });
 
-    // List only unexercised functions that reach the change: the tests of the others may not have run.
+    // Report a function as never having written only if it reaches the change. Other functions may have tests that were not run.
     const withoutArity = (name: string) => name.replace(/\/\d+$/, '');
     const idle = (plan.unexercised ?? []).filter(({ name }) => this.impact.reaches(name));
     const seen = new Set([...this.#seen, ...(plan.writes ?? []).flatMap(({ name }) => (name ? [withoutArity(name)] : []))]);

@@ -16,7 +16,7 @@ export interface SubstitutedCall {
 export interface PairDraft {
   /** The recorded call whose snapshot both calls start from. */
   readonly start: CallEvent;
-  /** Chooses the rows to leave out. */
+  /** Returns the rows to remove from the snapshot of `start`. */
   without?(rows: RowIndex): readonly Row[];
   /** Rows to start from in place of those of `start`. */
   readonly snapshot?: Snapshot;

@@ -10,7 +10,10 @@ import { groupedBy, minByCost, overlaps, type Sample } from './samples';
 const maxCopiesPerRequest = 2;
 const maxChildRows = 10;
 
-/** Returns the best candidates that copy a row, for each operation. `samples` are calls that succeeded. */
+/**
+ * Returns up to `maxCopiesPerRequest` pairs for each `Sample.request`, best `rankOf` first. Each pairs a call with the same call on a
+ * copied row. `samples` are calls that succeeded.
+ */
 export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsLoader): readonly PairCandidate[] {
   const deciding = samples.filter(({ reads, writes, searches }) => overlaps(reads, writes) && (searches.size > 0 || reads.size > 1));
   return groupedBy(deciding, ({ request }) => request).flatMap((own) => {
@@ -20,7 +23,8 @@ export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsLoad
         const rank = rankOf(row, sample, rows);
         if (rank === undefined) return [];
         const key = `copy ${sample.request} ${row.table}`;
-        // Prefer the call that writes the most tables: it probably took the branch that handles the last remaining row.
+        // Prefer the call that writes the most tables. It probably took the branch for the last remaining row, such as closing an order
+        // after its last line ships.
         const cost = peersOf(row, sample, rows).length - 100 * sample.writes.size;
         return [{ key, kind: 'copy' as const, rank, cost, drafts: () => draftsOf(sample, index, rowsOf(sample.call)) }];
       });
@@ -31,8 +35,8 @@ export function copiedRowCandidates(samples: readonly Sample[], rowsOf: RowsLoad
 }
 
 /**
- * Returns the child rows to copy along with `row`, such as a user's wallet. Rows that the call's arguments refer to, or that it counts
- * against a limit, stay shared.
+ * Returns the child rows that the call reads and that must be copied with `row`, such as a user's wallet. Excludes rows that the arguments
+ * refer to, and tables whose only writes are inserts, since the call may count those rows against a shared limit.
  */
 function childRowsToCopy(row: Row, { call, reads, writes, alters }: Sample, rows: RowIndex): readonly Row[] {
   const named = rows.namedBy(call).map((reference) => reference.row);
@@ -41,8 +45,8 @@ function childRowsToCopy(row: Row, { call, reads, writes, alters }: Sample, rows
 }
 
 /**
- * Ranks copying `row`, lower being more likely to fail. Returns `undefined` if the calls would share nothing, or would conflict just as a
- * double submit does.
+ * Ranks the pair of one call on `row` and one on its copy. Lower is more likely to fail. Returns `undefined` if the row is unsuitable for
+ * copying, or if the pair would probably find no more than two calls on the same row.
  */
 function rankOf(row: Row, sample: Sample, rows: RowIndex): number | undefined {
   const { call, reads, writes, alters, searches, sets, locks } = sample;
@@ -57,16 +61,16 @@ function rankOf(row: Row, sample: Sample, rows: RowIndex): number | undefined {
 
   const shared = [...writes].filter((table) => (copied.has(table) ? hasContext && searches.has(table) : reads.has(table)));
   if (shared.length === 0 || !(hasContext || overlaps(new Set(shared), searches))) return undefined;
-  // Rank a changed or locked row higher: a lock or guard on that row stops a double submit, but not a call on the copy. Neither does a
-  // unique index on a reference to the row (rank 2).
+  // A copy is worth racing if it gets around a protection that stops two calls on the same row. That may be a lock or a conditional update
+  // on the row (rank 1), or a unique index on a foreign key to the row (rank 2).
   if (overlaps(copied, alters) || locks) return 1;
   const storesReference = [...writes].some((table) => !alters.has(table)) || [...sets].some((column) => /_(?:id|by)$/.test(column));
   return storesReference && hasContext ? 2 : undefined;
 }
 
 /**
- * Returns the rows that share a parent and a state with `row`. Removing them leaves the row and its copy as the last two awaiting the
- * change.
+ * Returns the other rows with the same state as `row` and a common parent, such as an order's other unshipped lines. The caller removes
+ * them, so that `row` and its copy are the last two. Empty unless the call both searches and modifies the table.
  */
 function peersOf(row: Row, { call, alters, searches }: Sample, rows: RowIndex): readonly Row[] {
   if (!alters.has(row.table) || !searches.has(row.table)) return [];

@@ -70,6 +70,6 @@ function differentValueFor(value: string): string | undefined {
   const date = /^\d{4}-\d\d-\d\d/.test(value) ? Date.parse(value.slice(0, 10)) : Number.NaN;
   if (!Number.isNaN(date)) return new Date(date + dayMs).toISOString().slice(0, 10) + value.slice(10);
   if (/^(?:[tf]$|[[{(])/.test(value)) return undefined;
-  // A digit survives the upcasing or downcasing of a code.
+  // Add a digit, so that the value stays the same if the application converts its case.
   return value.includes('@') ? value.replace('@', '2@') : `${value}2`;
 }

@@ -1,6 +1,6 @@
 /**
- * The entry point for derived pairs, which no single test makes: see `siblings.ts`, `copies.ts`, `rivals.ts` and `limits.ts`. They are
- * guesses, which `screen.ts` first runs in both serial orders.
+ * The entry point for derived pairs: pairs of calls that no single test makes, built by varying recorded calls. See `siblings.ts`,
+ * `copies.ts`, `rivals.ts`, `limits.ts` and `repeats.ts`. The pairs are guesses, which `screen.ts` filters with serial runs.
  */
 
 import type { Columns } from '../../../database/database';
@@ -29,7 +29,10 @@ export interface DerivedPairs {
   readonly untried: number;
 }
 
-/** The budget for candidates is half the number of pairs from tests, which bounds their share of the run time, but at least this. */
+/**
+ * The minimum for the cap on derived candidates. Above it, the cap is half the number of pairs taken directly from tests, which bounds the
+ * extra run time.
+ */
 const minCandidateBudget = 80;
 /** Candidates with copied rows get this extra fraction of the budget, so that they displace no candidate that uses a test's real rows. */
 const shareOfCopies = 0.25;
@@ -84,7 +87,7 @@ function pairOf(
   const rest = rows && Object.entries(rows);
   const snapshot = rest ? Object.fromEntries(rest.map(([repo, text]) => [repo, files.store(Buffer.from(text))])) : start.snapshot;
   const { time, environment, environmentText = null } = start;
-  // Keep the test location only if that one test accounts for both calls and their rows.
+  // Report the test's location only if both calls and the snapshot come from that test, and never for a `limit` pair.
   const place = [a, b].every(({ test }) => test === start.test) && kind !== 'limit' ? (start.place ?? null) : null;
   return [
     {
@@ -109,7 +112,7 @@ function applySubstitution({ call, substitution }: SubstitutedCall, files: Recor
   return term && { ...inSources(call), ...(call.check && { check: inSources(call.check) }), arguments: files.store(term) };
 }
 
-/** Parsed rows take some twenty times the size of their text. */
+/** The cache limit, in bytes of snapshot text. It is low because parsed rows take about twenty times as much memory. */
 const maxCachedBytes = 1_000_000;
 
 function cachedRows(files: RecordingFiles, columns: Readonly<Record<string, Columns>>): RowsLoader {

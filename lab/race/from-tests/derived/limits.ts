@@ -21,7 +21,8 @@ export function limitCandidates(samples: readonly Sample[], refusals: readonly S
   const found = refusals.flatMap((refusal) =>
     refusal.checks.flatMap(({ id }) =>
       groupedBy(byCheck.get(id) ?? [], ({ writer }) => writer.request).flatMap(([{ writer, check, table }]) => {
-        // The caller may count the results of a query without `count`. Require two rows then, since one row suggests a duplicate check.
+        // A query without `count` or `sum` may still check a limit, if Elixir code counts the results. Require two existing rows in that
+        // case, since a rejection at one row is more likely a uniqueness check.
         const isLimit = rowsCountedTowardsLimit(refusal, table, rowsOf(refusal.call)).length > (check.counts ? 0 : 1);
         return isLimit ? [{ refusal, writer, table, rank: check.counts ? 0 : 2 }] : [];
       }),
@@ -73,7 +74,8 @@ function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsLo
   if (!moved) return [];
   const call = isRefusedItself ? start : writer.call;
 
-  // Make the second call on behalf of the removed row's owner. Parents that both calls share stay unchanged.
+  // Point the second call at the removed row's parents, e.g. at the user whose booking was removed. Arguments that already refer to one of
+  // those parents, such as the event, stay unchanged.
   const owners = [...gone.parents.values()].flatMap((id) => rows.withId(id) ?? []);
   const references = rowsOf(call).namedBy(call);
   const named = references.map(({ row }) => rows.withId(moved.get(row.id ?? '') ?? row.id));

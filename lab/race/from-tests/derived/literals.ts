@@ -39,7 +39,8 @@ export function distinguishingLiteralsOf(source: string, isWhole: boolean): stri
     /^(?::\w+|true|false|"[a-z_]{2,20}")$/.test(text) &&
     depth <= outer + 1 &&
     (key === undefined ? depth <= outer || text.startsWith(':') : stateNamePattern.test(key));
-  // Strip quotes so that strings sort after atoms, which are less likely to be mere names.
+  // Strip the quotes so that strings sort after atoms. Sampling keeps the variants that sort first, and an atom is more likely than a
+  // string to select an operation.
   return literalsOf(source)
     .filter(tells)
     .map(({ text }) => text.replaceAll('"', ''))

@@ -1,4 +1,7 @@
-/** Pairs competing operations from different tests, such as accept and decline, on the rows of one of those tests. */
+/**
+ * Pairs operations that may exclude each other, such as accept and decline. They may come from different tests, so one call is rewritten to
+ * use the other's rows.
+ */
 import type { PairCandidate, PairDraft, RowsLoader } from './candidate';
 import { stateNamePattern } from './literals';
 import { abstractRowState, stateMismatchDistance } from './rows';

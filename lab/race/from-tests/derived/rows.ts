@@ -57,8 +57,8 @@ export class RowIndex {
         parents: new Map(),
       });
     for (const row of this.#all) this.#identify(row, row.values.get('id'));
-    // Without an `id` column, assume that the first column is the key. In a join table it holds another row's id, which is already taken
-    // and so is skipped.
+    // Without an `id` column, assume that the first column is the primary key. In a join table that column is a foreign key, which
+    // `#identify` ignores because another row already has that id.
     for (const row of this.#all) if (!row.values.has('id')) this.#identify(row, [...row.values.values()][0]);
     for (const row of this.#all) this.#index(row);
   }

@@ -1,6 +1,6 @@
 /**
- * Samples a few recorded calls per function, sequence of statements and kind of arguments. Test location decides which are kept, not log
- * order.
+ * Keeps a few recorded calls for each function, sequence of statements and kind of arguments. It keeps those that sort first by test file
+ * and line, so that the choice does not depend on the order in which the tests ran.
  */
 import { checksum } from '../../../../core/text/checksum';
 import { displayTitleOf, parseSqlAccess, skipReason } from '../pairs';
@@ -10,11 +10,14 @@ import { tableName } from './rows';
 
 export interface Sample {
   readonly call: CallEvent;
-  /** Identifies the operation: the function, plus a hash of arguments such as `:accepted`. Hashed because it appears in scenario ids. */
+  /**
+   * Identifies the operation (not an HTTP request): the function, plus a hash of any arguments that select its behaviour, such as
+   * `:accepted`. The arguments are hashed because this string appears in scenario ids.
+   */
   readonly request: string;
   /** The tables in which the call changed rows. */
   readonly writes: ReadonlySet<string>;
-  /** The subset of `writes` in which the call updated or deleted existing rows. */
+  /** The subset of `writes` that the call changed with a statement other than INSERT. */
   readonly alters: ReadonlySet<string>;
   /** The tables that the call queries. */
   readonly queries: ReadonlySet<string>;

@@ -25,7 +25,10 @@ interface SiblingMatch {
   readonly drafts: readonly PairDraft[];
 }
 
-/** Returns the best candidates that use a similar row, for each operation. `samples` are calls that succeeded. */
+/**
+ * Returns up to `maxSiblingsPerRequest` pairs for each `Sample.request`. Each pairs a successful call with the same call on the most
+ * similar other row of the same table. Calls that count or sum a table that they write come first.
+ */
 export function siblingCandidates(samples: readonly Sample[], rowsOf: RowsLoader): readonly PairCandidate[] {
   return groupedBy(samples, ({ request }) => request).flatMap((own) => {
     const found = own.flatMap((sample) => (overlaps(sample.reads, sample.writes) ? findSiblingMatches(sample, rowsOf) : []));
@@ -86,8 +89,8 @@ function relatedParentIds(row: Row, rows: RowIndex, tables: ReadonlySet<string>)
 }
 
 /**
- * Builds the substitution that swaps a row with `sibling`, and their parents likewise. If the call refers to both, as actor and target,
- * they trade places.
+ * Builds the substitution that swaps the referenced row with `sibling`, and the row's parents with the sibling's. If the arguments contain
+ * both rows, `remove(ann, bob)` becomes `remove(bob, ann)`.
  */
 function swapSubstitution(reference: Reference, sibling: Row, references: readonly Reference[], rows: RowIndex): Substitution {
   const pairs: (readonly [Row | undefined, Row | undefined])[] = [

@@ -42,7 +42,8 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
 
   let distance = 0;
   for (const { row, column } of [...references].sort((x, y) => Number(alters.has(y.row.table)) - Number(alters.has(x.row.table)))) {
-    // For a row that the guest changes, strongly prefer the host's own row whatever its state, or the calls would not conflict.
+    // Prefer rows in the host's arguments, then their parents and children. If the guest modifies the table, this outweighs similarity,
+    // since the calls must modify the same row to conflict.
     const remoteness = (other: Row) => (hosts.includes(other) ? 0 : related.includes(other) ? 1 : 2) * (alters.has(row.table) ? 100 : 1);
     const pool = [...hosts, ...related, ...rows.inTable(row.table).slice(-maxRowsCompared)].filter(({ table }) => table === row.table);
     const partner =
@@ -53,7 +54,8 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
     assign(row, partner);
   }
 
-  // Map tokens by position: a token identifies a row too, but cannot be looked up if only its hash is stored.
+  // Replace the guest's nth token argument with the host's nth. A token identifies a row too, but cannot be found in the snapshot if only
+  // its hash is stored.
   const [tokens = [], hostTokens = []] = [guest, host].map(({ argumentsText }) =>
     stringsOf(argumentsText ?? '').filter((text) => /^[\w+/=.-]{20,}$/.test(text) && !isId(text)),
   );
