@@ -3,8 +3,8 @@ export class LabError extends Error {
   override readonly name: string = 'LabError';
 }
 
-const excerptLines = 30;
-const exceptionLines = 100;
+const outputTailLines = 30;
+const maxExcerptLines = 100;
 
 /**
  * Returns the last lines of a program's output, indented to follow a message. A long exception is shown from its first line, because its
@@ -12,9 +12,9 @@ const exceptionLines = 100;
  */
 export function excerpt(output: string): string {
   const lines = output.trim().split('\n');
-  const tail = Math.max(0, lines.length - excerptLines);
+  const tail = Math.max(0, lines.length - outputTailLines);
   const exception = lines.map((line) => line.trimStart().startsWith('** (')).lastIndexOf(true);
   const start = exception >= 0 ? Math.min(exception, tail) : tail;
-  const kept = lines.slice(start, start + exceptionLines);
+  const kept = lines.slice(start, start + maxExcerptLines);
   return output.trim() === '' ? '' : `\n\n${kept.map((line) => `    ${line}`.trimEnd()).join('\n')}`;
 }

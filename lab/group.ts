@@ -70,7 +70,8 @@ export class NodeGroup {
     this.#files.set(label, copy);
     await copy.switchTo(this.run, project);
     const { members } = this;
-    // Configure the script's node as `a`: the configuration may read `NETSPLIT_NODE` and accept only the labels of cluster members.
+    // The VM that runs a drill's script is not a cluster member. Give it `NETSPLIT_NODE=a`, since the user's configuration may accept only
+    // the labels of members.
     const configuredAs = label === scriptLabel ? 'a' : label;
     return prepareVm(this.run, project, configuredAs, [], { name, cookie: this.#cookie, members, clusterSize: members.length }, copy);
   }

@@ -31,7 +31,7 @@ export interface LabOptions {
   readonly env: Environment;
   /** Netsplit's cache directory. */
   readonly cache: string;
-  /** Receives a warning that the application will be run, then one line for each slow stage. */
+  /** Receives a warning that the application will be run, then one line for each slow stage or notice. */
   readonly progress?: ((message: string) => void) | undefined;
   /** Receives frequent progress updates within a stage. */
   readonly status?: ((text: string) => void) | undefined;
@@ -77,7 +77,10 @@ export interface MixTestOptions {
    * to run no tests.
    */
   readonly args: readonly string[] | (() => readonly string[] | undefined);
-  /** Runs after the code and the configuration are loaded. It must not connect to a database. */
+  /**
+   * Runs after the code and the configuration are loaded. It must not connect to a database, since connections are not yet redirected to
+   * the scratch databases.
+   */
   readonly beforeGuard?: (vm: Vm) => Promise<unknown>;
   /** Runs after the code, the configuration and the database guard are loaded, before the application starts. */
   readonly beforeStart?: (vm: Vm) => Promise<unknown>;
@@ -184,7 +187,7 @@ export class Lab {
     return this.#isolation;
   }
 
-  /** `undefined` if the project configures no Ecto Repo. */
+  /** `undefined` if the project configures no Ecto Repo, or the lab was opened with `inGroups`. */
   get database(): Database | undefined {
     return this.isolation.database;
   }
@@ -204,7 +207,7 @@ export class Lab {
     return this.run.notices;
   }
 
-  /** Aborted when the lab is interrupted or closed, or has refused a database connection. */
+  /** Aborted when the lab is interrupted or closed, or has refused a database connection outside `mix test`. */
   get signal(): AbortSignal {
     return this.run.signal;
   }
@@ -214,7 +217,7 @@ export class Lab {
     return this.isolation.template;
   }
 
-  /** `undefined` without a database server. */
+  /** Returns the connection usage on PostgreSQL. `undefined` with SQLite, without a Repo, or with `inGroups`. */
   async connections(): Promise<ConnectionUsage | undefined> {
     return this.isolation.connections?.();
   }
@@ -227,7 +230,8 @@ export class Lab {
 
   /** Creates another lab for the same build, with its own cookie, nodes and scratch databases. Closing this lab also closes the twin. */
   twin(): Lab {
-    // Share the initial rows: a migration may generate random ids that the application reads at startup.
+    // Give the twin this lab's initial rows. Its own migrations might generate different random ids, which the application may read at
+    // startup.
     const twin = new Lab(
       this.run,
       this.project,
@@ -294,7 +298,7 @@ export class Lab {
     if (this.#nodes.length + count > maxNodes) throw new LabError(`the lab runs at most ${maxNodes} nodes at a time. Ask for fewer.`);
     const copies = await this.#copies(count);
     this.#workingCopies.push(...copies);
-    // Boot after the migrations: booting would slow them down, and the tests are waiting for them.
+    // Wait for the migrations before booting, so as not to compete with them for CPU while `mix test` may be waiting for them too.
     await this.isolated;
     const clusterSize = this.#booted + count;
     const booting = copies.map(async (copy) => {
@@ -407,7 +411,7 @@ export class Lab {
       void vm.exited.then(resolve);
     }).finally(() => vm.stop());
     run.signal.throwIfAborted();
-    // Sync the nodes' files with the mirror: a recorded call may read a file that its test wrote.
+    // Sync the nodes' files with the mirror: a call that is replayed from a test may read a file that the test wrote.
     const updates = this.#workingCopies.map((copy) => copy.update(run, project));
     this.#copying = Promise.allSettled(updates);
     await Promise.all(updates).catch((error) => Promise.reject(diskError(error)));

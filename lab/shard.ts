@@ -1,4 +1,4 @@
-/** Which part of a run belongs to one job of a CI matrix. */
+/** Splits a run's work into shards, one for each job of a CI matrix. */
 import { createHash } from 'node:crypto';
 
 /** `index` counts from 1. */

@@ -11,7 +11,8 @@ export function formatClauseLines(keyword: string, source: string | undefined, n
   const head = name === undefined ? keyword : `${keyword} ${elixirString(name)}`;
   // Use the one-line form only for a simple remote call: other code may parse differently as an argument without parentheses.
   if (/^(?:[A-Z][\w.]*|:\w+)\.\w+[?!]?\([^\n;#()]*\)$/.test(text)) return [`  ${head}${name === undefined ? '' : ','} ${text}`];
-  // Indentation would change a string that spans lines, unless it is a heredoc.
+  // Indent every line only if no string may span lines, since that would change its value. Heredocs are safe: Elixir strips their
+  // indentation.
   const lines = text.replace(heredocPattern, '""').split('\n');
   const indented = lines.every(closesItsQuotes) ? text.replace(/(?<=^|\n)(?!\n)/g, '    ') : `    ${text}`;
   return [`  ${head} do`, indented, '  end'];

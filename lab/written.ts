@@ -32,7 +32,7 @@ export type ParseResult<Block> =
 /** Called for a file that may be a misnamed race or drill file, such as an `.exs` file that is not a test. */
 export type OnMisnamed = (file: string) => void;
 
-/** The files in and below `test/netsplit`, also of the children of an umbrella. */
+/** Returns the race or drill files under `test/netsplit`, in the project and in each umbrella child. */
 export function findProjectScenarioFiles(kind: ScenarioFileKind, root: string, onMisnamed?: OnMisnamed): readonly string[] {
   const apps = path.resolve(root, appsPathOf(root) ?? 'apps');
   const projects = [root, ...entriesOf(apps).map((name) => path.join(apps, name))];
@@ -102,7 +102,7 @@ export async function readScenarioFile<Block extends { readonly name: string; re
   const shown = path.relative(root, resolveSymlinks(file));
   const decoded = decodeText(contentOf(kind, file, shown));
   if ('reason' in decoded) throw new LabError(`${shown} cannot be read: it is ${decoded.reason}. Save it as UTF-8.`);
-  // Elixir takes LF and CRLF, but not CR alone.
+  // Convert each lone CR to LF, since Elixir accepts only LF and CRLF as line endings.
   const parsed = await parse(decoded.text.replace(/\r(?!\n)/g, '\n'));
   if ('error' in parsed) throw new LabError(`${shown}:${parsed.line}: ${parsed.error}`);
   const extra = parsed.blocks[limits.blocks.most];

@@ -65,16 +65,16 @@ function quorumAt(file: FileFacts, offset: number): Quorum | undefined {
   const comparisons = quorumComparisonsIn(file);
   const comparedAt = (at: 'expr' | 'bound'): Quorum | undefined => {
     const found = comparisons.find((comparison) => holds(comparison[at].range) && isNodeQuorum(file, comparison));
-    return found && { range: found[at].range, half: found, ...(countsAbsent(found) ? {} : requirementFieldOf(found)) };
+    return found && { range: found[at].range, half: found, ...(countsAbsent(found) ? {} : certainRequirementOf(found)) };
   };
   const namedHere = (): Quorum | undefined => {
     const found = namedQuorumsIn(file).find(({ value }) => holds(enclosingAssignment(file, value).range));
-    return found && { range: enclosingAssignment(file, found.value).range, half: found, ...requirementFieldOf(found) };
+    return found && { range: enclosingAssignment(file, found.value).range, half: found, ...certainRequirementOf(found) };
   };
   return comparedAt('expr') ?? namedHere() ?? comparedAt('bound');
 }
 
-function requirementFieldOf(half: HalfThreshold): { readonly need?: QuorumRequirement } {
+function certainRequirementOf(half: HalfThreshold): { readonly need?: QuorumRequirement } {
   const [need] = half.needs;
   return need !== undefined && alwaysRequires(half, need) ? { need } : {};
 }

@@ -7,7 +7,7 @@ import type { DatabaseTarget, RepoGroup } from './plan';
 
 /** Redirects the connections of some Repos from their configured databases (`sources`) to a scratch database. */
 export interface DatabaseRoute {
-  /** The Repo whose user created the database. */
+  /** The Repo whose credentials were used to create the scratch database. */
   readonly owner: string;
   readonly repos: readonly string[];
   readonly sources: readonly DatabaseTarget[];
@@ -22,12 +22,12 @@ export interface ScratchAdapter {
   readonly tables: readonly Table[];
   readonly created: readonly CreatedObject[];
   /**
-   * Assigns id ranges, starting at range number `first`, to the movable sequences of either the migrated tables or those added since.
-   * Returns the number of the next free range.
+   * Gives each id sequence its own block of `idRange`, starting at block number `first`, and returns the next free block number. `which`
+   * selects the sequences that the migrations created, or those added since.
    */
   moveIds(which: 'migrated' | 'added', first: number): Promise<number>;
   snapshot(): Promise<string>;
-  /** Returns whether a type or an extension was dropped. */
+  /** Restores the snapshot, and returns whether that dropped a type or an extension. */
   restore(snapshot: string): Promise<boolean>;
   /** Returns `snapshot` plus the added schema objects and the migration versions of the snapshot `extended`. */
   withSchemaOf(snapshot: string, extended: string): string;
@@ -40,7 +40,7 @@ export interface ScratchAdapter {
 /** A scratch database that has no schema yet. */
 export interface UnmigratedScratch {
   readonly route: DatabaseRoute;
-  /** Call it after the migrations. */
+  /** Returns the adapter for this database. Call it after the migrations. */
   open(): Promise<ScratchAdapter>;
 }
 

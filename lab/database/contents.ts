@@ -4,7 +4,7 @@ import type { Columns, CreatedObject, Database, Row, Scratch, Snapshot, Table, U
 
 export class ScratchDatabases implements Database {
   initial: Snapshot = {};
-  /** The number of id ranges assigned to tables that the migrations created. */
+  /** The number of `idRange` blocks assigned to tables that the migrations created. */
   #ranges = 0;
   /** The state after the last migration that `extend` ran or reverted. */
   #extended: Snapshot = {};

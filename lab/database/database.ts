@@ -25,7 +25,7 @@ export interface Column {
   readonly name: string;
   /** The SQL type, or the base type for a domain. In SQLite, the type of the column's field in an Ecto schema, or empty. */
   readonly type: string;
-  /** The unique indexes that include the column. The primary key may be missing. */
+  /** The names of the unique indexes that include the column. Omits a single-column primary key, and in SQLite any primary key. */
   readonly unique?: readonly string[];
 }
 
@@ -40,7 +40,7 @@ export interface UncomparedTable {
   readonly name: string;
   /** Such as `materialized view`. */
   readonly kind: string;
-  /** A token that changes when the table is written to. `undefined` if the table cannot be read. */
+  /** A token that changes when the table is written to. `undefined` for a foreign, virtual or unreadable table. */
   readonly version: string | undefined;
 }
 
@@ -62,11 +62,11 @@ export interface Database {
   readonly scratches: readonly Scratch[];
   /** True for SQLite, where the database belongs to one node and has one writer at a time. */
   readonly isEmbedded: boolean;
-  /** The tables as of the last call of `rows`, `restore` or `adopt`, except the table of migration versions. */
+  /** The tables that the lab compares, which excludes the table of migration versions. `rows`, `restore` and `adopt` refresh the list. */
   readonly tables: readonly Table[];
   /** The schemas and tables created after the migrations, oldest first. Refreshed together with `tables`. */
   readonly created: readonly CreatedObject[];
-  /** The state after the migrations, with the rows that they wrote. */
+  /** The state after the migrations, with the rows that they wrote. A `Lab.twin` takes this state from the original lab. */
   readonly initial: Snapshot;
   snapshot(): Promise<Snapshot>;
   /**
@@ -79,7 +79,7 @@ export interface Database {
    * that reverts it by running `down`. If `down` fails, the next `restore` drops the objects.
    */
   extend(up: () => Promise<unknown>, down: () => Promise<unknown>): Promise<() => Promise<void>>;
-  /** Gives id ranges to the tables that were created after the migrations. */
+  /** Gives the id sequences created after the migrations their own blocks of `idRange`, so that the lab can recognise their ids. */
   adopt(): Promise<void>;
   /** Returns the columns by `Scratch.id`, then by table name as written in a snapshot. */
   columns(): Promise<Readonly<Record<string, Columns>>>;

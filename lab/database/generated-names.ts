@@ -7,8 +7,8 @@ export type Rename = (text: string) => string;
 const objectName = ({ schema, table }: CreatedObject) => table ?? schema;
 
 /**
- * A setup always creates its objects in the same order, so each is mapped by position to its name in the `first` run. The calls run in
- * varying order, so in the names of their objects each word with a digit becomes `*` instead.
+ * Returns a function that makes generated names equal across runs. An object created by the setup gets the name that the object at the same
+ * position had in the `first` run. The racing calls create objects in varying order, so there each word with a digit becomes `*`.
  */
 export function stableNames(
   first: readonly CreatedObject[],
@@ -27,6 +27,6 @@ export function stableNames(
         name,
         name.replace(/[^_]+/g, (word) => (/\d/.test(word) ? '*' : word)),
       );
-  // PostgreSQL folds the case of a name without quotes.
+  // Also try a name with digits in lower case, because PostgreSQL lowercases unquoted names.
   return (text) => text.replace(/[^ .:]+/g, (part) => names.get(part) ?? (/\d/.test(part) ? names.get(part.toLowerCase()) : part) ?? part);
 }

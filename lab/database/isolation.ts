@@ -48,15 +48,15 @@ export interface DatabaseTemplate {
   /** The lowest number of free connection slots on any of the servers, measured after the migrations. */
   readonly freeConnections: number;
   /**
-   * Copies the databases. Any that `former`, the copy of an earlier project version, already has is shared instead, with that version's
-   * schema.
+   * Copies the databases. `former` is the copy made for an older project version. A database that it already has is reused rather than
+   * copied, and so keeps the old schema.
    */
   copy(poolLimit: number, former?: DatabaseCopy): Promise<DatabaseCopy>;
 }
 
 /** Connection usage on the database servers. */
 export interface ConnectionUsage {
-  /** The number of connections that two nodes and the lab use. */
+  /** An estimate of the connections that this lab needs: those now open, but at least `minConnectionsPerRepo` for each Repo. */
   readonly own: number;
   /** The lowest number of free connection slots on any of the servers. */
   readonly free: number;
@@ -67,7 +67,7 @@ export interface Isolation {
   readonly template?: DatabaseTemplate;
   /** Runs `text` as a new migration at `file`, which is relative to the project root. Returns a function that reverts it. */
   addMigration?(file: string, text: string): Promise<() => Promise<void>>;
-  /** `undefined` if the project configures no Ecto Repo. */
+  /** `undefined` if the project configures no Ecto Repo, or if the databases only serve as a `template`. */
   readonly database: Database | undefined;
   /**
    * Redirects the VM's connections to the scratch databases and refuses others. Call it before the application starts. A refused connection

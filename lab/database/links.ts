@@ -21,7 +21,7 @@ export class DatabaseLinks {
 
   constructor(private readonly run: Run) {}
 
-  /** Call it before the node's application starts. */
+  /** Routes the node's database connections through the relay. Call it before the node's application starts. */
   async attach(node: LabNode, { routes }: DatabaseCopy): Promise<void> {
     const detours = routes
       .flatMap(({ scratch }) => scratch.addresses)
@@ -35,7 +35,8 @@ export class DatabaseLinks {
     const server = `${host}:${port}`;
     this.#relay.route(server, port === 0 ? { path: host } : { host, port, autoSelectFamily: true });
     if (port !== 0) return { host: '127.0.0.1', port: await this.#relay.port(label, server) };
-    // Use a Unix socket to relay to one: the server trusts the connecting user, and a TCP port would be open to every local user.
+    // The server listens on a Unix socket, so the relay does too. The server trusts the relay's OS user, and a TCP port would extend that
+    // trust to every local user.
     return { host: await this.#relay.socket(label, server, () => path.join(this.run.temporaryDirectory(), 'database')), port };
   }
 

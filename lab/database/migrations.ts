@@ -12,9 +12,9 @@ export interface MigrationStep {
 /** The argument of `Netsplit.Database.Migrations.run/1`. Paths are relative to the project's root, or absolute. */
 export interface MigrationPlan {
   readonly repo: string;
-  /** The Repo's directory in the sources. */
+  /** The source directory that holds the Repo's migrations and structure dump, such as `priv/repo`. */
   readonly priv: string;
-  /** Set if an alias runs `ecto.load`: the task's working directory and its `--dump-path`. */
+  /** The structure dump to load first, if any: the working directory and `--dump-path` of the `ecto.load` task in an alias. */
   readonly structure: { readonly directory: string; readonly file: string | null } | null;
   readonly steps: readonly MigrationStep[];
 }
@@ -63,7 +63,10 @@ function flagValues(words: CommandWords, ...flags: readonly string[]): readonly 
 
 const setupAliases = ['ecto.setup', 'setup', 'ecto.reset'];
 
-/** Plans the structure load and migration steps of a Repo. `isFirst` means that no other Repo has migrated its database yet. */
+/**
+ * Plans the structure load and migration steps of a Repo. `isFirst` marks the first Repo on an empty database. Other Repos load a dump only
+ * if `ecto.load` names them with `--repo`.
+ */
 export function planMigrations(repo: Repo, { projects, directories }: Aliases, mixEnv: string, isFirst: boolean): MigrationPlan {
   const directoryOf = (application: string | null | undefined) =>
     application && Object.hasOwn(directories, application) ? (directories[application] ?? '.') : '.';
@@ -122,9 +125,9 @@ const coversStep = (step: MigrationStep, other: MigrationStep) =>
 export interface MigrationResult {
   /** Whether a structure dump was loaded or any migration was found. */
   readonly found: boolean;
-  /** The planned directories without migrations. */
+  /** The planned directories that have no migrations. Left empty if a structure dump was loaded. */
   readonly empty: readonly string[];
-  /** Other directories of the Repo that have migrations. */
+  /** Directories in the Repo's `priv` that hold migrations but are not in the plan, such as `tenant_migrations`. */
   readonly others: readonly string[];
 }
 

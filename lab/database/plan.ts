@@ -72,7 +72,7 @@ export function planDatabases(repos: readonly Repo[], allowedHosts: readonly str
     if (adapter !== adapters.postgres && adapter !== adapters.sqlite && (listed || configured)) throw unsupportedAdapter(name, adapter);
     if (target?.database) used.push({ ...repo, target });
     else if (listed) throw new LabError(`${name} has no database in this Mix environment. Set its :database or :url.`);
-    // Any other Repo is refused by the guard if the application starts it.
+    // A Repo that is neither listed nor configured gets no scratch database. If the application starts it, its connections are refused.
   }
 
   const [onServer, onFile] = [adapters.postgres, adapters.sqlite].map((wanted) => used.find(({ adapter }) => adapter === wanted));
@@ -85,7 +85,8 @@ export function planDatabases(repos: readonly Repo[], allowedHosts: readonly str
   const groups = new Map<string, [UsedRepo, ...UsedRepo[]]>();
   const primaries = used.filter((repo) => !repo.readOnly);
   for (const repo of [...primaries, ...used.filter((other) => other.readOnly)]) {
-    // A replica must see its primary's rows.
+    // Treat a read-only Repo as a replica of the writable Repo with the same database name. Both use one scratch database, so that the
+    // replica sees the primary's rows.
     const isReplica = repo.readOnly && !groups.has(databaseKeyOf(repo.target));
     const primary = isReplica ? primaries.find(({ target }) => target.database === repo.target.database) : undefined;
     // Each `:memory:` Repo has its own database.

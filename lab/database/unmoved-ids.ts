@@ -3,8 +3,8 @@ import { idRange } from '../history/ids';
 import type { Row, Table } from './database';
 
 /**
- * The lab recognises ids by their range. This shifts the ids of the `unmoved` tables, and foreign keys to them, into ranges allocated from
- * the end of `idRange`.
+ * The oracles recognise a number as an id if it lies in `idRange`. The `unmoved` tables still generate small ids, so this shifts those ids,
+ * and foreign keys to them, into blocks at the end of that range.
  */
 export function withIdsInRange({ name, primaryKey, foreignKeys }: Table, rows: readonly Row[], unmoved: readonly string[]): readonly Row[] {
   const shifts = [{ columns: primaryKey, table: name }, ...foreignKeys].flatMap(({ columns: [column, ...more], table }) =>

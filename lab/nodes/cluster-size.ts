@@ -9,7 +9,7 @@ const putSize = request<{ size: string }, null>('Netsplit.Cluster', 'put_size');
 
 export const clusterSizeOf = (run: Run, nodes: number): string => run.env.CLUSTER_SIZE || String(nodes);
 
-/** Updates `CLUSTER_SIZE` in a running VM that joins another cluster. */
+/** Updates `CLUSTER_SIZE` in a running VM when its cluster changes. A value that the user set is kept. */
 export const setClusterSize = (run: Run, vm: Vm, nodes: number): Promise<null> => vm.call(putSize, { size: clusterSizeOf(run, nodes) });
 
 /**

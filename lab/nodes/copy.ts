@@ -14,7 +14,10 @@ export interface CopyOptions {
   readonly signal: AbortSignal;
 }
 
-/** `entries` are keyed by the user's real paths. Every symlink is retargeted into `to`, so that no write escapes the copy. */
+/**
+ * Copies the entries, which are keyed by the user's real paths. Every symlink is retargeted into `to`, so that a write through it stays in
+ * the copy.
+ */
 export async function copyEntries(entries: Iterable<readonly [string, Entry]>, { from, to, signal }: CopyOptions): Promise<void> {
   const pending: (() => Promise<void>)[] = [];
   for (const [file, entry] of entries) {

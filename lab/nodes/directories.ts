@@ -69,7 +69,7 @@ export function createRunDirectory(parent: string): string {
 function processStartToken(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The fields after the program's name, which may have spaces.
+    // Split only after the parenthesized program name, which may contain spaces.
     const [state, ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return state === 'Z' ? 'exited' : digest(readFileSync('/proc/sys/kernel/random/boot_id', 'utf8'), fields[18] ?? '');
   } catch {
@@ -96,7 +96,7 @@ export function tryLock(file: string): boolean {
   }
   const holder = linkTarget(file);
   const stat = lstatSync(file, { throwIfNoEntry: false });
-  // A lock that is not a symlink is stale: a tool that copied the cache left it.
+  // Locks are created as symlinks. Treat any other file as a stale lock, left by a tool that copied the cache.
   if (!stat || (stat.isSymbolicLink() && (holder === undefined || isLockHeld(holder, stat.mtimeMs)))) return false;
   remove(file);
   return tryLock(file);

@@ -19,7 +19,10 @@ export interface Elixir {
 const versionProbeScript = String.raw`IO.puts(Enum.join(["\nnetsplit", System.version(), System.otp_release(), :code.root_dir(), :code.lib_dir(:elixir)], "\t"))`;
 const requiredVersionsText = 'Elixir 1.14 or later on Erlang/OTP 25 or later';
 
-/** Detection starts a VM, so the result is cached, but only if the PATH leads to the real executables rather than to shims. */
+/**
+ * Detects the installation. That starts a VM, so the result is cached, unless the PATH leads to a version manager's shims, which may select
+ * another version next time.
+ */
 export async function findElixir(run: Run, root: string): Promise<Elixir> {
   const programs = ['elixir', 'erl'].map((name) => findOnPath(name, run.env, root));
   const file = path.join(run.cache, 'elixirs', `${digest(JSON.stringify(programs))}.json`);

@@ -20,11 +20,14 @@ export interface Layout {
   readonly directory: string;
   /** The files and directories that are copied into the mirror. */
   readonly roots: readonly string[];
-  /** Absolute paths inside these directories are redirected to the copy. They are `roots` plus the enclosing git repository. */
+  /**
+   * Absolute paths inside these directories are redirected to the copy. They are `roots`, plus the enclosing git repository unless that
+   * contains the home directory.
+   */
   readonly guarded: readonly string[];
   /** Directories whose files a node copies only on first use: the dependencies and the build. */
   readonly lazy: readonly string[];
-  /** Directories that are never redirected, even inside the project, such as the cache and the toolchain. */
+  /** Directories that are not redirected even though they may be inside `guarded`, such as the cache and the toolchain. */
   readonly real: readonly string[];
   /** For an old version: the directory holding the files that differ from the working tree. */
   readonly exported?: string;

@@ -16,7 +16,7 @@ export type Entry =
 export interface Listing {
   /** Keyed by absolute path, including all ancestors up to `/`. A directory precedes its contents. */
   readonly entries: ReadonlyMap<string, Entry>;
-  /** The selected roots, plus the targets of symlinks that point outside them. */
+  /** The selected roots. With `followsLinks`, also the targets of symlinks that point outside them. */
   readonly roots: readonly string[];
   /** Paths omitted for their size: single files, and directories that are listed without their ignored contents. */
   readonly leftOut: readonly string[];
@@ -104,7 +104,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
 
   for (const root of roots) {
     for (const directory of selfAndAncestors(root).slice(1).reverse()) entries.set(directory, { kind: 'directory' });
-    // A symlink's target is not part of the repository, so omit it if it is large, like an ignored directory.
+    // Git's ignore rules may not cover a root that was reached through a symlink, so treat it as ignored: omit it if it is large.
     const isHeavy = linked.includes(root) && !selection.isWhole(root) && isLarge(measureDiskUsage(root));
     if (isHeavy) leftOut.add(root);
     if (!isHeavy) await add(root, inheritedIgnoreRules(root));
@@ -187,7 +187,8 @@ function childrenToOmit(directory: string, ignored: readonly Dirent[]): { droppe
   const weighed = ignored.map((child) => ({ child, ...measureDiskUsage(path.join(directory, child.name)) }));
   const [heavy, light] = [weighed.filter(isLarge), weighed.filter((each) => !isLarge(each))];
   const sum = (key: keyof DiskUsage) => light.reduce((total, each) => total + each[key], 0);
-  // Ignored files next to `mix.exs` are unrelated to each other, so their total size does not count.
+  // Do not apply the total limit next to `mix.exs`: ignored files there are unrelated, and dropping them all would lose files such as
+  // `.env`.
   if (isLarge({ files: sum('files'), bytes: sum('bytes') }) && !existsSync(path.join(directory, 'mix.exs'))) return all;
   return { dropped: new Set(heavy.map(({ child }) => child)), named: heavy.map(({ child }) => path.join(directory, child.name)) };
 }

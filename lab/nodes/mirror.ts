@@ -15,7 +15,7 @@ import { resolveSymlinks, stripTreePrefix } from './paths';
 export interface DependencyLocations {
   /** The directory of the fetched dependencies. */
   readonly deps: string;
-  /** The directories of the path dependencies. */
+  /** The directories of the path dependencies. `Mirror.sources` keeps only those that must be copied separately. */
   readonly paths: readonly string[];
 }
 
@@ -105,7 +105,8 @@ export class Mirror {
 
     const stale = [...this.#listing.entries].filter(([file, entry]) => !this.#isCurrent(file, entry));
     for (const [file] of stale) remove(this.tree + file);
-    // Give edited files the current time: one edited while the last run was compiling would look older than its build to Mix.
+    // Give edited files the current time, so that Mix recompiles them. A file saved while the last run was compiling would otherwise look
+    // older than its build.
     const deps = resolveSymlinks(sources.deps);
     const isEdited = (file: string) => file in state.stamps && !isWithin(deps, file);
     const dated = stale.map(
@@ -166,7 +167,8 @@ export class Mirror {
   }
 
   /**
-   * Returns the topmost paths in the mirror that are not in the listing. Also deletes any file that should be a directory, and vice versa.
+   * Returns the topmost paths in the mirror that are not in the listing, except the build and the cloned `.git`. Also deletes any file that
+   * should be a directory, and vice versa.
    */
   #extras(directory = '/'): readonly string[] {
     return entriesOf(this.tree + directory).flatMap((name) => {

@@ -120,7 +120,7 @@ export async function prepareVm(
   return { copy, command, loadInto };
 }
 
-/** The files of a node, and how to start its VM. A node that restarts keeps them. */
+/** A node's working copy, the command that starts its VM, and the function that loads the application. */
 export type PreparedVm = Awaited<ReturnType<typeof prepareVm>>;
 
 export class LabNode {
@@ -152,7 +152,7 @@ export class LabNode {
     return new LabNode(label, name, await vm.call(listeningPort, {}), vm, copy, project.mixEnv);
   }
 
-  /** Whether the application is started. */
+  /** Whether the application may be running. True from the beginning of `startApplication`, even if that fails, until it is stopped. */
   get isRunning(): boolean {
     return this.#isRunning;
   }

@@ -29,7 +29,7 @@ export function reportCopyProblems(run: Run, root: string, { listing, sources }:
     );
 }
 
-/** Reports large directories above the project that the application listed and the VM did not copy. */
+/** Adds a notice whenever the application lists a directory outside the project that is too large for the VM to copy on demand. */
 export function watchUncopiedPaths(run: Run, root: string, vm: Vm): void {
   vm.on(event<string>('left_out'), (directory) => reportUncopiedPaths(run, root, [directory]));
 }

@@ -1,6 +1,6 @@
 /**
- * Another version of the project, stored as a diff against the user's files. Its entries use the same real paths, so access to those files
- * is redirected to a copy in this version too.
+ * Another version of the project, stored as a diff against the working tree. It is keyed by working tree paths, so the same path
+ * redirection works for both versions.
  */
 import { isWithin, selfAndAncestors } from '../../host/paths';
 import type { Entry, Listing } from './listing';

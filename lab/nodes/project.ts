@@ -27,9 +27,11 @@ export interface Application {
   readonly ebin: string;
 }
 
-/** The project as `Mix.Tasks.Netsplit.Build` reports it. Paths are absolute. */
+/** The project's description, derived from the report of `Mix.Tasks.Netsplit.Build`. */
 interface BuildDescription {
-  /** The user's own applications: the single one or the umbrella's children, plus the path dependencies of a poncho project. */
+  /**
+   * The user's own applications: the single one or the umbrella's children, plus the path dependencies that `isOwnPathDependency` accepts.
+   */
   readonly applications: readonly Application[];
   /** The `ebin` directories of the dependencies. */
   readonly dependencies: readonly string[];
@@ -63,7 +65,10 @@ export interface Project extends BuildDescription, BuildLocation {
   exclusively<T>(work: () => Promise<T>): Promise<T>;
   /** Whether no other run has updated the mirror since this one did. */
   isUntouched(): boolean;
-  /** Takes the Mix VM that found the build up to date, if it is still waiting to run the tests. Call this inside `exclusively`. */
+  /**
+   * Returns, at most once, the Mix VM that checked the build and is waiting to run the tests. `undefined` if there is none, or another run
+   * has since updated the mirror. Call this inside `exclusively`.
+   */
   takeMix(): Promise<Vm | undefined>;
 }
 
@@ -252,8 +257,8 @@ async function compile(
 }
 
 /**
- * Whether a path dependency is the user's own code, as in a poncho project: it is in the same repository, and is neither vendored nor a Hex
- * package.
+ * Guesses whether a path dependency is the user's own code: it is in the same repository, is not in a vendor directory, and has no
+ * `package:` in its `mix.exs`.
  */
 function isOwnPathDependency(directory: string, root: string): boolean {
   const [repository, manifest] = [repositoryOf(root), path.join(directory, 'mix.exs')];

@@ -82,7 +82,7 @@ export class Relay {
   }
 }
 
-/** A paused socket stops reading, so the kernel's buffers fill and the sender blocks, as on a real network. */
+/** One proxied connection. While `silent` it stops reading, so the kernel's buffers fill and the sender blocks, as on a real network. */
 class Connection {
   readonly closed: Promise<void>;
   #onClosed = () => {};

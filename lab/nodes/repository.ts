@@ -33,7 +33,8 @@ export async function cloneRepository(run: Run, mirror: Mirror, top: string, com
   // A push from the copy must not reach the user's repository.
   await git(clone, '--git-dir=.', 'config', '--remove-section', 'remote.origin');
   if (commit) {
-    // Add the alternates by hand: a clone of a shallow repository shares no objects, and has only those of branches and tags.
+    // Point the clone at the user's object store explicitly. Git ignores `--shared` for a shallow repository and copies only branches and
+    // tags, which may not include `commit`.
     const theirs = path.resolve(top, (await git(top, 'rev-parse', '--git-common-dir')).output.trim());
     writeFileSync(path.join(clone, 'objects/info/alternates'), `${path.join(theirs, 'objects')}\n`);
     if (existsSync(path.join(theirs, 'shallow'))) cpSync(path.join(theirs, 'shallow'), path.join(clone, 'shallow'));

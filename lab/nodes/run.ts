@@ -6,7 +6,10 @@ import { type Command, type Environment, startChild } from './child';
 import { createRunDirectory, remove } from './directories';
 import { Vm } from './vm';
 
-/** The length of the usual `TMPDIR` on macOS, where the path of a Unix socket has at most 104 bytes. */
+/**
+ * The longest `TMPDIR` to give a node, in bytes. It is the usual length on macOS, and leaves room for a Unix socket's name within the
+ * 104-byte path limit.
+ */
 const maxTemporaryPath = 48;
 
 export class Run {

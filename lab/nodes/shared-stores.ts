@@ -10,7 +10,10 @@ import type { Project } from './project';
 
 const absolutePathPattern = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
 const socketConnectPattern = /:(?:gen_tcp|ssl)\.connect\b/;
-/** Replication slots and the oldest open transaction belong to the whole server. */
+/**
+ * Matches uses of replication slots or of the oldest open transaction. Both are server-wide, so separate scratch databases do not isolate
+ * them.
+ */
 const serverWideStatePattern = /Postgrex\.ReplicationConnection|_replication_slot\(|_snapshot_xmin\(/;
 
 /**
@@ -44,16 +47,16 @@ export function packagesOf({ dependencies }: Project, sources: string): (NonNull
   });
 }
 
-/** The environment variables that the sources read. */
+/** Returns the variable names that the sources pass as literals to `get_env` or `fetch_env`. */
 export const envVariablesIn = (sources: string): readonly string[] =>
   [...sources.matchAll(/(?:get|fetch)_env!?\( ?"(\w{1,80})"/g)].map(([, name = '']) => name);
 
-/** The configuration of this Mix environment, without comment lines. */
+/** Returns the text of the main config file, this Mix environment's file and `runtime.exs`, without comment lines. */
 export function configurationOf({ config, mixEnv }: Project): string {
   return readWithoutComments([config, ...[`${mixEnv}.exs`, 'runtime.exs'].map((name) => path.join(path.dirname(config), name))]);
 }
 
-/** The user's code and configuration, without comment lines. */
+/** Returns the text of the configuration and of the `.ex` files under each application's `lib`, without comment lines. */
 export function readProjectSourceText(project: Project): string {
   const code = project.applications.flatMap(({ directory }) => {
     const lib = path.join(directory, 'lib');

@@ -23,9 +23,10 @@ export const userBuildOf = ({ env }: Run, root: string, mixEnv: string): string 
   resolveSymlinks(path.resolve(root, env.MIX_BUILD_PATH ?? path.join(env.MIX_BUILD_ROOT ?? '_build', mixEnv)));
 
 /**
- * Discards the lab's build of an application whenever the user has deleted or fully rebuilt theirs, which is how users fix staleness that
- * Mix misses. Seeds each fetched dependency from the user's build, so that even the first run need not compile it, unless `rebuilt` lists
- * another version of it. `Netsplit.UserBuild` seeds the other applications.
+ * Discards the lab's build of an application if the user has deleted or fully rebuilt theirs, so that `mix clean` also fixes a stale build
+ * in the lab.
+ * Copies fetched dependencies from the user's build to save compiling them, except those in `rebuilt` and those that embed a project path.
+ * `Netsplit.UserBuild` copies the other applications.
  */
 export async function syncWithUserBuild(
   run: Run,
@@ -43,7 +44,8 @@ export async function syncWithUserBuild(
     const hasChanged = mirror.hasChanged(`build of ${name}`, other ?? oldestModuleTime(modules));
     return { source, target: path.join(build, 'lib', name), modules, isFetched, hasChanged };
   });
-  // Mix notices a new version of a dependency only when it compiles that dependency itself, so force the other applications to rebuild.
+  // Mix recompiles dependents only if it compiled the changed dependency itself. Here the dependency may be copied in, so discard the
+  // builds of the project's applications and path dependencies.
   const hasNewDependency = applications.some(({ isFetched, hasChanged }) => isFetched && hasChanged);
   for (const { source, target, modules, isFetched, hasChanged } of applications) {
     if (hasChanged || (hasNewDependency && !isFetched)) remove(target);
@@ -57,7 +59,7 @@ export async function syncWithUserBuild(
   }
 }
 
-/** The time of the oldest module, which changes only when all are compiled again. Empty without modules. */
+/** Returns the mtime of the oldest module, or '' if there is none. A change in it is taken as a sign of a full rebuild. */
 function oldestModuleTime(files: readonly string[]): string {
   const times = files.flatMap((file) => (file.endsWith('.beam') && statSync(file, { throwIfNoEntry: false })?.mtimeMs) || []);
   return times.length === 0 ? '' : String(times.reduce((a, b) => Math.min(a, b)));

@@ -11,11 +11,11 @@ import type { Project } from './project';
 import type { Run } from './run';
 
 export class WorkingCopy {
-  /** The entries that each copied directory started with. */
+  /** The entry names and mtime of each directory as of the last copy, so that `removeNewFiles` can tell which files are new. */
   readonly #contents = new Map<string, { readonly names: ReadonlySet<string>; modified: number }>();
 
   #entries: ReadonlyMap<string, Entry> = new Map();
-  /** The project's files that the node has changed or removed, as of the last `switchTo`. */
+  /** The files that the node has created, changed or removed, as of the last `switchTo`. */
   readonly #touched = new Set<string>();
 
   private constructor(
@@ -76,7 +76,8 @@ export class WorkingCopy {
     const isLazy = lazy.some((directory) => isWithin(directory, file));
     if (now.kind !== 'file') return copied ? copied.kind === now.kind : isLazy;
     if (copied) return copied.kind === 'file' && copied.size === now.size && Math.abs(copied.mtimeMs - now.mtimeMs) < 1;
-    // The VM copies any other file on first use, and truncates its mtime to seconds.
+    // A file that is not in `#entries` may have been copied by the VM on first use. Such a copy has its source's size, and its mtime
+    // truncated to seconds.
     const isSame = ({ size, mtimeMs }: Stats) => size === now.size && Math.floor(mtimeMs / 1000) * 1000 === now.mtimeMs;
     const trees = isLazy ? [mirror] : [exported ?? '', ''];
     return (await Promise.all(trees.map((tree) => lstat(tree + file).then(isSame, () => false)))).includes(true);
@@ -99,13 +100,13 @@ export class WorkingCopy {
     return path.join(this.home, 'tree');
   }
 
-  /** Removes the files and directories that were created since the copy was made. */
+  /** Removes the files and directories that were created since `update` last copied anything. */
   removeNewFiles(): void {
     for (const [directory, content] of this.#contents) {
       const modified = statSync(directory, { throwIfNoEntry: false })?.mtimeMs;
       if (modified === undefined || modified === content.modified) continue;
       for (const name of entriesOf(directory)) if (!content.names.has(name)) remove(path.join(directory, name));
-      // Timestamps are coarse: a directory that has changed once is always listed again.
+      // Make every later call list this directory: mtimes are coarse, so another change might leave the mtime as it is.
       content.modified = Number.NaN;
     }
   }

@@ -1,4 +1,7 @@
-/** Plans trials from a test's single-node run. Each separates a write from a read of the same store, by node or by a restart. */
+/**
+ * Plans trials, which are reruns of a test with two nodes, from its single-node run. A trial's `Placement` separates a write from a read of
+ * the same store, by node or by a restart.
+ */
 import type { Placement, Step, TestRun } from '../history/steps';
 import { type Crossing, isSubscription, mayAccessSameEntry, mustSeeRemoteWrites } from '../oracles/steps/crossings';
 import { changesRows, isGet, isRequestSocketOrJob, type StoreUsage, siteOf } from '../oracles/steps/usage';
@@ -41,7 +44,7 @@ export function attemptsFor(run: TestRun, usage: StoreUsage, rolling: boolean): 
     attempts.set(key, attempt);
     attempt.crossings.push(crossing);
   };
-  // The events of a socket stay on the node of its mount.
+  // A socket's events must run on the node that mounted it, so place them by the index of the mount step.
   const visitOf = ({ step, index }: Crossing['read']) => step.socket ?? index;
   const isOpenAt = (at: number) => run.steps.some(({ socket }, index) => index >= at && (socket ?? at) < at);
   const isLocal = ({ store }: Crossing['write']) => usage.stores.get(store)?.kind !== 'cluster';

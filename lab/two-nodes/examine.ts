@@ -1,4 +1,7 @@
-/** Runs one attempt, and finds the cause of its symptom by experiment. */
+/**
+ * Runs a test with its steps spread over two nodes. If it misbehaves, finds the responsible stores by rerunning it with some of them shared
+ * between the nodes.
+ */
 import type { Placement, Trial } from '../history/steps';
 import { failedAssertion } from '../oracles/steps/assertions';
 import { type Crossing, crossingsIn, isSubscription } from '../oracles/steps/crossings';
@@ -6,7 +9,10 @@ import { differentAnswers } from '../oracles/steps/same-answers';
 import type { Symptom } from '../oracles/steps/symptom';
 import type { StoreUsage } from '../oracles/steps/usage';
 
-/** A crossing confirmed as a cause: the trial's symptom disappears once its store is shared between the nodes. */
+/**
+ * A write/read pair confirmed as a cause: the symptom disappears once the lab shares its store between the nodes, or keeps it over the
+ * restart.
+ */
 export interface Cause extends Crossing {
   readonly trial: Trial;
   readonly symptom: Symptom;
@@ -25,8 +31,8 @@ export const replicationMs = 1200;
 class InconclusiveError extends Error {}
 
 /**
- * Runs the trials for one placement. `isKnown` returns whether a crossing already has a finding, and `isDoubted` whether its store has
- * failed or is inconclusive.
+ * Runs the trials for one placement. `isKnown` selects write/read pairs that need no finding, because they have one or belong to another
+ * shard. `isDoubted` also selects those whose store is already inconclusive.
  */
 export async function examine(
   run: (placement: Placement) => Promise<Trial>,
@@ -37,7 +43,7 @@ export async function examine(
   const observe = async (wanted: Placement) => {
     const trial = await run(wanted);
     if (trial.spoiled) throw new InconclusiveError(trial.spoiled);
-    // Repeated reads may break the test's own assertions.
+    // When reads are repeated, compare only the nodes' results: the extra calls may break the test's own assertions.
     return { trial, symptom: wanted.repeats ? differentAnswers(trial) : failedAssertion(trial) };
   };
   const sharing = (shared: readonly string[], pauseMs = 0) => observe({ ...placement, shared, pauseMs });
@@ -45,7 +51,8 @@ export async function examine(
 
   const alone = () => observe({ everywhere: placement.everywhere, shared: [], pauseMs: 0 });
 
-  // Find reads that miss a write without failing the test: a rate limit is still per node even if no test reaches it.
+  // Find reads that miss a write without failing the test. For example, a per-node rate limit counter is a problem even if no test reaches
+  // the limit.
   const unnoticedIn = async (trial: Trial) => {
     let crossings = [...crossingsIn(trial, usage).values()].filter(
       (each) => !usage.isCache(each.write.store) && !isSubscription(each.read, usage) && !isDoubted(each),
@@ -95,7 +102,8 @@ export async function examine(
     }
     if (causes.length > 0 && (await observe(sharedRun.trial.placement)).symptom)
       throw new InconclusiveError('it passes and fails at random');
-    // If the lab relayed a broadcast, that alone may have kept the other stores in sync, so they do not count as passed.
+    // Sharing a broadcast means that the lab delivers it to both nodes. That alone may have kept the other stores in sync, so do not count
+    // them as passed.
     const isRelayed = shared.some((store) => usage.stores.get(store)?.kind === 'broadcast');
     return { causes, crossed: isRelayed ? [] : crossedIn(sharedRun.trial) };
   } catch (error) {
@@ -109,7 +117,10 @@ const readSignature = ({ index, store }: Crossing['read'], { steps }: Trial): st
     .flatMap((touch) => (touch.store === store && touch.node === steps[index]?.node ? [touch.saw ?? touch.does] : []))
     .join();
 
-/** Returns the written stores. Those that may only forward a write (broadcasts, libraries, processes) come first, to be ruled out first. */
+/**
+ * Returns the written stores that could explain a symptom. Those that may only forward a write (broadcasts, libraries, processes) come
+ * first, so that they are ruled out before the store that holds the data.
+ */
 function suspectStoresIn(trial: Trial, usage: StoreUsage): readonly string[] {
   const kindOf = (store: string) => usage.stores.get(store)?.kind;
   const written = usage.accessesIn(trial).flatMap(({ does, store }) => (does === 'write' ? [store] : []));

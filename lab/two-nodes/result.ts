@@ -15,9 +15,9 @@ export interface TestDrillOptions extends LabOptions {
   readonly rolling?: boolean | undefined;
   readonly changes?: Changes | undefined;
   readonly shard?: Shard | undefined;
-  /** The time limit for the two-node trials, excluding the initial single-node run. */
+  /** The time limit for the two-node trials, excluding the initial single-node run. It starts anew for each edit that is tried. */
   readonly budgetMs?: number | undefined;
-  /** Called before each test that is tried on two nodes. */
+  /** Called before each test that has two-node trials planned, even if they are then skipped. */
   readonly onTest?: ((test: Test, finished: number, total: number) => void) | undefined;
   /** Returns the candidate edits for a failure, best first. `texts` has the file contents after earlier proven edits, keyed by path. */
   readonly editsFor?: ((failure: StoreFailure, root: string, texts: ReadonlyMap<string, string>) => Promise<readonly Edit[]>) | undefined;
@@ -36,7 +36,7 @@ export interface StoreFailure {
   readonly rule: 'drill-state-on-one-node' | 'drill-state-lost-at-deploy';
   readonly severity: Severity;
   readonly message: string;
-  /** The location of the write. */
+  /** The location of the write, or of the test if that is unknown. */
   readonly place: Place;
   readonly read?: Place;
   readonly store: Store;
@@ -56,8 +56,8 @@ export interface StoreFailure {
  * - `failed`: the store caused a failure.
  * - `passed`: tests crossed it without a failure.
  * - `local`: it is intentionally node-local.
- * - `inconclusive`: tests could cross it, but the trials proved nothing.
- * - `not-crossed`: a request writes it, but no test reads it in another step.
+ * - `inconclusive`: tests could cross it, but their trials proved nothing or did not run.
+ * - `not-crossed`: the application writes it, but no passing test has a read that can be separated from the write.
  */
 export interface StoreResult extends Store {
   readonly status: 'failed' | 'passed' | 'local' | 'inconclusive' | 'not-crossed';
@@ -77,12 +77,14 @@ export interface TestDrillReport {
   readonly failures: readonly StoreFailure[];
   readonly stores: readonly StoreResult[];
   readonly tests: {
-    /** The number of tests in the single-node run. May be 0 with `changes`. */
+    /** The number of tests in the single-node run. It is 0 if the `changes` option selects no test. */
     readonly ran: number;
     readonly onTwoNodes: number;
     /** Tests that already fail on one node. */
     readonly failing: readonly TestWithReason[];
-    /** Tests that cannot run on two nodes, or fail there without a confirmed cause. */
+    /**
+     * Tests that cannot run on two nodes, fail there without a confirmed cause, or were skipped because similar tests were inconclusive.
+     */
     readonly inconclusive: readonly TestWithReason[];
     /** The number of tests still waiting for their trials when the run stopped. */
     readonly notRun: number;

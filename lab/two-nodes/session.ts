@@ -111,7 +111,7 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
     },
     afterTests: (vm) => (surveying = survey(vm)),
   });
-  // The VM may end in the middle of a trial, and the results until then still count.
+  // Do not throw yet if `mix test` failed: if its VM died during a trial, the results so far are still returned.
   await Promise.allSettled([testing]);
   await surveying;
   if (session?.stopped) return session;

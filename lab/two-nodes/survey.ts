@@ -9,7 +9,7 @@ import type { StoreResult, TestDrillOptions, TestWithReason } from './result';
 
 const severities = ['error', 'warning', 'info'];
 
-/** After this many inconclusive tests for one pair of write and read sites, further tests of that pair are skipped. */
+/** Once a pair of write and read locations has been inconclusive this many times, trials that cover only such pairs are skipped. */
 const maxInconclusiveTests = 3;
 
 type ConclusiveOutcome = Exclude<Outcome, { inconclusive: string }>;
@@ -138,7 +138,8 @@ export class StoreSurvey {
       const failed = [...this.causes.values()].map(({ write }) => write);
       const cause = failed.find((write) => write.store === store.name);
       if (cause) return [{ ...result, written: cause.place ?? first.place, status: 'failed' }];
-      // Omit a server or broadcast that accompanies a failed write in the same file: to its author, it is part of that store.
+      // Omit a process or broadcast that a failed write's step also used from the same file. It is probably part of the failed store's
+      // implementation, which is already reported.
       const isBeside = ({ step, place }: Crossing['write']) =>
         step.touches.some((touch) => touch.store === store.name && touch.place?.path === place?.path);
       if ((store.kind === 'process' || store.kind === 'broadcast') && failed.some(isBeside)) return [];

@@ -8,7 +8,7 @@ export const isFalse = (answer: string): boolean => answer === 'false' || answer
 export const isRefusal = (answer: string): boolean => /^(?:(?:\{:ok, )?\{?:(?:error|badrpc|aborted)\b|\*\* |no answer$)/.test(answer);
 
 /**
- * Whether the answer is an atom or tagged tuple other than a success, such as `:busy` or `false`. It counts as a refusal if the call used
- * to succeed.
+ * Whether the answer is an atom or tagged tuple other than a success, such as `:busy` or `false`. Callers decide from context whether it is
+ * a refusal.
  */
 export const isNonSuccessTag = (answer: string): boolean => /^(?:\{?:\w|false$|nil$)/.test(answer) && !isSuccess(answer);

@@ -3,8 +3,8 @@ import type { BehaviourChanges, Check, VerdictReason } from './result';
 import { newRefusal } from './script-refusals';
 
 /**
- * Compares a drill's availability in both versions. A loss counts only if every run shows it, because a busy machine can delay one
- * failover.
+ * Compares a drill's availability in both versions. A service counts as lost only if no run of the new version provided it, because a busy
+ * machine can delay one failover.
  */
 export function drillLosses(old: Check, now: Check): BehaviourChanges {
   const dead = now.basics?.find(({ what, isProvided }) => !isProvided && old.basics?.some((each) => each.what === what && each.isProvided));

@@ -1,7 +1,7 @@
 /**
  * Detects a change that passes a race by dropping behaviour, such as refusing a call or skipping a write. `race --fix` rejects any
- * difference in the serial runs, but a person's fix may add a column or reshape a return value. So here only lost behaviour counts, and
- * other differences are notes.
+ * difference in the serial runs, but a person's fix may add a column or reshape a return value. So here only regressions count, and other
+ * differences are notes.
  */
 import { truncateLine } from '../../core/text/words';
 import type { History, Side } from '../history/race';
@@ -12,7 +12,10 @@ import { isFalse, isNonSuccessTag, isRefusal, isSuccess } from './answers';
 import { type Effect, effectOf } from './race-effects';
 import type { BehaviourChanges, Check, VerdictReason } from './result';
 
-/** The effect of one call on one version, when run alone and when run after the other call. `second` is undefined in a crash-only race. */
+/**
+ * The effect of one call on one version, when run alone and when run after the other call. `second` is undefined if that order did not run,
+ * as in a scenario that only tests crashes.
+ */
 interface CallEffects {
   readonly alone: Effect;
   readonly second: Effect | undefined;
@@ -59,7 +62,8 @@ const shortAnswer = ({ answer }: Effect): string => truncateLine(answer, 80);
 function isNewlyRefused(was: Effect, is: Effect): boolean {
   if (isRefusal(was.answer) || is.answer === was.answer) return false;
   if (isRefusal(is.answer) || (isFalse(is.answer) && isSuccess(was.answer))) return true;
-  // A read-only call that merely returns a different atom has not been refused.
+  // An ambiguous result such as `:busy` is a refusal only if the call is not seen to change state. Even then it is none if the old call
+  // also changed nothing and returned such a tag.
   return isNonSuccessTag(is.answer) && !(is.hasState && is.acts) && (was.acts || !isNonSuccessTag(was.answer));
 }
 
@@ -69,27 +73,27 @@ function changeWhenRunAlone(
   { alone: is, second }: CallEffects,
   old: Check,
 ): BehaviourChange | undefined {
-  // With no state to compare, a renamed success (`:acquired`) can be told from a refusal (`:busy`) only by a second call returning
-  // something else.
+  // A new atom may be a renamed success (`:acquired`) or a refusal (`:busy`). With no state to compare, take it as a success if the call is
+  // refused with a different result when it runs second.
   const isRenamed = !is.hasState && !isRefusal(is.answer) && !isFalse(is.answer) && second !== undefined && isNewlyRefused(is, second);
   if (isNewlyRefused(was, is) && !isRenamed)
     return { kind: 'loss', message: `call ${side} alone returned ${shortAnswer(was)}, and is now refused: ${shortAnswer(is)}.` };
-  // A failing call that no longer writes may just be rolled back now. Count it only if that write was the raced one, as when counting
-  // failed attempts.
+  // If the old call returned an error, a missing write is usually fine: the fix may now roll it back. Report it only if the race seems to
+  // have been about that write, such as a counter of failed logins.
   const isWriteRaced = hasFailureOfKind(old, 'state') && formerSecond?.answer === was.answer && !was.answer.startsWith('** ');
   const lost = isRefusal(was.answer) && !isWriteRaced ? undefined : lostWrite(was, is);
   return lost ? { kind: 'worse', message: `call ${side} alone no longer ${lost}.` } : undefined;
 }
 
 /**
- * The rules whose failures take the serial orders as correct. A fix for another kind of failure, such as a crash, may legitimately change
- * what a second call does.
+ * The rules that assume that running the calls one after the other gives the correct result. A fix for another kind of failure, such as a
+ * crash, may legitimately change what the second call does.
  */
 const serialReferenceRules: readonly string[] = ['race-not-serializable', 'race-nodes-differ', 'race-call-fails'];
 
 /**
- * Compares a call's behaviour after the other call. The oracle uses the serial orders as its reference, so a race would also pass if a
- * change put the bug in them.
+ * Compares, between the versions, what a call does when it runs after the other call. A race passes if it matches a serial order, so a
+ * change that makes the serial orders wrong too would otherwise look like a fix.
  */
 function changeWhenRunSecond(side: Side, former: CallEffects, present: CallEffects, old: Check): BehaviourChange | undefined {
   const [was, is] = [former.second, present.second];
@@ -100,8 +104,8 @@ function changeWhenRunSecond(side: Side, former: CallEffects, present: CallEffec
   });
   const wasRefused = isRefusal(was.answer) || isNewlyRefused(former.alone, was);
   const isNowRefused = isRefusal(is.answer) || isNewlyRefused(present.alone, is);
-  // A new refusal counts only if the race used to fail. One that passed may have had the bug in every order, such as a duplicate that a new
-  // index now rejects.
+  // A new refusal counts only if the race failed on the old version. If it passed, every order may have had the same bug, such as inserting
+  // a duplicate, and then refusing the second call is the fix.
   const hasFailed = old.status === 'failed';
   if (hasFailed && was.acts && !wasRefused) {
     if (isNowRefused) return change('loss', `returned ${shortAnswer(was)}, and is now refused: ${shortAnswer(is)}.`);

@@ -6,13 +6,16 @@ import { createSecretMasker } from '../oracles/race/secrets';
 /** The return value and state changes of the last call in a serial run. */
 export interface Effect {
   readonly answer: string;
-  /** The answer without its details: `{:ok, _}`. */
+  /** The answer without its details, such as `{:ok, _}`. */
   readonly shape: string;
   /** The subset of `columns` that the call changed, as `table.column`. Excludes `updated_at`. */
   readonly written: readonly string[];
   readonly columns: readonly string[];
   readonly changesObserved: boolean;
-  /** For each field or element of the observed value, such as `.balance` or `[1]`, whether the call changed it. */
+  /**
+   * For each field or element of the value of `observe`, such as `.balance` or `[1]`, whether the call changed it. Covers only parts that
+   * exist before and after the call and do not vary between runs or nodes.
+   */
   readonly parts: ReadonlyMap<string, boolean>;
   /** Whether the race compares any rows or observed value. */
   readonly hasState: boolean;
@@ -23,7 +26,8 @@ export interface Effect {
 export function effectOf(history: History, side: Side, isSecond: boolean): Effect | undefined {
   const other = side === 'a' ? 'b' : 'a';
   const runsOf = (wanted: string) => history.runs.filter(({ order }) => order === wanted);
-  // A call that races with itself runs alone only as `a`, and second only as `b`.
+  // If both sides are the same call, only the orders `a` and `ab` are run. Side b of `ab` then shows what the call does when it runs
+  // second.
   if (isSecond && side === 'a' && runsOf('b').length === 0) return effectOf(history, 'b', true);
   const first = isSecond ? other : '';
   const [bases, runs] = [runsOf(first), runsOf(first + side)];

@@ -15,7 +15,8 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
   const afterwards = async ({ lanes, results, sightings }: FinishedRun) => {
     await lanes.map(results, async ({ scenario, failures }, runner) => {
       const hangs = [...sightings.of(scenario).mishaps].filter(isDeadlockOrHang);
-      // After `race-nodes-differ`, use one node: serial runs on two nodes would have the bug themselves.
+      // If the race failed with `race-nodes-differ`, run the calls on one node. On two nodes even serial runs show that bug, so they are no
+      // reference for correct behaviour.
       const sound: Scenario = failures.some(({ rule }) => rule === 'race-nodes-differ') ? { ...scenario, nodes: [1] } : scenario;
       behaviour.set(scenario.id, { hangs, inTurn: await serialHistoryOf(runner, sound, deadline) });
     });

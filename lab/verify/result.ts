@@ -8,7 +8,10 @@ import type { Stop } from '../stop';
 
 export type Failure = RaceFailure | DrillFailure;
 
-/** A capability, such as accepting writes, and whether the majority side provided it during a fault in one run. */
+/**
+ * A capability, such as accepting writes, and whether it was provided: by the majority side during a fault (`Check.services`), or by any
+ * node at any time (`Check.basics`).
+ */
 export interface CapabilityStatus {
   /** A verb phrase such as `accepts writes`, which completes "the larger side no longer …". */
   readonly what: string;
@@ -22,8 +25,8 @@ export interface ScriptCall {
   readonly answer: string;
   readonly hasReturned: boolean;
   /**
-   * The calling node's side: `whole` without a fault, `larger` with a majority, `smaller` without one. `unnoticed` is a cut that the node
-   * has not detected, where any call may time out.
+   * The calling node's side: `whole` if it reaches all nodes, `larger` if it reaches a majority, otherwise `smaller`. `unnoticed` means
+   * that the node was not told of a cut by a closed connection, so any call may time out.
    */
   readonly side: 'whole' | 'larger' | 'smaller' | 'unnoticed';
 }
@@ -38,19 +41,24 @@ export interface Check {
   /** `skipped` means that the scenario does not apply to this application. */
   readonly status: 'passed' | 'failed' | 'skipped' | 'inconclusive';
   readonly reason?: string | undefined;
-  /** Errors and warnings, including suppressed ones. Their locations refer to this version's source. */
+  /**
+   * The failures, including suppressed ones, but not a race's failures of severity `info`. Their locations refer to this version's source.
+   */
   readonly failures: readonly Failure[];
   readonly acceptUnavailable?: string | undefined;
   /** Drills only: the number of conclusive runs. */
   readonly runs?: number;
   /** Drills only: whether the drill monitored any expression, registered name or process group from the user's code. */
   readonly watchesOwnCode?: boolean;
-  /** Drills only: whether any node ever provided each service, with or without a fault. */
+  /** Drills only: whether any node ever accepted a write or held each exclusive role, in any scenario of the drill. */
   readonly basics?: readonly CapabilityStatus[];
   readonly services?: readonly CapabilityStatus[];
   /** Scripted drills only: the calls of each run. */
   readonly calls?: readonly (readonly ScriptCall[])[];
-  /** Races only: the history of running the calls serially, or the error that prevented it. */
+  /**
+   * Races only: the history of running the calls serially, or the error that prevented it. Undefined if they were not run, or the fence
+   * blocked something.
+   */
   readonly inTurn?: History | string | undefined;
   /** Races only: whether `accept :answers` applies, which allows both calls to succeed if the state is consistent. */
   readonly acceptsAnswers?: boolean | undefined;
@@ -90,7 +98,7 @@ export interface VerifyRun extends Comparison {
   readonly commit: string;
   /** The files that differ from the commit, also untracked ones, relative to `root`. */
   readonly changed: readonly string[];
-  /** Whether results for the commit came from the cache. */
+  /** Whether the commit's results came from the cache for at least one phase. */
   readonly isReused: boolean;
   readonly stopped?: Stop['why'] | undefined;
 }

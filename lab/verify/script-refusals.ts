@@ -1,4 +1,4 @@
-/** Distinguishes a refusal that a scripted drill expects, such as that of a second claim, from a loss of availability. */
+/** Distinguishes a refusal that a scripted drill expects, such as a second attempt to take a held lock, from a loss of availability. */
 import { truncateLine } from '../../core/text/words';
 import { isNonSuccessTag, isRefusal, isSuccess } from './answers';
 import type { ScriptCall } from './result';
@@ -30,7 +30,8 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
     const [earlier, later] = [after.slice(0, after.indexOf(last)), after.slice(after.indexOf(last))];
     const nextOther = later.findIndex((call) => call.callee !== callee);
     const recovers = later.slice(0, nextOther < 0 ? undefined : nextOther).some((call) => call.side === 'whole' && succeeds(call));
-    // A predicate that was true on both sides of a cut tests a role, like `leader?`, so an earlier success does not explain a refusal.
+    // An earlier success usually explains a refusal, as when a lock is already taken. That does not apply to a role check such as
+    // `leader?`, recognised as a predicate that the old version answered positively on both sides of a cut.
     const isRole = callee.endsWith('?') && side === 'larger' && successes.some((call) => call.side === 'smaller');
     const isUsedUp = earlier.some(succeeds) && !recovers && !isRole;
     const isExplained = isUsedUp || (hasFailed && successesMayBeTheBug(successes, before));
@@ -44,8 +45,8 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
 }
 
 /**
- * Whether the old version's successes may have been the bug itself. Each must be the last call before the script failed, or look like a
- * stale read by the same function from the same side of the cut.
+ * Whether the old version's successes may have been the bug itself, so that refusing them is the fix. Each must be the last call before the
+ * script failed, or look like a stale read with the same function and side as that last call.
  */
 function successesMayBeTheBug(successes: Calls, before: Calls): boolean {
   const final = before.at(-1);

@@ -95,7 +95,8 @@ function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, 
   if (old?.status === 'passed') return { kind: 'worse', message: `it passed at ${ref}, and now fails: ${message}` };
   const reported = now.failures.find((failure) => !silenced.has(failure));
   if (reported) return { kind: 'not-fixed', message: reported.message };
-  // An edit moves lines, so failures are matched by their rule.
+  // Find a newly suppressed failure: its rule has more failures now than were suppressed before. Compare counts by rule, since an edit
+  // moves lines.
   const hidden = now.failures.find(
     (each) => failuresWithSameRule(each, now).length > failuresWithSameRule(each, old).filter((one) => silenced.has(one)).length,
   );

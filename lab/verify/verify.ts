@@ -139,7 +139,8 @@ class Verification implements Comparison {
         };
         return { checks: await drillChecks('drill', planner, { ...options, overrides }) };
       },
-      // Do not cache a run without failures, since timing may have hidden the bug, or a drill with `from`, whose ref may move.
+      // Cache only if some check has failed at the commit, since timing may otherwise have hidden the bug. Never cache a drill with `from`,
+      // whose git ref may move.
       isRepeatable: () => this.before.checks.some(({ status }) => status === 'failed') && !this.#specs.some(({ from }) => from),
     };
   }

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import type { Host } from '../terminal/host';
 
-/** The number of cache files of one kind that eviction keeps, besides those in use. */
+/** Eviction keeps this many of the newest cache files of one kind, and any older ones in use. */
 const maxEntries = 32;
 
 /** Deletes the files that match `names`, except the newest `maxEntries` and those in `inUse`. */

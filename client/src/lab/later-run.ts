@@ -10,8 +10,8 @@ export interface ItemResult<Result> {
 const statusesWorstFirst: readonly ScenarioResult['status'][] = ['failed', 'inconclusive', 'not-run', 'skipped', 'survived', 'passed'];
 
 /**
- * Returns the worst result for the page's item. If the item `isGone`, matches by scenario name instead: after a fix, a recorded call runs
- * different statements and so becomes a new scenario.
+ * Returns the worst result for the page's item. If the item is gone, matches by scenario name instead: a fix changes the SQL that a test
+ * runs, and with it the id of the scenario derived from that test.
  */
 export function resultFor<Result extends ScenarioResult>(
   page: { readonly item: string; readonly name: string; readonly isGone: boolean },

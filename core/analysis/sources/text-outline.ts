@@ -85,7 +85,7 @@ const functionTextQuestion = defineQuestion('function text', (source, name) => o
 
 const directivesQuestion = defineQuestion('shared text', (source) => [outlineOf(source).shared, outlineOf(source).isMacro]);
 
-const namePartQuestion = defineQuestion('names part', (source, part) => outlineOf(source).parts.has(part));
+const hasModuleSegmentQuestion = defineQuestion('names part', (source, part) => outlineOf(source).parts.has(part));
 
 function outlinedFunctionIn({ source, pieces }: Outline, name: string): OutlinedFunction | undefined {
   source.note?.(functionTextQuestion, name);
@@ -93,7 +93,7 @@ function outlinedFunctionIn({ source, pieces }: Outline, name: string): Outlined
 }
 
 function hasModuleNameSegment({ source, parts }: Outline, part: string): boolean {
-  source.note?.(namePartQuestion, part);
+  source.note?.(hasModuleSegmentQuestion, part);
   return parts.has(part);
 }
 
@@ -117,9 +117,12 @@ function containsWord(piece: OutlinedFunction, word: RegExp): boolean {
   return sharedWords.get(word) || piece.texts.some((text) => word.test(text) && word.test(withoutProse(text)));
 }
 
-export interface Outlines {
+export interface OutlineQueries {
   readonly reaches: MayReach;
-  /** Whether the function may be a wrapper: it is short, and matches `operationPattern` itself or through other short functions. */
+  /**
+   * Whether the function may be a wrapper: it has at most three clauses, at least one of them short, and matches `operationPattern` itself
+   * or within two calls through such functions.
+   */
   mayWrap(source: SourceFile, name: string): boolean;
   /** The functions of other files that this one may call, and that may wrap an operation. */
   wrappersCalledIn(source: SourceFile): readonly { readonly source: SourceFile; readonly name: string }[];
@@ -128,7 +131,7 @@ export interface Outlines {
 /** The maximum length of a possible wrapper, in characters. */
 const maxWrapperLength = 700;
 
-export function createOutlines(sources: Sources): Outlines {
+export function createOutlines(sources: Sources): OutlineQueries {
   const { typing } = sources;
   /** Memoizes a result about a file. A result about the edited file is not kept across edits. */
   const known = <Key, Answer>(table: MemoTable<Key, Answer>, key: Key, { path }: SourceFile, work: () => Answer): Answer => {
@@ -162,7 +165,7 @@ export function createOutlines(sources: Sources): Outlines {
     );
 
   const homes = typing.table<string, readonly SourceFile[]>('homes in a file');
-  /** Returns the files that may define the module that `source` calls `last`, such as `Users`. */
+  /** Returns the files that may define a module whose name in `source` ends in the segment `last`, such as `Users`. */
   const homesFor = (source: SourceFile, last: string): readonly SourceFile[] =>
     known(homes, `${outlineOf(source).id} ${last}`, source, () => {
       const naming = outlinesAround(source).filter(({ isMacro }, at) => at === 0 || isMacro);

@@ -52,8 +52,8 @@ function checkConfigReads(file: FileFacts): readonly Finding[] {
 }
 
 /**
- * Returns the first four supervisor starts per clause, which may be alternative branches. Later ones are assumed to follow a start that may
- * have begun discovery.
+ * Returns up to four supervisor starts per function clause. Only the first to run is sure to precede any discovery that they start, but in
+ * alternative branches each could be first. Four is a heuristic cap.
  */
 const firstSupervisorCalls = (file: FileFacts): readonly Call[] =>
   [...groupBy(supervisorCallsIn(file), (call) => functionClauseOf(file, call)).values()].flatMap((calls) => calls.slice(0, 4));

@@ -1,7 +1,7 @@
 /**
- * SQL for additions: objects, such as a tenant's schema, that application startup, a setup, a call or a test creates after the migrations.
- * OIDs increase, so additions are the objects whose OID is above `mark`. A snapshot stores their CREATE statements, because a test's
- * additions are rolled back.
+ * SQL for additions: objects, such as a tenant's schema, that are created after the migrations. OIDs increase, so these are the objects
+ * above `mark`, an OID taken right after migrating. A snapshot stores their CREATE statements, so that it can be restored after the test
+ * that created them has rolled back.
  */
 import { doBlock, literal } from './quote';
 
@@ -80,11 +80,12 @@ const constraintSource = {
 };
 
 /**
- * Lists the system catalogs to search, in dependency order: an object depends only on those of earlier entries, or on older ones of the
- * same entry. Excludes the lab's own triggers and functions.
+ * Lists the system catalogs to search, in the order in which their objects are recreated. Assumes that an object depends only on those of
+ * earlier entries, or on older ones of the same entry. Excludes the lab's own triggers and functions.
  */
 function catalogSourcesOf(mark: string): readonly CatalogSource[] {
-  // Skip NOT VALID constraints on migrated tables: each restore drops and re-adds them, which gives them a new OID.
+  // Skip NOT VALID constraints on migrated tables. Each restore drops and re-adds them, so their new OIDs would make them look like
+  // additions.
   const own = `conrelid <> 0 AND conislocal AND conparentid = 0 AND (convalidated OR conrelid > ${mark})`;
   return [
     { catalog: 'pg_namespace', where: `nspname !~ '^pg_'`, create: `ARRAY['CREATE SCHEMA ' || identity]` },
@@ -141,7 +142,7 @@ export function mayHaveAdditionsSql(mark: string): string {
   return `EXISTS (${selects.join(' UNION ALL ')})`;
 }
 
-/** An SQL expression for a hash that changes whenever the additions do, or an empty string if there are none. */
+/** An SQL expression that hashes the catalog rows of the additions, to detect changes. Yields an empty string if there are none. */
 export function fingerprintSql(mark: string): string {
   const selects = catalogSourcesOf(mark).map((source) => `SELECT o.oid || ':' || o.xmin ${fromClause(source, mark)}`);
   const columns = `SELECT attrelid || ':' || a.xmin FROM pg_attribute a JOIN pg_class r ON r.oid = attrelid

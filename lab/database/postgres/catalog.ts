@@ -11,7 +11,9 @@ export interface CatalogTable {
   readonly columns: readonly string[] | null;
   readonly primaryKey: readonly string[] | null;
   readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[] | null;
-  /** The columns that may overflow a B-tree entry: those with no length limit, or a limit above 672 four-byte characters. */
+  /**
+   * The variable-length columns that may overflow a B-tree entry: those with no length limit, or a limit above 672 four-byte characters.
+   */
   readonly unbounded: readonly string[] | null;
   /** The sequence of a primary key that is one serial or identity column. */
   readonly serial: string | null;
@@ -23,7 +25,10 @@ export interface CatalogTable {
 
 export interface Catalog {
   readonly tables: readonly CatalogTable[];
-  /** `isId` means that the sequence belongs to a column and can cover all of `idRange`. Added sequences come last, oldest first. */
+  /**
+   * `isId` means that the sequence can be moved into `idRange`: it ascends, spans that range and satisfies `isPlainIdSequenceSql`.
+   * Sequences added after the migrations come last, oldest first.
+   */
   readonly sequences: readonly { readonly sql: string; readonly isId: boolean }[];
   /** The quoted, qualified names of the tables of migration versions that exist after the migrations. */
   readonly versions: readonly string[];
@@ -79,8 +84,8 @@ const tablesSql = `
   FROM relations c WHERE role = 'table' ORDER BY sql`;
 
 /**
- * An SQL condition: the sequence fills an integer column, and no padding or upper bound on that column was found. Either might break with
- * the lab's nine-digit ids.
+ * An SQL condition: the sequence fills an integer column, whose values are neither formatted to a fixed width (`lpad`, `to_char`) nor
+ * capped by a CHECK, as far as a text search shows. Either might break with the lab's ids of nine or more digits.
  */
 const isPlainIdSequenceSql = `EXISTS (
   SELECT FROM pg_depend JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid

@@ -9,7 +9,7 @@ import { digest } from '../../nodes/directories';
 const checksum = (id: string) => digest('scratch database', id).slice(0, 8);
 
 export function newScratchName(): string {
-  // 60 bits, which is a positive bigint.
+  // 15 hex digits are 60 bits, so the id also fits the positive bigint that serves as the advisory lock's key.
   const id = randomBytes(8).toString('hex').slice(1);
   return `netsplit_${id}_${checksum(id)}`;
 }

@@ -41,12 +41,12 @@ const tableOf = ({ name, primaryKey, foreignKeys, unbounded }: CatalogTable): Ta
 });
 
 export class ScratchDatabase implements ScratchAdapter {
-  /** Cached, and refreshed by `rows`, `snapshot`, `restore` and `moveIds`. */
+  /** The cached catalog. `rows`, `snapshot`, `restore` and `moveIds` refresh it. */
   catalog: Catalog;
   readonly scratch: Scratch;
   /** The hash of the added objects at the time `catalog` was read. */
   #fingerprint = '';
-  /** The fingerprint and the snapshot that the function `netsplit_restore` was made for. */
+  /** The cache key of the stored function `netsplit_restore`: the `#fingerprint` and the snapshot from which it was generated. */
   #restores = '';
   #moved: ReadonlySet<string> = new Set();
   readonly #prepared = new Map<string, string>();
@@ -60,7 +60,7 @@ export class ScratchDatabase implements ScratchAdapter {
     this.scratch = { id, repos, name, snapshotQuery: snapshotQuery(migrated) };
   }
 
-  /** Call it after the migrations. */
+  /** Records the current schema as the migrated one, so call it right after the migrations. */
   static async open(connected: ScratchConnection): Promise<ScratchDatabase> {
     await connected.query(validateObanConstraintsSql);
     const [mark = '0'] = await connected.query(oidWatermarkQuery);
@@ -109,7 +109,7 @@ export class ScratchDatabase implements ScratchAdapter {
     const unknown = missing.find(({ create }) => !create || create.includes(null));
     if (unknown) throw new LabError(`${advice}\n\n    ${unknown.drop.replace(/^DROP (.*) IF EXISTS (.*) CASCADE$/s, '$1 $2')}`);
     if (surplus.length > 0) await query(dropStatement(surplus), this.#cannotRestore);
-    // A drop cascades, so more may be missing now.
+    // Create all wanted objects, not just the `missing` ones: the drop above may have cascaded to others.
     if (wanted.additions && surplus.length + missing.length > 0) await query(createStatement(wanted), advice);
     if (surplus.length + missing.length > 0) await this.#refresh();
     // Use a stored function, which caches its query plans: a scenario restores the same rows before each schedule.

@@ -133,7 +133,8 @@ export async function createDatabase(run: Run, keeper: Vm, group: RepoGroup): Pr
   await keeper
     .call(createDatabaseRequest, { id: `server ${name}`, repo, database: name, drop: dropStatements(name) })
     .catch(rethrowWithAdvice(() => `cannot create the scratch database at ${server}. Check that \`mix ecto.create\` works for ${repo}.`));
-  // No commit needs to wait for the disk, unless logical replication reads it from there.
+  // Scratch data need not be durable, so skip waiting for the disk. Keep the wait if logical replication is enabled, since it sees a commit
+  // only after the flush.
   if (walLevel !== 'logical') await queryServer(`ALTER DATABASE ${name} SET synchronous_commit = off`);
   const openScratch = async () => {
     const opened = await open(name, name);

@@ -19,7 +19,7 @@ export interface MigratedState {
   readonly catalog: Catalog;
   /** Objects with a higher OID were added after the migrations. */
   readonly mark: string;
-  /** An expression for `Additions.additions`. */
+  /** An SQL expression that lists the objects added after the migrations, as JSON for `Additions.additions`. */
   readonly additions: string;
   /** The applied migration versions, by versions table. */
   readonly versions: Readonly<Record<string, readonly string[]>>;
@@ -29,7 +29,10 @@ export interface MigratedState {
 const dynamicQuerySql = (query: string) => `convert_from(decode((xpath('/row/v/text()', query_to_xml(
   'SELECT encode(convert_to((' || ${query} || ')::text, ''UTF8''), ''hex'') AS v', false, true, '')))[1]::text, 'hex'), 'UTF8')`;
 
-/** A JSON object of the values that are not NULL. `more` is a query for further keys and values. */
+/**
+ * Builds an SQL expression for a JSON object that maps each key to its query's result, omitting NULLs. `more` is a query for further
+ * key-value rows.
+ */
 function jsonObjectSql(entries: readonly (readonly [key: string, query: string])[], more?: string): string {
   const values = entries.map(([key, query]) => `(${literal(key)}, (${query}))`).join(', ');
   const parts = [...(entries.length > 0 ? [`VALUES ${values}`] : []), ...(more ? [more] : [])];
@@ -67,8 +70,8 @@ export function snapshotQuery({ catalog, mark, additions, versions }: MigratedSt
 }
 
 /**
- * Returns SQL that creates a function listing the added objects. If that listing were inlined in the snapshot query, its large plan would
- * be initialized for every recorded call, even if nothing was added.
+ * Returns SQL that creates a function listing the added objects. If that listing were inlined in the snapshot query, every snapshot would
+ * pay to initialize its large plan, even if nothing was added.
  */
 export const additionsFunction = (signature: string, mark: string) =>
   doBlock([
@@ -96,12 +99,15 @@ export function rowsQuery({ tables }: Catalog): string {
   return `SELECT coalesce(${jsonObjectSql(tables.map(({ sql, hasJson }) => [sql, `SELECT json_agg(${row(hasJson)}) FROM ONLY ${sql} t`]))}, '{}')::text`;
 }
 
-/** Builds a query that returns a JSON object with a token for each uncompared table, which changes when the table does. */
+/** Builds a query that returns a JSON object with the `UncomparedTable.version` of each table that has one. */
 export function changesQuery({ uncompared }: Catalog): string {
   return `SELECT coalesce(${jsonObjectSql(uncompared.flatMap(({ name, changes }) => (changes ? [[name, changes] as const] : [])))}, '{}')::text`;
 }
 
-/** Returns SQL that advances each sequence to its own id range, starting with range number `first`. No sequence is moved backwards. */
+/**
+ * Returns SQL that advances each sequence to its own block of `idRange`, starting at block number `first`, while blocks remain. No sequence
+ * is moved backwards.
+ */
 export function idRangesStatement(sequences: readonly string[], first: number): string {
   const statements = sequences
     .map((sql, index) => ({ sql, start: idRange.first + (first + index) * idRange.size }))
@@ -133,7 +139,7 @@ export function restoreStatements(
     ...obstacles.map(({ off }) => off),
     ...together(tables.map(({ sql }) => `DELETE FROM ONLY ${sql}`)),
     ...together(inserts),
-    // A table with pending checks cannot be altered.
+    // Run deferred constraint checks now: the next statements alter tables, which PostgreSQL refuses while checks are pending.
     'SET CONSTRAINTS ALL IMMEDIATE',
     ...obstacles.map(({ on }) => on),
     // Delete the migration versions that the snapshot lacks: their tables were dropped, so they must be able to run again.

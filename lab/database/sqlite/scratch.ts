@@ -35,7 +35,7 @@ export interface OpenFile extends Omit<Scratch, 'snapshotQuery'> {
 
 export class ScratchFile implements ScratchAdapter {
   readonly scratch: Scratch;
-  /** Cached, and refreshed by `rows`, `restore` and `moveIds`. */
+  /** The cached catalog. `rows`, `restore` and `moveIds` refresh it. */
   #catalog: Catalog;
   /** The schema version at the time `#catalog` was read. */
   #version: string | undefined;
@@ -52,7 +52,7 @@ export class ScratchFile implements ScratchAdapter {
     this.#types = new Map(fields.map(({ table, column, type }) => [`${table}.${column}`, type]));
   }
 
-  /** Call it after the migrations. */
+  /** Records the current schema as the migrated one, so call it right after the migrations. */
   static async open(file: OpenFile): Promise<ScratchFile> {
     return new ScratchFile(file, JSON.parse(await file.query(catalogQuery)));
   }

@@ -19,7 +19,7 @@ export interface FileContents {
   readonly dialect: 'sqlite';
   /** The rows of each non-empty table. A row is a comma-separated list of SQL literals: see `literalsOf`. */
   readonly tables: Readonly<Record<string, readonly string[]>>;
-  /** The columns of those tables, except generated ones. */
+  /** The column names for the rows in `tables`, by table. Excludes generated columns. */
   readonly columns: Readonly<Record<string, readonly string[]>>;
   /** The last id of each table with AUTOINCREMENT; absent if no such table was ever created. */
   readonly counters?: Readonly<Record<string, string>>;
@@ -46,7 +46,10 @@ export interface Catalog {
   readonly hasCounters: boolean;
 }
 
-/** Full-text indexes refer to rows by rowid, so snapshots include this column if the file has a virtual table. It is never compared. */
+/**
+ * The name of SQLite's implicit row id. Full-text indexes refer to it, so if the file has a virtual table, snapshots save it for tables in
+ * which it is not already the primary key. It is never compared.
+ */
 export const rowid = '_rowid_';
 
 const jsonBooleanSql = (condition: string) => `json(iif(${condition}, 'true', 'false'))`;
@@ -117,7 +120,10 @@ export function snapshotQuery(migrated: Catalog, versionsTables: readonly string
     || ') WHERE column2 <> ''[]'')))'`;
 }
 
-/** Whether the table has an AUTOINCREMENT counter that the lab may move. A key with a CHECK constraint might not allow nine-digit ids. */
+/**
+ * Whether the table has an AUTOINCREMENT counter that the lab may advance into `idRange`. False if a CHECK seems to cap the key, since it
+ * might reject such large ids.
+ */
 export function hasMovableCounter({ sql, isNumbered, primaryKey }: Catalog['tables'][number]): boolean {
   const text = sql.toLowerCase().replace(/["`\s]/g, '');
   const isLimited = ['=', '<', 'between', 'in('].some((operator) => text.includes(`check(${primaryKey[0]?.toLowerCase()}${operator}`));
@@ -125,7 +131,8 @@ export function hasMovableCounter({ sql, isNumbered, primaryKey }: Catalog['tabl
 }
 
 /**
- * Returns SQL that advances each table's counter to its own id range, starting with range number `first`. No counter is moved backwards.
+ * Returns SQL that advances each table's counter to its own block of `idRange`, starting at block number `first`, while blocks remain. No
+ * counter is moved backwards.
  */
 export function idRangesScript(tables: readonly string[], first: number): string {
   return tables

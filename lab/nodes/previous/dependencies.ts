@@ -1,4 +1,7 @@
-/** The dependencies whose `mix.lock` entries differ in the old version. The user fetches them into the lab's cache. */
+/**
+ * Finds the dependencies whose `mix.lock` entries differ in the old version. The lab does not fetch them: it prints a command with which
+ * the user fetches them into the cache.
+ */
 import { existsSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import path from 'node:path';
 import { isWithin } from '../../../host/paths';
@@ -11,7 +14,7 @@ import type { Run } from '../run';
 import type { CommitExport } from './export';
 
 export interface Dependencies extends Overlay {
-  /** The `MIX_DEPS_PATH` into which the user fetches them. */
+  /** The cache directory for the old version's dependencies, passed to `mix deps.get` as `MIX_DEPS_PATH`. */
   readonly directory: string;
   /** The dependencies that cannot be reused from the user's build, each with a cache key that changes with its version. */
   readonly rebuilt: ReadonlyMap<string, string>;

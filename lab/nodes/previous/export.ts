@@ -29,7 +29,8 @@ export async function exportCommit(run: Run, repository: string, commit: string)
     const scratch = mkdtempSync(path.join(run.directory, 'index-'));
     for (const name of (await git.read(['ls-files', '-z', '--others', '--exclude-standard'])).split('\0').slice(0, -1)) {
       const file = path.join(top, name);
-      // A name that ends in a slash is another repository.
+      // Hide untracked files from the old version, except nested repositories (listed with a trailing slash) and the output of Mix and the
+      // lab.
       if (!name.endsWith('/') && !isMixOutput(file, top) && !own.some((directory) => isWithin(directory, file))) hidden.add(file);
     }
     const differences = await differencesOf(git, top, id, path.join(scratch, 'present'));
@@ -46,7 +47,7 @@ export async function exportCommit(run: Run, repository: string, commit: string)
       if (mode === submoduleMode || mode === absentMode) continue;
       const content = await resolvePointer(git, top, tree + file);
       if (content === 'missing') pointers.push(path.relative(repository, file));
-      // Give resolved LFS content its own id: the mirror may still hold the pointer from a run before the content was fetched.
+      // Give resolved LFS content a different id from its pointer, so that the mirror replaces a pointer that an earlier run copied.
       entries.set(file, entryOf(tree, file, `${mode} ${blob}${content === 'resolved' ? ' content' : ''}`));
     }
     if (pointers.length === 0) return;
@@ -66,7 +67,10 @@ export async function exportCommit(run: Run, repository: string, commit: string)
   return { tree, hidden, entries };
 }
 
-/** Lists the differing files with their mode and blob id in the commit. Uses a copy of the index, because `git diff` refreshes it. */
+/**
+ * Lists the differing files with their mode and blob id in the commit. Uses a copy of the index, because `git diff` would write to the
+ * user's.
+ */
 async function differencesOf(git: Git, top: string, commit: string, index: string) {
   const theirs = path.resolve(top, await git.read(['rev-parse', '--git-path', 'index']));
   if (existsSync(theirs)) cpSync(theirs, index, { preserveTimestamps: true });

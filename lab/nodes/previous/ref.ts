@@ -1,4 +1,4 @@
-/** Finds the commit that `--from` names. */
+/** Resolves the git ref of an old version, for `drill --from` and `verify`. */
 import path from 'node:path';
 import { excerpt, LabError } from '../../error';
 import type { Environment } from '../child';

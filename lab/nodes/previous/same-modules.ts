@@ -11,7 +11,10 @@ import { stripTreePrefix } from '../paths';
 import type { Project } from '../project';
 
 const codeChunks = ['AtU8', 'Code', 'ImpT', 'ExpT'];
-/** Besides the constants, this includes the closure table and the attributes (`vsn`), which are derived from the MD5. */
+/**
+ * The chunks copied from the new module into the old one: the constants, plus the closure table and attributes (`vsn`), which depend on the
+ * MD5.
+ */
 const chunksFromNewModule = ['StrT', 'LitT', 'FunT', 'Attr'];
 
 /** Patches the old build in place. Relies on the two mirror paths differing only in one directory name of fixed length. */

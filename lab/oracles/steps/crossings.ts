@@ -1,4 +1,7 @@
-/** Finds crossings: a write and a read of one store that a trial ran on different nodes, or separated by a restart. */
+/**
+ * Finds crossings: a write and a read of one store that ran on different nodes, or on either side of a restart. A trial is one rerun of a
+ * test with two nodes.
+ */
 import type { Trial } from '../../history/steps';
 import type { Symptom } from './symptom';
 import { type Access, isPerNodeEndpoint, type StoreUsage } from './usage';
@@ -29,11 +32,12 @@ export function crossingsIn(trial: Trial, usage: StoreUsage, symptom?: Symptom):
     if (repeated) return repeated.includes(read.index) && !isSubscription(read, usage);
     return write.node !== read.node && write.index < read.index !== isSubscription(read, usage);
   };
-  // Prefer the latest write, since the nodes agreed until then.
+  // For a repeated read, prefer the latest write: both nodes returned the same result until then.
   if (repeated) writes.sort((one, other) => other.index - one.index);
   const readers = accesses.filter(mustSeeRemoteWrites);
   const alsoWrites = (read: Access) => writes.some(({ store, index }) => store === read.store && index === read.index);
-  // Prefer the latest pure read, since the test passed the earlier ones. Among steps that also write, the first is where the nodes diverge.
+  // Rank the reads. Read-only steps come first, latest first, since the test got past the earlier ones. Steps that also write follow,
+  // earliest first, since the nodes' states diverge at the first of them.
   const reads = [
     ...readers.filter((read) => !alsoWrites(read)).sort((one, other) => other.index - one.index),
     ...readers.filter(alsoWrites),

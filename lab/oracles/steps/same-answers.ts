@@ -7,7 +7,8 @@ const contextWords = 4;
 
 export function differentAnswers({ repeats, steps }: Trial): Symptom | undefined {
   for (const repeat of repeats) {
-    // Except for requests, require a stale result: cached and freshly loaded structs differ in ways that no user sees.
+    // For an HTTP request, any difference counts. For a function call, node b must still return its result from before the write, because a
+    // cached struct may differ harmlessly from a freshly loaded one.
     const found = (repeat.isStale || steps[repeat.read]?.kind === 'request') && differenceIn(repeat);
     if (!found) continue;
     const text = `${steps[repeat.read]?.text} answers \`${found.a}\` on node a, and \`${found.b}\` on node b.`;

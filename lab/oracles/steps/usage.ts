@@ -8,7 +8,10 @@ export interface Access extends StoreAccess {
   readonly store: string;
   readonly step: Step;
   readonly index: number;
-  /** Whether this write caches data that the step loaded after a miss. */
+  /**
+   * Whether this write looks like a cache fill: earlier in the step, a lookup in this store missed, and then a database, mock or
+   * cluster-wide store was used.
+   */
   readonly loads: boolean;
 }
 
@@ -28,7 +31,7 @@ const isDirectStoreCall = ({ step, place }: Access): boolean => step.kind === 'c
 export class StoreUsage {
   readonly stores: ReadonlyMap<string, Store>;
   readonly #fills = new Set<string>();
-  /** Write sites that memoize a value whose source the lab cannot see. */
+  /** The `siteOf` keys of writes that `isMemo` identifies as cache fills, although no load of the value was recorded. */
   readonly #memos = new Set<string>();
   readonly #caches = new Set<string>();
   readonly #served = new Set<string>();
@@ -53,8 +56,8 @@ export class StoreUsage {
   }
 
   /**
-   * Whether the store holds plain data rather than processes. All writes to a server share a few source lines, so there the line does not
-   * identify a cache fill.
+   * Whether the store is a local data container, as opposed to a process, a registry or a cluster-wide store. Only these count as caches:
+   * cache fills are recognised by source line, and all writes to a server share a few lines.
    */
   #holdsData({ store }: Pick<Access, 'store'>): boolean {
     return !isOneOf(this.stores.get(store)?.kind, 'process', 'registry', 'cluster');
@@ -83,7 +86,7 @@ export class StoreUsage {
     return this.#caches.has(store) && this.#holdsData({ store });
   }
 
-  /** Returns why the write is intentionally node-local, or undefined if the other node should see it. */
+  /** Returns why the write seems intentionally node-local, or undefined if no such reason is known. */
   purposeOf(write: Access): string | undefined {
     if (write.measures) return 'a telemetry handler writes it';
     const site = siteOf(write);
@@ -97,8 +100,8 @@ export class StoreUsage {
   }
 
   /**
-   * Returns the severity of a write that the read missed. A unit test shows only that a store is node-local, so in a web application an
-   * error requires a request, socket event or job.
+   * Returns the severity of a write that the read missed. It is `info` if production may configure another backend. In a web application,
+   * `error` also requires a request, socket event or job, since direct calls do not show that users are affected.
    */
   severityOf(write: Access, read: Access): 'error' | 'warning' | 'info' {
     if (this.stores.get(write.store)?.configured) return 'info';

@@ -62,8 +62,9 @@ export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, durat
 }
 
 /**
- * Suggests system time for a stored time and for the readings compared with it after loading. Empty if that would break a local
- * measurement, miss a reader in another file, or affect a possible heartbeat: a failure detector must not compare two nodes' wall clocks.
+ * Suggests system time for a stored timestamp and the clock calls compared with it. Empty if those calls also measure a local duration, or
+ * another file may load the timestamp. Also empty for a possible heartbeat, since a failure detector must not compare two nodes' wall
+ * clocks.
  */
 export function systemTimeSuggestions(file: FileFacts, value: Expr, write: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const module = moduleOf(file, value);

@@ -89,7 +89,8 @@ function transactionEdits(
   const statements = activity ? undefined : criticalStatementsOf(file, [read, write])?.statements;
   if (!statements) return undefined;
   const wrapped = () => wrapInTransaction(code, file, statements, read, write, inlined);
-  // For a claim, fall back to wrapping all the statements. The existing transaction becomes a nested one, which returns the same result.
+  // If the code checks that a row is free and then takes it (`isClaim`), fall back to wrapping all the statements. The existing transaction
+  // becomes a nested one, which returns the same result.
   return transaction ? (moveIntoTransaction(file, statements, read, transaction) ?? (isClaim && wrapped())) : wrapped();
 }
 

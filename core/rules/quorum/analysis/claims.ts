@@ -81,7 +81,8 @@ export function isClaimInNameOnly(file: FileFacts, claim: Expr, code: Code): boo
   const own = calledFunction(file, claim) ? leadershipEffectsOf(file, [claim]) : effectsOfCall(calleeOf(claim));
   const { answer } = someCallPath(own, {
     callers: (effects) => effects?.delegates.map(effectsOfCall) ?? [],
-    // State that changes in another module may switch on the leader's work.
+    // Treat a state change in a function that the callee delegates to as taking leadership: it may set a flag that enables leader-only
+    // work.
     stopAt: (effects) => !effects || effects.takesLead || (effects !== own && effects.changesState) || undefined,
     limits: { functions: maxFunctionsVisited },
   });

@@ -14,7 +14,7 @@ defmodule Netsplit.Steps do
     Netsplit.Record.Log.start(directory)
     prepare_node()
     Suite.install()
-    tap(Program.install(), fn _ -> Restart.save_baseline() end)
+    tap(Program.install(), fn _ -> Restart.save_initial_node_state() end)
   end
 
   defp prepare_node do
@@ -30,7 +30,7 @@ defmodule Netsplit.Steps do
     prepare_node()
     State.put(:home, String.to_atom(home))
     State.put(:other, String.to_atom(home))
-    Restart.save_baseline()
+    Restart.save_initial_node_state()
     nil
   end
 

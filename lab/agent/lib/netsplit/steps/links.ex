@@ -13,7 +13,7 @@ defmodule Netsplit.Steps.Links do
     calls = imports |> Enum.flat_map(&elem(&1, 2)) |> Enum.uniq() |> Enum.filter(chosen?)
     links = Module.concat(__MODULE__, "Batch#{State.increment(:links)}")
     named = Enum.with_index(calls, &{:"link_#{&2}", &1})
-    if calls != [], do: load(links, compile_forwarder(links, named, handler))
+    if calls != [], do: load(links, compile_forwarder(links, named, {handler, :call}))
     targets = Map.new(named, fn {name, call} -> {call, {links, name}} end)
 
     for {module, beam, own} <- imports do
@@ -23,14 +23,14 @@ defmodule Netsplit.Steps.Links do
     end
   end
 
-  @doc "Compiles a module whose functions pass their calls to the handler."
-  @spec compile_forwarder(module, [{atom, mfa}], module) :: binary
-  def compile_forwarder(module, functions, handler) do
+  @doc "Compiles a module whose functions forward to `handler.callback(module, name, arguments)`."
+  @spec compile_forwarder(module, [{atom, mfa}], {module, atom}) :: binary
+  def compile_forwarder(module, functions, {handler, callback}) do
     forms =
       for {name, {m, f, arity}} <- functions do
         variables = for index <- 1..arity//1, do: {:var, 1, :"V#{index}"}
         arguments = [{:atom, 1, m}, {:atom, 1, f}, Rewrite.list(variables, 1)]
-        body = Rewrite.remote_call(handler, :call, arguments, 1)
+        body = Rewrite.remote_call(handler, callback, arguments, 1)
         {:function, 1, name, arity, [{:clause, 1, variables, [], [body]}]}
       end
 

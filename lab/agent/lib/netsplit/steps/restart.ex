@@ -6,8 +6,8 @@ defmodule Netsplit.Steps.Restart do
 
   alias Netsplit.Steps.{Journal, Settings, Sharing, State}
 
-  @spec save_baseline() :: true
-  def save_baseline do
+  @spec save_initial_node_state() :: true
+  def save_initial_node_state do
     :erlang.system_flag(:backtrace_depth, 24)
     Netsplit.Node.mark()
     Settings.save_baseline()
@@ -18,7 +18,8 @@ defmodule Netsplit.Steps.Restart do
   def register_cleanup({module, _, _} = call), do: State.put({:undo, module == :file, call}, call)
 
   @doc """
-  Records a write for the next restart. If the store is shared, `call` is replayed to restore it.
+  Records what a restart must clear after this write. If the store is shared, a rolling restart
+  replays `call` to restore it.
   """
   @spec note_write(Journal.store(), Sharing.call() | nil) :: term
   def note_write(store, call) do

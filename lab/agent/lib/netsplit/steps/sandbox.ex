@@ -20,17 +20,17 @@ defmodule Netsplit.Steps.Sandbox do
   @spec install() :: term
   def install do
     for {module, functions, hook} <- [
-          {Ecto.Adapters.SQL, @sql_adapter_functions, :sql},
-          {Mox, [__dispatch__: 4], :mock},
-          {Req.Test, [call: 2, __fetch_plug__: 1], :mock}
+          {Ecto.Adapters.SQL, @sql_adapter_functions, :run_sql_on_test_node},
+          {Mox, [__dispatch__: 4], :forward_mock_call},
+          {Req.Test, [call: 2, __fetch_plug__: 1], :forward_mock_call}
         ],
         Patch.exists?(module),
         do: Patch.wrap(module, functions, {__MODULE__, hook})
   end
 
   @doc false
-  @spec mock(atom, list, function) :: term
-  def mock(_name, arguments, original) do
+  @spec forward_mock_call(atom, list, function) :: term
+  def forward_mock_call(_name, arguments, original) do
     Remote.run_in_test_process(fn ->
       Journal.record_access(nil, :read)
       apply(original, arguments)
@@ -38,8 +38,8 @@ defmodule Netsplit.Steps.Sandbox do
   end
 
   @doc false
-  @spec sql(atom, list, function) :: term
-  def sql(name, arguments, original) do
+  @spec run_sql_on_test_node(atom, list, function) :: term
+  def run_sql_on_test_node(name, arguments, original) do
     if State.home?() do
       with [_, _, [_ | _] = query | _] when name == :sql_call <- arguments,
            do: Journal.record_access(nil, sql_access_kind(List.last(query)))
@@ -49,7 +49,7 @@ defmodule Netsplit.Steps.Sandbox do
       caller = self()
 
       Remote.run_in_test_process(fn ->
-        sql(name, Enum.map(arguments, &localize_argument(&1, caller)), original)
+        run_sql_on_test_node(name, Enum.map(arguments, &localize_argument(&1, caller)), original)
       end)
     end
   end
@@ -138,12 +138,12 @@ defmodule Netsplit.Steps.Sandbox do
             do: {name, {module, name, arity}}
 
       {{:program, {:code, module}},
-       {module, Links.compile_forwarder(module, functions, __MODULE__)}}
+       {module, Links.compile_forwarder(module, functions, {__MODULE__, :apply_in_test_process})}}
     end
   end
 
   @doc false
-  @spec call(module, atom, list) :: term
-  def call(module, function, arguments),
+  @spec apply_in_test_process(module, atom, list) :: term
+  def apply_in_test_process(module, function, arguments),
     do: Remote.run_in_test_process(fn -> apply(module, function, arguments) end)
 end
