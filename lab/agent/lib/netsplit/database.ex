@@ -16,7 +16,7 @@ defmodule Netsplit.Database do
     lists = for name <- names, do: {name, Application.get_env(String.to_atom(name), :ecto_repos)}
     listed = Enum.flat_map(lists, &List.wrap(elem(&1, 1)))
 
-    for module <- Enum.uniq(listed ++ Keyword.keys(env) ++ Netsplit.Node.modules()),
+    for module <- Enum.uniq(listed ++ Enum.sort(Keyword.keys(env)) ++ Netsplit.Node.modules()),
         repo?(module),
         do: describe(module, for({name, list} <- lists, module in List.wrap(list), do: name))
   end
