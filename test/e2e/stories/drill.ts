@@ -110,6 +110,8 @@ step('a drill with steps runs from the Testing view, and fails at the line of it
   writeProject({ [file]: text }, folder);
   await expand('failover.drill.exs');
   await runItem('only a majority has a leader');
+  // Changed settings need a new confirmation.
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   await row(/only a majority has a leader.*Failed/).waitFor(labTimeout);
   await shown()
     .getByRole('button', { name: `${file}:${line}` })
