@@ -59,7 +59,11 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
       `warning drill-state-reset ${locationOfText('auctions', '{:auction, lot}})')}`,
       `warning drill-state-reset ${locationOfText('auctions', '{:tickets, queue}})')}`,
     ];
-    assert.deepEqual(first.found, expected, JSON.stringify([first.found, first.result.explored, first.result.scenarios]));
+    assert.deepEqual(
+      first.found,
+      expected,
+      JSON.stringify([first.found, callsOf(first.result), first.result.explored, first.result.scenarios]),
+    );
     assert.equal(first.status, 1);
     const details = JSON.stringify(first.result.failures);
     assert.match(details, /before, on node \w: state\.bids: \[3, 2, 1\]".*after, on node \w: state\.bids: \[\]"/);

@@ -17,7 +17,7 @@ defmodule Auction do
   def appraise(lot), do: GenServer.call({:global, {:auction, lot}}, :unknown)
 
   def init(_lot) do
-    :timer.send_interval(200, :tick)
+    :timer.send_interval(50, :tick)
     {:ok, %{bids: [], ticks: 0, api_key: "sesame", nonce: :rand.uniform(1_000_000)}}
   end
 
