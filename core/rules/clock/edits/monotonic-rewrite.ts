@@ -24,15 +24,15 @@ const microsecondsPerUnit: Readonly<Record<string, number>> = {
 
 /**
  * Returns the unit of an integer clock reading as Elixir code, such as `:millisecond`. Empty for the native unit, undefined if the reading
- * is a date.
+ * is a date. With `place`, the code is valid there, as for `unitCodeAt`.
  */
-export function integerUnitOf(file: FileFacts, reading: Call): string | undefined {
+export function integerUnitOf(file: FileFacts, reading: Call, place?: Expr): string | undefined {
   const call = wallReadingIn(file, reading);
   if (!call || !/^(?:system_time|os_time|to_unix)$/.test(call.name)) return undefined;
   const unit = call.args[call.name === 'to_unix' ? 1 : 0];
   if (!unit) return call.name === 'to_unix' ? ':second' : '';
   // Normalize names such as `:milli_seconds`, which Erlang accepts but Elixir warns about.
-  return textOf(file, unit.range).replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
+  return unitCodeAt(file, unit, place ?? unit)?.replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
 }
 
 /**
