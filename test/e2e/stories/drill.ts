@@ -108,6 +108,7 @@ step('a drill with steps runs from the Testing view, and fails at the line of it
   await workbench.run('File: Revert File');
   await setFolderSettings('No arguments', { 'netsplit.drill.arguments': [] });
   writeProject({ [file]: text }, folder);
+  await workbench.run('Test: Refresh Tests');
   await expand('failover.drill.exs');
   await runItem('only a majority has a leader');
   // Changed settings need a new confirmation.
@@ -118,6 +119,8 @@ step('a drill with steps runs from the Testing view, and fails at the line of it
     .first()
     .click();
   await workbench.run('View: Focus Problems');
+  // The list renders only the rows in view, so collapse the earlier failure.
+  await problem('election.ex').first().locator('.monaco-tl-twistie').click();
   await problem('drill-assertion-fails')
     .filter({ hasText: `Ln ${line},` })
     .waitFor();

@@ -109,6 +109,8 @@ step('Verify my fix offers to save the explored calls as a drill file, and then 
   await row('explored.drill.exs').waitFor();
   await workbench.page.getByRole('tab', { name: /^explored/ }).click({ button: 'middle' });
   rmSync(path.join(folder, file));
+  // VS Code's watcher can miss events in a folder that was deleted and created again.
+  await workbench.run('Test: Refresh Tests');
   await row('explored.drill.exs').waitFor({ state: 'hidden' });
 });
 
