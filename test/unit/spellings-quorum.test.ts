@@ -370,6 +370,27 @@ test('a cluster size that is guessed from a name is a tab stop, and the caveat s
   assert.equal(suggestionWith('@cluster_size 3')?.title, 'Lead only while a majority replies');
 });
 
+test('the quorum for a `:global` name counts the nodes that agree on its holder, or the caveat names the overlap after a heal', () => {
+  const suggestionFor = (name: string) => {
+    const text = dedent(`
+      defmodule Depot.Sender do
+        @name {__MODULE__, :leader}
+        def handle_info(:elect, state) do
+          case :global.register_name(${name}, self()) do
+            :yes -> {:noreply, %{state | leader?: true}}
+            :no -> {:noreply, state}
+          end
+        end
+
+        def handle_call(:leader?, _from, state), do: {:reply, state.leader?, state}
+      end`);
+    const { caveat = '', edits } = findingsIn(text)[0]?.suggestions?.()[0] ?? assert.fail(`No suggestion for ${name}.`);
+    return { asksFor: /^ +name = (.+)$/m.exec(applyEdits(text, edits))?.[1], warns: caveat.includes('After a heal') };
+  };
+  for (const name of ['@name', '__MODULE__', '{:leader, "mail"}']) assert.deepEqual(suggestionFor(name), { asksFor: name, warns: false });
+  assert.deepEqual(suggestionFor('state.name'), { asksFor: undefined, warns: true });
+});
+
 test('for a standby, the lowest-node tie-break is the first suggestion', () => {
   const [first, second] = titlesFor(`
     defmodule Depot.Standby do

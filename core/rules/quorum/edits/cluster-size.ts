@@ -225,13 +225,14 @@ export interface QuorumCheck {
  * - `takesNodes`: the generated function counts the nodes passed to it.
  * - `hasReplies`: the caller probes the nodes itself, so the `reachable` helper is not generated.
  * - `mayExist`: reuse a `quorum?/0` that an earlier edit added.
+ * - `globalName`: code for a `:global` name. A node then counts only if it knows the same holder as this node.
  */
-type QuorumOptions = Readonly<Partial<Record<'takesNodes' | 'hasReplies' | 'mayExist', boolean>>>;
+type QuorumOptions = Readonly<Partial<Record<'takesNodes' | 'hasReplies' | 'mayExist', boolean> & { globalName: string | undefined }>>;
 
 export const probeDelayCaveat = 'While a node is silent, each check waits half a second.';
 
 export function generateQuorumCheck(file: FileFacts, near: Expr, { code, isLocal }: ClusterSize, options: QuorumOptions = {}): QuorumCheck {
-  const { takesNodes, hasReplies, mayExist } = options;
+  const { takesNodes, hasReplies, mayExist, globalName } = options;
   const module = moduleOf(file, near);
   const existing = mayExist && !takesNodes && module ? findFunction(module, 'quorum?', 0)?.clauses[0]?.clause : undefined;
   const isDefined = !isLocal && existing !== undefined && codeOf(file, existing.range).includes('length(reachable_nodes()) >= div(');
@@ -241,14 +242,9 @@ export function generateQuorumCheck(file: FileFacts, near: Expr, { code, isLocal
   // Read the setting lazily in a function, so that `mix test` on a single node does not need it.
   const reader = !isLocal && /(?:Application|System)\./.test(code) ? freshName(file, near, 'cluster_size') : undefined;
   const total = reader ? `${reader}()` : isLocal ? 'cluster_size' : code;
-  const probeName = freshName(file, near, 'reachable_nodes');
+  const probeName = freshName(file, near, globalName ? 'agreeing_nodes' : 'reachable_nodes');
   const reachable = `${probeName}()`;
-  const probe = elixir`
-    # Node.list/0 keeps a silent node until net_ticktime has passed, so ask each node.
-    defp ${probeName} do
-      replies = :erpc.multicall([node() | Node.list()], :erlang, :node, [], 500)
-      for {:ok, node} <- replies, do: node
-    end`;
+  const probe = globalName ? agreeingNodesFunction(probeName, globalName) : reachableNodesFunction(probeName);
   const count = takesNodes ? 'Enum.count(nodes)' : `length(${reachable})`;
   const check = privateFunction(head, `not Node.alive?() or ${count} >= div(${total}, 2) + 1`);
   return {
@@ -258,6 +254,25 @@ export function generateQuorumCheck(file: FileFacts, near: Expr, { code, isLocal
     definition: [check, !hasReplies && probe, reader && privateFunction(reader, code)].filter(Boolean).join('\n\n'),
   };
 }
+
+const reachableNodesFunction = (name: string): string =>
+  elixir`
+    # Node.list/0 keeps a silent node until net_ticktime has passed, so ask each node.
+    defp ${name} do
+      replies = :erpc.multicall([node() | Node.list()], :erlang, :node, [], 500)
+      for {:ok, node} <- replies, do: node
+    end`;
+
+const agreeingNodesFunction = (name: string, globalName: string): string =>
+  elixir`
+    # After a heal, both holders reach every node until :global has merged its names.
+    defp ${name} do
+      name = ${globalName}
+      holder = :global.whereis_name(name)
+      nodes = [node() | Node.list()]
+      replies = :erpc.multicall(nodes, :global, :whereis_name, [name], 500)
+      for {node, {:ok, ^holder}} <- Enum.zip(nodes, replies), do: node
+    end`;
 
 export const privateFunction = (head: string, body: string): string =>
   elixir`

@@ -3,7 +3,7 @@
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
-import { bothOrders, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { bothOrders, calledName, containsKind, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
@@ -13,7 +13,7 @@ import { contains } from '../../../text/positions';
 import { isOwnIdentity } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';
 import { readsPlace, writesIn } from '../analysis/state-writes';
-import { electorateSizeAt, generateQuorumCheck, probeDelayCaveat, suggestWithClusterSize } from './cluster-size';
+import { electorateSizeAt, generateQuorumCheck, labelWithCaveats, probeDelayCaveat, suggestWithClusterSize } from './cluster-size';
 import { promotionStatementsAt, startsWork } from './promotion';
 import { holdsLeaderName, type RoleSlot, slotsWrittenBy } from './role';
 
@@ -54,7 +54,9 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   const [first] = all;
   const size = first && electorateSizeAt(file, first, project);
   if (!size || (size.isLocal && all.length > 1) || all.some((e) => isInGuard(file, e))) return [];
-  const quorum = generateQuorumCheck(file, first, size);
+  const [name] = registration.args;
+  const globalName = name && !containsKind(name, 'variable') ? codeOf(file, name.range) : undefined;
+  const quorum = generateQuorumCheck(file, first, size, { globalName });
   const gated = (test: Expr) => {
     const code = `${codeOf(file, test.range)} && ${quorum.call()}`;
     return replaceCode(file, test.range, isOneOf(parentOf(file, test)?.kind, 'unary', 'binary') ? `(${code})` : code);
@@ -71,7 +73,8 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
     return replaceCode(file, read.range, `if(${quorum.call()}, do: ${codeOf(file, read.range)}${otherwise})`);
   });
   const comment = '# Each side of a partition can register the name, but only one has a majority.';
-  const title = { title: 'Lead only while a majority replies', caveat: `Check the role before each job. ${probeDelayCaveat}` };
+  const healCaveat = !globalName && 'After a heal, two nodes lead until `:global` has resolved the name.';
+  const title = labelWithCaveats('Lead only while a majority replies', 'Check the role before each job.', healCaveat, probeDelayCaveat);
   return suggestWithClusterSize(size, title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
 }
 

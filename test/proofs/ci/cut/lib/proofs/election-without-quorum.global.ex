@@ -16,12 +16,21 @@ defmodule Proofs.Named do
 
   @impl true
   def handle_info(:elect, state) do
-    case :global.register_name(:leader, self(), &:global.random_notify_name/3) do
-      :yes -> {:noreply, %{state | leader?: true}}
-      :no -> {:noreply, state}
+    with :undefined <- :global.whereis_name(:leader),
+         :yes <- :global.register_name(:leader, self(), &__MODULE__.resolve/3) do
+      {:noreply, %{state | leader?: true}}
+    else
+      _taken -> {:noreply, state}
     end
   end
 
   def handle_info({:global_name_conflict, :leader}, state),
     do: {:noreply, %{state | leader?: false}}
+
+  # After a heal, both holders reach every node until `:global` has merged its names.
+  # That can take seconds on a busy cluster, and this resolver makes sure that it does.
+  def resolve(name, one, other) do
+    Process.sleep(2_000)
+    :global.random_notify_name(name, one, other)
+  end
 end
