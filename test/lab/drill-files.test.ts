@@ -25,7 +25,7 @@ async function interrupted(text: string, args: readonly string[]) {
   return { status, stderr, events, report: events.at(-1) };
 }
 
-test('Ctrl-C keeps the history and the picture, --render repeats the report, and the saved drill runs', async () => {
+test('Ctrl-C still writes --history and --html, --render reproduces the report, and the saved drill runs', async () => {
   const flags = ['--nodes', '2', '--scenario', 'boot,cut', '--setup', 'text = "a\n#{1}" # kept\n:ok = Ledger.Book.add(text)'];
   const checks = ['--observe', 'Enum.filter(Ledger.Book.entries(), &(&1 == text))', '--at-most-one', '"#{node()}" =~ "a@"'];
   const first = await interrupted('is cut off', [...flags, ...checks, '--history', 'h.json', '--html', 'h.html', '--save']);

@@ -37,5 +37,5 @@ async function reusesBuild(PATH: string | undefined): Promise<void> {
   }
 }
 
-test('only edited sources and those that depend on their directory are compiled again', () => reusesBuild(process.env.PATH));
+test('the lab recompiles only edited files and those that depend on the project location', () => reusesBuild(process.env.PATH));
 test("the user's build is also reused on a recent Elixir", { skip: skipRecent }, () => reusesBuild(recentPath));

@@ -133,7 +133,7 @@ test('the hover on a manifest finding names its rule', async (t) => {
   assert.match((hover!.contents as MarkupContent).value, /cluster-secrets/);
 });
 
-test('suppression comments are inserted correctly in YAML, vm.args and Dockerfiles', async (t) => {
+test('line suppressions go above the finding in YAML, vm.args and Dockerfiles, and a file suppression above FROM', async (t) => {
   const line = `Disable ${secrets} for this line`;
   const above = `# netsplit:disable-for-next-line ${secrets}\n`;
   const yaml = await openDocument(t, 'deploy/shop.yaml', deployment, 'yaml');

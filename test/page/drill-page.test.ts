@@ -26,7 +26,7 @@ const pageState = (story: Story): ShownDrill => ({ format: pageStateVersion, roo
 const open = (state: unknown, opening: PageOptions = {}) => openPage({ kind: 'drill', state, ...opening });
 const overflowOf = (page: Page) => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
 
-test('the markers match the steps, and the keyboard reaches every link and button', async () => {
+test('timeline markers have the same numbers as the listed steps, and the keyboard reaches every link and button', async () => {
   const { page, said, complaints } = await open(pageState(twoLeaders()));
   assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['1', '2', '3']);
   assert.deepEqual(await page.locator('.number:visible').allTextContents(), ['1', '2', '3']);

@@ -138,7 +138,7 @@ test('repeated calls share a row until the answer changes or a step comes betwee
   );
 });
 
-test("the picture labels a call's result with its time, since the bar outlasts the call", () => {
+test("the timeline label of a call's result includes the time of the call", () => {
   assert.equal(scriptResultChanges([{ ...call('f()'), at: 7500 }])[0]?.value?.label, 'at 7.5 s, f() returns :ok');
 });
 
@@ -147,7 +147,7 @@ test('a failed assertion counts as a check of the user’s code', () => {
   assert.ok(coverage.includes('Checked of your own code: 1 expression.'));
 });
 
-test('a long timeline omits the calls of loops, but keeps the faults and writes between them', () => {
+test('a long timeline omits some repeated calls, but keeps the fault and the write between two loops', () => {
   const loop = Array.from({ length: 30 }, (_, index) => call('Shop.count()', 'a', String(index)));
   const write = { ...call('Shop.add(1)'), place: { ...place, line: 9 } };
   const [failure] = resultOf([...loop, { at, type: 'step', text: 'a is cut off' }, write, ...loop], {}, { outcome: 'failed' }).failures;
@@ -156,7 +156,7 @@ test('a long timeline omits the calls of loops, but keeps the faults and writes 
   assert.match(lines.join('\n'), /… 10 steps\n.+a is cut off\n.+Shop\.add\(1\).+\n… 10 steps\n/);
 });
 
-test('a long condition is shortened, but not what is said about it', () => {
+test('a failure message truncates a long condition, but keeps the "is not true within" text after it', () => {
   const text = `\`${'Shop.ready?() and '.repeat(9)}true\` is not true within 20.0 s`;
   const [failure] = resultOf([call('Shop.ready?()')], {}, { outcome: 'failed', text }).failures;
   assert.match(failure?.message ?? '', /`Shop\.ready.+…` is not true within 20\.0 s\.$/);

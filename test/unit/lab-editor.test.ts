@@ -218,12 +218,12 @@ test('test_ignore_filters is advised until mix.exs ignores that kind of file', (
   for (const mixExs of [testIgnoreFiltersOption, 'apps_path: "apps"']) assert.equal(ignoreFilterAdviceFor(mixExs, 'drill'), undefined);
 });
 
-test('the confirmation and the setting name the Mix environment that a drill uses', () => {
+test('the drill confirmation prompt and the netsplit.drill.env description name the MIX_ENV that drills use', () => {
   assert.equal(tools.drill.mixEnv, drillMixEnv);
   assert.ok(declaredSettings['netsplit.drill.env']?.markdownDescription?.includes(`\`MIX_ENV\` is \`${drillMixEnv}\``));
 });
 
-test('an open result page shows its own item, or the worst result with the same name once that item is gone', () => {
+test('a result page shows the result of its test item, or the worst result with the same name if that item was removed', () => {
   const ran = (item: string, name: string, status: 'passed' | 'skipped' | 'failed') => ({
     item,
     result: { id: item, name, status, failures: [] },

@@ -47,7 +47,7 @@ test('each enclosed call that leads to a write or a wait gets a coverage probe, 
   assert.deepEqual(timeoutCaveats(enclosure('Repo.update(x)')), []);
 });
 
-test('adding a lock to an existing transaction probes only its waits', () => {
+test('a fix that adds a lock to an existing transaction gets coverage probes on blocking calls, but not on writes', () => {
   const body = inTransaction('Repo.one(Order)\nif x, do: Repo.insert!(x), else: Task.await(x)');
   assert.equal(probeNames(body, '', { after: body.replace('(Order)', '(lock(Order, "FOR UPDATE"))') }), 'Task.await');
 });
@@ -59,7 +59,7 @@ test('probes nest in a pipeline, and one that did not run is reported at its ori
   assert.equal(withholdReasonOf(found, new Set(['p-0', 'p-1'])), undefined);
 });
 
-test('a candidate is doubted if enclosed code continues after a failed write, but not if it returns the error', () => {
+test('a fix is withheld if code in its transaction continues after a failed write, but not if it returns the error', () => {
   const helper = 'def add(x), do: x |> unique_constraint(:name) |> Repo.insert()';
   const handling = (clause: string, write = 'add(x)') => `case ${write} do\n{:ok, _} = ok -> ok\n${clause}\nend`;
   const goingOn = [

@@ -60,7 +60,7 @@ test('a deadlock is distinguished from other database errors', async () => {
   );
 });
 
-test('an error return counts as needless only if no serial order has one', async () => {
+test('an error return is attributed to interleaving only if no serial order returns an error', async () => {
   const [sightings, scenario] = [new ObservationLog(), { id: 'x' } as Scenario];
   const stage = { run: async (_: RunRequest) => run({}, { value: { tuple: [{ atom: ':error' }, { atom: ':stale' }] } }) } as Stage;
   await sightings.watch(stage, scenario).run({} as RunRequest);

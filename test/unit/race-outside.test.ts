@@ -48,7 +48,7 @@ test('a generated stub matches only the argument that distinguishes its results'
   );
 });
 
-test('a generated stub returns results for equal arguments in the order that the first call saw', () => {
+test('for equal arguments, a generated stub replays the results that the first racing call got, in order', () => {
   assert.match(stubsSource([rate(':error', null), rate(':ok', null)], []) ?? '', /case turn do\s+0 ->\s+:error\s+_ ->\s+:ok\s+end/);
   assert.equal(stubsSource([rate('1', null)], [rate('2', null)]), 'Mox.stub(Bank, :rate, fn _ -> 1 end)');
 });
