@@ -10,6 +10,7 @@ const maxElementLength = 120;
 interface ObservedElements {
   readonly elements: readonly string[];
   readonly nodes: ObservedValue['nodes'];
+  readonly hasNodeName: boolean;
 }
 
 export class ObservationDiffer {
@@ -37,7 +38,10 @@ export class ObservationDiffer {
     for (const observed of looks.map((look) => look?.observed)) {
       if (!observed || !('digest' in observed) || values.has(observed.digest)) continue;
       const { digest, elements = [] } = observed;
-      values.set(digest, this.#values.get(digest) ?? { elements, nodes: this.#nodesIn(elements) });
+      values.set(
+        digest,
+        this.#values.get(digest) ?? { elements, nodes: this.#nodesIn(elements), hasNodeName: this.#hasNodeName(elements) },
+      );
     }
     if (values.size === 0) return looks;
     const expected = this.#values.get(this.expected ?? '');
@@ -48,11 +52,11 @@ export class ObservationDiffer {
     return looks.map((look) => {
       if (!look?.observed || !('digest' in look.observed)) return look;
       const { text, digest } = look.observed;
-      const { elements = [], nodes } = values.get(digest) ?? {};
+      const { elements = [], nodes, hasNodeName } = values.get(digest) ?? {};
       const others = lists.flatMap((list) => (list === elements ? [] : multisetDifference(list, shared).slice(0, maxShownElements)));
       const unshared = values.size > 1 && { unshared: this.#shown(multisetDifference(elements, shared), others) };
       const change = expected && digest !== this.expected && this.#change(expected.elements, elements);
-      return { ...look, observed: { text, digest, ...unshared, ...change, ...(nodes && { nodes }) } };
+      return { ...look, observed: { text, digest, ...unshared, ...change, ...(nodes && { nodes }), ...(hasNodeName && { hasNodeName }) } };
     });
   }
 
@@ -67,6 +71,10 @@ export class ObservationDiffer {
       count: elements.length,
       some: elements.slice(0, maxShownElements).map((element) => shortenAroundDifference(this.hide(element), rivals)),
     };
+  }
+
+  #hasNodeName(elements: readonly string[]): boolean {
+    return [...this.names.values()].some((name) => elements.some((element) => element.includes(name)));
   }
 
   #nodesIn(elements: readonly string[]): ObservedValue['nodes'] {

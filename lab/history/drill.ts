@@ -86,6 +86,8 @@ export interface ObservedValue {
    */
   readonly lost?: ElementSample;
   readonly added?: ElementSample;
+  /** Whether a node's name occurs anywhere in the whole value, even inside a longer name. Older histories lack it. */
+  readonly hasNodeName?: boolean;
   /** The elements that mention a node's name, keyed by that node. */
   readonly nodes?: Readonly<Record<Label, { readonly text: string; readonly digest: string }>>;
 }

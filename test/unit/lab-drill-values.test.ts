@@ -8,6 +8,8 @@ import { parseHistoryFile } from '../../lab/drill/history-file';
 import { judge } from '../../lab/drill/judge';
 import { SecretMasker } from '../../lab/drill/secrets';
 import type { Look, ObservedValue } from '../../lab/history/drill';
+import { baselineOf } from '../../lab/oracles/drill/baseline';
+import { mustSurvive } from '../../lab/oracles/drill/observed';
 import { historyOf, type ModelConfig, placeOf } from '../support/drill-model';
 
 const baseDesign: ModelConfig = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'state', dice: [5] };
@@ -64,6 +66,20 @@ test('an observed value mentions a node only if it contains the exact node name'
     Object.entries(value?.nodes ?? {}).map(([label, { text }]) => [label, text]),
     [['b', 'at: "b@127.0.0.1"']],
   );
+});
+
+test('a value may change in a takeover if it names a node, also beyond its shortened text or on another host', () => {
+  const history = historyOf(baseDesign, []);
+  const survives = (node: string, elements: readonly string[]) => {
+    const differ = new ObservationDiffer(new Map([['a', node]]), String);
+    // The second look omits the elements, which are known by then.
+    compared(differ, elements);
+    return mustSurvive({ history, baseline: baselineOf(history) }, compared(differ, elements)[0]);
+  };
+  assert.equal(survives('a@127.0.0.1', [...shared, '"ann@example.com"']), true);
+  assert.equal(survives('a@127.0.0.1', [...shared, 'owner: :"a@127.0.0.1"']), false);
+  assert.equal(survives('a@127.0.0.1', [...shared, '"worker-a@127.0.0.1"']), false);
+  assert.equal(survives('shop@one', [':shop@one']), false);
 });
 
 test('a secret is masked before a long element is cut', () => {

@@ -45,14 +45,14 @@ function guessStateHolderPlace({ history: { drill }, state }: OracleContext, nod
 
 /**
  * Whether the observed value must survive faults unchanged. False if the drill has no setup or no `expected` value, if the value changes
- * without faults, or if its shortened text contains a node name, which a takeover may change.
+ * without faults, or if it contains a node name, which a takeover may change.
  */
 export function mustSurvive(
   { history, baseline }: Pick<OracleContext, 'history' | 'baseline'>,
   expected: Observation | undefined,
 ): boolean {
   if (!expected || !('text' in expected) || !history.drill.expressions.setup || baseline.observationDrifts) return false;
-  return !containsNodeName(expected.text);
+  return !expected.hasNodeName && !containsNodeName(expected.text);
 }
 
 export const observedValueOracle: LookOracle = (moment) => {
