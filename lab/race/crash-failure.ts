@@ -89,13 +89,13 @@ function problemText(call: string, { run, actual }: RetryFailure, { fault }: Dam
   if (run.diedAfter === undefined) return `${call} is not idempotent, and Oban runs it again if it dies before it is acknowledged`;
   const dies = `if it dies ${durable ? `after ${describeDurableStep(durable)}` : 'halfway'}`;
   if (fault === 'done-twice') return `${call} does its work twice ${dies} and is retried`;
-  return `${call} stays half done ${dies}, since its retry ${retryAnswer(actual.answers.b, actual.kinds.b, hide)} without finishing`;
+  return `${call} stays half done ${dies}, since its retry ${retryAnswer(actual.answers.b, actual.resultTags.b, hide)} without finishing`;
 }
 
-function retryAnswer(answer: string, kind: string, hide: RedactSecrets): string {
+function retryAnswer(answer: string, resultTag: string, hide: RedactSecrets): string {
   const raised = /^\*\* \((.*)\)$/.exec(answer)?.[1];
   if (raised) return raised === 'exit' || raised === 'throw' ? `${raised}s` : `raises ${raised}`;
-  const shown = [answer, kind.replace(', %{}', ', _')].map(hide).find(isShortPlainText);
+  const shown = [answer, resultTag.replace(', %{}', ', _')].map(hide).find(isShortPlainText);
   return shown === undefined || shown === '%{}' ? 'returns' : `returns \`${shown}\``;
 }
 
@@ -156,7 +156,11 @@ function stepsOf({ run: { steps, diedAfter }, whole }: RetryFailure): readonly S
 
 function differencesOf({ damages, actual, expected }: RetryFailure, hide: RedactSecrets): readonly string[] {
   const isObserved = damages.some(({ table }) => table === undefined);
-  const shown = (outcome: Outcome) => ({ ...outcome, kinds: actual.kinds, observed: isObserved ? outcome.observed.slice(-1) : [] });
+  const shown = (outcome: Outcome) => ({
+    ...outcome,
+    resultTags: actual.resultTags,
+    observed: isObserved ? outcome.observed.slice(-1) : [],
+  });
   const changes = damages.flatMap((damage) => damage.changes);
   return differenceLines({ actual: shown(actual), expected: shown(expected), changes, hide }, 'after one whole run');
 }

@@ -114,9 +114,9 @@ async function scenarioBelowLimit({ repeats: _, ...scenario }: Scenario, most: n
 const firstSideOf = ({ order }: Run): Side => (order === 'ab' ? 'a' : 'b');
 
 export function firstSucceeds(history: History, run: Run): boolean {
-  const kind = outcomeNormalizerOf(history).of(run).kinds[firstSideOf(run)];
+  const resultTag = outcomeNormalizerOf(history).of(run).resultTags[firstSideOf(run)];
   return (
-    !/^(?:\*\* |(?:\{:ok, )?\{?:error\b)/.test(kind) &&
+    !/^(?:\*\* |(?:\{:ok, )?\{?:error\b)/.test(resultTag) &&
     run.steps.some(({ side, effect }) => side === firstSideOf(run) && effect === 'write')
   );
 }
@@ -130,7 +130,7 @@ export function dependsOnOrder(history: History): boolean {
   const [ab, ba] = ['ab', 'ba'].map((order) => history.runs.find((run) => run.order === order));
   if (!ab || !ba) return false;
   const asSecond = { a: ba, b: ab };
-  const losers = sides.filter((side) => outcomes.of(ab).kinds[side] !== outcomes.of(ba).kinds[side]);
+  const losers = sides.filter((side) => outcomes.of(ab).resultTags[side] !== outcomes.of(ba).resultTags[side]);
   const [loser] = losers;
   if (loser === undefined || losers.length === 2) return loser !== undefined;
   // An update that merely finds its row deleted does not count: no business rule links the two calls.
@@ -146,7 +146,7 @@ export function secondCallDependsOnFirst(history: History): boolean {
   const { of } = outcomeNormalizerOf(history);
   const writesOf = ({ steps }: Run) =>
     steps.flatMap(({ side, effect, label, changed }) => (side === 'b' && effect === 'write' ? `${label} ${changed}` : [])).join();
-  if (of(alone).kinds.b !== of(second).kinds.b || writesOf(alone) !== writesOf(second)) return true;
+  if (of(alone).resultTags.b !== of(second).resultTags.b || writesOf(alone) !== writesOf(second)) return true;
   // If `b` stores a value when alone but not after `a`, it computed that value, such as a total, from data that `a` changes.
   const { tables, before } = of(alone);
   return changesOf(tables, before, history.keys)

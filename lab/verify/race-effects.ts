@@ -44,7 +44,7 @@ export function effectOf(history: History, side: Side, isSecond: boolean): Effec
   const acts = hasState ? changesObserved || written.length > 0 : mayWrite;
   const hide = createSecretMasker(history.runs);
   const parts = new Map(changedParts(bases, runs).map(([path, isChanged]) => [hide(path), isChanged]));
-  return { answer: hide(to.answers[side]), shape: to.kinds[side], written, columns, changesObserved, parts, hasState, acts };
+  return { answer: hide(to.answers[side]), shape: to.resultTags[side], written, columns, changesObserved, parts, hasState, acts };
 }
 
 /** The values of each `table.column`, as one text. */

@@ -46,7 +46,7 @@ export function differenceLines(comparison: Comparison, where: string): readonly
     ...(Math.max(changes.length, rows.length) > maxLines ? ['… and more differences in the rows'] : []),
     ...term('observe', observedText(actual), observedText(expected)),
     ...sides.flatMap((side) =>
-      actual.kinds[side] === expected.kinds[side]
+      actual.resultTags[side] === expected.resultTags[side]
         ? []
         : term(`call ${side}`, elideStructFields(actual.answers[side]), elideStructFields(expected.answers[side])),
     ),

@@ -15,7 +15,7 @@ export function nodesAgree(history: History): Verdict {
     if (!one || !two) return { status: 'unknown', reason: 'the serial orders have not run on one node and on two' };
     const [expected, actual] = [outcomes.of(one), outcomes.of(two)];
     if (actual.state === expected.state && haveSameResultTags(actual, expected)) continue;
-    const raises = sides.some((side) => 'raised' in (two.answers[side] ?? {}) && actual.kinds[side] !== expected.kinds[side]);
+    const raises = sides.some((side) => 'raised' in (two.answers[side] ?? {}) && actual.resultTags[side] !== expected.resultTags[side]);
     const kind = actual.state !== expected.state ? 'state' : raises ? 'raises' : 'answers';
     const changes = changesOf(actual.tables, expected.tables, history.keys);
     const lines = differenceLines({ actual, expected, changes, hide: createSecretMasker([one, two]) }, 'on one node');

@@ -10,7 +10,7 @@ export type Tables = Readonly<Record<string, readonly Row[]>>;
 export interface Outcome {
   readonly answers: Readonly<Record<Side, string>>;
   /** Each call's result reduced to its tag, e.g. `{:ok, _}`. A result without a tag, such as a number or a list, is kept whole. */
-  readonly kinds: Readonly<Record<Side, string>>;
+  readonly resultTags: Readonly<Record<Side, string>>;
   /** The result of `observe` on each node. */
   readonly observed: readonly string[];
   readonly tables: Tables;
@@ -61,7 +61,7 @@ function createOutcomeNormalizer(history: History): OutcomeNormalizer {
   };
 }
 
-export const haveSameResultTags = (x: Outcome, y: Outcome): boolean => sides.every((side) => x.kinds[side] === y.kinds[side]);
+export const haveSameResultTags = (x: Outcome, y: Outcome): boolean => sides.every((side) => x.resultTags[side] === y.resultTags[side]);
 
 const stepSignature = (run: Run): string => run.steps.map(({ side, label }) => `${side} ${label}`).join('\n');
 
@@ -126,7 +126,7 @@ function outcomeOf(history: History, run: Run, leaf: LeafMapper, namesRows: bool
   let earlier: Tables | undefined;
   return {
     answers: bySide(answerText),
-    kinds: bySide(kindOf),
+    resultTags: bySide(resultTagOf),
     observed,
     tables,
     state,
@@ -212,7 +212,7 @@ function fieldOf(key: Term): string | undefined {
 const isList = (term: Term): term is readonly Term[] => Array.isArray(term);
 const atomOf = (term: Term | undefined): string | undefined => (typeof term === 'object' && 'atom' in term ? term.atom : undefined);
 
-function kindOf(answer: Answer | undefined, path: string, scalar: LeafMapper): string {
+function resultTagOf(answer: Answer | undefined, path: string, scalar: LeafMapper): string {
   if (answer === undefined || !('value' in answer)) return answerText(answer, path, scalar);
   return tagOf(answer.value) ?? termText(answer.value, path, scalar);
 }

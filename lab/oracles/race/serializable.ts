@@ -23,7 +23,7 @@ export function serializable(history: History, run: Run): Verdict {
   const [[abRun], [baRun]] = [runsIn('ab'), runsIn('ba')];
   if (!abRun || !baRun) return { status: 'unknown', reason: 'the serial orders have not run', needs: ['ab', 'ba'] };
   const serial = [...inOrder('ab'), ...inOrder('ba')];
-  const asFirst = { a: outcomes.of(abRun).kinds.a, b: outcomes.of(baRun).kinds.b };
+  const asFirst = { a: outcomes.of(abRun).resultTags.a, b: outcomes.of(baRun).resultTags.b };
   const actual = outcomes.of(run);
   const sameState = serial.filter(({ state }) => state === actual.state);
   const equal = sameState.filter((outcome) => haveSameResultTags(outcome, actual));
@@ -34,9 +34,11 @@ export function serializable(history: History, run: Run): Verdict {
 
   const alone = { '': inOrder('')[0], a: inOrder('a')[0], b: inOrder('b')[0] };
   // Count an unexpected `nil` as a rejection too: a call that consumes a one-time token, for example, returns `nil` the second time.
-  const isRefused = (kind: string, side: Side) => isRefusal(kind, asFirst[side]) || (kind === 'nil' && kind !== asFirst[side]);
-  const refusals = serial.map(({ kinds, answers }) => sides.flatMap((side) => (isRefused(kinds[side], side) ? [answers[side]] : [])));
-  const succeeds = (side: Side) => actual.kinds[side] === asFirst[side] && !/^(?:\*\* |\{?:error\b)/.test(asFirst[side]);
+  const isRefused = (tag: string, side: Side) => isRefusal(tag, asFirst[side]) || (tag === 'nil' && tag !== asFirst[side]);
+  const refusals = serial.map(({ resultTags, answers }) =>
+    sides.flatMap((side) => (isRefused(resultTags[side], side) ? [answers[side]] : [])),
+  );
+  const succeeds = (side: Side) => actual.resultTags[side] === asFirst[side] && !/^(?:\*\* |\{?:error\b)/.test(asFirst[side]);
   const bothSucceed = sides.every(succeeds) && refusals.every(({ length }) => length > 0);
 
   const fail = (kind: FailureKind): Verdict => {
@@ -52,7 +54,7 @@ export function serializable(history: History, run: Run): Verdict {
         observedText(actual) !== observedText(expected),
         bothSucceed,
       );
-      const size = changes.length + sides.filter((side) => actual.kinds[side] !== expected.kinds[side]).length;
+      const size = changes.length + sides.filter((side) => actual.resultTags[side] !== expected.resultTags[side]).length;
       return { actual, expected, changes, weighed, hide, harm, size };
     });
     const [nearest, ...others] = compared.sort((x, y) => x.harm - y.harm || x.size - y.size) as [(typeof compared)[0], ...Comparison[]];
@@ -84,8 +86,9 @@ export function serializable(history: History, run: Run): Verdict {
   };
   if (sides.some((side) => 'timeout' in (run.answers[side] ?? {}))) return fail('hangs');
 
-  const raises = (side: Side) => 'raised' in (run.answers[side] ?? {}) && serial.every(({ kinds }) => kinds[side] !== actual.kinds[side]);
-  const losers = sides.filter((side) => isRefusal(actual.kinds[side], asFirst[side]));
+  const raises = (side: Side) =>
+    'raised' in (run.answers[side] ?? {}) && serial.every(({ resultTags }) => resultTags[side] !== actual.resultTags[side]);
+  const losers = sides.filter((side) => isRefusal(actual.resultTags[side], asFirst[side]));
   const [loser] = losers;
   if (loser === undefined) return fail(sameState.length > 0 ? 'answers' : 'state');
 
@@ -94,7 +97,7 @@ export function serializable(history: History, run: Run): Verdict {
   const needs = (['', 'a', 'b'] as const).filter((order) => !alone[order]);
   if (needs.length > 0) return { status: 'unknown', reason: 'the calls have not run alone', needs };
   const winner = losers.length === 2 ? '' : otherSide[loser];
-  const leftNoTrace = alone[winner]?.state === actual.state && (winner === '' || actual.kinds[winner] === asFirst[winner]);
+  const leftNoTrace = alone[winner]?.state === actual.state && (winner === '' || actual.resultTags[winner] === asFirst[winner]);
   if (!leftNoTrace && sameState.length === 0) return fail('state');
   if (sides.some(raises)) return fail('raises');
   // Accept a rejection only from a call that changes the state when run alone. From a read-only call, `{:error, :not_found}` is simply a
@@ -108,7 +111,7 @@ const everyOrderChangesRows = (serial: readonly Outcome[], { keys }: History): b
   serial.every(({ tables, before }) => changesOf(tables, before, keys).length > 0);
 
 /** Whether the result is an exception, `false` or a non-`:ok` tag, and differs from `asFirst`, the call's result when it runs first. */
-function isRefusal(kind: string, asFirst: string): boolean {
-  const tag = kind.replace(/^\{:ok, (?=\{:error\b)/, '');
-  return kind !== asFirst && /^(?:\*\* |false$|\{?:(?!ok\b))/.test(tag);
+function isRefusal(resultTag: string, asFirst: string): boolean {
+  const unwrapped = resultTag.replace(/^\{:ok, (?=\{:error\b)/, '');
+  return resultTag !== asFirst && /^(?:\*\* |false$|\{?:(?!ok\b))/.test(unwrapped);
 }
