@@ -184,6 +184,23 @@ test('init --assistant updates what an earlier release wrote, also with CRLF and
   assert.equal((await netsplit(['init', '--assistant'], { cwd })).stderr.match(/: unchanged/g)?.length, 3);
 });
 
+test('init --assistant keeps a section with edited punctuation, and updates one that was only rewrapped', async (t) => {
+  const cwd = directory(t, {});
+  const afterInit = async (text: string) => {
+    write(cwd, { 'AGENTS.md': text });
+    await netsplit(['init', '--assistant'], { cwd });
+    return read(cwd, 'AGENTS.md');
+  };
+  const current = await afterInit('');
+  const released = ['e4dcad4', '986f57f'].map((release) => readFileSync(`test/releases/${release}/AGENTS.md`, 'utf8'));
+  for (const text of [current, ...released]) {
+    const edited = text.replace('Fix what it finds.', '~~Fix what it finds.~~');
+    assert.equal(await afterInit(edited), edited);
+    assert.equal(await afterInit(text + edited), text + edited);
+    assert.equal(await afterInit(text.replace('Fix what', 'Fix\n  what')), current);
+  }
+});
+
 test('init --assistant keeps edited text, and says so', async (t) => {
   const cwd = directory(t, {});
   await netsplit(['init', '--assistant'], { cwd });

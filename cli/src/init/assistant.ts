@@ -24,8 +24,24 @@ export function writeAssistantInstructions(host: Host): void {
 
 function saveSkillReference(name: string, host: Host): void {
   const found = sectionsOf(readIfExists(name, host.cwd)?.text ?? '').filter(({ id }) => id === agentsSection.id);
-  if (found.length === 0 || found.some(({ intact }) => intact)) saveSection(path.join(host.cwd, name), agentsSection, host);
+  // `saveSection` replaces the last intact section.
+  const replaced = found.filter(({ intact }) => intact).at(-1);
+  const body = `${agentsSection.body}\n\n<!-- netsplit:text sum=${checksumWithoutSpace(agentsSection.body)} -->`;
+  if (found.length === 0 || (replaced && isUnedited(replaced.content)))
+    saveSection(path.join(host.cwd, name), { ...agentsSection, body }, host);
   else host.note(`${name}: kept, because its Netsplit section was edited. For the current text, delete the section and run this again.`);
+}
+
+const checksumWithoutSpace = (text: string): string => checksum(text.replace(/\s/g, ''));
+
+/** The checksums of the sections that were released without a `netsplit:text` comment. New texts need no entry. */
+const releasedChecksums = ['462298ff', '0ac25f83', 'fbc6ee91'];
+
+/** Whether a section is as Netsplit wrote it, apart from white space. `intact` is not enough, because it also ignores punctuation. */
+function isUnedited(content: string): boolean {
+  const [comment = '', stored] = /<!-- netsplit:text sum=(\w+) -->/.exec(content) ?? [];
+  const actual = checksumWithoutSpace(content.replace(comment, ''));
+  return [stored, checksumWithoutSpace(agentsSection.body), ...releasedChecksums].includes(actual);
 }
 
 /** Writes the skill file unless the user has edited it. Returns the outcome for the user, such as `created.` */
