@@ -143,7 +143,10 @@ test('flags that do not apply are refused before anything runs', async (t) => {
 
 test('an edit from check is offered, and once proven is printed by --diff or written by --fix', async (t) => {
   const root = directory(t, files);
-  assert.match((await report(root, { failures: [codes, plans] })).stdout, /--fix` tries an edit for the ETS table :plans/);
+  assert.match(
+    (await report(root, { failures: [codes, plans] })).stdout,
+    /--fix` tries an edit for the ETS table :plans.* your own fix, run `netsplit drill --from-tests test\/codes_test\.exs`/,
+  );
   const [edit = assert.fail()] = await editsFor(plans, root, new Map(), assert.fail);
   const failures = [codes, { ...plans, fix: { status: 'proven', edit, proof: 'It passes.', turn: 0, tried: [] } as const }];
   assert.match((await report(root, { failures }, '--diff')).stdout, /^\+ +:erpc\.multicast/m);

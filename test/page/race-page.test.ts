@@ -202,6 +202,7 @@ test('a two-node test failure has a column per node, and no Find a fix button wi
   await asked('design-store');
   assert.deepEqual(await page.getByRole('columnheader').allTextContents(), ['Step', 'Node a', 'Node b']);
   assert.deepEqual(await page.locator('tbody strong').allTextContents(), ['✕ The write', 'Both nodes restart', '✕ The read']);
-  assert.equal(await page.getByRole('button', { name: /Find a fix|Save/ }).count(), 0);
+  assert.equal(await page.getByRole('button', { name: /Find a fix|Save|Verify/ }).count(), 0);
+  assert.equal(await page.getByText('To check your fix, choose “Run again”').count(), 1);
   assert.deepEqual(await violations(page), []);
 });

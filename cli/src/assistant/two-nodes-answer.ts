@@ -25,6 +25,7 @@ export function twoNodesAnswer(report: JsonTestDrill, notes: string): string {
       ...limitLineCount(report.coverage, 4 * answerLimits.lines),
       ...report.findings.flatMap(({ twoNodes }) => (twoNodes.fix ? oneLine(describeFixResult(twoNodes, twoNodes.fix)) : [])),
       ...patchLines(report),
+      ...(report.findings.length > 0 ? ['To check a fix, repeat this call: `verify` runs the tests on one node only.'] : []),
     ].join('\n'),
   );
 }

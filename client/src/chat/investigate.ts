@@ -14,6 +14,7 @@ import {
 import { hasChat, openChatCommand, watchChat } from './availability';
 import { promptFor } from './prompt';
 import { type InvestigationSubject, ruleOf, subjectOfDiagnostic } from './subjects';
+import { workspaceFiles } from './workspace-files';
 
 const investigateCommand = '_netsplit.investigateInChat';
 
@@ -30,7 +31,7 @@ export function registerChat(): Disposable {
 
 export async function openInChat(subjects: readonly InvestigationSubject[]): Promise<void> {
   // Without `isPartialQuery`, VS Code would submit the prompt immediately.
-  await commands.executeCommand(openChatCommand, { query: await promptFor(subjects), isPartialQuery: true });
+  await commands.executeCommand(openChatCommand, { query: await promptFor(subjects, workspaceFiles), isPartialQuery: true });
 }
 
 const isFinding = ({ source, code }: Diagnostic): boolean => source?.split(' ')[0] === 'netsplit' && code !== undefined;
@@ -57,7 +58,7 @@ export function investigateActions(uri: Uri, diagnostics: readonly Diagnostic[])
 async function copyPrompt(): Promise<void> {
   const onPage = [...panelSubjectProviders].flatMap((subjectsOf) => subjectsOf());
   const subjects = onPage.length > 0 ? onPage : subjectsAtCursor();
-  await env.clipboard.writeText(await promptFor(subjects));
+  await env.clipboard.writeText(await promptFor(subjects, workspaceFiles));
   void window.showInformationMessage(
     subjects[0]
       ? `Copied the prompt for ${subjects[0].rule}.`

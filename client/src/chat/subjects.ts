@@ -1,15 +1,22 @@
 /** Converts a diagnostic, or a race or drill failure shown in a panel, into the input of an investigation prompt. */
-import { type Diagnostic, Uri } from 'vscode';
+import type { Diagnostic, Uri } from 'vscode';
 import { errorsFirst } from '../../../core/picture/page';
 import type { Place } from '../../../core/picture/types';
 import { callName } from '../../../core/text/race-calls';
 import type { ShownDrill } from '../../webview/drill/messages';
-import type { ShownRace } from '../../webview/race/messages';
+import type { ShownRace, Step } from '../../webview/race/messages';
 
-/** One line of evidence. `line` counts from 1. */
+/** `uri` is that of the file or, with `path`, of the folder that `path` is relative to. `line` counts from 1. */
+export interface EvidencePlace {
+  readonly uri: string;
+  readonly path?: string;
+  readonly line: number;
+}
+
+/** One line of evidence. */
 export interface Evidence {
   readonly text: string;
-  readonly place?: { readonly uri: Uri; readonly line: number };
+  readonly place?: EvidencePlace;
 }
 
 export interface InvestigationSubject {
@@ -27,7 +34,7 @@ export function subjectOfDiagnostic(uri: Uri, diagnostic: Diagnostic): Investiga
   const rule = ruleOf(diagnostic);
   const evidence = [{ message: `[${rule}] ${message}`, location: { uri, range } }, ...relatedInformation].map(({ message, location }) => ({
     text: message,
-    place: { uri: location.uri, line: location.range.start.line + 1 },
+    place: { uri: location.uri.toString(), line: location.range.start.line + 1 },
   }));
   return { rule, isReproduced: source !== 'netsplit', evidence };
 }
@@ -35,20 +42,19 @@ export function subjectOfDiagnostic(uri: Uri, diagnostic: Diagnostic): Investiga
 const evidenceFactoryFor =
   (root: string) =>
   (text: string, { path, line = 1 }: Partial<Place> = {}): Evidence =>
-    path === undefined ? { text } : { text, place: { uri: Uri.joinPath(Uri.parse(root, true), path), line } };
+    path === undefined ? { text } : { text, place: { uri: root, path, line } };
 
 export function subjectsOfRace({ root, scenario, failure, isTwoNodes }: ShownRace): readonly InvestigationSubject[] {
   if (!failure) return [];
   const at = evidenceFactoryFor(root);
   const { rule, message, calls, steps, isRetry, store, differences, confirms = [], sameCause = [] } = failure;
+  const actorOf = ({ node, side }: Step) => (isTwoNodes ? `node ${node}` : callName(side, isRetry));
   const evidence = [
     at(`[${rule}] ${message}`, failure),
     at(`${isTwoNodes ? 'Test on two nodes' : 'Race'}: ${scenario.name}`, scenario),
     ...(isTwoNodes ? [] : (['a', 'b'] as const).map((side) => at(`${callName(side, isRetry)}: ${calls[side]}`))),
     ...(store ? [at(`Store: ${store.name}`, store.declared)] : []),
-    ...steps.map((step, index) =>
-      at(`${index + 1}. ${isTwoNodes ? `node ${step.node}` : callName(step.side, isRetry)}: ${step.label}`, step),
-    ),
+    ...steps.map((step, index) => at(`${index + 1}. ${step.isRestart ? '' : `${actorOf(step)}: `}${step.label}`, step)),
     ...differences.map((text) => at(text)),
     ...confirms.map((finding) => at(`Confirms ${finding.rule}`, finding)),
     ...sameCause.map((place) => at('The same cause fails here', place)),

@@ -89,6 +89,7 @@ function failureView(page: Page, failure: Failure): TemplateResult {
         ${store?.design ? html`<vscode-button secondary @click=${() => ask({ type: 'design-store' })}>Design this…</vscode-button>` : nothing}
         <vscode-button ?secondary=${canFix} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
       </div>
+      ${page.isTwoNodes && !isInformation ? html`<p class="note">To check your fix, choose “Run again”: it runs the tests on two nodes.</p>` : nothing}
       ${isSaved || canSave || isInformation ? nothing : html`<p class="note">It cannot be saved as a race file: the arguments cannot be written as Elixir source.</p>`}
       ${outdatedNotice(outdated)}
     </header>
