@@ -11,6 +11,7 @@ import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 import { flagNameOfArgument, toCommandLineFlags, toolInputSchemas } from '../../cli/src/assistant/arguments';
 import { serve } from '../../cli/src/assistant/server';
+import { verifyAnswer } from '../../cli/src/assistant/verify-answer';
 import { rewordForTool, rewordReportAdvice } from '../../cli/src/assistant/wording';
 import { flagsOfCommands } from '../../cli/src/options/known-names';
 import { labRules } from '../../core/lint/lab-rules';
@@ -330,6 +331,10 @@ test('CLI commands and flags in advice are reworded as MCP tools and arguments',
       'Or: `race` with `calls: ["A.put(1, 2)"], observe: "A.get()"`.',
     ],
     ['race', '3 more, which --format json lists.', '3 more.'],
+    ['drill', '  … and 3 more, which --verbose lists.', '  … and 3 more.'],
+    ['verify', '3 more, which `--verbose` lists.', '3 more.'],
+    ['drill', '  Shop.add/2: --explore-without names it', '  Shop.add/2: `exploreWithout` names it'],
+    ['check', '`--unsafe-fixes` applies it.', '`--unsafe-fixes` (only on the user’s command line) applies it.'],
     ['race', 'Use --database-host db.local.', 'Use --database-host db.local (only on the user’s command line).'],
     ['verify', '`--no-tests` verifies without.', '`tests: false` verifies without.'],
     ['verify', 'Race it with --call.', 'Race it with `race` with `calls`.'],
@@ -354,6 +359,26 @@ test('the user’s text and the flags of other programs are not reworded', () =>
     rewordReportAdvice({ ...quoted, reasons: [{ message: text }] }, (each) => rewordForTool(each, 'drill')),
     { ...quoted, reasons: [{ message: 'Use `settle`.' }] },
   );
+});
+
+test('advice is reworded in the reason for an unraced write, and after a made-up call with a map', () => {
+  const report = { detail: 'Race it with --call.', details: ['It followed Shop.add(%{id: 1}), which --explore made up.'] };
+  assert.deepEqual(
+    rewordReportAdvice(report, (text) => rewordForTool(rewordForTool(text, 'race'), 'drill')),
+    { detail: 'Race it with `calls`.', details: ['It followed Shop.add(%{id: 1}), which `explore` made up.'] },
+  );
+});
+
+test('verify ends with the next step for its verdict, without accept_unavailable where that cannot help', () => {
+  for (const [verdict, reasonKinds, expected] of [
+    ['worse', ['worse'], /\nChange the fix, .* again\.$/],
+    ['not-fixed', ['not-fixed'], /\nChange the fix, .* again\.$/],
+    ['not-reproduced', ['unknown'], /\nRemove what made it inconclusive/],
+    ['not-reproduced', [], /`against`\. Otherwise, first make the race or drill file fail/],
+  ] as const) {
+    const reasons = reasonKinds.map((kind) => ({ kind, message: 'A reason.' }));
+    assert.match(verifyAnswer({ verdict, conclusion: '', reasons, against: { ref: 'HEAD' }, checks: [] }, ''), expected);
+  }
 });
 
 test('flags in lab messages have tool arguments, except --database-host, --explore-list and --history', () => {

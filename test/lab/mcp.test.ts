@@ -8,8 +8,9 @@ import test, { type TestContext } from 'node:test';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
 import { git, netsplit, write } from '../cli/netsplit';
-import { labEnv, temporaryDirectory } from '../support/lab';
+import { labEnv, mixExs, temporaryDirectory } from '../support/lab';
 import { descendantsOf, untilEnded } from '../support/lab-cli';
+import { commitAndTag } from '../support/lab-versions';
 
 const root = temporaryDirectory();
 cpSync('examples/polls', path.join(root, 'polls'), { recursive: true });
@@ -132,6 +133,26 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
   assert.ok(readFileSync(path.join(cwd, 'project-learnings.md'), 'utf8').includes(rootCause));
   assert.match(messages.join('\n'), /HEAD/);
   assert.doesNotMatch([failure, text, ...messages].join('\n'), /--[a-z]|`netsplit /);
+});
+
+test('verify calls a fix that refuses every call worse, and says who can accept that', async (t) => {
+  const lock = (take: string) => ({
+    'lib/shop.ex': `defmodule Shop do
+  def start(_, _), do: Agent.start_link(fn -> :ok end, name: Shop)
+  def take, do: ${take}
+end`,
+  });
+  const cwd = commitAndTag('v1', {
+    'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
+    'test/netsplit/lock.race.exs': 'version 1\nrace "one holder" do\n  nodes 1\n  a Shop.take()\nend\n',
+    ...lock('with(:ok <- Agent.get(Shop, & &1), do: Agent.update(Shop, fn _ -> {:error, :locked} end))'),
+  });
+  const { tool } = await connect(t, cwd);
+  write(cwd, lock('{:error, :locked}'));
+  const { text, failed } = await tool('verify')({ offline: true, noCrashes: true });
+  assert.ok(!failed, text);
+  assert.match(text, /^Worse: .+is now refused: \{:error, :locked\}.+Only the user can accept/s);
+  assert.doesNotMatch(text, /--[a-z]|`netsplit /);
 });
 
 for (const end of ['the call is cancelled', 'the client disconnects', 'the server is killed']) {

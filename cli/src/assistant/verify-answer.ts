@@ -13,7 +13,7 @@ interface JsonResult extends Pick<Check, 'status' | 'runs'> {
 }
 
 interface JsonVerify extends Pick<Verdict, 'verdict' | 'conclusion'> {
-  readonly reasons: readonly (Pick<VerdictReason, 'kind' | 'message'> & Partial<Place>)[];
+  readonly reasons: readonly (Pick<VerdictReason, 'kind' | 'message' | 'isAcceptable'> & Partial<Place>)[];
   readonly against: { readonly ref: string };
   readonly checks: readonly (Pick<Check, 'kind' | 'name'> &
     Partial<Place> & { readonly before?: JsonResult; readonly after: JsonResult })[];
@@ -44,7 +44,7 @@ export function verifyAnswer(report: JsonVerify, notes: string): string {
       ...limitLineCount(reasonLines, answerLimits.findings),
       ...limitLineCount(rows, answerLimits.findings),
       amounts && `Default scenarios: ${amounts}.`,
-      tests ? `Tests: ${describeStatusCounts(tests.after) || 'none'}.` : 'No tests ran.',
+      tests ? `Tests: ${describeStatusCounts(tests.after) || 'none finished'}.` : 'No tests ran.',
       ...failures.map((lines) => lines.map(oneLine).join('\n  ')),
       notes,
       nextStep(report),
@@ -61,8 +61,10 @@ function nextStep({ verdict, reasons, checks, stopped }: JsonVerify): string {
     return `Keep ${[...new Set(guards)].join(', ')} with the fix.`;
   }
   if (reasons[0]?.kind === 'unknown') return 'Remove what made it inconclusive, and run it again.';
-  if (verdict === 'not-reproduced') return 'If the fix is committed, name a commit that has the bug with `against`.';
-  const loss =
-    verdict === 'worse' ? ' Only the user can accept a loss of availability, with `accept_unavailable "REASON"` in the file.' : '';
+  if (verdict === 'not-reproduced')
+    return 'If the fix is committed, name a commit that has the bug with `against`. Otherwise, first make the race or drill file fail without the fix.';
+  const loss = reasons.some(({ isAcceptable }) => isAcceptable)
+    ? ' Only the user can accept a loss of availability, with `accept_unavailable "REASON"` in the file.'
+    : '';
   return `Change the fix, not the race or drill file, and run it again.${loss}`;
 }

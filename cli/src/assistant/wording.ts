@@ -18,10 +18,11 @@ const flagPattern = `--[a-z][a-z-]*(?: (?:${flagValuePattern}))?`;
 const flagsOrQuotedTextPattern = new RegExp(
   [
     String.raw`^(\x60{3,})[^]*?^\1`,
-    '^ {2}.*',
+    // Netsplit's own lists are indented too: their last line, and the functions that `explore` leaves out.
+    String.raw`^ {2}(?!… and |\S+/\d+: ).*`,
     String.raw`"(?:[^"\\\n]|\\.)*"`,
     String.raw`\x60[^\x60]*\x60`,
-    ', which --(?:format json|verbose) lists',
+    ', which `?--(?:format json|verbose)`? lists',
     String.raw`(?<![^\s(])(?:netsplit [a-z]+ )?${flagPattern}(?: ${flagPattern})*`,
   ].join('|'),
   'gm',
@@ -47,7 +48,8 @@ export function rewordForTool(text: string, tool: ToolName, request: object = {}
     if (own !== undefined) return own;
     // `verify` passes on the advice of the races and drills that it runs.
     const other = tool === 'verify' ? (describeToolCall('drill', words) ?? describeToolCall('race', words)) : undefined;
-    const isOwnFlag = flagsOfCommands[tool]?.includes(words[0]?.slice(2) ?? '') && 'offline' in toolInputSchemas[tool].shape;
+    // The advice of `doctor` and `decide` has flags of other programs, such as `--name`.
+    const isOwnFlag = tool !== 'doctor' && tool !== 'decide' && flagsOfCommands[tool]?.includes(words[0]?.slice(2) ?? '');
     return other ?? (isOwnFlag ? `${found} (only on the user’s command line)` : found);
   });
 }
@@ -92,6 +94,7 @@ const adviceFields = new Set([
   'reasons',
   'notes',
   'coverage',
+  'detail',
   'details',
   'stopped',
   'remedy',
@@ -106,7 +109,8 @@ const adviceFields = new Set([
 export function rewordReportAdvice(json: unknown, reword: (text: string) => string, field = ''): unknown {
   if (Array.isArray(json)) return json.map((item) => rewordReportAdvice(item, reword, field));
   if (typeof json === 'string') {
-    const quotesApplication = field === 'details' && json.includes(': ');
+    // A colon introduces the application's output, except in the arguments of a call that `explore` made up.
+    const quotesApplication = field === 'details' && json.includes(': ') && !json.includes(', which --explore made up.');
     return adviceFields.has(field) && !quotesApplication ? reword(json) : json;
   }
   if (typeof json !== 'object' || json === null) return json;

@@ -14,7 +14,7 @@ export function jsonVerify(report: Report, run: VerifyRun, { verdict, conclusion
     ...jsonReport(report),
     verdict,
     conclusion,
-    reasons: reasons.map(({ kind, message, place }) => ({ kind, message, ...jsonPlace(place, shown) })),
+    reasons: reasons.map(({ kind, message, isAcceptable, place }) => ({ kind, message, isAcceptable, ...jsonPlace(place, shown) })),
     against: { ref, commit, reused: isReused },
     changed: changed.map((file) => shown(file)),
     files: [...new Set(after.checks.flatMap(({ place }) => (place ? shown(place.path) : [])))],
