@@ -10,7 +10,16 @@ import type { Expr } from './ir';
 import { lowerClauses, lowerStabClause } from './lowering/blocks';
 import { lowerCall } from './lowering/calls';
 import { IrBuilder, rangeOf } from './lowering/ir-builder';
-import { keywordName, lowerList, lowerMap, lowerPair, lowerQuotedAtom, lowerSigil, stringParts } from './lowering/literals';
+import {
+  characterCodeOf,
+  keywordName,
+  lowerList,
+  lowerMap,
+  lowerPair,
+  lowerQuotedAtom,
+  lowerSigil,
+  stringParts,
+} from './lowering/literals';
 import { lowerScript } from './lowering/modules';
 import { lowerDottedAlias, lowerIdentifier } from './lowering/names';
 import { lowerBinaryOperator, lowerUnaryOperator } from './lowering/operators';
@@ -58,7 +67,7 @@ function lowerNode(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr | undefi
     case 'float':
       return ir.add({ kind: 'float', value: Number(ir.source(node).replaceAll('_', '')), range, id: ir.exprs.length });
     case 'char':
-      return ir.add({ kind: 'integer', value: ir.source(node).codePointAt(1) ?? 0, range, id: ir.exprs.length });
+      return ir.add({ kind: 'integer', value: characterCodeOf(ir.source(node)), range, id: ir.exprs.length });
     case 'string':
     case 'charlist':
       return ir.add({ kind: node.kind, parts: stringParts(ir, node, scope), range, id: ir.exprs.length });

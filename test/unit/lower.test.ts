@@ -234,3 +234,12 @@ test('nesting of fifty thousand levels neither overflows nor throws', () => {
     assert.ok(file.parents.length === file.exprs.length);
   }
 });
+
+test('escapes are decoded in character literals and strings', () => {
+  const decoded = (text: string) => callsTo(facts(`A.f(${text})`), ['A.f']).flatMap(({ args }) => args.map(print));
+  assert.deepEqual(
+    decoded(String.raw`?n, ?\n, ?\s, ?\0, ?\a, ?\b, ?\d, ?\f, ?\v, ?\\, ?\x, ?😀, ?\😀`).map(Number),
+    [110, 10, 32, 0, 7, 8, 127, 12, 11, 92, 120, 128512, 128512],
+  );
+  assert.deepEqual(decoded('"\\v\\x41\\u00e9\\u{1F600}", "a\\\nb", "\\xFF\\u{110000}"'), ['"\vAé😀"', '"ab"', '"\\xFF\\u{110000}"']);
+});

@@ -98,10 +98,18 @@ export function stringParts(ir: IrBuilder, node: SyntaxNode, scope: Scope): (str
   return result;
 }
 
+const escapeCodes: Readonly<Record<string, number>> = { 0: 0, a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13, e: 27, s: 32, d: 127 };
+
+/** Returns the code point of a literal such as `?a` or `?\n`. */
+export const characterCodeOf = ([, first = '', escaped = '']: string): number =>
+  escapeCodes[escaped] ?? (escaped || first).codePointAt(0) ?? 0;
+
+/** A byte above 127 or an invalid code point is not a character, and stays as written. */
 function decodeEscape(sequence: string): string {
-  const known: Record<string, string> = { n: '\n', t: '\t', r: '\r', s: ' ', '0': '\0', e: '\x1b' };
-  const letter = sequence[1] ?? '';
-  return sequence.length === 2 ? (known[letter] ?? letter) : sequence;
+  if (sequence.endsWith('\n')) return '';
+  const hex = /^\\[xu]\{?([\da-fA-F]+)/.exec(sequence)?.[1];
+  const code = hex ? Number.parseInt(hex, 16) : characterCodeOf(`?${sequence}`);
+  return code > (sequence[1] === 'x' ? 127 : 0x10ffff) ? sequence : String.fromCodePoint(code);
 }
 
 /** Lowers `~w(DEL lock:#{key})` like `["DEL", "lock:#{key}"]`. Each word has the range of the sigil. */
