@@ -83,3 +83,29 @@ const cases: readonly (readonly [title: string, code: string, verdict: string])[
 for (const [title, code, verdict] of cases)
   test(`${title}: ${verdict === 'reported' ? 'the race is reported' : 'suppresses the race'}`, () =>
     assert.equal(verdictOn(code), verdict));
+
+for (const lock of [
+  lockRow.replace('UPDATE', 'SHARE'),
+  'Redis.set(id, 1, nx: true)',
+  'Redis.setnx(id, 1)',
+  'Redix.command!(:redis, ~w(SET busy 1 NX))',
+  'Req.put!("/v1/kv/pay?acquire=1")',
+  ':eetcd_election.campaign(id, 1, 2)',
+  'Consul.Session.create(id)',
+])
+  test(`the text prefilter passes a helper with ${lock}`, () => {
+    const helper = `defp hold(id) do id = id + 1; if id, do: ${lock} end`;
+    assert.equal(verdictOn(pay(inTransaction('hold(id)', read, write)) + helper), 'hold');
+  });
+
+test('a Mnesia write is a claim only if the comparison selects a missing row', () => {
+  const isClaim = (condition: string): boolean =>
+    verdictOn(
+      pay(
+        'n = length(:mnesia.dirty_read(:seat, id))',
+        `if ${condition}, do: :mnesia.dirty_write({:seat, id, self()}), else: {:error, :taken}`,
+      ),
+    ) === 'reported';
+  const claims = ['n == 0', 'n < 1', 'n <= 0', '1 > n', 'not (n > 0)', 'not (n >= 1)'];
+  assert.deepEqual([...claims, 'n > 0', 'n > 1', 'n >= 1', 'not (0 > n)'].filter(isClaim), claims);
+});

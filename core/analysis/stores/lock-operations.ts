@@ -48,12 +48,14 @@ const advisoryLockOf = (text: string): Lock => ({
   waits: /\b(?:pg_)?advisory/i.test(text),
 });
 
-const lockTextPrefilter = /lock|FOR[ _]|ISOLATION|NX\b|WATCH|exclusive|acquire=|coordination|campaign/i;
+/** Matches the source of every call and literal that `lockOf` recognises. */
+export const lockPrefilter =
+  /lock|mutex|trans|isolat|activity|insert_new|FOR[ _](?:NO KEY|UPDATE|SHARE)|NX\b|"WATCH"|exclusive|acquire=|coordination\.|[./]campaign\b|Session\.create/i;
 
 /** Returns the lock that a string, sigil, atom or `quote` requests, judging by its source text. */
 function lockOfText(file: FileFacts, e: Expr): Lock | undefined {
   const text = isOneOf(e.kind, 'string', 'charlist', 'sigil', 'quote', 'atom') ? textOf(file, e.range) : '';
-  const lock = lockTextPrefilter.test(text) ? lockOfCommand(file, e, text) : undefined;
+  const lock = lockPrefilter.test(text) ? lockOfCommand(file, e, text) : undefined;
   return lock && !isLogOrErrorMessage(file, e) && !isOnlyCompared(file, e) ? lock : undefined;
 }
 

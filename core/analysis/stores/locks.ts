@@ -10,7 +10,7 @@ import { type Step, type Summary, utilityModules } from '../summaries/summary';
 import { usesOfPattern } from '../values/bindings';
 import { definitionOf } from '../values/data-flow';
 import { type CallTarget, storageKindsOf } from './backing';
-import { lockOf } from './lock-operations';
+import { lockOf, lockPrefilter } from './lock-operations';
 import { queryOf } from './queries';
 
 /**
@@ -21,9 +21,6 @@ import { queryOf } from './queries';
  * - `release`: an `after` block, which may release a lock.
  */
 export type LockKind = 'held' | 'scoped' | 'mnesia' | 'optimistic' | 'release';
-
-/** A prefilter for the text of functions that take a lock. */
-const lockPrefilter = /lock|mutex|trans|isolat|activity|insert_new|FOR (?:NO KEY )?UPDATE|"(?:WATCH|(?:SET)?NX)"|:exclusive/i;
 
 export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
   if (e.kind === 'try') return e.after && 'release';

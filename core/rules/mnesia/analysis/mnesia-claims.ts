@@ -117,9 +117,7 @@ function evaluateAbstractly(file: FileFacts, read: OperationSite, rows: Abstract
       const [left, right] = [of(e.left), of(e.right)];
       if (/^(?:and|&&)$/.test(e.operator)) return [left, right].map(truthOf).includes(false) ? 'false' : left && right;
       if (/^(?:or|\|\|)$/.test(e.operator)) return [left, right].map(truthOf).includes(true) ? 'true' : left && right;
-      return left && right && /^(?:[!=]==?|>)$/.test(e.operator)
-        ? abstractBoolean((left === right) === e.operator.startsWith('='))
-        : undefined;
+      return left && right && abstractBoolean(compare(left, e.operator, right));
     }
     case 'call': {
       const [first, second] = e.args;
@@ -131,6 +129,12 @@ function evaluateAbstractly(file: FileFacts, read: OperationSite, rows: Abstract
     default:
       return e && literalOf(e);
   }
+}
+
+function compare(left: string, operator: string, right: string): boolean | undefined {
+  if (/^[!=]==?$/.test(operator)) return (left === right) === operator.startsWith('=');
+  const gap = Number(left) - Number(right);
+  return Number.isNaN(gap) ? undefined : { '<': gap < 0, '<=': gap <= 0, '>': gap > 0, '>=': gap >= 0 }[operator];
 }
 
 /** For each function: its result for `[]` or `nil`, then its result for any other argument. */
