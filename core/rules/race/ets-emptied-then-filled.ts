@@ -5,7 +5,7 @@ import { findOnEveryCallPath } from '../../analysis/solver/call-paths';
 import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { originsOf } from '../../analysis/values/origins';
-import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
+import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAtStart } from '../../project/usage/startup';
@@ -76,19 +76,16 @@ function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | 
 const constantTableNamesOf = (file: FileFacts, table: Expr): readonly string[] =>
   originsOf(file, table).flatMap((origin) => (origin.kind === 'constant' && constantOf(file, origin.at)) || []);
 
-/** Maps each table to its first read outside the owner process, unless that clause also inserts into the table, as on a cache miss. */
+/** Maps each table to its first read outside the owner process, skipping clauses that also insert into it, as on a cache miss. */
 const nonOwnerReadByTable = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call> => {
   const found = new Map<string | Call, Call>();
-  const filling = groupBy(callsTo(file, etsInsertFunctions), (insert) => functionClauseOf(file, insert));
-  const looked = new Set<string | Call>();
+  const filledBy = onceFor(
+    (clause: FunctionClause) => new Set(callsTo(file, etsInsertFunctions, clause).flatMap((insert) => tablesOf(file, insert))),
+  );
   for (const read of callsTo(file, etsReadFunctions)) {
-    const fresh = tablesOf(file, read).filter((table) => !looked.has(table));
-    if (fresh.length === 0 || isInOwnProcess(file, read)) continue;
-    const filled = new Set(filling.get(functionClauseOf(file, read))?.flatMap((insert) => tablesOf(file, insert)));
-    for (const table of fresh) {
-      looked.add(table);
-      if (!filled.has(table)) found.set(table, read);
-    }
+    const clause = functionClauseOf(file, read);
+    const tables = tablesOf(file, read).filter((table) => !found.has(table) && !(clause && filledBy(clause).has(table)));
+    if (tables.length > 0 && !isInOwnProcess(file, read)) for (const table of tables) found.set(table, read);
   }
   return found;
 });
