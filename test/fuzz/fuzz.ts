@@ -102,10 +102,11 @@ async function run({ paths, first, count = Number.POSITIVE_INFINITY }: FuzzJob):
 }
 
 /** Fragments to insert: half-typed syntax, and code that can blow up the data-flow analysis. */
-const insertedFragments =
-  'if |case |with |fn x -> |do\n|end\n|end)|(|)|[|]|{|}|%{|"|"""\n|#{|&|\\\\|\n|x = x + x\n| = |, | |> |4_000_000_000_000|:rpc.call(|defmodule A do\n|@a '.split(
-    '|',
-  );
+const insertedFragments = [
+  ...['if ', 'case ', 'with ', 'fn x -> ', 'do\n', 'end\n', 'end)', 'defmodule A do\n', '@a '],
+  ...['(', ')', '[', ']', '{', '}', '%{', '"', '"""\n', '#{', '&', '\\\\', '\n', ' = ', ', ', ' |> ', ' | '],
+  ...['x = x + x\n', '4_000_000_000_000', ':rpc.call('],
+];
 
 function mutatedText(texts: readonly string[], seed: number, extract: Extract): string {
   const random = randomFrom(seed);
