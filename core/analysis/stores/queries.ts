@@ -53,8 +53,8 @@ export const schemaOf = (file: FileFacts, e: Expr | undefined): string | undefin
 /** The clauses that a macro adds to a query: the options of `from`, or else the macro itself. */
 export const queryClausesOf = ({ name, args }: Call) =>
   name === 'from'
-    ? pairsOf(args[1]).map(({ key, value }) => ({ kind: key.kind === 'atom' ? key.value : '', value }))
-    : args.slice(-1).map((value) => ({ kind: name, value }));
+    ? pairsOf(args[1]).map(({ key, value }) => ({ name: key.kind === 'atom' ? key.value : '', value }))
+    : args.slice(-1).map((value) => ({ name, value }));
 
 /** The columns that a condition tests for equality, with `?` for any other test. */
 function columnsIn(e: Expr): readonly string[] {
@@ -64,7 +64,7 @@ function columnsIn(e: Expr): readonly string[] {
   return [(isEquality && children(e).find((side) => side.kind === 'field')?.name) || '?'];
 }
 
-function filtersOf({ kind, value }: { kind: string; value: Expr }): readonly string[] {
-  if (kind === 'where') return columnsIn(value);
-  return /join$|^or_where$/.test(kind) ? ['?'] : [];
+function filtersOf({ name, value }: { name: string; value: Expr }): readonly string[] {
+  if (name === 'where') return columnsIn(value);
+  return name.endsWith('join') || name === 'or_where' ? ['?'] : [];
 }

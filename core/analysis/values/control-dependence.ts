@@ -2,7 +2,9 @@
 
 import { ancestorPairsOf, type FileFacts, type FunctionClause } from '../../elixir/facts';
 import { atomOrTagOf, type Binary, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
+import { countSteps } from '../../elixir/step-budget';
 import { isOneOf } from '../../text/one-of';
+import { resultsOf } from './data-flow';
 import { patternAround, type ValuePart, withPath } from './flow/parts';
 
 /** The values that branches, guards and function heads test on the way to `e`. */
@@ -69,13 +71,53 @@ const stepsBefore = (steps: readonly Expr[], own: Expr): readonly Expr[] =>
 
 const isConjunction = (e: Expr): e is Binary => e.kind === 'binary' && (e.operator === 'and' || e.operator === '&&');
 
-const conjunctsOf = (e: Expr): readonly Expr[] => (isConjunction(e) ? [e.left, e.right].flatMap(conjunctsOf) : [e]);
+const andOperandsOf = (e: Expr): readonly Expr[] => (isConjunction(e) ? [e.left, e.right].flatMap(andOperandsOf) : [e]);
 
 /** The conditions that must hold for the value of `e` to matter. */
 export function enclosingConjunctsOf(file: FileFacts, e: Expr): readonly Expr[] {
   return [...ancestorPairsOf(file, e)].flatMap(([above, below]) => {
-    if (above.kind === 'if') return above.consequent === below ? conjunctsOf(above.condition) : [];
-    if (above.kind === 'clause') return above.guard ? conjunctsOf(above.guard) : [];
-    return isConjunction(above) ? conjunctsOf(above) : [];
+    if (above.kind === 'if') return above.consequent === below ? andOperandsOf(above.condition) : [];
+    if (above.kind === 'clause') return above.guard ? andOperandsOf(above.guard) : [];
+    return isConjunction(above) ? andOperandsOf(above) : [];
   });
 }
+
+/** Whether every path through the code ends in `raise`, `throw`, `exit` or `rollback`. */
+export const alwaysAborts = (code: Expr): boolean =>
+  resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
+
+type TestOutcome = readonly [condition: Expr, holds: boolean];
+
+/** Splits a condition into parts, each with the truth value it must have for the whole to equal `holds`. */
+export function conjunctsOf(e: Expr, holds: boolean): readonly TestOutcome[] {
+  countSteps();
+  if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return conjunctsOf(e.operand, !holds);
+  const isSplit = e.kind === 'binary' && (holds ? /^(?:and|&&)$/ : /^(?:or|\|\|)$/).test(e.operator);
+  return isSplit ? [e.left, e.right].flatMap((part) => conjunctsOf(part, holds)) : [[e, holds]];
+}
+
+/** Returns the conditions whose outcome is certain when `e` runs, from the branches around it and the assertions before it. */
+export const testOutcomesAt = (file: FileFacts, e: Expr): readonly TestOutcome[] => [
+  ...[...ancestorPairsOf(file, e)].flatMap(([above, below]) => outcomesToReach(above, below)),
+  ...statementsBefore(file, e)
+    .filter(({ kind }) => kind !== 'arrow')
+    .flatMap(outcomesToPass),
+];
+
+function outcomesToReach(above: Expr, below: Expr): readonly TestOutcome[] {
+  const pattern = below.kind === 'clause' ? below.patterns[0] : undefined;
+  if (above.kind === 'case') return outcomesToMatch(pattern, above.subject);
+  if (above.kind === 'with') return pattern ? [] : stepsBefore(above.steps, below).flatMap(outcomesToPass);
+  const holds = above.kind === 'if' ? below === above.consequent : above.kind === 'for' || isConjunction(above);
+  return conditionsAt(above, below).flatMap((condition) => conjunctsOf(condition, holds || condition === pattern));
+}
+
+function outcomesToPass(e: Expr): readonly TestOutcome[] {
+  if (e.kind === 'match' || e.kind === 'arrow') return outcomesToMatch(e.pattern, e.value);
+  const exit = e.kind === 'if' || e.kind === 'binary' ? children(e).find(alwaysAborts) : undefined;
+  const holds = e.kind === 'if' ? exit !== e.consequent : !isConjunction(e);
+  return exit ? conditionsAt(e, exit).flatMap((condition) => conjunctsOf(condition, holds)) : [];
+}
+
+const outcomesToMatch = (pattern: Expr | undefined, value: Expr): readonly TestOutcome[] =>
+  [true, false].flatMap((holds) => (isAtom(pattern, String(holds)) ? conjunctsOf(value, holds) : []));

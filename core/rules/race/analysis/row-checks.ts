@@ -3,7 +3,7 @@
 import { calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, pathInPatternOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
-import { conditionsOf, statementsBefore, testedValuesIn } from '../../../analysis/values/control-dependence';
+import { alwaysAborts, conditionsOf, conjunctsOf, statementsBefore, testedValuesIn } from '../../../analysis/values/control-dependence';
 import {
   branchesAround,
   branchesOf,
@@ -12,7 +12,6 @@ import {
   dependenciesOf,
   inputsOf,
   reachedFrom,
-  resultsOf,
 } from '../../../analysis/values/data-flow';
 import { collect, exprsIn, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import {
@@ -42,10 +41,6 @@ export function fieldChecksBefore(code: Code, file: FileFacts, write: Call, fiel
     [...inputsAndDescendantsOf(file, test)].some(compares),
   );
 }
-
-/** Whether every path through the code ends in `raise`, `throw`, `exit` or `rollback`. */
-export const alwaysAborts = (code: Expr): boolean =>
-  resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
 
 const inputsAndDescendantsOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> =>
   reachedFrom([e], (at) => [...inputsOf(file, at), ...children(at)]);
@@ -122,13 +117,6 @@ export function guardOf(file: FileFacts, write: Call, test: Expr, field: string)
 
 export const readsField = (file: FileFacts, e: Expr, field: string): boolean =>
   [...dependenciesOf(file, e)].some((part) => fieldOf(file, part) === field);
-
-/** Splits a condition into parts, each with the truth value it must have for the whole to equal `holds`. */
-export function conjunctsOf(e: Expr, holds: boolean): readonly (readonly [Expr, boolean])[] {
-  if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return conjunctsOf(e.operand, !holds);
-  const isSplit = e.kind === 'binary' && (holds ? /^(?:and|&&)$/ : /^(?:or|\|\|)$/).test(e.operator);
-  return isSplit ? [e.left, e.right].flatMap((part) => conjunctsOf(part, holds)) : [[e, holds]];
-}
 
 export const negatedOperators: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<', '==': '!=', '!=': '==' };
 export const mirroredOperators: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=', '==': '==', '!=': '!=' };

@@ -2,6 +2,7 @@
 
 import { queryClausesOf } from '../../../analysis/stores/queries';
 import { boundTo, parameterIndexOf } from '../../../analysis/values/bindings';
+import { alwaysAborts, conjunctsOf } from '../../../analysis/values/control-dependence';
 import { clausesCalledBy, reachedFrom, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { ancestorPairsOf, type FileFacts } from '../../../elixir/facts';
 import {
@@ -17,7 +18,6 @@ import {
 } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { isRepoCall } from './commits';
-import { alwaysAborts, conjunctsOf } from './row-checks';
 import { isFalsifiedBy, type Transition } from './row-transitions';
 import { literalTextOf } from './row-updates';
 
@@ -103,8 +103,8 @@ function isClaimingUpdateAll({ file, field, value: last, isRow }: ClaimSearch, {
   const set = name === 'update_all' ? keywordValue(keywordValue(updates, 'set'), field) : undefined;
   if (!set) return false;
   const parts = pipelineOf(file, query).flatMap(queryClausesOf);
-  if (parts.some(({ kind }) => kind !== 'where' && kind !== 'select')) return false;
-  const conditions = parts.flatMap(({ kind, value }) => (kind === 'where' ? conjunctsOf(value, true) : []));
+  if (parts.some(({ name }) => name !== 'where' && name !== 'select')) return false;
+  const conditions = parts.flatMap(({ name, value }) => (name === 'where' ? conjunctsOf(value, true) : []));
   const isOwnId = ([column, pinned]: readonly [Expr, Expr]): boolean => {
     const id = pinned.kind === 'unary' && pinned.operator === '^' ? (boundTo(file, pinned.operand) ?? pinned.operand) : undefined;
     return column.kind === 'field' && column.name === 'id' && id?.kind === 'field' && id.name === 'id' && isRow(id.subject);
@@ -112,7 +112,7 @@ function isClaimingUpdateAll({ file, field, value: last, isRow }: ClaimSearch, {
   return (
     conditions.some(([e, holds]) => holds && e.kind === 'binary' && e.operator === '==' && bothOrders(e).some(isOwnId)) &&
     [literalTextOf(set), last].every((state) =>
-      parts.some(({ kind, value }) => kind === 'where' && isFalsifiedBy(file, value, field, state)),
+      parts.some(({ name, value }) => name === 'where' && isFalsifiedBy(file, value, field, state)),
     )
   );
 }

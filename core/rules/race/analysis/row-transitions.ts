@@ -2,13 +2,13 @@
 
 import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
+import { alwaysAborts } from '../../../analysis/values/control-dependence';
 import { branchesAround, dependenciesOf, precedes, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepoCall, readsOneRow } from './commits';
-import { alwaysAborts } from './row-checks';
 import { literalTextOf, resolveUpToLoad, updatesBy } from './row-updates';
 
 export interface Transition {
