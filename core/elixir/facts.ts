@@ -82,6 +82,8 @@ export interface FunctionDef {
   /** The number of parameters as written; defaults make the function callable with fewer, down to `minArity`. */
   readonly arity: number;
   readonly minArity: number;
+  /** Default values of the parameters by index, also those of a head without a body. */
+  readonly defaults: ReadonlyMap<number, Expr>;
   readonly kind: 'def' | 'defp' | 'defmacro' | 'defmacrop' | 'defdelegate' | 'defguard';
   readonly clauses: readonly FunctionClause[];
   /** The behaviour callback that this function implements, such as `GenServer.handle_call/3`. */
@@ -94,7 +96,7 @@ export interface FunctionClause extends CodeUnit {
   /** Patterns (with defaults removed), guard and body; the range is the whole `def … end`. */
   readonly clause: Clause;
   readonly nameRange: Range;
-  /** Default values of the parameters, by index. */
+  /** The default values written in this clause, by index. */
   readonly defaults: ReadonlyMap<number, Expr>;
   /** Whether the clause uses the keyword form, `def f(x), do: …`. */
   readonly oneLine: boolean;

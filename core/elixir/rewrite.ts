@@ -91,7 +91,9 @@ export function rewriteFacts(
       body: written.body.map(copyOf),
       ...(written.struct && { struct: mapped(written.struct, (value) => value && copyOf(value)) }),
     };
-    module.functions = written.functions.map((def) => defs.set(def, { ...def, module }).get(def) as FunctionDef);
+    module.functions = written.functions.map(
+      (def) => defs.set(def, { ...def, module, defaults: mapped(def.defaults, copyOf) }).get(def) as FunctionDef,
+    );
     return module;
   });
   const clauses = new Map<FunctionClause, FunctionClause>();

@@ -1,7 +1,7 @@
 /** Models branch conditions on the Mix environment and on application settings as plain data. */
 
 import { parameterBehind } from '../analysis/values/bindings';
-import { clausesOf, definitionOf, onlyCallOf } from '../analysis/values/data-flow';
+import { argumentPassedBy, clausesOf, definitionOf, onlyCallOf } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { alternativesOf, envVariableReadBy, lookUp, textOf, type Value } from '../analysis/values/evaluation/value';
 import { type FileFacts, type FunctionDef, onceFor } from '../elixir/facts';
@@ -61,7 +61,8 @@ const testsOfCaseOrCond = onceFor((branch: Case | Cond, file: FileFacts) =>
 /** Returns the test for each clause of a function, based on the arguments of its only call, as in `children(Mix.env())`. */
 export function testsOfFunction(file: FileFacts, def: FunctionDef): ReadonlyMap<Clause, BranchTest> {
   const clauses = clausesOf(def);
-  const subjects = clauses.length > 1 ? clauses[0]?.patterns.map((_, at) => subjectOf(file, onlyCallOf(file, def)?.args[at])) : [];
+  const subjects =
+    clauses.length > 1 ? clauses[0]?.patterns.map((_, at) => subjectOf(file, argumentPassedBy(onlyCallOf(file, def), def, at))) : [];
   return testsOfClauses(file, clauses, subjects ?? []);
 }
 
@@ -121,7 +122,7 @@ function comparisonOf(subject: TestSubject | undefined, values: readonly Value[]
 function resolveDefinition(file: FileFacts, e: Expr): Expr {
   const made = definitionOf(file, e);
   const parameter = parameterBehind(file, made);
-  const given = parameter && onlyCallOf(file, parameter.clause.def)?.args[parameter.index];
+  const given = parameter && argumentPassedBy(onlyCallOf(file, parameter.clause.def), parameter.clause.def, parameter.index);
   return given ? definitionOf(file, given) : made;
 }
 

@@ -1,8 +1,8 @@
 /** Computes the order in which a supervisor starts its children, following `++`, conditions and helpers in the same file. */
 
 import type { Code } from '../analysis/summaries/project-code';
-import { parameterIndexOf } from '../analysis/values/bindings';
-import { branchEndsOf, clausesCalledBy, definitionOf, directDefinitionsOf } from '../analysis/values/data-flow';
+import { parameterBehind } from '../analysis/values/bindings';
+import { argumentPassedBy, branchEndsOf, clausesCalledBy, definitionOf, directDefinitionsOf } from '../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../analysis/values/evaluation/evaluate';
 import { collect, type FileFacts, fullNameOf, functionsIn, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, calledName, descendants, type Expr, keywordValue, stringValue, tupleItems } from '../elixir/ir';
@@ -64,7 +64,8 @@ function computeChildOrder(file: FileFacts, e: Expr, frame: Frame): StartOrder {
       return mergeBranchOrders([of(e.body), emptyOrder]);
     case 'variable':
     case 'attribute': {
-      const given = frame.call?.args[parameterIndexOf(file, e) ?? -1];
+      const parameter = parameterBehind(file, e);
+      const given = parameter && argumentPassedBy(frame.call, parameter.clause.def, parameter.index);
       return given && frame.outer ? childOrderOf(file, given, frame.outer) : mergeBranchOrders(directDefinitionsOf(file, e).map(of));
     }
     case 'call':

@@ -3,6 +3,7 @@
  * the rows in different orders would deadlock.
  */
 import { bindingOf, boundTo, usesOfPattern } from '../analysis/values/bindings';
+import { argumentPassedBy } from '../analysis/values/data-flow';
 import { statementOf } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, textOf } from '../elixir/facts';
 import { type Expr, isEnumeration } from '../elixir/ir';
@@ -64,7 +65,9 @@ function keyAt({ trace, table, path, at, lock }: LockGuard, { file, clause, at: 
     if (lock.by === 'key')
       return lock.column === column && !lock.isList ? from(path[at], only(lock.keys)?.root, lock.keys[0]?.fields ?? []) : undefined;
     const call = path[at - 1]?.call;
-    return lock.by === 'heads' && call?.kind === 'call' ? from(path[at - 1], call.args[only(lock.indexes) ?? -1], [column]) : undefined;
+    return lock.by === 'heads' && call?.kind === 'call'
+      ? from(path[at - 1], argumentPassedBy(call, (path[at] as TraceFrame).clause.def, only(lock.indexes) ?? -1), [column])
+      : undefined;
   };
   const key = resolveKeyAliases(file, own());
   if (key && bindingOf(file, key.root)?.source.from !== 'value') return key;

@@ -1,6 +1,6 @@
 /** Maps the rows seen in a run to the variables that hold them, and to the expressions for their keys. */
 import { type Binding, bindingOf, usesOfPattern } from '../analysis/values/bindings';
-import { definitionOf } from '../analysis/values/data-flow';
+import { argumentPassedBy, definitionOf } from '../analysis/values/data-flow';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorPairsOf, ancestorsOf, exprsIn, type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import { type Alias, bothOrders, descendants, type Expr, isAtom, type Variable } from '../elixir/ir';
@@ -68,7 +68,7 @@ export function tableOfParameter({ trace, path, at, file, clause }: TraceFrame, 
   const struct = structOf(pattern);
   if (struct) return schemaNamed(scene, struct.name)?.table;
   const caller = path[at - 1];
-  if (caller?.call.kind === 'call') return tableOfValue(caller, caller.call.args[index]);
+  if (caller?.call.kind === 'call') return tableOfValue(caller, argumentPassedBy(caller.call, clause.def, index));
   if (caller) {
     const loop = parentOf(caller.file, caller.call);
     return loop?.kind === 'call' && index === 0 ? tableOfValue(caller, loop.args[0]) : undefined;
@@ -200,7 +200,10 @@ export function keyInCaller(from: TraceFrame, to: number, { root, fields }: RowK
   if (at === to) return source && { root, fields };
   if (source?.from === 'value') return source.path.length === 0 ? keyInCaller(from, to, { root: source.expr, fields }) : undefined;
   const caller = path[at - 1] as TraceFrame;
-  const given = source?.from === 'parameter' && caller.call.kind === 'call' ? caller.call.args[source.index] : undefined;
+  const given =
+    source?.from === 'parameter' && caller.call.kind === 'call'
+      ? argumentPassedBy(caller.call, source.clause.def, source.index)
+      : undefined;
   const keys = source?.from === 'parameter' ? source.path.map((step) => (step.step === 'key' ? step.key : '')) : [];
   return given && !keys.includes('') ? keyInCaller(caller, to, { root: given, fields: [...keys, ...fields] }) : undefined;
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { fieldWritesAround } from '../../core/analysis/summaries/field-writes';
-import { definitionOf, dependsOn, precedes, sameValue } from '../../core/analysis/values/data-flow';
+import { argumentsPassedTo, definitionOf, dependsOn, precedes, sameValue } from '../../core/analysis/values/data-flow';
 import { mayHaveDistinctRequester } from '../../core/analysis/values/lock-arguments';
 import { type Origin, originsOf } from '../../core/analysis/values/origins';
 import { createExtractor } from '../../core/elixir/extract';
-import { callsTo, type FileFacts } from '../../core/elixir/facts';
+import { callsTo, type FileFacts, textOf } from '../../core/elixir/facts';
 import type { Expr } from '../../core/elixir/ir';
 
 const extract = await createExtractor();
@@ -259,3 +259,26 @@ test('a :global lock requester that is the same for all callers is not a real re
   ]);
   assert.deepEqual(['{:a, :b}', '{__MODULE__, table}', '{:a, "x"}', '{:a, @name}'].map(real), [false, false, false, true]);
 });
+
+test('arguments skip the omitted parameters, wherever the defaults are', () => {
+  const head = 'defp f(a \\\\ 0, b \\\\ 0, c)';
+  for (const definition of [`${head}, do: c`, `${head}\ndefp f(a, b, c), do: c`]) {
+    const file = extract('lib/a.ex', `defmodule A do\n${definition}\ndef g, do: {f(:c1), f(:a2, :c2), f(:a3, :b3, :c3)}\nend`);
+    const def = file.modules[0]?.functions[0];
+    assert.ok(def);
+    const passed = [0, 1, 2].map((index) => argumentsPassedTo(file, def, index).map(({ range }) => textOf(file, range)));
+    assert.deepEqual(passed, [[':a2', ':a3'], [':b3'], [':c1', ':c2', ':c3']]);
+  }
+});
+
+test('origins follow the defaults of a head without a body', () =>
+  check(String.raw`
+    defmodule A do
+      def g, do: f(System.os_time())
+      defp f(nodes \\ Node.list(), time)
+      defp f(nodes, time) do
+        {nodes, time}
+      #  ^^^^^ nodes
+      #         ^^^^ wall clock
+      end
+    end`));

@@ -6,7 +6,7 @@ import { calledName } from '../../elixir/ir';
 import { gatherNamed } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
-import { bodiesOf, definitionOf, directDefinitionsOf, inputsOf, localCallsOf } from '../values/data-flow';
+import { argumentPassedBy, bodiesOf, definitionOf, directDefinitionsOf, inputsOf, localCallsOf } from '../values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../values/flow/backward';
 import { everything, withPath } from '../values/flow/parts';
 import { maxCallDepth } from './call-graph';
@@ -45,7 +45,9 @@ export function argumentsFor(file: FileFacts, e: Expr): readonly Expr[] | undefi
   const source = bindingOf(file, e)?.source;
   if (source?.from !== 'parameter') return undefined;
   const { def } = source.clause;
-  return localCallsOf(file, def).flatMap((call) => (functionClauseOf(file, call)?.def === def ? [] : (call.args[source.index] ?? [])));
+  return localCallsOf(file, def).flatMap((call) =>
+    functionClauseOf(file, call)?.def === def ? [] : (argumentPassedBy(call, def, source.index) ?? []),
+  );
 }
 
 /** Collects what the values are built from, following variables, attributes, functions and parameters within the file. */

@@ -5,7 +5,6 @@ import { children, type Expr, isAtom } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { isOneOf } from '../../text/one-of';
 import { fieldWritesIn } from '../summaries/field-writes';
-import { defaultsOf } from '../summaries/wrappers';
 import { bindingOf } from '../values/bindings';
 import { areAllCallsKnown, argumentsPassedTo, capturesOf, directDefinitionsOf, localCallsOf } from '../values/data-flow';
 
@@ -14,7 +13,7 @@ export type IsPassedElsewhere = (def: FunctionDef) => boolean;
 
 /** Returns a parameter's default value if no caller passes any optional argument. Undefined for `nil`, `[]` and `%{}`. */
 export function unpassedDefault(file: FileFacts, def: FunctionDef, index: number, elsewhere: IsPassedElsewhere): Expr | undefined {
-  const value = defaultsOf(file, def).get(index);
+  const value = def.defaults.get(index);
   // A supervisor passes the argument of `start_link/1`.
   if (!value || isEmptyPlaceholder(value) || def.callback || /^(?:start_link|child_spec)$/.test(def.name)) return undefined;
   const arities = [...localCallsOf(file, def).map(({ args }) => args.length), ...capturesOf(file, def).map(({ arity }) => arity)];

@@ -26,7 +26,7 @@ import { type Range, shiftedBy } from '../../text/positions';
 import { callersOfFunction, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import { asRewriteOf } from '../summaries/summary-reads';
-import { defaultsOf, detachedCopyOf, onlyForwards, type Wrapper, wrapperOf } from '../summaries/wrappers';
+import { detachedCopyOf, onlyForwards, type Wrapper, wrapperOf } from '../summaries/wrappers';
 import { areAllCallsKnown, localCallsOf } from '../values/data-flow';
 import { chainResolverFor, type WrapperChain } from './chains';
 import { constantBehind, type IsPassedElsewhere, unpassedDefault } from './constants';
@@ -91,7 +91,7 @@ function buildInlinedFile(file: FileFacts, code: Code | undefined): InlinedFile 
     const [only, other] = def.clauses;
     if (!only || other) continue;
     const runs = (value: Expr) => [...descendants(value)].some((e) => e.kind === 'call' && chainOf(e, def.module));
-    const held = [...defaultsOf(file, def)].filter(([at, value]) => runs(value) && unpassedDefault(file, def, at, elsewhere));
+    const held = [...def.defaults].filter(([at, value]) => runs(value) && unpassedDefault(file, def, at, elsewhere));
     if (held.length === 0) continue;
     opaque.push(only.clause.range);
     defaults.set(only.clause, held);

@@ -6,7 +6,7 @@
 import { callsIn, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../elixir/ir';
 import { parameterBehind } from '../values/bindings';
-import { localCallsOf } from '../values/data-flow';
+import { argumentPassedBy, localCallsOf } from '../values/data-flow';
 
 /** An operation and the call that runs it: the operation itself, or a call of the helper that contains it. */
 export interface OperationSite {
@@ -19,7 +19,12 @@ export interface OperationSite {
 export function operationSiteOf(file: FileFacts, operation: Call, call: Call): OperationSite {
   const given = (e: Expr): Expr => {
     const parameter = call === operation ? undefined : parameterBehind(file, e);
-    return (parameter && parameter.clause === functionClauseOf(file, operation) && call.args[parameter.index]) || e;
+    return (
+      (parameter &&
+        parameter.clause === functionClauseOf(file, operation) &&
+        argumentPassedBy(call, parameter.clause.def, parameter.index)) ||
+      e
+    );
   };
   return { operation, call, given };
 }

@@ -1,6 +1,6 @@
 /** Extracts wrappers: small functions around a library operation, as plain data that can be inlined into any file. */
 
-import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
+import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, onceFor, textOf } from '../../elixir/facts';
 import { type Call, children, containsKind, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { mapChildren } from '../../elixir/rewrite';
 import { withoutRecording } from '../../incremental/reads';
@@ -30,17 +30,6 @@ export interface Wrapper {
 /** A function with more expressions than this is not inlined; it is checked where it is defined. */
 const maxWrapperExprs = 60;
 
-/** The default values of a function's parameters by index, also those of a head without a body. */
-export const defaultsOf = (file: FileFacts, def: FunctionDef): ReadonlyMap<number, Expr> =>
-  (def.minArity < def.arity ? clausesWithDefaults(file).get(def)?.[0]?.defaults : undefined) ?? new Map();
-
-const clausesWithDefaults = onceFor((file: FileFacts) =>
-  groupBy(
-    [...file.owners.values()].filter(({ defaults }) => defaults.size > 0),
-    ({ def }) => def,
-  ),
-);
-
 /** Returns the function as a wrapper if it has one small clause that runs an operation or ends in a call to another function. */
 export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | undefined => {
   const [only, other] = def.clauses;
@@ -59,7 +48,7 @@ export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | 
   if (calls.length === 0 || calls.length > 4) return undefined;
   const body = detachedCopyOf(file, written);
   if ([...descendants(body)].length > maxWrapperExprs || resultsOf(body).some(isCondition)) return undefined;
-  const defaults = defaultsOf(file, def);
+  const { defaults } = def;
   const parameters = patterns.map((pattern, at) => {
     const fallback = defaults.get(at);
     return { pattern: detachedCopyOf(file, simplifyToVariable(pattern)), fallback: fallback && detachedCopyOf(file, fallback) };

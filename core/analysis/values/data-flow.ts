@@ -81,11 +81,26 @@ export const callingClausesOf = (file: FileFacts, def: FunctionDef): readonly Fu
 export const callingOrCapturingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
   [...localCallsOf(file, def), ...capturesOf(file, def)].flatMap((use) => functionClauseOf(file, use) ?? []);
 
-/** Returns the argument at `index` of each call to the function in its file. */
+/**
+ * Returns the argument position for parameter `index` in a call of this arity, or -1 if it takes its default. The rightmost optional
+ * parameters are omitted first.
+ */
+export function argumentPositionOf(def: FunctionDef, index: number, arity: number): number {
+  if (arity === def.arity) return index;
+  const all = Array.from({ length: def.arity }, (_, at) => at);
+  const omitted = all.filter((at) => def.defaults.has(at)).slice(arity - def.arity);
+  return all.filter((at) => !omitted.includes(at)).indexOf(index);
+}
+
+/** Returns the argument that a call passes for parameter `index`, or undefined if the parameter takes its default. */
+export const argumentPassedBy = (call: Call | undefined, def: FunctionDef, index: number): Expr | undefined =>
+  call?.args[argumentPositionOf(def, index, call.args.length)];
+
+/** Returns the arguments that the calls in the function's file pass for parameter `index`. */
 export function argumentsPassedTo(file: FileFacts, def: FunctionDef, index: number): readonly Expr[] {
   const calls = localCallsOf(file, def);
   countSteps(calls.length);
-  return collect(calls, ({ args }) => args[index] ?? []);
+  return collect(calls, (call) => argumentPassedBy(call, def, index) ?? []);
 }
 
 export const capturesOf = (file: FileFacts, def: FunctionDef): readonly Capture[] => file.captures.get(fullNameOf(def)) ?? [];

@@ -3,7 +3,7 @@ import { enclosing, type FileFacts, parentOf } from '../../elixir/facts';
 import { calledName, type Expr } from '../../elixir/ir';
 import type { Range } from '../../text/positions';
 import { type Binding, bindingOf, parameterBehind } from './bindings';
-import { definitionOf, onlyCallOf } from './data-flow';
+import { argumentPassedBy, definitionOf, onlyCallOf } from './data-flow';
 
 /** An access to a map in process state. `name` is the equivalent `Map` function. */
 export interface StateAccess {
@@ -64,7 +64,7 @@ function stateBoundBy(file: FileFacts, { source, at }: Binding, of: (e: Expr | u
   if (source.from === 'parameter') {
     const { def } = source.clause;
     if (def.callback) return def.callback.startsWith('GenServer.handle_') && source.index === def.arity - 1 ? def.module.name : undefined;
-    return of(onlyCallOf(file, def)?.args[source.index]);
+    return of(argumentPassedBy(onlyCallOf(file, def), def, source.index));
   }
   const fn = source.from === 'argument' || source.from === 'element' ? enclosing(file, at, 'fn', 'for') : undefined;
   const call = fn?.kind === 'fn' ? parentOf(file, fn) : undefined;
@@ -80,7 +80,7 @@ function stateBoundBy(file: FileFacts, { source, at }: Binding, of: (e: Expr | u
 export function defaultProcessNameOf(file: FileFacts, given: Expr, hops = 4): Expr {
   const name = definitionOf(file, given);
   const parameter = parameterBehind(file, name);
-  const written = parameter?.clause.def.clauses.map(({ defaults }) => defaults.get(parameter.index)).find(Boolean);
+  const written = parameter?.clause.def.defaults.get(parameter.index);
   const otherwise = optionDefault(name) ?? written;
   return otherwise && hops > 0 ? defaultProcessNameOf(file, otherwise, hops - 1) : name;
 }

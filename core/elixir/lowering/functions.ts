@@ -101,10 +101,11 @@ export function lowerDefinition(ir: IrBuilder, keyword: string, call: CallSyntax
   const known = `${head.name}/${arity}`;
   let def = functions.get(known);
   if (!def) {
-    def = { module, name: head.name, arity, minArity: arity, kind, clauses: [], nameRange };
+    def = { module, name: head.name, arity, minArity: arity, defaults, kind, clauses: [], nameRange };
     functions.set(known, def);
     module.functions.push(def);
   }
+  if (defaults.size > def.defaults.size) def.defaults = defaults;
   def.minArity = Math.min(def.minArity, arity - head.defaults);
   // A head without a body only names the parameters and their defaults.
   const bodiless = !main && kind !== 'defdelegate' && kind !== 'defguard';

@@ -1,7 +1,7 @@
 /** Builds the source text that replaces a call when its wrapper is inlined. */
 
 import { canSubstituteArgument } from '../../analysis/solver/inline';
-import { defaultsOf, simplifyToVariable } from '../../analysis/summaries/wrappers';
+import { simplifyToVariable } from '../../analysis/summaries/wrappers';
 import { usesOfPattern } from '../../analysis/values/bindings';
 import { attributeValueOf } from '../../analysis/values/evaluation/attributes';
 import { isLogging } from '../../analysis/values/logging';
@@ -38,7 +38,7 @@ export function callSiteOf(file: FileFacts, call: Call, { home, def }: WrapperDe
   const result = clause && resultOf(home, clause.body);
   if (!clause || !result || call.applied || !canInlineAt(file, call, result, home)) return undefined;
   const names = clause.patterns.map(simplifyToVariable).flatMap((e) => (e.kind === 'variable' ? e.name : []));
-  const omitted = [...defaultsOf(home, def)].slice(call.args.length - def.minArity);
+  const omitted = [...def.defaults].slice(call.args.length - def.minArity);
   const parameters = names.filter((_, at) => !omitted.some(([index]) => index === at));
   const values = new Map<string | undefined, Expr>([
     ...call.args.map((value, at) => [parameters[at], value] as const),

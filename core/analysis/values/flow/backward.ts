@@ -15,6 +15,7 @@ import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { bindingOf } from '../bindings';
 import {
+  argumentPositionOf,
   bodiesOf,
   branchEndsOf,
   calledFunction,
@@ -139,20 +140,6 @@ export function parameterAt(file: FileFacts, e: Expr): { readonly owner: Functio
 }
 
 const idOf = (def: FunctionDef): number => def.clauses[0]?.clause.id ?? -1;
-
-const defaultOf = (def: FunctionDef, index: number): Expr | undefined =>
-  def.clauses.find(({ defaults }) => defaults.has(index))?.defaults.get(index);
-
-/**
- * Returns the argument position for parameter `index` in a call of this arity, or -1 if it takes its default. The rightmost optional
- * parameters are omitted first.
- */
-function argumentPositionOf(def: FunctionDef, index: number, arity: number): number {
-  if (arity === def.arity) return index;
-  const all = Array.from({ length: def.arity }, (_, at) => at);
-  const omitted = all.filter((at) => defaultOf(def, at)).slice(arity - def.arity);
-  return all.filter((at) => !omitted.includes(at)).indexOf(index);
-}
 
 /** The pattern, in each clause, that gets the argument at `position`. */
 export const parameterPatternsAt = (def: FunctionDef, position: number, arity: number): readonly Expr[] =>
@@ -399,7 +386,7 @@ class Tracer<Found> {
     const module = def.module.name;
     const passedBy = (calls: readonly Call[]) =>
       withPath(
-        calls.map(({ args }) => args[argumentPositionOf(def, index, args.length)] ?? defaultOf(def, index)),
+        calls.map(({ args }) => args[argumentPositionOf(def, index, args.length)] ?? def.defaults.get(index)),
         path,
       );
     const calls = localCallsOf(file, def);
@@ -408,7 +395,7 @@ class Tracer<Found> {
       const position = argumentPositionOf(def, index, top.arity);
       const call = file.byId[top.call ?? -1];
       if (call?.kind === 'call') this.add(passedBy([call]), at, frames.slice(0, -1));
-      else if (position < 0) this.add(withPath([defaultOf(def, index)], path), at, []);
+      else if (position < 0) this.add(withPath([def.defaults.get(index)], path), at, []);
       else this.end('parameter', at, [{ kind: 'caller', index: position }, path]);
       const own = def.clauses.flatMap((clause) => callsTo(file, [`${module}.${def.name}`], clause));
       return passedBy(own.filter((each) => calledFunction(file, each) === def && functionClauseOf(file, each)?.def === def));
@@ -422,10 +409,10 @@ class Tracer<Found> {
     const captures = capturesOf(file, def).filter(({ arity }) => def.minArity <= arity && arity <= def.arity);
     const captured = captures.flatMap((capture) => {
       const position = argumentPositionOf(def, index, capture.arity);
-      return position < 0 ? withPath([defaultOf(def, index)], path) : this.ofArgument(at, capture, position);
+      return position < 0 ? withPath([def.defaults.get(index)], path) : this.ofArgument(at, capture, position);
     });
     if (def.kind === 'defp') return calls.length + captures.length > 0 ? [...passedBy(calls), ...captured] : this.end('parameter', at);
-    const passed = [...withPath([defaultOf(def, index)], path), ...captured];
+    const passed = [...withPath([def.defaults.get(index)], path), ...captured];
     const ports: FilePort[] = [];
     for (let arity = def.minArity; arity <= def.arity; arity++) {
       const position = argumentPositionOf(def, index, arity);
@@ -433,7 +420,7 @@ class Tracer<Found> {
     }
     for (const port of ports) passed.push(...valuesPassedIntoPort(file, port, path)[0]);
     if (passed.length > this.writers + 1) return this.end('unknown', at);
-    const isSupplied = passed.some(([e]) => functionClauseOf(file, e)?.def !== def || e === defaultOf(def, index));
+    const isSupplied = passed.some(([e]) => functionClauseOf(file, e)?.def !== def || e === def.defaults.get(index));
     for (const port of ports) this.end('parameter', at, [port, path], isSupplied);
     return passed;
   }
