@@ -77,7 +77,9 @@ for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
     const classes = floor === undefined ? [] : ['fix', 'template'];
     const results = cases.flatMap(({ rule, example, check, targets, count, edits }, at) =>
       spellings.flatMap((rewrite, spelling) => {
-        const target = isThorough || isRare || spelling === at % spellings.length ? targets.find(rewrite) : undefined;
+        // The limit on false alarms is too tight for a sample of half, which shifts with every new case.
+        const triesBoth = count === 0 && spellings.length === 2;
+        const target = isThorough || isRare || triesBoth || spelling === at % spellings.length ? targets.find(rewrite) : undefined;
         const made = target && rewrite(target);
         if (!target || !made) return [];
         const texts = { [example.path]: applyEdits(target.file.text, made.edits), ...made.added };
