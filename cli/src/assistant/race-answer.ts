@@ -76,7 +76,7 @@ export function raceAnswer(report: JsonRace, notes: string): string {
 }
 
 export function describeFixResult({ path, line }: Place, { title, proof, caveats = [], curedBy, tried, stopped, remedy }: JsonFix): string {
-  if (curedBy) return `${path}:${line}: the fix for ${curedBy.path}:${curedBy.line} cures this too.`;
+  if (curedBy) return `${path}:${line}: the fix for ${curedBy.path}:${curedBy.line} also covers this.`;
   if (title) return [`${path}:${line}: proven fix: ${title}.`, proof, ...caveats].join(' ');
   const rejected = tried.map((each) => `Tried "${each.title}": ${each.reason}`);
   return [`${path}:${line}: no proven fix${stopped ? `: ${stopped}` : '.'}`, ...rejected, ...(remedy ? [`By hand: ${remedy}`] : [])].join(
