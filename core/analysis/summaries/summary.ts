@@ -325,7 +325,9 @@ function summariseValue(file: FileFacts, e: Expr): ValueSummary {
     const definition = e.kind === 'variable' ? definitionOf(file, e) : e;
     return definition.kind === 'tuple' ? summariseValue(file, definition) : { constant, from: [] };
   }
-  if (e.kind === 'list' && e.items.some((item) => item.kind === 'pair')) return withInputs(file, e, { options: optionsOf(file, e) });
+  const list = e.kind === 'attribute' || e.kind === 'variable' ? definitionOf(file, e) : e;
+  if (list.kind === 'list' && list.items.some(({ kind }) => kind === 'pair'))
+    return withInputs(file, e, { options: optionsOf(file, list) });
   if (e.kind === 'fn') {
     // Collect the options that a cache's fallback function returns: `{:commit, value, ttl: 1_000}`.
     const last = e.clauses

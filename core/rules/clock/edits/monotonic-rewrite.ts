@@ -26,13 +26,20 @@ const microsecondsPerUnit: Readonly<Record<string, number>> = {
  * Returns the unit of an integer clock reading as Elixir code, such as `:millisecond`. Empty for the native unit, undefined if the reading
  * is a date. With `place`, the code is valid there, as for `unitCodeAt`.
  */
-export function integerUnitOf(file: FileFacts, reading: Call, place?: Expr): string | undefined {
+export const integerUnitOf = (file: FileFacts, reading: Call, place?: Expr): string | undefined =>
+  unitOfReading(file, reading, (unit) => unitCodeAt(file, unit, place ?? unit));
+
+/** Like `integerUnitOf`, but returns the unit's value: `:millisecond` rather than `@unit`. */
+export const integerUnitValueOf = (file: FileFacts, reading: Call): string | undefined =>
+  unitOfReading(file, reading, (unit) => singleValueOf(file, unit));
+
+function unitOfReading(file: FileFacts, reading: Call, textOfUnit: (unit: Expr) => string | undefined): string | undefined {
   const call = wallReadingIn(file, reading);
   if (!call || !/^(?:system_time|os_time|to_unix)$/.test(call.name)) return undefined;
   const unit = call.args[call.name === 'to_unix' ? 1 : 0];
   if (!unit) return call.name === 'to_unix' ? ':second' : '';
   // Normalize names such as `:milli_seconds`, which Erlang accepts but Elixir warns about.
-  return unitCodeAt(file, unit, place ?? unit)?.replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
+  return textOfUnit(unit)?.replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
 }
 
 /**
@@ -41,6 +48,10 @@ export function integerUnitOf(file: FileFacts, reading: Call, place?: Expr): str
  */
 export function unitCodeAt(file: FileFacts, unit: Expr, place: Expr): string | undefined {
   if (!containsKind(unit, 'variable') || functionClauseOf(file, unit) === functionClauseOf(file, place)) return textOf(file, unit.range);
+  return singleValueOf(file, unit);
+}
+
+function singleValueOf(file: FileFacts, unit: Expr): string | undefined {
   const values = new Set(originsOf(file, unit).map((origin) => (origin.kind === 'constant' ? constantOf(file, origin.at) : undefined)));
   return values.size === 1 ? [...values][0] : undefined;
 }

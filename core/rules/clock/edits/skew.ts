@@ -15,7 +15,7 @@ import { isClockReading, readingOf } from '../analysis/clocks';
 import { isCheckedByHolder } from '../analysis/holders';
 import type { TimeCheck } from '../analysis/time-checks';
 import { shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
-import { integerUnitOf, parenthesiseIfNeeded } from './monotonic-rewrite';
+import { integerUnitOf, integerUnitValueOf, parenthesiseIfNeeded } from './monotonic-rewrite';
 
 /** For each time unit: the value of one second, and the suffix for variable names. */
 const secondAndSuffixByUnit: Readonly<Record<string, readonly [number, string]>> = {
@@ -69,7 +69,7 @@ export function skewMarginIn(file: FileFacts, check: Expr): Expr | undefined {
     const [amount, given] = children(e).filter((part) => part !== time);
     const setting = amount && definitionOf(file, amount, 1);
     if (setting?.kind === 'call' && atomOrTagOf(setting.args[1])?.startsWith(skewSetting)) return amount;
-    const unit = e.kind === 'call' ? (constantOf(file, given) ?? ':second') : integerUnitOf(file, reading);
+    const unit = e.kind === 'call' ? (constantOf(file, given) ?? ':second') : integerUnitValueOf(file, reading);
     const size = Math.abs(numberOf(file, amount?.kind === 'unary' ? amount.operand : amount) ?? 0);
     return size > 0 && size <= (secondAndSuffixByUnit[unit ?? '']?.[0] ?? 0) ? amount : undefined;
   });
