@@ -10,7 +10,6 @@ const maxElementLength = 120;
 interface ObservedElements {
   readonly elements: readonly string[];
   readonly nodes: ObservedValue['nodes'];
-  readonly hasNodeName: boolean;
 }
 
 export class ObservationDiffer {
@@ -38,10 +37,7 @@ export class ObservationDiffer {
     for (const observed of looks.map((look) => look?.observed)) {
       if (!observed || !('digest' in observed) || values.has(observed.digest)) continue;
       const { digest, elements = [] } = observed;
-      values.set(
-        digest,
-        this.#values.get(digest) ?? { elements, nodes: this.#nodesIn(elements), hasNodeName: this.#hasNodeName(elements) },
-      );
+      values.set(digest, this.#values.get(digest) ?? { elements, nodes: this.#nodesIn(elements) });
     }
     if (values.size === 0) return looks;
     const expected = this.#values.get(this.expected ?? '');
@@ -52,17 +48,20 @@ export class ObservationDiffer {
     return looks.map((look) => {
       if (!look?.observed || !('digest' in look.observed)) return look;
       const { text, digest } = look.observed;
-      const { elements = [], nodes, hasNodeName } = values.get(digest) ?? {};
+      const { elements = [], nodes } = values.get(digest) ?? {};
       const others = lists.flatMap((list) => (list === elements ? [] : multisetDifference(list, shared).slice(0, maxShownElements)));
       const unshared = values.size > 1 && { unshared: this.#shown(multisetDifference(elements, shared), others) };
       const change = expected && digest !== this.expected && this.#change(expected.elements, elements);
-      return { ...look, observed: { text, digest, ...unshared, ...change, ...(nodes && { nodes }), ...(hasNodeName && { hasNodeName }) } };
+      return { ...look, observed: { text, digest, ...unshared, ...change, ...(nodes && { nodes }) } };
     });
   }
 
-  #change(before: readonly string[], now: readonly string[]): Pick<ObservedValue, 'lost' | 'added'> {
+  #change(before: readonly string[], now: readonly string[]): Pick<ObservedValue, 'lost' | 'added' | 'differsOnlyInNodes'> {
     const [lost, added] = [multisetDifference(before, now), multisetDifference(now, before)];
-    return { lost: this.#shown(lost, added), added: this.#shown(added, lost) };
+    const withoutNodes = (element: string) => [...this.names.values()].reduce((text, name) => text.replaceAll(name, '\0'), element);
+    const differsOnlyInNodes =
+      lost.length > 0 && lost.length === added.length && multisetDifference(lost.map(withoutNodes), added.map(withoutNodes)).length === 0;
+    return { lost: this.#shown(lost, added), added: this.#shown(added, lost), ...(differsOnlyInNodes && { differsOnlyInNodes }) };
   }
 
   #shown(elements: readonly string[], others: readonly string[]): ElementSample {
@@ -71,10 +70,6 @@ export class ObservationDiffer {
       count: elements.length,
       some: elements.slice(0, maxShownElements).map((element) => shortenAroundDifference(this.hide(element), rivals)),
     };
-  }
-
-  #hasNodeName(elements: readonly string[]): boolean {
-    return [...this.names.values()].some((name) => elements.some((element) => element.includes(name)));
   }
 
   #nodesIn(elements: readonly string[]): ObservedValue['nodes'] {

@@ -64,7 +64,7 @@ const observation: Validator<Observation> = unionByField<Observation>({
     unshared: elements,
     lost: elements,
     added: elements,
-    hasNodeName: optional(boolean),
+    differsOnlyInNodes: optional(boolean),
     nodes: optional(record(object({ text: string, digest: string }))),
   }),
   values: object({ values: array(number) }),

@@ -86,8 +86,8 @@ export interface ObservedValue {
    */
   readonly lost?: ElementSample;
   readonly added?: ElementSample;
-  /** Whether a node's name occurs anywhere in the whole value, even inside a longer name. Older histories lack it. */
-  readonly hasNodeName?: boolean;
+  /** Whether the lost and the added elements are equal apart from node names, as when a takeover changes an owner. */
+  readonly differsOnlyInNodes?: boolean;
   /** The elements that mention a node's name, keyed by that node. */
   readonly nodes?: Readonly<Record<Label, { readonly text: string; readonly digest: string }>>;
 }

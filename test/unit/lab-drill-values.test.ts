@@ -8,8 +8,6 @@ import { parseHistoryFile } from '../../lab/drill/history-file';
 import { judge } from '../../lab/drill/judge';
 import { SecretMasker } from '../../lab/drill/secrets';
 import type { Look, ObservedValue } from '../../lab/history/drill';
-import { baselineOf } from '../../lab/oracles/drill/baseline';
-import { mustSurvive } from '../../lab/oracles/drill/observed';
 import { historyOf, type ModelConfig, placeOf } from '../support/drill-model';
 
 const baseDesign: ModelConfig = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'state', dice: [5] };
@@ -68,18 +66,26 @@ test('an observed value mentions a node only if it contains the exact node name'
   );
 });
 
-test('a value may change in a takeover if it names a node, also beyond its shortened text or on another host', () => {
-  const history = historyOf(baseDesign, []);
-  const survives = (node: string, elements: readonly string[]) => {
-    const differ = new ObservationDiffer(new Map([['a', node]]), String);
-    // The second look omits the elements, which are known by then.
-    compared(differ, elements);
-    return mustSurvive({ history, baseline: baselineOf(history) }, compared(differ, elements)[0]);
+test('in a long value, a takeover may change a node name, but a loss beside it is reported', () => {
+  const owner = (label: string) => [`owner: :"${label}@127.0.0.1"`, `"worker-${label}@127.0.0.1"`];
+  const after = (elements: readonly string[]) => {
+    const differ = new ObservationDiffer(names, String);
+    const [expected] = compared(differ, [...shared, ...owner('a')]) as [ObservedValue];
+    differ.expected = expected.digest;
+    const [observed] = compared(differ, elements) as [ObservedValue];
+    const history = historyOf(baseDesign, [{ distort: (look) => ({ ...look, observed }) }]);
+    const clusters = history.clusters.map((timeline) => ({
+      ...timeline,
+      events: timeline.events.map((event) => (event.type === 'expected' ? { ...event, observed: expected } : event)),
+    }));
+    return judge({ ...history, clusters })
+      .failures.flatMap(({ details }) => details)
+      .join('\n');
   };
-  assert.equal(survives('a@127.0.0.1', [...shared, '"ann@example.com"']), true);
-  assert.equal(survives('a@127.0.0.1', [...shared, 'owner: :"a@127.0.0.1"']), false);
-  assert.equal(survives('a@127.0.0.1', [...shared, '"worker-a@127.0.0.1"']), false);
-  assert.equal(survives('shop@one', [':shop@one']), false);
+  assert.equal(after([...shared, ...owner('b')]), '');
+  assert.match(after(owner('b')), /lost 5002 elements/);
+  assert.match(after([...shared.slice(1), '"other"', ...owner('a')]), /lost 1 element /);
+  assert.match(after(shared), /lost 2 elements/);
 });
 
 test('a secret is masked before a long element is cut', () => {

@@ -107,7 +107,7 @@ function observationReadings(
   const digestOf = (one: Observation) => ('digest' in one ? one.digest : 'values' in one ? [...one.values].sort().join() : one.error);
   const summaryOf = (all: readonly Observation[]): SpanValue => {
     if (all.some((one) => 'error' in one)) return { kind: 'wrong', label: 'cannot be read' };
-    if (expected && all.some((one) => digestOf(one) !== digestOf(expected)))
+    if (expected && all.some((one) => digestOf(one) !== digestOf(expected) && !('digest' in one && one.differsOnlyInNodes)))
       return { kind: 'wrong', label: truncateLine(`changed from ${textOf(expected)}`, 60), short: 'changed' };
     return new Set(all.map(digestOf)).size > 1 && !baseline.observationDrifts ? disagreementValue : agreementValue;
   };

@@ -45,14 +45,14 @@ function guessStateHolderPlace({ history: { drill }, state }: OracleContext, nod
 
 /**
  * Whether the observed value must survive faults unchanged. False if the drill has no setup or no `expected` value, if the value changes
- * without faults, or if it contains a node name, which a takeover may change.
+ * without faults, or if its shortened text contains a node name, which a takeover may change.
  */
 export function mustSurvive(
   { history, baseline }: Pick<OracleContext, 'history' | 'baseline'>,
   expected: Observation | undefined,
 ): boolean {
   if (!expected || !('text' in expected) || !history.drill.expressions.setup || baseline.observationDrifts) return false;
-  return !expected.hasNodeName && !containsNodeName(expected.text);
+  return !containsNodeName(expected.text);
 }
 
 export const observedValueOracle: LookOracle = (moment) => {
@@ -79,7 +79,7 @@ export const observedValueOracle: LookOracle = (moment) => {
   const isLong = ({ text }: ObservedValue) => text.length > maxFullValueLength;
   const { expected } = state;
   if (expected && 'digest' in expected && mustSurvive(moment, expected)) {
-    const changed = values.filter(([, { digest }]) => digest !== expected.digest);
+    const changed = values.filter(([, { digest, differsOnlyInNodes }]) => digest !== expected.digest && !differsOnlyInNodes);
     const asDifference = changed.every(([, value]) => value.lost && (isLong(expected) || isLong(value)));
     const lines = asDifference
       ? linesByAnswer(values.map(([label, value]) => [label, changeSinceSetupText(value)]))
