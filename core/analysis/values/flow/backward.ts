@@ -15,6 +15,7 @@ import { countSteps } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { bindingOf } from '../bindings';
 import {
+  argumentPassedBy,
   argumentPositionOf,
   bodiesOf,
   branchEndsOf,
@@ -386,7 +387,7 @@ class Tracer<Found> {
     const module = def.module.name;
     const passedBy = (calls: readonly Call[]) =>
       withPath(
-        calls.map(({ args }) => args[argumentPositionOf(def, index, args.length)] ?? def.defaults.get(index)),
+        calls.map((call) => argumentPassedBy(call, def, index) ?? def.defaults.get(index)),
         path,
       );
     const calls = localCallsOf(file, def);
