@@ -175,11 +175,12 @@ defmodule Netsplit.Drill.DrillFile do
   defp parse_value({:settle, _, [text]}, limits) when is_binary(text),
     do: parse_duration(text, limits)
 
-  defp parse_value({:steps, _, [[do: body]]} = form, _limits), do: Syntax.read(body, line(form))
+  defp parse_value({:steps, _, [[do: body]]} = form, limits),
+    do: Syntax.read(body, line(form), limits.version)
 
   defp parse_value({:steps, _, [[timeout: timeout], [do: body]]} = form, limits) do
     if ms = parse_duration(timeout, limits),
-      do: Map.put(Syntax.read(body, line(form)), :timeoutMs, ms)
+      do: Map.put(Syntax.read(body, line(form), limits.version), :timeoutMs, ms)
   end
 
   defp parse_value({:accept_unavailable, _, [reason]}, _limits) when is_binary(reason),

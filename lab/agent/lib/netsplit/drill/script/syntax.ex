@@ -14,6 +14,7 @@ defmodule Netsplit.Drill.Script.Syntax do
   ]
   @steps_taking_nodes [
     :cut,
+    :cut_link,
     :on,
     :kill,
     :stop,
@@ -24,12 +25,17 @@ defmodule Netsplit.Drill.Script.Syntax do
     :node_name
   ]
 
-  @spec read(Macro.t(), pos_integer) :: map
-  def read(body, line) do
+  @doc "The steps that an older file does not import, since it may import others of these names."
+  @spec steps_of_version_5() :: keyword(arity)
+  def steps_of_version_5, do: [cut_link: 1, cut_link: 2, cut_link: 3, restart: 2]
+
+  @spec read(Macro.t(), pos_integer, pos_integer) :: map
+  def read(body, line, version) do
+    start = quote(do: Script.put_version(unquote(version)))
     code = Macro.postwalk({:__block__, [], Source.forms(body)}, &rewrite_statements/1)
     # Append `:ok`, because a tail call would leave no line in the stack trace.
-    source = Source.source({:__block__, [], [code, :ok]}, line)
-    %{expression: %{source | text: "steps", line: line}}
+    source = Source.source({:__block__, [], [start, code, :ok]}, line)
+    %{expression: %{source | text: "steps", line: line}, version: version}
   end
 
   defp rewrite_statements({:__block__, meta, forms}),
@@ -57,14 +63,15 @@ defmodule Netsplit.Drill.Script.Syntax do
   """
   @spec import_steps(map) :: map
   def import_steps(%{prelude: prelude, blocks: drills} = file) do
-    if Enum.any?(drills, & &1[:steps]) do
+    if steps = Enum.find_value(drills, & &1[:steps]) do
       forms = prelude |> Source.quoted("") |> Source.forms() |> Enum.reject(&imports_ex_unit?/1)
       own = Enum.flat_map(forms, &defined_functions/1)
+      newer = if steps.version < 5, do: steps_of_version_5(), else: []
 
       code =
         quote do
           require ExUnit.Assertions
-          import Script.Macros, except: unquote(Enum.uniq(own)), warn: false
+          import Script.Macros, except: unquote(Enum.uniq(own ++ newer)), warn: false
           unquote_splicing(forms)
         end
 
@@ -99,7 +106,9 @@ defmodule Netsplit.Drill.Script.Syntax do
       for {name, meta, [first | _] = arguments} when name in @steps_taking_nodes <-
             Macro.prewalker(code),
           name not in own,
-          node when is_atom(node) <- List.flatten(if name == :cut, do: arguments, else: [first]),
+          drill.steps.version >= 5 or {name, length(arguments)} not in steps_of_version_5(),
+          node when is_atom(node) <-
+            List.flatten(if name in [:cut, :cut_link], do: arguments, else: [first]),
           do: %{node: Atom.to_string(node), line: meta[:line]}
 
     clock? = Enum.any?(Macro.prewalker([code, prelude]), &match?({:shift_clock, _, _}, &1))
@@ -117,9 +126,15 @@ defmodule Netsplit.Drill.Script.Syntax do
   @spec explain_compile_error(String.t()) :: String.t()
   def explain_compile_error(error) do
     case Regex.run(~r/^undefined function (\S+)/, error) do
+      [_, "cut_link/2"] ->
+        "`cut_link` needs `version 5` at the top of the file."
+
+      [_, "restart/2"] ->
+        "`restart` with `disk:` needs `version 5` at the top of the file."
+
       [_, function] ->
         "#{function} is neither a step nor a function of this file. The steps are on, cut, " <>
-          "heal, kill, stop, restart, freeze, thaw, shift_clock and wait_until."
+          "cut_link, heal, kill, stop, restart, freeze, thaw, shift_clock and wait_until."
 
       nil ->
         error
