@@ -1,5 +1,6 @@
 /** Loads and checks the compatibility contract of each release in this folder. docs/contributing/README.md explains how to add one. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
@@ -11,6 +12,8 @@ export interface Call {
   readonly note?: string;
   /** Whether the command starts nodes, in which case `test/lab` runs it. */
   readonly needsElixir?: boolean;
+  /** A folder to commit to a new git repository, before `write`. */
+  readonly commit?: string;
   /** Files to write first. */
   readonly write?: Readonly<Record<string, string>>;
   readonly input?: string;
@@ -20,11 +23,15 @@ export interface Call {
   readonly says?: string;
   /** A regular expression that standard output must not match. */
   readonly never?: string;
+  /** A regular expression that standard error must not match. */
+  readonly neverNotes?: string;
   /** Fields of the JSON output as `fieldsOf` writes them, separated by spaces. */
   readonly fields?: string;
-  /** A text that a file contains exactly once afterwards. */
-  readonly once?: { readonly file: string; readonly text: string };
+  /** Texts that their files contain exactly once afterwards. */
+  readonly once?: FileText | readonly FileText[];
 }
+
+type FileText = Readonly<Record<'file' | 'text', string>>;
 
 export interface Contract {
   /** The release's public names, space-separated, by kind (such as "VS Code commands"). */
@@ -61,17 +68,30 @@ export function missing(names: string, present: readonly string[]): readonly str
   return names.split(' ').filter((name) => !known.has(name));
 }
 
+/** A stored record of `verify` names its commit, so the commit's id must be the same in every run. */
+function commitReproducibly(cwd: string): void {
+  const date = '1767225600 +0000';
+  const env = { PATH: process.env.PATH, GIT_CONFIG_NOSYSTEM: '1', GIT_AUTHOR_DATE: date, GIT_COMMITTER_DATE: date };
+  const settings = ['user.name=Test', 'user.email=test@example.com', 'core.fileMode=false'].flatMap((each) => ['-c', each]);
+  const git = (...args: string[]) => execFileSync('git', [...settings, ...args], { cwd, env, stdio: 'pipe' });
+  git('init', '--object-format=sha1');
+  git('add', '--all');
+  git('commit', '--message', 'Faulty');
+}
+
 /** Fails if the call no longer does what it did in the release. */
 export async function check(t: TestContext, release: string, call: Call, env: Readonly<Record<string, string>> = {}): Promise<void> {
   const cwd = projectOf(t, release);
+  if (call.commit) commitReproducibly(path.join(cwd, call.commit));
   write(cwd, call.write ?? {});
   const { status, stdout, stderr } = await netsplit(call.args.split(' '), { cwd, env, input: call.input ?? '' });
   assert.equal(status, call.status ?? 0, stderr + stdout);
   if (call.says) assert.match(stdout, new RegExp(call.says));
   if (call.never) assert.doesNotMatch(stdout, new RegExp(call.never, 'm'));
-  if (call.once) assert.equal(read(cwd, call.once.file).split(call.once.text).length - 1, 1);
+  if (call.neverNotes) assert.doesNotMatch(stderr, new RegExp(call.neverNotes));
+  for (const { file, text } of [call.once ?? []].flat()) assert.equal(read(cwd, file).split(text).length - 1, 1, text);
   if (call.fields) {
-    const documents = call.args.includes('jsonl') ? stdout.trim().split('\n') : [stdout];
+    const documents = /jsonl|--format events/.test(call.args) ? stdout.trim().split('\n') : [stdout];
     const fields = documents.flatMap((text) => fieldsOf(JSON.parse(text)));
     assert.deepEqual(missing(call.fields, fields), []);
   }

@@ -26,6 +26,7 @@ interface Manifest {
     readonly configuration: Schema | readonly Schema[];
     readonly taskDefinitions: readonly Schema[];
     readonly problemMatchers: readonly { readonly name: string }[];
+    readonly chatPromptFiles: readonly { readonly path: string }[];
     readonly snippets: readonly { readonly path: string }[];
   };
 }
@@ -33,7 +34,12 @@ interface Manifest {
 export async function publicNames(t: TestContext): Promise<Readonly<Record<string, readonly string[]>>> {
   const cwd = projectOf(t);
   const { name, publisher, bin, contributes }: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
-  const [flags, answers, tools] = await Promise.all([commandsAndFlags(cwd), lspFields(t, cwd), mcpTools(t, cwd)]);
+  const [flags, answers, mcp, mcpWithLab] = await Promise.all([
+    commandsAndFlags(cwd),
+    lspFields(t, cwd),
+    mcpNames(t, cwd),
+    mcpNames(t, cwd, '--allow-run'),
+  ]);
   return {
     package: [
       `${publisher}.${name}`,
@@ -50,7 +56,10 @@ export async function publicNames(t: TestContext): Promise<Readonly<Record<strin
       .flatMap(({ path }) => parseSnippets(readFileSync(path, 'utf8')))
       .flatMap(({ prefix }) => prefix),
     'fields of LSP answers': answers,
-    'MCP tools and arguments': tools,
+    'MCP tools and arguments': mcp.tools,
+    'MCP tools and arguments with --allow-run': mcpWithLab.tools,
+    'MCP prompts and arguments': mcp.prompts,
+    'VS Code prompt files': contributes.chatPromptFiles.flatMap(({ path }) => /^name: (\S+)/m.exec(readFileSync(path, 'utf8'))?.[1] ?? []),
     'commands and flags': flags,
     symptoms: symptoms.map(({ id }) => id),
   };
@@ -88,13 +97,19 @@ async function lspFields(t: TestContext, cwd: string): Promise<readonly string[]
   ];
 }
 
-async function mcpTools(t: TestContext, cwd: string): Promise<readonly string[]> {
+async function mcpNames(t: TestContext, cwd: string, ...flags: string[]): Promise<Record<'tools' | 'prompts', readonly string[]>> {
   const client = new Client({ name: 'test', version: '1.0.0' });
-  await client.connect(new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp'], cwd }));
+  await client.connect(new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp', ...flags], cwd }));
   t.after(() => client.close());
-  const { tools } = await client.listTools();
-  return tools.flatMap(({ name, inputSchema }) => [
-    `${name}(${inputSchema.required ?? []})`,
-    ...optionsOf(inputSchema as Schema, `${name}.`),
-  ]);
+  const [{ tools }, { prompts }] = await Promise.all([client.listTools(), client.listPrompts()]);
+  return {
+    tools: tools.flatMap(({ name, inputSchema }) => [
+      `${name}(${inputSchema.required ?? []})`,
+      ...optionsOf(inputSchema as Schema, `${name}.`),
+    ]),
+    prompts: prompts.flatMap(({ name, arguments: all = [] }) => [
+      `${name}(${all.flatMap((each) => (each.required ? each.name : []))})`,
+      ...all.map((each) => `${name}.${each.name}`),
+    ]),
+  };
 }
