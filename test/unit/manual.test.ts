@@ -60,9 +60,10 @@ test('the README has at most 130 lines', () => {
 /** Counts as `wc -w` does, so code and the bars of tables count too. */
 const wordsIn = (files: readonly string[]): number => files.flatMap((file) => readFileSync(file, 'utf8').match(/\S+/g) ?? []).length;
 
-test("the user's manual has fewer than 29,000 words", () => {
-  const words = wordsIn(pagesIn('docs'));
-  assert.ok(words < 29_000, `It has ${words}.`);
+test('the README and the guides have at most 13,000 words', () => {
+  const isReference = (page: string) => /(?:-reference|\/formats|\/cli|\/measurements|\/upgrading)\.md$/.test(page);
+  const words = wordsIn(['README.md', ...pagesIn('docs').filter((page) => !isReference(page))]);
+  assert.ok(words <= 13_000, `It has ${words}.`);
 });
 
 test('the changelog has at most 400 words', () => {
