@@ -1,4 +1,4 @@
-/** The agent as a Mix project: format, warnings and Dialyzer. */
+/** The agent as a Mix project: format, warnings, Dialyzer and its ExUnit suite. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
@@ -12,7 +12,7 @@ function assertSucceeds(program: string, args: readonly string[], env = {}): str
   return stdout;
 }
 
-const build = temporaryDirectory();
+const [build, recentBuild] = [temporaryDirectory(), temporaryDirectory()];
 
 test('the agent is formatted and compiles without warnings', () => {
   assertSucceeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'format', '--check-formatted'], { MIX_BUILD_PATH: build });
@@ -28,10 +28,18 @@ test('Dialyzer finds nothing', () => {
 });
 
 test('the agent compiles without warnings on a recent Elixir', { skip: skipRecent }, () => {
-  const env = { PATH: recentPath, MIX_BUILD_PATH: temporaryDirectory() };
+  const env = { PATH: recentPath, MIX_BUILD_PATH: recentBuild };
   assert.match(
     assertSucceeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'run', '-e', 'IO.puts(System.version())'], env),
     /^1\.19\./m,
   );
   assert.equal(functionsUnknownToFence(env.MIX_BUILD_PATH, env), '[]\n');
 });
+
+const assertSuitePasses = (env: object) => assert.match(assertSucceeds('mix', ['test'], env), /\b[1-9]\d* tests?, 0 failures/);
+
+test("the agent's ExUnit suite passes", () => assertSuitePasses({ MIX_BUILD_PATH: build }));
+
+test("the agent's ExUnit suite passes on a recent Elixir", { skip: skipRecent }, () =>
+  assertSuitePasses({ PATH: recentPath, MIX_BUILD_PATH: recentBuild }),
+);
