@@ -5,14 +5,14 @@ import { mask } from '../../core/text/mask';
 import { blockedAccessText } from '../history/fence';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import { entriesOf } from '../nodes/directories';
-import { appsPathOf, resume } from '../nodes/project';
+import { appsPathOf } from '../nodes/project';
 import { event } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
 import { Rejection } from '../race/proof/rejection';
 import { runSuite } from '../race/proof/suite';
 import type { SuiteResult } from './result';
+import { encloseSuite, fenceArguments } from './test-fence';
 
-const testsStart = event<null>('tests_start');
 const testSkipped = event<string>('test_skipped');
 
 export const isTestFile = (file: string): boolean => file.endsWith('_test.exs');
@@ -37,13 +37,9 @@ export async function runTests(options: LabOptions, deadline: number, onOpen: (l
     const skipped: string[] = [];
     const beforeGuard = (vm: Vm) => {
       vm.on(testSkipped, (id) => skipped.push(id));
-      vm.on(testsStart, async () => {
-        await lab.closeFence();
-        vm.call(resume, {}).catch(() => {});
-      });
-      return lab.encloseTests(vm, lab.temporaryDirectory());
+      return encloseSuite(lab, vm);
     };
-    const suite = await runSuite(lab, { args: ['--formatter', 'Netsplit.TestStart'], deadline, beforeGuard }).then(
+    const suite = await runSuite(lab, { args: fenceArguments, deadline, beforeGuard }).then(
       (results): SuiteResult => ({ results, skipped }),
       (error) => (error instanceof Rejection ? { results: [], error: mask(error.message) } : Promise.reject(error)),
     );
