@@ -8,10 +8,13 @@ import { findProjectRoot } from '../nodes/project';
 import { repositoryOf } from '../nodes/repository';
 import { Run } from '../nodes/run';
 import type { VerifyRun } from './result';
+import { isCheck, isSource } from './sources';
 
-export interface BaseCommit extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited'> {
+export interface BaseCommit extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited' | 'isCodeUnchanged'> {
   /** Absolute paths of git-ignored code and settings, such as `config/dev.secret.exs`. Both versions run with them. */
   readonly ignored: readonly string[];
+  /** The files that a run may depend on, relative to `root`. */
+  readonly sources: readonly string[];
 }
 
 export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Promise<BaseCommit> {
@@ -32,7 +35,12 @@ export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Pr
     const changed = [...hidden].map((file) => path.relative(root, file)).sort();
     const written = changed.filter((file) => /\.(?:race|drill)\.exs$/.test(file));
     const committed = written.length > 0 ? await git.read(['ls-tree', '-z', '--name-only', commit, '--', ...written]) : '';
-    return { root, repository, commit, ignored, changed, edited: committed.split('\0').filter(Boolean) };
+    const tracked = new Set((await git.read(['ls-files', '-z', `--with-tree=${commit}`])).split('\0').filter(Boolean));
+    const changedSources = changed.filter((name) => isSource(name, tracked.has(name)));
+    const others = [...tracked, ...ignored.map((file) => path.relative(root, file))].filter((name) => isSource(name, true));
+    const sources = [...new Set([...changedSources, ...others])];
+    const isCodeUnchanged = changedSources.every(isCheck);
+    return { root, repository, commit, ignored, sources, isCodeUnchanged, changed, edited: committed.split('\0').filter(Boolean) };
   } finally {
     run.removeDirectory();
   }

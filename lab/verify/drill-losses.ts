@@ -1,6 +1,7 @@
 /** Detects a change that passes a drill by giving up availability. Refusals on the minority side of a cut do not count. */
 import type { BehaviourChanges, Check, VerdictReason } from './result';
 import { newRefusal } from './script-refusals';
+import { hasHeld } from './status';
 
 /**
  * Compares a drill's availability in both versions. A service counts as lost only if no run of the new version provided it, because a busy
@@ -16,10 +17,9 @@ export function drillLosses(old: Check, now: Check): BehaviourChanges {
     const seen = now.services?.filter((service) => service.what === what) ?? [];
     if (seen.some(({ isProvided }) => isProvided)) continue;
     if (seen.length > 0) losses.push(`the larger side no longer ${what}.`);
-    else if (now.status === 'passed')
-      others.push({ kind: 'unknown', message: `the runs did not show whether the larger side still ${what}.` });
+    else if (hasHeld(now)) others.push({ kind: 'unknown', message: `the runs did not show whether the larger side still ${what}.` });
   }
-  for (const what of new Set(now.status === 'passed' ? now.services?.map((service) => service.what) : [])) {
+  for (const what of new Set(hasHeld(now) ? now.services?.map((service) => service.what) : [])) {
     const [former = [], present = []] = [old, now].map(({ services }) => services?.filter((service) => service.what === what));
     if ([...former, ...present].some(({ isProvided }) => isProvided)) continue;
     const lack = `the larger side never ${what}`;
@@ -28,7 +28,7 @@ export function drillLosses(old: Check, now: Check): BehaviourChanges {
     else if (now.acceptUnavailable) losses.push(`${lack}.`);
     else others.push({ kind: 'unknown', message: `${lack}, and the old version's runs did not show whether it did.` });
   }
-  if (now.kind === 'drill' && now.status === 'passed' && old.watchesOwnCode && !now.watchesOwnCode)
+  if (now.kind === 'drill' && hasHeld(now) && old.watchesOwnCode && !now.watchesOwnCode)
     others.push({ kind: 'unknown', message: 'the names and groups that it watched are gone, so it checks nothing of your code.' });
   const [before = []] = old.calls ?? [];
   for (const callee of new Set(before.map((call) => call.callee))) {

@@ -28,7 +28,7 @@ export function defaultDrillOf([first = {}]: readonly DrillSpec[], overrides: Dr
 const checkStatusByDrillStatus: Readonly<Record<DrillStatus, Check['status']>> = {
   failed: 'failed',
   passed: 'passed',
-  survived: 'passed',
+  survived: 'survived',
   inconclusive: 'inconclusive',
   'not-run': 'inconclusive',
 };

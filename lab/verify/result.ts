@@ -38,8 +38,8 @@ export interface Check {
   readonly kind: 'race' | 'drill' | 'default';
   readonly name: string;
   readonly place?: Place | undefined;
-  /** `skipped` means that the scenario does not apply to this application. */
-  readonly status: 'passed' | 'failed' | 'skipped' | 'inconclusive';
+  /** `skipped`: the scenario does not apply to this application. `survived`: nothing failed, but none of the user's code was checked. */
+  readonly status: 'passed' | 'survived' | 'failed' | 'skipped' | 'inconclusive';
   readonly reason?: string | undefined;
   /**
    * The failures, including suppressed ones, but not a race's failures of severity `info`. Their locations refer to this version's source.
@@ -72,8 +72,10 @@ export interface SuiteResult {
   readonly skipped?: readonly string[];
   /** The reason that `mix test` did not finish. */
   readonly error?: string;
-  /** Describes the outside access that the fence blocked, which could explain any test failure. */
-  readonly blocked?: string;
+  /** The target of each access that the fence blocked, if there was any. A target that was blocked at the boot is listed once. */
+  readonly blocked?: readonly string[];
+  /** The ids of the failed tests that passed in a rerun. Undefined until the reruns have finished. */
+  readonly flaky?: readonly string[];
 }
 
 export interface VersionResults {
@@ -88,6 +90,10 @@ export interface Comparison {
   readonly after: VersionResults;
   /** The race and drill files of the commit that have been changed or deleted. */
   readonly edited?: readonly string[];
+  /** Whether both versions have the same code and configuration. */
+  readonly isCodeUnchanged?: boolean;
+  /** The files that were edited while the versions ran. */
+  readonly editedDuringRun?: readonly string[];
   /** A message for each phase, such as the drills or the tests, that could not be compared. */
   readonly problems: readonly string[];
 }
@@ -114,6 +120,8 @@ export interface VerdictReason {
 
 export interface Verdict {
   readonly verdict: 'fixed' | 'not-fixed' | 'worse' | 'not-reproduced';
+  /** Whether the run could not tell. The verdict is then `not-reproduced`. */
+  readonly inconclusive: boolean;
   /** One sentence that starts with the verdict. */
   readonly conclusion: string;
   /** Sorted with the most serious first. */

@@ -1,27 +1,51 @@
 /** Compares the test suites of two versions. */
+import { countWithNoun } from '../../core/text/words';
+import { blockedAccessText } from '../history/fence';
 import type { TestResult } from '../race/proof/suite';
 import type { SuiteResult, VerdictReason } from './result';
 
+const fenceAdvice =
+  'If the tests may do that, run without `--offline`. Otherwise stub that access, or exclude those tests in `test_helper.exs`.';
+const noTestsAdvice = '`--no-tests` verifies without the tests.';
+
 export function testChanges(before: SuiteResult | undefined, after: SuiteResult | undefined, ref: string): readonly VerdictReason[] {
   if (!before || !after) return [];
-  const broken = after.blocked ? 'unknown' : 'worse';
-  const blocked = after.blocked ? ` During the tests ${after.blocked}.` : '';
-  if (after.error && before.results.some(({ passed }) => passed)) return [{ kind: broken, message: after.error + blocked }];
-  if (after.error) return [{ kind: 'unknown', message: `${after.error}${blocked}\n\`--no-tests\` verifies without the tests.` }];
+  const isNewlyBlocked = hasMoreBlocks(before, after);
+  const blocked = after.blocked && `During the tests ${blockedAccessText(after.blocked)}.`;
+  if (after.error && !isNewlyBlocked && before.results.some(({ passed }) => passed)) return [{ kind: 'worse', message: after.error }];
+  if (after.error) return [unknown(after.error, ...(blocked ? [blocked, fenceAdvice] : []), noTestsAdvice)];
+
   const former = new Map(before.results.map(({ id, passed }) => [id, passed]));
-  const failing = (was: boolean | undefined) => after.results.filter(({ id, passed }) => !passed && former.get(id) === was);
+  const flaky = after.results.filter(({ id }) => after.flaky?.includes(id));
+  const failed = after.results.filter((test) => !test.passed && !flaky.includes(test));
+  // The fence can explain a test that fails in both versions. It can explain a new failure only if it blocked more than before.
+  const fenced = failed.filter(({ id }) => (former.get(id) === false ? blocked : isNewlyBlocked));
+  const failing = (was: boolean | undefined) => failed.filter((test) => former.get(test.id) === was && !fenced.includes(test));
+  const wasRerun = after.flaky !== undefined;
   const { gone, replaced } = missingTests(before, after);
-  return [
-    ...reasonsForTests(failing(true), broken, `passed at ${ref}, and now fails.${blocked}`),
+  const reasons = [
+    ...reasonsForTests(fenced, 'unknown', 'fails under `--offline`.'),
+    ...reasonsForTests(failing(true), wasRerun ? 'worse' : 'unknown', `passed at ${ref}, and now fails.`),
     ...reasonsForTests(gone, 'worse', `passed at ${ref}, and is now deleted or skipped.`),
-    ...reasonsForTests(
-      failing(undefined),
-      before.error || after.blocked ? 'unknown' : 'not-fixed',
-      `fails, and did not run at ${ref}.${blocked}`,
-    ),
+    ...reasonsForTests(failing(undefined), wasRerun && !before.error ? 'not-fixed' : 'unknown', `fails, and did not run at ${ref}.`),
+    ...reasonsForTests(flaky, 'note', 'is flaky: it failed, and passed in a rerun. The change may have caused that.'),
     ...reasonsForTests(replaced, 'note', `passed at ${ref}, and is now renamed or replaced.`),
-    ...reasonsForTests(failing(false), 'note', `fails as it did at ${ref}.${blocked}`),
+    ...reasonsForTests(failing(false), 'note', `fails as it did at ${ref}.`),
   ];
+  if (blocked && fenced.length > 0)
+    return [unknown(`\`--offline\` may have broken ${countWithNoun(fenced.length, 'test')}.`, blocked, fenceAdvice), ...reasons];
+  if (failed.length > 0 && failing(false).length === after.results.length)
+    return [unknown('every test fails in both versions, so none can show a regression.', noTestsAdvice), ...reasons];
+  if (!blocked) return reasons;
+  const skipped = after.skipped?.length ? ` That may be why ${countWithNoun(after.skipped.length, 'test')} did not run.` : '';
+  return [{ kind: 'note', message: blocked + skipped }, ...reasons];
+}
+
+const unknown = (...lines: readonly string[]): VerdictReason => ({ kind: 'unknown', message: lines.join('\n') });
+
+function hasMoreBlocks(before: SuiteResult, after: SuiteResult): boolean {
+  const count = ({ blocked = [] }: SuiteResult, target: string) => blocked.filter((each) => each === target).length;
+  return [...new Set(after.blocked)].some((target) => count(after, target) > count(before, target));
 }
 
 /**

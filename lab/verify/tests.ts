@@ -2,7 +2,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { mask } from '../../core/text/mask';
-import { blockedAccessText } from '../history/fence';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import { entriesOf } from '../nodes/directories';
 import { appsPathOf } from '../nodes/project';
@@ -26,24 +25,29 @@ export function hasTests(root: string): boolean {
   return entriesOf(directory).length > 0 && readdirSync(directory, { recursive: true, encoding: 'utf8' }).some(isTestFile);
 }
 
-/** Opens a lab and runs `mix test` in it. `deadline` is a `performance.now()` timestamp. */
-export async function runTests(options: LabOptions, deadline: number, onOpen: (lab: Lab) => void): Promise<SuiteResult> {
+/** Opens a lab and runs `mix test` in it, on `files` if any are given. `deadline` is a `performance.now()` timestamp. */
+export async function runTests(
+  options: LabOptions,
+  deadline: number,
+  onOpen: (lab: Lab) => void,
+  files: readonly string[] = [],
+): Promise<SuiteResult> {
   const lab = await openLab({ ...options, env: { ...options.env, MIX_ENV: 'test' } });
   try {
     onOpen(lab);
     if (!hasTests(lab.project.compiledIn)) return { results: [] };
     const met: string[] = [];
-    if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => isBoot || met.push(target);
+    if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => (isBoot && met.includes(target)) || met.push(target);
     const skipped: string[] = [];
     const beforeGuard = (vm: Vm) => {
       vm.on(testSkipped, (id) => skipped.push(id));
       return encloseSuite(lab, vm);
     };
-    const suite = await runSuite(lab, { args: fenceArguments, deadline, beforeGuard }).then(
+    const suite = await runSuite(lab, { args: [...fenceArguments, ...files], deadline, beforeGuard }).then(
       (results): SuiteResult => ({ results, skipped }),
       (error) => (error instanceof Rejection ? { results: [], error: mask(error.message) } : Promise.reject(error)),
     );
-    return { ...suite, ...(met.length > 0 && { blocked: blockedAccessText(met) }) };
+    return { ...suite, ...(met.length > 0 && { blocked: met }) };
   } finally {
     await lab.close();
   }

@@ -1,8 +1,9 @@
 /** Computes the verdict from the results of both versions, without side effects. */
-import { countWithNoun, joinWithAnd } from '../../core/text/words';
+import { countWithNoun, joinWithAnd, truncateLine } from '../../core/text/words';
 import { drillLosses } from './drill-losses';
 import { raceChanges } from './race-changes';
 import type { Check, Comparison, Failure, Verdict, VerdictReason } from './result';
+import { hasHeld } from './status';
 import { testChanges } from './test-changes';
 
 /** A drill must pass this many times, because its result depends on timing. */
@@ -21,13 +22,25 @@ interface Context {
  * Decides whether the bug is fixed. `silenced` are the failures of either version that a comment, baseline or setting of that version
  * suppresses.
  */
-export function verdictOf({ ref, before, after, problems, edited = [] }: Comparison, silenced: ReadonlySet<Failure> = new Set()): Verdict {
+export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure> = new Set()): Verdict {
+  const { ref, before, after, problems, edited = [], editedDuringRun = [], isCodeUnchanged } = comparison;
   const pairs = after.checks.map((now) => ({ now, old: before.checks.find(({ id }) => id === now.id) }));
   const reproduced = before.checks.filter(({ kind, status }) => kind !== 'default' && status === 'failed');
   const fixedPairs = pairs.filter(({ now, old }) => old && reproduced.includes(old) && hasFixedFailure(old, now));
   const context = { ref, silenced, hasFixedFailure: fixedPairs.length > 0 };
   const missed = problems.length > 0 ? [] : reproduced.filter((check) => !pairs.some(({ old }) => old === check));
+  const doubts = [
+    ...editedDuringRun.map((file) => `${file} changed during the run, so the results may not be those of your present code.`),
+    ...problems,
+    ...(isCodeUnchanged && fixedPairs.length > 0
+      ? [
+          `no code or configuration differs from ${ref}, yet the failure is gone.\nIt depends on timing, or on something outside git. \`--no-cache\` runs ${ref} again.`,
+        ]
+      : []),
+    ...missed.map(({ name }) => `${name}: it did not run again.`),
+  ];
   const reasons = [
+    ...doubts.map((message): VerdictReason => ({ kind: 'unknown', message })),
     ...pairs.flatMap(({ now, old }) =>
       [...statusReasons(old, now, context), ...(old ? behaviourReasons(old, now) : [])].map(
         (reason): VerdictReason => ({ ...reason, message: `${now.name}: ${reason.message}`, place: now.place }),
@@ -37,29 +50,41 @@ export function verdictOf({ ref, before, after, problems, edited = [] }: Compari
       (file): VerdictReason => ({ kind: 'note', message: `${file} was changed or deleted since ${ref}; its old version did not run.` }),
     ),
     ...testChanges(before.tests, after.tests, ref),
-    ...[...problems, ...missed.map(({ name }) => `${name}: it did not run again.`)].map(
-      (message): VerdictReason => ({ kind: 'unknown', message }),
-    ),
   ].sort((x, y) => kindsBySeverity.indexOf(x.kind) - kindsBySeverity.indexOf(y.kind));
 
   const has = (wanted: VerdictReason['kind']) => reasons.some(({ kind }) => kind === wanted);
-  const conclude = (verdict: Verdict['verdict'], conclusion: string): Verdict => ({ verdict, conclusion, reasons });
+  const conclude = (verdict: Verdict['verdict'], conclusion: string, inconclusive = false): Verdict => ({
+    verdict,
+    inconclusive,
+    conclusion,
+    reasons,
+  });
   if (has('worse')) return conclude('worse', `Worse: something that worked at ${ref} no longer does.`);
   if (has('not-fixed')) return conclude('not-fixed', 'Not fixed: it still fails.');
-  if (has('unknown')) return conclude('not-reproduced', 'Not reproduced: the run could not tell whether it is fixed.');
+  if (reasons[0]?.kind === 'unknown') return conclude('not-reproduced', `Inconclusive: ${firstSentenceOf(reasons[0].message)}`, true);
   if (fixedPairs.length === 0) return conclude('not-reproduced', `Not reproduced: no race or drill file failed at ${ref}.`);
+  const outcome = fixedPairs.every(({ now }) => now.status === 'survived') ? 'no longer fails' : 'now passes';
   const rest = has('accepted') ? 'with an accepted loss of availability' : 'and nothing is worse';
   const failing = after.checks.filter(({ kind, status }) => kind === 'default' && status === 'failed').map(({ name }) => name);
-  if (failing.length === 0) return conclude('fixed', `Fixed: what failed at ${ref} now passes, ${rest}.`);
-  const remaining = `${joinWithAnd(failing)} still ${failing.length === 1 ? 'fails' : 'fail'}`;
-  return conclude('fixed', `Fixed: what your files reproduced at ${ref} now passes, ${rest}, but ${remaining}.`);
+  const flaky = after.tests?.flaky ?? [];
+  const caveats = [
+    ...(failing.length > 0 ? [`${joinWithAnd(failing)} still ${failing.length === 1 ? 'fails' : 'fail'}`] : []),
+    ...(flaky.length > 0 ? [flaky.length === 1 ? `${flaky[0]} is flaky` : `${flaky.length} tests are flaky`] : []),
+  ];
+  const subject = failing.length > 0 ? 'what your files reproduced' : 'what failed';
+  return conclude(
+    'fixed',
+    `Fixed: ${subject} at ${ref} ${outcome}, ${rest}${caveats.length > 0 ? `, but ${caveats.join(', and ')}` : ''}.`,
+  );
 }
+
+const firstSentenceOf = (message: string): string => truncateLine(message.split(/\n|(?<=\.) (?=[A-Z`])/)[0] ?? message, 200);
 
 const failuresWithSameRule = ({ rule }: Failure, check: Check | undefined): readonly Failure[] =>
   check?.failures.filter((failure) => failure.rule === rule) ?? [];
 
 const hasFixedFailure = (old: Check, now: Check): boolean =>
-  (now.status === 'passed' || now.status === 'failed') && old.failures.some((failure) => failuresWithSameRule(failure, now).length === 0);
+  (hasHeld(now) || now.status === 'failed') && old.failures.some((failure) => failuresWithSameRule(failure, now).length === 0);
 
 function statusReasons(old: Check | undefined, now: Check, context: Context): readonly VerdictReason[] {
   const { ref, hasFixedFailure } = context;
@@ -70,21 +95,22 @@ function statusReasons(old: Check | undefined, now: Check, context: Context): re
     return hasApplied ? [{ kind: 'unknown', message: `it failed at ${ref}, and is now skipped: ${now.reason}` }] : [];
   }
   if (now.status === 'inconclusive') {
-    const hadNoPass = isDefault && old !== undefined && old.status !== 'passed';
-    return [{ kind: hadNoPass ? 'note' : 'unknown', message: `inconclusive: ${now.reason}` }];
+    const hadNoPass = isDefault && old !== undefined && !hasHeld(old);
+    return [{ kind: hadNoPass ? 'note' : 'unknown', message: now.reason ?? 'it did not run.' }];
   }
   if (isDefault) return [];
   if (now.kind === 'drill' && (now.runs ?? 0) < minDrillRuns)
-    return [{ kind: 'unknown', message: `it passed in only ${countWithNoun(now.runs ?? 0, 'run')} of ${minDrillRuns}.` }];
-  return old?.status === 'inconclusive'
-    ? [{ kind: hasFixedFailure ? 'note' : 'unknown', message: `inconclusive at ${ref}: ${old.reason}` }]
-    : [];
+    return [{ kind: 'unknown', message: `it ${now.status} in only ${countWithNoun(now.runs ?? 0, 'run')} of ${minDrillRuns}.` }];
+  const kind = hasFixedFailure ? 'note' : 'unknown';
+  if (old?.status === 'inconclusive') return [{ kind, message: `it has no result at ${ref}: ${old.reason}` }];
+  if (now.status !== 'survived') return [];
+  return [{ kind, message: 'the nodes survived, but it checked none of your code. Add an assertion, an invariant or a `write`.' }];
 }
 
 function defaultScenarioFailureReason(old: Check | undefined, now: Check, ref: string): VerdictReason {
   const added = now.failures.find((failure) => failuresWithSameRule(failure, old).length === 0);
   const message = (added ?? now.failures[0])?.message;
-  if (old?.status === 'passed') return { kind: 'worse', message: `it passed at ${ref}, and now fails: ${message}` };
+  if (hasHeld(old)) return { kind: 'worse', message: `it ${old?.status} at ${ref}, and now fails: ${message}` };
   if (old?.status !== 'failed') return { kind: 'unknown', message: `it fails, and has no result at ${ref}: ${message}` };
   if (added) return { kind: 'not-fixed', message: `it failed at ${ref}, and now fails in another way: ${message}` };
   return { kind: 'note', message: `it fails as it did at ${ref}: ${message}` };
@@ -92,7 +118,7 @@ function defaultScenarioFailureReason(old: Check | undefined, now: Check, ref: s
 
 function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, hasFixedFailure }: Context): VerdictReason {
   const message = now.failures[0]?.message;
-  if (old?.status === 'passed') return { kind: 'worse', message: `it passed at ${ref}, and now fails: ${message}` };
+  if (hasHeld(old)) return { kind: 'worse', message: `it ${old?.status} at ${ref}, and now fails: ${message}` };
   const reported = now.failures.find((failure) => !silenced.has(failure));
   if (reported) return { kind: 'not-fixed', message: reported.message };
   // Find a newly suppressed failure: its rule has more failures now than were suppressed before. Compare counts by rule, since an edit

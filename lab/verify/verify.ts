@@ -19,7 +19,10 @@ import { buildKey, contentKey, ResultCache } from './cache';
 import { defaultDrillOf, drillChecks } from './drills';
 import { inconclusiveIfFunctionMissing } from './missing-function';
 import { raceChecks } from './races';
+import { rerunNewFailures } from './reruns';
 import type { Check, Comparison, VerifyProgress, VerifyRun, VersionResults } from './result';
+import { SourceWatch } from './sources';
+import { hasHeld } from './status';
 import { hasTests, isTestFile, runTests } from './tests';
 import { minDrillRuns, verdictOf } from './verdict';
 
@@ -48,6 +51,8 @@ interface Phase {
   readonly inputs: unknown;
   /** Whether the working tree's results make it unnecessary to run the old commit. */
   suffices?(after: VersionResults): boolean;
+  /** Returns the working tree's final results, once those of the old commit are known. */
+  confirm?(before: VersionResults, after: VersionResults): Promise<VersionResults>;
   /** Whether conclusive results for the old commit may be cached. The default is true. */
   isRepeatable?(): boolean;
 }
@@ -63,6 +68,7 @@ class Verification implements Comparison {
   after: VersionResults = { checks: [] };
   readonly problems: string[] = [];
   readonly #cache: ResultCache;
+  readonly #sources: SourceWatch;
   readonly #deadline: number;
   readonly #notices = new Set<string>();
   #specs: readonly DrillSpec[] = [];
@@ -74,6 +80,7 @@ class Verification implements Comparison {
   ) {
     this.ref = options.ref;
     this.#cache = new ResultCache(path.join(options.cache, 'lab', 'verified'));
+    this.#sources = new SourceWatch(base.root, base.sources);
     this.#deadline = performance.now() + (options.budgetMs ?? Number.POSITIVE_INFINITY);
   }
 
@@ -87,12 +94,13 @@ class Verification implements Comparison {
         if (!stop && (!(error instanceof LabError) || this.after.checks.length === 0)) throw error;
         const { message } = stop ?? (error as LabError);
         const isRepeated = this.problems.some((problem) => problem.includes(message.split('\n')[0] ?? message));
-        this.problems.push(`The ${phase.name} were not compared${isRepeated ? ', for the same reason.' : `: ${message}`}`);
+        this.problems.push(`the ${phase.name} were not compared${isRepeated ? ', for the same reason.' : `: ${message}`}`);
         if (stop) break;
       }
     }
     const { ref, before, after, problems } = this;
-    return { ...this.base, ref, before, after, problems, isReused: this.#isReused, stopped: stop?.why };
+    const editedDuringRun = stop ? [] : this.#sources.edited((await findBase(this.options, this.base.commit)).sources);
+    return { ...this.base, editedDuringRun, ref, before, after, problems, isReused: this.#isReused, stopped: stop?.why };
   }
 
   /** Yields the phases lazily, because each choice can depend on earlier results. */
@@ -100,12 +108,7 @@ class Verification implements Comparison {
     const { races, drills, runsTests } = this.options;
     if (races.length > 0) yield this.#races();
     if (drills.length > 0) yield this.#drills();
-    if (runsTests && (hasTests(this.base.root) || this.base.changed.some(isTestFile)))
-      yield {
-        name: 'tests',
-        inputs: [],
-        run: async (options, onOpen) => ({ checks: [], tests: await runTests(options, this.#deadline, onOpen) }),
-      };
+    if (runsTests && (hasTests(this.base.root) || this.base.changed.some(isTestFile))) yield this.#tests();
     // Skip the default scenarios, which are the slowest, if the verdict is already `worse`: they cannot change it.
     if (this.#specs.length > 0 && verdictOf(this).verdict !== 'worse') yield this.#defaults();
   }
@@ -145,6 +148,18 @@ class Verification implements Comparison {
     };
   }
 
+  #tests(name = 'tests', files: readonly string[] = []): Phase {
+    const rerun = async (some: readonly string[]) =>
+      (await this.#run(this.#tests('newly failing tests again', some), undefined, () => {})).tests ?? { results: [] };
+    return {
+      name,
+      inputs: [],
+      run: async (options, onOpen) => ({ checks: [], tests: await runTests(options, this.#deadline, onOpen, files) }),
+      confirm: async (before, after) =>
+        before.tests && after.tests ? { checks: [], tests: await rerunNewFailures(before.tests, after.tests, rerun) } : after,
+    };
+  }
+
   #defaults(): Phase {
     const spec = defaultDrillOf(this.#specs, this.options.drill);
     return {
@@ -157,7 +172,7 @@ class Verification implements Comparison {
         };
         return { checks: await drillChecks('default', planner, { ...options, overrides: {} }) };
       },
-      suffices: ({ checks }) => checks.every(({ status }) => status === 'passed' || status === 'skipped'),
+      suffices: ({ checks }) => checks.every((check) => hasHeld(check) || check.status === 'skipped'),
     };
   }
 
@@ -190,7 +205,9 @@ class Verification implements Comparison {
     const before = kept ?? (await this.#runAtCommit(phase, after));
     this.before = mergeResults(this.before, before);
     this.#throwIfStopped();
-    if (!kept && isConclusive(before) && (phase.isRepeatable?.() ?? true)) this.#cache.write(key, before);
+    if (!kept && isConclusive(before) && (phase.isRepeatable?.() ?? true) && this.#sources.edited().length === 0)
+      this.#cache.write(key, before);
+    if (phase.confirm) this.after = mergeResults(this.after, await phase.confirm(before, after));
   }
 
   async #runAtCommit(phase: Phase, after: VersionResults): Promise<VersionResults> {
@@ -225,7 +242,11 @@ class Verification implements Comparison {
         options.onEvent({ type: 'progress', finished: event.finished, total: event.total, remainingMs: event.remainingMs, text });
     };
     const budgetMs = options.budgetMs && this.#deadline - performance.now();
-    return phase.run({ ...options, at, budgetMs, progress, onEvent }, onOpen);
+    const endCopy = this.#sources.startCopy();
+    return phase.run({ ...options, at, budgetMs, progress, onEvent }, (lab) => {
+      endCopy();
+      onOpen(lab);
+    });
   }
 
   #throwIfStopped(): void {
@@ -236,5 +257,9 @@ class Verification implements Comparison {
 
 const mergeResults = (x: VersionResults, y: VersionResults): VersionResults => ({ ...x, ...y, checks: [...x.checks, ...y.checks] });
 
+/** A failed test is not conclusive: a service may have been down, and reusing that failure would excuse a regression. */
 const isConclusive = ({ checks, tests }: VersionResults): boolean =>
-  !tests?.error && !tests?.blocked && checks.every(({ status, inTurn }) => status !== 'inconclusive' && typeof inTurn !== 'string');
+  !tests?.error &&
+  !tests?.blocked &&
+  !tests?.results.some(({ passed }) => !passed) &&
+  checks.every(({ status, inTurn }) => status !== 'inconclusive' && typeof inTurn !== 'string');

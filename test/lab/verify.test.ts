@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { directorySnapshot, mixExs, writeProject } from '../support/lab';
+import { directorySnapshot, mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { startVerify } from '../support/lab-cli';
 import { commitAndTag, git } from '../support/lab-versions';
 
@@ -96,4 +96,31 @@ test('verify reports missing prerequisites before running anything', async () =>
   await refuses(/cannot find the commit `v0`/, '--against', 'v0');
   await refuses(/--root-cause.*--write/, '--root-cause', 'No lock.');
   await refuses(/cannot be written/, '--write', 'missing/notes.md');
+});
+
+test('verify names a flaky test, and cannot tell if the fence breaks a setup_all or the code changes meanwhile', async () => {
+  const root = commitAndTag('v1', {
+    ...raceFile,
+    'mix.exs': manifest,
+    'lib/shop.ex': faulty,
+    'test/test_helper.exs': 'ExUnit.start()',
+    'test/shop_test.exs': suite(),
+    'test/program_test.exs': `defmodule ProgramTest do
+  use ExUnit.Case
+  setup_all do: [result: Task.await(Task.async(fn -> System.cmd("true", []) end))]
+  test "runs", %{result: result}, do: assert(result == {"", 0})
+end`,
+  });
+  writeProject({ 'lib/shop.ex': atomic }, root);
+  const blocked = await startVerify(root, ['--offline']).ended;
+  assert.equal(blocked.status, 2, blocked.stdout);
+  assert.match(blocked.stdout, /run without `--offline`.*ProgramTest test runs.*\nInconclusive: `--offline` may have broken 1 test/s);
+
+  const marker = JSON.stringify(path.join(temporaryDirectory(), 'ran'));
+  writeProject({ 'test/shop_test.exs': suite(`test "fails once", do: assert(File.mkdir(${marker}) != :ok)`) }, root);
+  const { child, ended } = startVerify(root, ['--format', 'events', '--write']);
+  child.stdout.on('data', (text) => /tests again/.test(text) && writeProject({ 'lib/late.ex': '# New' }, root));
+  const { stdout } = await ended;
+  assert.match(stdout, /"inconclusive":true,"conclusion":"Inconclusive: lib\/late.ex changed during the run/);
+  assert.match(stdout, /fails once: it is flaky.*"after":\{"passed":3,"failed":0,"flaky":1\}.*"notRecorded"/);
 });

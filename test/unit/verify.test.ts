@@ -4,7 +4,7 @@ import test from 'node:test';
 import type { DrillEvent } from '../../lab/history/drill';
 import type { History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
 import { inconclusiveIfFunctionMissing } from '../../lab/verify/missing-function';
-import type { Check, Failure, ScriptCall, SuiteResult } from '../../lab/verify/result';
+import type { Check, Failure, ScriptCall } from '../../lab/verify/result';
 import { scriptCallsIn } from '../../lab/verify/services';
 import { verdictOf } from '../../lab/verify/verdict';
 
@@ -205,23 +205,6 @@ test('a suppressed failure prevents the verdict `fixed` if the suppression is ne
   assert.equal(compare([failed(), old], [passed(), now], [now]).verdict, 'not-fixed');
   assert.equal(compare([failed(), old], [passed(), now], [old, now]).verdict, 'fixed');
   assert.equal(compare([old], [now], [old, now]).verdict, 'not-fixed');
-});
-
-test('`mix test` results are compared per test between the two versions', () => {
-  const suite = (all: Record<string, boolean>): SuiteResult => ({
-    results: Object.entries(all).map(([name, passed]) => ({ id: `ShopTest ${name}`, passed, ...place })),
-  });
-  const before = { checks: [failed()], tests: suite({ buys: true, broken: false }) };
-  const verdictWith = (tests: SuiteResult) =>
-    verdictOf({ ref: 'HEAD', before, after: { checks: [passed()], tests }, problems: [] }).verdict;
-  assert.equal(verdictWith(before.tests), 'fixed');
-  assert.equal(verdictWith(suite({ renamed: true })), 'fixed');
-  assert.equal(verdictWith(suite({ buys: false, broken: true })), 'worse');
-  assert.equal(verdictWith({ ...suite({ added: true }), skipped: ['ShopTest buys'] }), 'worse');
-  assert.equal(verdictWith(suite({ broken: true })), 'worse');
-  assert.equal(verdictWith(suite({ buys: true, added: false })), 'not-fixed');
-  assert.equal(verdictWith({ results: [], error: 'mix test stops' }), 'worse');
-  assert.equal(verdictWith({ ...suite({ buys: false }), blocked: 'the fence blocked curl' }), 'not-reproduced');
 });
 
 test('an undefined function is a failure only if the application calls it', () => {

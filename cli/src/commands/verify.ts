@@ -28,7 +28,7 @@ other stores are real without --offline. Ctrl-C stops it and reports the results
 Flags:
 ${describeFlags(verifyFlags)}
 
-Exit status: 0 fixed; 1 not fixed, or worse; 2 not reproduced, could not run, or could not tell.
+Exit status: 0 fixed; 1 not fixed, or worse; 2 not reproduced, inconclusive, or could not run.
 
 Examples:
   netsplit verify

@@ -9,10 +9,11 @@ type Outcome = Pick<Check, 'kind' | 'name' | 'status'>;
 /** Returns e.g. `1 failed (meet), 8 passed, 1 skipped (clock)`, or `''` if `checks` has no default scenario. */
 export function describeDefaultScenarios(checks: readonly Outcome[]): string {
   const defaults = checks.filter(({ kind }) => kind === 'default');
-  return (['failed', 'inconclusive', 'passed', 'skipped'] as const)
+  return (['failed', 'inconclusive', 'passed', 'survived', 'skipped'] as const)
     .flatMap((status) => {
       const names = defaults.filter((check) => check.status === status).map(({ name }) => name.replace('default scenario ', ''));
       if (names.length === 0) return [];
+      if (status === 'survived') return `${names.length} survived, with none of your code checked`;
       return status === 'passed' ? `${names.length} passed` : `${names.length} ${status} (${names.join(', ')})`;
     })
     .join(', ');

@@ -115,10 +115,12 @@ function resultLines(run: VerifyRun): readonly string[] {
       .map(({ name, status, runs }) => `“${name}” ${status}${runs ? ` in ${countWithNoun(runs, 'run')}` : ''}.`),
     ...(others.length > 0
       ? [
-          `Other scenarios of race and drill files: ${describeStatusCounts(countByStatus(['passed', 'failed', 'inconclusive', 'skipped'], others))}.`,
+          `Other scenarios of race and drill files: ${describeStatusCounts(countByStatus(['passed', 'survived', 'failed', 'inconclusive', 'skipped'], others))}.`,
         ]
       : []),
     ...(defaults ? [`Default scenarios: ${defaults}.`] : []),
-    counts ? `\`mix test\`: ${counts.passed} passed, ${counts.failed} failed.` : '`mix test` did not run.',
+    counts
+      ? `\`mix test\`: ${counts.passed} passed, ${counts.failed} failed${counts.flaky ? `, ${counts.flaky} flaky` : ''}.`
+      : '`mix test` did not run.',
   ];
 }

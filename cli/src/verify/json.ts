@@ -7,12 +7,18 @@ import { jsonPlace } from '../lab/findings';
 import type { Report } from '../output/report';
 import { jsonFailure as jsonRaceFailure } from '../race/failure';
 
-export function jsonVerify(report: Report, run: VerifyRun, { verdict, conclusion, reasons }: Verdict, shown: PathFormatter): object {
+export function jsonVerify(
+  report: Report,
+  run: VerifyRun,
+  { verdict, inconclusive, conclusion, reasons }: Verdict,
+  shown: PathFormatter,
+): object {
   const { ref, commit, isReused, changed, before, after, stopped } = run;
   const former = new Map(before.checks.map((check) => [check.id, jsonResult(check, shown)]));
   return {
     ...jsonReport(report),
     verdict,
+    inconclusive,
     conclusion,
     reasons: reasons.map(({ kind, message, isAcceptable, place }) => ({ kind, message, isAcceptable, ...jsonPlace(place, shown) })),
     against: { ref, commit, reused: isReused },
@@ -36,7 +42,7 @@ function jsonResult({ status, reason, runs, failures }: Check, shown: PathFormat
   };
 }
 
-export function testCountsOf({ results }: SuiteResult): Record<'passed' | 'failed', number> {
+export function testCountsOf({ results, flaky = [] }: SuiteResult): { passed: number; failed: number; flaky?: number } {
   const passed = results.filter((result) => result.passed).length;
-  return { passed, failed: results.length - passed };
+  return { passed, failed: results.length - passed - flaky.length, ...(flaky.length > 0 && { flaky: flaky.length }) };
 }

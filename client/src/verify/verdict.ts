@@ -21,10 +21,10 @@ export interface VerifyReport extends Report, Pick<Verification, 'verdict' | 'co
 }
 
 /**
- * Whether every race and drill passed after the change. The verdict `fixed` does not imply this: an already suppressed failure may remain.
+ * Whether no race or drill failed after the change. The verdict `fixed` does not imply this: an already suppressed failure may remain.
  */
 export const haveAllFilesPassed = ({ checks }: VerifyReport): boolean =>
-  checks.every(({ kind, after }) => kind === 'default' || after?.status === 'passed');
+  checks.every(({ kind, after }) => kind === 'default' || after?.status === 'passed' || after?.status === 'survived');
 
 export function verificationOf({ verdict, conclusion, reasons, against, checks, tests }: VerifyReport): Verification {
   const commit = against.commit.slice(0, 7);
