@@ -9,6 +9,8 @@ import type { DrillSpec, Expression } from './spec';
 
 export interface DrillProgram extends Pick<DrillSpec, 'prelude' | 'setup' | 'observe' | 'write' | 'invariants'> {
   readonly steps?: Expression;
+  /** `PreparedProgram.compiled` of another node of the same version, which this node loads instead of compiling. */
+  readonly compiled?: string | null | undefined;
   /** The drill's calls that apply to this node's version, each with its index in the full list. */
   readonly traffic?: readonly { readonly index: number; readonly expression: Expression }[];
   /** The version that the node runs. Set only on a cluster that was booted for the `deploy` scenario. */
@@ -16,6 +18,8 @@ export interface DrillProgram extends Pick<DrillSpec, 'prelude' | 'setup' | 'obs
 }
 
 export interface PreparedProgram {
+  /** All modules of the drill, encoded. Null if the node was given them. */
+  readonly compiled: string | null;
   readonly landmarks: DrillHistory['landmarks'];
   /** For each expression, the definition of the first of the user's functions that it calls directly, if any. */
   readonly targets: Readonly<Partial<Record<'setup' | 'observe' | 'write', Place>>>;

@@ -1,4 +1,4 @@
-/** The entry point of `netsplit drill`: plans the drills, and runs them sequentially. */
+/** The entry point of `netsplit drill`: plans the drills, and runs them in turn or on a shared pool of nodes. */
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import type { DrillHistory } from '../history/drill';
@@ -8,8 +8,9 @@ import { isInShard, type Shard } from '../shard';
 import { interrupted, OutOfTime, stopOf } from '../stop';
 import { withOldAndNewPlaces } from './both-places';
 import { capacityOf } from './capacity';
-import { recordScenarioTime, type Timetable, timeLeft, timetableOf } from './estimate';
+import { recordScenarioTime, type Timetable, timeLeft, timeLeftTogether, timetableOf } from './estimate';
 import { type ExploredCalls, type ExploreOptions, explore } from './explore';
+import type { NodePool } from './node-pool';
 import { chainsOf, clusterSizeOf, nodeNamesOf, outlineOf, withOverrides } from './outline';
 import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
@@ -25,6 +26,10 @@ export interface DrillOptions extends LabOptions {
   readonly overrides: Partial<DrillSpec>;
   /** The time limit, measured from the start of the first scenario. */
   readonly budgetMs?: number | undefined;
+  /** The `performance.now()` at which the scenarios end, even if `budgetMs` is not spent. */
+  readonly deadline?: number | undefined;
+  /** Runs the drills at the same time on this pool, unless `canOverlap` is false for the project. */
+  readonly pool?: NodePool | undefined;
   /** Runs only the scenario chains that fall into this shard, so one drill may be divided among several shards. */
   readonly shard?: Shard | undefined;
   /** Runs one cluster at a time, as if they shared a store, even if none was detected. */
@@ -105,76 +110,96 @@ async function withExploredCalls(
   return specs.map((spec) => (spec.calls ? spec : { ...found.get(spec.from), ...spec }));
 }
 
+/** Whether several drills may run at once. With a Repo they may not, because each plans with all free connections of the server. */
+export const canOverlap = (traits: ProjectTraits): boolean => traits.shared === undefined && !traits.hasDatabase;
+
 async function runDrills(
   lab: Lab,
   drills: readonly PlannedDrill[],
   options: DrillOptions,
   traits: ProjectTraits,
 ): Promise<readonly DrillHistory[]> {
-  const { budgetMs = Number.POSITIVE_INFINITY, onEvent } = options;
+  const { deadline = Infinity, onEvent } = options;
+  const budgetMs = Math.max(0, Math.min(options.budgetMs ?? Infinity, deadline - performance.now()));
+  const pool = canOverlap(traits) ? options.pool : undefined;
   const budget = new AbortController();
-  const timer = setTimeout(() => budget.abort(new OutOfTime()), Math.min(budgetMs, 2 ** 31 - 1));
   const interruption = new AbortController();
   const interrupt = () => interruption.abort(options.signal?.aborted ? new Error(interrupted.message) : lab.signal.reason);
   lab.signal.throwIfAborted();
   lab.signal.addEventListener('abort', interrupt, { once: true });
-  const signal = AbortSignal.any([interruption.signal, budget.signal]);
+  const timer = setTimeout(() => budget.abort(new OutOfTime()), Math.min(budgetMs, 2 ** 31 - 1));
+  const cancellations = drills.map(() => new AbortController());
 
   const began = performance.now();
   const all = drills.flatMap(({ outline }) => Array.from({ length: outline.repeat }, () => outline.scenarios).flat());
   const timetables = drills.map(({ outline, chains }) =>
-    timetableOf(outline, chains, capacityOf(outline.nodes, traits.shared ? 1 : all.length, lab.template).clusters),
+    timetableOf(
+      outline,
+      chains,
+      pool?.clustersOf(outline.nodes) ?? capacityOf(outline.nodes, traits.shared ? 1 : all.length, lab.template).clusters,
+    ),
   );
   let [finished, value] = [0, 0];
   let fatal: DrillHistory['stopped'];
-  const histories: DrillHistory[] = [];
-  try {
-    for (const [index, planned] of drills.entries()) {
-      const timetable = timetables[index] as Timetable;
-      let step: string | undefined;
-      const showProgress = () => {
-        if (step === undefined) return;
-        const now = performance.now();
-        const left = Math.min(timeLeft(timetables, index, now), budgetMs - (now - began));
-        onEvent({ type: 'progress', finished, total: all.length, text: step, remainingMs: Math.max(0, Math.round(left)) });
-      };
-      const runner: Runner = new Runner(lab, planned, {
-        traits: planned.spec.nodeNames ? { ...traits, hasFixedNames: true } : traits,
-        signal,
-        nextValue: () => ++value,
-        onScenarioStart: (name) => recordScenarioTime(timetable, name, 'began', performance.now()),
-        onScenarioEnd(name) {
-          finished++;
-          recordScenarioTime(timetable, name, 'ended', performance.now());
-        },
-        onStep(text) {
-          step = text;
-          showProgress();
-        },
+  const runDrill = async (planned: PlannedDrill, index: number): Promise<DrillHistory> => {
+    const timetable = timetables[index] as Timetable;
+    let step = pool && 'waiting for room';
+    const showProgress = () => {
+      if (step === undefined) return;
+      const now = performance.now();
+      const estimate = pool ? timeLeftTogether([...pool.timetables], now) : timeLeft(timetables, index, now);
+      const left = Math.min(estimate, budgetMs - (now - began));
+      onEvent({ type: 'progress', finished, total: all.length, text: step, remainingMs: Math.max(0, Math.round(left)) });
+    };
+    const runner: Runner = new Runner(lab, planned, {
+      traits: planned.spec.nodeNames ? { ...traits, hasFixedNames: true } : traits,
+      signal: AbortSignal.any([interruption.signal, budget.signal, (cancellations[index] as AbortController).signal]),
+      pool,
+      nextValue: () => ++value,
+      onScenarioStart: (name) => recordScenarioTime(timetable, name, 'began', performance.now()),
+      onScenarioEnd(name) {
+        finished++;
+        recordScenarioTime(timetable, name, 'ended', performance.now());
+      },
+      onStep(text) {
+        step = text;
+        showProgress();
+      },
+    });
+    const { history } = runner;
+    if (fatal) history.stopped = fatal;
+    else {
+      onEvent({ type: 'started', drill: planned.outline });
+      // Refresh the estimate periodically, since a step can take many seconds.
+      const ticker = setInterval(showProgress, 1000);
+      pool?.timetables.add(timetable);
+      const running = runner.run().finally(() => {
+        clearInterval(ticker);
+        pool?.timetables.delete(timetable);
       });
-      const { history } = runner;
-      if (fatal) history.stopped = fatal;
-      else {
-        onEvent({ type: 'started', drill: planned.outline });
-        // Refresh the estimate periodically, since a step can take many seconds.
-        const ticker = setInterval(showProgress, 1000);
-        const running = runner.run().finally(() => clearInterval(ticker));
-        await running.catch((error) => {
-          // An invalid expression stops only its own drill; the others still run.
-          const isOwn = error instanceof ExpressionError && drills.length > 1;
-          const stop = stopOf(error, options.signal);
-          if (stop) history.stopped = stop;
-          else if (error instanceof LabError && (isOwn || runner.hasResults || histories.length > 0))
-            history.stopped = { why: 'error', message: error.message };
-          else throw error;
-          if (!isOwn) fatal = history.stopped;
-        });
-      }
-      const placed = planned.previous ? withOldAndNewPlaces(history, planned.previous.placeOf) : history;
-      const masked = runner.secrets.hideIn({ ...placed, notes: [...history.notes, ...lab.notices] });
-      histories.push(masked);
-      onEvent({ type: 'finished', history: masked });
+      await running.catch((error) => {
+        // An invalid expression stops only its own drill; the others still run.
+        const isOwn = error instanceof ExpressionError && drills.length > 1;
+        if (!isOwn) for (const later of cancellations.slice(index + 1)) later.abort(error);
+        const stop = stopOf(error, options.signal);
+        if (stop) history.stopped = stop;
+        else if (error instanceof LabError && (isOwn || runner.hasResults || index > 0))
+          history.stopped = { why: 'error', message: error.message };
+        else throw error;
+        if (!isOwn) fatal = history.stopped;
+      });
     }
+    const placed = planned.previous ? withOldAndNewPlaces(history, planned.previous.placeOf) : history;
+    const masked = runner.secrets.hideIn({ ...placed, notes: [...history.notes, ...lab.notices] });
+    onEvent({ type: 'finished', history: masked });
+    return masked;
+  };
+  try {
+    const started = pool ? drills.map(runDrill) : [];
+    // Throw only when the nodes of every drill have ended.
+    await Promise.allSettled(started);
+    const histories: DrillHistory[] = [];
+    for (const [index, planned] of drills.entries()) histories.push(await (started[index] ?? runDrill(planned, index)));
     return histories;
   } finally {
     clearTimeout(timer);

@@ -50,6 +50,12 @@ export function timeLeft(drills: readonly Timetable[], current: number, now: num
   return drills.slice(current).reduce((sum, drill) => sum + drillTimeLeft(drill, pace, now), 0);
 }
 
+/** Returns the estimated time left for drills whose chains take turns on the same clusters. */
+export function timeLeftTogether(drills: readonly Timetable[], now: number): number {
+  const clusters = Math.min(...drills.map((drill) => drill.clusters));
+  return drills.length > 0 ? timeLeft([{ clusters, chains: drills.flatMap(({ chains }) => chains) }], 0, now) : 0;
+}
+
 /** Returns the ratio of actual to typical duration. A running scenario is included once it is slower than the finished ones. */
 function paceOf(drills: readonly Timetable[], current: number, now: number): number {
   const ratioOf = (slots: readonly ScenarioTiming[]) =>

@@ -9,7 +9,11 @@ import { ExpressionError } from './stage';
 
 export type MutableHistory = { -readonly [Key in keyof DrillHistory]: DrillHistory[Key] };
 
+/** One drill's modules, from the first node of each version. The others load them, which takes much less CPU than compiling. */
+export type CompiledDrills = Map<Version | undefined, Promise<string | null>>;
+
 interface PrepareOptions {
+  readonly compiled: CompiledDrills;
   readonly names: ReadonlyMap<Label, string>;
   readonly withClock: boolean;
   readonly version: Version | undefined;
@@ -19,7 +23,7 @@ export async function prepareNode(
   node: LabNode,
   spec: DrillSpec,
   history: MutableHistory,
-  { names, withClock, version }: PrepareOptions,
+  { names, withClock, version, compiled }: PrepareOptions,
 ): Promise<void> {
   if (withClock) history.notes = [...new Set([...history.notes, ...(await node.call(prepareClock, {}))])];
   const { prelude, setup, observe, write, invariants = [], calls = [] } = spec;
@@ -35,9 +39,17 @@ export async function prepareNode(
   };
   const labels = new Map([...names].map(([label, name]) => [name, label]));
   const advice = version === 'old' ? `\nThat is in the version at ${spec.from}. The expressions of a deploy must fit both versions.` : '';
-  const prepared = await node
-    .call(prepare, { program, labels })
-    .catch((error) => Promise.reject(error instanceof AgentError ? new ExpressionError(error.message + advice) : error));
+  const earlier = compiled.get(version);
+  const reply = node.call(prepare, { program: { ...program, compiled: earlier && (await earlier) }, labels });
+  // If the first node fails, each of the others compiles, and reports its own error.
+  if (!earlier)
+    compiled.set(
+      version,
+      reply.then((first) => first.compiled).catch(() => null),
+    );
+  const prepared = await reply.catch((error) =>
+    Promise.reject(error instanceof AgentError ? new ExpressionError(error.message + advice) : error),
+  );
 
   if (version) await recordHandlerClauses(node, version, history);
 

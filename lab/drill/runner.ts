@@ -8,8 +8,9 @@ import { examine } from '../oracles/drill/index';
 import { type Capacity, capacityOf } from './capacity';
 import { consoleNameOf } from './console-name';
 import { ControlRun } from './control';
+import type { NodePool } from './node-pool';
 import { nodeNamesOf } from './outline';
-import { type MutableHistory, prepareNode } from './prepare';
+import { type CompiledDrills, type MutableHistory, prepareNode } from './prepare';
 import { bootOneByOne } from './scenarios/boot';
 import { scenarios } from './scenarios/index';
 import { StepError } from './script/nodes';
@@ -30,6 +31,8 @@ export interface PlannedDrill {
 export interface RunnerOptions {
   readonly traits: ProjectTraits;
   readonly signal: AbortSignal;
+  /** Decides when each cluster starts, if other drills run at the same time. */
+  readonly pool: NodePool | undefined;
   nextValue(): number;
   onStep(text: string): void;
   /** Called when the scenario is next in its chain. */
@@ -63,6 +66,9 @@ export class Runner {
   readonly #stages: Stage[] = [];
   /** How many sequentially booted clusters were unhealthy from the start, keyed by repetition. */
   readonly #failedBoots = new Map<number, number>();
+  readonly #compiled: CompiledDrills = new Map();
+  /** Tells the pool that the VMs of a stage have booted. */
+  readonly #onLoaded = new Map<Stage, () => void>();
   readonly #control: ControlRun;
   readonly #alone: Partial<Record<Version, Timeline>> = {};
   readonly #singleVersions: SingleVersionControls;
@@ -84,6 +90,7 @@ export class Runner {
     const names = nodeNamesOf(spec, outline.nodes + added);
     this.#names = new Map([...names, [consoleLabel, consoleNameOf(spec, [...names.values()])]]);
     this.#signal = AbortSignal.any([options.signal, this.#failure.signal]);
+    setMaxListeners(0, this.#signal);
     this.capacity = capacityOf(
       outline.nodes,
       traits.shared ? 1 : chains.length * outline.repeat + (firstClusterBootsSequentially(chains) ? 0 : 1) + (previous ? 2 : 0),
@@ -106,7 +113,9 @@ export class Runner {
     if (spec.script && !outline.script)
       this.history.notes = [...this.history.notes, 'The steps did not run, because other scenarios were chosen.'];
     const hasRoom = this.capacity.clusters >= outline.repeat + 2;
-    this.#singleVersions = new SingleVersionControls(this.history, hasRoom, (roll) => this.#runAlone(roll).catch(this.#fail));
+    this.#singleVersions = new SingleVersionControls(this.history, hasRoom, (roll) =>
+      this.#withRoom((onLoaded) => this.#runAlone(roll, onLoaded)).catch(this.#fail),
+    );
   }
 
   /** Rejects with the first error, or the reason of the signal, after all nodes have ended. */
@@ -114,16 +123,22 @@ export class Runner {
     const { chains, outline } = this.drill;
     const queue = Array.from({ length: outline.repeat }, (_, index) => chains.map((chain) => ({ chain, repetition: index + 1 }))).flat();
     const work = async () => {
-      for (let next = queue.shift(); next; next = queue.shift()) await this.#runChain(next.chain, next.repetition);
+      for (let next = queue.shift(); next; next = queue.shift()) {
+        const { chain, repetition } = next;
+        await this.#withRoom((onLoaded) => this.#runChain(chain, repetition, onLoaded));
+      }
     };
     this.#signal.throwIfAborted();
-    const started = this.#control.start(this.history);
-    if (this.options.traits.shared) await started.catch(this.#fail);
-    const reference = firstClusterBootsSequentially(chains) ? undefined : this.#runReference().catch(this.#fail);
+    const { traits, pool } = this.options;
+    if (traits.shared) await this.#startControl();
+    const reference = firstClusterBootsSequentially(chains)
+      ? undefined
+      : this.#withRoom((onLoaded) => this.#runReference(onLoaded)).catch(this.#fail);
     this.#reference = reference ?? new Promise((resolve) => (this.#onUsualBoot = resolve));
-    if (this.capacity.clusters === 1) await reference;
-    const workers = Array.from({ length: this.capacity.clusters }, work);
-    await Promise.all([started, reference, ...workers].map((task) => task?.catch(this.#fail)));
+    if (!pool && this.capacity.clusters === 1) await reference;
+    const workers = Array.from({ length: pool ? queue.length : this.capacity.clusters }, work);
+    await Promise.all([reference, ...workers].map((task) => task?.catch(this.#fail)));
+    await this.#control.ready?.catch(this.#fail);
     await this.#singleVersions.finish();
     if (!this.#signal.aborted) await this.#control.outlastCrashes(this.history).catch(this.#fail);
     if (!this.#signal.aborted) await this.#control.outlastOutages(this.history).catch(this.#fail);
@@ -138,6 +153,19 @@ export class Runner {
   }
 
   readonly #fail = (error: unknown): void => this.#failure.abort(error);
+
+  #startControl(): Promise<unknown> {
+    return (this.#control.ready ?? this.#control.start(this.history)).catch(this.#fail);
+  }
+
+  /** Runs `work`, which has one cluster at a time. The control starts with the first, so that a drill that waits its turn has no node. */
+  #withRoom(work: (onLoaded: () => void) => Promise<void>): Promise<void> {
+    const start = (onLoaded: () => void) => {
+      void this.#startControl();
+      return work(onLoaded);
+    };
+    return this.options.pool?.run(this.drill.outline.nodes, this.#signal, start) ?? start(() => {});
+  }
 
   async #open(repetition: number, role: 'control' | 'reference' | 'with clock' | 'plain', later = 0, roll?: Rollout): Promise<Stage> {
     this.#signal.throwIfAborted();
@@ -166,7 +194,12 @@ export class Runner {
         nextValue: traits.shared ? nextValue : () => ++count,
         onStep: isControl || role === 'reference' ? () => {} : onStep,
         prepare: (node, version) =>
-          prepareNode(node, this.drill.spec, this.history, { names: this.#names, withClock: role === 'with clock', version }),
+          prepareNode(node, this.drill.spec, this.history, {
+            names: this.#names,
+            withClock: role === 'with clock',
+            version,
+            compiled: this.#compiled,
+          }),
         fail: this.#fail,
       },
     );
@@ -179,26 +212,28 @@ export class Runner {
    * Boots an extra cluster sequentially, from which the oracles learn normal behaviour: whether a second process is a standby or a
    * duplicate, and whether Mnesia is meant to span nodes.
    */
-  async #runReference(): Promise<void> {
+  async #runReference(onLoaded: () => void): Promise<void> {
     const stage = await this.#open(1, 'reference');
     this.history.reference = stage.timeline;
     const labels = stage.labels.slice(0, this.history.drill.nodes);
     await stage.cluster.load(labels);
+    onLoaded();
     await bootOneByOne(stage, labels);
     await stage.cluster.booted();
     if (!stage.isDamaged) await stage.settleAfterBoot();
     await stage.cluster.close();
   }
 
-  async #runAlone(roll: Rollout): Promise<void> {
+  async #runAlone(roll: Rollout, onLoaded: () => void): Promise<void> {
     this.options.onStep(`the ${roll.from} version restarts alone, as a control`);
     const stage = await this.#open(0, 'reference', 0, roll);
+    this.#onLoaded.set(stage, onLoaded);
     this.#alone[roll.from] = stage.timeline;
     await this.#runScenario(stage, 'deploy', true);
     await stage.cluster.close();
   }
 
-  async #runChain(chain: readonly ScenarioName[], repetition: number): Promise<void> {
+  async #runChain(chain: readonly ScenarioName[], repetition: number, onLoaded: () => void): Promise<void> {
     let stage: Stage | undefined;
     for (const [index, name] of chain.entries()) {
       this.options.onScenarioStart(name);
@@ -220,6 +255,7 @@ export class Runner {
           later,
           name === 'deploy' ? this.#singleVersions.mixed() : undefined,
         );
+        this.#onLoaded.set(stage, onLoaded);
         this.#clusters.push(stage.timeline);
         // If the drill includes the `boot` scenario, attribute boot failures to it.
         const bootsFirst = !scenario.form && this.drill.outline.scenarios.includes('boot');
@@ -273,6 +309,7 @@ export class Runner {
     const { cluster } = stage;
     const labels = stage.labels.slice(0, this.history.drill.nodes);
     await cluster.load(labels);
+    this.#onLoaded.get(stage)?.();
     await form(stage, labels);
     await cluster.booted();
     await this.#control.ready;

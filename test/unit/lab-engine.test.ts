@@ -37,15 +37,16 @@ test('the default chains have each scenario once, a kill right after the cut, an
 });
 
 test('cores, memory and database connections limit the clusters that run at once', () => {
-  const machine = { cores: 2, bytes: 16e9 };
+  const machine = { cores: 2, bytes: 16e9, freeBytes: 8e9 };
   assert.deepEqual(
     [3, 5, 9].map((nodes) => capacityOf(nodes, 3, undefined, machine).clusters),
     [3, 2, 1],
   );
-  assert.equal(capacityOf(3, 3, undefined, { cores: 16, bytes: 2e9 }).clusters, 1);
+  assert.equal(capacityOf(3, 3, undefined, { cores: 16, bytes: 2e9, freeBytes: 2e9 }).clusters, 1);
+  assert.equal(capacityOf(3, 3, undefined, { cores: 16, bytes: 64e9, freeBytes: 1e9 }).clusters, 1);
   for (const nodes of [2, 3, 5, 9]) {
     for (const repos of [1, 2]) {
-      const { clusters, poolLimit } = capacityOf(nodes, 30, { repos, freeConnections: 95 }, { cores: 64, bytes: 256e9 });
+      const { clusters, poolLimit } = capacityOf(nodes, 30, { repos, freeConnections: 95 }, { cores: 64, bytes: 256e9, freeBytes: 256e9 });
       assert.ok((clusters * nodes + 2) * repos * (poolLimit + 1) <= 95, `${nodes} nodes with ${repos} Repos`);
     }
   }

@@ -19,6 +19,9 @@ defmodule Netsplit.Drill.Program do
   @doc """
   Compiles the drill. Returns its invariants and targets (the location of the user function that
   each expression calls). Raises if an expression cannot run.
+
+  The result's `:compiled` holds every module that the drill defines. A node whose `program` has it
+  loads them instead of compiling.
   """
   @spec compile(map) :: map
   def compile(program) do
@@ -31,10 +34,14 @@ defmodule Netsplit.Drill.Program do
 
     names = for %{kind: "unique-name", key: key} <- invariants, do: key
 
-    beam =
-      if parts != [],
-        do: compile_expressions(@expressions_module, program[:prelude], parts, names)
+    modules =
+      cond do
+        parts == [] -> []
+        program[:compiled] -> load_compiled(program.compiled)
+        true -> compile_expressions(@expressions_module, program[:prelude], parts, names)
+      end
 
+    beam = modules[@expressions_module]
     {expanded, helpers} = if beam, do: expanded_code(beam), else: {[], []}
     calls = Map.new(expanded, fn {key, code} -> {key, remote_calls(code)} end)
     if program[:steps], do: check_script(expanded[:steps], helpers, program.steps)
@@ -42,11 +49,11 @@ defmodule Netsplit.Drill.Program do
     targets = Map.new(calls, fn {key, calls} -> {key, first_user_function(calls)} end)
     own = for {key, code} <- expanded, !targets[key], reaches_user_code?(code, helpers), do: key
 
-    code = beam && Clock.rewrite_or_keep(beam)
-    if code != beam, do: load(code)
+    rewritten = for {module, code} <- modules, do: {module, Clock.rewrite_or_keep(code)}
+    for {module, code} <- rewritten -- modules, do: load(module, code)
 
     :persistent_term.put(__MODULE__, %{
-      code: code,
+      code: rewritten[@expressions_module],
       invariants: invariants,
       version: program[:version],
       source: {program[:prelude], parts, names}
@@ -58,6 +65,7 @@ defmodule Netsplit.Drill.Program do
       do: :persistent_term.put(@closures_key, run_setup_for_closures())
 
     %{
+      compiled: unless(program[:compiled], do: Base.encode64(:erlang.term_to_binary(modules))),
       targets: Map.filter(targets, fn {key, place} -> is_atom(key) and place != nil end),
       own: Enum.filter(own, &is_atom/1),
       calls:
@@ -97,7 +105,7 @@ defmodule Netsplit.Drill.Program do
 
     case Source.compile(module, file) do
       {:ok, modules} ->
-        Keyword.fetch!(modules, name)
+        modules
 
       %{error: error, line: line} ->
         error = if quoted[:steps], do: Script.Syntax.explain_compile_error(error), else: error
@@ -202,9 +210,16 @@ defmodule Netsplit.Drill.Program do
 
   defp run_setup_for_closures, do: apply(@expressions_module, :__drill__, [])
 
-  defp load(code) do
-    :code.purge(@expressions_module)
-    {:module, _} = :code.load_binary(@expressions_module, ~c"drill", code)
+  @spec load_compiled(String.t()) :: [{module, binary}]
+  defp load_compiled(encoded) do
+    modules = :erlang.binary_to_term(Base.decode64!(encoded))
+    for {module, code} <- modules, do: load(module, code)
+    modules
+  end
+
+  defp load(module, code) do
+    :code.purge(module)
+    {:module, _} = :code.load_binary(module, ~c"drill", code)
   end
 
   @doc """
@@ -239,7 +254,7 @@ defmodule Netsplit.Drill.Program do
     # expand differently on each node.
     if :beam_lib.md5(code) !=
          {:ok, {@expressions_module, apply(@expressions_module, :module_info, [:md5])}},
-       do: load(code)
+       do: load(@expressions_module, code)
 
     :persistent_term.put(@closures_key, closures)
     if version != :persistent_term.get(__MODULE__).version, do: rebuild(closures.variables)
