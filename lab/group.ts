@@ -76,6 +76,12 @@ export class NodeGroup {
     return prepareVm(this.run, project, configuredAs, [], { name, cookie: this.#cookie, members, clusterSize: members.length }, copy);
   }
 
+  /** Discards what a node has written. Its VM must have exited. */
+  async resetFiles(label: string): Promise<void> {
+    const copy = this.#files.get(label);
+    await copy?.reset(this.run).catch((error) => Promise.reject(diskError(error)));
+  }
+
   /** Runs the new version's migrations while the nodes serve. Returns why they failed, if they did. */
   migrate(): Promise<string | undefined> {
     return this.releases.new.databases.migrate().catch((error) => Promise.reject(diskError(error)));

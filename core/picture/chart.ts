@@ -133,7 +133,16 @@ function cutView(cut: Cut, lanes: readonly PlacedLane[], scale: Scale): string {
     ...lanes.map((lane, index) =>
       index > 0 && sides[index] !== sides[index - 1] ? line(`wall ${cut.kind}`, from, lane.top, to, lane.top) : '',
     ),
+    ...(cut.silentLinks ?? []).map((link, index, { length }) => linkView(link, lanes, from + ((to - from) * (index + 1)) / (length + 1))),
   ].join('');
+}
+
+/** Draws one silent link as a line between its two lanes, with a bar at each end. */
+function linkView(link: readonly string[], lanes: readonly PlacedLane[], x: number): string {
+  const [upper, lower] = lanes.filter(({ node }) => link.includes(node));
+  if (!upper || !lower) return '';
+  const [top, bottom] = [upper.bottom - 6, lower.top + 6];
+  return line('wall silent', x, top, x, bottom) + [top, bottom].map((y) => line('wall silent', x - 1, y, x + 1, y)).join('');
 }
 
 export function describeSpan({ from, to, kind, label, detail }: Span): string {

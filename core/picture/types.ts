@@ -55,6 +55,8 @@ export interface Span extends TimeRange {
 
 export interface Cut extends Span {
   readonly sides: readonly (readonly string[])[];
+  /** The pairs of nodes whose link is silent even within a side. */
+  readonly silentLinks?: readonly (readonly [string, string])[];
 }
 
 export interface Mark {

@@ -1,6 +1,7 @@
 /** One cluster of a drill: starts, stops and cuts its nodes, and records all of that in its timeline. */
 import type { NodeGroup } from '../group';
 import { consoleLabel, type EventOf, type Label, type NodeReport, type NodeState } from '../history/drill';
+import type { Link } from '../history/links';
 import type { Version } from '../history/versions';
 import { type LabNode, start, startTimeoutMs } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
@@ -34,6 +35,8 @@ export interface ClusterOptions {
 export class Cluster extends Recorder {
   /** In a deploy, the version of the nodes that are loaded next. */
   version: Version | undefined;
+  /** The links within a side that `setLinks` keeps silent. */
+  silentLinks: readonly Link[] = [];
   #tickMs: number | undefined;
   readonly #members = new Map<Label, Member>();
   readonly #discovery = new Discovery(this.#members, this);
@@ -140,6 +143,12 @@ export class Cluster extends Recorder {
     await this.race(member.node.end('SIGTERM')).finally(() => clearTimeout(timer));
   }
 
+  /** Gives a terminated node the files of its first boot. */
+  async emptyDisk(label: Label): Promise<void> {
+    await this.race(this.member(label).node.vm.exited);
+    await this.group.resetFiles(label);
+  }
+
   setFrozen(label: Label, isFrozen: boolean): void {
     const member = this.member(label);
     if (member.state !== (isFrozen ? 'up' : 'frozen')) return;
@@ -173,8 +182,16 @@ export class Cluster extends Recorder {
 
   /** Sets the state of the links between `sides`. The `unaware` nodes see a closed link as silent rather than closed. */
   setLinks(state: LinkState, sides: readonly (readonly Label[])[] = [], unaware?: readonly Label[]): void {
-    this.group.relay.set(state, sides, unaware);
-    this.record({ type: 'links', state, sides, ...(state !== 'open' && { tickMs: this.tickMs }), ...(unaware && { unaware }) });
+    const { silentLinks } = this;
+    this.group.relay.set(state, sides, unaware, silentLinks);
+    this.record({
+      type: 'links',
+      state,
+      sides,
+      ...(state !== 'open' && { tickMs: this.tickMs }),
+      ...(unaware && { unaware }),
+      ...(silentLinks.length > 0 && { silentLinks }),
+    });
   }
 
   setDatabase(label: Label, state: EventOf<'database'>['state']): void {

@@ -12,6 +12,7 @@ import type {
   Process,
   Timeline,
 } from '../history/drill';
+import type { Link } from '../history/links';
 import type { Place } from '../history/place';
 import { SecretMasker } from './secrets';
 import {
@@ -30,7 +31,7 @@ import {
   type Validator,
 } from './shape';
 
-const currentFormatVersion = 4;
+const currentFormatVersion = 5;
 
 const safeInteger = refine(number, Number.isSafeInteger, 'an integer');
 const positiveInteger = refine(safeInteger, (value) => value > 0, 'a positive integer');
@@ -38,6 +39,7 @@ const time = refine(number, (value) => value >= 0 && value < 1e10, 'a time in mi
 const place: Validator<Place> = object({ path: string, line: safeInteger, old: optional(object({ path: string, line: safeInteger })) });
 const optionalPlace = optional(place);
 const strings = array(string);
+const link = refine(strings, ({ length }) => length === 2, 'two nodes') as Validator<Link>;
 const scenario = oneOf(
   'boot',
   'boot-together',
@@ -126,6 +128,7 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     state: oneOf('silent', 'closed', 'open'),
     sides: array(strings),
     unaware: optional(strings),
+    silentLinks: optional(array(link)),
     tickMs: optional(time),
   }),
   clock: object({ at: time, node: string, offsetMs: number }),
@@ -252,7 +255,7 @@ const history: Validator<DrillHistory> = object({
 
 const file: Validator<HistoryFile> = object({
   format: oneOf('netsplit-drill-history'),
-  version: oneOf(1, 2, 3, currentFormatVersion),
+  version: oneOf(1, 2, 3, 4, currentFormatVersion),
   drills: array(history),
 });
 

@@ -1,4 +1,5 @@
 /** The record of a drill's actions and observations: plain data, and the input of the oracles, the reports and the picture. */
+import type { Link } from './links';
 import type { Place } from './place';
 import type { ScriptCall, ScriptEnd } from './script';
 import type { CallOutcome, CallOutline, Exploration, ProcessState } from './traffic';
@@ -198,6 +199,8 @@ export type DrillEvent = { readonly at: number } & (
       readonly sides: readonly (readonly Label[])[];
       /** The nodes that have not noticed yet that the links are `closed`: their ends stay silent. */
       readonly unaware?: readonly Label[];
+      /** The links that are silent even within a side. Without another cut, `state` is `silent` and all nodes are on one side. */
+      readonly silentLinks?: readonly Link[];
       /** The application's `net_ticktime`. Absent if the links are `open`, and in histories from older releases. */
       readonly tickMs?: number;
     }
@@ -344,8 +347,8 @@ export interface DrillHistory {
 /** The file that `--history` writes and `--render` reads. Places are relative to the root of the Mix project. */
 export interface HistoryFile {
   readonly format: 'netsplit-drill-history';
-  /** The format version. 2 added calls and the scenarios `deploy` and `database-cut`, 3 added `remove` calls, and 4 added `steps`. */
-  readonly version: 1 | 2 | 3 | 4;
+  /** The format version. 2 added calls and the scenarios `deploy` and `database-cut`, 3 `remove` calls, 4 `steps`, and 5 `silentLinks`. */
+  readonly version: 1 | 2 | 3 | 4 | 5;
   readonly drills: readonly DrillHistory[];
 }
 

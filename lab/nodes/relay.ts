@@ -1,6 +1,7 @@
 /** Proxies a cluster's traffic, with one port for each ordered pair of nodes or servers, so that any link can be cut. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type ListenOptions, type NetConnectOpts, type Server, type Socket } from 'node:net';
+import { hasLink, type Link } from '../history/links';
 
 /** A `silent` link delays data, disconnects and new connections until it is `open` again. A `closed` link drops its connections. */
 export type LinkState = 'open' | 'silent' | 'closed';
@@ -14,6 +15,7 @@ export class Relay {
   #state: LinkState = 'open';
   #sides: readonly (readonly string[])[] = [];
   #unaware: readonly string[] = [];
+  #silentLinks: readonly Link[] = [];
 
   /** The port on which `from` reaches `to`. */
   async port(from: string, to: string): Promise<number> {
@@ -47,13 +49,14 @@ export class Relay {
   }
 
   /**
-   * Sets the state of the links between `sides`, and opens all others. An `unaware` node sees a `closed` link as `silent`: its socket stays
-   * open.
+   * Sets the state of the links between `sides`, and opens all others except `silentLinks`. An `unaware` node sees a `closed` link as
+   * `silent`: its socket stays open.
    */
-  set(state: LinkState, sides: readonly (readonly string[])[], unaware: readonly string[] = []): void {
+  set(state: LinkState, sides: readonly (readonly string[])[], unaware: readonly string[] = [], silentLinks: readonly Link[] = []): void {
     this.#state = state;
     this.#sides = sides;
     this.#unaware = unaware;
+    this.#silentLinks = silentLinks;
     for (const connection of this.#connections) this.#apply(connection);
   }
 
@@ -78,7 +81,8 @@ export class Relay {
   }
 
   #stateOf({ from, to }: Connection): LinkState {
-    return this.#sides.some((side) => side.includes(from) !== side.includes(to)) ? this.#state : 'open';
+    if (this.#sides.some((side) => side.includes(from) !== side.includes(to))) return this.#state;
+    return hasLink(this.#silentLinks, from, to) ? 'silent' : 'open';
   }
 }
 

@@ -34,6 +34,16 @@ export class WorkingCopy {
     return copy;
   }
 
+  /** Makes the copy and its `TMPDIR` as new, at the same paths. No VM may be using them. */
+  async reset(run: Run): Promise<void> {
+    for (const directory of [this.home, this.temporary]) for (const name of entriesOf(directory)) remove(path.join(directory, name));
+    this.#entries = new Map();
+    this.#contents.clear();
+    this.#touched.clear();
+    await this.update(run, this.project);
+    await this.#linkModules();
+  }
+
   /** Symlinks each `ebin` to the lab's build. These are the only links that point outside the copy. */
   async #linkModules(): Promise<void> {
     for (const { ebin } of this.project.applications) {

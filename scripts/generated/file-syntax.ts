@@ -20,6 +20,8 @@ export function fileSyntaxSource(): string {
     scenarios.join('\n'),
     '## Steps',
     section('drill', 'Steps'),
+    '## Steps in detail',
+    section('drill-reference', 'Steps in detail'),
   ];
   return JSON.stringify({ 'race-file': `${race.join('\n\n')}\n`, 'drill-file': `${drill.join('\n\n')}\n` });
 }

@@ -32,6 +32,8 @@ export function writeFileForFlag(parsed: ParsedArguments, flag: 'history' | 'htm
 
 /** Returns the oldest format version that can represent the drills, so that older releases can read the file where possible. */
 function historyFormatVersion(drills: readonly DrillHistory[]): HistoryFile['version'] {
+  const timelines = drills.flatMap(({ clusters }) => clusters);
+  if (timelines.some(({ events }) => events.some((event) => event.type === 'links' && event.silentLinks))) return 5;
   if (drills.some(({ drill }) => drill.script)) return 4;
   if (drills.some(({ drill }) => drill.calls?.some(({ role }) => role === 'remove'))) return 3;
   return drills.some(({ drill }) => drill.calls || drill.from || drill.scenarios.includes('database-cut')) ? 2 : 1;

@@ -141,17 +141,14 @@ function databaseChange(event: DrillEvent): readonly Change[] {
 
 function linkChange(event: DrillEvent): readonly Change<Omit<Cut, 'from' | 'to'>>[] {
   if (event.type !== 'links') return [];
-  const { at, state, sides, unaware } = event;
-  if (unaware) return [{ at, value: { kind: 'silent', sides, short: 'unnoticed', label: `unnoticed by ${unaware.join(' ')}` } }];
-  return [
-    {
-      at,
-      value:
-        state === 'open'
-          ? undefined
-          : { kind: state, sides, short: state, label: `${state}: ${sides.map((side) => side.join(' ')).join(' | ')}` },
-    },
-  ];
+  const { at, state, sides, unaware, silentLinks } = event;
+  if (state === 'open') return [{ at, value: undefined }];
+  const cut: Omit<Cut, 'from' | 'to'> = unaware
+    ? { kind: 'silent', sides, short: 'unnoticed', label: `unnoticed by ${unaware.join(' ')}` }
+    : { kind: state, sides, short: state, label: `${state}: ${sides.map((side) => side.join(' ')).join(' | ')}` };
+  if (!silentLinks) return [{ at, value: cut }];
+  const label = `silent: ${silentLinks.map((link) => link.join('–')).join(', ')}`;
+  return [{ at, value: { ...cut, silentLinks, label: sides.length > 1 ? `${cut.label}; ${label}` : label } }];
 }
 
 /** Returns the point markers in the window. Crashes in the same time slot are merged into one. */

@@ -55,13 +55,16 @@ export class FaultInjector {
   }
 
   async #inject(fault: Fault): Promise<void> {
-    const labelsOf = (nodes: readonly string[]) => nodes.map((node) => resolveNodeLabel(node, this.names));
-    if (fault.step === 'cut' || fault.step === 'heal') {
+    const labelOf = (node: string) => resolveNodeLabel(node, this.names);
+    const labelsOf = (nodes: readonly string[]) => nodes.map(labelOf);
+    if (fault.step === 'cut' || fault.step === 'cut_link' || fault.step === 'heal') {
       if (this.#network.isCut) await this.#watchInvariants();
       if (fault.step === 'heal') return this.#network.heal();
+      if (fault.step === 'cut_link') return this.#network.cutLink(labelOf(fault.link[0]), labelOf(fault.link[1]), fault.traffic);
       // Refresh the holders: they determine which side notices last, and the script's last call may have changed them.
       if (this.stage.history.drill.invariants.length > 0) await this.stage.watch.now();
-      return this.#network.cut(fault.sides.map(labelsOf), fault.noticed === true ? this.#labels : labelsOf(fault.noticed || []));
+      const noticing = fault.noticed === true ? this.#labels : labelsOf(fault.noticed || []);
+      return this.#network.cut(fault.sides.map(labelsOf), noticing, fault.traffic);
     }
     const labels = [...new Set(labelsOf(fault.nodes))];
     if (labels.length === 0) throw new StepError(`\`${fault.step}\` got an empty list, so there would be no fault. Give it a node.`);
@@ -73,7 +76,7 @@ export class FaultInjector {
         await Promise.all(labels.map((label) => this.#end(label, fault.step === 'stop')));
         return this.#network.untilNoticed();
       case 'restart':
-        return this.#restart(labels);
+        return this.#restart(labels, fault.emptiesDisk);
       case 'freeze':
         this.#expect(labels, ['up'], fault.step);
         return this.#freeze(labels);
@@ -111,18 +114,19 @@ export class FaultInjector {
   }
 
   /** Restarts the nodes. All are started before waiting for the boots to finish, since a boot may wait for a quorum. */
-  async #restart(labels: readonly Label[]): Promise<void> {
+  async #restart(labels: readonly Label[], emptiesDisk = false): Promise<void> {
     const { cluster, traits } = this.stage;
     const alive = labels.filter((label) => isAlive(cluster.member(label)));
     await Promise.all(alive.map((label) => this.#end(label, !this.#frozen.has(label))));
     // `:global` on a new node would wait for a frozen peer.
     for (const label of this.#frozen.keys()) this.#network.drop(label);
+    if (emptiesDisk) for (const label of labels) await cluster.emptyDisk(label);
     await cluster.load(labels);
     for (const [index, label] of labels.entries()) {
       if (index > 0) await cluster.sleep(traits.bootGapMs);
       const offsetMs = this.#clockOffsets.get(label);
       if (offsetMs) await cluster.race(cluster.member(label).node.call(shiftClock, { offsetMs }));
-      this.stage.step(`${label} restarts`);
+      this.stage.step(`${label} restarts${emptiesDisk ? ' with an empty disk' : ''}`);
       await cluster.start([label]);
     }
     await cluster.booted();

@@ -1,11 +1,13 @@
-/** The links of a scripted cluster: the script's cut, and the frozen nodes that the others have dropped. */
+/** The links of a scripted cluster: the script's cuts, and the frozen nodes that the others have dropped. */
 import { joinWithAnd } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
+import { hasLink } from '../../history/links';
 import { isExclusive } from '../../oracles/drill/invariants';
 import { joinPeers } from '../discovery';
 import { isAlive } from '../member';
 import { letNodesNoticeCut, silenceLinks } from '../partition';
 import type { Stage } from '../stage';
+import { drainLinks, fillLinks } from './backlog';
 import { StepError } from './nodes';
 
 type Sides = readonly (readonly Label[])[];
@@ -18,6 +20,7 @@ export class Network {
   /** The nodes that have not noticed the cut. */
   #unaware: readonly Label[] = [];
   readonly #dropped = new Set<Label>();
+  #hasBacklog = false;
 
   constructor(
     private readonly stage: Stage,
@@ -27,17 +30,20 @@ export class Network {
   }
 
   get isCut(): boolean {
-    return this.#sides.length > 1;
+    return this.#sides.length > 1 || this.stage.cluster.silentLinks.length > 0;
   }
 
   /**
    * Partitions the cluster. If `given` has one side, its nodes are cut off in addition to any existing cut. Several sides replace that cut.
    */
-  async cut(given: Sides, noticing: readonly Label[]): Promise<void> {
+  async cut(given: Sides, noticing: readonly Label[], hasTraffic: boolean): Promise<void> {
     const { stage, labels } = this;
     this.#sides = this.#complete(given);
     this.#unaware = labels.filter((label) => !noticing.includes(label));
+    if (hasTraffic && this.#unaware.length === 0)
+      throw new StepError('`traffic: true` fills silent links, but a cut that every node has noticed has none. Remove `noticed:`.');
     const cut = await silenceLinks(stage, this.#parts());
+    if (hasTraffic) await this.#fill('the silent links', (from, to) => this.#isSilent(from, to));
     if (noticing.length === 0) return;
     const { invariants, expressions } = stage.history.drill;
     // Let the sides notice one after the other only if a single-holder invariant or the background writes can observe the interval. The
@@ -52,13 +58,31 @@ export class Network {
     await this.untilNoticed();
   }
 
+  /** Silences one link until `heal`. A noticed cut that separates the two nodes still closes it. */
+  async cutLink(one: Label, other: Label, hasTraffic: boolean): Promise<void> {
+    const { cluster, watch } = this.stage;
+    if (one === other) throw new StepError(`\`cut_link\` names :${one} twice. Give it two nodes, as in cut_link(:a, :b).`);
+    const name = `the link between ${one} and ${other}`;
+    if (!hasLink(cluster.silentLinks, one, other)) {
+      await cluster.readTickTime();
+      cluster.silentLinks = [...cluster.silentLinks, [one, other]];
+      watch.isPatient = true;
+      this.stage.step(`${name} goes silent`);
+      this.#apply();
+    }
+    if (hasTraffic) await this.#fill(name, (from, to) => hasLink([[one, other]], from, to));
+  }
+
   async heal(): Promise<void> {
     if (!this.isCut) return;
     this.#sides = [this.labels];
     this.#unaware = [];
+    this.stage.cluster.silentLinks = [];
     this.stage.watch.isPatient = false;
     this.stage.step('the cut heals');
     this.#apply();
+    if (this.#hasBacklog) await drainLinks(this.stage.cluster);
+    this.#hasBacklog = false;
     await this.untilJoined();
   }
 
@@ -78,14 +102,15 @@ export class Network {
     if (this.#dropped.delete(label)) this.#apply();
   }
 
-  /** Waits until each running node is connected to its side, and has dropped dead peers and, if it noticed the cut, the other sides. */
+  /** Waits until each running node is connected to its side, and has dropped dead peers and the other sides. Ignores silent links. */
   async untilNoticed(): Promise<void> {
     const { cluster, watch } = this.stage;
     const isCurrent = (label: Label) => {
       const side = this.#parts().find((each) => each.includes(label)) ?? [];
       const peers = watch.latest.get(label)?.peers.filter((peer) => this.labels.includes(peer));
-      const mayStay = (peer: Label) => (side.includes(peer) ? isAlive(cluster.member(peer)) : this.#unaware.includes(label));
-      return peers?.every(mayStay) && side.every((peer) => peer === label || !cluster.up.includes(peer) || peers.includes(peer));
+      const mayStay = (peer: Label) => this.#isSilent(label, peer) || (side.includes(peer) && isAlive(cluster.member(peer)));
+      const isReachable = (peer: Label) => peer !== label && cluster.up.includes(peer) && !this.#isSilent(label, peer);
+      return peers?.every(mayStay) && side.filter(isReachable).every((peer) => peers.includes(peer));
     };
     // After a lost connection, `:global` may also disconnect nodes on the same side, so require two good looks in a row.
     let looks = 0;
@@ -101,8 +126,20 @@ export class Network {
   async untilJoined(): Promise<void> {
     const { cluster } = this.stage;
     await this.untilNoticed();
-    if (this.#unaware.length > 0 || cluster.members.some(({ state }) => state === 'frozen')) return;
+    if (this.#unaware.length > 0 || cluster.silentLinks.length > 0 || cluster.members.some(({ state }) => state === 'frozen')) return;
     await cluster.race(Promise.all(cluster.up.map((label) => joinPeers(cluster.member(label).node))));
+  }
+
+  /** Whether `from` neither reaches `to` nor can tell. */
+  #isSilent(from: Label, to: Label): boolean {
+    const areTogether = this.#parts().some((side) => side.includes(from) && side.includes(to));
+    return areTogether ? hasLink(this.stage.cluster.silentLinks, from, to) : this.#unaware.includes(from);
+  }
+
+  async #fill(name: string, isChosen: (from: Label, to: Label) => boolean): Promise<void> {
+    this.#hasBacklog = true;
+    await fillLinks(this.stage.cluster, isChosen);
+    this.stage.step(`traffic fills ${name}: a send blocks`);
   }
 
   #complete(given: Sides): Sides {
@@ -125,8 +162,8 @@ export class Network {
   #apply(): void {
     const { cluster } = this.stage;
     const sides = this.#parts();
-    if (sides.length === 1) cluster.setLinks('open');
-    else if (this.#unaware.length === this.labels.length) cluster.setLinks('silent', sides);
+    if (sides.length === 1 && !this.isCut) cluster.setLinks('open');
+    else if (sides.length === 1 || this.#unaware.length === this.labels.length) cluster.setLinks('silent', sides);
     else cluster.setLinks('closed', sides, this.#unaware.length > 0 ? this.#unaware : undefined);
   }
 }

@@ -1,11 +1,19 @@
 /** The messages between the CLI and the VM that runs a script. Nodes are named as the script wrote them. */
+import type { Link } from '../../history/links';
 import type { ScriptCall, ScriptEnd } from '../../history/script';
 import { event, request } from '../../nodes/protocol';
 
 export type Fault =
-  | { readonly step: 'cut'; readonly sides: readonly (readonly string[])[]; readonly noticed: boolean | readonly string[] }
+  | {
+      readonly step: 'cut';
+      readonly sides: readonly (readonly string[])[];
+      readonly noticed: boolean | readonly string[];
+      readonly traffic: boolean;
+    }
+  | { readonly step: 'cut_link'; readonly link: Link; readonly traffic: boolean }
   | { readonly step: 'heal' }
-  | { readonly step: 'kill' | 'stop' | 'restart' | 'freeze' | 'thaw'; readonly nodes: readonly string[] }
+  | { readonly step: 'restart'; readonly nodes: readonly string[]; readonly emptiesDisk?: boolean }
+  | { readonly step: 'kill' | 'stop' | 'freeze' | 'thaw'; readonly nodes: readonly string[] }
   | { readonly step: 'shift_clock'; readonly nodes: readonly string[]; readonly byMs: number };
 
 export type Command = { readonly line: number; readonly text: string } & (

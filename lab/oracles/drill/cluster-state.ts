@@ -50,7 +50,7 @@ export interface ClusterState {
   readonly nodes: Map<Label, NodeState>;
   /** The version that each node last booted with. Empty outside a deploy. */
   readonly versions: Map<Label, Version>;
-  links: Pick<EventOf<'links'>, 'state' | 'sides' | 'unaware' | 'tickMs'>;
+  links: Pick<EventOf<'links'>, 'state' | 'sides' | 'unaware' | 'silentLinks' | 'tickMs'>;
   /** The wall-clock offset in milliseconds, for each node whose clock is currently shifted. */
   readonly clocks: Map<Label, number>;
   /** Each node's last answer, however old. */

@@ -17,7 +17,7 @@ export interface LargerSide {
   readonly acceptedWrites: boolean | undefined;
 }
 
-/** One entry for each partition that was noticed, and in which one side had a running majority. */
+/** One entry for each partition that was noticed, and in which one side had a running majority without a silent link. */
 export function largerSidesOf(history: DrillHistory): readonly LargerSide[] {
   return history.clusters.flatMap(partitionsOf).flatMap((partition) => largerSideIn(history, partition) ?? []);
 }
@@ -26,6 +26,7 @@ function largerSideIn({ drill }: DrillHistory, partition: Partition): LargerSide
   const { scenario, sides, up, firstNoticedAt, until } = partition;
   const nodes = sides.map((side) => side.filter((label) => up.includes(label))).find((side) => side.length * 2 > drill.nodes);
   if (!nodes || firstNoticedAt === Infinity) return undefined;
+  if (partition.silentLinks.some((link) => link.every((label) => nodes.includes(label)))) return undefined;
   const snapshots = partition.snapshots.filter(({ since }) => since >= firstNoticedAt);
   const end = snapshots.at(-1)?.since ?? firstNoticedAt;
   const hadTime = end - firstNoticedAt >= overlapMs;

@@ -1,5 +1,6 @@
 /** The partitions of a timeline, each with the looks and writes that fell into it. */
 import type { EventOf, Holder, Label, Look, ScenarioName, Timeline } from '../../history/drill';
+import type { Link } from '../../history/links';
 import { liveHolders, replay, upNodes } from './state';
 
 /** A node notices silence after 0.75 to 1.25 times `net_ticktime`, so two nodes notice it at most this far apart. */
@@ -13,10 +14,11 @@ export interface Snapshot {
   readonly holders: ReadonlyMap<string, readonly Holder[]>;
 }
 
-/** A period with the same sides and the same running nodes. A kill during a cut begins another. */
+/** A period with the same sides, silent links and running nodes. A kill during a cut begins another. */
 export interface Partition {
   readonly scenario: ScenarioName;
   readonly sides: readonly (readonly Label[])[];
+  readonly silentLinks: readonly Link[];
   readonly up: readonly Label[];
   readonly since: number;
   until: number;
@@ -46,16 +48,16 @@ export function partitionsOf(timeline: Timeline): readonly Partition[] {
     if (event.type !== 'links' && event.type !== 'node') continue;
 
     const { scenario, links } = state;
-    const { sides, tickMs } = links;
+    const { sides, silentLinks = [], tickMs } = links;
     const up = upNodes(state);
-    if (current && JSON.stringify([current.sides, current.up]) !== JSON.stringify([sides, up])) {
+    if (current && JSON.stringify([current.sides, current.silentLinks, current.up]) !== JSON.stringify([sides, silentLinks, up])) {
       current.until = at;
       current = undefined;
     }
     if (links.state === 'open' || !scenario || state.judgedAt.length === 0) continue;
     if (!current) {
       const times = { since: at, until: Infinity, firstNoticedAt: Infinity, lastNoticedAt: Infinity };
-      current = { scenario, sides, up, tickMs, ...times, unaware: [], snapshots: [], writes: [] };
+      current = { scenario, sides, silentLinks, up, tickMs, ...times, unaware: [], snapshots: [], writes: [] };
       partitions.push(current);
     }
     if (links.state === 'silent') continue;

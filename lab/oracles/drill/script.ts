@@ -1,6 +1,7 @@
 /** Checks that a script's assertions held, and that it checked anything at all. */
 import { countWithNoun } from '../../../core/text/words';
 import type { DrillHistory } from '../../history/drill';
+import { hasLink } from '../../history/links';
 import type { ScriptCall, ScriptEnd } from '../../history/script';
 import type { ClusterState } from './cluster-state';
 import type { OracleContext, Problem } from './problem';
@@ -32,11 +33,13 @@ export function mayHaveWritten({ drill }: DrillHistory, { scriptCalls }: Cluster
   return [...scriptCalls].some((text) => text !== drill.expressions.observe?.text && !calledFunctionName(text).endsWith('?'));
 }
 
-/** Whether a majority of the nodes runs on one side. */
+/** Whether some running node reaches a majority of the nodes. */
 export function hasMajority({ drill }: DrillHistory, state: ClusterState): boolean {
   const up = upNodes(state);
   const sides = state.links.state === 'open' ? [up] : state.links.sides;
-  return sides.some((side) => side.filter((label) => up.includes(label)).length * 2 > drill.nodes);
+  const reaches = (from: string, to: string) =>
+    sides.some((side) => side.includes(from) && side.includes(to)) && !hasLink(state.links.silentLinks, from, to);
+  return up.some((from) => up.filter((to) => reaches(from, to)).length * 2 > drill.nodes);
 }
 
 /**

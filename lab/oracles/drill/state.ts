@@ -98,7 +98,7 @@ export function applyEvent(state: ClusterState, event: DrillEvent): void {
 
 function isFault(state: ClusterState, event: DrillEvent): event is NonNullable<ClusterState['fault']> {
   if (event.type === 'database' || event.type === 'migrated') return true;
-  if (event.type === 'links') return event.state !== state.links.state;
+  if (event.type === 'links') return event.state !== state.links.state || event.silentLinks?.length !== state.links.silentLinks?.length;
   if (event.type === 'clock') return event.offsetMs !== (state.clocks.get(event.node) ?? 0);
   if (event.type !== 'node') return false;
   if (event.state === 'booting') return event.node === consoleLabel || state.judgedAt.length > 0;

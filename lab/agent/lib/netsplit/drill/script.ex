@@ -9,7 +9,7 @@ defmodule Netsplit.Drill.Script do
 
   alias Netsplit.Control
   alias Netsplit.Drill.{Evaluation, Places, Program, Text}
-  alias Netsplit.Drill.Script.{Answers, Ending, Remote, Syntax}
+  alias Netsplit.Drill.Script.{Answers, Ending, Options, Remote, Syntax}
 
   @type site :: %{line: pos_integer, text: String.t()}
 
@@ -60,29 +60,26 @@ defmodule Netsplit.Drill.Script do
     {options, sides} = Enum.split_with(arguments, &(&1 != [] and Keyword.keyword?(&1)))
     sides = with [[first | _] = nested] when is_list(first) <- sides, do: nested
 
-    noticed =
-      case Enum.concat(options) do
-        [] ->
-          true
+    %{noticed: noticed} = fields = parse_options(:cut, Enum.concat(options), site)
+    noticed = if is_boolean(noticed), do: noticed, else: parse_node_names(noticed, site)
+    sides = Enum.map(sides, &parse_node_names(&1, site))
+    inject_fault(:cut, Map.merge(fields, %{sides: sides, noticed: noticed}), site)
+  end
 
-        [noticed: noticed?] when is_boolean(noticed?) ->
-          noticed?
+  def step(:cut_link, [one, other], site), do: step(:cut_link, [one, other, []], site)
 
-        [silent: silent?] when is_boolean(silent?) ->
-          not silent?
+  def step(:cut_link, [one, other, options], site)
+      when not is_list(one) and not is_list(other) and is_list(options) do
+    link = parse_node_names([one, other], site)
+    inject_fault(:cut_link, Map.put(parse_options(:cut_link, options, site), :link, link), site)
+  end
 
-        [noticed: nodes] ->
-          parse_node_names(nodes, site)
+  def step(:cut_link, _arguments, site),
+    do: abort_invalid_step("`cut_link` takes two nodes, as in cut_link(:a, :b).", site)
 
-        other ->
-          abort_invalid_step("`cut` has the option `noticed:`, not #{inspect(other)}.", site)
-      end
-
-    inject_fault(
-      :cut,
-      %{sides: Enum.map(sides, &parse_node_names(&1, site)), noticed: noticed},
-      site
-    )
+  def step(:restart, [nodes, options], site) do
+    fields = parse_options(:restart, options, site)
+    inject_fault(:restart, Map.put(fields, :nodes, parse_node_names(nodes, site)), site)
   end
 
   def step(:shift_clock, [nodes, offset], site),
@@ -225,6 +222,14 @@ defmodule Netsplit.Drill.Script do
 
     receive do
       {__MODULE__, %{value: value}} -> value
+    end
+  end
+
+  defp parse_options(step, options, site) do
+    # A node has no version. It refuses the step itself, whatever the options.
+    case Options.read(step, options, :persistent_term.get(@version_key, 5)) do
+      {:ok, fields} -> fields
+      {:error, text} -> abort_invalid_step(text, site)
     end
   end
 
