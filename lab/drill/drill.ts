@@ -36,6 +36,8 @@ export interface DrillOptions extends LabOptions {
   readonly serial?: boolean;
   /** Adds automatically found calls to each drill that has none. No drill runs unless the user confirms them. */
   readonly explore?: ExploreOptions | undefined;
+  /** Called when everything is compiled and planned. The first cluster waits for it. */
+  readonly onReady?: ((canOverlap: boolean) => Promise<void>) | undefined;
   onEvent(event: DrillProgress): void;
 }
 
@@ -71,6 +73,7 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
     for (const planned of specs.flatMap((spec) => planDrill(lab, spec, options)))
       drills.push({ ...planned, previous: planned.spec.from ? await lab.previous(planned.spec.from) : undefined });
     options.onEvent({ type: 'planned', root, drills: drills.map(({ outline }) => outline) });
+    await options.onReady?.(canOverlap(traits));
     return { root, specs, histories: await runDrills(lab, drills, options, traits) };
   } finally {
     await lab.close();
@@ -111,7 +114,7 @@ async function withExploredCalls(
 }
 
 /** Whether several drills may run at once. With a Repo they may not, because each plans with all free connections of the server. */
-export const canOverlap = (traits: ProjectTraits): boolean => traits.shared === undefined && !traits.hasDatabase;
+const canOverlap = (traits: ProjectTraits): boolean => traits.shared === undefined && !traits.hasDatabase;
 
 async function runDrills(
   lab: Lab,

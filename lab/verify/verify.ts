@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DrillOptions } from '../drill/drill';
+import { NodePool } from '../drill/node-pool';
 import type { DrillProgress } from '../drill/result';
 import type { DrillSpec } from '../drill/spec';
 import { ExpressionError } from '../drill/stage';
@@ -17,6 +18,8 @@ import type { FileArgument } from '../written';
 import { type BaseCommit, findBase } from './base';
 import { buildKey, contentKey, ResultCache } from './cache';
 import { defaultDrillOf, drillChecks } from './drills';
+import { type EarlyRun, EarlyRuns, type RunHooks } from './early-runs';
+import { JointProgress } from './joint-progress';
 import { inconclusiveIfFunctionMissing } from './missing-function';
 import { raceChecks } from './races';
 import { rerunNewFailures } from './reruns';
@@ -41,7 +44,8 @@ export interface VerifyOptions extends LabOptions, Pick<DrillOptions, 'shard' | 
   onEvent(event: VerifyProgress): void;
 }
 
-type PhaseOptions = Omit<VerifyOptions, 'onEvent'> & { onEvent(event: RaceEvent | DrillProgress): void };
+type PhaseOptions = Omit<VerifyOptions, 'onEvent'> &
+  Pick<DrillOptions, 'pool' | 'deadline' | 'onReady'> & { onEvent(event: RaceEvent | DrillProgress): void };
 
 /** One phase of verification, run on both versions: the races, the drills, the tests or the default scenarios. */
 interface Phase {
@@ -51,6 +55,8 @@ interface Phase {
   readonly inputs: unknown;
   /** Whether the working tree's results make it unnecessary to run the old commit. */
   suffices?(after: VersionResults): boolean;
+  /** A later phase that runs beside both versions of this one, if the project's drills can overlap. */
+  beside?(): Phase | undefined;
   /** Returns the working tree's final results, once those of the old commit are known. */
   confirm?(before: VersionResults, after: VersionResults): Promise<VersionResults>;
   /** Whether conclusive results for the old commit may be cached. The default is true. */
@@ -71,6 +77,9 @@ class Verification implements Comparison {
   readonly #sources: SourceWatch;
   readonly #deadline: number;
   readonly #notices = new Set<string>();
+  readonly #pool = new NodePool();
+  readonly #early = new EarlyRuns();
+  readonly #progress = new JointProgress();
   #specs: readonly DrillSpec[] = [];
   #isReused = false;
 
@@ -85,10 +94,18 @@ class Verification implements Comparison {
   }
 
   async run(): Promise<VerifyRun> {
+    const stop = await this.#compareAll().finally(() => this.#early.cancel());
+    const { ref, before, after, problems } = this;
+    const editedDuringRun = stop ? [] : this.#sources.edited((await findBase(this.options, this.base.commit)).sources);
+    return { ...this.base, editedDuringRun, ref, before, after, problems, isReused: this.#isReused, stopped: stop?.why };
+  }
+
+  async #compareAll(): Promise<Stop | undefined> {
     let stop: Stop | undefined;
     for (const phase of this.#parts()) {
       try {
         await this.#compare(phase);
+        if (!this.#needsDefaults()) await this.#early.cancel();
       } catch (error) {
         stop = stopOf(error, this.options.signal);
         if (!stop && (!(error instanceof LabError) || this.after.checks.length === 0)) throw error;
@@ -98,9 +115,7 @@ class Verification implements Comparison {
         if (stop) break;
       }
     }
-    const { ref, before, after, problems } = this;
-    const editedDuringRun = stop ? [] : this.#sources.edited((await findBase(this.options, this.base.commit)).sources);
-    return { ...this.base, editedDuringRun, ref, before, after, problems, isReused: this.#isReused, stopped: stop?.why };
+    return stop;
   }
 
   /** Yields the phases lazily, because each choice can depend on earlier results. */
@@ -109,8 +124,12 @@ class Verification implements Comparison {
     if (races.length > 0) yield this.#races();
     if (drills.length > 0) yield this.#drills();
     if (runsTests && (hasTests(this.base.root) || this.base.changed.some(isTestFile))) yield this.#tests();
-    // Skip the default scenarios, which are the slowest, if the verdict is already `worse`: they cannot change it.
-    if (this.#specs.length > 0 && verdictOf(this).verdict !== 'worse') yield this.#defaults();
+    if (this.#needsDefaults()) yield this.#defaults();
+  }
+
+  /** The default scenarios, which are the slowest, cannot change a verdict that is already `worse`. */
+  #needsDefaults(): boolean {
+    return this.#specs.length > 0 && verdictOf(this).verdict !== 'worse';
   }
 
   #races(): Phase {
@@ -142,6 +161,7 @@ class Verification implements Comparison {
         };
         return { checks: await drillChecks('drill', planner, { ...options, overrides }) };
       },
+      beside: () => (this.#needsDefaults() ? this.#defaults() : undefined),
       // Cache only if some check has failed at the commit, since timing may otherwise have hidden the bug. Never cache a drill with `from`,
       // whose git ref may move.
       isRepeatable: () => this.before.checks.some(({ status }) => status === 'failed') && !this.#specs.some(({ from }) => from),
@@ -150,7 +170,7 @@ class Verification implements Comparison {
 
   #tests(name = 'tests', files: readonly string[] = []): Phase {
     const rerun = async (some: readonly string[]) =>
-      (await this.#run(this.#tests('newly failing tests again', some), undefined, () => {})).tests ?? { results: [] };
+      (await this.#run(this.#tests('newly failing tests again', some), undefined)).tests ?? { results: [] };
     return {
       name,
       inputs: [],
@@ -193,26 +213,37 @@ class Verification implements Comparison {
       shard,
       serial,
     ];
-    const after = await this.#run(phase, undefined, ({ project }) => inputs.push(buildKey(project, env)));
+    let key = '';
+    let kept: VersionResults | undefined;
+    const after = await this.#run(phase, undefined, {
+      onOpen: ({ project }) => {
+        key = digest(JSON.stringify([...inputs, buildKey(project, env)]));
+        kept = readsCache ? this.#cache.read<VersionResults>(key) : undefined;
+      },
+      onReady: async (canOverlap) => {
+        if (!canOverlap || !phase.beside) return;
+        const later = phase.beside();
+        // The old commit comes last: its drills end at their failure, so they fill the gaps best.
+        await this.#early.start([...(later ? [this.#earlyRun(later)] : []), ...(kept ? [] : [this.#earlyRun(phase, commit)])]);
+      },
+    });
     this.after = mergeResults(this.after, after);
     this.#throwIfStopped();
     if (phase.suffices?.(after)) return;
 
-    const key = digest(JSON.stringify(inputs));
-    const kept = readsCache ? this.#cache.read<VersionResults>(key) : undefined;
     if (kept) progress?.(`Reusing the results of the ${phase.name} at ${this.ref}`);
     this.#isReused ||= kept !== undefined;
     const before = kept ?? (await this.#runAtCommit(phase, after));
     this.before = mergeResults(this.before, before);
     this.#throwIfStopped();
-    if (!kept && isConclusive(before) && (phase.isRepeatable?.() ?? true) && this.#sources.edited().length === 0)
+    if (key && !kept && isConclusive(before) && (phase.isRepeatable?.() ?? true) && this.#sources.edited().length === 0)
       this.#cache.write(key, before);
     if (phase.confirm) this.after = mergeResults(this.after, await phase.confirm(before, after));
   }
 
   async #runAtCommit(phase: Phase, after: VersionResults): Promise<VersionResults> {
     const { root, commit } = this.base;
-    const results = await this.#run(phase, commit, () => {}).catch((error): VersionResults => {
+    const results = await this.#run(phase, commit).catch((error): VersionResults => {
       if (!(error instanceof LabError)) throw error;
       const reason = error.message.replaceAll(commit, this.ref);
       if (!(error instanceof ExpressionError)) throw new LabError(reason);
@@ -224,10 +255,26 @@ class Verification implements Comparison {
     return { ...results, checks: results.checks.map((check) => inconclusiveIfFunctionMissing(check, sourceOf(check))) };
   }
 
-  async #run(phase: Phase, at: string | undefined, onOpen: (lab: Lab) => void): Promise<VersionResults> {
+  #titleOf({ name }: Phase, at: string | undefined): string {
+    return `${name} ${at ? `at ${this.ref}` : 'in the working tree'}`;
+  }
+
+  #earlyRun(phase: Phase, at?: string): EarlyRun {
+    return { title: this.#titleOf(phase, at), start: (hooks) => this.#start(phase, at, hooks) };
+  }
+
+  /** Runs one version, unless it started early. It waits for the early runs, so that the tests have the machine to themselves. */
+  async #run(phase: Phase, at: string | undefined, hooks: RunHooks = { onOpen() {} }): Promise<VersionResults> {
+    const early = this.#early.resultsOf(this.#titleOf(phase, at), hooks.onOpen);
+    if (early) return early;
+    await this.#early.ended();
+    return this.#start(phase, at, hooks);
+  }
+
+  async #start(phase: Phase, at: string | undefined, hooks: RunHooks): Promise<VersionResults> {
     this.#throwIfStopped();
     const { options } = this;
-    const text = `${phase.name} ${at ? `at ${this.ref}` : 'in the working tree'}`;
+    const text = this.#titleOf(phase, at);
     let isAnnounced = false;
     // Each phase opens a new lab, so show each notice only once. A notice ends in a period; other messages name a stage.
     const progress = (message: string) => {
@@ -238,15 +285,17 @@ class Verification implements Comparison {
       isAnnounced = true;
     };
     const onEvent: PhaseOptions['onEvent'] = (event) => {
-      if (event.type === 'progress')
-        options.onEvent({ type: 'progress', finished: event.finished, total: event.total, remainingMs: event.remainingMs, text });
+      if (event.type === 'progress') options.onEvent(this.#progress.update(text, event));
     };
     const budgetMs = options.budgetMs && this.#deadline - performance.now();
     const endCopy = this.#sources.startCopy();
-    return phase.run({ ...options, at, budgetMs, progress, onEvent }, (lab) => {
+    const onOpen = (lab: Lab) => {
       endCopy();
-      onOpen(lab);
-    });
+      hooks.onOpen(lab);
+    };
+    const signal = AbortSignal.any([options.signal, hooks.signal].filter((each) => each !== undefined));
+    const sharing = { pool: this.#pool, deadline: this.#deadline, onReady: hooks.onReady };
+    return phase.run({ ...options, ...sharing, at, signal, budgetMs, progress, onEvent }, onOpen).finally(() => this.#progress.end(text));
   }
 
   #throwIfStopped(): void {

@@ -1,0 +1,68 @@
+/** Which runs of `netsplit verify` overlap, and that all of them end with it. */
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { type VerifyOptions, verify } from '../../lab/verify/verify';
+import { cacheHome, labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab';
+import { commitAndTag } from '../support/lab-versions';
+
+const shop = (isOpen: boolean) => `defmodule Shop do
+  def start(_, _), do: Agent.start_link(fn -> ${isOpen} end, name: Shop)
+  def open?, do: Agent.get(Shop, & &1)
+end
+`;
+const drillFile = (call: string) => ({
+  'open.drill.exs': `version 4\ndrill "open" do\n  nodes 2\n  steps do\n    assert on(:b, ${call})\n  end\nend\n`,
+});
+
+test('drills overlap unless --serial, the tests run alone, and an error or an abort ends every run', async () => {
+  const cwd = commitAndTag('v1', {
+    'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
+    'lib/shop.ex': shop(true),
+    'test/test_helper.exs': 'ExUnit.start()',
+    'test/shop_test.exs': 'defmodule ShopTest do\n  use ExUnit.Case\n  test "runs", do: assert(Process.whereis(Shop))\nend\n',
+  });
+  writeProject({ 'lib/shop.ex': shop(false), ...drillFile('Shop.open?()') }, cwd);
+  const TMPDIR = temporaryDirectory();
+  const openLabs = () => readdirSync(TMPDIR).filter((name) => name.startsWith('netsplit')).length;
+  const run = (options: Partial<VerifyOptions>) =>
+    verify({
+      cwd,
+      env: { ...labEnv, TMPDIR },
+      cache: path.join(cacheHome, 'netsplit'),
+      bundle: path.resolve('dist/cli.js'),
+      ref: 'HEAD',
+      races: [],
+      drills: [{ file: path.join(cwd, 'open.drill.exs') }],
+      race: { overrides: {} },
+      drill: {},
+      runsTests: true,
+      readsCache: false,
+      onEvent() {},
+      ...options,
+    }).finally(() => assert.equal(openLabs(), 0));
+
+  const texts = new Set<string>();
+  const labsAtTests: number[] = [];
+  const { before, after } = await run({
+    onEvent: ({ text }) => texts.add(text),
+    progress: (message) => message.startsWith('Running the tests') && labsAtTests.push(openLabs()),
+  });
+  assert.ok(texts.has('drills in the working tree, default scenarios in the working tree and drills at HEAD'), [...texts].join('\n'));
+  assert.deepEqual(labsAtTests, [1, 1]);
+  // The change is worse, so the default scenarios are dropped.
+  assert.deepEqual(
+    [...before.checks, ...after.checks].map(({ status, runs }) => `${status} in ${runs} runs`),
+    ['passed in 3 runs', 'failed in 3 runs'],
+  );
+
+  for (const serial of [false, true]) {
+    const abort = new AbortController();
+    const { stopped } = await run({ serial, signal: abort.signal, onEvent: () => abort.abort(new Error(`${openLabs()} open`)) });
+    assert.deepEqual([stopped, abort.signal.reason.message], ['interrupted', serial ? '1 open' : '3 open']);
+  }
+
+  writeProject(drillFile('Shop.missing()'), cwd);
+  await assert.rejects(run({}), /Shop\.missing\/0, which is undefined/);
+});
