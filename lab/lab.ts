@@ -14,6 +14,7 @@ import { diskError } from './nodes/explain';
 import { bootGracePeriodMs, Fence } from './nodes/fence';
 import { LabNode, prepareVm, setPeersRequest } from './nodes/node';
 import { watchUncopiedPaths } from './nodes/notices';
+import { allowPeers, endPeers } from './nodes/peers';
 import { buildPrevious, type PreviousVersion } from './nodes/previous/previous';
 import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
 import { event, request } from './nodes/protocol';
@@ -166,6 +167,8 @@ export class Lab {
   readonly #workingCopies: WorkingCopy[] = [];
   /** Resolves when all pending file copies for nodes have finished. */
   #copying: Promise<unknown> = Promise.resolve();
+  /** Resolves when the peer nodes of the latest `mix test` are gone. */
+  #peersEnded: Promise<void> | undefined;
 
   constructor(
     private readonly run: Run,
@@ -338,6 +341,21 @@ export class Lab {
     await this.fence?.enclose(this.run, this.project, 'a', vm, { home: temporary, temporary, tree: this.project.layout.mirror });
   }
 
+  /**
+   * Like `encloseTests`, but the tests may reach their own ports and start fenced peer nodes. Each run of the suite has a boot of its own, so
+   * it gets its own fence, which the caller closes. That fence reports to `this.fence.onMet`.
+   */
+  async encloseSuite(vm: Vm): Promise<Fence | undefined> {
+    if (!this.fence) return undefined;
+    const fence = new Fence();
+    fence.onMet = (...access) => this.fence?.onMet(...access);
+    const [home, directory, temporary] = [this.temporaryDirectory(), this.temporaryDirectory(), this.temporaryDirectory()];
+    this.#peersEnded = vm.exited.then(() => endPeers(directory));
+    await vm.call(allowPeers, { directory, temporary });
+    await fence.enclose(this.run, this.project, 'a', vm, { home, temporary, tree: this.project.layout.mirror });
+    return fence;
+  }
+
   /** Makes exactly these nodes one cluster, and disconnects the lab's other nodes. */
   async connect(nodes: readonly LabNode[]): Promise<void> {
     await Promise.all(this.#nodes.map((node) => node.introduce(nodes.includes(node) ? nodes : [])));
@@ -409,7 +427,7 @@ export class Lab {
         }
       });
       void vm.exited.then(resolve);
-    }).finally(() => vm.stop());
+    }).finally(() => vm.stop().then(() => this.#peersEnded));
     run.signal.throwIfAborted();
     // Sync the nodes' files with the mirror: a call that is replayed from a test may read a file that the test wrote.
     const updates = this.#workingCopies.map((copy) => copy.update(run, project));
@@ -421,7 +439,9 @@ export class Lab {
   /** Halts the nodes, drops the scratch databases and removes the temporary directory. */
   async close(): Promise<void> {
     await this.run.stop(new LabError('the lab is closed.'));
-    await Promise.allSettled([this, ...this.#twins].flatMap((lab) => [lab.isolated, lab.#copying, ...lab.#previous.values()]));
+    await Promise.allSettled(
+      [this, ...this.#twins].flatMap((lab) => [lab.isolated, lab.#copying, lab.#peersEnded, ...lab.#previous.values()]),
+    );
     this.run.removeDirectory();
   }
 }

@@ -8,7 +8,7 @@ defmodule Netsplit.Fence do
   """
 
   alias Netsplit.Control
-  alias Netsplit.Fence.{Disk, Gates, Network}
+  alias Netsplit.Fence.{Disk, Gates, Network, Suite}
 
   @typedoc "An attempted access, such as `connect to 127.0.0.1:6379` or `run /bin/sh`."
   @type target :: String.t()
@@ -30,6 +30,7 @@ defmodule Netsplit.Fence do
     :ok = :proc_lib.start(__MODULE__, :own_tables, [options])
     for target <- passed, do: put({:permitted, target}, true)
     put(:needs, needs)
+    put(:options, options)
     put(:made_up?, options.isMadeUp)
     begin_boot()
     Gates.install()
@@ -43,6 +44,13 @@ defmodule Netsplit.Fence do
     Disk.start(options)
     :proc_lib.init_ack(:ok)
     Process.sleep(:infinity)
+  end
+
+  @doc "The options for a fence like this one, in a VM whose boot may access nothing."
+  @spec closed_options() :: map
+  def closed_options do
+    permitted = List.flatten(:ets.match(__MODULE__, {{:permitted, :"$1"}, true}))
+    %{get(:options) | needs: %{}, passed: permitted}
   end
 
   @doc "Ends the first boot, and limits later boots to the accesses in `needs`."
@@ -103,13 +111,28 @@ defmodule Netsplit.Fence do
   @spec exempt_process() :: term
   def exempt_process, do: Process.put(__MODULE__, :exempt)
 
+  @doc "Exempts the calling process while it runs `access`."
+  @spec exempt((() -> result)) :: result when result: term
+  def exempt(access) do
+    before = exempt_process()
+
+    try do
+      access.()
+    after
+      if before == nil, do: Process.delete(__MODULE__)
+    end
+  end
+
+  @spec exempt?() :: boolean
+  def exempt?, do: Process.get(__MODULE__) == :exempt
+
   @doc "Decides on an access, and reports refusals. `:boot` means allowed only as part of a boot."
   @spec admit(target, boolean) :: :permitted | :boot | :refused
   def admit(target, local?) do
     needs = get(:needs)
 
     cond do
-      Process.get(__MODULE__) == :exempt or permitted?(target) ->
+      exempt?() or permitted?(target) ->
         :permitted
 
       needs == nil and local? ->
@@ -139,7 +162,10 @@ defmodule Netsplit.Fence do
     unless get({:background, target}) || get(:needs) == nil,
       do: :ets.insert_new(__MODULE__, {:met, target})
 
-    Control.emit(:fence_met, %{target: target, isBoot: starting?()})
+    if Suite.role() == :peer,
+      do: Suite.Channel.ask_tests({:blocked, target}),
+      else: Control.emit(:fence_met, %{target: target, isBoot: starting?()})
+
     :refused
   end
 
@@ -215,7 +241,9 @@ defmodule Netsplit.Fence do
   def take_met,
     do: with([{_, target}] <- :ets.take(__MODULE__, :met), do: target, else: (_ -> nil))
 
-  defp installed?, do: :ets.whereis(__MODULE__) != :undefined
+  @spec installed?() :: boolean
+  def installed?, do: :ets.whereis(__MODULE__) != :undefined
+
   defp now, do: :erlang.monotonic_time(:millisecond)
   defp increment(key), do: :ets.update_counter(__MODULE__, key, 1, {key, 0})
   defp put(key, value), do: :ets.insert(__MODULE__, {key, value})

@@ -39,11 +39,7 @@ defmodule Netsplit.Files do
       @layout_env_var |> System.fetch_env!() |> Base.decode64!() |> :erlang.binary_to_term()
 
     System.delete_env(@layout_env_var)
-    :persistent_term.put(__MODULE__, layout)
-    Copy.start()
-    :ok = :code.ensure_modules_loaded([Path, File.Stat, String, Enum, List, :filename, :unicode])
-    Patch.replace(:file, [file_name: 1, list_dir: 1, list_dir_all: 1], {__MODULE__, :file})
-    Patch.replace(System, [cmd: 3], {__MODULE__, :program})
+    redirect_into(layout)
 
     # Rewrite paths in environment variables, so that NIFs and external programs use the copy too.
     for {name, value} <- System.get_env(),
@@ -54,6 +50,16 @@ defmodule Netsplit.Files do
 
     System.put_env("PWD", layout.tree <> layout.directory)
     File.cd!(layout.tree <> layout.directory)
+  end
+
+  @doc "Redirects file operations from now on. The caller must live as long as the VM."
+  @spec redirect_into(layout) :: :ok
+  def redirect_into(layout) do
+    :persistent_term.put(__MODULE__, layout)
+    Copy.start()
+    :ok = :code.ensure_modules_loaded([Path, File.Stat, String, Enum, List, :filename, :unicode])
+    Patch.replace(:file, [file_name: 1, list_dir: 1, list_dir_all: 1], {__MODULE__, :file})
+    Patch.replace(System, [cmd: 3], {__MODULE__, :program})
   end
 
   @spec layout() :: layout

@@ -8,7 +8,7 @@ defmodule Netsplit.Fence.Gates do
   covers `open_port/2` and code loading.
   """
 
-  alias Netsplit.Fence.{Disk, Network, Programs}
+  alias Netsplit.Fence.{Disk, Network, Programs, Suite}
   alias Netsplit.Rewrite
 
   # Each function is intercepted in arities 1 to 5, because they differ between OTP releases.
@@ -18,6 +18,8 @@ defmodule Netsplit.Fence.Gates do
     {Network, :inet_gethost_native, ~w(gethostbyname)a},
     {Network, :prim_inet, ~w(connect async_connect connectx sendto sendmsg send sendfile)a},
     {Network, :prim_socket, ~w(connect sendto sendmsg sendmmsg send sendv sendfile)a},
+    {Network, :prim_inet, ~w(bind listen)a},
+    {Network, :prim_socket, ~w(listen)a},
     {Disk, :prim_file, Disk.intercepted_functions()}
   ]
 
@@ -39,7 +41,7 @@ defmodule Netsplit.Fence.Gates do
   @spec install() :: :ok
   def install do
     # Preload these: the code server runs the hooks too, and cannot load a module while doing so.
-    own = [Netsplit.Fence, Disk, Network, Programs, Rewrite, Netsplit.JSON]
+    own = [Netsplit.Fence, Disk, Network, Programs, Suite, Rewrite, Netsplit.JSON]
     :ok = :code.ensure_modules_loaded(own ++ [:beam_lib, :binary, :sets, :maps, Map, Atom])
     agent = :filename.dirname(:code.which(__MODULE__))
 

@@ -5,6 +5,9 @@ defmodule Netsplit.Fence.Network do
   """
 
   alias Netsplit.Fence
+  alias Netsplit.Fence.Suite
+
+  @type address :: {:inet.ip_address(), :inet.port_number()} | {:local, binary}
 
   @spec call(module, atom, [term]) :: term
   def call(:inet_gethost_native, name, [host | _] = arguments) do
@@ -21,19 +24,38 @@ defmodule Netsplit.Fence.Network do
       else: {:error, :notfound}
   end
 
-  def call(module, name, [socket | rest] = arguments) do
-    if allowed?(module, name, socket, rest),
-      do: apply(module, name, arguments),
-      else: {:error, :eacces}
+  # A boot server takes a fixed port, which two suites cannot share. Fenced peers do not use it.
+  def call(:prim_inet, :bind, [socket, address, port]) do
+    unused? = Suite.role() && match?({:erl_boot_server, _, _}, Process.get(:"$initial_call"))
+    :prim_inet.bind(socket, address, if(unused?, do: 0, else: port))
   end
 
-  defp allowed?(:prim_socket, :sendmmsg, socket, [messages | _]),
-    do: Enum.all?(messages, &allowed?(:prim_socket, :sendmsg, socket, [&1]))
+  def call(module, :listen, [socket | _] = arguments) do
+    result = apply(module, :listen, arguments)
+    if Suite.role(), do: Suite.Ports.remember(socket)
+    result
+  end
 
-  defp allowed?(module, name, socket, arguments) do
+  def call(module, name, [socket | rest] = arguments),
+    do: refusal(module, name, socket, rest) || apply(module, name, arguments)
+
+  defp refusal(:prim_socket, :sendmmsg, socket, [messages | _]),
+    do: Enum.find_value(messages, &refusal(:prim_socket, :sendmsg, socket, [&1]))
+
+  defp refusal(module, name, socket, arguments) do
     case destinations(module, name, arguments) do
-      [] -> Fence.may_send?(socket)
-      addresses -> Enum.all?(addresses, &admit?(socket, name, &1))
+      [] -> unless Fence.may_send?(socket), do: {:error, :eacces}
+      addresses -> Enum.find_value(addresses, &refusal_at(socket, name, normalize(&1)))
+    end
+  end
+
+  defp refusal_at(socket, name, address) do
+    ask? = Suite.role() != nil and not Fence.exempt?() and elem(describe_address(address), 1)
+
+    case ask? && Suite.Ports.state(socket, address) do
+      :open -> nil
+      :closed -> {:error, if(elem(address, 0) == :local, do: :enoent, else: :econnrefused)}
+      _ -> unless admit?(socket, name, address), do: {:error, :eacces}
     end
   end
 
@@ -85,15 +107,20 @@ defmodule Netsplit.Fence.Network do
 
   defp destinations(_module, _name, _arguments), do: []
 
-  defp describe_address(%{path: path}), do: describe_address({:local, path})
-  defp describe_address(%{addr: ip, port: port}), do: describe_address({ip, port})
-  defp describe_address({:local, path}), do: {inspect(IO.chardata_to_string(path)), true}
+  @doc "Returns an address of either backend as an `t:address/0`, if it is of such a family."
+  @spec normalize(term) :: term
+  def normalize(%{path: path}), do: normalize({:local, path})
 
-  defp describe_address({family, {_, _} = address}) when is_atom(family),
-    do: describe_address(address)
+  def normalize(%{family: :inet6, addr: ip, port: port}) when ip in [:loopback, :any],
+    do: {{0, 0, 0, 0, 0, 0, 0, 1}, port}
 
-  defp describe_address({ip, port}) when ip in [:loopback, :any],
-    do: describe_address({{127, 0, 0, 1}, port})
+  def normalize(%{addr: ip, port: port}), do: normalize({ip, port})
+  def normalize({:local, path}), do: {:local, IO.chardata_to_string(path)}
+  def normalize({family, {_, _} = address}) when is_atom(family), do: normalize(address)
+  def normalize({ip, port}) when ip in [:loopback, :any], do: {{127, 0, 0, 1}, port}
+  def normalize(address), do: address
+
+  defp describe_address({:local, path}), do: {inspect(path), true}
 
   defp describe_address({ip, port}) when tuple_size(ip) in [4, 8] do
     host = if tuple_size(ip) == 4, do: "#{:inet.ntoa(ip)}", else: "[#{:inet.ntoa(ip)}]"
@@ -102,11 +129,13 @@ defmodule Netsplit.Fence.Network do
 
   defp describe_address(address), do: {inspect(address), false}
 
-  defp local?({127, _, _, _}), do: true
-  defp local?({0, 0, 0, 0}), do: true
-  defp local?({0, 0, 0, 0, 0, 0, 0, last}) when last in [0, 1], do: true
+  @doc "Whether the address is one of this machine."
+  @spec local?(:inet.ip_address()) :: boolean
+  def local?({127, _, _, _}), do: true
+  def local?({0, 0, 0, 0}), do: true
+  def local?({0, 0, 0, 0, 0, 0, 0, last}) when last in [0, 1], do: true
 
-  defp local?(ip) do
+  def local?(ip) do
     case :inet.getifaddrs() do
       {:ok, interfaces} -> Enum.any?(interfaces, fn {_, options} -> {:addr, ip} in options end)
       {:error, _} -> false

@@ -4,6 +4,7 @@ defmodule Netsplit.Fence.Programs do
   """
 
   alias Netsplit.Fence
+  alias Netsplit.Fence.Suite
 
   # These drivers access nothing outside, or are checked by `Netsplit.Fence.Network`.
   @harmless_drivers ~w(tcp_inet udp_inet sctp_inet ram_file_drv)
@@ -11,10 +12,11 @@ defmodule Netsplit.Fence.Programs do
   @doc "Checks a port operation. If blocked, returns the error reason for `:erlang` to raise."
   @spec call(:erts_internal, :open_port | :port_command, [term]) :: term
   def call(:erts_internal, :open_port, [name, settings]) do
-    case if(harmless?(name), do: :permitted, else: Fence.admit("run #{program_name(name)}", true)) do
+    case admit(name, settings) do
       :refused -> :eacces
       :permitted -> :erts_internal.open_port(name, settings)
       :boot -> track_boot_port(:erts_internal.open_port(name, settings), name)
+      {:ok, name, settings} -> :erts_internal.open_port(name, settings)
     end
   end
 
@@ -22,6 +24,14 @@ defmodule Netsplit.Fence.Programs do
     if Fence.may_send?(if is_atom(port), do: Process.whereis(port), else: port),
       do: :erts_internal.port_command(port, data, flags),
       else: :badarg
+  end
+
+  defp admit(name, settings) do
+    cond do
+      harmless?(name) -> :permitted
+      replaced = Suite.role() && Suite.Commands.replace(name, settings) -> replaced
+      true -> Fence.admit("run #{program_name(name)}", true)
+    end
   end
 
   defp track_boot_port(reply, name) when is_reference(reply),
