@@ -2,6 +2,7 @@
 import { groupBy } from '../elixir/facts';
 import type { FindingIdentity, LintFinding } from '../lint/finding';
 import { checksum } from '../text/checksum';
+import { previewJson } from '../text/json-preview';
 import type { Range } from '../text/positions';
 import { sha256 } from '../text/sha256';
 import { folderOf, pathFrom } from './places';
@@ -37,7 +38,8 @@ export function parseBaseline(file: string, text: string): Baseline | BrokenBase
     return invalid(`it is not JSON (${error instanceof Error ? error.message : error})`);
   }
   if (!isObject(data)) return invalid('expected an object with `version` and `findings`');
-  if (data.version !== 1) return invalid(`\`version\` must be 1, not ${JSON.stringify(data.version) ?? 'missing'}`);
+  if (data.version !== 1)
+    return invalid(`\`version\` must be 1, not ${data.version === undefined ? 'missing' : previewJson(data.version)}`);
   if (!Array.isArray(data.findings)) return invalid('`findings` must be an array');
   const entries = new Map<string, BaselineEntry>();
   for (const [index, entry] of data.findings.entries()) {

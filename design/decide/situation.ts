@@ -1,4 +1,6 @@
 /** Parses and validates a situation from an answers file, a flag, a message or a page's saved state. */
+
+import { previewJson } from '../../core/text/json-preview';
 import { didYouMean } from '../../core/text/nearest';
 import { decide, kindQuestion } from './decide';
 import { options } from './options/index';
@@ -47,7 +49,7 @@ export function readFields(
     const source = typeof value === 'number' ? sourceOf?.(path) : undefined;
     const read = value === null || value === undefined ? undefined : fields[id]?.(value, source);
     if (read === undefined) continue;
-    if ('expected' in read) errors.push({ path, message: `Found ${source ?? quoteValue(value)}; expected ${read.expected}` });
+    if ('expected' in read) errors.push({ path, message: `Found ${source ?? previewJson(value)}; expected ${read.expected}` });
     else if (id in values) errors.push({ path, message: `\`${id}\` is answered twice. Remove one of the two.` });
     else values[id] = read.value;
   }
@@ -70,7 +72,10 @@ export function readSituation(
   sourceOf?: NumberSource,
 ): { readonly situation: Situation; readonly errors: readonly SituationError[] } {
   if (!isMapping(input))
-    return { situation: {}, errors: [{ path: '', message: `Found ${quoteValue(input)}; expected answers, such as \`kind: inventory\`.` }] };
+    return {
+      situation: {},
+      errors: [{ path: '', message: `Found ${previewJson(input)}; expected answers, such as \`kind: inventory\`.` }],
+    };
   const { values, errors } = readFields(input, situationFields, '', sourceOf);
   const { version: _version, ...answers } = values;
   const situation: Situation = answers;
@@ -79,7 +84,7 @@ export function readSituation(
   const { option: _, ...rest } = situation;
   return {
     situation: rest,
-    errors: [...errors, { path: 'option', message: `Found ${quoteValue(situation.option)}; expected ${wrongOption}` }],
+    errors: [...errors, { path: 'option', message: `Found ${previewJson(situation.option)}; expected ${wrongOption}` }],
   };
 }
 
@@ -175,10 +180,4 @@ export function answerText({ id: question, kind, choices = [] }: Question, value
 
 export function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** Formats a value for an error message, truncated to 60 characters. */
-export function quoteValue(value: unknown): string {
-  const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'nothing');
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
 }

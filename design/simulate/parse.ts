@@ -1,4 +1,6 @@
 /** Parses and validates a scenario from a file, a command argument or a message. */
+
+import { previewJson } from '../../core/text/json-preview';
 import { limits } from '../../core/text/limits';
 import { faultScripts } from './fault-scripts';
 import { fromFile, type ScenarioFile } from './file/format';
@@ -188,8 +190,7 @@ function predicateValidator(what: string, accepts: (value: unknown) => boolean):
 }
 
 function expectedError(what: string, value: unknown, path: string): readonly ScenarioError[] {
-  const found = JSON.stringify(value) ?? 'nothing';
-  return [{ path, message: `expected ${what}, found ${found.length > 60 ? `${found.slice(0, 59)}…` : found}` }];
+  return [{ path, message: `expected ${what}, found ${previewJson(value)}` }];
 }
 
 function lookUp<Value>(table: Readonly<Record<string, Value>>, name: unknown): Value | undefined {

@@ -1,4 +1,6 @@
 /** Reads answers format 1: a design with a `cluster` and several `classes`. */
+
+import { previewJson } from '../../../core/text/json-preview';
 import {
   appField,
   type FieldParser,
@@ -6,7 +8,6 @@ import {
   isMapping,
   type NumberSource,
   nameField,
-  quoteValue,
   readFields,
   type SituationError,
   unknownAnswer,
@@ -87,7 +88,7 @@ export function readFormat1(
   const isUnknown = (value: unknown): boolean => isBlank(value) || matchId(value, [unknownAnswer]) !== undefined;
   const mapping = (value: unknown, path: string, fields: Readonly<Record<string, FieldParser>>): AnswersByKey => {
     if (!isMapping(value)) {
-      if (!isUnknown(value)) errors.push({ path, message: `Found ${quoteValue(value)}; expected a mapping of answers.` });
+      if (!isUnknown(value)) errors.push({ path, message: `Found ${previewJson(value)}; expected a mapping of answers.` });
       return {};
     }
     const read = readFields(value, fields, path && `${path}.`, sourceOf);
@@ -102,14 +103,14 @@ export function readFormat1(
   const cluster = mapping(clusterValue, clusterKey, clusterFields);
   const [classesKey = '', list] = entryOf(input, 'classes') ?? [];
   if (!Array.isArray(list) && !isUnknown(list))
-    errors.push({ path: classesKey, message: `Found ${quoteValue(list)}; expected a list of classes.` });
+    errors.push({ path: classesKey, message: `Found ${previewJson(list)}; expected a list of classes.` });
   const names = new Set<string>();
   const classes = (Array.isArray(list) ? list : []).map((entry, index): AnswersByKey => {
     const path = `${classesKey}[${index}]`;
     const { name: given, ...answers } = mapping(entry, path, { name: nameField, ...classFields });
     const own = String(given ?? answers.kind ?? `component ${index + 1}`).trim();
     if (names.has(own))
-      errors.push({ path: `${path}.name`, message: `Another class is also called ${quoteValue(own)}. Give each its own name.` });
+      errors.push({ path: `${path}.name`, message: `Another class is also called ${previewJson(own)}. Give each its own name.` });
     names.add(own);
     return { name: own, ...answers };
   });
