@@ -6,9 +6,13 @@ const literalPattern = /"(?:[^"\\]|\\.)*"?|(?<!\w)'[^']*'?|~[a-z](?:\([^)]*\)?|[
 
 /**
  * Masks the literals between a secret's name and the end of its statement. In non-Elixir files, where values need no quotes, all text in
- * that span is masked.
+ * that span is masked. `isHarmless` exempts a literal, given the text of that span before it on its line.
  */
-export function maskCode(lines: readonly string[], isElixir: boolean): readonly string[] {
+export function maskCode(
+  lines: readonly string[],
+  isElixir: boolean,
+  isHarmless?: (literal: string, before: string) => boolean,
+): readonly string[] {
   let statement: { readonly indentation: number; readonly isCookie: boolean } | undefined;
   /** The delimiter that closes a secret heredoc or a PEM block. */
   let closing: string | undefined;
@@ -18,7 +22,7 @@ export function maskCode(lines: readonly string[], isElixir: boolean): readonly 
     if (line.trimEnd().endsWith('"""')) closing = '"""';
     // Mask atoms only for a cookie, since other secrets are normally strings.
     return line.replace(literalPattern, (text, at: number) =>
-      at >= start && (isCookie || !text.startsWith(':')) ? `"${secretPlaceholder}"` : text,
+      at >= start && (isCookie || !text.startsWith(':')) && !isHarmless?.(text, line.slice(start, at)) ? `"${secretPlaceholder}"` : text,
     );
   }
 

@@ -15,6 +15,11 @@ const stringListPattern = String.raw`${quotedStringPattern}(?:,\s{0,8}${quotedSt
 const assignmentPattern = String.raw`["']?\s{0,8}(?:=>|[=:])\s{0,8}`;
 const tupleStartPattern = String.raw`\{(?::\w{1,40},\s{0,8}\{?)?`;
 
+/** What Elixir's tokenizer puts after "unexpected token:": one character, its name, a delimiter or a reserved word. */
+const sourceToken = String.raw`\\?"(?:[^"]{1,2}|\\[ux][\da-f{}]{2,8})\\?"|[^\w\s"']{1,3}(?!\S)|[a-z ]{1,20} \(column |(?:do|end|fn)(?![^\s.])`;
+/** Text that only looks like an assignment to a secret: a syntax error, a comparison or a type. */
+const notAssignment = String.raw`(?!(?<=unexpected )token: (?:${sourceToken})|\w{1,60} (?:===?|=~|::) )`;
+
 const secretPatterns: readonly RegExp[] = [
   // `basic_auth: {"user", "x"}`, `auth: {:basic, "user:x"}`, `userinfo: "user:x"`, `credentials: {"user", "x"}`
   new RegExp(
@@ -26,7 +31,7 @@ const secretPatterns: readonly RegExp[] = [
   // `BASIC_AUTH=user:x`
   new RegExp(String.raw`(${loginWord}=)(?=[^\s:"']{1,256}:)${valuePattern}`, 'gi'),
   // `RELEASE_COOKIE=x`, `password: "x"`, `"token" => "x"`, and JSON in a string: `\"token\":\"x\"`
-  new RegExp(String.raw`(${secretWord}[\w-]{0,40}\\?["']?\s{0,8}(?:=>|[=:])\s{0,8})${valuePattern}`, 'gi'),
+  new RegExp(String.raw`((?=${secretWord})${notAssignment}${secretWord}[\w-]{0,40}\\?["']?\s{0,8}(?:=>|[=:])\s{0,8})${valuePattern}`, 'gi'),
   // `{cookie, x}`
   new RegExp(String.raw`(\{:?\w{0,40}${secretWord}\w{0,40},\s{0,8})${valuePattern}`, 'gi'),
   // The header `{"x-api-key", "x"}`

@@ -1,14 +1,14 @@
 /** Quotes code and logs for a prompt, so that the assistant reads them as data. */
 import { fencedCodeLines, languageOf } from '../../core/text/markdown';
-import { mask } from '../../core/text/mask';
 import { maskCode } from '../../core/text/mask-code';
+import { maskProse } from '../../core/text/mask-prose';
 
 const contextLines = 3;
 const maxLineLength = 300;
 
 /** Masks secrets in a message or log, which may contain Elixir, and wraps it in a code block. */
 export function quoteForPrompt(text: string): string {
-  return escapedCodeBlock('text', mask(maskCode(text.split(/\r\n?|\n/), true).join('\n')));
+  return escapedCodeBlock('text', maskProse(text));
 }
 
 /** The numbered lines around `line`, which counts from 1. */

@@ -9,6 +9,7 @@ import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { lexer } from 'marked';
 import { parse } from 'yaml';
 import { instructions, registerPrompts } from '../../cli/src/assistant/prompts';
+import { mask } from '../../core/text/mask';
 import { promptFiles, skillMarkdown, skillPaths } from '../../design/assistant/method';
 import { quotedCode, quoteForPrompt } from '../../design/assistant/quote';
 
@@ -99,4 +100,42 @@ test('a fencing token, and the code after a secret, stay readable', () => {
   const lines = ['def write(%{token: token}) do', '  {:ok, "written"}', 'end'];
   const block = quotedCode('a.ex', ['@secret "x"', ...lines].join('\n'), 2);
   for (const line of lines) assert.ok(block.includes(line), block);
+});
+
+test('a sentence that only mentions a secret stays readable', () => {
+  for (const text of [
+    'after a cookie rotation, calls return :nodedown',
+    'since the cookie changed we get {:error, :not_leader}',
+    'with a new cookie it cannot connect to :"b@10.0.0.2"',
+    'the password reset job sends "Welcome back" twice',
+    'the token cache fails with "table not found"',
+    'Invalid cookie\n  {:badrpc, :nodedown}',
+  ])
+    assert.ok(quoteForPrompt(text).includes(text), quoteForPrompt(text));
+});
+
+test('a secret in a sentence, or in code pasted into it, is masked', () => {
+  for (const text of [
+    'the cookie is :hunter',
+    'the cookie on node a is `:hunter`',
+    'we changed the cookie last week from :hunter to :hunter_b',
+    'my password for the database: "hunter"',
+    'the token we rotated yesterday "hunter2024" fails',
+    'the cookie rotation calls Node.set_cookie(node(), :hunter)',
+    'the token job reads System.get_env("DB_PASSWORD", "hunter")',
+    'cookie = if prod do :hunter else :hunter_b end',
+    '@cookie :hunter',
+    'secret_key_base =\n  "hunter"',
+    'RELEASE_COOKIE=hunter, and ecto://app:hunter@db/app',
+    '-----BEGIN PRIVATE KEY-----\nhunter',
+  ])
+    assert.doesNotMatch(quoteForPrompt(text), /hunter/);
+});
+
+test('a syntax error keeps its token, and an application’s token is masked', () => {
+  const tokens = ['"“" (column 3, code point U+201C)', '\\"“\\" (column 3)', ')', '>>', 'end', 'carriage return (column 1)'];
+  for (const text of [...tokens.map((token) => `unexpected token: ${token}`), 'assert token == 5', '@type token :: integer()'])
+    assert.equal(mask(text), text);
+  for (const text of ['unexpected token: hunter2', 'unexpected token: "hunter2"', 'token==hunter2', 'token = :hunter2'])
+    assert.doesNotMatch(mask(text), /hunter/);
 });
