@@ -6,6 +6,7 @@ import type { Environment } from './child';
 import { digest } from './directories';
 import { resolveSymlinks } from './paths';
 import type { Run } from './run';
+import { versionManagerAdvice } from './version-manager';
 
 export interface Elixir {
   readonly elixir: string;
@@ -15,6 +16,9 @@ export interface Elixir {
   /** The directory of Elixir's own applications. */
   readonly libraries: string;
 }
+
+/** Arguments for `elixir` and `elixirc`. Without a UTF-8 locale, which MCP clients drop, a VM on Linux reads file names as Latin-1. */
+export const unicodeFileNames = ['--erl', '+fnu'] as const;
 
 const versionProbeScript = String.raw`IO.puts(Enum.join(["\nnetsplit", System.version(), System.otp_release(), :code.root_dir(), :code.lib_dir(:elixir)], "\t"))`;
 const requiredVersionsText = 'Elixir 1.14 or later on Erlang/OTP 25 or later';
@@ -36,17 +40,23 @@ export async function findElixir(run: Run, root: string): Promise<Elixir> {
 
 /** Runs in the project's directory, where a version manager selects the project's Elixir. */
 async function probeElixir(run: Run, root: string): Promise<Elixir> {
-  const { status, output } = await run.execute({ program: 'elixir', args: ['-e', versionProbeScript], cwd: root, env: run.env });
+  const { status, output } = await run.execute({
+    program: 'elixir',
+    args: [...unicodeFileNames, '-e', versionProbeScript],
+    cwd: root,
+    env: run.env,
+  });
   const [, elixir, otp, erlang, library] = /^netsplit\t(.*)\t(.*)\t(.*)\t(.*)$/m.exec(output) ?? [];
   if (!elixir || !otp || !erlang || !library) {
     const cause = status === 127 ? '`elixir` or `erl` is not on the PATH' : '`elixir` does not start';
-    throw new LabError(
-      `${cause}. Install ${requiredVersionsText}: https://elixir-lang.org/install.html${status === 127 ? '' : excerpt(output)}`,
-    );
+    const advice = versionManagerAdvice(root, run.env) ?? `Install ${requiredVersionsText}: https://elixir-lang.org/install.html`;
+    throw new LabError(`${cause}. ${advice}${status === 127 ? '' : excerpt(output)}`);
   }
   const [major = 0, minor = 0] = elixir.split('.').map(Number);
-  if ((major === 1 && minor < 14) || Number(otp) < 25)
-    throw new LabError(`Elixir ${elixir} on Erlang/OTP ${otp} is too old. Put ${requiredVersionsText} on the PATH.`);
+  if ((major === 1 && minor < 14) || Number(otp) < 25) {
+    const advice = `Put ${requiredVersionsText} on the PATH. ${versionManagerAdvice(root, run.env) ?? ''}`.trim();
+    throw new LabError(`Elixir ${elixir} on Erlang/OTP ${otp} is too old. ${advice}`);
+  }
   return { elixir, otp, erl: path.join(erlang, 'bin/erl'), libraries: path.resolve(library, '..') };
 }
 

@@ -5,6 +5,7 @@ import { excerpt, LabError } from '../error';
 import type { Aliases } from './aliases';
 import type { Command, Environment } from './child';
 import { digest, withLock } from './directories';
+import { unicodeFileNames } from './elixir';
 import { fullDiskIn, missingVariableAdvice } from './explain';
 import { type Layout, layoutEnvOf, layoutOf, toolAndCacheDirectories } from './layout';
 import { type DependencyLocations, Mirror } from './mirror';
@@ -127,7 +128,7 @@ export function mixEnvOf(env: Environment, fallback: string): string {
 export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }: BuildLocation, args: readonly string[]): Command {
   return {
     program: 'elixir',
-    args: ['--erl', noBusyWaitFlags, '-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
+    args: [...unicodeFileNames, '--erl', noBusyWaitFlags, '-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
     cwd: root,
     trees: [layout.mirror],
     env: {

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync, utimesSync, 
 import path from 'node:path';
 import { excerpt, LabError } from '../error';
 import { createRunDirectory, digest, entriesOf, remove, withLock } from './directories';
-import { type Elixir, findElixir } from './elixir';
+import { type Elixir, findElixir, unicodeFileNames } from './elixir';
 import { fullDiskIn } from './explain';
 import type { Run } from './run';
 import { unusedLifetimeMs } from './unused';
@@ -65,7 +65,12 @@ async function compileAgent(run: Run, root: string, version: string, compiled: s
     });
     const ebin = path.join(staging, 'ebin');
     mkdirSync(ebin);
-    const { status, output } = await run.execute({ program: 'elixirc', args: ['-o', ebin, ...files], cwd: root, env: run.env });
+    const { status, output } = await run.execute({
+      program: 'elixirc',
+      args: [...unicodeFileNames, '-o', ebin, ...files],
+      cwd: root,
+      env: run.env,
+    });
     if (status !== 0)
       throw (
         fullDiskIn(output) ?? new LabError(`Netsplit's agent does not compile on Elixir ${version}. Please report this.${excerpt(output)}`)

@@ -55,8 +55,15 @@ describe('race rejects an unusable toolchain or project', { concurrency: 2 }, ()
   test('Elixir is not on the PATH', () =>
     assertRaceRejects(
       projectWithoutDatabase,
-      { PATH: temporaryDirectory() },
+      { PATH: temporaryDirectory(), HOME: temporaryDirectory() },
       /`elixir` or `erl` is not on the PATH\. Install Elixir 1\.14/,
+    ));
+
+  test('Elixir is only in a version manager', () =>
+    assertRaceRejects(
+      writeProject({ 'mix.exs': mixExs('shop'), '.tool-versions': 'elixir 1.18.4-otp-27\n' }),
+      { PATH: temporaryDirectory(), MISE_DATA_DIR: writeProject({ 'shims/elixir': '' }) },
+      /not on the PATH\. \.tool-versions selects .+shims first on the PATH.+netsplit\.race\.env/s,
     ));
 
   for (const [elixir, otp] of [

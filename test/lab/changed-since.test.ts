@@ -153,7 +153,7 @@ test('--changed-since fails on Git errors, and passes without running scenarios 
   git('add', '.');
   git('commit', '--quiet', '--message', 'First');
   git('tag', 'base');
-  assert.match(await failure(since('origin/main')), /cannot find this commit\. In a shallow clone/);
+  assert.match(await failure(since('origin/main')), /cannot find this commit\. Correct the name/);
 
   assert.deepEqual(await since('base'), {
     status: 0,

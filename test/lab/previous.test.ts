@@ -1,5 +1,6 @@
 /** Tests the files, build and nodes of the old version in `drill --from`. test/hex/previous.test.ts covers dependencies and migrations. */
 import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
 import { chmodSync, rmSync, utimesSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
@@ -97,5 +98,35 @@ test('a node keeps its data files when it switches versions, and the repository 
   assert.deepEqual(
     warm.filter((file) => file.includes('.beam')),
     modules,
+  );
+});
+
+test('the advised command fetches the missing ref into a clone of one branch', async () => {
+  const origin = commitAndTag('v1', { 'mix.exs': '1' });
+  commitAndTag('v2', { 'mix.exs': '2' }, origin);
+  git(origin, 'branch', 'release/1');
+  commitAndTag('v3', { 'mix.exs': '3' }, origin);
+  for (const [ref = '', ...flags] of [
+    ['origin/release/1', '--depth=1'],
+    ['upstream/release/1~1', '--single-branch', '--origin=upstream'],
+    ['v1', '--depth=1'],
+  ]) {
+    const cwd = temporaryDirectory();
+    git(cwd, 'clone', ...flags, `file://${origin}`, '.');
+    const message = await checkRef(cwd, labEnv, ref).then(() => '', String);
+    execSync(/`(git .+?)`/.exec(message)?.[1] ?? assert.fail(message), { cwd, stdio: 'pipe' });
+    assert.match((await checkRef(cwd, labEnv, ref)).commit, /^[\da-f]{40}$/);
+  }
+});
+
+test('an untracked file that the old version needs is named, also in an accented folder without a locale', async () => {
+  const repository = commitAndTag('v1', {
+    'José/mix.exs': mixExs('shop'),
+    'José/config/config.exs': 'import Config\nimport_config "local.exs"',
+  });
+  const cwd = path.join(repository, 'José');
+  writeProject({ 'config/local.exs': 'import Config' }, cwd);
+  await inDrillLab(cwd, { LC_ALL: 'C', ELIXIR_ERL_OPTIONS: '' }, (lab) =>
+    assert.rejects(lab.previous('v1'), /needs config\/local\.exs\. That file is untracked.+\.gitignore/),
   );
 });

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import path from 'node:path';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { isElixir, manifestKindOf } from '../../../core/project/manifests';
+import { fetchCommand } from '../../../core/text/fetch-command';
 import { isNotebook } from '../../../core/text/livebook';
 import type { Entry, MissingEntry, ReadResult } from '../../../core/workspace/files';
 import { folderOf, nameOf, pathWithin, placeIn } from '../../../core/workspace/places';
@@ -41,7 +42,13 @@ export function mergeBase(reference: string, cwd: string, flag: string): { reado
     throw new Failure(`${flag}: git cannot read the repository: ${message}`);
   }
   const commit = ask(cwd, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${reference}^{commit}`);
-  if (!commit) throw new Failure(`${flag}: git cannot find this commit. In a shallow clone, as in CI, fetch it first.`);
+  if (!commit) {
+    const remotes = ask(cwd, 'remote')?.split(/\r?\n/) ?? [];
+    const remote = remotes.find((each) => ask(cwd, 'rev-parse', '--verify', '--quiet', `refs/remotes/${each}/${reference}`));
+    const fetch = fetchCommand(reference, remotes, ask(cwd, 'rev-parse', '--is-shallow-repository') === 'true');
+    const advice = remote ? `Did you mean \`${remote}/${reference}\`?` : `Correct the name${fetch ? `, or run \`${fetch}\`` : ''}.`;
+    throw new Failure(`${flag}: git cannot find this commit. ${advice}`);
+  }
   const base = ask(cwd, 'merge-base', commit, 'HEAD');
   if (!base) {
     throw new Failure(

@@ -14,6 +14,8 @@ import { resolvePointer } from './lfs';
 export interface CommitExport extends Overlay {
   /** The directory that holds the commit's version of each differing file, under the file's full real path. */
   readonly tree: string;
+  /** The files that only the working tree has, and that git neither tracks nor ignores. */
+  readonly untracked: readonly string[];
 }
 
 const [absentMode, submoduleMode] = ['000000', '160000'];
@@ -21,6 +23,7 @@ const [absentMode, submoduleMode] = ['000000', '160000'];
 export async function exportCommit(run: Run, repository: string, commit: string): Promise<CommitExport> {
   const tree = mkdtempSync(path.join(run.directory, 'export-'));
   const hidden = new Set<string>();
+  const untracked: string[] = [];
   const entries = new Map<string, Entry>();
   const own = [resolveSymlinks(run.cache), run.directory];
 
@@ -31,7 +34,7 @@ export async function exportCommit(run: Run, repository: string, commit: string)
       const file = path.join(top, name);
       // Hide untracked files from the old version, except nested repositories (listed with a trailing slash) and the output of Mix and the
       // lab.
-      if (!name.endsWith('/') && !isMixOutput(file, top) && !own.some((directory) => isWithin(directory, file))) hidden.add(file);
+      if (!name.endsWith('/') && !isMixOutput(file, top) && !own.some((directory) => isWithin(directory, file))) untracked.push(file);
     }
     const differences = await differencesOf(git, top, id, path.join(scratch, 'present'));
     const files = differences.filter(({ mode }) => mode !== absentMode && mode !== submoduleMode);
@@ -64,7 +67,7 @@ export async function exportCommit(run: Run, repository: string, commit: string)
   }
 
   await add(repository, commit);
-  return { tree, hidden, entries };
+  return { tree, hidden: new Set([...untracked, ...hidden]), entries, untracked: untracked.filter((file) => !entries.has(file)) };
 }
 
 /**

@@ -23,12 +23,27 @@ export interface PreviousVersion extends Deploy {
   placeOf(place: Place, version: Version): Place;
 }
 
+const untrackedAdvice =
+  'That file is untracked, so it counts as part of your change. For both versions to have it, add it to .gitignore or commit it.';
+const addedAdvice = 'That file was added to git later. Name a commit that has it, or untrack it and add it to .gitignore.';
+
+/** Whether Elixir says that it cannot read `file`, by a relative path or by its path in the lab's copy. */
+function isReportedMissing(file: string, root: string, output: string): boolean {
+  return [...output.matchAll(/could not [a-z ]+"(.+)": no such file|could not load (.+?)(?:\. Reason: enoent)?$/gm)].some(
+    ([, read, loaded = '']) => path.resolve(root, read ?? loaded).endsWith(file),
+  );
+}
+
 export async function buildPrevious(run: Run, present: Project, ref: string): Promise<PreviousVersion> {
   const { root, mixEnv } = present;
   const { repository, commit } = await checkRef(root, run.env, ref);
   const exported = await exportCommit(run, repository, commit);
   const edits = await fileDiffsOf(run, root, exported);
   const locked = await dependenciesOf(run, present, exported);
+  const absent = [...exported.hidden].filter((file) => !exported.entries.has(file));
+  // Configuration may be optional, or read only at boot, so the build need not fail without it.
+  for (const file of exported.untracked.map((each) => path.relative(root, each)))
+    if (/^(?:config\/|\.env\b)/.test(file)) run.notice(`The version at \`${ref}\` runs without ${file}. ${untrackedAdvice}`);
   run.progress(`Compiling the version at ${ref}`);
   const project = await buildVariant(run, present, claimBuildDirectory(run, present, commit), {
     commit,
@@ -37,6 +52,11 @@ export async function buildPrevious(run: Run, present: Project, ref: string): Pr
     layout: { exported: exported.tree, sibling: present.layout.mirror },
     finish: (mirror) => present.exclusively(async () => equalizeModuleChecksums(mirror, present)),
     explain(output, compiledIn) {
+      const needed = absent.find((file) => isReportedMissing(file, root, output));
+      if (needed) {
+        const advice = exported.untracked.includes(needed) ? untrackedAdvice : addedAdvice;
+        return new LabError(`the version at \`${ref}\` needs ${path.relative(root, needed)}. ${advice}${excerpt(output)}`);
+      }
       const fetch = `(cd ${shellWord(compiledIn)} && MIX_DEPS_PATH=${shellWord(locked.directory)} mix deps.get)`;
       const cause =
         lacksDependencies(output) && locked.rebuilt.size > 0

@@ -1,5 +1,6 @@
 /** Resolves the git ref of an old version, for `drill --from` and `verify`. */
 import path from 'node:path';
+import { fetchCommand } from '../../../core/text/fetch-command';
 import { excerpt, LabError } from '../../error';
 import type { Environment } from '../child';
 import { findProjectRoot } from '../project';
@@ -26,10 +27,15 @@ export async function checkRef(cwd: string, env: Environment, ref: string): Prom
 async function missingRefError(git: Git, repository: string, ref: string): Promise<LabError> {
   const { ok, output, errors } = await git.run(['rev-parse', '--is-shallow-repository']);
   if (!ok) return new LabError(`git cannot read the repository ${repository}. Fix it so that \`git log\` succeeds.${excerpt(errors)}`);
-  if (await git.find(`origin/${ref}`)) return new LabError(`git cannot find the commit \`${ref}\`. Did you mean \`origin/${ref}\`?`);
+  const remotes = (await git.run(['remote'])).output.split('\n').filter(Boolean);
+  for (const remote of remotes)
+    if (await git.find(`refs/remotes/${remote}/${ref}`))
+      return new LabError(`git cannot find the commit \`${ref}\`. Did you mean \`${remote}/${ref}\`?`);
+  const isShallow = output.trim() === 'true';
+  const fetch = fetchCommand(ref, remotes, isShallow);
   return new LabError(
-    output.trim() === 'true'
-      ? `this shallow clone does not have the commit \`${ref}\`. Run \`git fetch --unshallow --tags\`, or set \`fetch-depth: 0\` in GitHub Actions.`
-      : `git cannot find the commit \`${ref}\`. Correct the name, or run \`git fetch --tags\`.`,
+    isShallow && fetch
+      ? `this shallow clone does not have the commit \`${ref}\`. Run \`${fetch}\`, or set \`fetch-depth: 0\` in GitHub Actions.`
+      : `git cannot find the commit \`${ref}\`. Correct the name${fetch ? `, or run \`${fetch}\`` : ''}.`,
   );
 }
