@@ -57,14 +57,14 @@ export function promptOf({ title }: Task, subject?: string): string {
 export const skillPaths = ['.agents/skills/netsplit/SKILL.md', '.claude/skills/netsplit/SKILL.md'] as const;
 
 /** Assistants read this section of `AGENTS.md` before every task, so it lists the tools and leaves the method to the skill file. */
-export const agentsSection: Section = {
+export const agentsSection = (skillPath: string | undefined): Section => ({
   id: 'assistant',
   heading: '## Distributed Elixir',
   body: `This code runs on several nodes. For a bug, review or design across nodes or concurrent calls, first read
-\`${skillPaths[0]}\`.
+${skillPath ? `\`${skillPath}\`` : 'the instructions of the MCP server'}.
 
 ${sectionBodyOf('Tools')}`,
-};
+});
 
 /** Quotes the description as JSON, since a JSON string is also a valid YAML string. */
 const frontMatter = (name: string, description: string): string => `---\nname: ${name}\ndescription: ${JSON.stringify(description)}\n---`;

@@ -248,3 +248,40 @@ test('lsp runs the language server', async (t) => {
   await connection.sendNotification('exit');
   assert.equal((await outcome).status, 0);
 });
+
+test('init --assistant creates the targets of dangling links', async (t) => {
+  const cwd = directory(t, { '.agents/keep': '' });
+  symlinkSync('../.claude/skills', path.join(cwd, '.agents/skills'));
+  symlinkSync('CLAUDE.md', path.join(cwd, 'AGENTS.md'));
+  const { status, stderr } = await netsplit(['init', '--assistant'], { cwd });
+  assert.equal(status, 0, stderr);
+  assert.ok(read(cwd, skillPaths[0]).startsWith(skillMarkdown()));
+  assert.ok(read(cwd, 'CLAUDE.md').includes(skillPaths[0]));
+});
+
+test('init --assistant skips a skill whose link loops or leaves the project, and points to the other', async (t) => {
+  const elsewhere = directory(t, {});
+  for (const target of [elsewhere, path.join(elsewhere, 'skills'), '.agents', '.git/hooks']) {
+    const cwd = directory(t, {});
+    symlinkSync(target, path.join(cwd, '.agents'));
+    const { status, stderr } = await netsplit(['init', '--assistant'], { cwd });
+    assert.equal(status, 0, stderr);
+    assert.match(stderr, /\.agents\S+ skipped, because/);
+    assert.ok(read(cwd, 'AGENTS.md').includes(skillPaths[1]));
+    assert.ok(!existsSync(path.join(elsewhere, 'skills')));
+  }
+});
+
+test('a deeply nested value in a stored file is an ordinary error', async (t) => {
+  const deep = '['.repeat(1e5) + ']'.repeat(1e5);
+  const cwd = directory(t, { 'a.exs': ':ok', 'known.json': `{"version":${deep}}` });
+  assert.match((await netsplit(['check', '--baseline', 'known.json'], { cwd })).stderr, /must be 1, not \[{60}…/);
+  await netsplit(['decide', '--kind', 'job', '--name', 'Digest', '--write', 'saved.md'], { cwd });
+  const saved = read(cwd, 'saved.md');
+  const fields = [...saved.matchAll(/("(?:version|kind|name|option|disks)":)(?:\w+|"[^"]*")/g)];
+  assert.ok(fields.length >= 3);
+  for (const [field, key] of fields) {
+    write(cwd, { 'saved.md': saved.replace(field, key + deep) });
+    assert.doesNotMatch((await netsplit(['decide', '--answers', 'saved.md#decision/digest'], { cwd })).stderr, /internal error/, key);
+  }
+});
