@@ -1,13 +1,26 @@
 /** Registers the `netsplit mcp` server with VS Code, which starts it when a chat needs its tools. */
 import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, workspace } from 'vscode';
+import { mcpVariablesName, type Variables, variablesOf } from '../../core/text/lab-variables';
 
 const allowRunSetting = 'netsplit.mcp.allowRun';
+const followedSettings = [allowRunSetting, 'netsplit.lab.offline', 'netsplit.race.env', 'netsplit.drill.env'];
 
 /**
  * Whether assistants may run the project: the workspace must be trusted, and the user's own settings must allow it. Workspace settings are
  * ignored.
  */
 const mayAssistantsRun = (): boolean => workspace.isTrusted && workspace.getConfiguration().inspect(allowRunSetting)?.globalValue === true;
+
+/** The settings' variables are passed as data, since they differ between the tools and must not affect the server itself. */
+function runSettings(folder: Uri): { readonly flags: readonly string[]; readonly variables: Variables } {
+  if (!mayAssistantsRun()) return { flags: [], variables: {} };
+  const settings = workspace.getConfiguration('netsplit', folder);
+  const [race, drill] = ['race.env', 'drill.env'].map((name) => variablesOf(settings.get(name)));
+  return {
+    flags: ['--allow-run', ...(settings.get('lab.offline') ? ['--offline'] : [])],
+    variables: { [mcpVariablesName]: JSON.stringify({ race, drill }) },
+  };
+}
 
 export function registerMcpProvider({ extension, extensionUri }: ExtensionContext): Disposable {
   // Other editors that run VS Code extensions may lack this API.
@@ -18,16 +31,16 @@ export function registerMcpProvider({ extension, extensionUri }: ExtensionContex
       Disposable.from(
         workspace.onDidChangeWorkspaceFolders(() => listener()),
         workspace.onDidGrantWorkspaceTrust(() => listener()),
-        workspace.onDidChangeConfiguration((change) => change.affectsConfiguration(allowRunSetting) && listener()),
+        workspace.onDidChangeConfiguration((change) => followedSettings.some((name) => change.affectsConfiguration(name)) && listener()),
       ),
     provideMcpServerDefinitions() {
       const folders = (workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
-      const flags = mayAssistantsRun() ? ['--allow-run'] : [];
       // The editor caches the list of tools for each version.
       const version = `${extension.packageJSON.version}${mayAssistantsRun() ? '+run' : ''}`;
       return folders.map(({ name, uri }) => {
         const label = folders.length === 1 ? 'Netsplit' : `Netsplit: ${name}`;
-        const env = { ELECTRON_RUN_AS_NODE: '1' };
+        const { flags, variables } = runSettings(uri);
+        const env = { ...variables, ELECTRON_RUN_AS_NODE: '1' };
         return new McpStdioServerDefinition(label, process.execPath, [server, 'mcp', ...flags, uri.fsPath], env, version);
       });
     },

@@ -97,6 +97,8 @@ test('--allow-run adds race, drill and verify, which are marked as running code'
   assert.match((await call('check')).text, /^lib\/a\.ex:5: /);
   const { tools } = await client.listTools();
   assert.doesNotMatch(client.getInstructions() ?? '', /are off/);
+  assert.match(client.getInstructions() ?? '', /`wait: 45`.+Still running/);
+  assert.ok(Buffer.byteLength(client.getInstructions() ?? '') <= 2048);
   assert.doesNotMatch(JSON.stringify(tools), /--[a-z]/);
   assert.match(JSON.stringify(tools), /kill-in-cut: During a cut.+demands a takeover/);
   const running = tools.filter(({ annotations }) => !annotations?.readOnlyHint);
@@ -124,6 +126,9 @@ test('race, drill and verify refuse bad arguments before anything runs', async (
     [{ setup: 'x = 1' }, /`setup` requires `calls`/],
     [{ calls: [':ok'], timeBudget: 0 }, /timeBudget/],
     [{ path: elsewhere }, /outside of the project/],
+    [{ wait: -1 }, /wait/],
+    [{ path: elsewhere, wait: 0 }, /outside of the project/],
+    [{ setup: 'x = 1', wait: 500 }, /`setup` requires `calls`/],
     [{ path: 'mix.exs' }, /not a directory/],
     [{ files: ['link.race.exs:3'] }, /outside of the project/],
     [{ files: ['--save'] }, /`--save`: does not exist/],
@@ -311,7 +316,7 @@ test('the arguments of race, drill and verify map to CLI flags', () => {
   for (const tool of ['race', 'drill', 'verify'] as const)
     assert.deepEqual(
       Object.keys(toolInputSchemas[tool].shape).filter((name) => !flagsOfCommands[tool]?.includes(flagNameOfArgument(name))),
-      ['files'],
+      ['files', 'wait'],
     );
   assert.deepEqual(
     toCommandLineFlags({ tests: false, offline: true, save: false, split: [3, 2], nodeNames: ['a@x', 'b@x'], rootCause: '--fix' }),

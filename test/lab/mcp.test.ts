@@ -16,9 +16,14 @@ const root = temporaryDirectory();
 cpSync('examples/polls', path.join(root, 'polls'), { recursive: true });
 cpSync('test/fixtures/cli/drill', path.join(root, 'ledger'), { recursive: true });
 
-async function connect(t: TestContext, cwd = root) {
-  const args = [path.resolve('dist/cli.js'), 'mcp', '--allow-run'];
-  const transport = new StdioClientTransport({ command: process.execPath, args, cwd, env: labEnv as Record<string, string> });
+async function connect(t: TestContext, cwd = root, flags: readonly string[] = [], env = {}) {
+  const args = [path.resolve('dist/cli.js'), 'mcp', '--allow-run', ...flags];
+  const transport = new StdioClientTransport({
+    command: process.execPath,
+    args,
+    cwd,
+    env: { ...labEnv, ...env } as Record<string, string>,
+  });
   const client = new Client({ name: 'test', version: '1.0.0' });
   await client.connect(transport);
   t.after(() => client.close());
@@ -155,7 +160,7 @@ end`,
   assert.doesNotMatch(text, /--[a-z]|`netsplit /);
 });
 
-for (const end of ['the call is cancelled', 'the client disconnects', 'the server is killed']) {
+for (const end of ['the call is cancelled', 'the client disconnects', 'the server is killed', 'the client disconnects between two calls']) {
   test(`the nodes stop when ${end}`, async (t) => {
     const { client, race, pid } = await connect(t);
     const listener = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
@@ -165,18 +170,38 @@ for (const end of ['the call is cancelled', 'the client disconnects', 'the serve
     const controller = new AbortController();
     // Left alone, this run would outlast the test's timeout.
     const slow = 'for _ <- 1..80, do: (Polls.vote(poll, "tabs"); Process.sleep(8000))';
-    const request = { setup: `${setup}; :gen_tcp.connect({127, 0, 0, 1}, ${port}, [])`, calls: [slow], timeBudget: 3600 };
+    const request = {
+      setup: `${setup}; :gen_tcp.connect({127, 0, 0, 1}, ${port}, [])`,
+      calls: [slow],
+      timeBudget: 3600,
+      ...(end.endsWith('two calls') && { wait: 0 }),
+    };
     // A client that closes only its output may still get the report of the interrupted run.
     const settled = Promise.allSettled([race(request, { signal: controller.signal })]);
-    await Promise.race([once(listener, 'connection'), settled]);
+    await Promise.race([once(listener, 'connection'), ...('wait' in request ? [] : [settled])]);
     const processes = descendantsOf(pid);
     assert.ok(processes.length >= 3, 'the command and two nodes');
 
     if (end === 'the call is cancelled') controller.abort();
-    else if (end === 'the client disconnects') await client.close();
+    else if (end.startsWith('the client disconnects')) await client.close();
     else process.kill(pid, 'SIGKILL');
     await settled;
     await untilEnded(processes);
     if (end === 'the call is cancelled') await client.ping();
   });
 }
+
+test('a run that outlasts `wait` answers later, and follows the editor’s settings', async (t) => {
+  const NETSPLIT_MCP_ENV = JSON.stringify({ race: { SHOP: 'of races' }, drill: { SHOP: 'of drills' } });
+  const { drill, tool } = await connect(t, root, ['--offline'], { NETSPLIT_MCP_ENV });
+  const steps = 'assert on(:a, System.get_env("SHOP")) == "of drills"\nassert on(:a, System.cmd("true", []))';
+  write(root, { 'ledger/env.drill.exs': `version 4\ndrill "env" do\nnodes 2\nsteps do\n${steps}\nend\nend\n` });
+  const request = { files: ['env.drill.exs'], offline: false };
+  const first = await drill({ ...request, wait: 0 });
+  assert.match(first.text, /^Still running.+Call `drill` again/s);
+  assert.ok(!first.failed);
+  const { text, failed } = await drill({ ...request, wait: 500 });
+  assert.ok(failed, text);
+  assert.match(text, /offline.+true|true.+offline/s);
+  assert.match((await tool('verify', 'ledger')({ files: ['a.race.exs', 'env.drill.exs'] })).text, /^SHOP differs between/);
+});

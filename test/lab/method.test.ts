@@ -22,3 +22,11 @@ for (const [command, project, failure] of [
     assert.match(stdout, failure);
   });
 }
+
+test("the skill's example steps find a leader in examples/election, and fail only after the cut", async () => {
+  const cwd = writeProject({ 'steps.drill.exs': examples.find((text) => text.includes('steps do')) ?? assert.fail() });
+  cpSync('examples/election', cwd, { recursive: true });
+  const { status, stdout, stderr } = await outcomeOf(spawn(process.execPath, [bundle, 'drill', 'steps.drill.exs'], { cwd, env: labEnv }));
+  assert.equal(status, 1, stdout + stderr);
+  assert.match(stdout, /steps\.drill\.exs:9\b/);
+});

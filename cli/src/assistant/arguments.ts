@@ -29,6 +29,14 @@ function answerSchema(question: Question) {
  */
 const runSettings = {
   offline: optionalBoolean('Recommended: blocks new connections, programs, and writes outside the copy of the project'),
+  wait: z
+    .int()
+    .min(0)
+    .max(86_400)
+    .optional()
+    .describe(
+      'Recommended: 45, as many clients give up after 60 s. Seconds until the answer "Still running"; the run goes on, and the same call again gets its result. Default: until the run ends',
+    ),
   nodeNames: optionalStringList('NAME@HOST of each node, for an application that has node names in its code'),
   copy: optionalStringList('Large, git-ignored folders that the nodes need'),
   serial: optionalBoolean('One scenario at a time, for a store outside the nodes and their Repos'),

@@ -3,5 +3,6 @@ import { type Flags, helpFlag } from '../options/arguments';
 
 export const flags: Flags = {
   'allow-run': { help: 'add the tools race, drill and verify, which run the project and any Elixir code' },
+  offline: { help: 'run every race, drill and verify offline, whatever the assistant passes' },
   ...helpFlag,
 };

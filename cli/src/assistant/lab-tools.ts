@@ -2,9 +2,10 @@
 import type { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type { RequestHandlerExtra } from '@modelcontextprotocol/sdk/shared/protocol.js';
 import type { ServerNotification, ServerRequest } from '@modelcontextprotocol/sdk/types.js';
-import { type ToolRequest, toolInputSchemas } from './arguments';
+import { type LabTool, type ToolRequest, toolInputSchemas } from './arguments';
 import { drillAnswer } from './drill-answer';
-import { runLab, type ToolCallContext } from './lab';
+import { checkedDirectory, runLab, type ToolCallContext } from './lab';
+import { PendingRuns } from './pending-runs';
 import { raceAnswer } from './race-answer';
 import { twoNodesAnswer } from './two-nodes-answer';
 import { verifyAnswer } from './verify-answer';
@@ -13,17 +14,22 @@ import { verifyAnswer } from './verify-answer';
 export const consentNeededNotice =
   '`race`, `drill` and `verify` are off, as running code needs the user’s consent. Ask them to set `netsplit.mcp.allowRun` in VS Code, or to restart this server with `--allow-run`.';
 
+/** Takes the place of `consentNeededNotice` in the server's instructions. */
+export const waitNotice =
+  'Pass `wait: 45` to `race`, `drill` and `verify`. While the answer is "Still running", repeat the same call, and edit no code.';
+
 const runsCodeAnnotations = { readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: true };
 
-export function registerLabTools(server: McpServer, cwd: string): void {
+export function registerLabTools(server: McpServer, cwd: string, isAlwaysOffline: boolean): void {
   // The SDK's transport does not notice that its client has gone.
   const disconnected = new AbortController();
   process.stdin.once('close', () => disconnected.abort()).once('end', () => disconnected.abort());
   process.stdout.on('error', () => disconnected.abort());
 
+  const runs = new PendingRuns(disconnected.signal);
   const handler =
-    <Arguments>(tool: (request: Arguments, call: ToolCallContext) => Promise<string>) =>
-    async (request: Arguments, { signal, sendNotification, _meta }: RequestHandlerExtra<ServerRequest, ServerNotification>) => {
+    <Arguments extends ToolRequest<LabTool>>(tool: LabTool, run: (request: Arguments, call: ToolCallContext) => Promise<string>) =>
+    async (given: Arguments, { signal, sendNotification, _meta }: RequestHandlerExtra<ServerRequest, ServerNotification>) => {
       const progressToken = _meta?.progressToken;
       let sent = 0;
       const progress = (message: string) => {
@@ -31,7 +37,10 @@ export function registerLabTools(server: McpServer, cwd: string): void {
         const params = { progressToken, progress: ++sent, message };
         sendNotification({ method: 'notifications/progress', params }).catch(() => disconnected.abort());
       };
-      const text = await tool(request, { cwd, signal: AbortSignal.any([signal, disconnected.signal]), progress });
+      const request = { ...given, offline: isAlwaysOffline || given.offline === true };
+      const directory = await checkedDirectory(request, cwd);
+      const call = { cwd, directory, signal: AbortSignal.any([signal, disconnected.signal]), progress };
+      const text = await runs.answer(tool, request, call, (context) => run(request, context));
       return { content: [{ type: 'text' as const, text }] };
     };
 
@@ -43,7 +52,7 @@ export function registerLabTools(server: McpServer, cwd: string): void {
       inputSchema: toolInputSchemas.race,
       annotations: { title: 'Run the project’s code to find races', ...runsCodeAnnotations },
     },
-    handler((request: ToolRequest<'race'>, call) => runLab('race', request, call, raceAnswer)),
+    handler('race', (request: ToolRequest<'race'>, call) => runLab('race', request, call, raceAnswer)),
   );
 
   server.registerTool(
@@ -54,7 +63,7 @@ export function registerLabTools(server: McpServer, cwd: string): void {
       inputSchema: toolInputSchemas.drill,
       annotations: { title: 'Run the project’s code through partitions and crashes', ...runsCodeAnnotations },
     },
-    handler((request: ToolRequest<'drill'>, call) =>
+    handler('drill', (request: ToolRequest<'drill'>, call) =>
       request.fromTests ? runLab('drill', request, call, twoNodesAnswer) : runLab('drill', request, call, drillAnswer),
     ),
   );
@@ -63,10 +72,10 @@ export function registerLabTools(server: McpServer, cwd: string): void {
     'verify',
     {
       description:
-        'Runs the user’s code: race and drill files and tests, before and after your change, for minutes. Mail and HTTP are real without `offline`. Use it when you have a fix. Answers fixed, not fixed, worse or not reproduced.',
+        'Runs the user’s code: race and drill files and tests, before and after your change, for minutes. Mail and HTTP are real without `offline`. Use it when you have a fix. Answers fixed, not fixed, worse, not reproduced or inconclusive.',
       inputSchema: toolInputSchemas.verify,
       annotations: { title: 'Run the project’s code before and after a fix', ...runsCodeAnnotations },
     },
-    handler((request: ToolRequest<'verify'>, call) => runLab('verify', request, call, verifyAnswer)),
+    handler('verify', (request: ToolRequest<'verify'>, call) => runLab('verify', request, call, verifyAnswer)),
   );
 }

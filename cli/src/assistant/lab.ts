@@ -6,14 +6,18 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { mcpVariablesName } from '../../../core/text/lab-variables';
 import { Failure } from '../failure';
 import { type LabTool, type ToolRequest, toCommandLineFlags } from './arguments';
+import { editorVariables } from './editor-variables';
 import { openProject } from './project';
 import { rewordForTool, rewordReportAdvice } from './wording';
 
 /** The context of one tool call. Aborting `signal` stops the nodes. */
 export interface ToolCallContext {
   readonly cwd: string;
+  /** Where the command runs; see `checkedDirectory`. */
+  readonly directory: string;
   readonly signal: AbortSignal;
   progress(message: string): void;
 }
@@ -37,6 +41,21 @@ type CommandEvent =
  */
 const heartbeatMs = 10_000;
 
+/** The absolute paths of a request's `files`, without their line numbers. */
+export const namedFiles = ({ files = [] }: ToolRequest<LabTool>, directory: string): readonly string[] =>
+  files.map((file) => path.resolve(directory, file.replace(/:\d{1,9}$/, '')));
+
+/** Returns the directory that a request names. Throws a Failure if any of its paths leads out of the project. */
+export async function checkedDirectory(request: ToolRequest<LabTool>, cwd: string): Promise<string> {
+  const { assertContains } = await openProject(cwd);
+  const { path: given = '.', copy = [] } = request;
+  const directory = path.resolve(cwd, given);
+  assertContains(given);
+  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) throw new Failure(`\`${given}\` is not a directory.`);
+  for (const file of [...namedFiles(request, directory), ...copy]) assertContains(path.resolve(directory, file));
+  return directory;
+}
+
 /**
  * Runs the command and returns the tool's answer, which `answerOf` builds from the JSON report and stderr. Throws a Failure if the run had
  * an error or was inconclusive.
@@ -44,23 +63,20 @@ const heartbeatMs = 10_000;
 export async function runLab<Json>(
   tool: LabTool,
   request: ToolRequest<LabTool>,
-  { cwd, signal, progress }: ToolCallContext,
+  { directory, signal, progress }: ToolCallContext,
   answerOf: (report: Json, notes: string) => string,
 ): Promise<string> {
-  const { assertContains: mustHold } = await openProject(cwd);
-  const { path: given = '.', files = [], ...settings } = request;
+  const { path: _path, wait: _wait, files = [], ...settings } = request;
   const args = [tool, ...toCommandLineFlags(settings), '--format=events', '--', ...files];
   const reword = (message: string) => rewordForTool(message, tool, request);
-  const directory = path.resolve(cwd, given);
-  mustHold(given);
-  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) throw new Failure(`\`${given}\` is not a directory.`);
-  for (const file of [...files, ...(request.copy ?? [])]) mustHold(path.resolve(directory, file.replace(/:\d{1,9}$/, '')));
+  const variables = editorVariables(tool, request, directory, namedFiles(request, directory));
   signal.throwIfAborted();
 
   // Spawn this same bundle: it includes the command, and the extension ships no separate CLI. The child stops when the IPC channel closes,
   // even if this process is killed.
   const child = spawn(process.execPath, [__filename, ...args], {
     cwd: directory,
+    env: { ...process.env, ...variables, [mcpVariablesName]: undefined, ELECTRON_RUN_AS_NODE: process.env.ELECTRON_RUN_AS_NODE },
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   });
   const stop = () => child.kill('SIGTERM');

@@ -10,7 +10,7 @@ import { parseArguments } from '../options/arguments';
 import { type ToolName, type ToolRequest, toolInputSchemas } from './arguments';
 import { diagnose } from './doctor';
 import { flags } from './flags';
-import { consentNeededNotice, registerLabTools } from './lab-tools';
+import { consentNeededNotice, registerLabTools, waitNotice } from './lab-tools';
 import { instructions, registerPrompts } from './prompts';
 import { check, decide, explainRule, reopenDecision, reviewCluster } from './tools';
 import { rewordForTool } from './wording';
@@ -38,7 +38,10 @@ export async function serve(args: readonly string[], transport: Transport = new 
   const parsed = parseArguments(args, flags);
   const cwd = path.resolve(parsed.positionals[0] ?? '');
   const consent = parsed.has('allow-run') ? '' : `${consentNeededNotice}\n\n`;
-  const server = new McpServer({ name: 'netsplit', version: NETSPLIT_VERSION }, { instructions: consent + instructions });
+  const server = new McpServer(
+    { name: 'netsplit', version: NETSPLIT_VERSION },
+    { instructions: (consent || `${waitNotice}\n\n`) + instructions },
+  );
 
   server.registerTool(
     'check',
@@ -99,7 +102,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
   );
 
   registerPrompts(server);
-  if (parsed.has('allow-run')) registerLabTools(server, cwd);
+  if (parsed.has('allow-run')) registerLabTools(server, cwd, parsed.has('offline'));
 
   await server.connect(transport);
 }

@@ -1,7 +1,8 @@
 /** Checks whether the editor may run a project's code: it must be on disk, in a trusted workspace, and confirmed once by the user. */
 import { commands, type ExtensionContext, type Uri, window, workspace } from 'vscode';
+import { variablesOf, verifyVariables } from '../../../core/text/lab-variables';
 import { joinWithAnd } from '../../../core/text/words';
-import { verifyArguments, verifyVariables } from '../verify/settings';
+import { verifyArguments } from '../verify/settings';
 import type { Invocation, LabCli } from './cli';
 import { type Settings, settingsOf } from './settings';
 import { type RunKind, type Tool, type ToolName, tools } from './tools';
@@ -29,9 +30,7 @@ export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
 function readSettings(tool: RunKind, root: Uri): Settings & Pick<Invocation, 'env'> {
   const settings = workspace.getConfiguration('netsplit', root);
   // A two-node test run uses `race.env`, because races run the same tests.
-  const env = Object.fromEntries(
-    Object.entries(settings.get<object>(tool === 'drill' ? 'drill.env' : 'race.env') ?? {}).map(([name, value]) => [name, String(value)]),
-  );
+  const env = variablesOf(settings.get(tool === 'drill' ? 'drill.env' : 'race.env'));
   return { ...settingsOf(tool, (setting) => settings.get(setting)), env };
 }
 

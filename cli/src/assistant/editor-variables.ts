@@ -1,0 +1,35 @@
+/** Chooses the environment variables of a run from VS Code's settings, as the editor does for its own runs. */
+import path from 'node:path';
+import * as z from 'zod/v4';
+import { mcpVariablesName, type Variables, verifyVariables } from '../../../core/text/lab-variables';
+import { Failure } from '../failure';
+import type { LabTool, ToolRequest } from './arguments';
+import { filesBelow } from './project-files';
+
+const variablesSchema = z.record(z.string(), z.string()).default({});
+const settingsSchema = z.strictObject({ race: variablesSchema, drill: variablesSchema });
+
+/** `named` are the absolute paths of the request's `files`. */
+export function editorVariables(tool: LabTool, request: ToolRequest<LabTool>, directory: string, named: readonly string[]): Variables {
+  const settings = readSettings();
+  if (tool !== 'verify') return settings['fromTests' in request && request.fromTests ? 'race' : tool];
+  const files =
+    named.length > 0
+      ? named.flatMap((each) => [each, ...filesBelow(each)])
+      : ['test/netsplit', 'apps'].flatMap((folder) => filesBelow(path.join(directory, folder)));
+  const kinds = ['race', 'drill'] as const;
+  const used = kinds.filter((kind) => files.some((file) => file.endsWith(`.${kind}.exs`)));
+  const variables = verifyVariables(used.length > 0 ? used : kinds, settings);
+  if ('env' in variables) return variables.env;
+  throw new Failure(
+    `${variables.conflict} differs between netsplit.race.env and netsplit.drill.env, so races and drills cannot be verified together. Name only one kind in \`files\`.`,
+  );
+}
+
+function readSettings(): z.output<typeof settingsSchema> {
+  try {
+    return settingsSchema.parse(JSON.parse(process.env[mcpVariablesName] || '{}'));
+  } catch {
+    throw new Failure(`${mcpVariablesName} is not valid. Unset it, or use JSON such as {"race": {"PGPORT": "5433"}, "drill": {}}.`);
+  }
+}

@@ -1,0 +1,62 @@
+/** Lists the files that a run may depend on, to tell whether its result is still that of the present code. */
+import { type Dirent, readdirSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { gitRecords } from '../git/run-git';
+
+/** The size and modification time of each file, by absolute path. */
+export type FileStamps = ReadonlyMap<string, string>;
+
+export const isCode = (file: string): boolean => /\.(?:exs?|[hl]?eex|[ehxy]rl)$|\bmix\.lock$/.test(file);
+
+/**
+ * Covers the whole repository, for path dependencies, and the git-ignored code in `directory`, such as local configuration. Without git, it
+ * covers the server's directory `cwd`.
+ */
+export function stampFiles(directory: string, cwd: string): FileStamps {
+  const listed = filesKnownToGit(directory);
+  const stamps = new Map<string, string>();
+  const add = (file: string): void => {
+    try {
+      const stat = statSync(file);
+      // Git lists a submodule as one entry.
+      if (stat.isDirectory()) filesBelow(file).filter(isCode).forEach(add);
+      else stamps.set(file, `${stat.size} ${stat.mtimeMs}`);
+    } catch {
+      // A deleted file has no stamp.
+    }
+  };
+  new Set(listed ? [...listed, directory] : filesBelow(cwd)).forEach(add);
+  return stamps;
+}
+
+export function changedFiles(before: FileStamps, after: FileStamps): readonly string[] {
+  return [...new Set([...before.keys(), ...after.keys()])].filter((file) => before.get(file) !== after.get(file));
+}
+
+const generatedFolders = ['_build', 'deps', 'node_modules'];
+
+function filesKnownToGit(directory: string): readonly string[] | undefined {
+  const excluded = generatedFolders.map((name) => `--exclude=${name}`);
+  try {
+    const names = gitRecords(directory, '`wait`', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...excluded, ':/']);
+    return names?.map((name) => path.resolve(directory, name));
+  } catch {
+    // Races and drills also run where git is not installed.
+    return undefined;
+  }
+}
+
+/** Leaves out hidden entries, builds and dependencies, and follows no link. */
+export function filesBelow(directory: string): readonly string[] {
+  return entriesOf(directory)
+    .filter(({ name }) => !name.startsWith('.') && !generatedFolders.includes(name))
+    .flatMap((entry) => (entry.isDirectory() ? filesBelow(path.join(directory, entry.name)) : path.join(directory, entry.name)));
+}
+
+function entriesOf(directory: string): readonly Dirent[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,26 @@
+/** The environment variables that VS Code's settings give to races and drills, in the editor and in its MCP server. */
+
+type ToolName = 'race' | 'drill';
+export type Variables = Readonly<Record<string, string>>;
+
+/** The variable in which VS Code passes both settings to its MCP server, as the JSON of `{ race, drill }`. */
+export const mcpVariablesName = 'NETSPLIT_MCP_ENV';
+
+/** Reads an `env` setting, in which users also write numbers. */
+export const variablesOf = (setting: object | undefined): Variables =>
+  Object.fromEntries(Object.entries(setting ?? {}).map(([name, value]) => [name, String(value)]));
+
+/**
+ * Merges the environment variables for `verify`. The race variables are included even for drills, because the tests need them. Returns a
+ * `conflict` if races and drills both run and need different values.
+ */
+export function verifyVariables(
+  used: readonly ToolName[],
+  { race, drill }: Readonly<Record<ToolName, Variables>>,
+): { readonly env: Variables } | { readonly conflict: string } {
+  if (!used.includes('drill')) return { env: race };
+  const { MIX_ENV: _, ...forTests } = race;
+  const differs = (name: string) => race[name] !== drill[name];
+  const conflict = ['MIX_ENV', ...Object.keys(race).filter((name) => name in drill)].find(differs);
+  return conflict && used.includes('race') ? { conflict } : { env: { ...forTests, ...drill } };
+}
