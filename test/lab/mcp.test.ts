@@ -202,6 +202,6 @@ test('a run that outlasts `wait` answers later, and follows the editor’s setti
   assert.ok(!first.failed);
   const { text, failed } = await drill({ ...request, wait: 500 });
   assert.ok(failed, text);
-  assert.match(text, /offline.+true|true.+offline/s);
+  assert.match(text, /\btrue\b.+every run of this server offline/s);
   assert.match((await tool('verify', 'ledger')({ files: ['a.race.exs', 'env.drill.exs'] })).text, /^SHOP differs between/);
 });

@@ -2,6 +2,7 @@
 import type { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type { RequestHandlerExtra } from '@modelcontextprotocol/sdk/shared/protocol.js';
 import type { ServerNotification, ServerRequest } from '@modelcontextprotocol/sdk/types.js';
+import { Failure } from '../failure';
 import { type LabTool, type ToolRequest, toolInputSchemas } from './arguments';
 import { drillAnswer } from './drill-answer';
 import { checkedDirectory, runLab, type ToolCallContext } from './lab';
@@ -17,6 +18,8 @@ export const consentNeededNotice =
 /** Takes the place of `consentNeededNotice` in the server's instructions. */
 export const waitNotice =
   'Pass `wait: 45` to `race`, `drill` and `verify`. While the answer is "Still running", repeat the same call, and edit no code.';
+
+const alwaysOfflineNotice = 'The user has made every run of this server offline, so no argument turns that off.';
 
 const runsCodeAnnotations = { readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: true };
 
@@ -40,7 +43,12 @@ export function registerLabTools(server: McpServer, cwd: string, isAlwaysOffline
       const request = { ...given, offline: isAlwaysOffline || given.offline === true };
       const directory = await checkedDirectory(request, cwd);
       const call = { cwd, directory, signal: AbortSignal.any([signal, disconnected.signal]), progress };
-      const text = await runs.answer(tool, request, call, (context) => run(request, context));
+      const text = await runs
+        .answer(tool, request, call, (context) => run(request, context))
+        .catch((error: unknown) => {
+          const blamesOffline = isAlwaysOffline && error instanceof Failure && error.message.includes('offline');
+          throw blamesOffline ? new Failure(`${error.message}\n${alwaysOfflineNotice}`) : error;
+        });
       return { content: [{ type: 'text' as const, text }] };
     };
 
