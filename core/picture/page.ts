@@ -32,14 +32,18 @@ export function iconForStatus(status: Status): string {
   return statusLabels[status].sign;
 }
 
-export function verdictOf({ status, failures, scenarios, isExplored }: Picture): string {
+/** Returns HTML. */
+export function verdictOf({ status, failures, scenarios, isExplored, stopped }: Picture): string {
+  // The first note of a scenario without a result is its reason.
+  const reasonOf = (wanted: Status) => scenarios.find((each) => each.status === wanted)?.notes[0];
+  const reason = reasonOf('inconclusive') ?? stopped ?? reasonOf('not-run') ?? 'the drill could not tell';
   const having = (wanted: Status): string =>
     `${scenarios.filter((each) => each.status === wanted).length} of ${countWithNoun(scenarios.length, 'scenario')}`;
   return {
     failed: `${describeFindingCounts(failures)} in ${having('failed')}`,
     passed: `${having('passed')} passed`,
-    survived: `Not a pass: the nodes survived, but ${isExplored ? 'exploring wrote nothing that they could lose' : 'no name, group or state of your own was checked'}`,
-    inconclusive: 'Inconclusive: the drill could not tell',
+    survived: `Inconclusive: the nodes survived, but ${isExplored ? 'exploring wrote nothing that they could lose' : 'no name, group or state of your own was checked'}`,
+    inconclusive: `Inconclusive: ${escapeXml(reason.split('\n')[0] ?? '')}`,
     'not-run': 'Not run',
   }[status];
 }

@@ -110,6 +110,8 @@ function whyUnchecked(
   if (results.length === 0)
     return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCallsAdvice}`;
   if (judged.length === 0) return `no scenario could be judged: ${results[0]?.reason}`;
-  if (functions.length > 0) return undefined;
-  return "the calls ran none of the application's own code, only that of fixtures, dependencies or the race itself. Race a function of the application, such as the one that a controller calls.";
+  return functions.length > 0 ? undefined : noOwnCodeReason;
 }
+
+export const noOwnCodeReason =
+  "the calls ran none of the application's own code, only that of fixtures, dependencies or the race itself. Race a function of the application, such as the one that a controller calls.";

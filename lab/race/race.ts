@@ -6,7 +6,7 @@ import type { LabNode } from '../nodes/node';
 import { findProjectRoot, mixEnvOf } from '../nodes/project';
 import { isInShard, type Shard } from '../shard';
 import { watchChanges } from './changes';
-import { coverageOf, remainingUnexercised } from './coverage';
+import { coverageOf, noOwnCodeReason, remainingUnexercised } from './coverage';
 import { Lanes } from './lanes';
 import { addLanes } from './more-lanes';
 import { functionsIn, listModulesAndWriters, resolveCalledFunction } from './own-code';
@@ -134,10 +134,15 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const sightings = new ObservationLog();
     const watch = (stage: Stage, scenario: Scenario) =>
       trackFunctionsRun(sightings.watch(stage, scenario), scenario, modules, ran.get(scenario.id) ?? new Set());
-    const examined = await runScenarios(lanes, scenarios, watch, options);
+    const isEmptyPass = ({ status, scenario }: ScenarioResult) => status === 'passed' && functionsOf(scenario.id).length === 0;
+    const examined = await runScenarios(lanes, scenarios, watch, {
+      ...options,
+      onEvent: (event) => options.onEvent?.(event.type === 'finished' && isEmptyPass(event.result) ? { ...event, unchecked: true } : event),
+    });
     notes.push(...lab.notices);
     const checked = coverageOf(plan, code.writers, { ...examined, functionsOf });
-    const { unchecked: reason } = checked;
+    const ranNoOwnCode = checked.functions.length === 0 && !examined.results.some(({ status }) => status === 'failed');
+    const reason = checked.unchecked ?? (ranNoOwnCode ? noOwnCodeReason : undefined);
     const results = withSharedCauses(examined.results).map(
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
     );

@@ -51,7 +51,12 @@ export type RaceEvent =
       readonly schedules: number;
       readonly remainingMs: number;
     }
-  | { readonly type: 'finished'; readonly result: ScenarioResult };
+  | {
+      readonly type: 'finished';
+      readonly result: ScenarioResult;
+      /** Set if the scenario ran none of the application's code. The report withdraws its pass if no other scenario did. */
+      readonly unchecked?: true;
+    };
 
 /** The statements that changed rows while the tests ran. `total` is `raced` plus the statements in `leftOut` and `fixtures`. */
 export interface WriteCoverage {

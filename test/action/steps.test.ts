@@ -172,7 +172,7 @@ test('a failed race shows its steps in the summary; an empty shard or an empty c
   const inputs = { ...raceInputs, check: 'true', drill: 'true', shard: '9/999', 'race-args': '--from-tests', 'changed-since': merge };
   const empty = await run(merge, { ...checkout, env: warmCacheEnv, inputs });
   assertStatus(empty, 0);
-  assert.deepEqual(empty.summary.match(/^## .*/gm), ['## Netsplit race: passed', '## Netsplit drill: passed']);
+  assert.deepEqual(empty.summary.match(/^## .*/gm), ['## Netsplit race: nothing was checked', '## Netsplit drill: nothing was checked']);
   assert.match(empty.summary, /nothing has changed since/);
   assert.equal(empty.outputs.picture, '');
   assert.equal(sarifOf(empty).runs[0].automationDetails.id, 'netsplit/polls/race-from-tests/9-of-999/');

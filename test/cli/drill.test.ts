@@ -145,7 +145,10 @@ test('a drill that stopped early exits with 2 and writes no baseline, but a skip
       Object.assign(history, { stopped: JSON.parse(stopped).drills[0].stopped, clusters: [] }),
     ),
   });
-  assert.match((await run(cwd, ['--render', 'unstarted.json', '--verbose'])).stdout, /kill +not run +no time\.\n\n2 scenarios: 2 not run/);
+  assert.match(
+    (await run(cwd, ['--render', 'unstarted.json', '--verbose'])).stdout,
+    /kill +not run +no time\.\n\nInconclusive: .*no time\. 2 scenarios: 2 not run/,
+  );
   const excused = await run(cwd, ['--render', 'skipped.json']);
   assert.equal(excused.status, 0, excused.stderr);
   assert.match(excused.stdout, /not run +kill +not here\./);
@@ -169,7 +172,13 @@ test('a drill with nothing to observe reports "survived" rather than "passed", a
     assert.match(stdout + stderr, /survived.+--setup.+--observe/s);
     assert.doesNotMatch(stdout + stderr, /--from-tests/);
   }
-  assert.match((await run(cwd, briefRenderArgs)).stdout, /^ {2}survived {2}boot {2}8 s\n\nNot a pass: .+\nAdd `--explore` .+\n$/);
+  assert.match(
+    (await run(cwd, briefRenderArgs)).stdout,
+    /^ {2}survived {2}boot {2}8 s\n\nInconclusive: the nodes survived.+\nAdd `--explore` .+\n$/,
+  );
+  assert.match((await run(cwd, [...render, '--format', 'junit'])).stdout, /<skipped message="Inconclusive: /);
+  const { inconclusive, drills } = JSON.parse((await run(cwd, [...render, '--format', 'json'])).stdout);
+  assert.deepEqual([inconclusive, drills[0].status], [true, 'survived']);
   const phoenix = directory(t, { 'history-1.json': idle, 'mix.exs': '[{:phoenix, "~> 1.8"}]' });
   for (const args of [briefRenderArgs, render]) assert.match((await run(phoenix, args)).stdout, /`netsplit drill --from-tests` serves/);
 });

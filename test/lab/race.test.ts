@@ -191,7 +191,9 @@ test('an invalid scenario is inconclusive with a reason, and other scenarios sti
   const limits = ['--call-timeout', '2s', '--max-steps', '40', '--max-schedules', '12'];
   const { status, stdout, stderr } = await race(file, ...limits, '--format', 'json');
   assert.equal(status, 2, stderr);
-  const { scenarios } = JSON.parse(stdout);
+  const { scenarios, inconclusive, conclusion } = JSON.parse(stdout);
+  assert.equal(inconclusive, true);
+  assert.match(conclusion, /^Inconclusive: .*does not compile/);
   for (const [index, [name, [, expected]]] of Object.entries(cases).entries())
     await t.test(name, () => {
       assert.equal(scenarios[index].status, 'inconclusive');

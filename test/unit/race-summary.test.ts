@@ -4,9 +4,10 @@ import test from 'node:test';
 import { type NextStepContext, rerunAdvice, verifyAdvice } from '../../cli/src/lab/next-command';
 import { parseArguments } from '../../cli/src/options/arguments';
 import type { Report } from '../../cli/src/output/report';
+import { problemsOf } from '../../cli/src/race/findings';
 import { nextStep } from '../../cli/src/race/next-command';
 import { ownFlags } from '../../cli/src/race/options';
-import { formatSummary, summarise, verdictOf } from '../../cli/src/race/summary';
+import { formatSummary, summarise, verdictOf, whyInconclusive } from '../../cli/src/race/summary';
 import { noColours } from '../../cli/src/terminal/text';
 import type { RaceReport, ScenarioResult } from '../../lab/race/result';
 
@@ -63,8 +64,19 @@ test('the summary of a long run lists only scenarios that did not pass, and gaps
 
 test('a known failure, an unchecked run and an empty run are not summarised as passed', () => {
   assert.match(textOf([result('pay', { status: 'failed' })]), /known {2}pay\n\nNo new failure\.\n/);
-  assert.match(textOf([], { checked: { ...checked, unchecked: 'no test writes.' } }), /^Inconclusive: /);
+  assert.match(textOf([], { checked: { ...checked, unchecked: 'no test writes.' } }), /^The application's code went unchecked/);
   assert.match(textOf([]), /^No race ran\.\n/);
+});
+
+test('the headline of an inconclusive run has the first reason without its advice, also beside a pass', () => {
+  const whyOf = (...reasons: readonly string[]) => {
+    const results = [result('pay'), ...reasons.map((reason) => result('ship', { status: 'inconclusive', reason }))];
+    const race = { root: '/shop', results, notes: [], checked };
+    return whyInconclusive(summarise(race, { results: [] } as unknown as Report), problemsOf(race, false));
+  };
+  assert.equal(whyOf(), undefined);
+  assert.equal(whyOf('Shop.ship/1 raises. Fix the setup.', 'Shop.ship/1 raises.\n\n** (exit)'), 'Shop.ship/1 raises');
+  assert.equal(whyOf('it takes more than 1.5 s.', 'it raises.'), 'it takes more than 1.5 s (and 1 other reason)');
 });
 
 test('the advised next command keeps --project, --offline and the `mix` prefix, and repeats no --call expression', () => {

@@ -27,7 +27,8 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
     shard && `Shard ${shard}.`,
     since && `Compared with ${codeSpan(since.slice(0, 12))}.`,
   ].filter(Boolean);
-  const isUnchecked = status === 0 && name === 'drill' && JSON.parse(report('json') || '{}').summary?.crossed === 0;
+  const json = status === 0 && name !== 'check' ? JSON.parse(report('json') || '{}') : {};
+  const isUnchecked = json.inconclusive || json.summary?.crossed === 0 || (json.scenarios ?? json.drills)?.length === 0;
   // For `check`, keep the end of the report, which has the most severe findings.
   const details = truncateReport(report('pretty'), name === 'check' ? 'end' : 'start');
   return [

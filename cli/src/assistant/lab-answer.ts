@@ -10,13 +10,15 @@ export interface JsonLabReport<Finding> {
   readonly summary: { readonly suppressed: number; readonly scenarios?: Readonly<Record<string, number>> };
   /** Replaces the summary line for a run that has no scenarios. */
   readonly verdict?: string;
+  readonly inconclusive?: boolean;
+  readonly conclusion?: string;
 }
 
 export const answerLimits = { findings: 15, withSteps: 3, steps: 16, lines: 8 };
 
 /** Formats the findings, errors first, and a summary. `notes` is the command's stderr, which explains an inconclusive run. */
 export function findingsAndSummary<Finding>(
-  { findings, summary, verdict }: JsonLabReport<Finding>,
+  { findings, summary, verdict, inconclusive, conclusion }: JsonLabReport<Finding>,
   notes: string,
   failureOf: (finding: Finding) => Place & { readonly message: string; readonly details: readonly string[] },
 ): readonly string[] {
@@ -30,7 +32,8 @@ export function findingsAndSummary<Finding>(
   const suppressed = summary.suppressed > 0 ? ` (${summary.suppressed} suppressed)` : '';
   return [
     ...limitLineCount(texts, answerLimits.findings),
-    verdict ?? `${found}${suppressed}. Scenarios: ${describeStatusCounts(summary.scenarios ?? {}) || 'none'}.`,
+    (inconclusive ? conclusion : verdict) ??
+      `${found}${suppressed}. Scenarios: ${describeStatusCounts(summary.scenarios ?? {}) || 'none'}.`,
     ...(notes === '' ? [] : limitLineCount(notes.split('\n'), answerLimits.lines)),
   ];
 }

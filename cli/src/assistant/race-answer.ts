@@ -47,7 +47,6 @@ interface JsonRace extends JsonLabReport<{ readonly race: JsonRaceFailure & { re
   readonly scenarios?: readonly (Pick<ScenarioResult, 'status' | 'returned'> & { readonly name: string })[];
   readonly unexercised: readonly { readonly name: string }[];
   readonly coverage: readonly string[];
-  readonly checked: { readonly nothing?: string };
   readonly writes?: { readonly leftOut: readonly JsonUnracedWrites[] };
 }
 
@@ -61,7 +60,6 @@ export function raceAnswer(report: JsonRace, notes: string): string {
   const coverage = report.coverage.filter((line) => !line.startsWith('Left out ('));
   return printableLines(
     [
-      ...(report.checked.nothing === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
       ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: raceDetails(race) })),
       ...report.findings.flatMap(({ race }) =>
         race.fix ? [oneLine(describeFixResult(race, race.fix)), ...withheldFixLines(race.fix)] : [],

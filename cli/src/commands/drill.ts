@@ -23,7 +23,7 @@ import {
 } from '../drill/options';
 import { type CauseCandidate, findCauseCandidates } from '../drill/possible-causes';
 import { drillProgressFormatter } from '../drill/progress';
-import { coverageGapsOf, formatSummary, verdictOf } from '../drill/summary';
+import { coverageGapsOf, formatSummary, verdictOf, whyInconclusive } from '../drill/summary';
 import { coverageOf, describeScenarioTotals, formatDrill } from '../drill/text';
 import { createPathFormatter } from '../files/shown-paths';
 import { type LabCommandContext, labCommand, type ReportWording } from '../lab/command';
@@ -168,11 +168,13 @@ async function reportDrills(
   };
   // Events include the source of a drill that has no file yet, so that an editor can offer to save it.
   const unsaved = parsed.value('format') === 'events' && specs.find(({ place }) => !place);
+  const problems = problemsOf(drills, parsed.has('shard'));
   const { report: found, status } = await reporter({
     root,
     isSaved: parsed.has('render'),
     occurrences: occurrencesOf(drills),
-    problems: [...problemsOf(drills, parsed.has('shard')), ...unwritten, ...undrawn],
+    problems: [...problems, ...unwritten, ...undrawn],
+    whyInconclusive: (all) => whyInconclusive(all, results, problems),
     hasStopped: firstStopReason(drills) !== undefined,
     ...(parsed.has('verbose') ? long : short),
     json: (all, shown) => ({ ...jsonDrillReport(all, drills, shown), ...(unsaved && { drillFile: lab.drillFileOf(unsaved) }) }),

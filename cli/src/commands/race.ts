@@ -20,7 +20,7 @@ import { jsonRace } from '../race/json';
 import { nextStep } from '../race/next-command';
 import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
 import { raceProgressFormatter } from '../race/progress';
-import { coverageGapsOf, formatSummary, summarise, verdictOf } from '../race/summary';
+import { coverageGapsOf, formatSummary, summarise, verdictOf, whyInconclusive } from '../race/summary';
 import { coverageLines, describeScenarioTotals, formatRace } from '../race/text';
 import { openLintWarnings } from '../race/warnings';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -69,6 +69,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   const outcomeOf = async (ran: RaceReport): Promise<LabOutcome> => {
     const result = { ...ran, areCrashesOff: asked.crashes === false };
     const { unchecked } = result.checked;
+    const problems = unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard'));
     const long: ReportWording = {
       ran: describeScenarioTotals(result),
       coverage: (shown) => coverageLines(result, shown),
@@ -84,7 +85,8 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
       root: result.root,
       occurrences: occurrencesOf(result),
       fold: await createFindingMerger(result, warnings, host.cwd),
-      problems: unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard')),
+      problems,
+      whyInconclusive: (found) => whyInconclusive(summarise(result, found, tried?.found), problems),
       hasStopped: result.stopped !== undefined,
       ...(parsed.has('verbose') ? long : short),
       json: (found, shown) => jsonRace(found, result, shown),

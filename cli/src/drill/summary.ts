@@ -3,7 +3,8 @@ import { capitalize, countWithNoun, truncateLine } from '../../../core/text/word
 import type { DrillResult, ScenarioOutcome } from '../../../lab/drill/result';
 import type { DrillHistory, ScenarioName } from '../../../lab/history/drill';
 import type { PathFormatter } from '../files/shown-paths';
-import { abbreviateList, describeHiddenFindings, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
+import type { Problem } from '../lab/command';
+import { abbreviateList, abbreviateReasons, describeHiddenFindings, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
 import { countByStatus, describeStatusCounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
@@ -93,6 +94,21 @@ export const coverageGapsOf = (results: readonly DrillResult[]): readonly string
   ...new Set(results.flatMap(({ caveat, gaps = [] }) => [...(caveat ? [caveat] : []), ...gaps])),
 ];
 
+/** `problems` are those that give the exit status 2. A run that only survived has none, yet could not tell either. */
+export function whyInconclusive(report: Report, results: readonly DrillResult[], problems: readonly Problem[]): string | undefined {
+  if (results.some((result) => reportedFailures(report, result).length > 0)) return undefined;
+  if (problems.length > 0) {
+    const reasons = results.flatMap(({ scenarios }) =>
+      scenarios.flatMap(({ status, reason }) => (status === 'inconclusive' && reason) || []),
+    );
+    return abbreviateReasons(reasons.length > 0 ? reasons : problems.map(({ message }) => message));
+  }
+  const has = (wanted: DrillResult['status']) => results.some(({ status }) => status === wanted);
+  return has('survived') && !has('passed') && !has('failed')
+    ? 'the nodes survived, but the drill gave your code nothing to lose'
+    : undefined;
+}
+
 export function verdictOf(report: Report, results: readonly DrillResult[]): string {
   const failed = results.filter((result) => reportedFailures(report, result).length > 0).length;
   const { failed: known = 0, passed = 0, ...open } = countByStatus(['failed', 'passed', 'survived', 'inconclusive', 'not-run'], results);
@@ -107,6 +123,6 @@ export function verdictOf(report: Report, results: readonly DrillResult[]): stri
     );
     return `${share(passed)} passed, in ${runs === 1 ? 'one run' : countWithNoun(runs, 'run')}${rest}`;
   }
-  if (open.inconclusive) return `${share(open.inconclusive)} ${open.inconclusive === 1 ? 'is' : 'are'} inconclusive.`;
-  return open.survived ? 'Not a pass: the nodes survived, but the drill gave your code nothing to lose.' : 'No scenario ran.';
+  if (!open.inconclusive && !open.survived) return 'No scenario ran.';
+  return results.length > 1 ? `${results.length} drills: ${describeStatusCounts(open)}.` : 'Not a pass.';
 }

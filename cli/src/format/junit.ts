@@ -19,9 +19,15 @@ export function formatJunit(report: Report): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>\n',
     `<testsuites name="netsplit" tests="${Math.max(1, cases)}" failures="${cases}">\n`,
-    suites.length > 0 ? suites.map(({ xml }) => xml).join('') : passed,
+    suites.length > 0 ? suites.map(({ xml }) => xml).join('') : report.isInconclusive ? skippedSuite(report) : passed,
     '</testsuites>\n',
   ].join('');
+}
+
+/** Returns the suite of a lab run that exits with 0, but checked none of the user's code. */
+function skippedSuite({ conclusion = '' }: Report): string {
+  const testCase = `    <testcase name="verdict" classname="netsplit">\n      <skipped message="${escapeXml(conclusion)}"/>\n    </testcase>\n`;
+  return `  <testsuite name="netsplit" tests="1" failures="0" skipped="1">\n${testCase}  </testsuite>\n`;
 }
 
 /** Returns a failing suite for a lab run that has no findings but did not pass, such as an inconclusive one. */

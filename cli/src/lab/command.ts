@@ -38,6 +38,8 @@ export interface LabOutcome extends RunOccurrences {
    * which replaces that number.
    */
   readonly ran: string | ((report: Report) => string);
+  /** Returns why the run could not tell, which then opens the conclusion. Undefined if it passed, or reports a failure. */
+  whyInconclusive?(report: Report): string | undefined;
   /** Returns notes on what the run did and did not cover. They go to stderr if the format has no room for them. */
   coverage(shown: PathFormatter, report: Report): readonly string[];
   pretty(report: Report, shown: PathFormatter, colours: Colours): string;
@@ -87,6 +89,17 @@ export function labCommand({ name, run, ...definition }: LabCommand): Command {
   });
 }
 
+function conclusionOf({ ran, done, problems, whyInconclusive }: LabOutcome, report: Report): string {
+  const why = whyInconclusive?.(report);
+  const sentences = (...rest: readonly (string | undefined)[]) =>
+    [why !== undefined && `Inconclusive: ${why}.`, done, ...rest].filter(Boolean).join(' ');
+  if (typeof ran !== 'string') return sentences(ran(report));
+  const found = describeFindings(report.summary);
+  if (done) return sentences(found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&'), ran);
+  // Omit "No findings." from an inconclusive run, because it would read like a pass.
+  return (why !== undefined || problems.length > 0) && found === 'No findings.' ? sentences(ran) : sentences(found, ran);
+}
+
 async function openLabReporter(
   name: LabCommand['name'],
   parsed: ParsedArguments,
@@ -115,6 +128,10 @@ async function openLabReporter(
         fatal: true,
       }),
     );
+    const json = (report: Report) => ({
+      ...outcome.json(report, shown),
+      ...(outcome.whyInconclusive && { inconclusive: report.isInconclusive, conclusion: report.conclusion }),
+    });
     const written = write(
       {
         ...(await withBaselines(outcome)),
@@ -122,23 +139,17 @@ async function openLabReporter(
         statesProblems: outcome.statesProblems,
         hasStopped: outcome.hasStopped,
         fold: outcome.fold,
-        conclusion: (summary, counted) => {
-          if (typeof outcome.ran !== 'string') return `${outcome.done ?? ''} ${outcome.ran(counted)}`.trim();
-          const found = describeFindings(summary);
-          if (outcome.done)
-            return `${outcome.done} ${found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&')} ${outcome.ran}`;
-          // Omit "No findings." from an inconclusive run, because it would read like a pass.
-          return problems.length > 0 && found === 'No findings.' ? outcome.ran : `${found} ${outcome.ran}`;
-        },
+        conclusion: (_, counted) => conclusionOf(outcome, counted),
+        isInconclusive: (counted) => outcome.whyInconclusive?.(counted) !== undefined,
         remarks: (report) => outcome.coverage(shown, report),
         pretty: (report, colours) => outcome.pretty(report, shown, colours),
         next: outcome.next,
-        json: (report) => `${JSON.stringify(outcome.json(report, shown), null, 2)}\n`,
+        json: (report) => `${JSON.stringify(json(report), null, 2)}\n`,
       },
       format === 'events' || outcome.isReplaced ? undefined : format,
     );
     const said = problems.length > 0 && { problems: problems.map(({ message }) => message) };
-    if (format === 'events') writeEvent(host, { type: 'report', ...outcome.json(written.report, shown), ...said });
+    if (format === 'events') writeEvent(host, { type: 'report', ...json(written.report), ...said });
     return written;
   };
   return { report, preview: async (outcome) => preview({ ...(await withBaselines(outcome)), fold: outcome.fold }) };

@@ -1,4 +1,6 @@
 /** Helpers for the short summary of a race or a drill: a row for each scenario, the coverage gaps, and the verdict. */
+
+import { countWithNoun, truncateLine } from '../../../core/text/words';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 
@@ -35,6 +37,14 @@ export const joinParagraphs = (blocks: readonly (readonly string[])[]): string =
 /** Lists the first `most` names, as in `a, b and 3 more`. */
 export function abbreviateList(names: readonly string[], most: number): string {
   return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
+}
+
+/** Shortens reasons for a headline: the first one without its advice and its full stop, and how many others there are. */
+export function abbreviateReasons(reasons: readonly string[]): string | undefined {
+  const [first, ...others] = new Set(reasons.map((reason) => reason.split(/\.(?= [A-Z`]|$)|:?\n/m)[0] ?? ''));
+  if (first === undefined) return undefined;
+  const clause = truncateLine(oneLine(first), 200).replace(/^(?:An?|It|No|The)(?= )/, (word) => word.toLowerCase());
+  return others.length > 0 ? `${clause} (and ${countWithNoun(others.length, 'other reason')})` : clause;
 }
 
 /** Counts the hidden findings, as in ` (2 suppressed, 1 in the baseline)`. Returns '' if there are none. */

@@ -30,6 +30,7 @@ export interface CommandOutcome {
   readonly fold?: ((findings: Findings) => Findings) | undefined;
   /** The summary line. */
   conclusion(summary: Summary, report: Report): string;
+  readonly isInconclusive?: (report: Report) => boolean;
   /** Returns the lines to print after the summary on stderr, for formats other than `pretty`. */
   readonly remarks?: (report: Report) => readonly string[];
   pretty(report: Report, colours: Colours): string;
@@ -71,12 +72,25 @@ export function openReporter(
       givenBaseline ?? (opened ? configuredBaselines(opened.workspace, paths, host.cwd) : () => undefined),
     preview,
     write(
-      { findings, baselineOf, problems = [], statesProblems, hasStopped, fold, conclusion, remarks = () => [], pretty, next, json },
+      {
+        findings,
+        baselineOf,
+        problems = [],
+        statesProblems,
+        hasStopped,
+        fold,
+        conclusion,
+        isInconclusive,
+        remarks = () => [],
+        pretty,
+        next,
+        json,
+      },
       format,
     ) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
       const counted = preview({ findings, baselineOf, fold, problems });
-      const report = { ...counted, conclusion: conclusion(counted.summary, counted) };
+      const report = { ...counted, conclusion: conclusion(counted.summary, counted), isInconclusive: isInconclusive?.(counted) ?? false };
       const textOf = (name: FormatName, colours: Colours) => ({ ...formats, pretty, json })[name](report, colours);
 
       for (const { path: file, position, message } of statesProblems ? [] : problems)

@@ -94,6 +94,8 @@ export interface Report {
   readonly listsSuppressed: boolean;
   /** Replaces the default summary sentence, for commands that do not lint files. */
   readonly conclusion?: string;
+  /** Whether a race or a drill could not tell, whatever its exit status. `conclusion` says why. */
+  readonly isInconclusive?: boolean;
   /** Whether `pretty` shows each `info` and `hint` finding of this file as one line. */
   readonly isAbridged?: (path: string) => boolean;
 }

@@ -12,7 +12,7 @@ export function raceProgressFormatter(): ProgressFormatter<RaceEvent> {
     json(event, shown) {
       if (event.type === 'planned') return { scenarios: event.scenarios.map((scenario) => jsonScenario(scenario, shown)) };
       if (event.type === 'started') return { id: event.scenario.id };
-      return event.type === 'finished' ? { scenario: jsonResult(event.result, shown) } : event;
+      return event.type === 'finished' ? { scenario: jsonResult(event.result, shown), unchecked: event.unchecked } : event;
     },
     status(event) {
       if (event.type === 'finished' && event.result.status === 'failed') failed++;

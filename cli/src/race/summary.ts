@@ -4,7 +4,8 @@ import { capitalize, countWithNoun, truncateLine } from '../../../core/text/word
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { LeftOutReason } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';
-import { abbreviateList, describeHiddenFindings, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
+import type { Problem } from '../lab/command';
+import { abbreviateList, abbreviateReasons, describeHiddenFindings, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
 import { countByStatus, describeStatusCounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
@@ -137,10 +138,17 @@ export function coverageGapsOf(race: RaceReport, shown: PathFormatter): readonly
   ];
 }
 
+/** `problems` are those that keep the run from passing. */
+export function whyInconclusive({ results }: RaceSummary, problems: readonly Problem[]): string | undefined {
+  if (problems.length === 0 || results.some(({ status }) => status === 'failed')) return undefined;
+  const reasons = results.flatMap(({ status, reason }) => (status === 'inconclusive' && reason) || []);
+  return abbreviateReasons(reasons.length > 0 ? reasons : problems.map(({ message }) => message));
+}
+
 export function verdictOf(summary: RaceSummary): string {
   const { race, report, results } = summary;
   const { change, unchecked } = race.checked;
-  if (unchecked) return "Inconclusive: the application's code went unchecked.";
+  if (unchecked) return "The application's code went unchecked.";
   const rest = [
     describeStatusCounts(countByStatus(['inconclusive', 'not-run', 'skipped'], results)),
     change && describeChangedSinceScope(change, results.length > 0),

@@ -35,7 +35,7 @@ export function formatRace(report: Report, race: RaceReport, shown: PathFormatte
 export const raceStatuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
 /** Returns totals such as `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
-export function describeScenarioTotals({ results, checked: { unchecked, writes, change } }: RaceReport): string {
+export function describeScenarioTotals({ results, checked: { writes, change } }: RaceReport): string {
   const interleaved = results.filter(isInterleaved);
   const schedules = interleaved.reduce((sum, result) => sum + result.schedules, 0);
   const points = crashPointsIn(results);
@@ -48,7 +48,7 @@ export function describeScenarioTotals({ results, checked: { unchecked, writes, 
   const leftOut = [change && describeChangedSinceScope(change, results.length > 0), describeUnracedWrites(writes)]
     .filter(Boolean)
     .join('; ');
-  return `${unchecked ? "Inconclusive: the application's code went unchecked. " : ''}${ran}${leftOut ? `; ${leftOut}` : ''}.`;
+  return `${ran}${leftOut ? `; ${leftOut}` : ''}.`;
 }
 
 /** Returns the full notes on what the run did and did not cover. */

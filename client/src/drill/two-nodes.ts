@@ -28,6 +28,8 @@ interface TwoNodesReport extends Report {
   readonly findings: readonly StoreFinding[];
   readonly coverage: readonly string[];
   readonly verdict: string;
+  /** The verdict, after the reason why the run is inconclusive. */
+  readonly conclusion?: string;
   readonly summary: { readonly durationMs: number; readonly crossed: number };
 }
 
@@ -48,7 +50,10 @@ export function createTwoNodesPresenter({ show, update, track }: RacePanel): Pre
     resultOf: (report) => ({ ...scenario, status: statusOf(report), failures: report.findings.map(failureOf), report }),
     reasonOf: ({ report }) => report.problems?.join('\n'),
     durationOf: ({ report }) => report.summary.durationMs,
-    linesOf: ({ report, failures }) => [report.verdict, ...failures.flatMap((failure) => [failure.message, ...detailsOf(failure)])],
+    linesOf: ({ report, failures }) => [
+      report.conclusion ?? report.verdict,
+      ...failures.flatMap((failure) => [failure.message, ...detailsOf(failure)]),
+    ],
     detailsOf,
     summaryOf: ({ coverage }) => coverage,
     causeOf: (finding) => ({ failure: failureOf(finding), scenarios: [scenario.id] }),
@@ -59,9 +64,14 @@ export function createTwoNodesPresenter({ show, update, track }: RacePanel): Pre
     update,
     track,
     nameOf: () => scenario.name,
-    pageAfter(shown, origin, { status, failures, report: { verdict, problems = [], coverage } }) {
+    pageAfter(shown, origin, { status, failures, report: { verdict, conclusion = verdict, problems = [], coverage } }) {
       if (status !== 'failed') {
-        const outcome = { status, verdict, tried: problems, coverage: coverage.map((line) => line.trim().replace(/ {2,}/, ': ')) };
+        const outcome = {
+          status,
+          verdict: conclusion,
+          tried: problems,
+          coverage: coverage.map((line) => line.trim().replace(/ {2,}/, ': ')),
+        };
         return { ...pageOf(origin, { name: 'The tests on two nodes' }), outcome };
       }
       const ofStore = failures.filter(({ store }) => store?.name === shown.failure?.store?.name);

@@ -7,10 +7,10 @@ import { jsonReport } from '../../format/json';
 import { jsonPlace } from '../../lab/findings';
 import type { Report } from '../../output/report';
 import { adviceForStore } from './advice';
-import { hasTwoNodeVerdict, storeFindingsOf, storesOf } from './findings';
-import { coverageOf } from './text';
+import { hasTwoNodeVerdict, type SummaryOptions, storeFindingsOf, storesOf } from './findings';
+import { coverageOf, verdictOf } from './text';
 
-export function jsonTestDrill(report: Report, run: TestDrillReport, shown: PathFormatter) {
+export function jsonTestDrill(report: Report, run: TestDrillReport, asked: SummaryOptions, shown: PathFormatter) {
   const { findings, summary, ...rest } = jsonReport(report);
   const { tests, notes, stopped } = run;
   const stores = storesOf(report, run);
@@ -42,7 +42,7 @@ export function jsonTestDrill(report: Report, run: TestDrillReport, shown: PathF
     tests: { ...tests, failing: tests.failing.map(jsonTest), inconclusive: tests.inconclusive.map(jsonTest) },
     notes,
     coverage: coverageOf(report, run, shown),
-    verdict: report.conclusion,
+    verdict: report.isInconclusive ? verdictOf(report, run, asked) : report.conclusion,
     ...(stopped && { stopped: stopped.why }),
     summary: { ...summary, crossed: stores.filter(hasTwoNodeVerdict).length },
   };

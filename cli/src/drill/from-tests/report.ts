@@ -9,7 +9,7 @@ import { readFromTestsOptions } from '../options';
 import { occurrencesOf, problemsOf, type ShownFailure, type SummaryOptions } from './findings';
 import { attemptsOf, editsFor } from './fix';
 import { jsonTestDrill } from './json';
-import { coverageOf, formatTestDrill, verdictOf } from './text';
+import { coverageOf, formatTestDrill, verdictOf, whyInconclusive } from './text';
 
 export async function reportTestDrill(
   ran: TestDrillReport,
@@ -47,8 +47,9 @@ function outcomeOf(run: TestDrillReport, asked: SummaryOptions, width: number): 
     problems: problemsOf(run),
     hasStopped: run.stopped !== undefined,
     ran: (report) => verdictOf(report, run, asked),
+    whyInconclusive: (report) => whyInconclusive(report, run, asked),
     coverage: (shown, report) => coverageOf(report, run, shown),
     pretty: (report, shown, colours) => formatTestDrill(report, run, asked, shown, colours, width),
-    json: (report, shown) => jsonTestDrill(report, run, shown),
+    json: (report, shown) => jsonTestDrill(report, run, asked, shown),
   };
 }

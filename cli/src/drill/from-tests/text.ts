@@ -6,12 +6,21 @@ import { countWithNoun, truncateLine } from '../../../../core/text/words';
 import type { Place } from '../../../../lab/history/place';
 import type { ShownStep, TestDrillReport, TestWithReason } from '../../../../lab/two-nodes/result';
 import type { PathFormatter } from '../../files/shown-paths';
+import { abbreviateReasons } from '../../lab/summary';
 import { findingHead } from '../../lab/text';
 import { designCommandOf } from '../../output/design-command';
 import type { Report } from '../../output/report';
 import { type Colours, noColours, oneLine } from '../../terminal/text';
 import { adviceForStore } from './advice';
-import { hasTwoNodeVerdict, type ShownStore, type StoreFinding, type SummaryOptions, storeFindingsOf, storesOf } from './findings';
+import {
+  hasTwoNodeVerdict,
+  problemsOf,
+  type ShownStore,
+  type StoreFinding,
+  type SummaryOptions,
+  storeFindingsOf,
+  storesOf,
+} from './findings';
 import { nextStep } from './next-command';
 
 const formatLocation = ({ path, line }: Place, shown: PathFormatter) => `${shown(path)}:${line}`;
@@ -139,6 +148,14 @@ export function verdictOf(report: Report, run: TestDrillReport, asked: SummaryOp
   if (passed < crossed) return `No ${amount('fixed') > 0 ? 'other' : 'new'} failure ${where('or')}.${share}`;
   if (passed > 0) return `${countWithNoun(passed, 'store')} passed ${where('and')}${run.stopped ? ' before the run stopped' : ''}.${share}`;
   return `Nothing was checked on two nodes: ${whyUnchecked(run, stores, asked)}.`;
+}
+
+/** A run for which `--changed-since` selects no test has nothing to tell, and is not inconclusive. */
+export function whyInconclusive(report: Report, run: TestDrillReport, asked: SummaryOptions): string | undefined {
+  const stores = storesOf(report, run);
+  if (stores.some(({ status }) => status === 'failed')) return undefined;
+  const isUnchecked = !stores.some(hasTwoNodeVerdict) && (run.tests.ran > 0 || asked.since === undefined);
+  return abbreviateReasons(problemsOf(run).map(({ message }) => message)) ?? (isUnchecked ? 'no store has a result' : undefined);
 }
 
 function whyUnchecked({ stopped, tests }: TestDrillReport, stores: readonly ShownStore[], { since, isShard }: SummaryOptions): string {
