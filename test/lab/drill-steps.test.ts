@@ -14,6 +14,7 @@ const root = temporaryDirectory();
 mkdirSync(path.join(root, 'lib'));
 for (const [file, text] of Object.entries({
   ...shop(['votes'], 'Shop.Votes'),
+  'links.drill.exs': readFileSync('test/lab/drill/links.drill.exs', 'utf8'),
   'steps.drill.exs': `\uFEFF${script.replaceAll('\n', '\r\n')}`,
 }))
   writeFileSync(path.join(root, file), text);
@@ -57,9 +58,24 @@ test('`steps` scripts run every kind of fault, report failures at their line, an
   assert.deepEqual([rendered.status, JSON.parse(rendered.stdout).drills], [status, drills]);
 });
 
+test('version 5 silences one link, fills links and empties a disk', async () => {
+  const { stdout, stderr } = await netsplit(root, ['drill', 'links.drill.exs', '--offline', '--format', 'json', '--history', 'links.json']);
+  const { drills } = JSON.parse(stdout);
+  const [faults, majorities] = drills;
+  assert.equal(faults.scenarios[0].status, 'passed', stderr + JSON.stringify(faults));
+  assert.match(majorities.failures[0].message, /while a peer is silent: "leader" is true on nodes a and b/);
+  assert.equal(majorities.failures[0].steps.at(-1).text, 'the link between a and b goes silent');
+
+  assert.equal(JSON.parse(readFileSync(path.join(root, 'links.json'), 'utf8')).version, 5);
+  const rendered = await netsplit(root, ['drill', '--render', 'links.json', '--format', 'json', '--html', 'links.html']);
+  assert.deepEqual(JSON.parse(rendered.stdout).drills, drills);
+  assert.match(readFileSync(path.join(root, 'links.html'), 'utf8'), /closed: c \| a b; silent: a–b/);
+});
+
 test('an unknown node, step or function is refused with its line', async () => {
   for (const [step, expected] of [
     ['cut [:a], [:b, :z]', /bad\.drill\.exs:6: unknown node :z\. The nodes of this drill are :a and :b\./],
+    ['cut_link :a, :b', /bad\.drill\.exs:6: .*`cut_link` needs `version 5`/],
     ['explode :a', /bad\.drill\.exs:6: .*explode\/1 is neither a step nor a function of this file/],
     ['on :a, Shop.Votes.clam()', /bad\.drill\.exs:6: .*Shop\.Votes\.clam\/0, which is undefined/],
   ] as const) {

@@ -1,7 +1,7 @@
 /** The links of a scripted cluster: the script's cuts, and the frozen nodes that the others have dropped. */
 import { joinWithAnd } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
-import { hasLink } from '../../history/links';
+import { hasLink, type Link } from '../../history/links';
 import { isExclusive } from '../../oracles/drill/invariants';
 import { joinPeers } from '../discovery';
 import { isAlive } from '../member';
@@ -9,6 +9,7 @@ import { letNodesNoticeCut, silenceLinks } from '../partition';
 import type { Stage } from '../stage';
 import { drainLinks, fillLinks } from './backlog';
 import { StepError } from './nodes';
+import { disconnectIfStuck } from './protocol';
 
 type Sides = readonly (readonly Label[])[];
 
@@ -75,6 +76,7 @@ export class Network {
 
   async heal(): Promise<void> {
     if (!this.isCut) return;
+    const { silentLinks } = this.stage.cluster;
     this.#sides = [this.labels];
     this.#unaware = [];
     this.stage.cluster.silentLinks = [];
@@ -83,6 +85,7 @@ export class Network {
     this.#apply();
     if (this.#hasBacklog) await drainLinks(this.stage.cluster);
     this.#hasBacklog = false;
+    await this.#resync(silentLinks);
     await this.untilJoined();
   }
 
@@ -128,6 +131,23 @@ export class Network {
     await this.untilNoticed();
     if (this.#unaware.length > 0 || cluster.silentLinks.length > 0 || cluster.members.some(({ state }) => state === 'frozen')) return;
     await cluster.race(Promise.all(cluster.up.map((label) => joinPeers(cluster.member(label).node))));
+  }
+
+  /** Reconnects the healed links over which `:global` is stuck, so that the application is not blamed for names that never merge. */
+  async #resync(links: readonly Link[]): Promise<void> {
+    const { cluster } = this.stage;
+    if (links.length === 0 || cluster.members.some(({ state }) => state === 'frozen')) return;
+    await this.untilNoticed();
+    for (const [from, to] of links.flatMap(([one, other]): Link[] => [
+      [one, other],
+      [other, one],
+    ])) {
+      if (!cluster.up.includes(from) || !cluster.up.includes(to)) continue;
+      const asking = cluster.member(from).node.call(disconnectIfStuck, { peer: cluster.nameOf(to) }, connectionTimeoutMs);
+      if (!(await cluster.race(asking.catch(() => false)))) continue;
+      this.stage.step(`${from} reconnects to ${to}, because :global did not merge their names`);
+      await this.untilNoticed();
+    }
   }
 
   /** Whether `from` neither reaches `to` nor can tell. */

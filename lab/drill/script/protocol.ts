@@ -42,6 +42,7 @@ export type CallReply = { readonly down: string } | { readonly result: string | 
 export const runScript = request<{ waitMs: number }, ScriptOutcome>('Netsplit.Drill.Script', 'run');
 export const reply = request<{ to: string; reply: { value: unknown } }, null>('Netsplit.Drill.Script', 'reply');
 export const callClosure = request<{ closure: string }, CallResult>('Netsplit.Drill.Script.Remote', 'call');
+export const disconnectIfStuck = request<{ peer: string }, boolean>('Netsplit.Drill.Resync', 'disconnect_if_stuck');
 
 /** Sent for each script command. The process `from` blocks until it gets a `reply`. */
 export const commandEvent = event<{ from: string; command: Command }>('script_command');

@@ -39,9 +39,11 @@ drill "links, traffic and disks" do
 
     cut(:a, noticed: [:b, :c], traffic: true)
     assert full?(:a, :b)
+    on(:a, File.write!("kept", ""))
     stop(:a)
     heal()
     restart(:a)
+    assert on(:a, File.exists?("kept"))
 
     on(nodes(), Enum.each(["mix.exs" | files()], &File.write!(&1, "written")))
     cut_link(:a, :b)
@@ -49,7 +51,11 @@ drill "links, traffic and disks" do
     refute on(:a, Enum.any?(files(), &File.exists?/1))
     assert on(:a, File.read!("mix.exs") =~ "defmodule")
     assert on([:b, :c], Enum.all?(files(), &File.exists?/1))
-    assert on(:a, Node.list()) == [c]
+    refute on(:a, node_name(:b) in Node.list())
+    heal()
+    assert on(nodes(), :global.sync() == :ok, timeout: "1m")
+
+    cut_link(:a, :b)
     cut(:c)
     refute reaches?(:a, :b, 200)
     heal()

@@ -4,6 +4,8 @@ alias Shop.Votes
 
 def peers(node), do: on(node, length(Node.list(:connected)))
 
+def cut_link(one, other), do: {one, other}
+
 def assert_leader(expected) do
   for node <- running_nodes(), do: assert(on(node, Votes.leader()) == node_name(expected))
 end
@@ -16,6 +18,7 @@ drill "every fault" do
 
   steps timeout: "10m" do
     assert Enum.map(nodes(), &peers/1) == [2, 2, 2]
+    assert cut_link(:x, :y) == {:x, :y}
     tasks = for n <- 1..2, do: Task.async(fn -> on(:b, base + n) end)
     assert [41, answer] = Task.await_many(tasks, :infinity)
     refute match?({:error, _}, answer)
