@@ -1,10 +1,12 @@
 defmodule Netsplit.Source do
   @moduledoc "Parses and compiles the Elixir that the user writes in flags, race files and drill files."
 
+  alias Netsplit.Source.Modules
+
   @prelude_form_names [:alias, :import, :require, :use, :def, :defp, :@]
 
   @doc """
-  Parses a file without running it. Returns its prelude (aliases, imports, helpers), and as
+  Parses a file without running it. Returns its prelude (aliases, helpers, modules), and as
   `blocks` the result of `read.(form, version)` for every other form. The version defaults to 1
   and may be at most `latest`. `read` may call `invalid/2`.
   """
@@ -13,8 +15,7 @@ defmodule Netsplit.Source do
     {versions, forms} = Enum.split_with(forms(quoted!(text)), &match?({:version, _, [_]}, &1))
     version = Enum.reduce(versions, nil, &validate_version(&1, &2, latest)) || 1
 
-    {prelude, rest} =
-      Enum.split_with(forms, &match?({name, _, [_ | _]} when name in @prelude_form_names, &1))
+    {prelude, rest} = Enum.split_with(forms, &prelude?/1)
 
     %{
       prelude: source({:__block__, [], prelude}, line(List.first(prelude))),
@@ -23,6 +24,9 @@ defmodule Netsplit.Source do
   catch
     {:invalid, line, message} -> %{error: message, line: line}
   end
+
+  defp prelude?({name, _, [_ | _]}) when name in @prelude_form_names, do: true
+  defp prelude?(form), do: Modules.definition?(form)
 
   defp validate_version({:version, _, [given]} = form, earlier, latest) do
     version = Enum.find(1..latest, &(&1 == given))
@@ -82,10 +86,11 @@ defmodule Netsplit.Source do
 
   @doc "Encodes code for the CLI, which passes it back to `quoted/2`."
   @spec source(Macro.t(), pos_integer) :: map
-  def source(code, fallback) do
-    quoted = Base.encode64(:erlang.term_to_binary(code))
-    %{text: Macro.to_string(code), quoted: quoted, line: line(code, fallback)}
-  end
+  def source(code, fallback),
+    do: %{text: Macro.to_string(code), quoted: encode(code), line: line(code, fallback)}
+
+  @spec encode(Macro.t()) :: String.t()
+  def encode(code), do: Base.encode64(:erlang.term_to_binary(code))
 
   @spec line(Macro.t(), pos_integer) :: pos_integer
   def line(form, fallback \\ 1) do
@@ -114,6 +119,7 @@ defmodule Netsplit.Source do
 
   def quoted(%{text: text}, file), do: Code.string_to_quoted!(text, file: file)
 
+  @doc "Compiles a `defmodule` around the user's code, and the modules that this code defines."
   @spec compile(Macro.t(), Path.t()) ::
           {:ok, [{module, binary}]} | %{error: String.t(), line: term}
   def compile(code, file) do
@@ -121,7 +127,7 @@ defmodule Netsplit.Source do
 
     attempt = fn ->
       try do
-        {:ok, Code.compile_quoted(code, file)}
+        {:ok, Modules.compile!(code, file)}
       rescue
         error ->
           message = Map.get(error, :description) || Exception.message(error)

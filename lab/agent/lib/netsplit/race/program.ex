@@ -59,14 +59,17 @@ defmodule Netsplit.Race.Program do
     unload()
 
     with {:ok, modules} <- Source.compile(module, file) do
-      beam = Keyword.fetch!(modules, @module)
+      Pause.put(:scenario_modules, Keyword.keys(modules))
 
       code =
-        with {:ok, code} <- Rewrite.module(beam, Pause.get(:repos)), do: code, else: (_ -> beam)
+        :erlang.term_to_binary(for {module, beam} <- modules, do: {module, with_pauses(beam)})
 
       %{code: Base.encode64(code), names: Map.new(quoted, fn {k, code} -> {k, name(code)} end)}
     end
   end
+
+  defp with_pauses(beam),
+    do: with({:ok, code} <- Rewrite.module(beam, Pause.get(:repos)), do: code, else: (_ -> beam))
 
   defp closure(code), do: quote(do: fn -> Uses.marked(unquote(code)) end)
 
@@ -95,15 +98,26 @@ defmodule Netsplit.Race.Program do
   @spec load(%{code: String.t(), file: String.t() | nil}) :: nil
   def load(%{code: code, file: file}) do
     unload()
-    {:module, _} = :code.load_binary(@module, ~c"scenario", Base.decode64!(code))
-    Pause.put({:source, @module}, file && {file, false})
+    modules = :erlang.binary_to_term(Base.decode64!(code))
+    Pause.put(:scenario_modules, Keyword.keys(modules))
+
+    for {module, beam} <- modules do
+      :code.purge(module)
+      {:module, _} = :code.load_binary(module, ~c"scenario", beam)
+      written? = module == @module or Source.Modules.from_file?(module)
+      if written?, do: Pause.put({:source, module}, file && {file, false})
+    end
+
     nil
   end
 
+  # The next scenario may come from another file, which must not see the modules of this one.
   defp unload do
-    :code.purge(@module)
-    :code.delete(@module)
-    :code.purge(@module)
+    for module <- Pause.get(:scenario_modules, []) do
+      :code.purge(module)
+      :code.delete(module)
+      :code.purge(module)
+    end
   end
 
   @doc "Runs the setup. Its process lives on, so that the tables and processes that it owns do too."

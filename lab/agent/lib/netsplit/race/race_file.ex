@@ -39,7 +39,11 @@ defmodule Netsplit.Race.RaceFile do
   end
 
   defp race(form, _version, _limits),
-    do: invalid(form, ~s(expected `race "NAME" do … end`, `alias`, `import`, `require` or `def`))
+    do:
+      invalid(
+        form,
+        ~s(expected `race "NAME" do … end`, `alias`, `import`, `require`, `def` or `defmodule`)
+      )
 
   defp check_limit({key, _, arguments} = form, limits) when key in [:nodes, :switches] do
     limit = if key == :nodes, do: limits.raceNodes, else: limits.switches
