@@ -7,6 +7,10 @@ defmodule Netsplit.Drill.Text do
   @spec put_labels(%{String.t() => String.t()}) :: :ok
   def put_labels(labels), do: :persistent_term.put(__MODULE__, labels)
 
+  @doc "The label of each node, by its name."
+  @spec labels() :: %{String.t() => String.t()}
+  def labels, do: :persistent_term.get(__MODULE__)
+
   @spec node_label(node) :: String.t()
   def node_label(node) do
     name = Atom.to_string(node)

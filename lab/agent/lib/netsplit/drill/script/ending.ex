@@ -4,13 +4,19 @@ defmodule Netsplit.Drill.Script.Ending do
   script expects, or `:invalid` if the script itself is at fault.
   """
 
+  alias Netsplit.{Control, Source}
   alias Netsplit.Drill.{Script, Text}
 
   @type t :: %{required(:outcome) => :finished | :failed | :invalid, optional(atom) => term}
   @type kind :: :error | :exit | :throw
 
+  @doc "Creates the tables that the processes of a script share."
   @spec start() :: atom
-  def start, do: :ets.new(__MODULE__, [:named_table, :public])
+  def start do
+    Script.Answers.start()
+    Script.Outside.start()
+    :ets.new(__MODULE__, [:named_table, :public])
+  end
 
   @spec run_script(function) :: t
   def run_script(script) do
@@ -43,6 +49,22 @@ defmodule Netsplit.Drill.Script.Ending do
   def raise_as(ending, kind, reason, stack) do
     :ets.insert(__MODULE__, {reason, ending})
     :erlang.raise(kind, reason, stack ++ [{__MODULE__, :raise_as, 4, []}])
+  end
+
+  @doc """
+  Ends the script without a verdict, because the code at `site` checks nothing. The CLI is told at
+  once, so that a `rescue` cannot hide it. Code in a function is reported at the step that called it.
+  """
+  @spec refuse(String.t(), keyword) :: no_return
+  def refuse(reason, site) do
+    {:current_stacktrace, stack} = Process.info(self(), :current_stacktrace)
+    steps = Enum.filter(stack, fn {_, name, _, _} -> Atom.to_string(name) =~ "__drill__" end)
+    line = (site[:in_function] && script_line(steps)) || site[:line]
+    where = if line != site[:line], do: " in line #{site[:line]}"
+    ending = invalid("`#{site[:text]}`#{where} #{reason}", %{line: line})
+    Control.emit(:script_refused, ending)
+    error = ArgumentError.exception(ending.text)
+    if Script.Outside.here?(), do: raise_as(ending, :error, error, []), else: raise(error)
   end
 
   @doc "Raises what the expression of an `on` raised on its node."
@@ -78,15 +100,17 @@ defmodule Netsplit.Drill.Script.Ending do
   defp classify(:error, %ExUnit.AssertionError{} = error, _, site),
     do: failed_assertion(error, site)
 
-  defp classify(:error, {:badmatch, value}, [{Netsplit.Drill.Expressions, _, _, _} | _], site),
-    do:
-      failed(
-        "the pattern does not match #{short_text(value)}",
-        ["right: #{short_text(value)}"],
-        site
-      )
+  defp classify(:error, {:badmatch, value} = reason, [{module, _, _, _} | _] = stack, site) do
+    text = short_text(value)
 
-  defp classify(kind, reason, stack, site) do
+    if in_file?(module),
+      do: failed("the pattern does not match #{text}", ["right: #{text}"], site),
+      else: faulty_script(:error, reason, stack, site)
+  end
+
+  defp classify(kind, reason, stack, site), do: faulty_script(kind, reason, stack, site)
+
+  defp faulty_script(kind, reason, stack, site) do
     advice = "Correct the script; only code inside `on` runs on a node."
     invalid("#{Text.failure(kind, reason, stack)}. #{advice}", site)
   end
@@ -103,7 +127,11 @@ defmodule Netsplit.Drill.Script.Ending do
   defp failed_assertion(error, site) do
     absent = ExUnit.AssertionError.no_value()
     [summary | more] = error.message |> to_string() |> String.split("\n")
-    code = if error.expr != absent, do: "`#{Text.one_line(Macro.to_string(error.expr))}`"
+
+    code =
+      if error.expr != absent,
+        do: "`#{Text.one_line(Macro.to_string(Script.Watch.written(error.expr)))}`"
+
     # In a match, `left` is the syntax tree of the pattern.
     left = if is_atom(error.context), do: error.left, else: absent
     arguments = if is_list(error.args), do: Enum.map(error.args, &{:argument, &1}), else: []
@@ -119,9 +147,12 @@ defmodule Netsplit.Drill.Script.Ending do
 
   defp short_text(value), do: Text.shorten(Text.value(value))
 
+  defp in_file?(module),
+    do: module == Netsplit.Drill.Expressions or Source.Modules.from_file?(module)
+
   defp script_line(stack) do
     Enum.find_value(stack, fn
-      {Netsplit.Drill.Expressions, _, _, location} -> location[:line]
+      {module, _, _, location} -> in_file?(module) && location[:line]
       _other -> nil
     end)
   end

@@ -4,6 +4,7 @@ defmodule Netsplit.Drill.Script.Macros do
   """
 
   alias Netsplit.Drill.{Script, Text}
+  alias Netsplit.Drill.Script.{Origin, Watch}
 
   @steps [nodes: 0, running_nodes: 0, node_name: 1, heal: 0, shift_clock: 2] ++
            [kill: 1, stop: 1, restart: 1, freeze: 1, thaw: 1] ++
@@ -52,7 +53,7 @@ defmodule Netsplit.Drill.Script.Macros do
   # Adds a runtime check for a forgotten `on`. A condition that uses no variable, helper or step
   # cannot depend on any node.
   defp with_node_check(check, condition, caller) do
-    parts = Enum.to_list(Macro.prewalker(condition))
+    parts = Enum.to_list(Macro.prewalker(Watch.written(condition)))
     modules = for {:., _, [{:__aliases__, _, _} = module, _]} <- parts, do: module
 
     if modules == [] or Enum.any?(parts, &uses_script?(&1, caller)) do
@@ -113,13 +114,13 @@ defmodule Netsplit.Drill.Script.Macros do
     do: quote_call_site(code, caller)
 
   defp quote_call_site(code, caller) do
-    text = Enum.map_join(Netsplit.Source.forms(code), "; ", &Macro.to_string/1)
+    text = Enum.map_join(Netsplit.Source.forms(Watch.written(code)), "; ", &Macro.to_string/1)
     Macro.escape(%{line: caller.line, text: Text.one_line(text)})
   end
 
   defp quote_assertion(name, arguments, caller) do
     call = assertion_call(name, arguments, caller)
-    parts = Enum.to_list(Macro.prewalker(arguments))
+    parts = Enum.to_list(Macro.prewalker(Watch.written(arguments)))
 
     variables =
       for {name, _, nil} <- parts, Macro.Env.has_var?(caller, {name, nil}), uniq: true do
@@ -137,24 +138,32 @@ defmodule Netsplit.Drill.Script.Macros do
     quote(do: Script.held(unquote(call), unquote(caller.line)))
   end
 
-  defp assertion_call(name, [code | message] = arguments, caller)
-       when name in [:assert, :refute] do
-    if ex_unit_explains?(code) do
-      ex_unit_call(name, arguments, caller)
+  defp assertion_call(name, [code | message], caller) when name in [:assert, :refute] do
+    written = Watch.written(code)
+    shown = Macro.escape({name, [], [written]})
+
+    if ex_unit_explains?(written) and Origin.of(written, []) != :list do
+      call = ex_unit_call(name, [Watch.open(code, caller) | message], caller)
+      if matches_list?(written), do: call, else: answers_call(:check_each, [call, shown], caller)
     else
-      arguments = [name, code, Macro.escape({name, [], [code]}) | message]
-      {{:., [], [Script.Answers, :check]}, [line: caller.line], arguments}
+      answers_call(:check, [name, code, shown | message], caller)
     end
   end
 
   defp assertion_call(name, arguments, caller), do: ex_unit_call(name, arguments, caller)
+
+  defp matches_list?({:=, _, [{_variable, _, nil}, value]}), do: matches_list?(value)
+  defp matches_list?(code), do: match?({:=, _, _}, code)
+
+  defp answers_call(name, arguments, caller),
+    do: {{:., [], [Script.Answers, name]}, [line: caller.line], arguments}
 
   # Whether to leave the assertion to ExUnit, which shows the operands of these forms and binds
   # the variables of a match.
   defp ex_unit_explains?({{:., _, [_module, _function]}, _, _}), do: true
 
   defp ex_unit_explains?({name, _, [_, _]}) when is_atom(name),
-    do: name == :match? or (name != :|> and Macro.operator?(name, 2))
+    do: name == :match? or (name not in [:|>, :&&, :||, :and, :or] and Macro.operator?(name, 2))
 
   defp ex_unit_explains?(_code), do: false
 

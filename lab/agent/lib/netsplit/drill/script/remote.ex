@@ -1,7 +1,7 @@
 defmodule Netsplit.Drill.Script.Remote do
   @moduledoc "Runs the closure of an `on` on a node of the cluster."
 
-  alias Netsplit.Drill.{Evaluation, Places, Text}
+  alias Netsplit.Drill.{Evaluation, Places, Script, Text}
 
   @spec call(%{closure: String.t()}) :: map
   def call(%{closure: closure}) do
@@ -27,8 +27,14 @@ defmodule Netsplit.Drill.Script.Remote do
   @spec encode(term) :: String.t()
   def encode(term), do: Base.encode64(:erlang.term_to_binary(term))
 
+  @doc "A node's answer comes with its settings, which this passes on to `Script.Outside`."
   @spec decode(String.t()) :: term
-  def decode(text), do: :erlang.binary_to_term(Base.decode64!(text))
+  def decode(text) do
+    with {:returned, value, settings} <- :erlang.binary_to_term(Base.decode64!(text)) do
+      Script.Outside.note_settings(settings)
+      {:ok, value}
+    end
+  end
 
   defp run_closure(closure) do
     Process.put(__MODULE__, true)
@@ -37,8 +43,10 @@ defmodule Netsplit.Drill.Script.Remote do
     kind, reason -> {kind, reason, __STACKTRACE__}
   end
 
-  defp to_reply({:ok, value} = result),
-    do: %{outcome: :returned, answer: Text.shorten(Text.value(value)), result: encode(result)}
+  defp to_reply({:ok, value}) do
+    result = encode({:returned, value, Script.Outside.settings()})
+    %{outcome: :returned, answer: Text.shorten(Text.value(value)), result: result}
+  end
 
   defp to_reply({kind, reason, stack} = result) do
     reply = %{outcome: :raised, answer: Text.failure(kind, reason, stack), result: encode(result)}

@@ -2,6 +2,7 @@ defmodule Netsplit.Drill.Script.Syntax do
   @moduledoc "Reads the `steps` of a drill file, without running any of it."
 
   alias Netsplit.Drill.Script
+  alias Netsplit.Drill.Script.{Origin, Watch}
   alias Netsplit.Source
 
   @unit_ms %{"ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000}
@@ -51,7 +52,7 @@ defmodule Netsplit.Drill.Script.Syntax do
     expects? = &(is_atom(&1) or is_number(&1) or is_binary(&1) or match?({:^, _, _}, &1))
 
     if is_list(pattern) or Enum.any?(Macro.prewalker(pattern), expects?),
-      do: quote(do: Script.held(unquote(match), unquote(meta[:line]))),
+      do: quote(do: unquote(Script).held(unquote(match), unquote(meta[:line]))),
       else: match
   end
 
@@ -68,15 +69,31 @@ defmodule Netsplit.Drill.Script.Syntax do
       own = Enum.flat_map(forms, &defined_functions/1)
       newer = if steps.version < 5, do: steps_of_version_5(), else: []
 
+      {modules, others} = Enum.split_with(forms, &Source.Modules.definition?/1)
+      known = for {{_name, _arity}, _} = function <- Origin.learn(others, []), do: function
+
+      watched =
+        for form <- forms,
+            do:
+              if(form in modules,
+                do: prepare_module(form, newer),
+                else: watch_function(form, known)
+              )
+
       code =
         quote do
           require ExUnit.Assertions
-          import Script.Macros, except: unquote(Enum.uniq(own ++ newer)), warn: false
-          unquote_splicing(forms)
+          require Watch
+          unquote(quote_import(own ++ newer))
+          unquote_splicing(watched)
         end
 
-      prelude = %{prelude | quoted: Source.source(code, 1).quoted}
-      %{prelude: prelude, blocks: Enum.map(drills, &put_requirements(&1, forms))}
+      prelude = %{prelude | quoted: Source.encode(code)}
+
+      %{
+        prelude: prelude,
+        blocks: Enum.map(drills, &watch_steps(put_requirements(&1, forms), known))
+      }
     else
       file
     end
@@ -84,13 +101,48 @@ defmodule Netsplit.Drill.Script.Syntax do
 
   def import_steps(error), do: error
 
+  defp quote_import(except),
+    do: quote(do: import(Script.Macros, except: unquote(Enum.uniq(except)), warn: false))
+
+  # A module can use the steps too, except those whose names it defines.
+  defp prepare_module(module, newer) do
+    module
+    |> Source.Modules.prepend(fn definition ->
+      quote_import(Enum.flat_map(Macro.prewalker(definition), &defined_functions/1) ++ newer)
+    end)
+    |> Macro.postwalk(&if(imports_ex_unit?(&1), do: nil, else: &1))
+    |> watch_function([])
+  end
+
+  defp watch_function({kind, meta, [head, body]} = form, known) when kind in [:def, :defp],
+    do: {kind, meta, [head, Watch.wrap(body, known: Origin.learn(form, known), judged: false)]}
+
+  defp watch_function({kind, meta, parts}, known) when kind in [:defmodule, :defimpl, :__block__],
+    do: {kind, meta, watch_function(parts, known)}
+
+  defp watch_function({:do, body}, known), do: {:do, watch_function(body, known)}
+
+  defp watch_function(forms, known) when is_list(forms),
+    do: Enum.map(forms, &watch_function(&1, known))
+
+  defp watch_function(other, _known), do: other
+
+  defp watch_steps(%{steps: %{expression: source}} = drill, known) do
+    code = Source.quoted(source, "")
+    watched = Watch.wrap(code, known: Origin.learn(code, known), judged: false)
+    put_in(drill.steps.expression.quoted, Source.encode(watched))
+  end
+
+  defp watch_steps(drill, _known), do: drill
+
   defp imports_ex_unit?(form),
     do: match?({:import, _, [{:__aliases__, _, [:ExUnit, :Assertions]} | _]}, form)
 
   defp defined_functions({kind, meta, [{:when, _, [head | _]} | _]}),
     do: defined_functions({kind, meta, [head]})
 
-  defp defined_functions({kind, _, [{name, _, parameters} | _]}) when kind in [:def, :defp] do
+  defp defined_functions({kind, _, [{name, _, parameters} | _]})
+       when kind in [:def, :defp, :defmacro, :defmacrop, :defdelegate] and is_atom(name) do
     parameters = List.wrap(parameters)
     required = Enum.count(parameters, &(not match?({:\\, _, _}, &1)))
     for arity <- required..length(parameters), do: {name, arity}
