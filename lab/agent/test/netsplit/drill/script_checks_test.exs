@@ -226,9 +226,12 @@ defmodule Netsplit.Drill.ScriptChecksTest do
            Agent.stop(:notes)
            table = :ets.new(:notes, [])
            assert :ets.lookup(table, 1) == []
+           if found = Enum.find(roles, fn role -> role == :leader end), do: :ok
+           :ok = (kept = case found do seen -> seen && :ok end)
+           assert (for later <- [1], do: later) == [1] and {found, kept} == {:leader, :ok}
            send(self(), {:n, 1})
            assert_receive {:n, n} when n > 0
-           assert (for <<byte::8 <- "ab">>, <<c <- "c">>, x = byte + c, into: %{}, do: {x, -1}) != %{}
+           assert (for byte <- ~c"ab", x = byte + 1, into: %{}, do: {x, -1}) != %{}
            assert %{%URI{port: n} | host: "h#{n + 1}"}.host == "h2"
            assert <<n + 1::size(8), "a">> == <<2, ?a>>
            assert Enum.map([2], &(&1 / 2)) == [1.0]

@@ -135,7 +135,11 @@ defmodule Netsplit.Drill.Script.Macros do
     call =
       if name in [:assert, :refute], do: with_node_check(call, hd(arguments), caller), else: call
 
-    quote(do: Script.held(unquote(call), unquote(caller.line)))
+    # As an argument, `assert_receive` would bind variables that Elixir 1.19 confuses with later ones.
+    quote do
+      value = unquote(call)
+      Script.held(value, unquote(caller.line))
+    end
   end
 
   defp assertion_call(name, [code | message], caller) when name in [:assert, :refute] do
