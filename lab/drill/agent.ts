@@ -2,6 +2,7 @@
 
 import type { DrillHistory, Invariant, Label, Look, NodeReport, Observation, ObservedValue } from '../history/drill';
 import type { Place } from '../history/place';
+import type { ResultClass } from '../history/result';
 import type { CallOutcome } from '../history/traffic';
 import type { Clause, Version } from '../history/versions';
 import { event, type NoArgument, request } from '../nodes/protocol';
@@ -56,6 +57,7 @@ export interface AgentOutcome extends CallOutcome {
 export interface WriteOutcome {
   readonly acknowledged: boolean;
   readonly answer?: string;
+  readonly class?: ResultClass;
   readonly place?: Place;
 }
 

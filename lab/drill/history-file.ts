@@ -14,6 +14,7 @@ import type {
 } from '../history/drill';
 import type { Link } from '../history/links';
 import type { Place } from '../history/place';
+import { withResultClasses } from './older-results';
 import { SecretMasker } from './secrets';
 import {
   array,
@@ -73,6 +74,14 @@ const observation: Validator<Observation> = unionByField<Observation>({
   error: object({ error: string }),
 });
 
+const resultClass = optional(
+  object({
+    kind: oneOf('ok', 'error', 'no', 'nothing', 'tag', 'value', 'raised', 'unanswered'),
+    cause: optional(oneOf('undelivered', 'unavailable', 'missing', 'invalid', 'postponed')),
+    wrapped: optional(boolean),
+  }),
+);
+
 const process: Validator<Process> = object({
   module: string,
   place: optionalPlace,
@@ -92,7 +101,7 @@ const look: Validator<Look> = object({
   unread: strings,
   tooling: optional(strings),
   observed: optional(observation),
-  unmet: optional(array(object({ name: string, answer: string }))),
+  unmet: optional(array(object({ name: string, answer: string, class: resultClass }))),
 });
 
 const report = taggedUnion<NodeReport, 'kind'>('kind', {
@@ -118,7 +127,14 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     since: time,
     node: string,
     outcomes: array(
-      object({ call: safeInteger, key: safeInteger, error: optional(string), place: optionalPlace, isTrue: optional(boolean) }),
+      object({
+        call: safeInteger,
+        key: safeInteger,
+        error: optional(string),
+        class: resultClass,
+        place: optionalPlace,
+        isTrue: optional(boolean),
+      }),
     ),
   }),
   disagreement: object({ at: time, call: safeInteger }),
@@ -144,6 +160,7 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     value: number,
     outcome: oneOf('acknowledged', 'indeterminate'),
     answer: optional(string),
+    class: resultClass,
     place: optionalPlace,
   }),
   'script-call': object({
@@ -154,6 +171,7 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     place,
     outcome: oneOf('returned', 'raised', 'unanswered'),
     answer: string,
+    class: resultClass,
     origin: optionalPlace,
   }),
   'script-end': object({
@@ -169,7 +187,11 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
 
 const timeline: Validator<Timeline> = object({
   repetition: safeInteger,
-  events: refine(array(event), (events) => events.every(({ at }, index) => at >= (events[index - 1]?.at ?? 0)), 'in the order of time'),
+  events: refine(
+    array((value) => withResultClasses(event(value))),
+    (events) => events.every(({ at }, index) => at >= (events[index - 1]?.at ?? 0)),
+    'in the order of time',
+  ),
 });
 
 const invariant: Validator<Invariant> = object({

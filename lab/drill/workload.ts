@@ -61,12 +61,12 @@ export class Workload {
 
   async #write({ node }: Member): Promise<void> {
     const [since, value] = [this.cluster.now(), this.nextValue()];
-    const { acknowledged, answer, place } = await node
+    const { acknowledged, ...failure } = await node
       .call(write, { i: value, timeoutMs: writeTimeoutMs }, replyTimeoutMs)
       .catch((): WriteOutcome => ({ acknowledged: false, answer: noReplyAnswer }));
     if (acknowledged) this.acknowledged.set(node.label, since);
-    else this.lastAnswer = answer;
+    else this.lastAnswer = failure.answer;
     const outcome = acknowledged ? 'acknowledged' : 'indeterminate';
-    this.cluster.record({ type: 'write', since, node: node.label, value, outcome, ...(answer && { answer }), ...(place && { place }) });
+    this.cluster.record({ type: 'write', since, node: node.label, value, outcome, ...failure });
   }
 }

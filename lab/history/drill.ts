@@ -1,6 +1,7 @@
 /** The record of a drill's actions and observations: plain data, and the input of the oracles, the reports and the picture. */
 import type { Link } from './links';
 import type { Place } from './place';
+import type { ResultClass } from './result';
 import type { ScriptCall, ScriptEnd } from './script';
 import type { CallOutcome, CallOutline, Exploration, ProcessState } from './traffic';
 import type { Deploy, Version } from './versions';
@@ -123,7 +124,7 @@ export interface Look {
    */
   readonly observed?: Observation;
   /** The `eventually` invariants that are not true, each with its result or error. Evaluated at the same times as `observed`. */
-  readonly unmet?: readonly { readonly name: string; readonly answer: string }[];
+  readonly unmet?: readonly { readonly name: string; readonly answer: string; readonly class?: ResultClass }[];
 }
 
 /** An event on a node, from OTP's log, a process monitor or, in a deploy, a hook for failed jobs and remote calls. */
@@ -235,6 +236,8 @@ export type DrillEvent = { readonly at: number } & (
       readonly value: number;
       readonly outcome: 'acknowledged' | 'indeterminate';
       readonly answer?: string;
+      /** The class of `answer`, unless that is `noReplyAnswer`. */
+      readonly class?: ResultClass;
       readonly place?: Place;
     }
   /**

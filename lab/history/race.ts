@@ -1,4 +1,5 @@
 /** The recorded runs of one race scenario: plain data, and the input of the oracles and the reports. Types only. */
+import type { ResultClass } from './result';
 
 export type Side = 'a' | 'b';
 
@@ -25,7 +26,8 @@ export interface Frame {
 }
 
 export type Answer =
-  | { readonly value: Term }
+  /** Only the lab's own reading of in-memory state has no `class`. */
+  | { readonly value: Term; readonly class?: ResultClass }
   /** `raised` is the exception's module, `exit` or `throw`. */
   | { readonly raised: string; readonly message: string; readonly stack: readonly Frame[] }
   | { readonly timeout: true };

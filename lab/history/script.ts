@@ -1,5 +1,6 @@
 /** The timeline events of a drill's `steps` script. */
 import type { Place } from './place';
+import type { ResultClass } from './result';
 
 /** The label of the VM that runs the script, which is not a member of the cluster. */
 export const scriptLabel = 'script';
@@ -15,6 +16,8 @@ export interface ScriptCall {
   readonly outcome: 'returned' | 'raised' | 'unanswered';
   /** The value, the error, or why there is neither. */
   readonly answer: string;
+  /** Set if the call returned. Absent in histories from older releases. */
+  readonly class?: ResultClass;
   /** Where the expression raised in the user's code. */
   readonly origin?: Place;
 }

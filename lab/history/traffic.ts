@@ -1,5 +1,6 @@
 /** The calls with which a drill creates state that could be lost, and the process states that it samples. Types only. */
 import type { Place } from './place';
+import type { ResultClass } from './result';
 import type { Version } from './versions';
 
 export interface CallOutline {
@@ -24,6 +25,8 @@ export interface CallOutcome {
   readonly key: number;
   /** Set if the call raised or exited, locally or on another node, or timed out (`no answer`). */
   readonly error?: string;
+  /** Set together with `error`. */
+  readonly class?: ResultClass;
   readonly place?: Place;
   /**
    * Whether the result looks like a claim of leadership: `true`, the node's own name, `:leader`, `:primary` or `:master`, also inside

@@ -89,13 +89,17 @@ function problemText(call: string, { run, actual }: RetryFailure, { fault }: Dam
   if (run.diedAfter === undefined) return `${call} is not idempotent, and Oban runs it again if it dies before it is acknowledged`;
   const dies = `if it dies ${durable ? `after ${describeDurableStep(durable)}` : 'halfway'}`;
   if (fault === 'done-twice') return `${call} does its work twice ${dies} and is retried`;
-  return `${call} stays half done ${dies}, since its retry ${retryAnswer(actual.answers.b, actual.resultTags.b, hide)} without finishing`;
+  return `${call} stays half done ${dies}, since its retry ${retryAnswer(run, actual, hide)} without finishing`;
 }
 
-function retryAnswer(answer: string, resultTag: string, hide: RedactSecrets): string {
-  const raised = /^\*\* \((.*)\)$/.exec(answer)?.[1];
+function retryAnswer(
+  { answers: { b } }: RetryFailure['run'],
+  { answers, resultTags }: RetryFailure['actual'],
+  hide: RedactSecrets,
+): string {
+  const raised = b && 'raised' in b && b.raised;
   if (raised) return raised === 'exit' || raised === 'throw' ? `${raised}s` : `raises ${raised}`;
-  const shown = [answer, resultTag.replace(', %{}', ', _')].map(hide).find(isShortPlainText);
+  const shown = [answers.b, resultTags.b.replace(', %{}', ', _')].map(hide).find(isShortPlainText);
   return shown === undefined || shown === '%{}' ? 'returns' : `returns \`${shown}\``;
 }
 

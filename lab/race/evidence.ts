@@ -1,7 +1,8 @@
 /** Summarizes a failing run as the `Evidence` from which `--fix` derives edits. Row values are not included. */
 import type { Evidence, ObservedCall, ObservedStep, ObservedTable } from '../../core/text/race-evidence';
 import type { Row, Table } from '../database/database';
-import type { Answer, History, Run, Side, Step } from '../history/race';
+import type { History, Run, Side, Step } from '../history/race';
+import { classOf, isError } from '../history/result';
 import { durableSteps } from '../oracles/race/durable';
 import { sides } from '../oracles/race/outcome';
 import { conditionsOf, expectsSeveralRows } from './conditions';
@@ -40,7 +41,7 @@ function callEvidence(
   isBlamed: (step: Step) => boolean,
 ): ObservedCall {
   const stepsIn = ({ steps }: Run) => steps.filter((step) => step.side === side);
-  const refused = serial.filter(({ answers }) => isError(answers[side]));
+  const refused = serial.filter(({ answers }) => isError(classOf(answers[side])));
   return {
     name: names[side],
     steps: stepsIn(run).flatMap((step) => stepEvidence(step, isBlamed(step))),
@@ -48,9 +49,6 @@ function callEvidence(
     writesAndFails: refused.some((each) => durableSteps(stepsIn(each)).some(({ step }) => step.store === 'sql')),
   };
 }
-
-export const isError = (answer: Answer | undefined): boolean =>
-  answer !== undefined && 'value' in answer && /^(?:\{"tuple":\[)?\{"atom":":error"\}/.test(JSON.stringify(answer.value));
 
 function operationKindOf({ store, effect, label }: Step): ObservedStep['does'] | undefined {
   if (store === 'mail' || store === 'provider' || store === 'pubsub') return effect === 'read' ? undefined : 'effect';

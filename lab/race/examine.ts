@@ -1,5 +1,6 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and keeps the failures to report. */
 import type { NodeCount, Run, Step, Store, Term } from '../history/race';
+import { classOf, isError } from '../history/result';
 import { earlyReadOf } from '../oracles/race/early-read';
 import { isHarmless, orderingTiesOf } from '../oracles/race/harm';
 import { nodesAgree } from '../oracles/race/nodes-agree';
@@ -326,6 +327,5 @@ function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded
 }
 
 function firstCallReturnsError({ order, answers }: Run): boolean {
-  const answer = answers[order === 'ab' ? 'a' : 'b'];
-  return answer !== undefined && 'value' in answer && /^(?:\{"tuple":\[)?\{"atom":":error"\}/.test(JSON.stringify(answer.value));
+  return isError(classOf(answers[order === 'ab' ? 'a' : 'b']));
 }

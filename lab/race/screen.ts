@@ -3,7 +3,8 @@
  * one call affects the other. A pair with `repeats` is kept if repeating its call hits a limit.
  */
 import { countWithNoun } from '../../core/text/words';
-import type { History, Run, Side } from '../history/race';
+import type { Answer, History, Run, Side } from '../history/race';
+import { classOf, isFailure } from '../history/result';
 import type { LabOptions } from '../lab';
 import { changesOf, isValueChange, rowChangesIn } from '../oracles/race/changes';
 import { outcomeNormalizerOf, sides } from '../oracles/race/outcome';
@@ -79,7 +80,7 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
     for (const order of ['b', 'ab'] as const) {
       const run = await trials.run({ nodes: nodeCountOf(scenario), order });
       trials.add([run]);
-      if (!firstSucceeds(trials.history, run)) return false;
+      if (!firstSucceeds(run)) return false;
     }
     return secondCallDependsOnFirst(trials.history);
   }
@@ -87,7 +88,7 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
   for (const order of ['ba', 'ab'] as const) {
     const run = await trials.run({ nodes: nodeCountOf(scenario), order });
     trials.add([run]);
-    if (!firstSucceeds(trials.history, run)) return false;
+    if (!firstSucceeds(run)) return false;
   }
   return dependsOnOrder(trials.history);
 }
@@ -113,10 +114,9 @@ async function scenarioBelowLimit({ repeats: _, ...scenario }: Scenario, most: n
 
 const firstSideOf = ({ order }: Run): Side => (order === 'ab' ? 'a' : 'b');
 
-export function firstSucceeds(history: History, run: Run): boolean {
-  const resultTag = outcomeNormalizerOf(history).of(run).resultTags[firstSideOf(run)];
+export function firstSucceeds(run: Run): boolean {
   return (
-    !/^(?:\*\* |(?:\{:ok, )?\{?:error\b)/.test(resultTag) &&
+    !isFailure(classOf(run.answers[firstSideOf(run)])) &&
     run.steps.some(({ side, effect }) => side === firstSideOf(run) && effect === 'write')
   );
 }
@@ -136,7 +136,13 @@ export function dependsOnOrder(history: History): boolean {
   // An update that merely finds its row deleted does not count: no business rule links the two calls.
   const run = asSecond[loser];
   const deletes = rowChangesIn(run, history).some((change) => !isValueChange(change) && change.got < change.wanted);
-  return !(deletes && /^(?:nil$|\{:error, :not_found\}|\*\* \([\w.]*(?:NoResults|NotFound|Stale))/.test(outcomes.of(run).answers[loser]));
+  return !(deletes && findsNoRow(run.answers[loser]));
+}
+
+function findsNoRow(answer: Answer | undefined): boolean {
+  if (answer && 'raised' in answer) return /NoResults|NotFound|Stale/.test(answer.raised);
+  const result = classOf(answer);
+  return result?.kind === 'nothing' || result?.cause === 'missing';
 }
 
 /** Whether call `b` returns or writes something different after `a` than alone. `history` must contain both runs. */

@@ -5,10 +5,10 @@
  */
 import { truncateLine } from '../../core/text/words';
 import type { History, Side } from '../history/race';
+import { hasRaised, isFailure, isFalse, isSuccess, mayBeRefusal } from '../history/result';
 import { sides } from '../oracles/race/outcome';
 import { changeOfBehaviour } from '../race/proof/behaviour';
 import type { FailureKind } from '../race/scenario';
-import { isFalse, isNonSuccessTag, isRefusal, isSuccess } from './answers';
 import { type Effect, effectOf } from './race-effects';
 import type { BehaviourChanges, Check, VerdictReason } from './result';
 
@@ -60,11 +60,11 @@ const hasFailureOfKind = ({ failures }: Check, kind: FailureKind): boolean => fa
 const shortAnswer = ({ answer }: Effect): string => truncateLine(answer, 80);
 
 function isNewlyRefused(was: Effect, is: Effect): boolean {
-  if (isRefusal(was.answer) || is.answer === was.answer) return false;
-  if (isRefusal(is.answer) || (isFalse(is.answer) && isSuccess(was.answer))) return true;
+  if (isFailure(was.class) || is.answer === was.answer) return false;
+  if (isFailure(is.class) || (isFalse(is.class) && isSuccess(was.class))) return true;
   // An ambiguous result such as `:busy` is a refusal only if the call is not seen to change state. Even then it is none if the old call
   // also changed nothing and returned such a tag.
-  return isNonSuccessTag(is.answer) && !(is.hasState && is.acts) && (was.acts || !isNonSuccessTag(was.answer));
+  return mayBeRefusal(is.class) && !(is.hasState && is.acts) && (was.acts || !mayBeRefusal(was.class));
 }
 
 function changeWhenRunAlone(
@@ -75,13 +75,13 @@ function changeWhenRunAlone(
 ): BehaviourChange | undefined {
   // A new atom may be a renamed success (`:acquired`) or a refusal (`:busy`). With no state to compare, take it as a success if the call is
   // refused with a different result when it runs second.
-  const isRenamed = !is.hasState && !isRefusal(is.answer) && !isFalse(is.answer) && second !== undefined && isNewlyRefused(is, second);
+  const isRenamed = !is.hasState && !isFailure(is.class) && !isFalse(is.class) && second !== undefined && isNewlyRefused(is, second);
   if (isNewlyRefused(was, is) && !isRenamed)
     return { kind: 'loss', message: `call ${side} alone returned ${shortAnswer(was)}, and is now refused: ${shortAnswer(is)}.` };
   // If the old call returned an error, a missing write is usually fine: the fix may now roll it back. Report it only if the race seems to
   // have been about that write, such as a counter of failed logins.
-  const isWriteRaced = hasFailureOfKind(old, 'state') && formerSecond?.answer === was.answer && !was.answer.startsWith('** ');
-  const lost = isRefusal(was.answer) && !isWriteRaced ? undefined : lostWrite(was, is);
+  const isWriteRaced = hasFailureOfKind(old, 'state') && formerSecond?.answer === was.answer && !hasRaised(was.class);
+  const lost = isFailure(was.class) && !isWriteRaced ? undefined : lostWrite(was, is);
   return lost ? { kind: 'worse', message: `call ${side} alone no longer ${lost}.` } : undefined;
 }
 
@@ -102,8 +102,8 @@ function changeWhenRunSecond(side: Side, former: CallEffects, present: CallEffec
     kind,
     message: `after the other call, call ${side} ${predicate}`,
   });
-  const wasRefused = isRefusal(was.answer) || isNewlyRefused(former.alone, was);
-  const isNowRefused = isRefusal(is.answer) || isNewlyRefused(present.alone, is);
+  const wasRefused = isFailure(was.class) || isNewlyRefused(former.alone, was);
+  const isNowRefused = isFailure(is.class) || isNewlyRefused(present.alone, is);
   // A new refusal counts only if the race failed on the old version. If it passed, every order may have had the same bug, such as inserting
   // a duplicate, and then refusing the second call is the fix.
   const hasFailed = old.status === 'failed';
@@ -111,7 +111,7 @@ function changeWhenRunSecond(side: Side, former: CallEffects, present: CallEffec
     if (isNowRefused) return change('loss', `returned ${shortAnswer(was)}, and is now refused: ${shortAnswer(is)}.`);
     if (!is.acts) return change('worse', 'succeeds, but no longer changes any state.');
   }
-  const onlyRaised = was.answer.startsWith('** ') || (hasFailed && old.failures.every(({ rule }) => rule === 'race-call-fails'));
+  const onlyRaised = hasRaised(was.class) || (hasFailed && old.failures.every(({ rule }) => rule === 'race-call-fails'));
   const mayBeIdempotent = !is.acts && (old.acceptsAnswers || onlyRaised);
   if (isNowRefused || mayBeIdempotent || was.answer === former.alone.answer) return undefined;
 

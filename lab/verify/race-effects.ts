@@ -1,11 +1,13 @@
 /** Derives a call's return value and state changes from the serial runs of a race. */
 import type { History, Run, Side, Term } from '../history/race';
+import type { ResultClass } from '../history/result';
 import { type Outcome, outcomeNormalizerOf } from '../oracles/race/outcome';
 import { createSecretMasker } from '../oracles/race/secrets';
 
 /** The return value and state changes of the last call in a serial run. */
 export interface Effect {
   readonly answer: string;
+  readonly class: ResultClass | undefined;
   /** The answer without its details, such as `{:ok, _}`. */
   readonly shape: string;
   /** The subset of `columns` that the call changed, as `table.column`. Excludes `updated_at`. */
@@ -44,7 +46,17 @@ export function effectOf(history: History, side: Side, isSecond: boolean): Effec
   const acts = hasState ? changesObserved || written.length > 0 : mayWrite;
   const hide = createSecretMasker(history.runs);
   const parts = new Map(changedParts(bases, runs).map(([path, isChanged]) => [hide(path), isChanged]));
-  return { answer: hide(to.answers[side]), shape: to.resultTags[side], written, columns, changesObserved, parts, hasState, acts };
+  return {
+    answer: hide(to.answers[side]),
+    class: to.classes[side],
+    shape: to.resultTags[side],
+    written,
+    columns,
+    changesObserved,
+    parts,
+    hasState,
+    acts,
+  };
 }
 
 /** The values of each `table.column`, as one text. */

@@ -2,6 +2,7 @@
 import type { DrillFailure } from '../drill/result';
 import type { Place } from '../history/place';
 import type { History } from '../history/race';
+import type { ResultClass } from '../history/result';
 import type { TestResult } from '../race/proof/suite';
 import type { RaceFailure } from '../race/result';
 import type { Stop } from '../stop';
@@ -23,7 +24,7 @@ export interface ScriptCall {
   /** The name of the called function, or else the text of the whole expression. */
   readonly callee: string;
   readonly answer: string;
-  readonly hasReturned: boolean;
+  readonly class: ResultClass | undefined;
   /**
    * The calling node's side: `whole` if it reaches all nodes, `larger` if it reaches a majority, otherwise `smaller`. `unnoticed` means
    * that the node was not told of a cut by a closed connection, so any call may time out.

@@ -1,6 +1,6 @@
 /** Distinguishes a refusal that a scripted drill expects, such as a second attempt to take a held lock, from a loss of availability. */
 import { truncateLine } from '../../core/text/words';
-import { isNonSuccessTag, isRefusal, isSuccess } from './answers';
+import { isFailure, isOutage, isSuccess, mayBeRefusal } from '../history/result';
 import type { ScriptCall } from './result';
 
 interface Refusal {
@@ -10,18 +10,13 @@ interface Refusal {
 
 type Calls = readonly ScriptCall[];
 
-/** Matches errors that mean the service was unavailable, as opposed to the request being invalid. */
-const outageErrorPattern =
-  /unavailable|unreachable|quorum|majority|minority|partition|timeout|node_?down|noconnection|disconnected|degraded|replica|no_leader|read_only/;
-
 /**
  * Returns a refusal of `callee` in the new version's run where it succeeded in the old one. `hasFailed` is whether the old version failed
  * the drill.
  */
 export function newRefusal(callee: string, before: Calls, after: Calls, hasFailed: boolean): Refusal | undefined {
-  const wasTagged = before.some((call) => call.callee === callee && isSuccess(call.answer));
-  const succeeds = (call: ScriptCall) =>
-    call.callee === callee && call.hasReturned && !isRefusal(call.answer) && !(wasTagged && isNonSuccessTag(call.answer));
+  const wasTagged = before.some((call) => call.callee === callee && isSuccess(call.class));
+  const succeeds = (call: ScriptCall) => call.callee === callee && !isFailure(call.class) && !(wasTagged && mayBeRefusal(call.class));
   const successes = before.filter(succeeds);
   const refusals = (['whole', 'larger'] as const).flatMap((side) => {
     const calls = after.filter((call) => call.callee === callee && call.side === side);
@@ -38,7 +33,7 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
     const where = side === 'larger' ? 'on the larger side' : 'without a fault';
     return {
       message: `${callee} succeeded ${where}, and is now refused: ${truncateLine(last.answer, 80)}.`,
-      isLoss: !isExplained || !last.hasReturned || outageErrorPattern.test(last.answer),
+      isLoss: !isExplained || isOutage(last.class),
     };
   });
   return refusals.find(({ isLoss }) => isLoss) ?? refusals[0];

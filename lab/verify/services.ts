@@ -73,7 +73,7 @@ export function scriptCallsIn({ events }: Timeline, nodes: number): readonly Scr
       calls.push({
         callee: calledFunctionName(event.text),
         answer: event.answer,
-        hasReturned: event.outcome === 'returned',
+        class: event.outcome === 'returned' ? event.class : { kind: event.outcome },
         side: sideOf(event.node),
       });
   }

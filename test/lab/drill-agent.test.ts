@@ -353,8 +353,13 @@ describe('the agent of a drill', { concurrency: true }, () => {
           '{:timeout, :a}',
           '{:aborted, :a}',
           '{:badrpc, :nodedown}',
-        ])
-          assert.deepEqual(await write(code), { acknowledged: false, answer: code });
+          '{:ok, {:error, 1}}',
+        ]) {
+          const { class: result, ...outcome } = await write(code);
+          assert.deepEqual(outcome, { acknowledged: false, answer: code });
+          assert.equal(result?.kind, { nil: 'nothing', false: 'no' }[code] ?? 'error');
+        }
+        assert.deepEqual((await write('exit(:no)')).class, { kind: 'raised' });
         assert.equal((await write('raise "no"')).answer, '(RuntimeError) no');
         assert.equal((await write('Process.exit(self(), :kill)')).answer, '(exit) killed');
         assert.equal((await write('Process.sleep(:infinity)', 1)).answer, 'no answer within 1 ms');

@@ -182,6 +182,8 @@ test('an invalid scenario is inconclusive with a reason, and other scenarios sti
     'calls without shared state': ['a 1 + 1', /share no state/],
     'calls on different tables': ['a :ets.insert(:left, {1})\nb :ets.insert(:right, {1})', /share no state/],
     'calls that both fail': ['a {:error, :ets.lookup(:left, 1)}', /both calls return an error/],
+    'calls that fail in a transaction': ['a {:ok, {:error, :ets.lookup(:left, 1)}}', /both calls return an error/],
+    'calls that are aborted': ['a {:aborted, :ets.lookup(:left, 1)}', /both calls return an error/],
     'a call that waits for ever': ['a Process.sleep(:infinity)', /did not return within 2 s/],
     'a call that computes for ever': ['a Enum.count(Stream.cycle([1]))', /did not return within 2 s/],
     'too many steps': ['a for(i <- 1..50, do: :ets.lookup(:left, i))', /more than 40 steps\. .*--max-steps/],

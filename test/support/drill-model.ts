@@ -1,5 +1,6 @@
 /** Simulates a correct application under a drill, to produce histories. A `PlantedBug` makes it misbehave in the last scenario. */
 import fc from 'fast-check';
+import { classOfPrinted } from '../../lab/drill/older-results';
 import type {
   DrillEvent,
   DrillHistory,
@@ -168,7 +169,16 @@ export class Cluster {
   /** Emits a write that fails with `answer` from each of `nodes`, every 200 ms for `ms` milliseconds. */
   failWrites(ms: number, answer: string, nodes = this.up): void {
     for (const end = this.at + ms; this.at < end; this.at += 200)
-      for (const node of nodes) this.emit({ type: 'write', since: this.at, node, value: ++this.counter, outcome: 'indeterminate', answer });
+      for (const node of nodes)
+        this.emit({
+          type: 'write',
+          since: this.at,
+          node,
+          value: ++this.counter,
+          outcome: 'indeterminate',
+          answer,
+          class: classOfPrinted(answer),
+        });
   }
 
   run(looks: number): void {

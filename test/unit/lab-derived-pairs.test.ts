@@ -14,6 +14,7 @@ import type { CallEvent, RecordedEvent } from '../../lab/race/from-tests/recordi
 import { withValues } from '../../lab/race/from-tests/setup-source';
 import type { Scenario } from '../../lab/race/scenario';
 import { dependsOnOrder, firstSucceeds } from '../../lab/race/screen';
+import { returnedError as error } from '../support/results';
 
 const tables = {
   teams: ['id'],
@@ -250,7 +251,6 @@ test('ids are substituted in encoded Erlang terms and in source text', () => {
 });
 
 const ok: Answer = { value: { atom: ':ok' } };
-const error = (reason: string): Answer => ({ value: { tuple: [{ atom: ':error' }, { atom: `:${reason}` }] } });
 const raised = (name: string, message = ''): Answer => ({ raised: name, message, stack: [] });
 const pages = (...slugs: readonly string[]): Rows => ({ pages: slugs.map((slug) => ({ slug })) });
 
@@ -266,7 +266,7 @@ test('a pair is kept if its results depend on the order, unless one call merely 
   assert.deepEqual([kept(error('not_found'), ok, pages()), kept(error('not_found'), error('decided'), pages())], [false, true]);
 
   const write = { side: 'b', effect: 'write' } as Run['steps'][number];
-  const succeeds = (b: Answer, steps = [write]) => firstSucceeds(history(), { ...run('ba', ok, b, pages()), steps });
+  const succeeds = (b: Answer, steps = [write]) => firstSucceeds({ ...run('ba', ok, b, pages()), steps });
   assert.deepEqual([succeeds(ok), succeeds(ok, []), succeeds(error('no')), succeeds(raised('KeyError'))], [true, false, false, false]);
 });
 

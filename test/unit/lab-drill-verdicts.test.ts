@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { judge } from '../../lab/drill/judge';
+import { classOfPrinted } from '../../lab/drill/older-results';
 import type { DrillEvent, DrillHistory, Look, MembershipView, ObservedValue, Process } from '../../lab/history/drill';
 import { isDamaged } from '../../lab/oracles/drill/index';
 import { type Cluster, historyOf, listsEveryNode, type ModelConfig, type PlantedBug, placeOf, processOf } from '../support/drill-model';
@@ -127,7 +128,12 @@ test('an observed value may name a dead node if it marks it as down, or is a log
 test('an `eventually` invariant may be false temporarily, but fails if it stays false', () => {
   const unmet = (isUnmet: (label: string, cluster: Cluster) => boolean, answer = 'false') => {
     const history = historyOf(baseDesign, [
-      { throughout: (look, label, cluster) => ({ ...look, unmet: isUnmet(label, cluster) ? [{ name: 'drained', answer }] : [] }) },
+      {
+        throughout: (look, label, cluster) => ({
+          ...look,
+          unmet: isUnmet(label, cluster) ? [{ name: 'drained', answer, class: classOfPrinted(answer) }] : [],
+        }),
+      },
     ]);
     const invariants = [{ kind: 'eventually', name: 'drained', target: placeOf('Queue') }] as const;
     const unsettled = history.clusters.map(({ repetition, events }) => ({

@@ -13,12 +13,12 @@ import { raceFileOf } from '../../lab/race/race-file';
 import type { Scenario } from '../../lab/race/scenario';
 import { isMirrored, type Schedule, schedulesWithOneMoreSwitch, schedulesWithOneSwitch, sharesState } from '../../lab/race/search';
 import { isInShard } from '../../lab/shard';
+import { returnedError as error, returned } from '../support/results';
 
 const startedAt = Date.UTC(2030, 0, 1);
 const atom = (name: string): Term => ({ atom: `:${name}` });
 const ok: Answer = { value: atom('ok') };
 const okWith = (term: Term): Answer => ({ value: { tuple: [atom('ok'), term] } });
-const error = (reason: string): Answer => ({ value: { tuple: [atom('error'), atom(reason)] } });
 const raised: Answer = { raised: 'MatchError', message: '** (MatchError) no match', stack: [] };
 const stock = (amount: number): Rows => ({ items: [{ id: '700000001', stock: `${amount}` }] });
 
@@ -96,7 +96,11 @@ test('two recorded calls that both get the last item are reported, but a double 
 
 test('a call may return an error if it leaves the state unchanged', () => {
   assert.equal(verdictOf(counter, ok, error('stale'), stock(1)), 'refused');
-  assert.equal(verdictOf(counter, { value: atom('busy') }, ok, stock(1)), 'refused');
+  assert.equal(verdictOf(counter, returned(atom('busy')), ok, stock(1)), 'refused');
+  const committed = (inner: Term, kind: 'ok' | 'error'): Answer => ({ value: { tuple: [atom('atomic'), inner] }, class: { kind } });
+  const [done, stale] = [committed(atom('ok'), 'ok'), committed({ tuple: [atom('error'), atom('stale')] }, 'error')];
+  const inMnesia = { ...counter, runs: counter.runs.map((each) => ({ ...each, answers: { a: done, b: done } })) };
+  assert.equal(verdictOf(inMnesia, done, stale, stock(1)), 'refused');
   assert.equal(verdictOf(counter, error('busy'), error('busy'), stock(0)), 'refused');
   assert.equal(verdictOf(counter, ok, error('stale'), stock(5)), 'state');
   assert.equal(verdictOf(counter, ok, error('stale'), stock(2)), 'answers');

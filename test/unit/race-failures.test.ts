@@ -13,11 +13,11 @@ import { describeFailure } from '../../lab/race/failure';
 import type { Stage } from '../../lab/race/runner';
 import type { Scenario } from '../../lab/race/scenario';
 import { planCalls } from '../../lab/race/written';
+import { returnedError as error } from '../support/results';
 
 type Values = Readonly<Record<string, string | null>>;
 
 const ok: Answer = { value: { atom: ':ok' } };
-const error = (reason: string): Answer => ({ value: { tuple: [{ atom: ':error' }, { atom: `:${reason}` }] } });
 const table = (name: string, ...rows: Values[]): Rows => ({ [name]: rows.map((row, index) => ({ id: `${700_000_001 + index}`, ...row })) });
 
 interface RaceOutcomes {

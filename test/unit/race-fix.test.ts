@@ -17,6 +17,7 @@ import type { RunRequest, Stage } from '../../lab/race/runner';
 import type { Scenario } from '../../lab/race/scenario';
 import { interrupted } from '../../lab/stop';
 import { writeProject } from '../support/lab';
+import { returnedError } from '../support/results';
 
 const item = { stock: '5', token: 'none', updated_at: '2026-01-01 10:00:00' };
 const run = (changed: object, answer: Answer = { value: { atom: ':ok' } }): Run => ({
@@ -62,7 +63,7 @@ test('a deadlock is distinguished from other database errors', async () => {
 
 test('an error return is attributed to interleaving only if no serial order returns an error', async () => {
   const [sightings, scenario] = [new ObservationLog(), { id: 'x' } as Scenario];
-  const stage = { run: async (_: RunRequest) => run({}, { value: { tuple: [{ atom: ':error' }, { atom: ':stale' }] } }) } as Stage;
+  const stage = { run: async (_: RunRequest) => run({}, returnedError('stale')) } as Stage;
   await sightings.watch(stage, scenario).run({} as RunRequest);
   assert.equal(refusesOnlyWhenInterleaved(sightings.of(scenario)), true);
   await sightings.watch(stage, scenario).run({ order: 'ba' } as RunRequest);

@@ -7,6 +7,7 @@ import { inconclusiveIfFunctionMissing } from '../../lab/verify/missing-function
 import type { Check, Failure, ScriptCall } from '../../lab/verify/result';
 import { scriptCallsIn } from '../../lab/verify/services';
 import { verdictOf } from '../../lab/verify/verdict';
+import { classFor, returned } from '../support/results';
 
 const place = { path: 'lib/shop.ex', line: 3 };
 const failure = (rule = 'race-not-serializable', message = 'Two winners.'): Failure => ({
@@ -43,7 +44,7 @@ const other = { id: 'two' };
 const byDefault = { id: 'kill', kind: 'default' } as const;
 const leads = (...runs: readonly boolean[]) => ({ services: runs.map((isProvided) => ({ what: 'holds "leader"', isProvided })) });
 const script = (...calls: readonly (readonly [ScriptCall['side'], string])[]) => ({
-  calls: [calls.map(([side, answer]) => ({ callee: 'Shop.claim', side, answer, hasReturned: true }))],
+  calls: [calls.map(([side, answer]) => ({ callee: 'Shop.claim', side, answer, class: classFor(answer) }))],
 });
 const taken = '{:error, :taken}';
 const twoWinners = failed(script(['smaller', ':ok'], ['larger', ':ok']));
@@ -61,7 +62,7 @@ function race([a, b]: readonly [Term, Term], stocks: readonly number[], rowsAfte
       followed: true,
       observed: [],
       before: {},
-      answers: { ...(calls > 0 && { a: { value: a } }), ...(calls > 1 && { b: { value: b } }) },
+      answers: { ...(calls > 0 && { a: returned(a) }), ...(calls > 1 && { b: returned(b) }) },
       rows: { items: [{ stock: String(stocks[calls]) }], ...rowsAfter(calls) },
     }),
   );

@@ -27,7 +27,7 @@ export interface ScriptOutcome extends Pick<ScriptEnd, 'outcome'>, Partial<Pick<
   readonly line?: number | null | undefined;
 }
 
-export interface CallResult extends Pick<ScriptCall, 'outcome' | 'answer' | 'origin'> {
+export interface CallResult extends Pick<ScriptCall, 'outcome' | 'answer' | 'class' | 'origin'> {
   /** The value or the exception, encoded for the script. Null if the call was not answered. */
   readonly result: string | null;
 }

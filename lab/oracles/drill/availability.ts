@@ -12,11 +12,12 @@ import {
   type ScenarioName,
   type Timeline,
 } from '../../history/drill';
+import { isUnhandledFailure } from '../../history/result';
 import type { ClusterState } from './cluster-state';
 import { targetOf } from './observed';
 import type { Problem } from './problem';
 import { applyEvent, emptyState, incrementalFold, upNodes } from './state';
-import { errorKey, isErrorOrTimeout, nodesText } from './text';
+import { errorKey, nodesText } from './text';
 
 /** How long writes may fail while work moves to another node (a handover), from the start of the first failed write to that of the last. */
 const handoverMs = 2000;
@@ -88,10 +89,6 @@ function periodAfter({ type, at }: DrillEvent, last: Period | undefined, state: 
   return { ...common, kind, healthy: up.filter((label) => last?.healthy.includes(label)) };
 }
 
-/** Whether the call raised, exited, timed out or was not delivered, as opposed to being refused by the application. */
-const isUnhandledFailure = ({ answer = '' }: Write): boolean =>
-  isErrorOrTimeout(answer) || /:(?:badrpc|nodedown|noconnection|noproc|node_not_running)\b/.test(answer);
-
 const isAcknowledged = ({ outcome }: Write) => outcome === 'acknowledged';
 
 /**
@@ -127,7 +124,7 @@ export function outagesOf(history: DrillHistory, timeline: Timeline): readonly O
   const counts = ({ write, period }: WriteInPeriod) => {
     if (isAcknowledged(write) || usual.has(errorKey(write.answer))) return false;
     const hasMajority = period.up * 2 > history.drill.nodes;
-    return isUnhandledFailure(write) ? hasMajority || !needsMajority : hasMajority && !period.awaitsKilled;
+    return isUnhandledFailure(write.class) ? hasMajority || !needsMajority : hasMajority && !period.awaitsKilled;
   };
   const runs: { period: Period; failed: [Write, ...Write[]]; until: number }[] = [];
   for (const { write, period } of due.filter(counts)) {
@@ -207,7 +204,7 @@ export function outageProblem(history: DrillHistory, timeline: Timeline, { perio
     since,
     until,
     // Only a warning if the application itself returned every error, since it may refuse writes on purpose.
-    doubtful: !failed.some(isUnhandledFailure),
+    doubtful: !failed.some((write) => isUnhandledFailure(write.class)),
     details: [
       `${failed.length} of ${countWithNoun(made, 'call')} failed within ${formatSeconds(until - since)}, from ${formatSeconds(since)} on.`,
       ...errors.slice(0, 3).map((same) => `${countWithNoun(same.length, 'call')} on ${nodesText(writingNodesOf(same))}: ${same[0].answer}`),

@@ -1,9 +1,10 @@
 /** The invariants of a drill. `eventually` must hold once the cluster has settled, and the others at every look, also during a fault. */
 import type { Holder, Invariant, Look, Pid } from '../../history/drill';
+import { didNotReturn } from '../../history/result';
 import { placeOf, subjectOf } from './names';
 import type { LookOracle, OracleContext, Problem } from './problem';
 import { isRole, liveHolders, nodeOf, upNodes } from './state';
-import { isErrorOrTimeout, linesByAnswer, nodesText } from './text';
+import { linesByAnswer, nodesText } from './text';
 
 /**
  * How long a name must have two holders to count as an overlap. Nodes answer at different moments, so one look can see both ends of a
@@ -77,13 +78,14 @@ export function brokenInvariants({ history, baseline, state }: OracleContext): r
 
 export const eventualInvariantsOracle: LookOracle = ({ history, state }) =>
   history.drill.invariants.flatMap(({ name, place, target }): readonly Problem[] => {
-    const answers = [...state.looks].flatMap(([label, { unmet = [] }]) =>
-      unmet.flatMap((each) => (each.name === name ? [[label, each.answer] as const] : [])),
+    const goals = [...state.looks].flatMap(([label, { unmet = [] }]) =>
+      unmet.flatMap((each) => (each.name === name ? { ...each, label } : [])),
     );
+    const answers = goals.map(({ label, answer }) => [label, answer] as const);
     if (answers.length === 0) return [];
     const about = { key: `eventually ${name}`, subject: `"${name}"`, place: target ?? place, nodes: answers.map(([label]) => label) };
     const details = linesByAnswer(answers).map((line) => `"${name}" on ${line}`);
-    const isMistake = !state.fault && answers.length === state.looks.size && answers.every(([, answer]) => isErrorOrTimeout(answer));
+    const isMistake = !state.fault && answers.length === state.looks.size && goals.every((goal) => didNotReturn(goal.class));
     if (!isMistake) return [{ ...about, kind: 'never-true', details }];
     return [{ ...about, kind: 'unknown', details: [`"${name}" fails on every node, even without a fault: ${answers[0]?.[1]}`] }];
   });

@@ -4,6 +4,7 @@ import { isOneOf } from '../../../core/text/one-of';
 import { truncateLine } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, DrillOutline, EventOf, Label, Timeline } from '../../history/drill';
 import type { Place } from '../../history/place';
+import { didNotReturn } from '../../history/result';
 import type { Version } from '../../history/versions';
 import { ruleByProblemKind } from './causes';
 import type { ClusterState } from './cluster-state';
@@ -12,7 +13,7 @@ import { type DetectedProblem, examine, type Problem } from './index';
 import { isBroken } from './lifecycle';
 import { subjectOf } from './names';
 import { replay, stateOf } from './state';
-import { calledFunctionName, errorKey, isErrorOrTimeout } from './text';
+import { calledFunctionName, errorKey } from './text';
 import { viewText } from './views';
 
 export interface SuspectedClash extends DetectedProblem {
@@ -72,7 +73,7 @@ function suspectsFromErrors({ drill }: DrillHistory, event: DrillEvent, state: C
   const { write } = drill.expressions;
   if (event.type === 'report' && event.report.kind === 'crash')
     return suspect('crash', event.report.module, event.report.reason, event.report.place, event.report);
-  if (event.type === 'write' && write && event.answer && isErrorOrTimeout(event.answer))
+  if (event.type === 'write' && write && didNotReturn(event.class))
     return suspect('calls-fail', write.text, event.answer, event.place ?? write.target);
   return (event.type === 'calls' ? event.outcomes : []).flatMap(({ call, error, place }) => {
     const { text = '', target } = drill.calls?.[call] ?? {};

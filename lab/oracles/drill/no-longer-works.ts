@@ -69,7 +69,7 @@ export const failingCallsOracle: LookOracle = ({ history, state }) => {
     if (own.length === 0) return [];
     return [
       {
-        kind: own.every(({ error }) => error?.startsWith('no answer')) ? 'unknown' : 'no-longer-works',
+        kind: own.every((outcome) => outcome.class?.kind === 'unanswered') ? 'unknown' : 'no-longer-works',
         key: `no-longer-works ${call}`,
         subject: calledFunctionName(text),
         place: own[0]?.place ?? target ?? history.drill.place,

@@ -20,9 +20,6 @@ export function linesByAnswer(answers: Iterable<readonly [Label, string]>): read
   return [...nodes].map(([answer, labels]) => `${nodesText(labels)}: ${answer}`);
 }
 
-/** Whether an expression raised, exited or timed out. Any other answer is a value that it returned. */
-export const isErrorOrTimeout = (answer: string): boolean => /^(?:\(|no answer within|it did not return)/.test(answer);
-
 /** Normalizes an error, so that errors differing only in numbers, strings and node names get the same key. */
 export function errorKey(answer = ''): string {
   const shape = answer.replace(/:?"(?:[^"\\]|\\.)*"?|:[\w-]+@[\w.-]+|-?\d+/g, '_').replace(/_(?:, _)+/g, '_');

@@ -3,6 +3,7 @@
 import { checksum } from '../../../core/text/checksum';
 import { idRange } from '../../history/ids';
 import type { Answer, History, Rows, Run, Side, Term } from '../../history/race';
+import { classOf, type ResultClass } from '../../history/result';
 
 export type Row = Readonly<Record<string, string>>;
 export type Tables = Readonly<Record<string, readonly Row[]>>;
@@ -11,6 +12,7 @@ export interface Outcome {
   readonly answers: Readonly<Record<Side, string>>;
   /** Each call's result reduced to its tag, e.g. `{:ok, _}`. A result without a tag, such as a number or a list, is kept whole. */
   readonly resultTags: Readonly<Record<Side, string>>;
+  readonly classes: Readonly<Record<Side, ResultClass | undefined>>;
   /** The result of `observe` on each node. */
   readonly observed: readonly string[];
   readonly tables: Tables;
@@ -127,6 +129,7 @@ function outcomeOf(history: History, run: Run, leaf: LeafMapper, namesRows: bool
   return {
     answers: bySide(answerText),
     resultTags: bySide(resultTagOf),
+    classes: { a: classOf(run.answers.a), b: classOf(run.answers.b) },
     observed,
     tables,
     state,
@@ -217,11 +220,11 @@ function resultTagOf(answer: Answer | undefined, path: string, scalar: LeafMappe
   return tagOf(answer.value) ?? termText(answer.value, path, scalar);
 }
 
-/** Returns a result's tag, e.g. `{:error, _}`. A tag nested in `{:ok, _}` is kept, since transactions wrap their result. */
+/** Returns a result's tag, e.g. `{:error, _}`. A tag nested in a transaction's `{:ok, _}` or `{:atomic, _}` is kept. */
 export function tagOf(term: Term | undefined): string | undefined {
   if (typeof term !== 'object' || isList(term)) return undefined;
   if ('map' in term) return '%{}';
   if (!('tuple' in term)) return atomOf(term);
   const tag = atomOf(term.tuple[0]);
-  return tag && `{${tag}, ${(tag === ':ok' && tagOf(term.tuple[1])) || '_'}}`;
+  return tag && `{${tag}, ${((tag === ':ok' || tag === ':atomic') && tagOf(term.tuple[1])) || '_'}}`;
 }

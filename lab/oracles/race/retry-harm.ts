@@ -27,7 +27,6 @@ const logTablePattern =
   /(?:^|[._:])(?:(?:logs?|audits?)(?:_|$)|(?:versions|activities|attempts|history|histories|metrics|snapshots|(?:job|sync|task)_runs)$)/;
 /** Matches token and session tables. A missing row is harmless: it was never handed out, and signing in again creates another. */
 const sessionTablePattern = /^(?:\w+\.)?(?:(?:user|account)s?_)?(?:tokens|sessions)$/;
-const alreadyExistsPattern = /^\{:error, (?:%Ecto\.Changeset\{|%Ash\.Error\.Invalid\{errors: \["\w+: has already been taken)/;
 const leaseColumnPattern = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
 
 /** Rates each damage of a run, and returns the worst. */
@@ -56,7 +55,7 @@ function severityOf({ fault, table, changes }: Damage, { run, actual }: RetryFai
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
   // A lost mail is only `info` if the call is not a job and its retry returns a validation error, presumably "already exists". The user
   // sees that error, and can request the mail again.
-  return !run.jobs?.a && alreadyExistsPattern.test(actual.answers.b) ? 'info' : 'warning';
+  return !run.jobs?.a && actual.classes.b?.cause === 'invalid' ? 'info' : 'warning';
 }
 
 /**

@@ -5,6 +5,7 @@
  */
 import { effectKindOf } from '../../history/effects';
 import type { History, Rows, Run } from '../../history/race';
+import { leavesJobUndone } from '../../history/result';
 import { type Change, changesOf, isNumber, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
 import { durableSteps, involvesTable } from './durable';
 import { isOrderingColumn } from './harm';
@@ -184,12 +185,12 @@ function observedDamage({ actual }: RetryComparison, wholes: readonly Outcome[],
  * Whether a job's second run seems to redo the first run's work. False if the first run returned an error or snoozed, or if two runs change
  * more existing rows than one, as when a job works through a backlog.
  */
-function repeatsWork(double: Run, whole: Run, history: History, { resultTags }: Outcome): boolean {
+function repeatsWork(double: Run, whole: Run, history: History, { classes }: Outcome): boolean {
   const touched = ({ before, rows }: Run) =>
     Object.entries(withoutIgnored(before, history)).flatMap(([table, list]) =>
       multisetDifference(list, withoutIgnored(rows, history)[table] ?? [], rowText),
     );
-  return !/^\{?:(?:error|snooze)\b/.test(resultTags.a) && touched(double).length <= touched(whole).length;
+  return !leavesJobUndone(classes.a) && touched(double).length <= touched(whole).length;
 }
 
 function repeatedWorkIn(table: string, compared: RetryComparison): readonly Damage[] {

@@ -3,6 +3,7 @@
  * order.
  */
 import type { History, Run, Side } from '../../history/race';
+import { isFailure, reportsRejection } from '../../history/result';
 import { changesOf, rowChangesIn } from './changes';
 import { type Comparison, differenceLines, observedText } from './differences';
 import { describeWorstDifference } from './effect';
@@ -33,12 +34,12 @@ export function serializable(history: History, run: Run): Verdict {
   }
 
   const alone = { '': inOrder('')[0], a: inOrder('a')[0], b: inOrder('b')[0] };
+  const isAsFirst = ({ resultTags }: Outcome, side: Side) => resultTags[side] === asFirst[side];
   // Count an unexpected `nil` as a rejection too: a call that consumes a one-time token, for example, returns `nil` the second time.
-  const isRefused = (tag: string, side: Side) => isRefusal(tag, asFirst[side]) || (tag === 'nil' && tag !== asFirst[side]);
-  const refusals = serial.map(({ resultTags, answers }) =>
-    sides.flatMap((side) => (isRefused(resultTags[side], side) ? [answers[side]] : [])),
-  );
-  const succeeds = (side: Side) => actual.resultTags[side] === asFirst[side] && !/^(?:\*\* |\{?:error\b)/.test(asFirst[side]);
+  const isRefused = (outcome: Outcome, side: Side) =>
+    !isAsFirst(outcome, side) && (reportsRejection(outcome.classes[side]) || outcome.classes[side]?.kind === 'nothing');
+  const refusals = serial.map((outcome) => sides.flatMap((side) => (isRefused(outcome, side) ? [outcome.answers[side]] : [])));
+  const succeeds = (side: Side) => isAsFirst(actual, side) && !isFailure(actual.classes[side]);
   const bothSucceed = sides.every(succeeds) && refusals.every(({ length }) => length > 0);
 
   const fail = (kind: FailureKind): Verdict => {
@@ -88,7 +89,7 @@ export function serializable(history: History, run: Run): Verdict {
 
   const raises = (side: Side) =>
     'raised' in (run.answers[side] ?? {}) && serial.every(({ resultTags }) => resultTags[side] !== actual.resultTags[side]);
-  const losers = sides.filter((side) => isRefusal(actual.resultTags[side], asFirst[side]));
+  const losers = sides.filter((side) => !isAsFirst(actual, side) && reportsRejection(actual.classes[side]));
   const [loser] = losers;
   if (loser === undefined) return fail(sameState.length > 0 ? 'answers' : 'state');
 
@@ -97,7 +98,7 @@ export function serializable(history: History, run: Run): Verdict {
   const needs = (['', 'a', 'b'] as const).filter((order) => !alone[order]);
   if (needs.length > 0) return { status: 'unknown', reason: 'the calls have not run alone', needs };
   const winner = losers.length === 2 ? '' : otherSide[loser];
-  const leftNoTrace = alone[winner]?.state === actual.state && (winner === '' || actual.resultTags[winner] === asFirst[winner]);
+  const leftNoTrace = alone[winner]?.state === actual.state && (winner === '' || isAsFirst(actual, winner));
   if (!leftNoTrace && sameState.length === 0) return fail('state');
   if (sides.some(raises)) return fail('raises');
   // Accept a rejection only from a call that changes the state when run alone. From a read-only call, `{:error, :not_found}` is simply a
@@ -109,9 +110,3 @@ export function serializable(history: History, run: Run): Verdict {
 /** Whether every serial order changes the rows. False for a toggle that runs twice, for example. */
 const everyOrderChangesRows = (serial: readonly Outcome[], { keys }: History): boolean =>
   serial.every(({ tables, before }) => changesOf(tables, before, keys).length > 0);
-
-/** Whether the result is an exception, `false` or a non-`:ok` tag, and differs from `asFirst`, the call's result when it runs first. */
-function isRefusal(resultTag: string, asFirst: string): boolean {
-  const unwrapped = resultTag.replace(/^\{:ok, (?=\{:error\b)/, '');
-  return resultTag !== asFirst && /^(?:\*\* |false$|\{?:(?!ok\b))/.test(unwrapped);
-}

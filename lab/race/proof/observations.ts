@@ -1,6 +1,6 @@
 /** Collects observations from each scenario's runs besides its failures: exceptions, including accepted ones, and the tables written. */
 import type { Answer } from '../../history/race';
-import { isError } from '../evidence';
+import { classOf, isError } from '../../history/result';
 import type { Stage } from '../runner';
 import type { Scenario } from '../scenario';
 
@@ -44,7 +44,8 @@ export class ObservationLog {
       const done = await stage.run(request);
       const answers = done.diedAfter === undefined ? [done.answers.a, done.answers.b] : [done.answers.b];
       for (const mishap of answers.flatMap((answer) => (answer && describeAbnormalEnd(answer)) ?? [])) mishaps.add(mishap);
-      if (done.diedAfter === undefined && answers.some(isError)) refused.add(request.order === undefined ? 'overlapping' : 'in turn');
+      if (done.diedAfter === undefined && answers.map(classOf).some(isError))
+        refused.add(request.order === undefined ? 'overlapping' : 'in turn');
       for (const step of done.steps)
         if (step.effect === 'write') for (const table of [...(step.tables ?? []), ...(step.changed ?? [])]) tables.add(table);
       return done;

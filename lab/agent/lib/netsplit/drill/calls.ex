@@ -51,10 +51,11 @@ defmodule Netsplit.Drill.Calls do
         [Map.merge(outcome, %{call: index, key: key})]
 
       {:error, why} ->
-        [%{call: index, key: key, error: why}]
+        [%{call: index, key: key, error: why, class: %{kind: :raised}}]
 
       :timeout ->
-        [%{call: index, key: key, error: "no answer within #{div(@call_timeout_ms, 1_000)} s"}]
+        error = "no answer within #{div(@call_timeout_ms, 1_000)} s"
+        [%{call: index, key: key, error: error, class: %{kind: :unanswered}}]
     end
   end
 
@@ -68,7 +69,7 @@ defmodule Netsplit.Drill.Calls do
 
     cond do
       failure = remote_failure(value) ->
-        %{error: failure}
+        %{error: failure, class: %{kind: :raised}}
 
       keeps? ->
         %{started: encode_started(unwrap_start_result(value))}
@@ -82,7 +83,8 @@ defmodule Netsplit.Drill.Calls do
   catch
     kind, reason ->
       error = remote_failure(reason) || Text.failure(kind, reason, __STACKTRACE__)
-      Places.put_location(%{error: error}, Places.user_frame_location(__STACKTRACE__))
+      outcome = %{error: error, class: %{kind: :raised}}
+      Places.put_location(outcome, Places.user_frame_location(__STACKTRACE__))
   end
 
   # Covers the usual results of `leader?()`, `leader()` and `role()` on the leader.

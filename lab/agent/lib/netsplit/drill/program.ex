@@ -8,13 +8,12 @@ defmodule Netsplit.Drill.Program do
   """
 
   alias Netsplit.Drill.{Clock, Elements, Evaluation, Outline, Places, Script, Text}
-  alias Netsplit.Source
+  alias Netsplit.{Result, Source}
 
   @expressions_module Netsplit.Drill.Expressions
   @rebuilt_module Netsplit.Drill.OwnVersion
   @closures_key {__MODULE__, :closures}
   @observe_timeout 10_000
-  @failure_tags [:error, :timeout, :aborted, :badrpc]
 
   @doc """
   Compiles the drill. Returns its invariants and targets (the location of the user function that
@@ -334,10 +333,12 @@ defmodule Netsplit.Drill.Program do
   defp unmet_goal({name, holds?}) do
     case evaluate(holds?) do
       {:ok, value} ->
-        if failure_value?(value), do: [%{name: name, answer: short_text(value)}], else: []
+        if Result.unconfirmed?(value),
+          do: [%{name: name, answer: short_text(value), class: Result.classify(value)}],
+          else: []
 
-      {:error, why} ->
-        [%{name: name, answer: why}]
+      {kind, why} ->
+        [%{name: name, answer: why, class: %{kind: kind}}]
     end
   end
 
@@ -346,14 +347,17 @@ defmodule Netsplit.Drill.Program do
       {:ok, value} ->
         if get_closure(:write), do: stored_counters(value), else: summarize_observed(value, known)
 
-      {:error, why} ->
+      {_kind, why} ->
         %{error: why}
     end
   end
 
   defp evaluate(function) do
-    with :timeout <- Evaluation.run(function, @observe_timeout),
-         do: {:error, "it did not return within #{div(@observe_timeout, 1_000)} s"}
+    case Evaluation.run(function, @observe_timeout) do
+      {:ok, value} -> {:ok, value}
+      {:error, why} -> {:raised, why}
+      :timeout -> {:unanswered, "it did not return within #{div(@observe_timeout, 1_000)} s"}
+    end
   end
 
   defp summarize_observed(value, known) do
@@ -393,24 +397,29 @@ defmodule Netsplit.Drill.Program do
 
     case Evaluation.run(fn -> try_write(write, i) end, timeout) do
       {:ok, outcome} -> outcome
-      {:error, why} -> unacknowledged(why)
-      :timeout -> unacknowledged("no answer within #{timeout} ms")
+      {:error, why} -> unacknowledged(why, %{kind: :raised})
+      :timeout -> unacknowledged("no answer within #{timeout} ms", %{kind: :unanswered})
     end
   end
 
   defp try_write(write, i) do
     value = write.(i)
-    if failure_value?(value), do: unacknowledged(Text.value(value)), else: %{acknowledged: true}
+
+    if Result.unconfirmed?(value),
+      do: unacknowledged(Text.value(value), Result.classify(value)),
+      else: %{acknowledged: true}
   catch
     kind, reason ->
       why = Text.failure(kind, reason, __STACKTRACE__)
-      Places.put_location(unacknowledged(why), Places.user_frame_location(__STACKTRACE__))
+
+      Places.put_location(
+        unacknowledged(why, %{kind: :raised}),
+        Places.user_frame_location(__STACKTRACE__)
+      )
   end
 
-  defp failure_value?(value) when tuple_size(value) > 0, do: elem(value, 0) in @failure_tags
-  defp failure_value?(value), do: value in [nil, false, :error, :timeout]
-
-  defp unacknowledged(answer), do: %{acknowledged: false, answer: Text.shorten(answer)}
+  defp unacknowledged(answer, class),
+    do: %{acknowledged: false, answer: Text.shorten(answer), class: class}
 
   defp get_closure(key), do: :persistent_term.get(@closures_key)[key]
 

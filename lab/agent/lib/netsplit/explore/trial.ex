@@ -89,13 +89,11 @@ defmodule Netsplit.Explore.Trial do
   defp outcome({:error, why}, nil), do: {:raised, "it fails with #{why}"}
 
   defp outcome({:ok, value}, nil) do
-    tag = if is_tuple(value) and value != {}, do: elem(value, 0), else: value
-
     cond do
       failure = Calls.remote_failure(value) ->
         {:raised, "it fails with #{failure}"}
 
-      tag in [:error, :badrpc, :aborted, :ignore] ->
+      Netsplit.Result.rejects_arguments?(value) ->
         {:refused, "it returns #{Text.shorten(Text.value(value))}"}
 
       true ->

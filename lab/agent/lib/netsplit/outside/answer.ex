@@ -7,8 +7,7 @@ defmodule Netsplit.Outside.Answer do
   @spec refusal?(term) :: boolean
   def refusal?({:ok, %{status: status}}) when is_integer(status), do: status >= 400
   def refusal?({:ok, %{status_code: status}}) when is_integer(status), do: status >= 400
-  def refusal?(answer) when elem(answer, 0) == :error, do: true
-  def refusal?(answer), do: answer in [:error, false]
+  def refusal?(answer), do: Netsplit.Result.declined?(answer)
 
   @doc "Whether a lookup found nothing."
   @spec empty?(term) :: boolean

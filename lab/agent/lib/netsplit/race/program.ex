@@ -181,7 +181,7 @@ defmodule Netsplit.Race.Program do
         answer[:timeout] ->
           %{successes: turn, ending: :timeout}
 
-        answer != %{value: Term.encode(true)} ->
+        answer[:value] != Term.encode(true) ->
           %{successes: turn, ending: :refused}
 
         within && System.monotonic_time(:millisecond) - start > within ->
@@ -231,7 +231,8 @@ defmodule Netsplit.Race.Program do
   end
 
   defp answer(fun) do
-    %{value: Term.encode(fun.())}
+    value = fun.()
+    %{value: Term.encode(value), class: Netsplit.Result.classify(value)}
   catch
     kind, reason -> raised(kind, reason, __STACKTRACE__)
   end

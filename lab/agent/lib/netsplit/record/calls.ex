@@ -187,13 +187,14 @@ defmodule Netsplit.Record.Calls do
          do: log_call(Map.merge(call, %{repo: call.repo || repo, unsure: true}), reason)
   end
 
-  defp rejection_reason(:error), do: "error"
-  defp rejection_reason({:error, reason}) when is_atom(reason), do: inspect(reason)
-
-  defp rejection_reason(result) when elem(result, 0) == :error,
-    do: Results.error_summary(result) || "error"
-
-  defp rejection_reason(result), do: Results.error_summary(result)
+  defp rejection_reason(result) do
+    if Netsplit.Result.error?(result) do
+      case Netsplit.Result.unwrap(result) do
+        {_tag, reason} when is_atom(reason) -> inspect(reason)
+        error -> Results.error_summary(error) || "error"
+      end
+    end
+  end
 
   @doc "Wraps the functions of a Repo. Takes the snapshot lazily, before the call's first write."
   @spec repo(atom, list, function) :: term

@@ -45,7 +45,13 @@ defmodule Netsplit.Drill.Script.Remote do
 
   defp to_reply({:ok, value}) do
     result = encode({:returned, value, Script.Outside.settings()})
-    %{outcome: :returned, answer: Text.shorten(Text.value(value)), result: result}
+
+    %{
+      outcome: :returned,
+      answer: Text.shorten(Text.value(value)),
+      class: Netsplit.Result.classify(value),
+      result: result
+    }
   end
 
   defp to_reply({kind, reason, stack} = result) do
