@@ -1,6 +1,5 @@
 /** The summary of `netsplit verify`: a row for each check, the reasons, the verdict, and what to do next. */
 import type { Check, Verdict, VerdictReason, VerifyRun } from '../../../lab/verify/result';
-import { hasHeld } from '../../../lab/verify/status';
 import type { PathFormatter } from '../files/shown-paths';
 import { formatProjectCommand, type NextStepContext } from '../lab/next-command';
 import { abbreviateList, joinParagraphs, rowLines, type SummaryRow } from '../lab/summary';
@@ -34,7 +33,10 @@ function rowsOf({ ref, before, after }: VerifyRun, isVerbose: boolean): readonly
   const isTelling = ({ id, status }: Check) => written.length <= maxRowsInFull || status !== 'passed' || former.get(id) !== 'passed';
   const listed = isVerbose ? after.checks : written.filter(isTelling);
   const rows = listed.map(({ id, name, status, runs = 0 }): SummaryRow => {
-    const remarks = [hasHeld({ status }) && runs > 1 && `${runs} times`, former.has(id) && `${former.get(id)} at ${ref}`];
+    const remarks = [
+      (status === 'passed' || status === 'survived') && runs > 1 && `${runs} times`,
+      former.has(id) && `${former.get(id)} at ${ref}`,
+    ];
     return { status, name, remark: remarks.filter(Boolean).join('; ') };
   });
   const rest = after.checks.filter((check) => !listed.includes(check));
