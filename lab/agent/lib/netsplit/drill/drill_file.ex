@@ -53,7 +53,11 @@ defmodule Netsplit.Drill.DrillFile do
   end
 
   defp parse_drill(form, _limits),
-    do: invalid(form, ~s(expected `drill "NAME" do … end`, `alias`, `import`, `require` or `def`))
+    do:
+      invalid(
+        form,
+        ~s(expected `drill "NAME" do … end`, `alias`, `import`, `require`, `def` or `defmodule`)
+      )
 
   defp add_statement(_drill, {key, _, _} = form, _, %{version: version})
        when version < 4 and key in [:steps, :node_names, :accept_unavailable],

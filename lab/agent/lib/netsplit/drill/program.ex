@@ -46,7 +46,14 @@ defmodule Netsplit.Drill.Program do
     if program[:steps], do: check_script(expanded[:steps], helpers, program.steps)
     for {key, source} <- parts, call <- calls[key] || [], do: check_defined(call, source)
     targets = Map.new(calls, fn {key, calls} -> {key, first_user_function(calls)} end)
-    own = for {key, code} <- expanded, !targets[key], reaches_user_code?(code, helpers), do: key
+
+    # A module of the file counts as one helper, because its callbacks run without being named.
+    reachable =
+      for {module, code} <- modules, Source.Modules.from_file?(module), reduce: helpers do
+        found -> [{module, Keyword.values(elem(expanded_code(code), 1))} | found]
+      end
+
+    own = for {key, code} <- expanded, !targets[key], reaches_user_code?(code, reachable), do: key
 
     rewritten = for {module, code} <- modules, do: {module, Clock.rewrite_or_keep(code)}
     for {module, code} <- rewritten -- modules, do: load(module, code)
@@ -174,7 +181,8 @@ defmodule Netsplit.Drill.Program do
 
   defp split_called_helpers(code, helpers) do
     names = for {name, _, _} <- Macro.prewalker(code), is_atom(name), do: name
-    Keyword.split(helpers, names)
+    atoms = Enum.filter(Macro.prewalker(code), &is_atom/1)
+    Keyword.split(helpers, names ++ Enum.filter(atoms, &Source.Modules.from_file?/1))
   end
 
   # `and` and `or` may expand to operators of `:erlang`, which are not functions.

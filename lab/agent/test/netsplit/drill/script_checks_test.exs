@@ -287,6 +287,14 @@ defmodule Netsplit.Drill.ScriptChecksTest do
            }
   end
 
+  test "an expression reaches the user's code through a module of the file" do
+    for {body, own} <- [{"Club.sold()", [:observe]}, {"0", []}] do
+      prelude = %{text: "defmodule Probe do def read, do: #{body} end"}
+      program = %{prelude: prelude, observe: %{text: "Probe.read()"}}
+      capture_io(:stderr, fn -> assert Program.compile(program).own == own end)
+    end
+  end
+
   test "a file cannot replace a module" do
     for {prelude, message} <- [
           {"defmodule Club do end", "Club already exists"},
