@@ -131,7 +131,7 @@ export interface Verdict {
 
 export interface VerifyProgress {
   readonly type: 'progress';
-  /** `finished`, `total` and `remainingMs` cover only the current phase, such as the races at the old commit. */
+  /** `finished`, `total` and `remainingMs` cover only what is running now, such as the drills of both versions. */
   readonly finished: number;
   readonly total: number;
   readonly remainingMs: number;
