@@ -59,7 +59,7 @@ export function scriptCallsIn({ events }: Timeline, nodes: number): readonly Scr
   const up = new Set<Label>();
   let links: EventOf<'links'> | undefined;
   const sideOf = (node: Label): ScriptCall['side'] => {
-    if (links?.state === 'silent' || links?.unaware?.includes(node)) return 'unnoticed';
+    if (links?.state === 'silent' || links?.unaware?.includes(node) || links?.silentLinks?.flat().includes(node)) return 'unnoticed';
     const reached = (links?.sides.find((side) => side.includes(node)) ?? [...up]).filter((label) => up.has(label)).length;
     if (!up.has(node) || reached * 2 <= nodes) return 'smaller';
     return reached === nodes ? 'whole' : 'larger';
