@@ -25,17 +25,18 @@ export function hasTests(root: string): boolean {
   return entriesOf(directory).length > 0 && readdirSync(directory, { recursive: true, encoding: 'utf8' }).some(isTestFile);
 }
 
-/** Opens a lab and runs `mix test` in it, on `files` if any are given. `deadline` is a `performance.now()` timestamp. */
+/** Opens a lab and runs `mix test` in it, with the arguments of `selection`. `deadline` is a `performance.now()` timestamp. */
 export async function runTests(
   options: LabOptions,
   deadline: number,
   onOpen: (lab: Lab) => void,
-  files: readonly string[] = [],
+  selection: readonly string[] = [],
 ): Promise<SuiteResult> {
   const lab = await openLab({ ...options, env: { ...options.env, MIX_ENV: 'test' } });
   try {
     onOpen(lab);
     if (!hasTests(lab.project.compiledIn)) return { results: [] };
+    options.progress?.('Running `mix test`');
     const met: string[] = [];
     if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => (isBoot && met.includes(target)) || met.push(target);
     const skipped: string[] = [];
@@ -43,7 +44,7 @@ export async function runTests(
       vm.on(testSkipped, (id) => skipped.push(id));
       return encloseSuite(lab, vm);
     };
-    const suite = await runSuite(lab, { args: [...fenceArguments, ...files], deadline, beforeGuard }).then(
+    const suite = await runSuite(lab, { args: [...fenceArguments, ...selection], deadline, beforeGuard }).then(
       (results): SuiteResult => ({ results, skipped }),
       (error) => (error instanceof Rejection ? { results: [], error: mask(error.message) } : Promise.reject(error)),
     );

@@ -168,13 +168,13 @@ class Verification implements Comparison {
     };
   }
 
-  #tests(name = 'tests', files: readonly string[] = []): Phase {
+  #tests(name = 'tests', selection: readonly string[] = []): Phase {
     const rerun = async (some: readonly string[]) =>
       (await this.#run(this.#tests('newly failing tests again', some), undefined)).tests ?? { results: [] };
     return {
       name,
       inputs: [],
-      run: async (options, onOpen) => ({ checks: [], tests: await runTests(options, this.#deadline, onOpen, files) }),
+      run: async (options, onOpen) => ({ checks: [], tests: await runTests(options, this.#deadline, onOpen, selection) }),
       confirm: async (before, after) =>
         before.tests && after.tests ? { checks: [], tests: await rerunNewFailures(before.tests, after.tests, rerun) } : after,
     };
