@@ -1,0 +1,20 @@
+import type { TestContext } from 'node:test';
+import { startPostgres } from '../support/postgres';
+import { startRedis } from '../support/redis';
+
+/** Starts a scratch server for each client library among `applications`, until the test ends. Returns their addresses. */
+export async function startServers(t: TestContext, applications: readonly string[]): Promise<NodeJS.ProcessEnv> {
+  const env: NodeJS.ProcessEnv = {};
+  if (applications.includes('postgrex')) {
+    const postgres = await startPostgres({ max_connections: '200' });
+    t.after(() => postgres.stop());
+    const { PGUSER, PGPASSWORD, PGHOST, PGPORT } = postgres.env;
+    env.DATABASE_URL = `postgres://${PGUSER}:${PGPASSWORD}@${PGHOST}:${PGPORT}/shop`;
+  }
+  if (applications.includes('redix')) {
+    const redis = await startRedis();
+    t.after(() => redis.stop());
+    env.REDIS_URL = `redis://127.0.0.1:${redis.port}`;
+  }
+  return env;
+}
