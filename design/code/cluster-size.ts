@@ -1,4 +1,4 @@
-/** Templates are written for three nodes; this fits their lists of nodes and their tests to the size of a design. */
+/** Templates are written for three nodes; this fits their lists of nodes and their drills to the size of a design. */
 
 const sampleNodeListPattern = /^( *)(config .*,) (\w+: )\[:(\w+)@a, :\4@b, :\4@c\]$/gm;
 
@@ -11,13 +11,10 @@ export function withMembers(text: string, count: number): string {
   });
 }
 
-/** Adapts a partition test or its description to `count` nodes, clamped to between three (the fewest with a majority side) and five. */
-export function withTestNodes(text: string, count: number): string {
-  const size = Math.max(3, Math.min(5, count));
-  const minority = Math.floor((size - 1) / 2);
-  return text
-    .replace('@names [:n2, :n3, :n4]', `@names [${Array.from({ length: size }, (_, index) => `:n${index + 2}`).join(', ')}]`)
-    .replace('@minority 1', `@minority ${minority}`)
-    .replace('three real nodes', `${['three', 'four', 'five'][size - 3]} real nodes`)
-    .replace('cut 2 | 1', `cut ${size - minority} | ${minority}`);
+/** Runs a file's drills on `count` nodes, at most five. A drill with `steps` names its nodes, and keeps them. */
+export function withDrillNodes(text: string, count: number): string {
+  if (count <= 3) return text;
+  return text.replace(/^(drill .* do\n)([\s\S]*?^end)$/gm, (drill, head: string, body: string) =>
+    /^ {2}(?:steps|nodes|split)\b/m.test(body) ? drill : `${head}  nodes(${Math.min(5, count)})\n\n${body}`,
+  );
 }

@@ -10,7 +10,7 @@ import { options } from '../decide/options/index';
 import { type Answers, answersOf, thousandsFormat } from '../decide/questions';
 import type { Decision } from '../decide/types';
 import { withSafeAliases } from './aliases';
-import { withMembers, withTestNodes } from './cluster-size';
+import { withDrillNodes, withMembers } from './cluster-size';
 import { collisionOf } from './defined';
 import { install } from './install';
 import { recipeLimitationOf } from './limits';
@@ -68,7 +68,8 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const rename = (text: string) => fillProjectNames(text, project, thing);
   const fitted = (template: string) =>
     withCacheLimit(stopsWhenIdle(kind, answers.lives) ? template : withoutIdleTimeout(template), answers);
-  const write = (template: string) => withMembers(rename(withSafeAliases(withTestNodes(fitted(template), members), rename)), members);
+  const sized = (template: string) => (recipe.drillsAllMembers ? withDrillNodes(template, members) : template);
+  const write = (template: string) => withMembers(rename(withSafeAliases(sized(fitted(template)), rename)), members);
   const installed = install(recipe, project, app, write);
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
   const collision = collisionOf(installed.files, project.defined, isNamed);

@@ -28,8 +28,10 @@ export interface Recipe {
   readonly applications?: readonly string[];
   /** Supported databases. The default is PostgreSQL alone for a recipe that needs postgrex, and any database for the others. */
   readonly databases?: readonly Database[];
-  /** Maps the cluster size to the number of nodes in the generated config and test. Defaults to the voters of one Raft group. */
+  /** Maps the cluster size to the number of nodes in the generated config. Defaults to the voters of one Raft group. */
   readonly members?: (nodes: number) => number;
+  /** Set if its drills run on that many nodes, instead of three. */
+  readonly drillsAllMembers?: true;
   /** Set if the generated code connects its nodes itself, and so needs no discovery library. */
   readonly connectsNodes?: true;
   /** Manual steps for the user. */

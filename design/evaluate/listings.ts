@@ -12,11 +12,9 @@ export function configurationOf({ dependencies, configuration, children = [] }: 
   ].filter(({ text }) => text.trim() !== '');
 }
 
-/** Returns the command, in backticks, that runs each generated test or drill. */
+/** Returns the command, in backticks, that runs each generated drill. */
 export function generatedTests({ files }: GeneratedCode): readonly { readonly command: string; readonly what: string }[] {
-  const run = (program: string, suffix: string) =>
-    files.filter(({ path }) => path.endsWith(suffix)).map(({ path, what }) => ({ command: `\`${program} ${path}\``, what }));
-  return [...run('mix test', '_test.exs'), ...run('netsplit drill', '.drill.exs')];
+  return files.filter(({ path }) => path.endsWith('.drill.exs')).map(({ path, what }) => ({ command: `\`netsplit drill ${path}\``, what }));
 }
 
 /** Functions that a supervisor calls, and not the application. */

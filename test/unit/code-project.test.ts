@@ -418,16 +418,13 @@ test('supervisor children are inserted after their dependencies and before the e
   assert.equal(withChildren('def start(_, _), do: Shop.Tree.start_link()', ['New'], []), undefined);
 });
 
-test('a five-node design generates a partition test with five nodes, cut 3 | 2', async () => {
+test('a five-node design generates a drill with five nodes', async () => {
   for (const [option, kind] of [
     ['ra', 'inventory'],
     ['delta-crdt', 'cart'],
   ] as const) {
     const { text } = await generate(bareMixProject, option, kind, { nodes: 5 });
-    assert.match(
-      text('test/shop/mail_partition_test.exs'),
-      /@names \[:n2, :n3, :n4, :n5, :n6\]\n {2}@minority 2[\s\S]*five real nodes are cut 3 \| 2/,
-    );
+    assert.match(text('test/netsplit/mail.drill.exs'), /^drill .* do\n {2}nodes\(5\)\n/m);
   }
 });
 

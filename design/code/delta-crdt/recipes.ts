@@ -1,27 +1,22 @@
 /** The recipes of the option `delta-crdt`. */
 
 import { withDrill } from '../drill/recipes';
-import { partitionTestPath, peerClusterFile } from '../partition/recipes';
 import { asSubmodule, mainModulePath, type Recipe, type Recipes, supervisedRecipe } from '../recipe';
 import counterDrill from './counter.drill.exs';
 import counter from './counter.ex';
 import mapDrill from './map.drill.exs';
 import map from './map.ex';
-import mapTest from './map_test.exs';
 import once from './once.ex';
 import revoked from './revoked.ex';
 import scores from './scores.ex';
 import sessions from './sessions.ex';
 
 const crdtMapRecipe: Recipe = {
-  pieces: [
-    [mainModulePath, map, 'Items that every node may change.'],
-    [partitionTestPath, mapTest, 'Partitions three real nodes, and writes on both sides.'],
-    peerClusterFile,
-  ],
+  pieces: [[mainModulePath, map, 'Items that every node may change.']],
   children: ['MyApp.Thing'],
   needs: ['delta_crdt'],
   members: (nodes) => nodes,
+  drillsAllMembers: true,
 };
 
 function mapBackedRecipe(template: string, what: string): Recipe {

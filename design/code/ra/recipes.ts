@@ -1,7 +1,6 @@
 /** The recipes of the option `ra`. */
 
 import { drillNodesExpression, withDrill } from '../drill/recipes';
-import { partitionTestPath, peerClusterFile } from '../partition/recipes';
 import { mainModulePath, noRenewableLockMessage, type Recipe, type RecipeFile, type Recipes } from '../recipe';
 import raftConfig from './config.exs';
 import leaderDrill from './leader.drill.exs';
@@ -13,7 +12,6 @@ import raft from './raft.ex';
 import revoked from './revoked.ex';
 import stockDrill from './stock.drill.exs';
 import raftStock from './stock.ex';
-import raftStockTest from './stock_test.exs';
 import storeDrill from './store.drill.exs';
 import raftStore from './store.ex';
 
@@ -55,10 +53,7 @@ const leaderRecipe: Recipe = {
 export const recipes: Recipes = {
   renewed: noRenewableLockMessage,
   revocation: raftRecipe(revoked, undefined, 'Revokes tokens, and checks them.'),
-  inventory: raftRecipe(raftStock, stockDrill, 'Stock whose changes a majority of the nodes commits.', [
-    [partitionTestPath, raftStockTest, 'Partitions three real nodes, and sells on both sides.'],
-    peerClusterFile,
-  ]),
+  inventory: { ...raftRecipe(raftStock, stockDrill, 'Stock whose changes a majority of the nodes commits.'), drillsAllMembers: true },
   lock: raftRecipe(raftLock, lockDrill, 'A per-key lock.'),
   leader: leaderRecipe,
   job: leaderRecipe,

@@ -22,7 +22,8 @@ export function templateDrafts(root: string): readonly Draft[] {
 
   return [...texts].map(([file, text]) => {
     const prefix = prefixOf(file);
-    const recipe = recipeOf(file, text);
+    // A test is in no recipe, and needs what its subject does.
+    const recipe = recipeOf(file, texts.get(file.replace(/_test\.exs$/, '.ex')) ?? text);
     const setup = [...texts]
       .filter(([other, otherText]) => other !== file && /config|migration/.test(other) && recipe && usesTemplate(recipe, otherText))
       .map(([other]) => `\`${prefixOf(other)}\``);
