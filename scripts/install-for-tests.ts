@@ -1,5 +1,5 @@
-// Installs the external tools for npm run test:all, in parallel: missing Debian packages (only as root), :ra, VS Code's server from npm,
-// and a recent Elixir and actionlint from conda-forge. A failure is printed, and the tests that need that tool are skipped.
+// Installs the external tools for npm run test:all, in parallel: missing Debian packages (only as root), VS Code's server from npm,
+// and a recent Elixir, :ra and actionlint from conda-forge. A failure is printed, and the tests that need that tool are skipped.
 import { existsSync } from 'node:fs';
 import * as editor from '../test/e2e/host/machine';
 import { actionlintMissing, installActionlint } from '../test/support/machine/actionlint';
@@ -50,26 +50,20 @@ const missingTools = [
   },
 ].filter(({ reason }) => reason);
 
-let aptUpdate: Promise<void> | undefined;
-
-/** Runs `apt-get update` at most once. */
-const updateAptLists = (): Promise<void> => (aptUpdate ??= install('apt-get', '-q', '-o', 'Acquire::Languages=none', 'update'));
-
 async function installDebianPackages(): Promise<void> {
   if (missingTools.length === 0) return;
   if (!canInstall) return console.log(missingTools.map(({ advice }) => advice).join('\n'));
   const packages = missingTools.flatMap((each) => each.packages);
   console.log(`Installing ${packages.join(', ')}: ${[...new Set(missingTools.map(({ reason }) => reason))].join(', and ')}.`);
-  await updateAptLists();
+  await install('apt-get', '-q', '-o', 'Acquire::Languages=none', 'update');
   // `--force-unsafe-io` stops dpkg from syncing the disk after each file.
   await install('apt-get', '-q', 'install', '-y', '--no-install-recommends', '-o', 'Dpkg::Options::=--force-unsafe-io', ...packages);
 }
 
 async function ensureRa(): Promise<void> {
-  if (!isDebian || !raMissing()) return;
-  console.log('Downloading :ra, which generated code is run on.');
-  if (aptUpdate) await aptUpdate.then(installRa);
-  else await installRa().catch((error) => (canInstall ? updateAptLists().then(installRa) : Promise.reject(error)));
+  if (!raMissing()) return;
+  console.log('Installing :ra and Khepri from conda-forge, which generated code is run on.');
+  await installRa();
 }
 
 async function ensureRecentElixir(): Promise<void> {
@@ -84,15 +78,16 @@ async function ensureActionlint(): Promise<void> {
   await installActionlint();
 }
 
+// Two runs of micromamba would compete for the lock of its cache.
 const elixirInstalled = ensureRecentElixir();
+const raInstalled = elixirInstalled.then(ensureRa, ensureRa);
 
 const steps = {
   "Debian's packages": installDebianPackages(),
-  ':ra': ensureRa(),
+  ':ra': raInstalled,
   "VS Code's server": canRunEditor ? editor.install() : Promise.resolve(),
   'A recent Elixir': elixirInstalled,
-  // Two runs of micromamba would compete for the lock of its cache.
-  actionlint: elixirInstalled.then(ensureActionlint, ensureActionlint),
+  actionlint: raInstalled.then(ensureActionlint, ensureActionlint),
 };
 
 await Promise.all(

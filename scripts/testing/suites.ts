@@ -5,6 +5,7 @@ import * as editor from '../../test/e2e/host/machine';
 import { elixirMissing } from '../../test/support/machine/elixir';
 import { neovimMissing } from '../../test/support/machine/neovim';
 import { hexMissing, labMissing, postgresMissing } from '../../test/support/machine/postgres';
+import { raMissing } from '../../test/support/ra';
 import { root } from '../root';
 
 export interface Suite {
@@ -27,6 +28,7 @@ export const suites: readonly Suite[] = [
   { name: 'acceptance', needs: 'product' },
   { name: 'e2e', needs: 'extension', missing: editor.missing, downloads: 'DISPLAY' in process.env, minutes: 20 },
   { name: 'lab', needs: 'product', missing: labMissing, minutes: 15 },
+  { name: 'generated', needs: 'product', missing: raMissing, minutes: 30 },
   { name: 'elixir', needs: 'product', missing: elixirMissing },
   { name: 'install', missing: () => undefined, downloads: true },
   { name: 'action', needs: 'product', missing: elixirMissing, downloads: true },

@@ -1,9 +1,10 @@
 /** Runs Elixir in tests, with flags that reduce its CPU use. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { outcomeOf } from '../cli/netsplit';
-import { raFolder } from '../support/ra';
+import { raEnv } from '../support/ra';
 
 /** Turns off the busy-waiting of idle schedulers, which takes CPU from other nodes and tests. */
 export const noSpinning = '+sbwt none +sbwtdcpu none +sbwtdio none';
@@ -24,13 +25,25 @@ export function run(command: string, args: readonly string[], cwd: string, env: 
   return stdout;
 }
 
-/** Runs `elixir` with `:ra` on its code path, if that is installed. */
-export const elixir = (cwd: string, ...args: readonly string[]): string => run('elixir', args, cwd, { ERL_LIBS: raFolder });
+export const elixir = (cwd: string, ...args: readonly string[]): string => run('elixir', args, cwd);
 
 /** Runs ExUnit files on the modules in `ebin`. They must have this many tests, and all must pass. */
-export async function assertPasses(count: number, files: readonly string[], cwd: string, ebin: string): Promise<void> {
+export async function assertPasses(
+  count: number,
+  files: readonly string[],
+  cwd: string,
+  ebin: string,
+  env: NodeJS.ProcessEnv = {},
+): Promise<void> {
   const args = ['-pa', ebin, ...['test/elixir/generated/run.exs', ...files].map((file) => path.resolve(file))];
-  const { status, stdout, stderr } = await outcomeOf(spawn('elixir', args, { cwd, env: { ...beamEnv, ERL_LIBS: raFolder } }));
+  const { status, stdout, stderr } = await outcomeOf(spawn('elixir', args, { cwd, env: { ...beamEnv, ...env } }));
   assert.equal(status, 0, `${stdout}${stderr}`);
   assert.match(stdout, new RegExp(`\\b${count} (?:tests?,|passed)`));
+}
+
+/** Like `assertPasses`, with the real `:ra` in place of the stub that `ebin` was compiled with. */
+export function assertPassesOnRa(count: number, files: readonly string[], cwd: string, ebin: string): Promise<void> {
+  const withoutStub = mkdtempSync(`${ebin}-`);
+  cpSync(ebin, withoutStub, { recursive: true, filter: (file) => !/^ra(?:_\w+)?\.beam$/.test(path.basename(file)) });
+  return assertPasses(count, files, cwd, withoutStub, raEnv);
 }

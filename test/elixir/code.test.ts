@@ -9,8 +9,8 @@ import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import { redisMissing } from '../support/machine/redis';
-import { raMissing, withRa } from '../support/ra';
-import { assertPasses, elixir } from './beam';
+import { withRa } from '../support/ra';
+import { assertPasses, assertPassesOnRa, elixir } from './beam';
 import { elixirFiles, readSource } from './sources';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-code-'));
@@ -68,7 +68,7 @@ function compileOnce(): string {
     'stubs/horde.ex',
     'stubs/partisan.ex',
     'stubs/phoenix_pubsub.ex',
-    ...(raMissing() ? ['stubs/ra.ex'] : []),
+    'stubs/ra.ex',
   ];
   const helpers = [...stubs.map(supportFile), path.join(templates, 'partition/cluster.exs')];
   elixir(folder, supportFile('code/compile.exs'), target, ...helpers, '--', ...writeGeneratedCode());
@@ -77,6 +77,7 @@ function compileOnce(): string {
 }
 
 const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, compileOnce());
+const passesOnRa = (count: number, ...files: readonly string[]) => assertPassesOnRa(count, files, folder, compileOnce());
 
 test('the code for every option compiles without a warning', () => void compileOnce());
 
@@ -96,14 +97,15 @@ test('generated code is formatted under short and long names', () => {
 // These run concurrently because they mostly wait for elections and timeouts.
 describe('generated code at runtime', { concurrency: 2 }, () => {
   test('the code for :ra keeps its guarantees through partitions, kills and disk loss', withRa, () =>
-    passes(6, path.join(folder, 'ra-inventory/test/my_app/ra_inventory_partition_test.exs'), supportFile('code/nodes_test.exs')),
+    passesOnRa(5, supportFile('code/nodes_test.exs')),
   );
 
   test('the plain OTP code keeps its guarantees through partitions, kills and restarts', () =>
     passes(12, supportFile('code/otp_test.exs')));
 
-  test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', () =>
-    passes(21, supportFile('code/inputs_test.exs')));
+  test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', withRa, () =>
+    passesOnRa(21, supportFile('code/inputs_test.exs')),
+  );
 
   test('ids, tokens, scores, keys and sessions work without a database', () => passes(6, supportFile('code/kinds_test.exs')));
 

@@ -6,11 +6,13 @@ import { mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
-import { directory, netsplit, write } from '../cli/netsplit';
-import { fetchRa, withRa } from '../support/ra';
+import { directory, netsplit, read, write } from '../cli/netsplit';
+import { startDrill } from '../support/lab-cli';
+import { fetchRa, raPath, withRa } from '../support/ra';
 import { run } from './beam';
 
 const mix = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, { TMPDIR: path.dirname(cwd) });
+const mixOnRa = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, { TMPDIR: path.dirname(cwd), PATH: raPath });
 
 function newProject(t: TestContext, ...flags: readonly string[]): string {
   const parent = directory(t, {});
@@ -52,7 +54,7 @@ test('every recipe on :ra is usable on one unnamed node, and keeps its data in d
   assert.ok((await addRecipes(cwd, ['ra'], 'ra inventory')) >= 6);
   mix(cwd, 'format', '--check-formatted', 'mix.exs', 'config/*.exs', 'lib/shop/application.ex');
   fetchRa(cwd);
-  mix(cwd, 'compile', '--warnings-as-errors');
+  mixOnRa(cwd, 'compile', '--warnings-as-errors');
   write(
     cwd,
     usage(`for store <- [Shop.RaOther, Shop.RaftGroupsOther] do
@@ -67,13 +69,12 @@ test('every recipe on :ra is usable on one unnamed node, and keeps its data in d
     assert_raise RuntimeError, fn -> Shop.RaLock.run(:key, fn _ -> raise "no" end) end
     assert {:ok, 3} = Shop.RaLock.run(:key, & &1)`),
   );
-  assert.match(mix(cwd, 'test'), /0 failures|passed/);
-  mix(cwd, 'run', '-e', '{:ok, 1} = Shop.RaOther.put(1, :key, 0, :red)');
-  // A command comes first: Debian's :ra is older than the requirement, and its queries can be stale right after an election.
-  mix(cwd, 'run', '-e', '{:ok, 1} = Shop.RaOther.put(2, :other, 0, :blue); {:ok, {1, :red}} = Shop.RaOther.fetch(:key)');
+  assert.match(mixOnRa(cwd, 'test'), /0 failures|passed/);
+  mixOnRa(cwd, 'run', '-e', '{:ok, 1} = Shop.RaOther.put(1, :key, 0, :red)');
+  mixOnRa(cwd, 'run', '-e', '{:ok, {1, :red}} = Shop.RaOther.fetch(:key)');
 });
 
-test('decide --code --apply generates an inventory whose five-node partition test passes', withRa, async (t) => {
+test('decide --code --apply generates an inventory whose drill passes a cut of five nodes', withRa, async (t) => {
   const cwd = newProject(t, '--sup');
   write(cwd, { 'answers.yaml': 'kind: inventory\nname: seats\nnodes: 5\n' });
   const { status, stderr } = await netsplit(['decide', '--answers', 'answers.yaml', '--option', 'ra', '--code', '.', '--apply'], { cwd });
@@ -96,7 +97,9 @@ test('decide --code --apply generates an inventory whose five-node partition tes
     assert {:error, :sold} = Seats.release("b")
     assert {:ok, 7} = Seats.available(:seat)`),
   );
-  const output = mix(cwd, 'test', '--trace');
-  assert.match(output, /five real nodes are cut 3 \| 2/);
-  assert.doesNotMatch(output, /skipped/);
+  mixOnRa(cwd, 'test');
+  const file = 'test/netsplit/seats.drill.exs';
+  const line = read(cwd, file).split('\n').indexOf('  nodes(5)');
+  const drill = await startDrill(cwd, [`${file}:${line}`, '--scenario', 'cut'], { PATH: raPath }).ended;
+  assert.match(drill.stdout, /passed +cut \((?:\w \w \| \w \w \w|\w \w \w \| \w \w)\)/, drill.stdout + drill.stderr);
 });

@@ -9,7 +9,7 @@ import { lint } from '../../core/lint/linter';
 import { rules } from '../../core/rules';
 import { applyEdits } from '../../core/text/positions';
 import { parsedProject } from '../support/project';
-import { raFolder, withRa } from '../support/ra';
+import { raEnv, withRa } from '../support/ra';
 import { resultsOfSuggestions } from '../support/suggestions';
 import { assertPasses, run } from './beam';
 
@@ -32,16 +32,14 @@ function applyAllEdits(text: string, rounds = 20): string {
   return applyAllEdits(next, rounds - 1);
 }
 
-function passes(name: string, tests: number): Promise<void> {
+function passes(name: string, tests: number, env = {}): Promise<void> {
   const ebin = mkdtempSync(path.join(folder, name));
   const source = path.join(ebin, `${name}.ex`);
   writeFileSync(source, applyAllEdits(readFileSync(path.join(inputs, `${name}.ex`), 'utf8')));
-  run('elixirc', ['--warnings-as-errors', '-o', ebin, source, path.resolve('design/code/partition/cluster.exs')], ebin, {
-    ERL_LIBS: raFolder,
-  });
-  return assertPasses(tests, [path.join(inputs, `${name}_test.exs`)], ebin, ebin);
+  run('elixirc', ['--warnings-as-errors', '-o', ebin, source, path.resolve('design/code/partition/cluster.exs')], ebin, env);
+  return assertPasses(tests, [path.join(inputs, `${name}_test.exs`)], ebin, ebin, env);
 }
 
 test('after their edits, Mnesia loses no update and refuses a minority, and :pg reaches other nodes', () => passes('mnesia', 2));
 
-test('after its edits, a :ra cluster forms, its replicas agree, and an effect runs once', withRa, () => passes('ra', 1));
+test('after its edits, a :ra cluster forms, its replicas agree, and an effect runs once', withRa, () => passes('ra', 1, raEnv));

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, describe } from 'node:test';
-import { raMissing, withRa } from '../support/ra';
+import { withRa } from '../support/ra';
 import { expand, filesOf, indent, snippet, snippets } from '../support/snippets';
-import { assertPasses, elixir } from './beam';
+import { assertPasses, assertPassesOnRa, elixir } from './beam';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-snippets-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -22,14 +22,7 @@ function write(file: string, text: string): string {
 /** Returns the folder of the compiled modules. */
 function compile(stubs: readonly string[], files: readonly string[]): string {
   const ebin = mkdtempSync(path.join(folder, 'ebin-'));
-  elixir(
-    folder,
-    supportFile('snippets/compile.exs'),
-    ebin,
-    ...[...stubs, ...(raMissing() ? ['stubs/ra.ex'] : [])].map(supportFile),
-    '--',
-    ...files,
-  );
+  elixir(folder, supportFile('snippets/compile.exs'), ebin, ...[...stubs, 'stubs/ra.ex'].map(supportFile), '--', ...files);
   return ebin;
 }
 
@@ -98,10 +91,11 @@ function compileShop(): string {
 }
 
 const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, compileShop());
+const passesOnRa = (count: number, ...files: readonly string[]) => assertPassesOnRa(count, files, folder, compileShop());
 
 // These run concurrently because they mostly wait for elections and timeouts.
 describe('snippets at runtime', { concurrency: 2 }, () => {
-  test('the snippets alone run a :ra cluster on three real nodes', withRa, () => passes(3, supportFile('snippets/ra_test.exs')));
+  test('the snippets alone run a :ra cluster on three real nodes', withRa, () => passesOnRa(3, supportFile('snippets/ra_test.exs')));
 
   test('leases, request ids and transactions behave as described', () => passes(4, supportFile('snippets/local_test.exs')));
 
@@ -111,6 +105,6 @@ describe('snippets at runtime', { concurrency: 2 }, () => {
   test('partition-test passes as it is inserted', () => passes(1, moduleFile('test/shop/netsplit_test.exs', 'partition-test')));
 
   test('ra-stock needs no other snippet to pass ra-stock-test', withRa, () =>
-    passes(1, moduleFile('test/shop/stock_test.exs', 'ra-stock-test', { 'MyApp.Thing': 'Shop.Stock' })),
+    passesOnRa(1, moduleFile('test/shop/stock_test.exs', 'ra-stock-test', { 'MyApp.Thing': 'Shop.Stock' })),
   );
 });

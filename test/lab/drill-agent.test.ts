@@ -122,8 +122,8 @@ async function reportsOf(node: LabNode, action: () => Promise<unknown>, isLast: 
 
 describe('the agent of a drill', { concurrency: true }, () => {
   for (const [version, env, skip] of [
-    ['the oldest Elixir', { ERL_LIBS: raFolder }, false],
-    ['a recent Elixir', { PATH: recentPath }, skipRecent],
+    ['the oldest Elixir', {}, false],
+    ['a recent Elixir', { PATH: recentPath, ERL_LIBS: raFolder }, skipRecent],
   ] as const)
     test(version, { skip, concurrency: false, timeout: 240_000 }, async (t) => {
       const root = writeProject(files);

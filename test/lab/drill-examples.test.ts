@@ -1,17 +1,19 @@
 /** Drills Netsplit's own suggested and generated code on real nodes: the election of examples/election, and the inventory on `:ra`. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import { scenarios } from '../../lab/drill/scenarios/index';
 import type { DrillEvent, HistoryFile, Label, ScenarioName } from '../../lab/history/drill';
 import { bundle, outcomeOf } from '../cli/netsplit';
 import { labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
-import { fetchRa, withRa } from '../support/ra';
+import { fetchRa, raPath, withRa } from '../support/ra';
 
+/** A project into which `fetchRa` has copied `:ra` runs on the Elixir that can load it. */
 async function netsplit(cwd: string, status: number, ...args: readonly string[]): Promise<string> {
-  const outcome = await outcomeOf(spawn(process.execPath, [bundle, ...args], { cwd, env: labEnv }));
+  const env = existsSync(path.join(cwd, 'vendor')) ? { ...labEnv, PATH: raPath } : labEnv;
+  const outcome = await outcomeOf(spawn(process.execPath, [bundle, ...args], { cwd, env }));
   assert.equal(outcome.status, status, outcome.stdout + outcome.stderr);
   return outcome.stdout;
 }

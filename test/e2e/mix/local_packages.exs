@@ -2,7 +2,7 @@ defmodule LocalPackages do
   @moduledoc """
   Takes the place of Hex, so that Mix resolves an unchanged `mix.exs` without a network.
 
-  `:ra` is Debian's build, from `ERL_LIBS`. `:delta_crdt` is the stand-in beside this file.
+  `:ra` is RabbitMQ's build, from `ERL_LIBS`. `:delta_crdt` is the stand-in beside this file.
   """
 
   @behaviour Mix.SCM

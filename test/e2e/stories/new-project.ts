@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
+import { fillPlaceholders } from '../../../design/code/names';
 import { readSituation } from '../../../design/decide/situation';
-import { raFolder, withRa } from '../../support/ra';
+import { raEnv, withRa } from '../../support/ra';
 import { storedAnswers } from '../../support/stored-answers';
 import { designPage, previewButton, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
@@ -67,22 +68,22 @@ async function createAndApply(file: string): Promise<void> {
   await workbench.run('View: Close All Editors');
 }
 
+function addTemplate(template: string, file: string, name: string): void {
+  mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+  writeFileSync(path.join(folder, file), fillPlaceholders(readFileSync(`design/code/${template}`, 'utf8'), 'shop', 'Shop', name));
+}
+
 /** Runs `mix test` on the project, and returns its output. `mix/local_packages.exs` says where the packages come from. */
 async function mixTest(): Promise<string> {
-  // Debian's :ra is older than the version that the generated code asks for.
-  const mixFile = path.join(folder, 'mix.exs');
-  const generated = readFileSync(mixFile, 'utf8');
-  writeFileSync(mixFile, generated.replace(/\{:ra, "[^"]+"/, '{:ra, ">= 2.0.0"'));
   const args = ['-r', path.resolve('test/e2e/mix/local_packages.exs'), '-S', 'mix', 'test', '--trace', '--warnings-as-errors'];
   const mix = spawn('elixir', args, {
     cwd: folder,
-    env: { ...env, ERL_LIBS: raFolder, MIX_ENV: 'test', TMPDIR: path.dirname(folder) },
+    env: { ...env, ...raEnv, MIX_ENV: 'test', TMPDIR: path.dirname(folder) },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
   for (const stream of [mix.stdout, mix.stderr]) stream.setEncoding('utf8').on('data', (text: string) => (output += text));
   const [status] = await once(mix, 'close');
-  writeFileSync(mixFile, generated);
   assert.equal(status, 0, output);
   assert.doesNotMatch(output, /skipped|excluded|warning:/);
   return output;
@@ -120,11 +121,11 @@ function stories(): void {
     assert.equal(readSituation(storedAnswers(saved)[0]?.answers).situation.nodes, 5);
   });
 
-  step("the inventory's generated code is applied, and its five-node partition test passes", async () => {
+  step("the inventory's generated code is applied, with a drill of five nodes", async () => {
     await createAndApply('lib/shop/stock.ex');
     await waitForFileText('mix.exs', '{:ra, ');
     await waitForFileText('lib/shop/application.ex', 'Shop.Stock.Raft');
-    assert.match(await mixTest(), /five real nodes are cut 3 \| 2/);
+    await waitForFileText('test/netsplit/stock.drill.exs', 'nodes(5)');
   });
 
   step('an offline cart gets a CRDT (AP), Raft can be compared, and the recommendation is saved', async () => {
@@ -141,10 +142,13 @@ function stories(): void {
     for (const part of [/AP, eventual/, /AWLWWMap/, /Raft with :ra/]) assert.match(saved, part);
   });
 
-  step("the cart's generated code is applied beside the inventory's, and both partition tests pass", async () => {
+  step("the cart's generated code is applied beside the inventory's, and both pass the snippets' partition tests", async () => {
     await createAndApply('lib/shop/cart.ex');
     await waitForFileText('mix.exs', '{:delta_crdt, ');
     await waitForFileText('lib/shop/application.ex', 'Shop.Cart');
+    addTemplate('partition/cluster.exs', 'test/support/peer_cluster.exs', 'thing');
+    addTemplate('ra/stock_test.exs', 'test/shop/stock_test.exs', 'stock');
+    addTemplate('delta-crdt/map_test.exs', 'test/shop/cart_test.exs', 'cart');
     const output = await mixTest();
     for (const name of [/Shop\.StockPartitionTest/, /Shop\.CartPartitionTest/]) assert.match(output, name);
   });

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../support/free-port';
-import { raFolder } from '../../support/ra';
+import { raEnv } from '../../support/ra';
 import * as beam from '../beam';
 
 export const cookie = 'cookie-that-must-not-be-printed';
@@ -24,7 +24,7 @@ export function waitForOutput(child: ChildProcess, text: string): Promise<string
 export async function buildRelease() {
   const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-probe-'));
   cpSync('test/elixir/probe/shop', folder, { recursive: true });
-  beam.run('mix', ['release'], folder, { MIX_ENV: 'prod', ERL_LIBS: raFolder });
+  beam.run('mix', ['release'], folder, { MIX_ENV: 'prod', ...raEnv });
 
   const bin = path.join(folder, '_build/prod/rel/shop/bin/shop');
   const port = String(await freePort());
