@@ -1,5 +1,5 @@
 /** Creates and migrates the scratch databases, and keeps each VM that runs the user's code from connecting to any other database. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { LabError } from '../error';
@@ -90,7 +90,8 @@ export async function isolateDatabases(
   const guard = createConnectionGuard(run, routes);
 
   const libraries = [...project.applications.map(({ ebin }) => ebin), ...project.dependencies];
-  if (!libraries.some((ebin) => existsSync(path.join(ebin, 'Elixir.Ecto.Repo.beam')))) return { database: undefined, guard };
+  const hasEcto = libraries.some((ebin) => existsSync(path.join(ebin, 'Elixir.Ecto.Repo.beam')));
+  if (!hasEcto && !project.applications.some(({ ebin }) => mayDefineRepo(ebin))) return { database: undefined, guard };
 
   const { command, loadInto } = await prepareVm(run, project, 'database', []);
   const keeper = run.startVm('the process that manages the scratch database', command);
@@ -129,6 +130,12 @@ export async function isolateDatabases(
     return { ...copied, guard: createConnectionGuard(run, copied.routes), migrate: () => migrateCopy(run, project, groups, copied.routes) };
   };
   return { database: undefined, guard, template: { ...template, copy } };
+}
+
+/** Ecto need not be a dependency of Mix: it can come from `ERL_LIBS`. Every Repo has this function, and so its name among its atoms. */
+function mayDefineRepo(ebin: string): boolean {
+  const modules = existsSync(ebin) ? readdirSync(ebin).filter((file) => file.endsWith('.beam')) : [];
+  return modules.some((file) => readFileSync(path.join(ebin, file)).includes('get_dynamic_repo'));
 }
 
 async function migrateCopy(
