@@ -16,7 +16,7 @@ import { install } from './install';
 import { recipeLimitationOf } from './limits';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
 import { recipes } from './recipes';
-import { recipeCoverage } from './tested';
+import { coverageOf } from './tested';
 import type { GeneratedCode, ProjectFacts } from './types';
 
 /** The files for the option that the user chose, or else for the recommended one. */
@@ -74,13 +74,12 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
   const collision = collisionOf(installed.files, project.defined, isNamed);
   const needsMesh = options[option].connected !== undefined && !recipe.connectsNodes;
-  const level = recipeCoverage[option]?.[key];
   return {
     ...empty,
     ...installed,
     ...(collision && !collision.inPlace && { refused: collision.text }),
     notes: [...(collision ? [collision.text] : []), ...installed.notes, ...(needsMesh ? meshNotes(project, answers) : [])],
-    ...(level && { tested: level }),
+    tested: coverageOf(option, key),
     ...(installed.files.length === 0 && { exists: true, none: 'The project already has everything that this design needs.' }),
   };
 }

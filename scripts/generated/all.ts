@@ -21,6 +21,7 @@ import { qualityPage } from './quality-page';
 import { rulesPage } from './rules-page';
 import { schema, withRulesSetting } from './settings';
 import { readSnippets, snippetsFile } from './snippets/index';
+import { suitesJson } from './suites';
 import { wrapMarkdown } from './wrap';
 
 const isChecking = process.argv.includes('--check');
@@ -44,6 +45,7 @@ const files = new Map<string, string>([
   ['cli/src/options/known-names.json', formatWithBiome('names.json', knownNamesJson())],
   ['cli/src/lab/file-syntax.json', formatWithBiome('syntax.json', fileSyntaxSource())],
   ['snippets/elixir.code-snippets', formatWithBiome('snippets.json', snippetsFile(snippets))],
+  ['design/code/suites.json', formatWithBiome('suites.json', suitesJson())],
   ['package.json', withRulesSetting(read('package.json') ?? '')],
   ['client/netsplit.schema.json', formatWithBiome('client/netsplit.schema.json', schema())],
 ]);

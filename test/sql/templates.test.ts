@@ -6,52 +6,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
 import { fillPlaceholders } from '../../design/code/names';
-import { recipes } from '../../design/code/recipes';
 import { beamEnv } from '../elixir/beam';
 import { elixirFiles, readSource } from '../elixir/sources';
 import { startPostgres } from '../support/postgres';
-
-/** Each recipe is generated under a reserved word of SQL, so a name that is not quoted is a syntax error. */
-const subjects = {
-  order: recipes['local-process'].other,
-  limit: recipes.postgres['rate-limit'],
-  user: recipes.postgres.other,
-  group: recipes.postgres.cart,
-  table: recipes.postgres.inventory,
-  check: recipes.postgres.money,
-  select: recipes.postgres.cache,
-  offset: recipes.postgres.ids,
-  end: recipes.postgres.counter,
-  fetch: recipes.postgres['last-seen'],
-  into: recipes.postgres.measurements,
-  with: recipes.postgres.presence,
-  unique: recipes.postgres.idempotency,
-  except: recipes.postgres.revocation,
-  leading: recipes.postgres.leaderboard,
-  some: recipes.postgres.place,
-  using: recipes.postgres.files,
-  only: recipes['postgres-lock'].lock,
-  for: recipes['postgres-lock'].long,
-  when: recipes['postgres-lock'].job,
-  primary: recipes['postgres-lock'].other,
-  grant: recipes.claim.other,
-  window: recipes.claim.concurrency,
-  asc: recipes.claim.queue,
-  placing: recipes.claim.inventory,
-  having: recipes.batches.presence,
-  all: recipes.batches.counter,
-  any: recipes.batches['rate-limit'],
-  column: recipes.batches.measurements,
-  desc: recipes.batches.other,
-  default: recipes['pubsub-cache'].other,
-  not: recipes['pubsub-cache'].revocation,
-  trailing: recipes['pubsub-cache'].scores,
-  to: recipes['stored-messages'].other,
-  from: recipes['stored-messages']['no-cluster'],
-  where: recipes.shards.other,
-  union: recipes.yjs.other,
-  case: recipes['fun-with-flags'].other,
-};
+import { subjects } from './subjects';
 
 const generated = Object.entries(subjects).map(([name, recipe]) => {
   assert.ok(typeof recipe === 'object', `${name} has no recipe`);

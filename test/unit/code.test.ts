@@ -10,7 +10,7 @@ import { rules } from '../../core/rules';
 import { codeForDecision, codeForOption } from '../../design/code/code';
 import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
-import { recipeCoverage } from '../../design/code/tested';
+import { coverageOf } from '../../design/code/tested';
 import type { CodeFile, ProjectFacts } from '../../design/code/types';
 import type { OptionId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
@@ -59,12 +59,10 @@ test('code is generated for the chosen option, with its module, repo, test level
   assert.match(code.configuration[0]?.text ?? '', /config :shop, Shop\.SeatReservations\.Raft/);
 });
 
-test('the `tested` table has exactly one entry per recipe', () => {
-  const names = (table: object) =>
-    Object.entries(table).flatMap(([option, byName]) =>
-      Object.entries(byName).flatMap(([name, entry]) => (typeof entry === 'string' ? [] : [`${option} ${name}`])),
-    );
-  assert.deepEqual(names(recipeCoverage).sort(), names(recipes).sort());
+test('a recipe is described by the strongest suite that runs it', () => {
+  assert.match(coverageOf('horde', 'other').text, /library suite drills it/);
+  assert.equal(coverageOf('yjs', 'other').level, 'postgres');
+  assert.equal(coverageOf('read-replicas', 'unknown').level, 'compiled');
 });
 
 test('generated code uses a Repo only if the project has a database or the option adds one', () => {
