@@ -115,7 +115,7 @@ test('--option evaluates another option, writes its code, and is kept with the s
   const args = ['decide', '--answers', cart, '--option', 'ra', '--format', 'json', '--write', '--code', '.'];
   const { recommended, chosen, evaluation } = JSON.parse((await netsplit(args, { cwd })).stdout);
   assert.deepEqual([recommended.option, chosen.option, evaluation.option], ['delta-crdt', 'ra', 'ra']);
-  assert.match(read(cwd, 'lib/my_app/cart/raft.ex'), /:ra\.process_command/);
+  assert.match(read(cwd, 'lib/my_app/cart/group.ex'), /:ra\.process_command/);
   const saved = read(cwd, 'project-learnings.md');
   assert.match(saved, /\*\*Recommended instead\*\*: CRDT/);
   assert.equal((storedAnswers(saved)[0]!.answers as { option: string }).option, 'ra');

@@ -44,21 +44,22 @@ defmodule MyApp.Thing do
   @impl true
   def handle_continue(:ask, version) do
     Process.send_after(self(), :ask, @interval)
+    asked = System.monotonic_time(:millisecond)
 
     case Raft.query(:since, [version]) do
       {:ok, {newest, changes}} ->
-        now = System.monotonic_time(:millisecond)
         rows = for {key, value} <- changes, do: {{:key, key}, value}
-        :ets.insert(__MODULE__, [{:seen, now} | rows])
+        :ets.insert(__MODULE__, [{:seen, asked} | rows])
         {:noreply, newest}
 
-      {:error, :unknown} ->
+      {:error, _reason} ->
         {:noreply, version}
     end
   end
 
   @impl true
   def handle_info(:ask, version), do: {:noreply, version, {:continue, :ask}}
+  def handle_info(_other, version), do: {:noreply, version}
 
   # Called by `MyApp.Thing.Machine` on each of the three members. It must be deterministic: no
   # clock, random number, process or node name.

@@ -3,41 +3,118 @@ defmodule MyApp.Thing.Machine do
   Applies the commands of `MyApp.Thing` on each member of a Raft group, and deduplicates them: for
   an hour, a retried command gets its first reply. A different command with the same id is
   rejected with `{:error, :id_reused}`.
+
+  Members run different code during a deploy, and a restart replays the log through new code. So
+  the leader tries each command first, and logs it with its outcome:
+
+    * If it raised or changed nothing there, no member ever runs it.
+    * Otherwise every member must apply it. One whose code cannot is *behind*: it keeps that command
+      and all later ones, logs an error, and answers nothing until it gets code that can.
+
+  Members do not compare their data. To change what a command writes, add a new command.
   """
 
   @behaviour :ra_machine
 
+  require Logger
+
   @remembered :timer.hours(1)
+
+  # The format of the log: version 0 has no outcomes. A new command needs no new version.
+  @impl true
+  def version, do: 1
+
+  @impl true
+  def which_module(_version), do: __MODULE__
 
   @impl true
   def init(_config), do: %{data: MyApp.Thing.new(), recent: %{}, older: %{}, since: 0}
 
   @impl true
-  def apply(%{index: index, system_time: now}, {:once, id, command}, state) do
+  def apply(_meta, {:machine_version, 0, _new}, state),
+    do: {Map.merge(state, %{backlog: :queue.new(), last: nil, stale: nil}), :ok}
+
+  # An outcome holds only directly after the entry that the leader tried before it.
+  def apply(
+        meta,
+        {:tried, last, position, request, {_kind, reply} = outcome},
+        %{last: last} = state
+      ),
+      do: commit(meta, enqueue(state, position, request, outcome), {:ok, reply})
+
+  def apply(_meta, {:tried, _last, {series, _count}, _request, _outcome}, state),
+    do: {%{state | stale: series}, :stale}
+
+  # A command in the format of version 0.
+  def apply(%{index: index, system_time: now} = meta, {:once, id, command}, state) do
+    state = catch_up(state)
+
+    if behind?(state) do
+      commit(meta, enqueue(state, index, {id, command, now}, :untried), {:error, :unknown})
+    else
+      {{_kind, reply}, state} = run({id, command, now}, state)
+      commit(meta, Map.replace(state, :last, index), reply)
+    end
+  end
+
+  # An unmatched entry would crash every member. Raise `version/0` if you add a clause above.
+  def apply(_meta, _unknown, state), do: {state, {:error, :unknown_command}}
+
+  # Lets `:ra` periodically take a snapshot and truncate the log.
+  defp commit(meta, state, reply), do: {state, reply, {:release_cursor, meta.index, state}}
+
+  defp enqueue(state, position, request, outcome),
+    do: catch_up(%{state | last: position, backlog: :queue.in({request, outcome}, state.backlog)})
+
+  defp behind?(state), do: is_map_key(state, :backlog) and not :queue.is_empty(state.backlog)
+
+  defp catch_up(state) do
+    with true <- behind?(state),
+         {{:value, {request, outcome}}, rest} = :queue.out(state.backlog),
+         {_outcome, next} <- follow(request, outcome, state) do
+      catch_up(%{next | backlog: rest})
+    else
+      _done_or_behind -> state
+    end
+  end
+
+  defp follow(request, :untried, state), do: run(request, state)
+  defp follow(_request, {:raised, _reply} = outcome, state), do: {outcome, state}
+
+  defp follow(request, {:unchanged, reply}, state),
+    do: run(request, state, fn _command, _now, data -> {data, reply} end)
+
+  defp follow(request, _changed, state) do
+    with {{kind, _reply}, _state} when kind != :changed <- run(request, state), do: :behind
+  end
+
+  defp run({id, command, now}, state, change \\ &change/3) do
     state = forget(state, now)
     hash = :erlang.phash2(command, 4_294_967_296)
 
     case state.recent[id] || state.older[id] do
       {^hash, reply} ->
-        {state, reply}
+        {{:unchanged, reply}, state}
 
       {_other_hash, _reply} ->
-        {state, {:error, :id_reused}}
+        {{:unchanged, {:error, :id_reused}}, state}
 
       nil ->
-        {data, reply} = MyApp.Thing.change(command, now, state.data)
-        state = put_in(%{state | data: data}.recent[id], {hash, reply})
-        # Lets `:ra` periodically take a snapshot and truncate the log.
-        {state, reply, {:release_cursor, index, state}}
+        {data, reply} = change.(command, now, state.data)
+        kind = if data === state.data, do: :unchanged, else: :changed
+        {{kind, reply}, put_in(%{state | data: data}.recent[id], {hash, reply})}
     end
-  rescue
-    FunctionClauseError -> {state, {:error, :unknown_command}}
-    # The command is in the log: raising would crash every member, and again after each restart.
-    error -> {state, {:error, {:invalid_command, error.__struct__}}}
+  catch
+    :error, :function_clause -> {{:raised, {:error, :unknown_command}}, state}
+    kind, reason -> {{:raised, {:error, {:invalid_command, failure(kind, reason)}}}, state}
   end
 
-  # An unmatched command would crash every member, and again after each restart.
-  def apply(_meta, _unknown, state), do: {state, {:error, :unknown_command}}
+  defp change(command, now, data) do
+    MyApp.Thing.change(command, now, data)
+  end
+
+  defp failure(:error, reason), do: Exception.normalize(:error, reason).__struct__
+  defp failure(kind, _reason), do: kind
 
   # The leader's timestamp is part of the command, so all members expire the same ids.
   defp forget(%{since: since} = state, now) when abs(now - since) > @remembered,
@@ -45,7 +122,55 @@ defmodule MyApp.Thing.Machine do
 
   defp forget(state, _now), do: state
 
-  @doc "A query: it runs on the member that holds the state."
-  def read(function, arguments, state),
-    do: Kernel.apply(MyApp.Thing, function, arguments ++ [state.data])
+  # Not replicated: the leader's draft is the state after the commands that have yet to commit.
+  @impl true
+  def init_aux(_name), do: nil
+
+  @impl true
+  def handle_aux(:leader, _call, {:try, id, command, caller}, draft, log, %{last: _} = state) do
+    {position, draft} = continue(draft, state)
+
+    if behind?(draft) do
+      {:reply, :behind, nil, log}
+    else
+      request = {id, command, System.os_time(:millisecond)}
+      {outcome, next} = run(request, draft)
+      entry = {:tried, draft.last, position, request, outcome}
+      {:reply, :ok, %{next | last: position}, log, [{:append, entry, {:notify, 0, caller}}]}
+    end
+  end
+
+  def handle_aux(_role, {:call, _from}, _request, draft, log, _state),
+    do: {:reply, :not_leader, draft, log}
+
+  def handle_aux(role, _cast, event, draft, log, state) do
+    if event == :tick and behind?(catch_up(state)) do
+      Logger.error(
+        "#{inspect(__MODULE__)} cannot apply a command: deploy the code that logged it"
+      )
+    end
+
+    {:no_reply, if(role == :leader, do: draft), log}
+  end
+
+  defp continue(%{last: {series, count} = last} = draft, state)
+       when last != state.last and series != state.stale,
+       do: {{series, count + 1}, draft}
+
+  defp continue(_committed_or_stale, state),
+    do: {{:crypto.strong_rand_bytes(12), 0}, catch_up(state)}
+
+  @doc "A query. It runs in the leader's process, so it must be quick."
+  def read(function, arguments, state) do
+    state = catch_up(state)
+    arguments = arguments ++ [state.data]
+
+    if behind?(state) do
+      {__MODULE__, :behind}
+    else
+      Kernel.apply(MyApp.Thing, function, arguments)
+    end
+  catch
+    kind, reason -> {__MODULE__, {:invalid_query, failure(kind, reason)}}
+  end
 end

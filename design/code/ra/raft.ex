@@ -7,9 +7,12 @@ defmodule MyApp.Thing.Raft do
   to the name. When all are running, call `form/0` on one of them, only once. A node that lost its
   disk has lost its votes and log, and does not rejoin: call `replace/1` on another node.
 
+  Change one member at a time. After an error, call `add/1`, `remove/1` or `replace/1` again.
+
   A group of one node, as in development and tests, forms itself.
   """
 
+  alias MyApp.Thing.Group
   require Logger
 
   @cluster :thing
@@ -18,18 +21,10 @@ defmodule MyApp.Thing.Raft do
 
   @doc false
   def start do
-    case if(node() in nodes(), do: start_member(), else: :ok) do
-      :ok ->
-        :ignore
-
-      {:error, {:already_started, _pid}} ->
-        :ignore
-
-      {:error, :name_not_registered} ->
-        start_without_data(nodes())
-
-      {:error, reason} ->
-        {:error, reason}
+    case if(node() in nodes(), do: Group.start(@cluster), else: :ok) do
+      :ok -> :ignore
+      {:error, :name_not_registered} -> start_without_data(nodes())
+      {:error, reason} -> {:error, reason}
     end
   end
 
@@ -40,62 +35,31 @@ defmodule MyApp.Thing.Raft do
     :ignore
   end
 
-  # Starting the `:ra` application does not start a Ra system.
-  defp start_member do
-    # Without this setting, `:ra` would keep its log in the working directory.
-    Application.fetch_env!(:ra, :data_dir)
-
-    case :ra_system.start_default() do
-      {:error, {:already_started, _pid}} -> :ra.restart_server(:default, server(node()))
-      {:ok, _pid} -> :ra.restart_server(:default, server(node()))
-      {:error, reason} -> {:error, reason}
-    end
-  end
-
   @doc "Starts the members for the first time."
-  def form do
-    case Enum.uniq(:erpc.multicall(nodes(), :ra_directory, :uid_of, [:default, @cluster], 5_000)) do
-      [{:ok, :undefined}] -> :ra.start_cluster(:default, @cluster, machine(), servers())
-      _other -> {:error, :formed_before_or_node_missing}
-    end
-  end
+  def form, do: Group.form(group(), nodes())
 
   @doc "Replaces a member that lost its disk with an empty one."
-  def replace(node) do
-    with {:ok, _reply, _leader} <- :ra.remove_member(servers() -- [server(node)], server(node)) do
-      :ra.force_delete_server(:default, server(node))
-      add(node)
-    end
-  end
+  def replace(node), do: with(:ok <- remove(node), do: add(node))
 
-  @doc "Makes a new node a member, one at a time. Add it to the configured nodes first."
-  def add(node) do
-    others = servers() -- [server(node)]
+  @doc "Makes a new node a member. Add it to the configured nodes first."
+  def add(node), do: Group.add(group(), node)
 
-    with :ok <- :ra.start_server(:default, @cluster, server(node), machine(), others),
-         {:ok, _reply, _leader} <- :ra.add_member(others, server(node)),
-         do: :ok
-  end
+  @doc "Removes a member and its log. A node that only leaves the configuration still counts."
+  @spec remove(node) :: :ok | {:error, term}
+  def remove(node), do: Group.remove(group(), node)
 
-  @doc "Retries a command until a majority replies. Its id deduplicates it for an hour."
-  def command(id, command, attempts \\ 5) do
-    case :ra.process_command(servers(), {:once, id, command}, 1_000) do
-      {:ok, reply, _leader} -> reply
-      _unknown when attempts == 1 -> {:error, :unknown}
-      _unknown -> Process.sleep(100) && command(id, command, attempts - 1)
-    end
-  end
+  @doc """
+  Retries a command until a majority replies, for at most 1.5 seconds times `attempts`. Its id
+  deduplicates it for an hour.
+  """
+  def command(id, command, attempts \\ 5), do: Group.command(group(), id, command, attempts)
 
-  @doc "Queries the leader, which first confirms that it is still the leader."
-  def query(function, arguments) do
-    case :ra.consistent_query(servers(), {MyApp.Thing.Machine, :read, [function, arguments]}) do
-      {:ok, value, _leader} -> {:ok, value}
-      _unknown -> {:error, :unknown}
-    end
-  end
+  @doc """
+  Queries the leader, which first confirms that it is still the leader. A query that raises returns
+  `{:error, {:invalid_query, exception_module}}`.
+  """
+  def query(function, arguments), do: Group.query(group(), function, arguments)
 
   defp nodes, do: Application.fetch_env!(:my_app, __MODULE__)[:nodes]
-  defp server(node), do: {@cluster, node}
-  defp servers, do: Enum.map(nodes(), &server/1)
-  defp machine, do: {:module, MyApp.Thing.Machine, %{}}
+  defp group, do: {@cluster, nodes()}
 end

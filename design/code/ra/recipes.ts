@@ -3,6 +3,7 @@
 import { drillNodesExpression, withDrill } from '../drill/recipes';
 import { mainModulePath, noRenewableLockMessage, type Recipe, type RecipeFile, type Recipes } from '../recipe';
 import raftConfig from './config.exs';
+import raftGroup from './group.ex';
 import leaderDrill from './leader.drill.exs';
 import raftLeader from './leader.ex';
 import lockDrill from './lock.drill.exs';
@@ -31,6 +32,7 @@ export function raftRecipe(
     pieces: [
       [mainModulePath, template, what],
       ['lib/my_app/thing/raft.ex', group, 'Runs the Raft group, independently of its state machine.'],
+      ['lib/my_app/thing/group.ex', raftGroup, 'Calls the leader and changes members, with deadlines.'],
       ['lib/my_app/thing/machine.ex', raftMachine, 'Applies each command once.'],
       ['config/runtime.exs', raftConfig, 'The nodes and the disk of the group.'],
       ...more,

@@ -23,8 +23,14 @@ defmodule MyApp.Thing do
   def reserve(order_id, item, quantity) when is_integer(quantity) and quantity > 0,
     do: command({:reserve, order_id, item, quantity})
 
-  @doc "Releases the order's stock. Call it for orders that are not paid."
-  def release(order_id), do: command({:close, order_id, :released})
+  @doc """
+  Releases the order's stock. Call it for orders that are not paid. For at least an hour, the order
+  then refuses reservations, also one that timed out and arrives late.
+  """
+  def release(order_id) do
+    with {:error, :not_reserved} <- command({:close, order_id, :released}),
+         do: command({:release_early, order_id})
+  end
 
   @doc "Marks the order as paid, so that its stock is never released."
   def sell(order_id), do: command({:close, order_id, :sold})
@@ -75,6 +81,11 @@ defmodule MyApp.Thing do
       {:open, items} -> {state |> forget(now) |> close(order_id, status, items), :ok}
       {closed, _items} -> {state, {:error, closed}}
     end
+  end
+
+  def change({:release_early, order_id}, now, state) do
+    with {state, {:error, :not_reserved}} <- change({:close, order_id, :released}, now, state),
+         do: {state |> forget(now) |> close(order_id, :released, %{}), :ok}
   end
 
   @doc false

@@ -5,9 +5,13 @@ defmodule MyApp.Thing.Raft do
   These nodes need stable names and persistent disks, as in a StatefulSet. When all are running,
   call `form/0` on one of them, only once. Never change the number of groups after that.
 
+  Change one node at a time. `add/1`, `remove/1` and `replace/1` stop at the first group that
+  fails: call them again.
+
   On a single node, as in development and tests, the groups form themselves.
   """
 
+  alias MyApp.Thing.Group
   require Logger
 
   @groups 64
@@ -17,66 +21,64 @@ defmodule MyApp.Thing.Raft do
 
   @doc false
   def start do
-    # Without this setting, `:ra` would keep its log in the working directory.
-    Application.fetch_env!(:ra, :data_dir)
-    # Starting the `:ra` application does not start a Ra system. It may already be running.
-    :ra_system.start_default()
-    if nodes() == [node()], do: form()
-    for group <- groups(), node() in nodes_of(group), do: continue(server(group, node()))
-    :ignore
-  end
+    # Tries every group: members stay where they are when the configured nodes change.
+    failed = for group <- groups(), {:error, reason} <- [Group.start(group)], do: {group, reason}
+    unformed = if nodes() == [node()], do: form(), else: groups()
 
-  defp continue(server) do
-    case :ra.restart_server(:default, server) do
-      :ok -> :ok
-      {:error, {:already_started, _pid}} -> :ok
-      {:error, reason} -> Logger.warning("#{inspect(server)} does not run: #{inspect(reason)}")
+    for {group, reason} <- failed, group in unformed, node() in place(group, nodes()) do
+      Logger.warning("#{inspect(group)} does not run here: #{inspect(reason)}")
     end
+
+    :ignore
   end
 
   @doc "Starts all groups for the first time, and returns those that failed: `[]` on success."
   def form do
-    for group <- groups(), not formed?(group), do: group
+    Enum.reject(groups(), &match?({:ok, _all, []}, Group.form({&1, nodes()}, place(&1, nodes()))))
   end
 
-  # Only if no member has ever run: one that lost its disk must not form the group again.
-  defp formed?(group) do
-    arguments = [:default, group]
-    members = :erpc.multicall(nodes_of(group), :ra_directory, :uid_of, arguments, 5_000)
-    machine = {:module, MyApp.Thing.Machine, %{}}
-
-    Enum.uniq(members) == [{:ok, :undefined}] and
-      match?({:ok, _all, []}, :ra.start_cluster(:default, group, machine, servers(group)))
+  @doc "Moves a share of the members to a new node. Add it to the configured nodes first."
+  @spec add(node) :: :ok | {:error, term}
+  def add(node) do
+    if node in nodes(), do: each_group(&move(&1, nodes())), else: {:error, :not_configured}
   end
 
-  @doc "Retries a command on the key's group until a majority of that group replies."
-  def command(key, id, command, attempts \\ 5) do
-    case :ra.process_command(servers(group_of(key)), {:once, id, command}, 1_000) do
-      {:ok, reply, _leader} -> reply
-      _unknown when attempts == 1 -> {:error, :unknown}
-      _unknown -> Process.sleep(100) && command(key, id, command, attempts - 1)
-    end
+  @doc "Moves a node's members to the other nodes. Then take it out of the configured nodes."
+  @spec remove(node) :: :ok | {:error, term}
+  def remove(node), do: each_group(&move(&1, nodes() -- [node]))
+
+  @doc "Replaces the members of a node that lost its disk with empty ones."
+  @spec replace(node) :: :ok | {:error, term}
+  def replace(node) do
+    each_group(fn group -> with :ok <- Group.remove(group, node), do: move(group, nodes()) end)
   end
+
+  defp move({name, _nodes} = group, nodes) do
+    wanted = place(name, nodes)
+
+    with {:ok, members} <- Group.members(group),
+         :ok <- each(wanted -- members, &Group.add(group, &1)),
+         do: each(members -- wanted, &Group.remove(group, &1))
+  end
+
+  defp each_group(step), do: each(groups(), &step.({&1, nodes()}))
+  defp each(items, step), do: items |> Stream.map(step) |> Enum.find(:ok, &(&1 != :ok))
+
+  @doc "Retries a command on the key's group, for at most 1.5 seconds times `attempts`."
+  def command(key, id, command, attempts \\ 5),
+    do: Group.command({group_of(key), nodes()}, id, command, attempts)
 
   @doc "Queries the leader of the key's group, which first confirms that it is still the leader."
-  def query(key, function, arguments) do
-    query = {MyApp.Thing.Machine, :read, [function, arguments]}
-
-    case :ra.consistent_query(servers(group_of(key)), query) do
-      {:ok, value, _leader} -> {:ok, value}
-      _unknown -> {:error, :unknown}
-    end
-  end
+  def query(key, function, arguments),
+    do: Group.query({group_of(key), nodes()}, function, arguments)
 
   defp nodes, do: Application.fetch_env!(:my_app, __MODULE__)[:nodes]
   defp groups, do: for(i <- 0..(@groups - 1), do: :"thing_#{i}")
   defp group_of(key), do: :"thing_#{:erlang.phash2(key, @groups)}"
-  defp server(group, node), do: {group, node}
-  defp servers(group), do: for(node <- nodes_of(group), do: server(group, node))
 
-  # Always the same three, whichever nodes are up: changing the node list requires moving members.
-  defp nodes_of(group) do
-    nodes()
+  # Always the same three, whichever nodes are up.
+  defp place(group, nodes) do
+    nodes
     |> Enum.sort_by(&:erlang.phash2({group, &1}))
     |> Enum.take(@members)
   end

@@ -8,6 +8,9 @@ defmodule :ra_machine do
   @callback overview(term) :: map
   @callback version() :: non_neg_integer
   @callback which_module(non_neg_integer) :: module
+  @callback init_aux(atom) :: term
+  @callback handle_aux(atom, term, term, term, term, term) :: tuple
+  @optional_callbacks init_aux: 1, handle_aux: 6
   @optional_callbacks state_enter: 2, tick: 2, overview: 1, version: 0, which_module: 1
 end
 
@@ -48,6 +51,8 @@ defmodule :ra do
     do: unreachable()
 
   def trigger_election({_, _}, _timeout \\ 5_000), do: :ok
+  def transfer_leadership(_server, {_, _}), do: unreachable()
+  def aux_command(_server, _command), do: unreachable()
 
   defp not_formed, do: {:error, :cluster_not_formed}
   defp unreachable, do: {:error, :noproc}
