@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -13,5 +13,22 @@ drill "each count is in the total of every node, once, after a cut" do
   observe do
     keys = Enum.uniq(:ets.match(Thing, {{:"$1", :_}, :_}))
     for [key] <- keys, _count <- 1..Thing.total(key)//1, do: key
+  end
+end
+
+drill "totals move while a node is silent, and lose its counts when it dies" do
+  steps do
+    on(:c, Thing.add(:drill, 100))
+    wait_until(on([:a, :b], Thing.total(:drill) == 100))
+    cut(:c, traffic: true)
+
+    for total <- 101..102 do
+      on(:a, Thing.add(:drill))
+      wait_until(on(:b, Thing.total(:drill)) == total)
+    end
+
+    heal()
+    kill(:c)
+    wait_until(on([:a, :b], Thing.total(:drill) == 2))
   end
 end

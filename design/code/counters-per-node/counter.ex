@@ -1,12 +1,14 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  Per-node counters whose total is the sum over all nodes. Each node broadcasts its changes every
+  Per-node counters whose total is the sum over connected nodes. Each sends its changes every
   second. A node's counts are lost when it leaves, which suits connections. For likes,
   periodically add the counts to a stored total.
   """
 
   use GenServer
+  alias MyApp.Thing.Outbox
 
+  @pubsub MyApp.PubSub
   @topic "thing"
   @interval 1_000
   @changed __MODULE__.Changed
@@ -31,46 +33,56 @@ defmodule MyApp.Thing do
     :ets.new(@changed, [:named_table, :public, write_concurrency: true])
     :ets.new(__MODULE__, [:named_table, :ordered_set, :public, write_concurrency: true])
     :ok = :net_kernel.monitor_nodes(true)
-    :ok = Phoenix.PubSub.subscribe(MyApp.PubSub, @topic)
+    :ok = Phoenix.PubSub.subscribe(@pubsub, @topic)
     {:ok, _timer} = :timer.send_interval(@interval, :tell)
     {:ok, _timer} = :timer.send_interval(60_000, :repeat)
-    Phoenix.PubSub.broadcast_from(MyApp.PubSub, self(), @topic, :repeat)
-    {:ok, nil}
+    {:ok, greet(Outbox.new(), Node.list())}
   end
 
   # Send absolute values, not deltas, so that the next message repairs a lost one.
   @impl true
-  def handle_info(:tell, nil) do
-    for batch <- Enum.chunk_every(:ets.tab2list(@changed), 500) do
-      # Unmark before reading, so that concurrent increments are sent next time.
-      for {key} <- batch, do: :ets.delete(@changed, key)
-      counts = Enum.flat_map(batch, fn {key} -> :ets.lookup(__MODULE__, key) end)
-      Phoenix.PubSub.broadcast_from(MyApp.PubSub, self(), @topic, {:counts, counts})
-    end
-
-    {:noreply, nil}
+  def handle_info(:tell, outbox) do
+    batches = Enum.chunk_every(:ets.tab2list(@changed), 500)
+    {:noreply, Enum.reduce(batches, outbox, &tell_counts/2)}
   end
 
-  def handle_info({:counts, counts}, nil) do
-    :ets.insert(__MODULE__, counts)
-    {:noreply, nil}
+  # PubSub can deliver a node's last counts after its `:nodedown`.
+  def handle_info({:counts, [{{_key, node}, _count} | _] = counts}, outbox) do
+    if node in Node.list(), do: :ets.insert(__MODULE__, counts)
+    {:noreply, outbox}
   end
 
-  def handle_info({:nodedown, node}, nil) do
+  def handle_info({:forget, node}, outbox) do
     :ets.match_delete(__MODULE__, {{:_, node}, :_})
-    {:noreply, nil}
+    {:noreply, outbox}
   end
 
-  def handle_info({:nodeup, _node}, nil), do: handle_info(:repeat, nil)
+  def handle_info({:nodedown, node}, outbox),
+    do: handle_info({:forget, node}, Outbox.close(outbox, node))
+
+  def handle_info({:nodeup, node}, outbox), do: handle_info(:repeat, greet(outbox, [node]))
 
   # Full state, for a node that is new or has missed a message.
-  def handle_info(:repeat, nil) do
+  def handle_info(:repeat, outbox) do
     for [key] <- :ets.match(__MODULE__, {{:"$1", node()}, :_}),
         do: :ets.insert(@changed, {{key, node()}})
 
-    {:noreply, nil}
+    {:noreply, outbox}
   end
 
   # A crash would lose the counts.
-  def handle_info(_other, nil), do: {:noreply, nil}
+  def handle_info(_other, outbox), do: {:noreply, outbox}
+
+  # The others may still have counts from before this process or its node restarted.
+  defp greet(outbox, nodes), do: outbox |> tell(nodes, {:forget, node()}) |> tell(nodes, :repeat)
+
+  defp tell_counts(batch, outbox) do
+    # Unmark before reading, so that concurrent increments are sent next time.
+    for {key} <- batch, do: :ets.delete(@changed, key)
+    counts = Enum.flat_map(batch, fn {key} -> :ets.lookup(__MODULE__, key) end)
+    tell(outbox, Node.list(), {:counts, counts})
+  end
+
+  defp tell(outbox, nodes, message),
+    do: Outbox.post(outbox, nodes, &Phoenix.PubSub.direct_broadcast(&1, @pubsub, @topic, message))
 end

@@ -6,6 +6,7 @@ defmodule MyApp.Thing do
   """
 
   use GenServer
+  alias MyApp.Thing.Outbox
 
   # Per client, across all nodes.
   @limit 600
@@ -35,41 +36,46 @@ defmodule MyApp.Thing do
     :ets.new(__MODULE__, [:named_table, :ordered_set, :public, write_concurrency: true])
     {:ok, _timer} = :timer.send_interval(1_000, :tell)
     :ok = :net_kernel.monitor_nodes(true)
-    GenServer.abcast(Node.list(), __MODULE__, :repeat)
-    {:ok, nil}
+    {:ok, tell(Outbox.new(), Node.list(), :repeat)}
   end
 
   # Send absolute values, not deltas, so that the client's next request repairs a lost message.
   @impl true
-  def handle_info(:tell, nil) do
+  def handle_info(:tell, outbox) do
     :ets.select_delete(__MODULE__, [{{{:"$1", :_, :_}, :_}, [{:<, :"$1", window()}], [true]}])
-
-    for batch <- Enum.chunk_every(:ets.tab2list(@changed), 500) do
-      # Unmark before reading, so that concurrent increments are sent next time.
-      for {key} <- batch, do: :ets.delete(@changed, key)
-      counts = Enum.flat_map(batch, fn {key} -> :ets.lookup(__MODULE__, key) end)
-      GenServer.abcast(Node.list(), __MODULE__, {:counts, counts})
-    end
-
-    {:noreply, nil}
+    batches = Enum.chunk_every(:ets.tab2list(@changed), 500)
+    {:noreply, Enum.reduce(batches, outbox, &tell_counts/2)}
   end
 
-  def handle_info({:nodeup, _node}, nil), do: handle_cast(:repeat, nil)
+  def handle_info({:nodeup, _node}, outbox), do: handle_cast(:repeat, outbox)
 
   # The counts of a node that has left still apply, until their window ends.
-  def handle_info({:nodedown, _node}, nil), do: {:noreply, nil}
+  def handle_info({:nodedown, node}, outbox), do: {:noreply, Outbox.close(outbox, node)}
+
+  # A crash would lose the counts.
+  def handle_info(_other, outbox), do: {:noreply, outbox}
 
   # All counts of this node, for one that has just started or connected.
   @impl true
-  def handle_cast(:repeat, nil) do
+  def handle_cast(:repeat, outbox) do
     for {key, _count} <- :ets.match_object(__MODULE__, {{window(), :_, node()}, :_}),
         do: :ets.insert(@changed, {key})
 
-    {:noreply, nil}
+    {:noreply, outbox}
   end
 
-  def handle_cast({:counts, counts}, nil) do
+  def handle_cast({:counts, counts}, outbox) do
     :ets.insert(__MODULE__, counts)
-    {:noreply, nil}
+    {:noreply, outbox}
   end
+
+  defp tell_counts(batch, outbox) do
+    # Unmark before reading, so that concurrent increments are sent next time.
+    for {key} <- batch, do: :ets.delete(@changed, key)
+    counts = Enum.flat_map(batch, fn {key} -> :ets.lookup(__MODULE__, key) end)
+    tell(outbox, Node.list(), {:counts, counts})
+  end
+
+  defp tell(outbox, nodes, message),
+    do: Outbox.post(outbox, nodes, &GenServer.cast({__MODULE__, &1}, message))
 end

@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -28,5 +28,19 @@ drill "what has been synced survives the loss of each node" do
 
   observe do
     Thing.total("drill")
+  end
+end
+
+drill "a silent node with full links blocks no write" do
+  steps do
+    cut(:c, traffic: true)
+
+    for count <- 1..2 do
+      assert on(:a, Thing.add("drill")) == :ok
+      wait_until(on(:b, Thing.total("drill")) == count)
+    end
+
+    heal()
+    wait_until(on(:c, Thing.total("drill")) == 2)
   end
 end

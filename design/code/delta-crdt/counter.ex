@@ -17,7 +17,10 @@ defmodule MyApp.Thing do
   @spec start_link(term) :: GenServer.on_start()
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "Adds to a total; a negative amount subtracts. Nothing keeps the total above zero."
+  @doc """
+  Adds to a total; a negative amount subtracts. Nothing keeps the total above zero. A call that
+  times out can still be counted.
+  """
   @spec add(key, integer) :: :ok
   def add(key, amount \\ 1) when is_integer(amount),
     do: GenServer.call(__MODULE__, {:add, text(key), amount})
@@ -37,8 +40,7 @@ defmodule MyApp.Thing do
     # Without `:infinite`, two nodes that differ in more than 200 keys delete each other's.
     options = [name: @crdt, max_sync_size: :infinite, on_diffs: &__MODULE__.copy/1]
     {:ok, _pid} = DeltaCrdt.start_link(DeltaCrdt.AWLWWMap, options)
-    :ok = :net_kernel.monitor_nodes(true)
-    set_neighbours()
+    {:ok, _pid} = __MODULE__.Neighbours.start_link(@crdt)
     # Not the node's name: after a restart it would overwrite its earlier counts.
     {:ok, {:crypto.strong_rand_bytes(12), %{}}}
   end
@@ -47,19 +49,13 @@ defmodule MyApp.Thing do
   def handle_call({:add, key, amount}, _from, {replica, own}) do
     {up, down} = Map.get(own, key, {0, 0})
     counts = {up + max(amount, 0), down + max(-amount, 0)}
-    DeltaCrdt.put(@crdt, {key, replica}, counts)
+    # The caller has the deadline. A timeout here would end the replica, with its unsynced counts.
+    DeltaCrdt.put(@crdt, {key, replica}, counts, :infinity)
     {:reply, :ok, {replica, Map.put(own, key, counts)}}
   end
 
   @impl true
-  def handle_info({change, _node}, state) when change in [:nodeup, :nodedown] do
-    set_neighbours()
-    {:noreply, state}
-  end
-
   def handle_info(_other, state), do: {:noreply, state}
-
-  defp set_neighbours, do: DeltaCrdt.set_neighbours(@crdt, Enum.map(Node.list(), &{@crdt, &1}))
 
   @doc false
   def copy(diffs), do: :ets.insert(@copy, for({:add, key, counts} <- diffs, do: {key, counts}))

@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -25,5 +25,19 @@ drill "what has been synced survives the loss of each node" do
 
   observe do
     Thing.items("drill")
+  end
+end
+
+drill "a silent node with full links blocks no write" do
+  steps do
+    cut(:c, traffic: true)
+
+    for count <- 1..2 do
+      assert on(:a, Thing.put("drill", :book, count)) == :ok
+      wait_until(on(:b, Thing.items("drill")) == %{book: count})
+    end
+
+    heal()
+    wait_until(on(:c, Thing.items("drill")) == %{book: 2})
   end
 end

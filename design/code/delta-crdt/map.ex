@@ -9,7 +9,8 @@ defmodule MyApp.Thing do
   All data is in memory on every node, and is lost if all nodes are down at once. A joining node
   starts empty: let it serve requests only when `ready?/0` returns true.
 
-  With the option `max_age`, in milliseconds, owners with no write for that long are cleared.
+  With the option `max_age`, in milliseconds, owners with no write for that long are cleared. An
+  item that is written again during the clearing can be lost.
   """
 
   use GenServer
@@ -53,26 +54,17 @@ defmodule MyApp.Thing do
     # Without `:infinite`, two nodes that differ in more than 200 keys delete each other's.
     options = [name: @crdt, max_sync_size: :infinite, on_diffs: &__MODULE__.copy/1]
     {:ok, _pid} = DeltaCrdt.start_link(DeltaCrdt.AWLWWMap, options)
-    :ok = :net_kernel.monitor_nodes(true)
+    {:ok, _pid} = __MODULE__.Neighbours.start_link(@crdt)
     Process.send_after(self(), :first?, @discovery)
     if max_age, do: :timer.send_interval(min(max_age, 60_000), {:expire, max_age})
-    {:ok, nil, {:continue, :neighbours}}
+    {:ok, nil}
   end
-
-  # Neighbours are one-way and each call replaces the list, so every node lists all others.
-  @impl true
-  def handle_continue(:neighbours, nil) do
-    DeltaCrdt.set_neighbours(@crdt, for(node <- Node.list(), do: {@crdt, node}))
-    {:noreply, nil}
-  end
-
-  @impl true
-  def handle_info({change, _node}, nil) when change in [:nodeup, :nodedown],
-    do: {:noreply, nil, {:continue, :neighbours}}
 
   # The first node writes the key `:ready`. All others get it together with the items.
+  @impl true
   def handle_info(:first?, nil) do
-    answers = :erpc.multicall(Node.list(), __MODULE__, :ready?, [], 5_000)
+    others = if ready?(), do: [], else: Node.list()
+    answers = :erpc.multicall(others, __MODULE__, :ready?, [], 5_000)
 
     cond do
       ready?() ->
@@ -82,7 +74,8 @@ defmodule MyApp.Thing do
         Process.send_after(self(), :first?, @discovery)
 
       true ->
-        DeltaCrdt.put(@crdt, :ready, true)
+        # A timeout in this process would end the replica, with its unsynced writes.
+        DeltaCrdt.put(@crdt, :ready, true, :infinity)
     end
 
     {:noreply, nil}
@@ -93,7 +86,7 @@ defmodule MyApp.Thing do
     written = :ets.match(@copy, {{:"$1", :"$2"}, {:_, :"$3"}})
     active = for [owner, _item, at] <- written, at > oldest, into: MapSet.new(), do: owner
     old = for [owner, item, _at] <- written, owner not in active, do: {owner, item}
-    for keys <- Enum.chunk_every(old, 100), do: DeltaCrdt.drop(@crdt, keys, 60_000)
+    for keys <- Enum.chunk_every(old, 100), do: DeltaCrdt.drop(@crdt, keys, :infinity)
     {:noreply, nil}
   end
 

@@ -1,27 +1,34 @@
 /** The recipes of the option `delta-crdt`. */
 
 import { withDrill } from '../drill/recipes';
-import { asSubmodule, mainModulePath, type Recipe, type Recipes, supervisedRecipe } from '../recipe';
+import { asSubmodule, mainModulePath, type Recipe, type RecipeFile, type Recipes, supervisedRecipe } from '../recipe';
 import counterDrill from './counter.drill.exs';
 import counter from './counter.ex';
 import mapDrill from './map.drill.exs';
 import map from './map.ex';
+import neighbours from './neighbours.ex';
 import once from './once.ex';
 import revoked from './revoked.ex';
 import scores from './scores.ex';
 import sessions from './sessions.ex';
 
+const neighboursFile: RecipeFile = ['lib/my_app/thing/neighbours.ex', neighbours, 'Syncs with every connected node.'];
+
 const crdtMapRecipe: Recipe = {
-  pieces: [[mainModulePath, map, 'Items that every node may change.']],
+  pieces: [[mainModulePath, map, 'Items that every node may change.'], neighboursFile],
   children: ['MyApp.Thing'],
   needs: ['delta_crdt'],
   members: (nodes) => nodes,
   drillsAllMembers: true,
 };
 
-function mapBackedRecipe(template: string, what: string): Recipe {
+function crdtRecipe(template: string, what: string, ...more: readonly RecipeFile[]): Recipe {
   const recipe = supervisedRecipe(template, what, 'delta_crdt');
-  return { ...recipe, pieces: [...recipe.pieces, asSubmodule('Store', map, 'The map that every node holds.')] };
+  return { ...recipe, pieces: [...recipe.pieces, ...more, neighboursFile] };
+}
+
+function mapBackedRecipe(template: string, what: string): Recipe {
+  return crdtRecipe(template, what, asSubmodule('Store', map, 'The map that every node holds.'));
 }
 
 export const recipes: Recipes = {
@@ -29,7 +36,7 @@ export const recipes: Recipes = {
   leaderboard: mapBackedRecipe(scores, 'Keeps scores, and ranks the players.'),
   idempotency: mapBackedRecipe(once, 'Skips the work for a key that this node has heard of.'),
   session: mapBackedRecipe(sessions, 'Sessions that expire.'),
-  counter: withDrill(supervisedRecipe(counter, 'A PN-Counter for each key.', 'delta_crdt'), counterDrill),
+  counter: withDrill(crdtRecipe(counter, 'A PN-Counter for each key.'), counterDrill),
   cart: withDrill({ ...crdtMapRecipe, children: ['{MyApp.Thing, max_age: :timer.hours(7 * 24)}'] }, mapDrill),
   other: withDrill(crdtMapRecipe, mapDrill),
 };

@@ -1,8 +1,16 @@
 /** The recipes of the option `gossip`. */
 
 import { withDrill } from '../drill/recipes';
-import { type Recipes, supervisedRecipe } from '../recipe';
+import { type Recipe, type Recipes, supervisedRecipe } from '../recipe';
+import outbox from './outbox.ex';
 import tableDrill from './table.drill.exs';
 import gossip from './table.ex';
 
-export const recipes: Recipes = { other: withDrill(supervisedRecipe(gossip, 'Each node broadcasts its own entries.'), tableDrill) };
+/** Adds `MyApp.Thing.Outbox`, through which the recipe's server sends to other nodes. */
+export function withOutbox(recipe: Recipe): Recipe {
+  return { ...recipe, pieces: [...recipe.pieces, ['lib/my_app/thing/outbox.ex', outbox, 'Keeps a silent node from blocking the others.']] };
+}
+
+export const recipes: Recipes = {
+  other: withDrill(withOutbox(supervisedRecipe(gossip, 'Each node broadcasts its own entries.')), tableDrill),
+};

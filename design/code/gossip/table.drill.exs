@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -12,5 +12,19 @@ drill "every node has the entries of both sides after a cut" do
 
   observe do
     List.flatten(:ets.match(Thing, {{:_, :"$1"}, true, :_}))
+  end
+end
+
+drill "a silent node with full links blocks no write" do
+  steps do
+    cut(:c, traffic: true)
+
+    for value <- 1..2 do
+      assert on(:a, Thing.put(:drill, value)) == :ok
+      wait_until(on(:b, Thing.lookup(:drill)) == [{node_name(:a), value}])
+    end
+
+    heal()
+    wait_until(on(:c, Thing.lookup(:drill)) == [{node_name(:a), 2}])
   end
 end

@@ -8,6 +8,7 @@ defmodule MyApp.Thing do
   """
 
   use GenServer
+  alias MyApp.Thing.Outbox
 
   @interval 30_000
 
@@ -32,81 +33,81 @@ defmodule MyApp.Thing do
     :ok = :net_kernel.monitor_nodes(true)
     {:ok, _timer} = :timer.send_interval(@interval, :tell_all)
     # Nodes that connected earlier sent their entries before this process could receive them.
-    tell(Node.list(), {:ask, node()})
-    {:ok, nil, {:continue, :tell_all}}
+    outbox = Outbox.post(Outbox.new(), Node.list(), &tell(&1, {:ask, node()}))
+    {:ok, Outbox.post(outbox, Node.list(), &tell_all/1)}
   end
 
   @impl true
-  def handle_continue(:tell_all, nil) do
-    tell_all(Node.list())
-    {:noreply, nil}
-  end
-
-  @impl true
-  def handle_call({:put, key, value}, _from, nil) do
+  def handle_call({:put, key, value}, _from, outbox) do
     :ets.insert(__MODULE__, {{node(), key}, value, nil})
-    tell(Node.list(), {:put, node(), key, value})
-    {:reply, :ok, nil}
+    {:reply, :ok, Outbox.post(outbox, Node.list(), &tell_key(&1, key))}
   end
 
-  def handle_call({:delete, key}, _from, nil) do
+  def handle_call({:delete, key}, _from, outbox) do
     :ets.delete(__MODULE__, {node(), key})
-    tell(Node.list(), {:delete, node(), key})
-    {:reply, :ok, nil}
+    {:reply, :ok, Outbox.post(outbox, Node.list(), &tell_key(&1, key))}
   end
 
   # Messages of one node arrive in the order in which it sent them.
   @impl true
-  def handle_cast({:put, node, key, value}, nil) do
+  def handle_cast({:put, node, key, value}, outbox) do
     :ets.insert(__MODULE__, {{node, key}, value, nil})
-    {:noreply, nil}
+    {:noreply, outbox}
   end
 
-  def handle_cast({:delete, node, key}, nil) do
+  def handle_cast({:delete, node, key}, outbox) do
     :ets.delete(__MODULE__, {node, key})
-    {:noreply, nil}
+    {:noreply, outbox}
   end
 
-  def handle_cast({:ask, node}, nil), do: handle_info({:nodeup, node}, nil)
+  def handle_cast({:ask, node}, outbox), do: handle_info({:nodeup, node}, outbox)
 
-  def handle_cast({:batch, entries}, nil) do
+  def handle_cast({:batch, entries}, outbox) do
     :ets.insert(__MODULE__, entries)
-    {:noreply, nil}
+    {:noreply, outbox}
   end
 
   # Remove the entries that this sync did not include. The rest stays readable throughout.
-  def handle_cast({:done, node, round}, nil) do
+  def handle_cast({:done, node, round}, outbox) do
     :ets.select_delete(__MODULE__, [{{{node, :_}, :_, :"$1"}, [{:"=/=", :"$1", round}], [true]}])
-    {:noreply, nil}
+    {:noreply, outbox}
   end
 
   @impl true
-  def handle_info(:tell_all, nil), do: {:noreply, nil, {:continue, :tell_all}}
+  def handle_info(:tell_all, outbox),
+    do: {:noreply, Outbox.post(outbox, Node.list(), &tell_all/1)}
 
-  def handle_info({:nodeup, node}, nil) do
-    tell_all([node])
-    {:noreply, nil}
+  def handle_info({:nodeup, node}, outbox),
+    do: {:noreply, Outbox.post(outbox, [node], &tell_all/1)}
+
+  def handle_info({:nodedown, node}, outbox) do
+    :ets.match_delete(__MODULE__, {{node, :_}, :_, :_})
+    {:noreply, Outbox.close(outbox, node)}
   end
 
-  def handle_info({:nodedown, node}, nil) do
-    forget(node)
-    {:noreply, nil}
+  # A crash would lose the entries.
+  def handle_info(_other, outbox), do: {:noreply, outbox}
+
+  # Read when it is sent, so that a queued change never undoes what a full sync has delivered.
+  defp tell_key(peer, key) do
+    case :ets.lookup(__MODULE__, {node(), key}) do
+      [{_key, value, _round}] -> tell(peer, {:put, node(), key, value})
+      [] -> tell(peer, {:delete, node(), key})
+    end
   end
 
   # In batches: one large message would block the connection and the readers of the table.
-  defp tell_all(nodes) do
-    round = System.unique_integer()
+  defp tell_all(peer) do
     own = :ets.select(__MODULE__, [{{{node(), :_}, :_, :_}, [], [:"$_"]}], 500)
-    tell_batches(nodes, round, own)
+    tell_batches(peer, System.unique_integer(), own)
   end
 
-  defp tell_batches(nodes, round, :"$end_of_table"), do: tell(nodes, {:done, node(), round})
+  defp tell_batches(peer, round, :"$end_of_table"), do: tell(peer, {:done, node(), round})
 
-  defp tell_batches(nodes, round, {entries, rest}) do
-    tell(nodes, {:batch, Enum.map(entries, &put_elem(&1, 2, round))})
-    tell_batches(nodes, round, :ets.select(rest))
+  defp tell_batches(peer, round, {entries, rest}) do
+    tell(peer, {:batch, Enum.map(entries, &put_elem(&1, 2, round))})
+    tell_batches(peer, round, :ets.select(rest))
   end
 
-  defp forget(node), do: :ets.match_delete(__MODULE__, {{node, :_}, :_, :_})
-  defp tell(nodes, message), do: GenServer.abcast(nodes, __MODULE__, message)
+  defp tell(peer, message), do: GenServer.cast({__MODULE__, peer}, message)
 end

@@ -3,14 +3,19 @@ defmodule MyApp.Thing do
   A limited number of places in each room. A place is freed when its holder's processes exit.
 
   Simultaneous joins can overfill a room. Subscribe to the room's topic, and on each
-  `presence_diff` let a holder leave who is no longer among `holders/2`.
+  `presence_diff` let a holder leave who is no longer among `holders/2`. A channel is subscribed
+  to its own topic already.
+
+  Once the connection to a silent node is full, the tracker blocks until that node is declared down.
+  Calls then exit after five seconds.
   """
 
   use Phoenix.Presence, otp_app: :my_app, pubsub_server: MyApp.PubSub
 
   @doc "Takes a place for the calling process. A holder with several processes takes one place."
   @spec join(String.t(), String.t(), non_neg_integer) :: :ok | {:error, :full}
-  def join(room, holder, limit) when is_binary(holder) and is_integer(limit) and limit >= 0 do
+  def join(room, holder, limit)
+      when is_binary(room) and is_binary(holder) and is_integer(limit) and limit >= 0 do
     track(self(), room, holder, %{turn: turn(room, holder)})
 
     if holder in holders(room, limit) do

@@ -7,45 +7,41 @@ defmodule MyApp.Thing do
   """
 
   use GenServer
-  import Cachex.Spec
+  alias MyApp.Thing.Cache
 
-  @cache __MODULE__.Cache
+  @pubsub MyApp.PubSub
+  @topic "thing"
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @doc """
-  The value of a key, at most `max_age` milliseconds old. `load` reads the original in another
-  process, outside the caller's transaction. What it raises is raised here, and is not cached.
+  The value of a key, loaded or received at most `max_age` milliseconds ago. `load` reads the
+  original in another process, outside the caller's transaction, and has a deadline. What it raises
+  is raised here, and is not cached.
   """
-  def get(key, max_age, load) when is_function(load, 1) do
-    expiry = ceil(max_age * (1 - :rand.uniform() / 10))
-    @cache |> Cachex.fetch(key, &share(&1, load, expiry)) |> unwrap()
-  end
+  def get(key, max_age, load) when is_function(load, 1),
+    do: Cache.get(key, max_age, &share(&1, load.(&1), max_age))
 
-  # Cachex treats nil as a miss and replaces exceptions with its own, so both are wrapped.
-  defp share(key, load, expiry) do
-    copy = %{value: load.(key)}
-    Phoenix.PubSub.broadcast(MyApp.PubSub, "thing", {:loaded, key, copy, expiry})
-    {:commit, copy, expire: expiry}
-  catch
-    kind, reason -> {:ignore, {kind, reason, __STACKTRACE__}}
+  # In another process: a broadcast blocks while the connection to a silent node is full.
+  defp share(key, value, max_age) do
+    message = {:loaded, key, %{value: value}, ceil(max_age * (1 - :rand.uniform() / 10))}
+    server = Process.whereis(__MODULE__)
+    broadcast = fn -> Phoenix.PubSub.broadcast_from(@pubsub, server, @topic, message) end
+    :timer.kill_after(5_000, spawn(broadcast))
+    value
   end
-
-  defp unwrap({:error, reason}), do: exit(reason)
-  defp unwrap({:ignore, {kind, reason, stack}}), do: :erlang.raise(kind, reason, stack)
-  defp unwrap(found_or_loaded), do: elem(found_or_loaded, 1).value
 
   @impl true
   def init(nil) do
-    limit = hook(module: Cachex.Limit.Scheduled, args: {100_000, [], []})
-    {:ok, _pid} = Cachex.start_link(@cache, hooks: [limit])
-    :ok = Phoenix.PubSub.subscribe(MyApp.PubSub, "thing")
+    {:ok, _pid} = Supervisor.start_link([Cache], strategy: :one_for_one)
+    :ok = Phoenix.PubSub.subscribe(@pubsub, @topic)
     {:ok, nil}
   end
 
   @impl true
-  def handle_info({:loaded, key, %{value: _} = copy, expiry}, nil) do
-    Cachex.put(@cache, key, copy, expire: expiry)
+  def handle_info({:loaded, key, %{value: value}, expiry}, nil) do
+    copy = %{value: value, at: System.monotonic_time(:millisecond)}
+    Cachex.put(Cache, key, copy, expire: expiry)
     {:noreply, nil}
   end
 

@@ -5,17 +5,26 @@ defmodule MyApp.Thing do
   One process for each topic publishes, and keeps the last number with its state. A subscriber
   subscribes first, then loads that state with its number, and passes each event to `check/2`. A lost
   last event leaves no gap, so load the state again after a reconnect too.
+
+  Once the connection to a silent node is full, a broadcast blocks until that node is declared down.
   """
+
+  @pubsub MyApp.PubSub
 
   @doc "The caller then receives `{:thing, topic, number, event}`."
   @spec subscribe(String.t()) :: :ok | {:error, term}
-  def subscribe(topic), do: Phoenix.PubSub.subscribe(MyApp.PubSub, "thing:#{topic}")
+  def subscribe(topic) do
+    name = "thing:#{topic}"
+    # A second subscription would double each message.
+    subscribed? = name in Registry.keys(@pubsub, self())
+    if subscribed?, do: :ok, else: Phoenix.PubSub.subscribe(@pubsub, name)
+  end
 
   @doc "Broadcasts the event that follows number `last`, and returns its number. Nothing is stored."
   @spec publish(String.t(), non_neg_integer, term) :: pos_integer
   def publish(topic, last, event) do
     message = {:thing, topic, last + 1, event}
-    :ok = Phoenix.PubSub.broadcast(MyApp.PubSub, "thing:#{topic}", message)
+    :ok = Phoenix.PubSub.broadcast(@pubsub, "thing:#{topic}", message)
     last + 1
   end
 

@@ -8,39 +8,61 @@ defmodule MyApp.Thing do
   """
 
   use GenServer
+  alias MyApp.Thing.Outbox
 
   @scope __MODULE__.Scope
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @doc "`:ok` means sent, not delivered."
-  def broadcast(topic, message) when is_binary(topic) do
-    for region <- :pg.which_groups(@scope) do
-      # The topic chooses the node, so that its messages keep their order.
-      relays = Enum.sort(:pg.get_members(@scope, region))
-      relay = Enum.at(relays, :erlang.phash2(topic, max(length(relays), 1)))
-      if relay, do: GenServer.cast(relay, {:relay, region, topic, message})
-    end
-
-    :ok
-  end
+  def broadcast(topic, message) when is_binary(topic),
+    do: GenServer.call(__MODULE__, {:broadcast, topic, message})
 
   @impl true
   def init(nil) do
     with {:error, {:already_started, _pid}} <- :pg.start_link(@scope), do: :ok
     :ok = :pg.join(@scope, Application.fetch_env!(:my_app, :region), self())
-    {:ok, nil}
+    :ok = :net_kernel.monitor_nodes(true)
+    {:ok, Outbox.new()}
   end
 
   @impl true
-  def handle_cast({:relay, region, topic, message}, nil) do
-    for pid <- :pg.get_members(@scope, region), do: send(pid, {:deliver, topic, message})
-    {:noreply, nil}
+  def handle_call({:broadcast, topic, message}, _from, outbox) do
+    outbox =
+      for region <- :pg.which_groups(@scope), relay = relay(region, topic), reduce: outbox do
+        outbox -> post(outbox, relay, &GenServer.cast(&1, {:relay, region, topic, message}))
+      end
+
+    {:reply, :ok, outbox}
   end
 
   @impl true
-  def handle_info({:deliver, topic, message}, nil) do
+  def handle_cast({:relay, region, topic, message}, outbox) do
+    deliver = &send(&1, {:deliver, topic, message})
+    {:noreply, Enum.reduce(:pg.get_members(@scope, region), outbox, &post(&2, &1, deliver))}
+  end
+
+  @impl true
+  def handle_info({:deliver, topic, message}, outbox) do
     Phoenix.PubSub.local_broadcast(MyApp.PubSub, topic, message)
-    {:noreply, nil}
+    {:noreply, outbox}
   end
+
+  def handle_info({:nodedown, node}, outbox), do: {:noreply, Outbox.close(outbox, node)}
+  def handle_info(_other, outbox), do: {:noreply, outbox}
+
+  # In another region the topic chooses the node, so that its messages keep their order.
+  defp relay(region, topic) do
+    relays = Enum.sort(:pg.get_members(@scope, region))
+    index = :erlang.phash2(topic, max(length(relays), 1))
+    if self() in relays, do: self(), else: Enum.at(relays, index)
+  end
+
+  defp post(outbox, pid, deliver) when pid == self() do
+    deliver.(pid)
+    outbox
+  end
+
+  defp post(outbox, pid, deliver),
+    do: Outbox.post(outbox, [node(pid)], fn _node -> deliver.(pid) end)
 end

@@ -35,4 +35,7 @@ defmodule MyApp.Thing do
     :ets.select_delete(__MODULE__, [{{{:"$1", :_}, :_}, [{:<, :"$1", window()}], [true]}])
     {:noreply, nil}
   end
+
+  # A crash would lose the counts.
+  def handle_info(_other, nil), do: {:noreply, nil}
 end

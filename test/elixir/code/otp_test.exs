@@ -175,10 +175,7 @@ defmodule OtpTest do
     end
 
     :ok = on.(cluster, a, :put, ["queue", :ready])
-    # A server that starts late has the entries after one exchange, without the periodic sync.
     PeerCluster.start_child(cluster, c, GossipOther)
-    for {from, to} <- [{c, a}, {a, c}], do: call(cluster, from, :sys, :get_state, [{GossipOther, to}])
-    assert on.(cluster, c, :lookup, ["queue"]) == [{a, :ready}]
     for node <- nodes, do: known!.(cluster, node, "queue", [{a, :ready}])
 
     cluster = PeerCluster.cut(cluster, [a], [b, c])

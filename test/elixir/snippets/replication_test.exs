@@ -90,6 +90,7 @@ defmodule Snippets.ReplicationTest do
 
     PeerCluster.call(cluster, a, Replica, :put_if_newer, [:colour, 1, :red])
     PeerCluster.call(cluster, b, Replica, :put_if_newer, [:colour, 2, :green])
+    PeerCluster.call(cluster, c, Replica, :put_if_newer, [:colour, 2, :green])
     assert read.(a) == {:ok, :green}
     PeerCluster.eventually!(fn -> Enum.all?(nodes, &(stored.(&1) == {:ok, 2, :green})) end)
 

@@ -16,6 +16,9 @@ defmodule Phoenix.PubSub do
   def broadcast_from(pubsub, from, topic, message) when is_pid(from),
     do: local_broadcast(pubsub, topic, message)
 
+  def direct_broadcast(node, pubsub, topic, message),
+    do: :erpc.cast(node, __MODULE__, :local_broadcast, [pubsub, topic, message])
+
   def local_broadcast(pubsub, topic, message, _dispatcher \\ __MODULE__) do
     Registry.dispatch(pubsub, topic, fn entries ->
       for {pid, _value} <- entries, do: send(pid, message)

@@ -1,0 +1,49 @@
+version 5
+
+alias Shop.{Limiter, Repair, Table, Trace}
+
+defmodule Replica do
+  def fetch(key), do: :persistent_term.get(key, :error)
+
+  def put_if_newer(key, version, value),
+    do: :persistent_term.put(key, max(fetch(key), {:ok, version, value}))
+end
+
+drill "a full link blocks no table, limit, quorum read or traced call" do
+  steps timeout: "4m" do
+    [a, b, c] = all = Enum.map(nodes(), &node_name/1)
+
+    # This burst fills a healthy link too, and must arrive whole. So must the sync of a late server.
+    on(:a, Enum.each(1..1_200, &Table.put(&1, :binary.copy("x", 10_000))))
+    wait_until(on([:b, :c], :ets.info(Table, :size) == 1_200))
+    on(:b, Supervisor.terminate_child(Shop.Supervisor, Table))
+    on(:b, Supervisor.restart_child(Shop.Supervisor, Table))
+    wait_until(on(:b, :ets.info(Table, :size) == 1_200))
+
+    cut(:c, traffic: true)
+
+    for round <- 1..2 do
+      assert on(:a, Table.put(:key, round)) == :ok
+      wait_until(on(:b, Table.lookup(:key)) == [{a, round}])
+      assert on(:a, Enum.count(1..700, fn _ -> Limiter.check(round) == :ok end)) == 600
+      wait_until(on(:b, :ets.match(Limiter, {{:_, round, a}, 700})) != [])
+      assert {:error, {:retry_after, _seconds}} = on(:b, Limiter.check(round))
+    end
+
+    on(:b, Replica.put_if_newer(:colour, 1, :red))
+    assert on(:a, Repair.read(all, Replica, :colour)) == {:ok, :red}
+    wait_until(on(:a, Replica.fetch(:colour)) == {:ok, 1, :red})
+
+    assert on(:a, failure(c, 100)) == {:erpc, :timeout}
+    assert {:exception, :refused, _stack} = on(:a, failure(b, 30_000))
+
+    heal()
+    wait_until(on(:c, Table.lookup(:key)) == [{a, 2}])
+  end
+end
+
+def failure(node, timeout) do
+  Trace.call(node, :erlang, :error, [:refused], timeout)
+catch
+  :error, reason -> reason
+end
