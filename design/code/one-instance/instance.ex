@@ -1,7 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
   Starts its child only on the instance that the deployment designates. The platform restarts that
-  instance when it stops.
+  instance when it stops. A child that keeps crashing stops it, as in any supervision tree.
 
       {MyApp.Thing, MyApp.Importer}
   """

@@ -9,13 +9,20 @@ defmodule MyApp.Thing do
   is rolled back and retried, so its effects outside the database must be idempotent.
 
   The work is one transaction. Once it has run a query, `CREATE INDEX CONCURRENTLY` may have to
-  wait for it, so hand work that takes minutes to a job queue.
+  wait for it, so hand work that takes minutes to a job queue. A run is rolled back after an hour.
   """
 
-  use GenServer
+  use GenServer, shutdown: :brutal_kill
   require Logger
   alias MyApp.Repo
 
+  @run_timeout :timer.hours(1)
+  @check_timeout 15_000
+  # With these settings, Postgres frees the lock of a lost machine after 20 seconds, not two hours.
+  @keepalive """
+  SELECT set_config('tcp_keepalives_idle', '5', true),
+    set_config('tcp_keepalives_interval', '5', true), set_config('tcp_user_timeout', '20000', true)
+  """
   @lock "SELECT pg_try_advisory_xact_lock(hashtext('MyApp.Thing'))"
   # In a transaction, a SELECT keeps its snapshot until the next statement. This one takes none.
   @drop_snapshot "SHOW transaction_isolation"
@@ -42,6 +49,8 @@ defmodule MyApp.Thing do
   # The lock is released when the transaction ends, including when the node dies.
   defp locked(function) do
     attempt = fn ->
+      Repo.query!(@keepalive)
+
       if Repo.query!(@lock).rows == [[true]] do
         Repo.query!(@drop_snapshot)
         {:ok, function.()}
@@ -50,22 +59,36 @@ defmodule MyApp.Thing do
       end
     end
 
-    with {:ok, result} <- Repo.transaction(attempt, timeout: :infinity), do: result
+    with {:ok, result} <- Repo.transaction(attempt, timeout: @run_timeout), do: result
   end
 
   @impl true
-  def init(options), do: {:ok, schedule(Keyword.fetch!(options, :every))}
+  def init(options) do
+    Process.flag(:trap_exit, true)
+    {:ok, schedule(Keyword.fetch!(options, :every))}
+  end
 
+  # In a task, a crash of the work or of a process that it links to ends only this run.
   @impl true
   def handle_info(:run, every) do
-    run_if_due(every)
+    task = Task.async(fn -> run_if_due(every) end)
+    result = Task.yield(task, @run_timeout) || Task.shutdown(task, :brutal_kill)
+    if result in [nil, {:exit, :killed}], do: Logger.error("#{inspect(__MODULE__)} timed out")
     {:noreply, schedule(every)}
   end
 
   def handle_info(_other, every), do: {:noreply, every}
 
   defp run_if_due(every) do
-    locked(fn -> if Repo.query!(@due, [every]).num_rows == 1, do: work() end)
+    # A query in a transaction has no timeout of its own, and a lost primary never replies.
+    {:ok, deadline} = :timer.kill_after(@check_timeout)
+
+    locked(fn ->
+      if Repo.query!(@due, [every]).num_rows == 1 do
+        :timer.cancel(deadline)
+        work()
+      end
+    end)
   rescue
     # Ecto's sandbox, in tests.
     DBConnection.OwnershipError -> :ok

@@ -4,42 +4,34 @@ defmodule MyApp.Thing do
 
       {MyApp.Thing, MyApp.Nightly}
 
-  Each node keeps a dedicated connection and retries every second. Postgres can free the lock
-  before its holder knows, as in a failover. The holder notices a silent connection within six
-  seconds, so a new one waits eight before it starts the child. A paused VM notices nothing, so
-  work that must never happen twice also needs a check in the database.
+  Each node keeps a dedicated connection and asks every second. Postgres can free the lock before
+  its holder knows, as in a failover. The holder stops its child within five seconds and kills it
+  after two more, so a new one waits eight before it starts the child. A paused VM notices nothing,
+  so work that must never happen twice also needs a check in the database.
+
+  A node whose child keeps crashing gives up the lock, and competes again.
 
   Connect directly to Postgres: PgBouncer in transaction mode would give the lock to others.
   """
 
   use Supervisor
+  alias MyApp.Thing.Candidate
 
-  @doc "Competes for the lock, and runs `child` while this node holds it."
-  @spec start_link(Supervisor.child_spec() | {module, term} | module) :: Supervisor.on_start()
-  def start_link(child), do: Supervisor.start_link(__MODULE__, child, name: __MODULE__)
-
-  # Stopped in reverse order: first the child, then the connection that has the lock.
-  @impl true
-  def init(child) do
-    children = [{__MODULE__.Lock, child}, {DynamicSupervisor, name: __MODULE__.Children}]
-    Supervisor.init(children, strategy: :one_for_all)
-  end
-end
-
-defmodule MyApp.Thing.Lock do
-  @moduledoc false
-  @behaviour Postgrex.SimpleConnection
-
-  @children MyApp.Thing.Children
-  @lock "SELECT pg_try_advisory_lock(hashtext('MyApp.Thing'))"
-  # Longer than `:idle_interval`, `:timeout` and the child's shutdown together. Raise it for a
-  # child that takes more than two seconds to stop.
-  @handover 8_000
+  # On every node, `:handover` must exceed `:silence` and `:shutdown` together. Raise it first.
+  @times [interval: 1_000, silence: 5_000, shutdown: 2_000, handover: 8_000]
+  # The last two columns identify the session: after a reconnect, the handover starts again.
+  @lock """
+  SELECT pg_try_advisory_lock(hashtext('MyApp.Thing')),
+    pg_backend_pid(), pg_postmaster_start_time()::text
+  """
   @connection [
-    auto_reconnect: true,
-    sync_connect: false,
-    idle_interval: 1_000,
+    name: __MODULE__.Lock,
+    pool_size: 1,
     timeout: 5_000,
+    queue_target: 5_000,
+    backoff_max: 3_000,
+    # A replica would grant the same lock a second time.
+    target_server_type: :primary,
     parameters: [
       tcp_keepalives_idle: "5",
       tcp_keepalives_interval: "5",
@@ -47,47 +39,45 @@ defmodule MyApp.Thing.Lock do
     ]
   ]
 
-  def child_spec(child), do: %{id: __MODULE__, start: {__MODULE__, :start_link, [child]}}
+  @doc "Competes for the lock, and runs `child` while this node holds it."
+  @spec start_link(Candidate.child()) :: Supervisor.on_start()
+  def start_link(child), do: Supervisor.start_link(__MODULE__, child, name: __MODULE__)
 
-  def start_link(child) do
-    options = Keyword.merge(MyApp.Repo.config(), @connection)
-    Postgrex.SimpleConnection.start_link(__MODULE__, child, options)
+  @doc "Whether this node runs the child."
+  @spec leader?() :: boolean
+  def leader?, do: Candidate.token(__MODULE__) != nil
+
+  # Stopped in reverse order: first the child, then the connection that has the lock.
+  @impl true
+  def init(child) do
+    options = Keyword.drop(MyApp.Repo.config(), [:pool, :backoff_min, :max_lifetime])
+    start = {Candidate, :start_link, [__MODULE__, child, @times]}
+
+    children = [
+      {Postgrex, Keyword.merge(options, @connection)},
+      %{id: Candidate, start: start, shutdown: :infinity}
+    ]
+
+    Supervisor.init(children, strategy: :one_for_one)
   end
 
-  @impl true
-  def init(child), do: {:ok, child}
-
-  @impl true
-  def handle_connect(child), do: again(child)
-
-  @impl true
-  def handle_info(:try, child), do: {:query, @lock, child}
-
-  def handle_info(:lead, child) do
-    {:ok, _pid} = DynamicSupervisor.start_child(@children, child)
-    {:noreply, child}
+  @doc false
+  @spec claim(String.t()) :: {:ok, list} | {:error, :held}
+  def claim(_id) do
+    case query(@lock) do
+      [[true | session]] -> {:ok, session}
+      _held_or_disconnected -> {:error, :held}
+    end
   end
 
-  @impl true
-  def handle_result([%{rows: [["t"]]}], child) do
-    Process.send_after(self(), :lead, @handover)
-    {:noreply, child}
-  end
+  @doc false
+  @spec release(String.t()) :: term
+  def release(_id), do: query("SELECT pg_advisory_unlock_all()::text")
 
-  def handle_result(_held_by_another, child), do: again(child)
-
-  # Stops the child, and `:one_for_all` restarts both.
-  @impl true
-  def handle_disconnect(child) do
-    DynamicSupervisor.stop(@children)
-    {:noreply, child}
-  end
-
-  @impl true
-  def notify(_channel, _payload, _child), do: :ok
-
-  defp again(child) do
-    Process.send_after(self(), :try, 1_000)
-    {:noreply, child}
+  defp query(sql) do
+    Postgrex.query!(__MODULE__.Lock, sql, []).rows
+  rescue
+    # Postgrex has logged the cause.
+    DBConnection.ConnectionError -> :disconnected
   end
 end

@@ -1,6 +1,7 @@
 /** The recipes of the option `postgres-lock`. */
 
 import { withDrill } from '../drill/recipes';
+import { withCandidate } from '../leader/recipes';
 import { moduleRecipe, postgresRecipe, type Recipes } from '../recipe';
 import jobDrill from './job.drill.exs';
 import lockedJob from './job.ex';
@@ -23,7 +24,7 @@ export const recipes: Recipes = {
   ),
   other: withDrill(
     {
-      ...moduleRecipe(lockedLeader, 'Runs a child on the node that holds the lock.', 'ecto_sql', 'postgrex'),
+      ...withCandidate(moduleRecipe(lockedLeader, 'Runs a child on the node that holds the lock.', 'ecto_sql', 'postgrex')),
       children: ['{MyApp.Thing, {Agent, fn -> :the_work end}}'],
     },
     leaderDrill,

@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -13,4 +13,17 @@ drill "one node holds the lease, also during a cut" do
   end
 
   at_most_one("leader", Thing.fence() != nil)
+end
+
+# On a full link a renewal blocks, whatever its timeout.
+drill "a holder whose links are full stops before the next one starts" do
+  steps timeout: "5m" do
+    on(:a, Thing.Raft.form())
+    old = wait_until(Enum.find(nodes(), &on(&1, Thing.fence())), timeout: "60s")
+    token = wait_until(on(old, Thing.fence()))
+    cut(old, traffic: true)
+    next = wait_until(Enum.find_value(nodes() -- [old], &on(&1, Thing.fence())), timeout: "2m")
+    assert on(old, Thing.fence()) == nil
+    assert next > token
+  end
 end

@@ -1,6 +1,7 @@
 /** The recipes of the option `ra`. */
 
 import { drillNodesExpression, withDrill } from '../drill/recipes';
+import { withCandidate } from '../leader/recipes';
 import { mainModulePath, noRenewableLockMessage, type Recipe, type RecipeFile, type Recipes } from '../recipe';
 import raftConfig from './config.exs';
 import raftGroup from './group.ex';
@@ -48,7 +49,7 @@ export function raftRecipe(
 }
 
 const leaderRecipe: Recipe = {
-  ...raftRecipe(raftLeader, leaderDrill, 'Runs a child on the elected node.'),
+  ...withCandidate(raftRecipe(raftLeader, leaderDrill, 'Runs a child on the elected node.')),
   children: ['MyApp.Thing.Raft', '{MyApp.Thing, {Agent, fn -> :the_work end}}'],
 };
 

@@ -6,6 +6,7 @@ defmodule MyApp.Thing do
       MyApp.Thing.call("lobby-1", {:put, "colour", "red"})
 
   `{:error, {:owned_by, node}}` tells where the process runs: send the request there.
+  `{:error, :lost}` means that the claim ran out, and the request changed nothing.
   """
 
   use GenServer, restart: :temporary
@@ -21,22 +22,32 @@ defmodule MyApp.Thing do
 
   @doc "Calls the process for an id, and starts it here if it is unclaimed."
   def call(id, request) do
-    case start(id) do
-      {:ok, pid} -> GenServer.call(pid, request)
-      {:error, {:already_started, pid}} -> GenServer.call(pid, request)
-      {:error, {:shutdown, owned_by}} -> {:error, owned_by}
-      {:error, reason} -> {:error, reason}
-    end
+    with {:error, {:shutdown, reason}} <- deliver(id, request), do: {:error, reason}
   end
 
   @doc "Starts the process of an id here, unless it has an owner."
-  def start(id) do
-    # 1 and "1" are one key in Redis, so they must be one process.
-    id = to_string(id)
+  def start(id), do: deliver(id, {__MODULE__, :pid})
 
-    case Registry.lookup(__MODULE__.Registry, id) do
+  # 1 and "1" are one key in Redis, so they must be one process.
+  defp deliver(id, request, deadline \\ now() + @expiry) do
+    with {:ok, pid} <- process(to_string(id)), do: GenServer.call(pid, request, @expiry)
+  catch
+    # The process stopped before it got to this request.
+    :exit, {:noproc, _call} = reason ->
+      if now() < deadline, do: deliver(id, request, deadline), else: exit(reason)
+
+    :exit, {{:shutdown, _reason} = refusal, _call} ->
+      {:error, refusal}
+  end
+
+  defp process(id) do
+    with [] <- Registry.lookup(__MODULE__.Registry, id),
+         {:error, {:already_started, pid}} <-
+           DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id}) do
+      {:ok, pid}
+    else
       [{pid, _value}] -> {:ok, pid}
-      [] -> DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id})
+      started -> started
     end
   end
 
@@ -48,42 +59,68 @@ defmodule MyApp.Thing do
   def init(id) do
     Process.flag(:trap_exit, true)
     owner = "#{node()} #{Base.encode16(:crypto.strong_rand_bytes(8))}"
-    state = %{id: id, owner: owner, data: %{}}
+    {:ok, %{id: id, owner: owner, data: %{}, until: now() + @expiry}, {:continue, :claim}}
+  end
+
+  # In `init/1`, one slow claim would delay the start of every other id.
+  @impl true
+  def handle_continue(:claim, %{owner: owner} = state) do
+    {:ok, _timer} = :timer.send_interval(div(@expiry, 3), :renew)
 
     case run(@claim, state, []) do
-      [^owner, saved] ->
-        {:ok, _timer} = :timer.send_interval(div(@expiry, 3), :renew)
-        {:ok, if(saved, do: %{state | data: :erlang.binary_to_term(saved, [:safe])}, else: state)}
-
-      [other, _saved] ->
-        {:stop, {:shutdown, {:owned_by, hd(String.split(other))}}}
+      [^owner, nil] -> {:noreply, state}
+      [^owner, saved] -> {:noreply, %{state | data: :erlang.binary_to_term(saved, [:safe])}}
+      [other, _saved] -> {:noreply, {:refused, {:owned_by, hd(String.split(other))}, nil}}
     end
+  rescue
+    error -> {:noreply, {:refused, error, state}}
   end
 
   @impl true
-  def handle_call({:get, key}, _from, state), do: {:reply, state.data[key], state}
+  def handle_call(_request, _from, {:refused, why, state}), do: {:stop, {:shutdown, why}, state}
+  def handle_call({__MODULE__, :pid}, _from, state), do: reply({:ok, self()}, state)
+  def handle_call({:get, key}, _from, state), do: reply(state.data[key], state)
 
   def handle_call({:put, key, value}, _from, state) do
     data = Map.put(state.data, key, value)
 
     case run(@save, state, [:erlang.term_to_binary(data)]) do
       1 -> {:reply, :ok, %{state | data: data}}
-      0 -> {:stop, :normal, {:error, :lost}, state}
+      0 -> {:stop, {:shutdown, :lost}, state}
     end
   end
 
   def handle_call(_other, _from, state), do: {:reply, {:error, :unknown_request}, state}
 
   @impl true
+  def handle_info(_message, {:refused, why, state}), do: {:stop, {:shutdown, why}, state}
+
   def handle_info(:renew, state) do
-    if run(@expire, state, [@expiry]) == 1, do: {:noreply, state}, else: {:stop, :normal, state}
+    until = now() + @expiry
+
+    case run(@expire, state, [@expiry]) do
+      1 -> {:noreply, %{state | until: until}}
+      0 -> {:stop, {:shutdown, :lost}, state}
+    end
   end
 
   def handle_info(_other, state), do: {:noreply, state}
 
   # On shutdown, as in a deploy, other nodes can take over without waiting.
   @impl true
-  def terminate(_reason, state), do: run(@expire, state, [0])
+  def terminate(_reason, state) do
+    if is_map(state), do: run(@expire, state, [0])
+  rescue
+    # The claim expires by itself.
+    _unavailable -> :ok
+  end
+
+  # A slow request or a pause can outlast the claim, and another node may have changed the data.
+  defp reply(value, state) do
+    if now() < state.until, do: {:reply, value, state}, else: {:stop, {:shutdown, :lost}, state}
+  end
+
+  defp now, do: System.monotonic_time(:millisecond)
 
   defp run(script, %{id: id, owner: owner}, arguments) do
     keys = ["thing:{#{id}}:owner", "thing:{#{id}}:state"]

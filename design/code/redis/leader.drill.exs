@@ -8,5 +8,5 @@ drill "one node runs the child, also during a cut" do
   scenarios([:cut, :kill, :rolling])
   # After a kill there is no leader until the key has expired.
   settle("60s")
-  at_most_one("leader", :sys.get_state(Thing).running != nil)
+  at_most_one("leader", Thing.leader?())
 end

@@ -2,6 +2,7 @@
 
 import { withDrill } from '../drill/recipes';
 import { withKeeper } from '../hash-ring/recipes';
+import { withCandidate } from '../leader/recipes';
 import { mainModulePath, noRenewableLockMessage, type Recipe, type Recipes, registryAndSupervisor } from '../recipe';
 import redisCounter from './counter.ex';
 import entityDrill from './entity.drill.exs';
@@ -61,7 +62,7 @@ export const recipes: Recipes = {
   lock: withDrill(redisRecipe(redisLock, 'A per-key lock that its holder renews.'), lockDrill),
   leader: withDrill(
     {
-      ...leaderRecipe,
+      ...withCandidate(leaderRecipe),
       notes: [...(leaderRecipe.notes ?? []), 'Replace `{Agent, …}` in the supervision tree with the child that the leader runs.'],
     },
     leaderDrill,

@@ -185,6 +185,7 @@ defmodule RedisTest do
     leads? = fn ->
       send(Leader, :claim)
       :sys.get_state(Leader, :infinity)
+      if Leader.leader?(), do: PeerCluster.eventually!(fn -> Process.whereis(:leading) end)
       Process.whereis(:leading) != nil
     end
 

@@ -178,21 +178,22 @@ defmodule LocksTest do
     other = start_supervised!({Postgrex, server() ++ [database: "app"]}, id: :other)
     Postgrex.query!(other, "SELECT pg_advisory_lock(hashtext('MyApp.Primary'))", [])
     leader = start_supervised!({MyApp.Primary, {Agent, fn -> send(test, {:leading, self()}) end}})
-    {_, lock, _, _} = List.keyfind(Supervisor.which_children(leader), MyApp.Primary.Lock, 0)
+    children = Supervisor.which_children(leader)
+    {_, candidate, _, _} = List.keyfind(children, MyApp.Primary.Candidate, 0)
+    :sys.replace_state(candidate, &%{&1 | handover: 0}, :infinity)
 
-    tick(lock, :try)
-    refute_received {:leading, _}
+    tick(candidate, :claim)
+    refute MyApp.Primary.leader?()
 
     stop_supervised!(:other)
-    eventually(fn -> sql("SELECT 1 #{@held}") == [] end)
-    tick(lock, :try)
-    assert sql("SELECT 1 #{@held}") == [[1]]
-    refute_received {:leading, _}
-    tick(lock, :lead)
     assert_receive {:leading, child}
 
     monitor = Process.monitor(child)
     admin("SELECT pg_terminate_backend(pid) #{@held}")
     assert_receive {:DOWN, ^monitor, :process, _, _}
+
+    assert_receive {:leading, _next}
+    :ok = Supervisor.terminate_child(leader, MyApp.Primary.Candidate)
+    assert sql("SELECT 1 #{@held}") == []
   end
 end
