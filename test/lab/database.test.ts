@@ -3,11 +3,12 @@
  * sentinels: the lab must never touch them.
  */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { after } from 'node:test';
 import { idRange } from '../../lab/history/ids';
-import { mixExs, openTestLab, writeProject } from '../support/lab';
+import { labEnv, mixExs, openTestLab, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, psql, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 
@@ -187,6 +188,20 @@ test('a migration that connects to another database is refused', async () => {
   await assert.rejects(openTestLab(root, { env }), /tried to connect to the database by_options/);
   rmSync(path.join(root, file));
   assert.deepEqual(scratchDatabases(postgres), []);
+});
+
+test('a Repo gets a scratch database when Ecto comes from ERL_LIBS, and not from Mix', async (t) => {
+  const ecto = path.join(writeProject(ectoFiles), 'deps/ecto_sql');
+  execFileSync('mix', ['compile'], { cwd: ecto, env: { ...labEnv, MIX_ENV: 'prod' }, stdio: 'pipe' });
+  const project = writeProject({
+    'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }).replace(':logger', ':logger, :ecto_sql'),
+    'config/runtime.exs': `import Config\nconfig :shop, Shop.Repo, url: "${url('by_url')}"`,
+    'lib/shop.ex': `${repo('Repo')}defmodule Shop, do: def(start(_, _), do: Shop.Repo.start_link())`,
+  });
+  const lab = await openTestLab(project, { env: { ...env, ERL_LIBS: path.join(ecto, '_build/prod/lib') } });
+  t.after(() => lab.close());
+  const [node] = await lab.boot(1);
+  assert.match(JSON.stringify(await node!.eval('Shop.Repo.query!("SELECT current_database()::text").rows')), /netsplit_/);
 });
 
 test("the project's own databases were never written to, dropped or connected to", async () => {

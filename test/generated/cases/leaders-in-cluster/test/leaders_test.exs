@@ -35,6 +35,17 @@ defmodule LeadersTest do
     command({:leave, "other"})
   end
 
+  def claim(_id), do: Agent.get(:store, & &1, :infinity)
+  def release(_id), do: :ok
+
+  test "a claim that blocks does not keep the child alive" do
+    start_supervised!({Agent, fn -> Process.register(self(), :store) && {:ok, 1} end})
+    times = [interval: 100, silence: 2_000, shutdown: 100, handover: 0]
+    {:ok, _pid} = Leader.Candidate.start_link(__MODULE__, {Task, stubborn(self())}, times)
+    assert_receive {:working, worker}
+    assert_killed(worker, fn -> :sys.suspend(:store) end)
+  end
+
   test "a lost lease ends a child that hangs in its start, and its busy worker" do
     children = [{Task, stubborn(self())}, {Agent, fn -> Process.sleep(:infinity) end}]
     start = {Supervisor, :start_link, [children, [strategy: :one_for_one]]}
