@@ -72,7 +72,7 @@ export const redisLease: Partial<Option> = {
   steps: [
     'Wrap the work in the generated `run/2`, which takes, renews and releases the lock.',
     'On `{:error, :held}`, skip the work or retry later.',
-    'Make the work safe to interrupt: a failed renewal kills it, and returns `{:error, :lost}`.',
+    'Make the work safe to interrupt: losing the lock kills it, and returns `{:error, :lost}`.',
   ],
 };
 
@@ -81,7 +81,7 @@ export const etcdLease: Partial<Option> = {
   partition: etcdLibrary.partition,
   steps: [
     'Wrap the work in the generated `run/2`, which is written for etcd.',
-    'Do not trap exits in the caller: it is linked to the process that renews the lease.',
+    'Call it outside any transaction, from a process that may be killed when the lease is lost.',
     'Extend `run/2` to pass the lock key’s revision to the work, and let the protected resource reject lower ones.',
   ],
   watch: etcd.watch,

@@ -1,4 +1,5 @@
 import type { TestContext } from 'node:test';
+import { startEtcd } from '../support/etcd';
 import { startPostgres } from '../support/postgres';
 import { startRedis } from '../support/redis';
 
@@ -15,6 +16,11 @@ export async function startServers(t: TestContext, applications: readonly string
     const redis = await startRedis();
     t.after(() => redis.stop());
     env.REDIS_URL = `redis://127.0.0.1:${redis.port}`;
+  }
+  if (applications.includes('eetcd')) {
+    const etcd = await startEtcd();
+    t.after(() => etcd.stop());
+    env.ETCD_URL = etcd.url;
   }
   return env;
 }

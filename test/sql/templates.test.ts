@@ -64,7 +64,7 @@ test('generated SQL on PostgreSQL', async (t) => {
   });
 
   await t.test('every SQL statement of every template was executed', () => {
-    const templates = elixirFiles('design/code').map((file) => readSource('design/code', file));
+    const templates = elixirFiles('design/code').flatMap((file) => (file.endsWith('.drill.exs') ? [] : readSource('design/code', file)));
     const withSql = templates.filter(({ text }) => statementsOf(text).length > 0 || /\bRepo\.[a-z_]+[!?]?\(/.test(withoutDocs(text)));
     assert.ok(withSql.length > 0);
     for (const { path: file, text } of withSql) {

@@ -4,35 +4,68 @@ defmodule MyApp.Thing do
 
       MyApp.Thing.run("account-1", fn -> settle("account-1") end)
 
-  The lock is tied to a lease that expires 15 seconds after its holder dies. A paused VM does not
-  notice the expiry and continues when it resumes, so the protected resource should reject stale
-  writes, for example by version.
+  The lock is tied to a lease that expires 15 seconds after its last renewal. The caller is killed
+  if the lease is gone, or after ten seconds without a renewal. A paused VM does not notice the
+  expiry in time, so the protected resource should reject stale writes, for example by version.
+
+  Calls may nest. Start a database transaction inside the work: one around `run/2` would commit
+  after the key is released.
+
+  etcd locks by prefix: the key `"a"` also waits for a holder of `"a/b"`.
 
   Open the connection at application startup: `:eetcd.open(:thing, [~c"127.0.0.1:2379"])`.
   """
 
+  alias MyApp.Thing.Nesting
+  alias MyApp.Thing.Watchdog
+
+  @connection :thing
   @seconds 15
+  @lasts div(@seconds * 2_000, 3)
+  @not_found 5
 
   @doc "`{:ok, result}`, or `{:error, reason}` if etcd is unreachable or after a ten-second wait."
   def run(key, work) when is_function(work, 0) do
-    with {:ok, %{ID: lease}} <- :eetcd_lease.grant(:thing, @seconds),
-         {:ok, keeper} <- :eetcd_lease.keep_alive(:thing, lease) do
+    name = "thing/#{key}"
+    if Nesting.token(name), do: {:ok, work.()}, else: locked(name, Nesting.holding(name, work))
+  end
+
+  defp locked(name, work) do
+    with {:ok, %{ID: lease}} <- etcd(:eetcd_lease, :grant, [@connection, @seconds]) do
       try do
-        # The work must stop if the lease renewal process exits, and vice versa.
-        Process.link(keeper)
-        with {:ok, _key} <- lock(key, lease), do: {:ok, work.()}
+        request = :eetcd_lock.with_timeout(:eetcd_lock.new(@connection), 10_000)
+
+        with {:ok, _key} <- etcd(:eetcd_lock, :lock, [request, name, lease]),
+             do: hold(lease, work)
       after
-        Process.unlink(keeper)
-        :eetcd_lease.revoke(:thing, lease)
+        etcd(:eetcd_lease, :revoke, [@connection, lease])
       end
     end
   end
 
-  defp lock(key, lease) do
-    :eetcd_lock.new(:thing)
-    |> :eetcd_lock.with_timeout(10_000)
-    |> :eetcd_lock.with_name("thing/#{key}")
-    |> :eetcd_lock.with_lease(lease)
-    |> :eetcd_lock.lock()
+  # Renews first: the wait has used up some of the lease, or all of it.
+  defp hold(lease, work) do
+    asked = System.monotonic_time(:millisecond)
+
+    case renew(lease) do
+      :ok -> Watchdog.run(%{asked: asked, lasts: @lasts, renew: fn -> renew(lease) end}, work)
+      reason -> {:error, reason}
+    end
+  end
+
+  # Not `keep_alive/2`, which notices a silent server only after the lease has expired.
+  defp renew(lease) do
+    case etcd(:eetcd_lease, :keep_alive_once, [@connection, lease]) do
+      {:ok, _reply} -> :ok
+      {:error, %{"grpc-status": @not_found}} -> :lost
+      {:error, _reason} -> :unknown
+    end
+  end
+
+  # In a process of its own: after a timeout, eetcd sends the late reply to whoever asked.
+  defp etcd(module, function, arguments) do
+    :erpc.call(node(), module, function, arguments, 15_000)
+  catch
+    :error, {:erpc, reason} -> {:error, reason}
   end
 end

@@ -1,5 +1,6 @@
 /** The recipes of the option `etcd`. */
 
+import { expiringLock } from '../lock/recipes';
 import { moduleRecipe, noRenewableLockMessage, type Recipe, type Recipes } from '../recipe';
 import etcdLock from './lock.ex';
 import etcdValues from './values.ex';
@@ -13,7 +14,7 @@ function etcdRecipe(template: string, what: string): Recipe {
 
 export const recipes: Recipes = {
   renewed: noRenewableLockMessage,
-  leader: etcdRecipe(etcdLock, 'Runs the work under a lock.'),
-  lock: etcdRecipe(etcdLock, 'A per-key lock.'),
+  leader: expiringLock(etcdRecipe(etcdLock, 'Runs the work under a lock.')),
+  lock: expiringLock(etcdRecipe(etcdLock, 'A per-key lock.')),
   other: etcdRecipe(etcdValues, 'Rejects writes based on a stale revision.'),
 };

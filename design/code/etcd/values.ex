@@ -5,25 +5,37 @@ defmodule MyApp.Thing do
   Open the connection at application startup: `:eetcd.open(:thing, [~c"127.0.0.1:2379"])`.
   """
 
+  @connection :thing
+
   @doc "Returns `{value, revision}`. The revision is 0 for a missing key."
   def fetch(key) do
-    case :eetcd_kv.get(:thing, name(key)) do
+    case etcd(:eetcd_kv, :get, [@connection, name(key)]) do
       {:ok, %{kvs: [%{value: value, mod_revision: revision}]}} -> {value, revision}
       {:ok, %{kvs: []}} -> {nil, 0}
       {:error, reason} -> raise "could not read from etcd: #{inspect(reason)}"
     end
   end
 
-  @doc "Writes if the revision is unchanged: `:ok`, `{:error, :changed}` or another error."
+  @doc """
+  Writes if the revision is unchanged: `:ok` or `{:error, :changed}`. After another error the write
+  may still be applied.
+  """
   def put(key, revision, value) when is_binary(value) do
     unchanged = :eetcd_compare.mod_revision(:eetcd_compare.new(name(key)), ~c"=", revision)
     new = :eetcd_kv.new() |> :eetcd_kv.with_key(name(key)) |> :eetcd_kv.with_value(value)
 
-    case :eetcd_kv.txn(:thing, [unchanged], [:eetcd_op.put(new)], []) do
+    case etcd(:eetcd_kv, :txn, [@connection, [unchanged], [:eetcd_op.put(new)], []]) do
       {:ok, %{succeeded: true}} -> :ok
       {:ok, %{succeeded: false}} -> {:error, :changed}
       {:error, reason} -> {:error, reason}
     end
+  end
+
+  # In a process of its own: after a timeout, eetcd sends the late reply to whoever asked.
+  defp etcd(module, function, arguments) do
+    :erpc.call(node(), module, function, arguments, 15_000)
+  catch
+    :error, {:erpc, reason} -> {:error, reason}
   end
 
   defp name(key), do: "thing/#{key}"

@@ -6,10 +6,24 @@ defmodule MyApp.Thing do
 
   In a partition both sides can acquire the lock. Use it to avoid duplicate work, not to protect a
   resource outside the cluster.
+
+  While a connected node is silent, `run/2` blocks until that node is declared down: about a minute
+  with the default `net_ticktime`.
+
+  Calls may nest. Start a database transaction inside the work: one around `run/2` would commit
+  after the key is released.
   """
+
+  alias MyApp.Thing.Nesting
 
   @doc "`{:ok, result}`, or `{:error, :busy}` when others hold the lock."
   def run(resource, work) when is_function(work, 0) do
+    if Nesting.token(resource),
+      do: {:ok, work.()},
+      else: locked(resource, Nesting.holding(resource, work))
+  end
+
+  defp locked(resource, work) do
     # The second element identifies the requester: with a constant, every caller would get the
     # lock.
     lock = {{__MODULE__, resource}, self()}

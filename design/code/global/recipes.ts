@@ -2,6 +2,7 @@
 
 import entityDrill from '../drill/entity.drill.exs';
 import { withDrill } from '../drill/recipes';
+import { nestableLock } from '../lock/recipes';
 import { moduleRecipe, type Recipes, registryAndSupervisor, supervisedRecipe } from '../recipe';
 import entity from './entity.ex';
 import lockDrill from './lock.drill.exs';
@@ -14,6 +15,6 @@ export const recipes: Recipes = {
     { ...moduleRecipe(entity, 'One process for each id, which every node finds.'), children: registryAndSupervisor.slice(1) },
     entityDrill,
   ),
-  lock: withDrill(moduleRecipe(globalLock, 'A per-key lock that each side of a partition can acquire.'), lockDrill),
+  lock: withDrill(nestableLock(moduleRecipe(globalLock, 'A per-key lock that each side of a partition can acquire.')), lockDrill),
   other: withDrill(supervisedRecipe(singleton, 'Runs once in the cluster.'), singletonDrill),
 };

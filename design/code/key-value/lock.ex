@@ -11,38 +11,40 @@ defmodule MyApp.Thing do
 
   The table `thing` has the key `id`, a string. Never delete its items: that would reset the
   fencing token.
+
+  Calls may nest. The work runs in another process, outside any transaction of the caller.
   """
 
   alias ExAws.Dynamo
+  alias MyApp.Thing.Nesting
+  alias MyApp.Thing.Watchdog
 
   @granted 30_000
   @longest 20_000
 
   @doc "`{:ok, result}`, `{:error, :held}`, `{:error, :timeout}` or `{:error, reason}` of the store."
   def run(key, work) when is_function(work, 1) do
+    key = to_string(key)
+    if fence = Nesting.token(key), do: {:ok, work.(fence)}, else: locked(key, work)
+  end
+
+  defp locked(key, work) do
     holder = Base.encode16(:crypto.strong_rand_bytes(8))
     asked = System.monotonic_time(:millisecond)
 
-    with {:ok, fence} <- take(to_string(key), holder) do
-      task = Task.async(fn -> attempt(work, fence) end)
-      left = max(asked + @longest - System.monotonic_time(:millisecond), 0)
-      result = Task.yield(task, left) || Task.shutdown(task, :brutal_kill)
-      release(to_string(key), holder)
-
-      case result do
-        {:ok, {:ok, value}} -> {:ok, value}
-        {:ok, {kind, reason, stack}} -> :erlang.raise(kind, reason, stack)
-        {:exit, reason} -> exit(reason)
-        nil -> {:error, :timeout}
+    with {:ok, fence} <- take(key, holder) do
+      try do
+        hold(key, fence, asked, work)
+      after
+        release(key, holder)
       end
     end
   end
 
-  # A crash of the task would kill the caller before it releases the lock.
-  defp attempt(work, fence) do
-    {:ok, work.(fence)}
-  catch
-    kind, reason -> {kind, reason, __STACKTRACE__}
+  defp hold(key, fence, asked, work) do
+    work = Nesting.holding(key, fence, fn -> work.(fence) end)
+    lease = %{asked: asked, lasts: @longest}
+    with {:error, :lost} <- Watchdog.run_isolated(lease, work), do: {:error, :timeout}
   end
 
   # This compares the wall clocks of two nodes: the ten seconds allow for clock skew.
@@ -50,7 +52,8 @@ defmodule MyApp.Thing do
     now = System.system_time(:millisecond)
 
     options = [
-      condition_expression: "attribute_not_exists(id) OR held_until < :now",
+      # ExAws repeats a request whose reply was lost, so the holder may be this call.
+      condition_expression: "attribute_not_exists(id) OR held_until < :now OR holder = :holder",
       update_expression: "SET holder = :holder, held_until = :until ADD fence :one",
       expression_attribute_values: [now: now, holder: holder, until: now + @granted, one: 1],
       return_values: :updated_new

@@ -1,5 +1,6 @@
 /** The recipes of the option `key-value`. */
 
+import { expiringLock } from '../lock/recipes';
 import { moduleRecipe, noRenewableLockMessage, type Recipe, type Recipes } from '../recipe';
 import keyValueFiles from './files.ex';
 import keyValueLock from './lock.ex';
@@ -15,7 +16,7 @@ function awsRecipe(template: string, what: string, service: string): Recipe {
 export const recipes: Recipes = {
   renewed: noRenewableLockMessage,
   files: awsRecipe(keyValueFiles, 'Links to upload and to download.', 'ex_aws_s3'),
-  lock: awsRecipe(keyValueLock, 'A per-key lock.', 'ex_aws_dynamo'),
-  leader: awsRecipe(keyValueLock, 'Runs the work under a lock.', 'ex_aws_dynamo'),
+  lock: expiringLock(awsRecipe(keyValueLock, 'A per-key lock.', 'ex_aws_dynamo')),
+  leader: expiringLock(awsRecipe(keyValueLock, 'Runs the work under a lock.', 'ex_aws_dynamo')),
   other: awsRecipe(keyValueRecords, 'Optimistic locking: rejects saves based on a stale version.', 'ex_aws_dynamo'),
 };

@@ -34,8 +34,10 @@ defmodule MyApp.Thing do
   # After a timeout, read before you retry: the write may have succeeded.
   defp put(id, version, data, condition) do
     item = %{id: to_string(id), version: version, data: data}
+    request = Dynamo.put_item("thing", item, condition)
 
-    case ExAws.request(Dynamo.put_item("thing", item, condition)) do
+    # If ExAws repeated a write whose reply was lost, that write would be reported as `:changed`.
+    case ExAws.request(request, retries: [max_attempts: 1]) do
       {:ok, _response} -> {:ok, version}
       {:error, {"ConditionalCheckFailedException", _message}} -> {:error, :changed}
       {:error, reason} -> {:error, reason}

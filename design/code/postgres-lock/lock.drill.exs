@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -19,6 +19,30 @@ drill "the lock has one holder, also during a cut" do
   observe do
     read(file)
   end
+end
+
+drill "a nested call does not release the lock" do
+  steps do
+    on(:a, spawn(fn -> hold() end))
+    wait_until(on(:a, Process.whereis(:drill_work) != nil))
+    assert on(:b, try_lock()) == :locked
+    on(:a, send(:drill_work, :finish))
+    wait_until(on(:b, try_lock()) == {:ok, :ran})
+  end
+end
+
+def hold do
+  Thing.run(:held, fn ->
+    {:ok, :ran} = try_lock()
+    Process.register(self(), :drill_work)
+    receive do: (:finish -> :ok)
+  end)
+end
+
+def try_lock do
+  Thing.run(:held, fn -> :ran end, wait: 0)
+rescue
+  RuntimeError -> :locked
 end
 
 def read(file), do: :erlang.binary_to_term(File.read!(file))

@@ -8,6 +8,9 @@ defmodule MyApp.Thing do
   The lock is released when the transaction ends, including when the node dies. Only the
   transaction's writes are protected, so do not call other services in it. Keep the work short:
   once it has run a query, `CREATE INDEX CONCURRENTLY` may have to wait for it.
+
+  Calls may nest. In a transaction of the caller, the key is held until that transaction ends, and
+  its timeout applies. REPEATABLE READ is refused. Use SERIALIZABLE for all callers or for none.
   """
 
   alias MyApp.Repo
@@ -32,7 +35,11 @@ defmodule MyApp.Thing do
   defp attempt(key, work, deadline, timeout) do
     locked = fn ->
       if Repo.query!(@lock, [key]).rows == [[true]] do
-        Repo.query!(@drop_snapshot)
+        # At that level the snapshot is older than the lock, and lacks the last holder's writes.
+        if Repo.query!(@drop_snapshot).rows == [["repeatable read"]],
+          do:
+            raise(ArgumentError, "#{key} cannot be locked at REPEATABLE READ: use READ COMMITTED")
+
         {:ok, work.()}
       end
     end

@@ -6,17 +6,29 @@ defmodule MyApp.Thing do
       MyApp.Thing.run("report-1", fn -> build("report-1") end)
 
   Each key in use takes one connection per node, outside the pool: allow for them in
-  `max_connections`. The caller is linked to it, and exits when a broken connection is detected.
-  Connect directly to Postgres: PgBouncer in transaction mode would give the lock to others.
+  `max_connections`. Connect directly to Postgres: PgBouncer in transaction mode would give the
+  lock to others.
+
+  The caller is killed about a second after its session ends, or after ten seconds without an
+  answer. A failover frees the key at once, so two jobs can overlap for that long: guard their
+  writes with a version or a unique index.
   """
 
+  alias MyApp.Repo
+  alias MyApp.Thing.Nesting
+  alias MyApp.Thing.Watchdog
+
   @lock "SELECT pg_try_advisory_lock(hashtextextended($1, 0))"
+  # Half of the time after which Postgres ends a silent session.
+  @silence 10_000
   # No reconnect: a new session would not hold the lock.
   @connection [
     pool: DBConnection.ConnectionPool,
     pool_size: 1,
     backoff_type: :stop,
     max_restarts: 0,
+    timeout: @silence,
+    queue_target: @silence,
     # Without these, Postgres keeps the lock of a lost machine for over two hours.
     parameters: [
       tcp_keepalives_idle: "5",
@@ -25,47 +37,77 @@ defmodule MyApp.Thing do
     ]
   ]
 
-  @doc "Waits for the key, runs the work, and returns its result. Waiters have no order."
-  @spec run(String.t() | integer | atom, function) :: term
-  def run(key, work) when key != nil do
+  @doc """
+  Waits for the key, runs the work, and returns its result. Waiters have no order, and calls may
+  nest. Raises if the key is not free within `:wait` milliseconds (1 hour, or pass `:infinity`).
+
+  Raises in a transaction, which would commit after the key is released: start it inside the work.
+  """
+  @spec run(String.t() | integer | atom, function, keyword) :: term
+  def run(key, work, options \\ []) when key != nil do
     name = "thing:#{key}"
-    # A nested call holds the key already.
-    if Process.get({__MODULE__, name}), do: work.(), else: queue(name, work)
-  end
+    wait = Keyword.get(options, :wait, :timer.hours(1))
+    deadline = if wait != :infinity, do: System.monotonic_time(:millisecond) + wait
 
-  # Callers on this node take turns first, so that only one of them opens a connection.
-  defp queue(name, work) do
-    case :global.trans({name, self()}, fn -> {:ok, locked(name, work)} end, [node()], 0) do
-      {:ok, result} ->
-        result
-
-      :aborted ->
-        Process.sleep(50 + :rand.uniform(100))
-        queue(name, work)
+    cond do
+      Nesting.token(name) -> work.()
+      Repo.in_transaction?() -> raise ArgumentError, "lock #{name} before the transaction starts"
+      true -> queue(name, Nesting.holding(name, work), deadline)
     end
   end
 
-  defp locked(name, work) do
-    {:ok, connection} = Postgrex.start_link(Keyword.merge(MyApp.Repo.config(), @connection))
+  # Callers on this node take turns first, so that only one of them opens a connection.
+  defp queue(name, work, deadline) do
+    case :global.trans({name, self()}, fn -> locked(name, work, deadline) end, [node()], 0) do
+      {:ok, result} ->
+        result
+
+      _aborted_or_granted_too_late ->
+        pause(name, deadline)
+        queue(name, work, deadline)
+    end
+  end
+
+  defp locked(name, work, deadline) do
+    options = Repo.config() |> Keyword.delete(:max_lifetime) |> Keyword.merge(@connection)
+    {:ok, connection} = Postgrex.start_link(options)
 
     try do
-      acquire(connection, name)
-      Process.put({__MODULE__, name}, true)
-      work.()
+      asked = acquire(connection, name, deadline)
+      lease = %{asked: asked, lasts: @silence, renew: fn -> ping(connection) end}
+      Watchdog.run(lease, work)
     after
-      Process.delete({__MODULE__, name})
       # The lock is released when the session ends.
       Process.unlink(connection)
-      GenServer.stop(connection)
+      Process.exit(connection, :shutdown)
+      receive do: ({:EXIT, ^connection, _reason} -> :ok), after: (0 -> :ok)
     end
   end
 
   # Polls: a statement that waits for the lock holds a snapshot, and `CREATE INDEX CONCURRENTLY`
   # on any table waits until that is gone.
-  defp acquire(connection, name) do
-    if Postgrex.query!(connection, @lock, [name]).rows == [[false]] do
-      Process.sleep(50 + :rand.uniform(100))
-      acquire(connection, name)
+  defp acquire(connection, name, deadline) do
+    asked = System.monotonic_time(:millisecond)
+
+    if Postgrex.query!(connection, @lock, [name]).rows == [[true]] do
+      asked
+    else
+      pause(name, deadline)
+      acquire(connection, name, deadline)
     end
+  end
+
+  defp pause(name, deadline) do
+    now = System.monotonic_time(:millisecond)
+    if deadline && now > deadline, do: raise("#{name} is still locked")
+    Process.sleep(50 + :rand.uniform(100))
+  end
+
+  # In a process of its own: stopping the watchdog during a query would crash the connection.
+  defp ping(connection) do
+    :erpc.call(node(), Postgrex, :query!, [connection, "SELECT 1", []], @silence)
+    :ok
+  catch
+    _kind, _reason -> :lost
   end
 end

@@ -2,6 +2,7 @@
 
 import { withDrill } from '../drill/recipes';
 import { withCandidate } from '../leader/recipes';
+import { expiringLock } from '../lock/recipes';
 import { moduleRecipe, postgresRecipe, type Recipes } from '../recipe';
 import jobDrill from './job.drill.exs';
 import lockedJob from './job.ex';
@@ -10,10 +11,11 @@ import leaderDrill from './leader.drill.exs';
 import lockedLeader from './leader.ex';
 import lockDrill from './lock.drill.exs';
 import lockedKey from './lock.ex';
+import longDrill from './long.drill.exs';
 import lockedLong from './long.ex';
 
 export const recipes: Recipes = {
-  long: withDrill(moduleRecipe(lockedLong, 'Runs one job for each key at a time.', 'ecto_sql', 'postgrex'), lockDrill),
+  long: withDrill(expiringLock(moduleRecipe(lockedLong, 'Runs one job for each key at a time.', 'ecto_sql', 'postgrex')), longDrill),
   lock: withDrill(moduleRecipe(lockedKey, 'A per-key lock.', 'ecto_sql', 'postgrex'), lockDrill),
   job: withDrill(
     {

@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -22,6 +22,33 @@ drill "the lock has one holder, also during a cut" do
     read(file)
   end
 end
+
+drill "a holder behind full links stops before the next one starts" do
+  setup do
+    Thing.Raft.form()
+  end
+
+  steps do
+    wait_until(on(:a, free?("ready")))
+    on(:a, spawn(fn -> hold() end))
+    wait_until(on(:a, working?()))
+    cut(:a, traffic: true)
+    wait_until(on(:b, free?("held")), timeout: "60s")
+    refute on(:a, working?())
+    heal()
+  end
+end
+
+def hold, do: Thing.run("held", fn _fence -> work_forever() end)
+def free?(key), do: Thing.run(key, fn _fence -> :ran end) == {:ok, :ran}
+
+def work_forever do
+  Process.flag(:trap_exit, true)
+  Process.register(self(), :drill_work)
+  Process.sleep(:infinity)
+end
+
+def working?, do: Process.whereis(:drill_work) != nil
 
 def read(file), do: :erlang.binary_to_term(File.read!(file))
 

@@ -10,41 +10,42 @@ defmodule MyApp.Thing do
 
   A paused VM does not notice the expiry and continues when it resumes. So send the fencing token
   with each write: it increases with each holder, and the resource can reject a smaller one.
+
+  Calls may nest. The work runs in another process, outside any transaction of the caller.
   """
 
+  alias MyApp.Thing.Nesting
   alias MyApp.Thing.Raft
+  alias MyApp.Thing.Watchdog
 
   @granted 30_000
   @longest 20_000
 
   @doc """
-  Runs the work in a task: `{:ok, result}` or `{:error, reason}`. After `:held` or `:unknown` (no
+  Runs the work: `{:ok, result}` or `{:error, reason}`. After `:held` or `:unknown` (no
   majority answered) it did not run. After `:timeout` it was killed, and may be partly done.
   """
   def run(key, work) do
+    if fence = Nesting.token(key), do: {:ok, work.(fence)}, else: locked(key, work)
+  end
+
+  defp locked(key, work) do
     id = :crypto.strong_rand_bytes(16)
     asked = System.monotonic_time(:millisecond)
+    reply = Raft.command({id, :take}, {:take, key, id})
 
-    with {:ok, fence} <- Raft.command({id, :take}, {:take, key, id}) do
-      task = Task.async(fn -> attempt(work, fence) end)
-      left = max(asked + @longest - System.monotonic_time(:millisecond), 0)
-      result = Task.yield(task, left) || Task.shutdown(task, :brutal_kill)
-      Raft.command({id, :release}, {:release, key, id}, 1)
-
-      case result do
-        {:ok, {:ok, value}} -> {:ok, value}
-        {:ok, {kind, reason, stack}} -> :erlang.raise(kind, reason, stack)
-        {:exit, reason} -> exit(reason)
-        nil -> {:error, :timeout}
-      end
+    try do
+      with {:ok, fence} <- reply, do: hold(key, fence, asked, work)
+    after
+      # A request without an answer may have been granted too.
+      if reply != {:error, :held}, do: Raft.command({id, :release}, {:release, key, id}, 1)
     end
   end
 
-  # A crash of the task would kill the caller before it releases the lock.
-  defp attempt(work, fence) do
-    {:ok, work.(fence)}
-  catch
-    kind, reason -> {kind, reason, __STACKTRACE__}
+  defp hold(key, fence, asked, work) do
+    work = Nesting.holding(key, fence, fn -> work.(fence) end)
+    lease = %{asked: asked, lasts: @longest}
+    with {:error, :lost} <- Watchdog.run_isolated(lease, work), do: {:error, :timeout}
   end
 
   # Called by `MyApp.Thing.Machine` on each member. `now` is the time of its leader.

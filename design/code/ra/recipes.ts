@@ -2,6 +2,7 @@
 
 import { drillNodesExpression, withDrill } from '../drill/recipes';
 import { withCandidate } from '../leader/recipes';
+import { expiringLock } from '../lock/recipes';
 import { mainModulePath, noRenewableLockMessage, type Recipe, type RecipeFile, type Recipes } from '../recipe';
 import raftConfig from './config.exs';
 import raftGroup from './group.ex';
@@ -57,7 +58,7 @@ export const recipes: Recipes = {
   renewed: noRenewableLockMessage,
   revocation: raftRecipe(revoked, undefined, 'Revokes tokens, and checks them.'),
   inventory: { ...raftRecipe(raftStock, stockDrill, 'Stock whose changes a majority of the nodes commits.'), drillsAllMembers: true },
-  lock: raftRecipe(raftLock, lockDrill, 'A per-key lock.'),
+  lock: expiringLock(raftRecipe(raftLock, lockDrill, 'A per-key lock.')),
   leader: leaderRecipe,
   job: leaderRecipe,
   other: raftRecipe(raftStore, storeDrill, 'Values with versions, which a majority writes.'),

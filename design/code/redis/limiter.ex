@@ -25,19 +25,19 @@ defmodule MyApp.Thing do
 
   defp name(client) when is_binary(client), do: "thing:#{client}"
 
-  defp name(client),
-    do: name(inspect(client, limit: :infinity, printable_limit: :infinity, charlists: :as_lists))
-
-  # The timeout of older Redix versions does not cover connecting and sending.
-  defp in_time(commands) do
-    task = Task.async(fn -> run(commands) end)
-    with {:ok, answer} <- Task.yield(task, 50) || Task.shutdown(task) || :timeout, do: answer
+  # Unsorted, the keys of a map can have another order on each node.
+  defp name(client) do
+    whole = [limit: :infinity, printable_limit: :infinity, charlists: :as_lists]
+    name(inspect(client, [custom_options: [sort_maps: true]] ++ whole))
   end
 
-  defp run(commands) do
-    Redix.transaction_pipeline(MyApp.Redix, commands)
+  # The timeout of older Redix versions does not cover connecting and sending. Unlike a `Task`,
+  # this sends no message to a caller that traps exits.
+  defp in_time(commands) do
+    arguments = [MyApp.Redix, commands, [timeout: 50]]
+    :erpc.call(node(), Redix, :transaction_pipeline, arguments, 50)
   catch
-    :exit, reason -> {:error, reason}
+    _kind, reason -> {:error, reason}
   end
 
   # About once a second. Replacing a small integer in `:persistent_term` starts no global collection.

@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -21,6 +21,26 @@ drill "the lock has one holder, also during a cut" do
     read(file)
   end
 end
+
+drill "work that traps exits stops when its key is lost" do
+  steps do
+    on(:a, spawn(fn -> hold() end))
+    wait_until(on(:a, working?()))
+    on(:b, lose("thing:lock:drill-held"))
+    wait_until(on(:a, not working?()))
+  end
+end
+
+def hold, do: Thing.run("drill-held", fn -> work_forever() end)
+def lose(name), do: Redix.command!(MyApp.Redix, ["DEL", name])
+
+def work_forever do
+  Process.flag(:trap_exit, true)
+  Process.register(self(), :drill_work)
+  Process.sleep(:infinity)
+end
+
+def working?, do: Process.whereis(:drill_work) != nil
 
 def read(file), do: :erlang.binary_to_term(File.read!(file))
 

@@ -2,6 +2,9 @@ defmodule MyApp.Thing do
   @moduledoc """
   Skips requests whose key Redis has seen in the last week. The work can still run twice: after a
   failover, a crash before its key is marked, or when it takes more than a minute.
+
+  Start a database transaction inside the work. If one around `once/2` rolls back, the key stays
+  marked, and every retry is skipped.
   """
 
   @doc "Runs `work` for a new key. Unless it returns `{:ok, result}`, a retry runs after a minute."

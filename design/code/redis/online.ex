@@ -6,10 +6,11 @@ defmodule MyApp.Thing do
   """
 
   @expiry 60
+  @seen "redis.call('ZADD', KEYS[1], ARGV[1], ARGV[2]) return redis.call('EXPIRE', KEYS[1], ARGV[3])"
 
   def seen(topic, user_id) do
-    Redix.command!(MyApp.Redix, ["ZADD", name(topic), System.os_time(:second), user_id])
-    Redix.command!(MyApp.Redix, ["EXPIRE", name(topic), @expiry])
+    command = ["EVAL", @seen, 1, name(topic), System.os_time(:second), user_id, @expiry]
+    Redix.command!(MyApp.Redix, command)
     :ok
   end
 

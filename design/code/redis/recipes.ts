@@ -3,6 +3,7 @@
 import { withDrill } from '../drill/recipes';
 import { withKeeper } from '../hash-ring/recipes';
 import { withCandidate } from '../leader/recipes';
+import { expiringLock } from '../lock/recipes';
 import { mainModulePath, noRenewableLockMessage, type Recipe, type Recipes, registryAndSupervisor } from '../recipe';
 import redisCounter from './counter.ex';
 import entityDrill from './entity.drill.exs';
@@ -59,7 +60,7 @@ export const recipes: Recipes = {
   cart: redisRecipe(redisItems, 'A hash for each owner, with a field for each item.'),
   counter: counterRecipe,
   ids: counterRecipe,
-  lock: withDrill(redisRecipe(redisLock, 'A per-key lock that its holder renews.'), lockDrill),
+  lock: withDrill(expiringLock(redisRecipe(redisLock, 'A per-key lock that its holder renews.')), lockDrill),
   leader: withDrill(
     {
       ...withCandidate(leaderRecipe),

@@ -1,7 +1,8 @@
 defmodule MyApp.Thing do
   @moduledoc """
   The ids (`jti`) of revoked tokens, in Redis 6.2 or later. Check the signature and the expiry first.
-  A failover can lose the last revocations.
+  A failover can lose the last revocations. Set `maxmemory-policy noeviction`, or Redis drops some
+  when it is full.
   """
 
   @doc "Revokes a token. `expires_at` is its `exp`, in Unix seconds."

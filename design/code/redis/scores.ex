@@ -10,7 +10,7 @@ defmodule MyApp.Thing do
   return score and redis.call('ZCOUNT', KEYS[1], '(' .. score, '+inf') + 1
   """
 
-  @doc "Adds points in one step, and returns the new score."
+  @doc "Adds points in one step, and returns the new score. A call that timed out may have counted."
   @spec add(id, id, integer) :: integer
   def add(board, player, points) when is_integer(points) do
     whole(redis(["ZINCRBY", name(board), points, text(player)]))

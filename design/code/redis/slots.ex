@@ -30,6 +30,12 @@ defmodule MyApp.Thing do
 
   defp text(id) when is_binary(id), do: id
 
-  defp text(id),
-    do: inspect(id, limit: :infinity, printable_limit: :infinity, charlists: :as_lists)
+  # Unsorted, the keys of a map can have another order on each node.
+  defp text(id) do
+    whole = [limit: :infinity, printable_limit: :infinity, charlists: :as_lists]
+    text = inspect(id, [custom_options: [sort_maps: true]] ++ whole)
+    # The local pids of different nodes look alike.
+    {:ok, host} = :inet.gethostname()
+    String.replace(text, "#PID<0.", "#PID<#{node()} #{host} #{System.pid()} ")
+  end
 end

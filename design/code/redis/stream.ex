@@ -5,9 +5,10 @@ defmodule MyApp.Thing do
       MyApp.Thing.publish(Jason.encode!(%{id: order.id, type: "paid"}))
       {MyApp.Thing, group: "billing", handle: &MyApp.Billing.handle/1}
 
-  An event is acknowledged when `handle` returns. If it raises or its node dies, the event is
-  delivered again after a minute, so give each event an id and skip duplicates. The nodes of one
-  group work in parallel, in no common order. Beyond `@keep` events the oldest are dropped, read or not.
+  An event is acknowledged when `handle` returns. If it crashes, is killed after `@longest`, or its
+  node dies, the event is delivered again after a minute, so give each event an id and skip
+  duplicates. The nodes of one group work in parallel, in no common order. Beyond `@keep` events
+  the oldest are dropped, read or not.
   """
 
   use GenServer
@@ -16,6 +17,7 @@ defmodule MyApp.Thing do
   @stream "thing:events"
   @keep 1_000_000
   @retry_after 60_000
+  @longest 30_000
 
   @doc "Appends an event, and returns its position. It raises without Redis."
   @spec publish(binary) :: String.t()
@@ -31,6 +33,7 @@ defmodule MyApp.Thing do
 
   @impl true
   def init(%{group: group, handle: handle}) do
+    Process.flag(:trap_exit, true)
     send(self(), :poll)
     {:ok, %{group: group, handle: handle, cursor: nil}}
   end
@@ -58,14 +61,17 @@ defmodule MyApp.Thing do
 
   def handle_info(_other, state), do: {:noreply, state}
 
-  defp deliver([position, fields], state) do
-    ["event", event] = fields
-    state.handle.(event)
-    redis(["XACK", @stream, state.group, position])
-  catch
-    kind, reason ->
-      Logger.error("event #{position}: " <> Exception.format(kind, reason, __STACKTRACE__))
+  # In a task, so that neither a hang nor the crash of a linked process stops the consumer.
+  defp deliver([position, fields], %{group: group, handle: handle}) do
+    task = Task.async(fn -> handle.(event(fields)) end)
+
+    case Task.yield(task, @longest) || Task.shutdown(task, :brutal_kill) do
+      {:ok, _result} -> redis(["XACK", @stream, group, position])
+      {:exit, reason} -> Logger.error("event #{position}: #{Exception.format_exit(reason)}")
+      nil -> Logger.error("event #{position} took more than #{@longest} ms")
+    end
   end
 
+  defp event(["event", event]), do: event
   defp redis(command), do: Redix.command!(MyApp.Redix, command)
 end

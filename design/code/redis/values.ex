@@ -17,6 +17,10 @@ defmodule MyApp.Thing do
   end
 
   def put(key, value, expiry \\ @expiry) do
+    if String.ends_with?(name(key), ":n") and name(key) != name("n"),
+      do:
+        raise(ArgumentError, "#{inspect(key)} ends in :n, which names the counter of another key")
+
     command = ["SET", name(key), :erlang.term_to_binary(value), "EX", expiry]
     "OK" = Redix.command!(MyApp.Redix, command)
     :ok
@@ -36,6 +40,9 @@ defmodule MyApp.Thing do
   # Change the 1 when the shape of the values changes: old and new nodes run side by side at a deploy.
   defp name(key) when is_binary(key), do: "thing:1:#{key}"
 
-  defp name(key),
-    do: name(inspect(key, limit: :infinity, printable_limit: :infinity, charlists: :as_lists))
+  # Unsorted, the keys of a map can have another order on each node.
+  defp name(key) do
+    whole = [limit: :infinity, printable_limit: :infinity, charlists: :as_lists]
+    name(inspect(key, [custom_options: [sort_maps: true]] ++ whole))
+  end
 end

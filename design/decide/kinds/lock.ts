@@ -11,9 +11,9 @@ const heldByJobOverrides: Partial<Option> = {
   why: 'Others wait for it, and a crash frees it: nothing has to be renewed.',
   sentence: () => 'Take an advisory lock in Postgres for each key, on a connection that its holder keeps until it ends.',
   steps: [
-    'Wrap the job in `run/2`, which waits for the key and returns the job’s result.',
+    'Wrap the job in `run/2`, which waits up to an hour for the key and returns the job’s result.',
     'Read what the job needs inside that function.',
-    'Do not trap exits in the caller: its link to the connection stops it when the lock is lost.',
+    'Call it outside any transaction, from a process that may be killed when the lock is lost.',
   ],
   watch: [
     'Guard the job’s writes with a version or a unique index.',

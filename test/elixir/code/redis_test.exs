@@ -148,7 +148,9 @@ defmodule RedisTest do
 
   test "a lock excludes, is renewed, and is released after work that raises", context do
     alias MyApp.RedisLock, as: Lock
-    assert Lock.run(1, fn -> Lock.run("1", fn -> :twice end) end) == {:ok, {:error, :held}}
+    assert Lock.run(1, fn -> Lock.run("1", fn -> :twice end) end) == {:ok, {:ok, :twice}}
+    other = fn -> Task.await(Task.async(fn -> Lock.run("1", fn -> :twice end) end)) end
+    assert Lock.run(1, other) == {:ok, {:error, :held}}
     assert_raise RuntimeError, "failed", fn -> Lock.run(1, fn -> raise "failed" end) end
 
     renewed = fn ->

@@ -1,6 +1,6 @@
 # The signatures of ExAws 2 with ExAws.Dynamo 4.
 defmodule ExAws do
-  def request(%{}), do: Process.get(:unknown)
+  def request(%{}, _config \\ []), do: Process.get(:unknown)
   def request!(%{}), do: Process.get(:unknown)
 end
 

@@ -3,7 +3,7 @@ defmodule Redix do
   def child_spec(port: port, name: name),
     do: %{id: Redix, start: {Agent, :start_link, [fn -> port end, [name: name]]}}
 
-  def transaction_pipeline(connection, [_ | _] = commands) do
+  def transaction_pipeline(connection, [_ | _] = commands, _options \\ []) do
     with {:ok, replies} <- pipeline(connection, [["MULTI"]] ++ commands ++ [["EXEC"]]),
          do: {:ok, List.last(replies)}
   end

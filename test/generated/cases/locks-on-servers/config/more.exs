@@ -1,0 +1,1 @@
+config :shop, locks: [Shop.Short, Shop.Long, Shop.Redis, Shop.Etcd]

@@ -1,0 +1,1 @@
+../../locks/test/every_lock_test.exs

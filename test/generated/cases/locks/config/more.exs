@@ -1,0 +1,2 @@
+config :shop, locks: [Shop.Global, Shop.Fenced, Shop.Ring]
+config :logger, level: :warning

@@ -1,0 +1,35 @@
+defmodule LeaseTest do
+  use ExUnit.Case, async: true
+  import Locks
+  alias Shop.Fenced.Watchdog
+
+  defp now, do: System.monotonic_time(:millisecond)
+  defp hang, do: Process.sleep(:infinity)
+
+  @tag timeout: 30_000
+  test "work is killed before its Raft lock expires" do
+    eventually(fn -> free?(Shop.Brief, "ready") end)
+    assert run(Shop.Brief, "slow", &hang/0) == {:error, :timeout}
+  end
+
+  test "each holder has a higher token, and a nested call has its holder's" do
+    eventually(fn -> free?(Shop.Fenced, "started") end)
+
+    assert {:ok, {first, {:ok, first}}} =
+             Shop.Fenced.run(1, &{&1, Shop.Fenced.run(1, fn n -> n end)})
+
+    assert {:ok, second} = Shop.Fenced.run(1, & &1)
+    assert second > first
+  end
+
+  test "a grant that arrives late starts no work" do
+    assert Watchdog.run(%{asked: now() - 2, lasts: 1}, fn -> flunk("ran") end) == {:error, :lost}
+  end
+
+  test "a renewal that hangs or has no answer does not keep the work alive" do
+    for renew <- [&hang/0, fn -> :unknown end] do
+      lease = %{asked: now(), lasts: 300, renew: renew}
+      assert Watchdog.run_isolated(lease, &hang/0) == {:error, :lost}
+    end
+  end
+end
