@@ -13,6 +13,8 @@ defmodule MyApp.Thing do
   # Jitter: all nodes start together after a deploy, and should not call the same API at once.
   @impl true
   def init(nil) do
+    # A `Task` that crashes in the work must not stop this process.
+    Process.flag(:trap_exit, true)
     Process.send_after(self(), :work, :rand.uniform(@interval))
     {:ok, nil}
   end
@@ -33,6 +35,6 @@ defmodule MyApp.Thing do
   def handle_info(_other, nil), do: {:noreply, nil}
 
   defp work do
-    # Replace this with the work.
+    # Replace this with the work. Give its waits a timeout: the next round waits for this one.
   end
 end

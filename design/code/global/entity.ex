@@ -6,16 +6,20 @@ defmodule MyApp.Thing do
 
       MyApp.Thing.call("room-1", {:put, "colour", "red"})
 
-  Each start takes a lock on all nodes. In a partition each side starts its own process. When the
-  nodes reconnect, `:global` kills one of the two and its state is lost, so persist important
-  state elsewhere.
+  Each start takes a lock on all nodes, so it waits until a silent node is declared down.
+
+  In a partition each side starts its own process. When the nodes reconnect, `:global` kills one of
+  the two and its state is lost, so persist important state elsewhere.
   """
 
   use GenServer, restart: :temporary
 
   @idle :timer.minutes(30)
 
-  @doc "Calls the process for an id, and starts it if needed."
+  @doc """
+  Calls the process for an id, and starts it here if no node runs it. If its node is silent and the
+  link is full, the call outlasts its timeout, until that node is declared down.
+  """
   @spec call(term, term, non_neg_integer) :: term
   def call(id, request, retries \\ 3) do
     with {:ok, pid} <- start(id), do: GenServer.call(pid, request)

@@ -1,7 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
   One cached copy of each key in the cluster, on the node that owns the key. On a miss that node
-  loads the value once, and other callers wait for it.
+  loads the value once, and other callers wait for it. A caller exits after five seconds.
 
       MyApp.Thing.get("user-1", :timer.minutes(10), {MyApp.Accounts, :get_user, [1]})
 
@@ -9,6 +9,8 @@ defmodule MyApp.Thing do
   """
 
   alias __MODULE__.Owner
+
+  @load_timeout 15_000
 
   @doc "The value, at most `max_age` milliseconds old. What `load` raises is raised here, and not cached."
   @spec get(term, non_neg_integer, {module, atom, list}) :: {:ok, term} | {:error, :unavailable}
@@ -19,11 +21,22 @@ defmodule MyApp.Thing do
   def delete(key), do: Owner.call(key, {__MODULE__, :drop, []})
 
   @doc false
-  def read(copy, max_age, {module, function, arguments}) do
+  def read(copy, max_age, load) do
     now = System.monotonic_time(:millisecond)
     fresh? = copy != nil and now - copy.at < max_age
-    copy = if fresh?, do: copy, else: %{at: now, value: apply(module, function, arguments)}
+    copy = if fresh?, do: copy, else: %{at: now, value: run(load)}
     {{:ok, copy.value}, copy}
+  end
+
+  # A load that hangs would block its key for good. The next request starts a new owner.
+  defp run({module, function, arguments}) do
+    {:ok, timer} = :timer.kill_after(@load_timeout)
+
+    try do
+      apply(module, function, arguments)
+    after
+      :timer.cancel(timer)
+    end
   end
 
   @doc false

@@ -20,7 +20,7 @@ defmodule MyApp.Thing do
   defp route(id, request) do
     case Ring.owner(id) do
       nil -> :moved
-      node -> :erpc.call(node, __MODULE__, :call_here, [id, request], 5_000)
+      node -> Ring.call(node, __MODULE__, :call_here, [id, request], 5_000)
     end
   end
 

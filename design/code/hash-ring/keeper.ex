@@ -15,13 +15,19 @@ defmodule MyApp.Thing.Keeper do
 
   # The first round waits too: a node that has not joined yet would take everything.
   @impl true
-  def init(ids), do: {:ok, later(ids)}
+  def init(ids) do
+    # A `Task` that crashes in `ids` must not stop this process.
+    Process.flag(:trap_exit, true)
+    {:ok, later(ids)}
+  end
 
   @impl true
   def handle_info(:start, ids) do
     safely(fn -> for id <- ids.(), do: safely(fn -> MyApp.Thing.start(id) end) end)
     {:noreply, later(ids)}
   end
+
+  def handle_info(_other, ids), do: {:noreply, ids}
 
   # A database that is down, or one bad id, must not stop the others.
   defp safely(step) do

@@ -19,7 +19,7 @@ defmodule MyApp.Thing.Owner do
   def call(key, function, retries \\ 20) do
     owner = Ring.owner(key)
 
-    case owner && :erpc.call(owner, __MODULE__, :call_here, [key, function], @timeout + 1_000) do
+    case owner && Ring.call(owner, __MODULE__, :call_here, [key, function], @timeout + 1_000) do
       {:ok, reply} ->
         reply
 
@@ -52,7 +52,11 @@ defmodule MyApp.Thing.Owner do
   defp name(key), do: {:via, Registry, {MyApp.Thing.Registry, key}}
 
   @impl true
-  def init(key), do: if(Ring.owner(key) == node(), do: {:ok, nil, @linger}, else: :ignore)
+  def init(key) do
+    # A `Task` that crashes in one request must not stop this process.
+    Process.flag(:trap_exit, true)
+    if Ring.owner(key) == node(), do: {:ok, nil, @linger}, else: :ignore
+  end
 
   @impl true
   def handle_call({module, function, arguments}, _from, state) do

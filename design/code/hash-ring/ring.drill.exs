@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing.Ring
 
@@ -12,6 +12,20 @@ drill "all nodes agree on the owner of each key after each fault" do
   observe do
     agreed?()
   end
+end
+
+drill "a call to a silent owner times out, even on a full link" do
+  steps do
+    silent = node_name(:b)
+    cut(:b, traffic: true)
+    assert on(:a, ask(silent), timeout: "20s") == {:erpc, :timeout}
+  end
+end
+
+def ask(node) do
+  Ring.call(node, Ring, :owner, [1], 500)
+catch
+  :error, reason -> reason
 end
 
 def agreed? do

@@ -16,6 +16,31 @@ defmodule MyApp.Thing.Ring do
     Enum.max_by(nodes, &{:erlang.phash2({id, &1}), &1}, fn -> nil end)
   end
 
+  @doc "Like `:erpc.call/5`, whose own timeout does not wake a caller that a full link suspends."
+  @spec call(node, module, atom, list, timeout) :: term
+  def call(node, module, function, arguments, timeout) do
+    {pid, monitor} =
+      spawn_monitor(fn ->
+        try do
+          :erpc.call(node, module, function, arguments, timeout)
+        catch
+          kind, reason -> exit({:failed, kind, reason})
+        else
+          reply -> exit({:done, reply})
+        end
+      end)
+
+    receive do
+      {:DOWN, ^monitor, _, _, {:done, reply}} -> reply
+      {:DOWN, ^monitor, _, _, {:failed, kind, reason}} -> :erlang.raise(kind, reason, [])
+    after
+      timeout ->
+        Process.demonitor(monitor, [:flush])
+        Process.exit(pid, :kill)
+        :erlang.error({:erpc, :timeout})
+    end
+  end
+
   @impl true
   def init(nil) do
     {:ok, _pid} = :pg.start_link(@scope)

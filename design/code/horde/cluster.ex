@@ -20,14 +20,34 @@ defmodule MyApp.Thing do
   @doc "A cluster-wide name, for `GenServer.start_link/3` and `GenServer.call/2`."
   def via(key), do: {:via, Horde.Registry, {@registry, key}}
 
-  @doc "Starts a child on a node that Horde chooses: `:ignore` when its name is taken."
-  def start_child(child), do: Horde.DynamicSupervisor.start_child(@processes, child)
+  @doc """
+  Starts a child on a node that Horde chooses: `:ignore` when its name is taken. After
+  `{:error, :timeout}` the child may still start.
+  """
+  def start_child(child) do
+    # Horde never replies if the node that it chose is lost during the call.
+    start = fn -> exit({:done, Horde.DynamicSupervisor.start_child(@processes, child)}) end
+    {pid, monitor} = spawn_monitor(start)
+
+    receive do
+      {:DOWN, ^monitor, _, _, {:done, result}} -> result
+      {:DOWN, ^monitor, _, _, reason} -> {:error, reason}
+    after
+      10_000 ->
+        Process.demonitor(monitor, [:flush])
+        Process.exit(pid, :kill)
+        {:error, :timeout}
+    end
+  end
 
   @impl true
   def init(nil) do
+    # By default, four crashes of one process would stop all the others on its node.
+    restarts = [strategy: :one_for_one, max_restarts: 100_000, max_seconds: 1]
+
     children = [
       {Horde.Registry, keys: :unique, name: @registry, members: :auto},
-      {Horde.DynamicSupervisor, name: @processes, strategy: :one_for_one, members: :auto}
+      {Horde.DynamicSupervisor, [name: @processes, members: :auto] ++ restarts}
     ]
 
     Supervisor.init(children, strategy: :rest_for_one)

@@ -19,20 +19,11 @@ defmodule MyApp.Thing.Keeper do
   @impl true
   def handle_info(:check, timer) do
     if Horde.Registry.lookup(MyApp.Thing.Registry, @key) == [] do
-      # Horde never replies if the node that it chose is lost during the call.
-      task = Task.async(&start_worker/0)
-      Task.yield(task, @interval) || Task.shutdown(task, :brutal_kill)
+      MyApp.Thing.start_child({MyApp.Thing.Worker, @key})
     end
 
     {:noreply, timer}
   end
 
   def handle_info(_other, timer), do: {:noreply, timer}
-
-  defp start_worker do
-    MyApp.Thing.start_child({MyApp.Thing.Worker, @key})
-  catch
-    # The node that Horde chose has just left.
-    :exit, reason -> {:error, reason}
-  end
 end

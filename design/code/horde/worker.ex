@@ -8,8 +8,16 @@ defmodule MyApp.Thing.Worker do
 
   def start_link(key) do
     case GenServer.start_link(__MODULE__, key, name: MyApp.Thing.via(key)) do
-      {:error, {:already_started, _pid}} -> :ignore
-      other -> other
+      {:error, {:already_started, _pid}} ->
+        :ignore
+
+      # Horde repeats a failed restart at once.
+      {:error, reason} ->
+        Process.sleep(100)
+        {:error, reason}
+
+      other ->
+        other
     end
   end
 
@@ -42,6 +50,9 @@ defmodule MyApp.Thing.Worker do
     if holder in [self(), :undefined], do: {:noreply, state}, else: {:stop, :shutdown, state}
   end
 
-  def handle_info({:EXIT, _pid, reason}, state), do: {:stop, reason, state}
+  # A finished `Task` or `System.cmd/3` sends an exit signal too.
+  def handle_info({:EXIT, _task_or_port, :normal}, state), do: {:noreply, state}
+  # The reason is wrapped, because Horde does not restart a process that stops with `:shutdown`.
+  def handle_info({:EXIT, _pid, reason}, state), do: {:stop, {:linked_exit, reason}, state}
   def handle_info(_other, state), do: {:noreply, state}
 end

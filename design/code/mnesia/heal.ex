@@ -1,52 +1,160 @@
 defmodule MyApp.Thing.Heal do
   @moduledoc """
-  Recovers Mnesia after a partition, which it does not do itself: the minority discards its data
-  and reloads everything from the majority.
+  Recovers Mnesia after a partition, which it does not do itself. Run it on every replica. It
+  covers all tables that are on disk and have `majority: true`.
 
-  For tables with `majority: true`, where only the larger side can have written.
+  Each node stores, as Mnesia's master nodes, the replicas that have all of its writes. Mnesia
+  replaces its copy only with one of theirs. A node that loses the majority restarts Mnesia, and
+  serves nothing until it has such a copy. If all wait, one that a majority vouches for loads first.
+
+  Where that is not safe, it logs an error and waits for `load_from/1`. It also starts a stopped
+  Mnesia, so stop this process before maintenance.
   """
 
   use GenServer
   require Logger
 
-  @tables [:thing]
+  @timeout 5_000
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
+  @doc """
+  Call this after `:mnesia.sync_transaction/1`, and acknowledge the write only if it returns true.
+  Until then, the commit may exist only on this node.
+  """
+  @spec confirm(atom) :: boolean
+  def confirm(table) do
+    holders = record_holders(table)
+    holders != [] and Map.new(holders, &{&1, :ok}) == ask(holders, :sync_log, [])
+  end
+
+  @doc "For an operator: discards this node's copies, with any writes that `source` lacks."
+  @spec load_from(node) :: :ok | {:timeout, [atom]} | {:error, term}
+  def load_from(source) when source != node() do
+    shared = Enum.filter(tables(), &(source in replicas(&1)))
+    others = Enum.reject(shared, &covered?/1)
+    for table <- shared, do: :ok = :mnesia.set_master_nodes(table, [source])
+    result = with :ok <- restart(), do: :mnesia.wait_for_tables(shared, 60_000)
+    for table <- others, do: :mnesia.set_master_nodes(table, [])
+    if shared == [], do: {:error, :not_a_replica}, else: result
+  end
+
   @impl true
   def init(nil) do
-    :ok = :mnesia.start()
-    {:ok, _node} = :mnesia.subscribe(:system)
-    {:ok, nil}
+    send(self(), :tick)
+    {:ok, :ok}
   end
 
   @impl true
-  def handle_info({:mnesia_system_event, {:inconsistent_database, context, node}}, nil) do
-    Logger.error("Mnesia was partitioned from #{node} (#{context})")
-    # One at a time: two sides that load from each other would deadlock.
-    :global.trans({__MODULE__, self()}, fn -> if behind?(node), do: load_from(node) end)
-    {:noreply, nil}
+  def handle_info(:tick, last) do
+    Process.send_after(self(), :tick, 1_000)
+    {:noreply, report(check(), last)}
   end
 
-  def handle_info(_other, nil), do: {:noreply, nil}
+  def handle_info({:mnesia_system_event, event}, last)
+      when elem(event, 0) in [:mnesia_down, :inconsistent_database],
+      do: {:noreply, report(check(), last)}
 
-  # Both sides run this. Once one has loaded from the other they are connected, and nothing is
-  # left to do. If the sides are equal in size, the one whose node sorts first keeps its data.
-  defp behind?(other) do
-    mine = :mnesia.system_info(:running_db_nodes)
-    theirs = :erpc.call(other, :mnesia, :system_info, [:running_db_nodes], 5_000)
-    other not in mine and {length(mine), other} < {length(theirs), node()}
+  def handle_info(_other, last), do: {:noreply, last}
+
+  defp report(status, last) do
+    if status not in [:ok, last], do: Logger.error("#{inspect(__MODULE__)}: Mnesia #{status}")
+    status
+  end
+
+  defp check do
+    if :mnesia.system_info(:is_running) == :no, do: :mnesia.start()
+    :mnesia.subscribe(:system)
+    strangers = :mnesia.system_info(:db_nodes) -- active(:schema)
+    for node <- strangers -- Node.list(), do: spawn(Node, :connect, [node])
+    covered = Enum.filter(tables(), &covered?/1)
+
+    if Enum.any?(covered, &cut_off?/1) or outnumbered?(strangers) do
+      rejoin(Enum.reject(tables(), &survives_restart?/1))
+    else
+      covered |> Enum.map(&maintain/1) |> Enum.find(:ok, &(&1 != :ok))
+    end
   catch
-    # The node is unreachable again. Another event arrives when it reconnects.
-    :error, {:erpc, _reason} -> false
+    kind, reason -> "could not be checked: #{Exception.format_banner(kind, reason)}"
   end
 
-  defp load_from(node) do
-    :stopped = :mnesia.stop()
-    for table <- @tables, do: :ok = :mnesia.set_master_nodes(table, [node])
-    :ok = :mnesia.start()
-    {:ok, _node} = :mnesia.subscribe(:system)
-    :ok = :mnesia.wait_for_tables(@tables, 60_000)
-    for table <- @tables, do: :ok = :mnesia.set_master_nodes(table, [])
+  # A stale copy must not stay loaded: a node that boots would join it to the others as it is.
+  defp cut_off?(table) do
+    loaded?(table) and not majority?(active(table), table) and node() not in vouched_for(table)
   end
+
+  # This only decides which side restarts. The master nodes decide which copy stays.
+  defp outnumbered?(strangers) do
+    running = for {node, :yes} <- ask(strangers, :system_info, [:is_running]), do: node
+    sides = ask(running, :table_info, [:schema, :active_replicas])
+    mine = active(:schema)
+
+    Enum.any?(sides, fn {other, theirs} ->
+      other not in mine and {length(mine), other} < {length(theirs), node()}
+    end)
+  end
+
+  defp rejoin([]), do: "was cut off from other replicas, and restarted: #{inspect(restart())}"
+
+  defp rejoin(tables),
+    do: "is cut off, and a restart could lose writes to #{inspect(tables)}. See load_from/1."
+
+  defp restart, do: with(:stopped <- :mnesia.stop(), do: :mnesia.start())
+
+  defp maintain(table) do
+    if active(table) == [] and List.first(vouched_for(table)) == node(),
+      do: :mnesia.force_load_table(table)
+
+    record_holders(table)
+
+    if loaded?(table),
+      do: :ok,
+      else: "waits for #{table} from #{inspect(masters(table))}. If in vain, see load_from/1."
+  end
+
+  # A majority has recorded each confirmed write, so these replicas have missed none.
+  defp vouched_for(table) do
+    votes = ask(active(:schema), :table_info, [table, :master_nodes])
+
+    for candidate <- Enum.sort(Map.keys(votes)),
+        voters = for({node, [_ | _] = its} <- votes, candidate in [node | its], do: node),
+        candidate in voters and majority?(voters, table),
+        do: candidate
+  end
+
+  # Returns no holders unless they are a majority, and agree on who gets the writes.
+  defp record_holders(table) do
+    active = active(table)
+    infos = ask(active, :table_info, [table, :all])
+    holders = for node <- active, infos[node][:where_to_read] == node, do: node
+    agrees? = &(Enum.sort(infos[&1][:active_replicas]) == active)
+
+    recorded? = fn node ->
+      infos[node][:master_nodes] == holders -- [node] or
+        ask([node], :set_master_nodes, [table, holders -- [node]]) == %{node => :ok}
+    end
+
+    agreed? = node() in holders and majority?(holders, table) and Enum.all?(holders, agrees?)
+    if agreed? and Enum.all?(holders, recorded?), do: holders, else: []
+  end
+
+  defp ask(nodes, function, arguments) do
+    nodes = Enum.filter(nodes, &(&1 in [node() | Node.list()]))
+    replies = :erpc.multicall(nodes, :mnesia, function, arguments, @timeout)
+    for {node, {:ok, reply}} <- Enum.zip(nodes, replies), into: %{}, do: {node, reply}
+  end
+
+  defp survives_restart?(table) do
+    not loaded?(table) or (covered?(table) and masters(table) != []) or
+      (on_disk?(table) and replicas(table) == [node()])
+  end
+
+  defp tables, do: :mnesia.system_info(:local_tables) -- [:schema]
+  defp covered?(table), do: on_disk?(table) and :mnesia.table_info(table, :majority)
+  defp on_disk?(table), do: :mnesia.table_info(table, :ram_copies) == []
+  defp loaded?(table), do: :mnesia.table_info(table, :where_to_read) == node()
+  defp replicas(table), do: :mnesia.table_info(table, :all_nodes)
+  defp active(table), do: Enum.sort(:mnesia.table_info(table, :active_replicas))
+  defp masters(table), do: :mnesia.table_info(table, :master_nodes)
+  defp majority?(nodes, table), do: 2 * length(nodes) > length(replicas(table))
 end

@@ -14,7 +14,7 @@ config :my_app, mnesia_nodes: members`;
 const recipe: Recipe = {
   pieces: [
     [mainModulePath, mnesia, 'Values that only a majority may change.'],
-    ['lib/my_app/thing/heal.ex', mnesiaHeal, 'Reloads the minority from the majority after a partition.'],
+    ['lib/my_app/thing/heal.ex', mnesiaHeal, 'Reloads stale copies from a current one after a partition.'],
     ['config/runtime.exs', mnesiaConfig, 'The nodes and their disks.'],
   ],
   children: ['MyApp.Thing', 'MyApp.Thing.Heal'],

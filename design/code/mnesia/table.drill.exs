@@ -1,8 +1,8 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
-# Not promised: a write on the minority side, or a current read there. A new node (`:replace`) has
+# Not promised: a write or a read on the minority side. A new node (`:replace`) has
 # no copy until you add one.
 drill "no acknowledged update is lost, and the minority rejoins" do
   scenarios([:cut, :kill, :freeze, :rolling])
@@ -20,5 +20,19 @@ drill "no acknowledged update is lost, and the minority rejoins" do
       {:ok, list} = Thing.get(key)
       list || []
     end)
+  end
+end
+
+drill "a stale node does not overwrite the nodes that restart beside it" do
+  steps timeout: "4m" do
+    [stale | others] = nodes()
+    assert on(stale, Thing.form(), timeout: "60s") == :ok
+    assert on(stale, Thing.update(:key, fn _ -> :old end)) == {:ok, :old}
+    cut(stale)
+    wait_until(on(hd(others), Thing.update(:key, fn _ -> :new end)) == {:ok, :new})
+    kill(others)
+    heal()
+    restart(others)
+    wait_until(on(nodes(), Thing.get(:key) == {:ok, :new}), timeout: "60s")
   end
 end

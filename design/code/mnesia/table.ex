@@ -36,6 +36,7 @@ defmodule MyApp.Thing do
          # Mnesia starts with its schema in memory. If this fails, so does the next step.
          Enum.each(nodes, &:mnesia.change_table_copy_type(:schema, &1, :disc_copies)),
          {:atomic, :ok} <- :mnesia.create_table(@table, options) do
+      confirmed?()
       :ok
     else
       {_aborted_or_error, reason} -> {:error, reason}
@@ -45,6 +46,8 @@ defmodule MyApp.Thing do
 
   @doc """
   Changes a value: `{:ok, value}`, or `{:error, {:no_majority, table}}` on the minority side.
+  After `:ok`, a majority has the value on disk. Inside a transaction of your own, that needs
+  `Heal.confirm/1` after its commit.
 
   After `{:error, :unavailable}` the change may have been applied. `change` runs in another
   process, possibly more than once.
@@ -62,30 +65,44 @@ defmodule MyApp.Thing do
     end
 
     # Never use a dirty write: the minority side accepts it, and loses it later.
-    case run(transaction) do
+    case run(transaction, &confirmed?/0) do
       {:atomic, value} -> {:ok, value}
       {:aborted, {error, [{_, _, _, _} | _] = stack}} -> :erlang.raise(:error, error, stack)
+      {:aborted, {:no_exists, @table}} -> {:error, {:no_majority, @table}}
       {:aborted, reason} -> {:error, reason}
     end
   end
 
-  @doc "`{:ok, value}`, or an error while Mnesia restarts. It may be stale on the minority side."
+  @doc "`{:ok, value}`, or an error on the minority side and while Mnesia restarts."
   def get(key) do
-    case run(fn -> :mnesia.read(@table, key) end) do
+    case run(fn -> :mnesia.read(@table, key) end, fn -> true end) do
       {:atomic, [{@table, ^key, value}]} -> {:ok, value}
       {:atomic, []} -> {:ok, nil}
       {:aborted, reason} -> {:error, reason}
     end
   end
 
-  defp run(transaction) do
-    if :mnesia.is_transaction(), do: :mnesia.transaction(transaction), else: watch(transaction)
+  defp run(transaction, confirmed?) do
+    commit = fn ->
+      with {:atomic, _value} = result <- :mnesia.sync_transaction(transaction),
+           do: if(confirmed?.(), do: result, else: {:aborted, :unavailable})
+    end
+
+    if :mnesia.is_transaction(), do: :mnesia.transaction(transaction), else: watch(commit)
+  end
+
+  # The replicas disagree for a moment when one joins or leaves.
+  defp confirmed? do
+    Enum.any?([0, 10, 100, 500, 2_000, 5_000], fn pause ->
+      Process.sleep(pause)
+      __MODULE__.Heal.confirm(@table)
+    end)
   end
 
   # When Mnesia stops, as after a partition, a process in a transaction is killed or waits forever.
-  defp watch(transaction) do
+  defp watch(commit) do
     mnesia = Process.monitor(:mnesia_tm)
-    {pid, worker} = spawn_monitor(fn -> exit({:done, :mnesia.transaction(transaction)}) end)
+    {pid, worker} = spawn_monitor(fn -> exit({:done, commit.()}) end)
 
     result =
       receive do

@@ -18,15 +18,20 @@ defmodule MyApp.Thing do
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "Updates a value, one update at a time. The function gets nil for a new key."
+  @doc """
+  Updates a value, one update at a time. The function gets nil for a new key, and must not update
+  that key itself. After a timeout this raises, and the update may still be applied.
+  """
   def update(key, change) when is_function(change, 1) do
-    :erpc.call(hd(owners(key)), __MODULE__, :update_here, [key, change], 15_000)
-  catch
-    :error, {:exception, error, stack} -> :erlang.raise(:error, error, stack)
-    :exit, {:exception, reason} -> exit(reason)
+    case call_each([hd(owners(key))], {__MODULE__, :update_here, [key, change]}, 15_000) do
+      [{_node, {:ok, :ok}}] -> :ok
+      [{_node, {:error, {:exception, error, stack}}}] -> :erlang.raise(:error, error, stack)
+      [{_node, {:exit, {:exception, reason}}}] -> exit(reason)
+      [{_node, {kind, reason}}] -> :erlang.raise(kind, reason, [])
+    end
   end
 
-  def get(key), do: elem(newest(key), 1)
+  def get(key), do: elem(newest(owners(key), key), 1)
 
   @doc "The replicas of a key. Adding or removing a node moves only its share of the keys."
   def owners(key) do
@@ -37,20 +42,45 @@ defmodule MyApp.Thing do
 
   @doc false
   def update_here(key, change) do
-    one_by_one = fn ->
-      {version, value} = newest(key)
+    # A function that hangs must not keep the lock.
+    {:ok, timer} = :timer.kill_after(20_000)
+    answering = Map.keys(ask(owners(key), {:copy_of, key}))
+    # Lock every replica: when a node joins, the previous first owner may still be updating.
+    locked(key, answering, fn ->
+      {version, value} = newest(answering, key)
       new = %{key => {version + 1, change.(value)}}
-      {[_ | _], _silent} = GenServer.multi_call(owners(key), __MODULE__, {:copy, new}, 5_000)
-      :ok
-    end
+      [_ | _] = Map.keys(ask(owners(key), {:copy, new}))
+    end)
 
-    :global.trans({{__MODULE__, key}, self()}, one_by_one, [node()])
+    :timer.cancel(timer)
+    :ok
+  end
+
+  # `:global` itself would pause for up to eight seconds between attempts.
+  defp locked(key, nodes, work) do
+    with :aborted <- :global.trans({{__MODULE__, key}, self()}, work, nodes, 0) do
+      Process.sleep(:rand.uniform(100))
+      locked(key, nodes, work)
+    end
   end
 
   # Read all replicas: a node that has just joined has no copy yet.
-  defp newest(key) do
-    {copies, _silent} = GenServer.multi_call(owners(key), __MODULE__, {:copy_of, key}, 5_000)
-    copies |> Enum.map(&elem(&1, 1)) |> Enum.max()
+  defp newest(nodes, key), do: nodes |> ask({:copy_of, key}) |> Map.values() |> Enum.max()
+
+  defp ask(nodes, request, timeout \\ 5_000) do
+    replies = call_each(nodes, {GenServer, :call, [__MODULE__, request, timeout]}, timeout)
+    for {node, {:ok, reply}} <- replies, into: %{}, do: {node, reply}
+  end
+
+  # A process for each node: a full link suspends its sender, whatever the call's timeout.
+  defp call_each(nodes, {module, function, arguments}, timeout) do
+    call = &hd(:erpc.multicall([&1], module, function, arguments, timeout))
+    options = [timeout: timeout, on_timeout: :kill_task, max_concurrency: @copies]
+
+    Enum.zip_with(nodes, Enum.to_list(Task.async_stream(nodes, call, options)), fn
+      node, {:ok, reply} -> {node, reply}
+      node, {:exit, _timeout} -> {node, {:error, {:erpc, :timeout}}}
+    end)
   end
 
   # The process that holds the copies makes no calls, or two of them could deadlock.
@@ -58,7 +88,7 @@ defmodule MyApp.Thing do
   @impl true
   def init(nil) do
     :ok = :net_kernel.monitor_nodes(true)
-    GenServer.abcast(Node.list(), __MODULE__, :pass_on)
+    for node <- Node.list(), do: spawn(GenServer, :cast, [{__MODULE__, node}, :pass_on])
     {:ok, %{}}
   end
 
@@ -77,7 +107,11 @@ defmodule MyApp.Thing do
     {:noreply, copies}
   end
 
-  def handle_cast({:forget, keys}, copies), do: {:noreply, Map.drop(copies, keys)}
+  # Since it was passed on, a copy may have changed, or its key may have moved back.
+  def handle_cast({:forget, given}, copies) do
+    keys = for {key, copy} <- given, copies[key] == copy, node() not in owners(key), do: key
+    {:noreply, Map.drop(copies, keys)}
+  end
 
   @impl true
   def handle_info({:DOWN, _ref, :process, _pid, :normal}, copies), do: {:noreply, copies}
@@ -96,15 +130,14 @@ defmodule MyApp.Thing do
 
     give = fn node ->
       its = for {key, copy, owners} <- owned, node in owners, into: %{}, do: {key, copy}
-      match?({[_reply], []}, GenServer.multi_call([node], __MODULE__, {:copy, its}, 60_000))
+      ask([node], {:copy, its}, 60_000) == %{node => :ok}
     end
 
-    tasks = Enum.map(Node.list(), &Task.async(fn -> give.(&1) end))
+    nodes = for {_key, _copy, owners} <- owned, node <- owners -- [node()], uniq: true, do: node
+    tasks = Enum.map(nodes, &Task.async(fn -> give.(&1) end))
     if false in Task.await_many(tasks, :infinity), do: exit(:shutdown)
 
-    GenServer.cast(
-      holder,
-      {:forget, for({key, _, owners} <- owned, node() not in owners, do: key)}
-    )
+    given = for {key, copy, owners} <- owned, node() not in owners, do: {key, copy}
+    GenServer.cast(holder, {:forget, given})
   end
 end

@@ -14,7 +14,10 @@ defmodule MyApp.Thing do
     :ignore
   end
 
-  @doc "Calls the process for an id, or returns `{:error, :offline}`."
+  @doc """
+  Calls the process for an id, or returns `{:error, :offline}`. If its node is silent and the link
+  is full, the call outlasts its timeout, until that node is declared down.
+  """
   def call(id, request) do
     if pid = newest(id), do: GenServer.call(pid, request), else: {:error, :offline}
   end
@@ -32,7 +35,8 @@ defmodule MyApp.Thing do
   def newest(id) do
     members = Enum.sort_by(:syn.members(@scope, id), fn {pid, since} -> {-since, node(pid)} end)
     pids = for {pid, _since} <- members, do: pid
-    for older <- Enum.drop(pids, 1), do: send(older, :replaced)
+    # A plain `send` would block on a full link to a lost node. The next lookup sends it again.
+    for older <- Enum.drop(pids, 1), do: Process.send(older, :replaced, [:nosuspend])
     List.first(pids)
   end
 end

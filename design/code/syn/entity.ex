@@ -21,17 +21,35 @@ defmodule MyApp.Thing do
     :ignore
   end
 
-  @doc "Calls the process for an id, and starts it here if no node runs it."
-  def call(id, request) do
-    case DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id}) do
-      {:ok, pid} -> GenServer.call(pid, request)
-      {:error, {:already_started, pid}} -> GenServer.call(pid, request)
+  @doc """
+  Calls the process for an id, and starts it here if no node runs it. If its node is silent and the
+  link is full, the call outlasts its timeout, until that node is declared down.
+  """
+  def call(id, request, retries \\ 3) do
+    with :ok <- start(id), do: GenServer.call(name(id), request)
+  catch
+    # It stopped before it got the request, so the request is safe to repeat.
+    :exit, {:noproc, _call} when retries > 0 ->
+      Process.sleep(50)
+      call(id, request, retries - 1)
+  end
+
+  # Look it up first: the supervisor does not answer while another id's `init/1` runs.
+  defp start(id) do
+    case GenServer.whereis(name(id)) || start_child(id) do
+      {:error, {:already_started, _pid}} -> :ok
+      {:error, reason} -> {:error, reason}
+      _running -> :ok
     end
   end
 
-  def start_link(id),
-    do: GenServer.start_link(__MODULE__, id, name: {:via, :syn, {@scope, id}})
+  defp start_child(id), do: DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id})
 
+  def start_link(id), do: GenServer.start_link(__MODULE__, id, name: name(id))
+
+  defp name(id), do: {:via, :syn, {@scope, id}}
+
+  # A node starts one process at a time, so load state in `handle_continue/2`.
   @impl GenServer
   def init(_id), do: {:ok, %{}}
 

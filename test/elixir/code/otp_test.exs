@@ -4,9 +4,6 @@
 {:module, _name, work, _result} =
   defmodule Work do
     def add_one(number), do: (number || 0) + 1
-    def red(_before), do: :red
-    def blue(_before), do: :blue
-    def same(value), do: value
     def ids, do: 1..10_000
     def ask(ids), do: Enum.uniq(for id <- ids, do: MyApp.HashRingOther.call(id, {:put, 1, 1}))
     def blocked, do: Process.sleep(:infinity)
@@ -38,7 +35,7 @@ defmodule OtpTest do
   use ExUnit.Case, async: false
 
   alias MyApp.{ClocksHybrid, ClocksSkew, ClocksVector, GlobalLock, GlobalOther, GossipOther}
-  alias MyApp.{LeaseFence, MnesiaOther, PeerCluster, QuorumGuard, RelayOther, RingCopiesOther}
+  alias MyApp.{LeaseFence, PeerCluster, QuorumGuard, RelayOther, RingCopiesOther}
 
   @moduletag timeout: 180_000
   @work work
@@ -46,7 +43,7 @@ defmodule OtpTest do
   setup context do
     directory = Path.join(System.tmp_dir!(), "otp-#{System.pid()}-#{context.line}")
     three = for i <- 2..4, do: :"n#{i}@127.0.0.#{i}"
-    env = [my_app: [mnesia_nodes: three, cluster_nodes: three]]
+    env = [my_app: [cluster_nodes: three]]
     cluster = PeerCluster.start(Map.get(context, :names, [:n2, :n3, :n4]), env: env)
 
     for node <- cluster.nodes,
@@ -257,40 +254,6 @@ defmodule OtpTest do
     PeerCluster.start_child(cluster, c, MyApp.CountersPerNodeRate)
     rows = &call(cluster, &1, :ets, :match_object, [MyApp.CountersPerNodeRate, {{:_, :_, a}, :_}])
     PeerCluster.eventually!(fn -> rows.(c) == rows.(a) end)
-  end
-
-  test "Mnesia: only the majority writes, and the minority reloads after healing", context do
-    %{cluster: cluster, nodes: [a, b, _c] = nodes, directory: directory} = context
-    File.mkdir_p!(directory)
-    on = fn node, function, args -> call(cluster, node, MnesiaOther, function, args) end
-
-    for node <- nodes do
-      dir = String.to_charlist(Path.join(directory, "#{node}"))
-      :ok = call(cluster, node, :application, :set_env, [:mnesia, :dir, dir])
-    end
-
-    assert :ok = on.(a, :form, [])
-    assert {:error, _reason} = on.(a, :form, [])
-    for node <- nodes, do: PeerCluster.start_child(cluster, node, MnesiaOther.Heal)
-    assert {:ok, :red} = on.(a, :update, ["colour", &Work.red/1])
-
-    split = PeerCluster.cut(cluster, [a], nodes -- [a])
-    assert {:error, {:no_majority, _table}} = on.(a, :update, ["colour", &Work.same/1])
-    # A dirty write is not refused, and is lost afterwards.
-    [table] = call(cluster, a, :mnesia, :system_info, [:tables]) -- [:schema]
-    assert :ok = call(cluster, a, :mnesia, :dirty_write, [{table, "colour", :green}])
-
-    PeerCluster.eventually!(fn ->
-      on.(b, :update, ["colour", &Work.blue/1]) == {:ok, :blue}
-    end)
-
-    PeerCluster.heal(split)
-
-    # These reads overlap with the restart of Mnesia on the smaller side.
-    for node <- nodes,
-        do: PeerCluster.eventually!(fn -> on.(node, :get, ["colour"]) == {:ok, :blue} end)
-
-    PeerCluster.eventually!(fn -> on.(a, :update, ["colour", &Work.red/1]) == {:ok, :red} end)
   end
 
   test ":global: a singleton runs twice in a partition and once after healing", context do

@@ -1,0 +1,66 @@
+version(5)
+
+alias Shop.Thing
+
+drill "a cluster of the released code upgrades, and then outlasts overlapping faults" do
+  steps timeout: "10m" do
+    on(nodes(), downgrade(), timeout: "60s")
+    assert on(:a, Thing.form(), timeout: "60s") == :ok
+
+    written =
+      Enum.flat_map(nodes(), fn upgraded ->
+        keys = for name <- nodes(), do: put(name, {upgraded, name})
+        restart(upgraded)
+        keys
+      end)
+
+    await(nodes(), [put(:c, :upgraded) | written])
+
+    # Only c knows that a is stale, and it boots where it reaches only a.
+    cut(:a)
+    put(:b, :late)
+    wait_until(on(:a, Thing.update(:refused, & &1)) == {:error, {:no_majority, :thing}})
+    kill([:b, :c])
+    heal()
+    restart(:c)
+    wait_until(on(:c, Thing.update(:late, & &1)) == {:ok, true}, timeout: "60s")
+    restart(:b)
+    await(nodes(), [:late | written])
+  end
+end
+
+drill "a table without a majority waits for the operator" do
+  steps timeout: "10m" do
+    assert on(:a, Thing.form(), timeout: "60s") == :ok
+    put(:a, :early)
+    restart(:c, disk: :empty)
+    on(:c, Thing.form(), timeout: "60s")
+    await([:c], [:early])
+
+    [_a, b, _c] = all = Enum.map(nodes(), &node_name/1)
+    assert on(:a, :mnesia.create_table(:notes, ram_copies: all)) == {:atomic, :ok}
+    cut(:a)
+    on(:a, :mnesia.dirty_write({:notes, 1, :kept}))
+    put(:b, :late)
+    heal()
+    wait_until(on(:a, :sys.get_state(Thing.Heal)) =~ "could lose writes to [:notes]")
+    assert on(:a, :mnesia.dirty_read(:notes, 1)) == [{:notes, 1, :kept}]
+    assert on(:a, Thing.Heal.load_from(b), timeout: "90s") == :ok
+    await(nodes(), [:early, :late])
+  end
+end
+
+def downgrade do
+  :ok = Supervisor.terminate_child(Shop.Supervisor, Thing.Heal)
+  Code.compile_file(Application.app_dir(:shop, "priv/7e8d51a.exs"))
+  {:ok, _pid} = Supervisor.restart_child(Shop.Supervisor, Thing.Heal)
+end
+
+def put(name, key) do
+  wait_until(on(name, Thing.update(key, fn _ -> true end)) == {:ok, true}, timeout: "60s")
+  key
+end
+
+def await(names, keys) do
+  wait_until(on(names, Enum.all?(keys, &(Thing.get(&1) == {:ok, true}))), timeout: "60s")
+end
