@@ -41,6 +41,7 @@ defmodule MyApp.Thing.Heal do
 
   @impl true
   def init(nil) do
+    :ok = :mnesia.start()
     send(self(), :tick)
     {:ok, :ok}
   end

@@ -26,7 +26,7 @@ defmodule MyApp.Thing do
   link is full, the call outlasts its timeout, until that node is declared down.
   """
   def call(id, request, retries \\ 3) do
-    with :ok <- start(id), do: GenServer.call(name(id), request)
+    with {:ok, pid} <- start(id), do: GenServer.call(pid, request)
   catch
     # It stopped before it got the request, so the request is safe to repeat.
     :exit, {:noproc, _call} when retries > 0 ->
@@ -36,14 +36,15 @@ defmodule MyApp.Thing do
 
   # Look it up first: the supervisor does not answer while another id's `init/1` runs.
   defp start(id) do
-    case GenServer.whereis(name(id)) || start_child(id) do
-      {:error, {:already_started, _pid}} -> :ok
-      {:error, reason} -> {:error, reason}
-      _running -> :ok
-    end
+    if pid = GenServer.whereis(name(id)), do: {:ok, pid}, else: start_child(id)
   end
 
-  defp start_child(id), do: DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id})
+  defp start_child(id) do
+    case DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id}) do
+      {:error, {:already_started, pid}} -> {:ok, pid}
+      started_or_failed -> started_or_failed
+    end
+  end
 
   def start_link(id), do: GenServer.start_link(__MODULE__, id, name: name(id))
 

@@ -33,6 +33,6 @@ export const configuration: Kind = {
     ],
     ra: [6, 'Khepri does the same with less code.'],
     'delta-crdt': [4, 'Of two concurrent changes, one is silently dropped.'],
-    mnesia: [4, 'After a partition, one side has stale settings until it restarts Mnesia.'],
+    mnesia: [4, 'A minority cannot read its settings, and must restart Mnesia.'],
   },
 };

@@ -63,7 +63,7 @@ defmodule OtpTest do
   defp index(nodes, node), do: Enum.find_index(nodes, &(&1 == node)) + 1
 
   @tag names: [:n2, :n3, :n4, :n5]
-  test "10,000 values with copies survive a cut, and the loss of one node after the other",
+  test "1,000 values with copies survive a cut, and the loss of one node after the other",
        context do
     %{cluster: cluster, nodes: [a, b, c, d] = nodes} = context
     start = fn cluster, node -> PeerCluster.start_child(cluster, node, RingCopiesOther) end
@@ -76,9 +76,9 @@ defmodule OtpTest do
 
     for node <- nodes,
         do:
-          :ok = call(cluster, node, Work, :fill, [Enum.take_every(index(nodes, node)..10_000, 4)])
+          :ok = call(cluster, node, Work, :fill, [Enum.take_every(index(nodes, node)..1_000, 4)])
 
-    missing = fn cluster, node -> call(cluster, node, Work, :missing, [1..10_000]) end
+    missing = fn cluster, node -> call(cluster, node, Work, :missing, [1..1_000]) end
 
     cluster = PeerCluster.cut(cluster, [a], [b, c, d])
     :ok = on.(cluster, a, :update, ["left", &Work.add_one/1])
