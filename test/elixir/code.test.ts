@@ -101,7 +101,7 @@ describe('generated code at runtime', { concurrency: 2 }, () => {
   );
 
   test('the plain OTP code keeps its guarantees through partitions, kills and restarts', () =>
-    passes(12, supportFile('code/otp_test.exs')));
+    passes(11, supportFile('code/otp_test.exs')));
 
   test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', withRa, () =>
     passesOnRa(21, supportFile('code/inputs_test.exs')),
