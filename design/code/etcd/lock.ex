@@ -31,14 +31,14 @@ defmodule MyApp.Thing do
   end
 
   defp locked(name, work) do
-    with {:ok, %{ID: lease}} <- etcd(:eetcd_lease, :grant, [@connection, @seconds]) do
+    with {:ok, %{ID: lease}} <- ask(fn -> :eetcd_lease.grant(@connection, @seconds) end) do
       try do
         request = :eetcd_lock.with_timeout(:eetcd_lock.new(@connection), 10_000)
 
-        with {:ok, _key} <- etcd(:eetcd_lock, :lock, [request, name, lease]),
+        with {:ok, _key} <- ask(fn -> :eetcd_lock.lock(request, name, lease) end),
              do: hold(lease, work)
       after
-        etcd(:eetcd_lease, :revoke, [@connection, lease])
+        ask(fn -> :eetcd_lease.revoke(@connection, lease) end)
       end
     end
   end
@@ -55,7 +55,7 @@ defmodule MyApp.Thing do
 
   # Not `keep_alive/2`, which notices a silent server only after the lease has expired.
   defp renew(lease) do
-    case etcd(:eetcd_lease, :keep_alive_once, [@connection, lease]) do
+    case ask(fn -> :eetcd_lease.keep_alive_once(@connection, lease) end) do
       {:ok, _reply} -> :ok
       {:error, %{"grpc-status": @not_found}} -> :lost
       {:error, _reason} -> :unknown
@@ -63,8 +63,8 @@ defmodule MyApp.Thing do
   end
 
   # In a process of its own: after a timeout, eetcd sends the late reply to whoever asked.
-  defp etcd(module, function, arguments) do
-    :erpc.call(node(), module, function, arguments, 15_000)
+  defp ask(request) do
+    :erpc.call(node(), request, 15_000)
   catch
     :error, {:erpc, reason} -> {:error, reason}
   end

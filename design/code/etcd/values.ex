@@ -9,7 +9,7 @@ defmodule MyApp.Thing do
 
   @doc "Returns `{value, revision}`. The revision is 0 for a missing key."
   def fetch(key) do
-    case etcd(:eetcd_kv, :get, [@connection, name(key)]) do
+    case ask(fn -> :eetcd_kv.get(@connection, name(key)) end) do
       {:ok, %{kvs: [%{value: value, mod_revision: revision}]}} -> {value, revision}
       {:ok, %{kvs: []}} -> {nil, 0}
       {:error, reason} -> raise "could not read from etcd: #{inspect(reason)}"
@@ -24,7 +24,7 @@ defmodule MyApp.Thing do
     unchanged = :eetcd_compare.mod_revision(:eetcd_compare.new(name(key)), ~c"=", revision)
     new = :eetcd_kv.new() |> :eetcd_kv.with_key(name(key)) |> :eetcd_kv.with_value(value)
 
-    case etcd(:eetcd_kv, :txn, [@connection, [unchanged], [:eetcd_op.put(new)], []]) do
+    case ask(fn -> :eetcd_kv.txn(@connection, [unchanged], [:eetcd_op.put(new)], []) end) do
       {:ok, %{succeeded: true}} -> :ok
       {:ok, %{succeeded: false}} -> {:error, :changed}
       {:error, reason} -> {:error, reason}
@@ -32,8 +32,8 @@ defmodule MyApp.Thing do
   end
 
   # In a process of its own: after a timeout, eetcd sends the late reply to whoever asked.
-  defp etcd(module, function, arguments) do
-    :erpc.call(node(), module, function, arguments, 15_000)
+  defp ask(request) do
+    :erpc.call(node(), request, 15_000)
   catch
     :error, {:erpc, reason} -> {:error, reason}
   end
