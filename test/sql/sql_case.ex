@@ -77,6 +77,20 @@ defmodule SqlCase do
     result
   end
 
+  @doc "The result of a call that must not wait for an open transaction which has run `statement`."
+  def beside(statement, call) do
+    work = blocked_work()
+    other = Task.async(fn -> Repo.transaction(fn -> {sql(statement), work.()} end) end)
+    assert_receive {:working, worker}
+
+    result =
+      in_transaction(fn -> sql("SELECT set_config('lock_timeout', '1s', true)") && call.() end)
+
+    finish(worker, :ok)
+    Task.await(other, :infinity)
+    result
+  end
+
   @doc "Sends a process the message of its timer, and returns when it has handled it."
   def tick(server, message) do
     send(server, message)

@@ -162,6 +162,6 @@ test('no snippet blocks on a session advisory lock, or overrides the timeout of 
   for (const { prefix, body } of snippets) {
     const source = body.join('\n');
     assert.doesNotMatch(source, /pg_advisory_lock(?:_shared)?\(/, prefix);
-    if (/pg_advisory_xact_lock/.test(source)) assert.doesNotMatch(source, /\btimeout:/, prefix);
+    if (/pg_advisory_xact_lock/.test(source)) assert.doesNotMatch(source, /(?<!\.start\(.*)\btimeout:/, prefix);
   }
 });

@@ -56,7 +56,11 @@ defmodule MyApp.Thing do
   @impl true
   def terminate(_reason, nil), do: write()
 
-  defp write, do: Writer.write(:ets.tab2list(__MODULE__), &insert/1, &remove/1)
+  # By day, so that rows whose partition is missing do not hold up the others.
+  defp write do
+    days = Enum.group_by(:ets.tab2list(__MODULE__), &DateTime.to_date(elem(&1, 1)))
+    for {_day, entries} <- days, do: Writer.write(entries, &insert/1, &remove/1)
+  end
 
   defp insert(entries) do
     rows = for {id, at, data} <- entries, do: %{id: id, at: at, data: data}

@@ -1,7 +1,8 @@
 defmodule MyApp.Thing.Writer do
   @moduledoc """
   Writes buffered entries to Postgres in batches, and never raises. While the database is down or
-  refuses writes, the entries stay in the buffer. One that can never be stored is logged and dropped.
+  refuses writes, the entries stay in the buffer. So do those whose partition is missing.
+  One that is invalid or violates a constraint is logged and dropped: give new columns a default.
   """
 
   require Logger
@@ -37,6 +38,9 @@ defmodule MyApp.Thing.Writer do
           write_batch(second, insert, remove)
       end
   end
+
+  # Postgres reports a missing partition as a violated check without a name. The row is good.
+  defp retry?(%Postgrex.Error{postgres: %{pg_code: "23514"} = fields}), do: !fields[:constraint]
 
   # These SQLSTATE classes mean a bad row: invalid data, a violated constraint, a size limit.
   defp retry?(%Postgrex.Error{postgres: %{pg_code: code}}),

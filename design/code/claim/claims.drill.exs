@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Repo
 alias MyApp.Thing
@@ -23,6 +23,19 @@ drill "only the holder of a claim writes, also when it loses the database" do
 
   observe do
     read()
+  end
+end
+
+drill "a holder that returns after its claim was taken over changes nothing" do
+  steps do
+    assert {:ok, old} = on(:a, Thing.take("late", "a", 1))
+    cut(:a)
+    wait_until(on(:b, Thing.holder("late")) == nil)
+    assert {:ok, _new} = on(:b, Thing.take("late", "b", 600))
+    late = on(:a, Thing.write("late", old, fn -> :written end))
+    assert late == {:error, :lost}
+    on(:a, Thing.release("late", old))
+    assert on(:b, Thing.holder("late")) == "b"
   end
 end
 

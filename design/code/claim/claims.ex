@@ -14,18 +14,21 @@ defmodule MyApp.Thing do
   @typedoc "Stored as text, so an integer or an atom is the same id as its string."
   @type id :: String.t() | integer | atom
 
+  # `now()` would be the start of the caller's transaction.
   @take """
   INSERT INTO "thing" AS t (id, holder, held_until)
-  VALUES ($1, $2, now() + make_interval(secs => $3))
+  VALUES ($1, $2, clock_timestamp() + make_interval(secs => $3))
   ON CONFLICT (id) DO UPDATE SET holder = excluded.holder, held_until = excluded.held_until,
     fence = t.fence + 1
-  WHERE t.held_until < now()
+  WHERE t.held_until < clock_timestamp()
   RETURNING fence
   """
-  @holder ~s|SELECT holder FROM "thing" WHERE id = $1 AND held_until >= now()|
+  @holder ~s|SELECT holder FROM "thing" WHERE id = $1 AND held_until >= clock_timestamp()|
   @held "id = $1 AND fence = $2 AND held_until > clock_timestamp()"
-  @lock ~s|SELECT 1 FROM "thing" WHERE #{@held} FOR UPDATE|
-  @renew ~s|UPDATE "thing" SET held_until = now() + make_interval(secs => $3) WHERE #{@held}|
+  @lock ~s|SELECT 1 FROM "thing" WHERE #{@held} FOR NO KEY UPDATE|
+  @renew """
+  UPDATE "thing" SET held_until = clock_timestamp() + make_interval(secs => $3) WHERE #{@held}
+  """
   @release ~s|UPDATE "thing" SET held_until = '-infinity' WHERE #{@held}|
 
   @doc "Claims it for `seconds` and returns the fence. Fails while held, even by the same name."

@@ -12,24 +12,31 @@ defmodule MyApp.Thing do
   @typedoc "Stored as text, so an integer or an atom is the same id as its string."
   @type id :: String.t() | integer | atom
 
-  @lock "SELECT pg_advisory_xact_lock(hashtextextended($1, 0))"
-  @expire ~s|DELETE FROM "thing" WHERE client = $1 AND held_until < now()|
+  @lock """
+  SELECT current_setting('transaction_isolation'), current_setting('default_transaction_isolation')
+  FROM pg_advisory_xact_lock(hashtextextended($1, 0))
+  """
+  # `now()` would be the start of the caller's transaction.
+  @expire ~s|DELETE FROM "thing" WHERE client = $1 AND held_until < clock_timestamp()|
   @take """
   INSERT INTO "thing" (client, id, held_until, place)
-  SELECT $1, $2, now() + interval '1 minute', coalesce(max(place), 0) + 1
+  SELECT $1, $2, clock_timestamp() + interval '1 minute', coalesce(max(place), 0) + 1
   FROM "thing" WHERE client = $1
   ON CONFLICT (client, id) DO UPDATE SET held_until = excluded.held_until RETURNING place
   """
   @ahead ~s|SELECT count(*) FROM "thing" WHERE client = $1 AND place < $2|
 
-  @doc "Joins the client's queue, or renews the place in it."
+  @doc """
+  Joins the client's queue, or renews the place in it.
+  Raises at REPEATABLE READ, and at SERIALIZABLE unless that is the database's default.
+  """
   @spec take(id, id, non_neg_integer) :: {:ok, :taken} | {:error, :waiting}
   def take(client, id, limit) when is_integer(limit) do
     client = text(client)
 
     {:ok, [[ahead]]} =
       Repo.transaction(fn ->
-        Repo.query!(@lock, ["thing:#{client}"])
+        lock(client)
         Repo.query!(@expire, [client])
         [[place]] = Repo.query!(@take, [client, text(id)]).rows
         Repo.query!(@ahead, [client, place]).rows
@@ -43,6 +50,16 @@ defmodule MyApp.Thing do
   def release(client, id) do
     Repo.query!(~s|DELETE FROM "thing" WHERE client = $1 AND id = $2|, [text(client), text(id)])
     :ok
+  end
+
+  # Above READ COMMITTED, the snapshot is older than the lock, and the count misses other callers.
+  # Postgres detects that only if all of them are SERIALIZABLE.
+  defp lock(client) do
+    case Repo.query!(@lock, ["thing:#{client}"]).rows do
+      [["read committed", _default]] -> :ok
+      [["serializable", "serializable"]] -> :ok
+      [[level, _default]] -> raise "the limit needs a READ COMMITTED transaction, not #{level}"
+    end
   end
 
   defp text(id) when id != nil, do: to_string(id)

@@ -12,7 +12,9 @@ defmodule MyApp.Thing do
   @typedoc "Stored as text, so an integer or an atom is the same id as its string."
   @type id :: String.t() | integer | atom
 
-  @lock ~s|SELECT 1 FROM "thing" WHERE item = $1 FOR UPDATE|
+  # A write, so that Postgres aborts a caller whose snapshot lacks a reservation, as it can at
+  # REPEATABLE READ. Unlike `FOR UPDATE`, it does not wait for new rows that reference the item.
+  @lock ~s|UPDATE "thing" SET quantity = quantity WHERE item = $1|
   @expire ~s|DELETE FROM "thing_reservations" WHERE item = $1 AND held_until < clock_timestamp()|
   @reserved ~s|SELECT quantity FROM "thing_reservations" WHERE order_id = $1 AND item = $2|
   @reserve """

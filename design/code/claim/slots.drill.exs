@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -8,3 +8,16 @@ drill "the only slot has one holder, also when that loses the database" do
   settle("75s")
   at_most_one("holder", Thing.take("drill", node(), 1) == {:ok, :taken})
 end
+
+drill "callers on both sides of a cut ask at once, and one gets the slot" do
+  steps do
+    cut(:a)
+
+    for client <- 1..10 do
+      tasks = for name <- [:a, :b, :c], do: Task.async(fn -> on(name, take(client)) end)
+      assert Enum.count(Task.await_many(tasks, 30_000), &(&1 == {:ok, :taken})) == 1
+    end
+  end
+end
+
+def take(client), do: Thing.take(client, node(), 1)

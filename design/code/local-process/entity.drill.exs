@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Repo
 alias MyApp.Thing
@@ -14,4 +14,20 @@ drill "no acknowledged change is lost when a process moves" do
     %{rows: rows} = Repo.query!(~s|SELECT jsonb_object_keys(data) FROM "thing"|)
     for [key] <- rows, do: String.to_integer(key)
   end
+end
+
+drill "a call to a silent owner ends, also when the link is full" do
+  steps do
+    assert on(:a, Thing.call("drill", {:put, 1, true})) == :ok
+    cut(:a, traffic: true)
+    assert on(:b, read()) == {:erpc, :timeout}
+    heal()
+    assert on(:b, read()) == true
+  end
+end
+
+def read do
+  Thing.call("drill", {:get, 1})
+catch
+  :error, reason -> reason
 end

@@ -7,7 +7,8 @@ defmodule MyApp.Thing do
 
   A call goes to the owner if that node is connected, and returns `{:error, {:owned_by, node}}`
   otherwise. The state is stored as JSON: keys of nested maps come back as strings. A call that
-  raises or exits may have been applied.
+  raises or exits may have been applied, or be applied later. Changes are saved outside the
+  caller's transaction.
   """
 
   use GenServer, restart: :temporary
@@ -46,8 +47,16 @@ defmodule MyApp.Thing do
   defp forward(owner, id, request) do
     case Enum.find([node() | Node.list()], &(to_string(&1) == owner)) do
       nil -> {:ok, {:error, {:owned_by, owner}}}
-      node -> :erpc.call(node, __MODULE__, :call_here, [id, request], 5_000)
+      node -> call_in_time([node, __MODULE__, :call_here, [id, request], 5_000])
     end
+  end
+
+  # A full link suspends the sender, whatever its timeout, so another local process sends.
+  defp call_in_time(call) do
+    :erpc.call(node(), :erpc, :call, call, 5_000)
+  catch
+    :error, {:exception, reason, stack} -> :erlang.raise(:error, reason, stack)
+    :exit, {:exception, reason} -> exit(reason)
   end
 
   @doc "Starts the process of an id here, unless it has an owner, and waits for its claim."

@@ -24,18 +24,29 @@ defmodule MyApp.Thing do
   defp start_pipeline(hosts) do
     :ok = :brod.start_client(hosts, @client, auto_start_producers: true)
 
+    options = [
+      hosts: hosts,
+      group_id: "my_app",
+      topics: [@topic],
+      # The default skips what was published before the group's first commit.
+      offset_reset_policy: :earliest
+    ]
+
     Broadway.start_link(__MODULE__,
       name: __MODULE__,
-      producer: [
-        module: {BroadwayKafka.Producer, hosts: hosts, group_id: "my_app", topics: [@topic]}
-      ],
+      producer: [module: {BroadwayKafka.Producer, options}],
       processors: [default: [concurrency: 10]]
     )
   end
 
-  @doc "Returns `:ok` once the brokers have the event."
-  def publish(key, event) when is_binary(event),
-    do: :brod.produce_sync(@client, @topic, :hash, to_string(key), event)
+  @doc "Returns `:ok` once the brokers have the event. After an error, it may still arrive."
+  def publish(key, event) when is_binary(event) do
+    # In another process, because `produce_sync` takes no timeout.
+    args = [@client, @topic, :hash, to_string(key), event]
+    :erpc.call(node(), :brod, :produce_sync, args, 15_000)
+  catch
+    :error, {:erpc, :timeout} -> {:error, :timeout}
+  end
 
   @impl true
   def handle_message(_processor, message, _context) do

@@ -14,14 +14,21 @@ defmodule MyApp.Thing do
 
   @lock_transfer "SELECT pg_advisory_xact_lock(hashtextextended($1, 0))"
   # Always in the same order: two transfers between the same accounts would otherwise deadlock.
+  # So would `FOR UPDATE`, with callers that have inserted a row that references an account.
   @lock_accounts """
-  SELECT account, balance FROM "thing" WHERE account IN ($1, $2) ORDER BY account FOR UPDATE
+  SELECT account, balance FROM "thing" WHERE account IN ($1, $2)
+  ORDER BY account FOR NO KEY UPDATE
   """
   @booked ~s|SELECT account, amount FROM "thing_entries" WHERE transfer_id = $1 ORDER BY amount|
   @book ~s|INSERT INTO "thing_entries" (transfer_id, account, amount) VALUES ($1, $2, $3)|
   @add ~s|UPDATE "thing" SET balance = balance + $2 WHERE account = $1|
 
-  @doc "Moves an amount. The error is `:conflict` if the id was used for a different transfer."
+  @doc """
+  Moves an amount. The error is `:conflict` if the id was used for a different transfer. Above
+  READ COMMITTED, that check can miss a concurrent transfer between two other accounts.
+
+  Transactions that each make several transfers can deadlock. Postgres then aborts one: retry it.
+  """
   @spec transfer(id, id, id, pos_integer) ::
           {:ok, :moved} | {:error, :not_enough | :unknown_account | :same_account | :conflict}
   def transfer(transfer_id, from, to, amount) when is_integer(amount) and amount > 0 do

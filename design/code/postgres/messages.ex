@@ -25,6 +25,9 @@ defmodule MyApp.Thing do
   @doc """
   Stores a message and announces it. A retry with the same `client_id` stores nothing new;
   the same `client_id` with a different body is a `:conflict`.
+
+  In a transaction of yours, subscribers are told before they can read the message. Call it again
+  after the commit, which only announces it.
   """
   @spec post(id, id, String.t()) :: :ok | {:error, term}
   def post(topic, client_id, body) when is_binary(body) do
@@ -35,21 +38,39 @@ defmodule MyApp.Thing do
         if stored.num_rows == 0, do: {:error, :conflict}, else: :ok
       end)
 
-    # After the commit: do not call this within another transaction.
     with {:ok, outcome} <- result,
          :ok <- outcome,
-         do: Phoenix.PubSub.broadcast(MyApp.PubSub, name(topic), {:posted, topic})
+         do: announce(name(topic), {:posted, topic})
   end
 
-  @doc "Sends this process `{:posted, topic}` after a post. One can be lost."
+  @doc "Sends this process `{:posted, topic}` after a post. One can be lost or repeated."
   @spec subscribe(id) :: :ok | {:error, term}
-  def subscribe(topic), do: Phoenix.PubSub.subscribe(MyApp.PubSub, name(topic))
+  def subscribe(topic) do
+    # A channel with this topic is subscribed already, and would get every message twice.
+    if name(topic) in Registry.keys(MyApp.PubSub, self()),
+      do: :ok,
+      else: Phoenix.PubSub.subscribe(MyApp.PubSub, name(topic))
+  end
 
   @doc "Up to 200 messages after an id, oldest first."
   @spec since(id, integer) :: [%{id: integer, client_id: String.t(), body: String.t()}]
   def since(topic, id \\ 0) do
     for [id, client_id, body] <- Repo.query!(@since, [text(topic), id]).rows,
         do: %{id: id, client_id: client_id, body: body}
+  end
+
+  # A broadcast blocks at a full link to a silent node, before it has reached everyone else. So it
+  # runs in a task, which then tells each node separately.
+  defp announce(topic, message) do
+    args = [MyApp.PubSub, topic, message]
+    tell = &spawn(:erpc, :cast, [&1, Phoenix.PubSub, :local_broadcast, args])
+
+    Task.start(fn ->
+      task = Task.async(Phoenix.PubSub, :broadcast, args)
+      Task.yield(task, 1_000) || Task.shutdown(task) || Enum.each([node() | Node.list()], tell)
+    end)
+
+    :ok
   end
 
   defp name(topic), do: "thing:#{text(topic)}"

@@ -11,15 +11,16 @@ defmodule MyApp.Thing do
   @type id :: String.t() | integer | atom
 
   @seen """
-  INSERT INTO "thing" (connection, topic, user_id, seen_at) VALUES ($1, $2, $3, now())
-  ON CONFLICT (connection, topic) DO UPDATE SET user_id = excluded.user_id, seen_at = now()
+  INSERT INTO "thing" (connection, topic, user_id, seen_at) VALUES ($1, $2, $3, clock_timestamp())
+  ON CONFLICT (connection, topic) DO UPDATE SET user_id = excluded.user_id,
+    seen_at = excluded.seen_at
   """
   @left ~s|DELETE FROM "thing" WHERE connection = $1|
   @online """
   SELECT DISTINCT user_id FROM "thing"
-  WHERE topic = $1 AND seen_at > now() - interval '1 minute' ORDER BY user_id
+  WHERE topic = $1 AND seen_at > clock_timestamp() - interval '1 minute' ORDER BY user_id
   """
-  @prune ~s|DELETE FROM "thing" WHERE seen_at <= now() - interval '1 minute'|
+  @prune ~s|DELETE FROM "thing" WHERE seen_at <= clock_timestamp() - interval '1 minute'|
 
   @doc "Records a heartbeat. `connection` is an id that is unique in the cluster, such as a UUID."
   @spec seen(id, id, id) :: :ok

@@ -7,22 +7,35 @@ defmodule MyApp.Thing do
 
   @type id :: String.t() | integer | atom
 
-  @lock "SELECT pg_advisory_xact_lock(hashtextextended($1, 0))"
-  @holders ~s|SELECT holder FROM "thing" WHERE room = $1 ORDER BY holder|
-  @join """
-  INSERT INTO "thing" (room, holder) SELECT $1, $2
-  WHERE (SELECT count(*) < $3 OR bool_or(holder = $2) FROM "thing" WHERE room = $1)
-  ON CONFLICT (room, holder) DO UPDATE SET holder = excluded.holder
+  @lock """
+  SELECT current_setting('transaction_isolation'), current_setting('default_transaction_isolation')
+  FROM pg_advisory_xact_lock(hashtextextended($1, 0))
   """
+  @holders ~s|SELECT holder FROM "thing" WHERE room = $1 ORDER BY holder|
+  @count """
+  SELECT count(*), coalesce(bool_or(holder = $2), false) FROM "thing" WHERE room = $1
+  """
+  @join ~s|INSERT INTO "thing" (room, holder) VALUES ($1, $2)|
   @leave ~s|DELETE FROM "thing" WHERE room = $1 AND holder = $2|
 
-  @doc "Takes one of the room's `limit` places. A holder who has one keeps it."
+  @doc """
+  Takes one of the room's `limit` places. A holder who has one keeps it.
+  Raises at REPEATABLE READ, and at SERIALIZABLE unless that is the database's default.
+  """
   @spec join(id, id, non_neg_integer) :: {:ok, :joined} | {:error, :full}
   def join(room, holder, limit) when is_integer(limit) do
+    place = [text(room), text(holder)]
+
     take = fn ->
-      Repo.query!(@lock, ["thing:#{text(room)}"])
-      joined = Repo.query!(@join, [text(room), text(holder), limit])
-      if joined.num_rows == 1, do: {:ok, :joined}, else: {:error, :full}
+      lock(text(room))
+      [[taken, holds?]] = Repo.query!(@count, place).rows
+
+      if holds? or taken < limit do
+        if not holds?, do: Repo.query!(@join, place)
+        {:ok, :joined}
+      else
+        {:error, :full}
+      end
     end
 
     # A refusal has written nothing, and a rollback would also abort the caller's transaction.
@@ -39,6 +52,16 @@ defmodule MyApp.Thing do
   @doc "Who has a place in the room."
   @spec holders(id) :: [String.t()]
   def holders(room), do: List.flatten(Repo.query!(@holders, [text(room)]).rows)
+
+  # Above READ COMMITTED, the snapshot is older than the lock, and the count misses other callers.
+  # Postgres detects that only if all of them are SERIALIZABLE.
+  defp lock(room) do
+    case Repo.query!(@lock, ["thing:#{room}"]).rows do
+      [["read committed", _default]] -> :ok
+      [["serializable", "serializable"]] -> :ok
+      [[level, _default]] -> raise "the limit needs a READ COMMITTED transaction, not #{level}"
+    end
+  end
 
   defp text(id) when id != nil, do: to_string(id)
 end

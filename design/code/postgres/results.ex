@@ -6,10 +6,13 @@ defmodule MyApp.Thing do
 
   On a miss one caller in the cluster computes, and the others poll. None holds a connection
   meanwhile, so call it outside a transaction. If that node dies, another takes over in 15 seconds.
+  One also takes over after 45 seconds, in case the work hangs: raise `@renewals` for slower work.
   """
 
   alias MyApp.Repo
 
+  # Each adds five seconds to the first 15.
+  @renewals 6
   # A row without a value is a lease: some caller is computing it.
   @get ~s|SELECT value IS NULL, value FROM "thing" WHERE key = $1 AND expires_at > now()|
   @lease """
@@ -55,7 +58,7 @@ defmodule MyApp.Thing do
 
   defp store(key, compute, seconds) do
     caller = self()
-    {:ok, renewer} = Task.start(fn -> renew(key, Process.monitor(caller)) end)
+    {:ok, renewer} = Task.start(fn -> renew(key, Process.monitor(caller), @renewals) end)
 
     try do
       [[value]] = Repo.query!(@store, [key, compute.(), seconds / 1]).rows
@@ -66,14 +69,16 @@ defmodule MyApp.Thing do
     end
   end
 
-  defp renew(key, monitor) do
+  defp renew(_key, _monitor, 0), do: :ok
+
+  defp renew(key, monitor, left) do
     receive do
       :done -> :ok
       {:DOWN, ^monitor, :process, _caller, _reason} -> Repo.query!(@release, [key])
     after
       5_000 ->
         Repo.query!(@renew, [key])
-        renew(key, monitor)
+        renew(key, monitor, left - 1)
     end
   end
 end

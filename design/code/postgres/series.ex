@@ -26,20 +26,33 @@ defmodule MyApp.Thing do
     :ok
   end
 
-  @doc "Deletes all rows of a day, which cannot be undone."
+  @doc """
+  Deletes all rows of a day, which cannot be undone. While a report or a backup reads the table, it
+  raises after half a second, because every insert would queue behind it. Try again later.
+  """
   @spec drop_day(Date.t()) :: :ok
-  def drop_day(%Date{} = day), do: change(~s|DROP TABLE IF EXISTS "#{partition(day)}"|)
-
-  defp create(day) do
-    change("""
-    CREATE TABLE IF NOT EXISTS "#{partition(day)}" PARTITION OF "thing"
-    FOR VALUES FROM ('#{day} 00:00Z') TO ('#{Date.add(day, 1)} 00:00Z')
-    """)
+  def drop_day(%Date{} = day) do
+    drop = ~s|DROP TABLE IF EXISTS "#{partition(day)}"|
+    change(["SET LOCAL lock_timeout = 500", drop])
   end
 
-  # `IF NOT EXISTS` alone fails when two nodes create one partition at once.
-  defp change(statement) do
-    {:ok, _results} = Repo.transaction(fn -> Enum.map([@lock, statement], &Repo.query!/1) end)
+  # `PARTITION OF` would wait for every reader of the table. `ATTACH` does not.
+  defp create(day) do
+    attach = """
+    DO $$ BEGIN
+      CREATE TABLE "#{partition(day)}" (LIKE "thing" INCLUDING ALL EXCLUDING IDENTITY);
+      ALTER TABLE "thing" ATTACH PARTITION "#{partition(day)}"
+        FOR VALUES FROM ('#{day} 00:00Z') TO ('#{Date.add(day, 1)} 00:00Z');
+    EXCEPTION WHEN duplicate_table THEN -- Another caller was first.
+    END $$
+    """
+
+    change([attach])
+  end
+
+  # Without the lock, one of two nodes that create a partition at once would fail.
+  defp change(statements) do
+    {:ok, _results} = Repo.transaction(fn -> Enum.map([@lock | statements], &Repo.query!/1) end)
     :ok
   end
 

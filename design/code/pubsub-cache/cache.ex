@@ -44,7 +44,21 @@ defmodule MyApp.Thing do
     key = to_string(key)
     Repo.query!(@put, [key, value])
     :ets.delete(__MODULE__, key)
-    Phoenix.PubSub.broadcast(MyApp.PubSub, @topic, {:changed, key})
+    announce(@topic, {:changed, key})
+  end
+
+  # A broadcast blocks at a full link to a silent node, before it has reached everyone else. So it
+  # runs in a task, which then tells each node separately.
+  defp announce(topic, message) do
+    args = [MyApp.PubSub, topic, message]
+    tell = &spawn(:erpc, :cast, [&1, Phoenix.PubSub, :local_broadcast, args])
+
+    Task.start(fn ->
+      task = Task.async(Phoenix.PubSub, :broadcast, args)
+      Task.yield(task, 1_000) || Task.shutdown(task) || Enum.each([node() | Node.list()], tell)
+    end)
+
+    :ok
   end
 
   # The old copy gets five more seconds, so that other callers do not queue for the database.

@@ -6,8 +6,8 @@ defmodule MyApp.Thing do
       MyApp.Thing.invalidate("user-1")
 
   A lost message, or a load that overlaps a change, leaves an old copy until it expires. While
-  loading raises, the last value is served for up to `@stale`: shorten that for permissions.
-  Without a last value, the caller gets the exception.
+  loading fails, the last value is served for up to `@stale`: shorten that for permissions.
+  Without a last value, the caller gets the exception. A load is killed after `@load_timeout`.
   """
 
   use GenServer
@@ -17,41 +17,71 @@ defmodule MyApp.Thing do
   @cache __MODULE__.Copies
   @expiry :timer.minutes(1)
   @stale :timer.hours(1)
+  @load_timeout 30_000
   @topic "thing"
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @doc "The value of a key. On a miss one process calls `load`, and the others wait for it."
   def get(key, load) when is_function(load, 1) do
-    @cache |> Cachex.fetch({:fresh, key}, fn _key -> renew(key, load) end) |> unwrap()
+    case Cachex.fetch(@cache, {:fresh, key}, fn _key -> renew(key, load) end) do
+      {:error, reason} -> last_value(key, {:exit, {:load_failed, reason}, []})
+      {:ignore, failure} -> last_value(key, failure)
+      found_or_loaded -> elem(found_or_loaded, 1).value
+    end
   end
 
   @doc "Drops this node's copy, and tells connected nodes to drop theirs. Call it after the commit."
   def invalidate(key) do
     drop(key)
-    Phoenix.PubSub.broadcast(MyApp.PubSub, @topic, {:changed, key})
+    announce(@topic, {:changed, key})
   end
 
   defp renew(key, load) do
     # Wrapped, so that nil is cached too.
-    copy = %{value: load.(key)}
+    copy = %{value: load_in_time(key, load)}
     Cachex.put(@cache, {:last, key}, copy, expire: @stale)
     {:commit, copy, expire: @expiry}
   catch
-    kind, reason ->
-      case Cachex.get(@cache, {:last, key}) do
-        {:ok, %{} = copy} ->
-          Logger.warning("serving the last copy: #{Exception.format_banner(kind, reason)}")
-          {:commit, copy, expire: 5_000}
-
-        _none ->
-          {:ignore, {kind, reason, __STACKTRACE__}}
-      end
+    kind, reason -> {:ignore, {kind, reason, __STACKTRACE__}}
   end
 
-  defp unwrap({:error, reason}), do: exit(reason)
-  defp unwrap({:ignore, {kind, reason, stack}}), do: :erlang.raise(kind, reason, stack)
-  defp unwrap(found_or_loaded), do: elem(found_or_loaded, 1).value
+  # Cachex's process for a load outlives its callers. If it hung, the key would block forever.
+  defp load_in_time(key, load) do
+    {:ok, timer} = :timer.kill_after(@load_timeout)
+
+    try do
+      load.(key)
+    after
+      :timer.cancel(timer)
+    end
+  end
+
+  defp last_value(key, {kind, reason, stack}) do
+    case Cachex.get(@cache, {:last, key}) do
+      {:ok, %{} = copy} ->
+        Logger.warning("serving the last copy: #{Exception.format_banner(kind, reason)}")
+        Cachex.put(@cache, {:fresh, key}, copy, expire: 5_000)
+        copy.value
+
+      _none ->
+        :erlang.raise(kind, reason, stack)
+    end
+  end
+
+  # A broadcast blocks at a full link to a silent node, before it has reached everyone else. So it
+  # runs in a task, which then tells each node separately.
+  defp announce(topic, message) do
+    args = [MyApp.PubSub, topic, message]
+    tell = &spawn(:erpc, :cast, [&1, Phoenix.PubSub, :local_broadcast, args])
+
+    Task.start(fn ->
+      task = Task.async(Phoenix.PubSub, :broadcast, args)
+      Task.yield(task, 1_000) || Task.shutdown(task) || Enum.each([node() | Node.list()], tell)
+    end)
+
+    :ok
+  end
 
   defp drop(key), do: for(age <- [:last, :fresh], do: Cachex.del(@cache, {age, key}))
 

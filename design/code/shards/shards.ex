@@ -18,7 +18,12 @@ defmodule MyApp.Thing do
   @spec start_link(term) :: Supervisor.on_start()
   def start_link(_options), do: Supervisor.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "Runs the function with `MyApp.Repo` on the customer's database. Raises if there is none."
+  @doc """
+  Runs the function with `MyApp.Repo` on the customer's database. Raises if there is none.
+
+  Start a transaction inside the function: one around this call is on another database. A task
+  that the function starts uses the first database, unless it calls `run/2` too.
+  """
   @spec run(String.t() | integer | atom, function) :: term
   def run(customer, work) when customer != nil and is_function(work, 0) do
     # A lookup table, because with `rem(id, count)` a new database would move almost every

@@ -8,7 +8,7 @@ defmodule MyApp.Thing do
 
   The channel forwards client messages with `Yex.Sync.SharedDoc.send_yjs_message/2`, and pushes
   each `{:yjs, message, doc}` that it receives. In a partition each side has a process, which
-  saves if it reaches the database.
+  saves if it reaches the database. If it closes without reaching it, only clients have its edits.
   """
 
   @behaviour Yex.Sync.SharedDoc.PersistenceBehaviour
@@ -26,7 +26,8 @@ defmodule MyApp.Thing do
     name = {:global, {__MODULE__, id}}
     options = [doc_name: id, persistence: __MODULE__]
 
-    case Yex.Sync.SharedDoc.start(options, name: name) do
+    # Registering a global name waits for every connected node, also a silent one.
+    case Yex.Sync.SharedDoc.start(options, name: name, timeout: 20_000) do
       {:ok, pid} -> {:ok, pid}
       {:error, {:already_started, pid}} -> {:ok, pid}
       {:error, reason} -> {:error, reason}

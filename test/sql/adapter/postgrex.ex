@@ -116,7 +116,11 @@ defmodule Postgrex.Protocol do
     timeout = if deadline == :infinity, do: :infinity, else: max(deadline - now, 0)
 
     with {:error, fields} <- GenServer.call(driver, request, timeout) do
-      raise Postgrex.Error, message: fields[:message], postgres: %{pg_code: fields[:code]}
+      # The driver has no name for the field that holds the constraint.
+      postgres =
+        for {?n, name} <- fields, into: %{pg_code: fields[:code]}, do: {:constraint, name}
+
+      raise Postgrex.Error, message: fields[:message], postgres: postgres
     end
   catch
     :exit, _reason ->

@@ -8,7 +8,7 @@ defmodule Yex do
 end
 
 defmodule Yex.Sync.SharedDoc do
-  def start(options, name: name) do
+  def start(options, name: name, timeout: _timeout) do
     with {:ok, doc} <- Agent.start_link(&MapSet.new/0, name: name) do
       options[:persistence].bind(%{}, options[:doc_name], doc)
       {:ok, doc}

@@ -96,6 +96,17 @@ defmodule BatchesTest do
     refute_received {:removed, _entry}
   end
 
+  @tag recipe: :column
+  test "rows: they wait for a late partition, and one that violates a check is dropped" do
+    sql(~s|ALTER TABLE "column" RENAME TO plain|)
+    sql(~s|CREATE TABLE "column" (LIKE plain, CHECK (data <> '0')) PARTITION BY RANGE (at)|)
+    Enum.each(0..10, &Rows.add/1)
+    tick(Rows, :write)
+    sql(~s|CREATE TABLE late PARTITION OF "column" DEFAULT|)
+    tick(Rows, :write)
+    assert {count("column"), :ets.info(Rows, :size)} == {10, 0}
+  end
+
   @tag recipe: :desc
   test "latest: any kind of id, the newest value wins, and only bad entries are dropped" do
     assert dropped(fn ->

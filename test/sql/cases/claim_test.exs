@@ -58,6 +58,12 @@ defmodule ClaimTest do
       assert Reservations.reserve("y", "unknown", 1, 600) == {:error, :sold_out}
     end
 
+    test "a reservation does not wait for a new row that references its item" do
+      sql(~s|CREATE TABLE lines (item text REFERENCES "placing")|)
+      reserve = fn -> Reservations.reserve(1, :a, 1, 600) end
+      assert beside("INSERT INTO lines VALUES ('a')", reserve) == {:ok, :reserved}
+    end
+
     test "thirty buyers get ten items" do
       results = concurrently(30, &Reservations.reserve(&1, :a, 1, 600))
       assert Enum.frequencies(results) == %{{:ok, :reserved} => 10, {:error, :sold_out} => 20}

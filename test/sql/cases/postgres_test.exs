@@ -86,6 +86,12 @@ defmodule PostgresTest do
       assert balances() == [[10], [190]]
     end
 
+    test "a transfer does not wait for a new row that references its account" do
+      sql(~s|CREATE TABLE payments (payee text REFERENCES "check")|)
+      transfer = fn -> Ledger.transfer(1, 1, 2, 5) end
+      assert beside("INSERT INTO payments VALUES ('2')", transfer) == {:ok, :moved}
+    end
+
     test "both accounts must exist and differ" do
       assert in_transaction(fn -> Ledger.transfer(1, 1, :nobody, 1) end) ==
                {:error, :unknown_account}

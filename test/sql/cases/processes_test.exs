@@ -57,7 +57,7 @@ defmodule ProcessesTest do
         assert Cache.get("beta") == value
       end
 
-      Cache.put(1, 1)
+      sql(~s|INSERT INTO "default" VALUES ('1', '1')|)
       tick(Cache, :sweep)
       assert Cache.get(1) == 1
       sql(~s|UPDATE "default" SET value = '2'|)

@@ -5,7 +5,7 @@ defmodule Yex do
 end
 
 defmodule Yex.Sync.SharedDoc do
-  def start([_ | _], name: _), do: Process.get(:unknown)
+  def start([_ | _], name: _, timeout: _), do: Process.get(:unknown)
 end
 
 defmodule Yex.Sync.SharedDoc.PersistenceBehaviour do
