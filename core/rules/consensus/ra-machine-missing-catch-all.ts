@@ -33,7 +33,8 @@ export default {
 function appendClause(file: FileFacts, last: FunctionClause): Fix {
   const { start, end } = last.clause.range;
   const newline = lineEnding(file.text);
-  const gap = last.oneLine ? newline : newline + newline;
-  const text = `${gap}${indentationAt(file.text, start)}def apply(_meta, _unknown, state), do: {state, {:error, :unknown_command}}`;
-  return { title: 'Add a clause for unknown commands', edits: [insertAt(end, text)] };
+  const lineStart = newline + indentationAt(file.text, start);
+  const warning = '# An old member also skips a new command here. Add commands only with a new version/0.';
+  const text = `${newline}${lineStart}${warning}${lineStart}def apply(_meta, _unknown, state), do: {state, {:error, :unknown_command}}`;
+  return { title: 'Add a clause that skips unknown commands, also new ones', edits: [insertAt(end, text)] };
 }

@@ -244,33 +244,50 @@ export function generateQuorumCheck(file: FileFacts, near: Expr, { code, isLocal
   const total = reader ? `${reader}()` : isLocal ? 'cluster_size' : code;
   const probeName = freshName(file, near, globalName ? 'agreeing_nodes' : 'reachable_nodes');
   const reachable = `${probeName}()`;
-  const probe = globalName ? agreeingNodesFunction(probeName, globalName) : reachableNodesFunction(probeName);
+  const ask = freshName(file, near, 'ask_each');
+  const probe = globalName ? agreeingNodesFunction(probeName, ask, globalName) : reachableNodesFunction(probeName, ask);
   const count = takesNodes ? 'Enum.count(nodes)' : `length(${reachable})`;
   const check = privateFunction(head, `not Node.alive?() or ${count} >= div(${total}, 2) + 1`);
   return {
     isDefined,
     reachable,
     call: (nodes = reachable, size = code) => `${name}(${list(nodes, size)})`,
-    definition: [check, !hasReplies && probe, reader && privateFunction(reader, code)].filter(Boolean).join('\n\n'),
+    definition: [check, ...(hasReplies ? [] : [probe, askEachFunction(ask)]), reader && privateFunction(reader, code)]
+      .filter(Boolean)
+      .join('\n\n'),
   };
 }
 
-const reachableNodesFunction = (name: string): string =>
+/** A function with the arguments and results of `:erpc.multicall/5` that always returns on time. */
+export const askEachFunction = (name: string): string =>
+  elixir`
+    # A send on a full link blocks, whatever the call's timeout. So each node gets a task.
+    defp ${name}(nodes, module, function, arguments, timeout) do
+      ask = &:erpc.multicall([&1], module, function, arguments, timeout)
+      options = [timeout: timeout, on_timeout: :kill_task, max_concurrency: length(nodes) + 1]
+
+      Enum.map(Task.async_stream(nodes, ask, options), fn
+        {:ok, [reply]} -> reply
+        {:exit, _reason} -> {:error, {:erpc, :timeout}}
+      end)
+    end`;
+
+const reachableNodesFunction = (name: string, ask: string): string =>
   elixir`
     # Node.list/0 keeps a silent node until net_ticktime has passed, so ask each node.
     defp ${name} do
-      replies = :erpc.multicall([node() | Node.list()], :erlang, :node, [], 500)
+      replies = ${ask}([node() | Node.list()], :erlang, :node, [], 500)
       for {:ok, node} <- replies, do: node
     end`;
 
-const agreeingNodesFunction = (name: string, globalName: string): string =>
+const agreeingNodesFunction = (name: string, ask: string, globalName: string): string =>
   elixir`
     # After a heal, both holders reach every node until :global has merged its names.
     defp ${name} do
       name = ${globalName}
       holder = :global.whereis_name(name)
       nodes = [node() | Node.list()]
-      replies = :erpc.multicall(nodes, :global, :whereis_name, [name], 500)
+      replies = ${ask}(nodes, :global, :whereis_name, [name], 500)
       for {node, {:ok, ^holder}} <- Enum.zip(nodes, replies), do: node
     end`;
 

@@ -8,7 +8,7 @@ import { freshName } from '../../../lint/edits/names';
 import { isThisNode } from '../analysis/claims';
 import { isOrderComparisonWithSelf } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
-import { type ClusterSize, generateQuorumCheck } from './cluster-size';
+import { askEachFunction, type ClusterSize, generateQuorumCheck } from './cluster-size';
 
 /** Generated election code. The only variable that it reads is `state`. */
 export interface Election {
@@ -48,6 +48,7 @@ export function generateElection(
   const [pick, first, leads, never, afterwards] = prefersHigherNames(file, module)
     ? ['Enum.max', 'highest', '2', '0', 'min']
     : ['Enum.min', 'lowest', '0', '2', 'max'];
+  const ask = fresh('ask_each');
   const key = '{__MODULE__, :ballot}';
   const hasQuorum = quorum.call('[node() | voters]', 'cluster_size');
   const decision = hasTimeout
@@ -68,7 +69,7 @@ export function generateElection(
     # A leader needs replies from a majority to stay; any other node needs their votes.
     defp ${count}${parameters} do
       peers = Node.list()
-      replies = :erpc.multicall(peers, :persistent_term, :get, [${key}], 1_000)
+      replies = ${ask}(peers, :persistent_term, :get, [${key}], 1_000)
       ballots = for {{:ok, {claim, vote}}, peer} <- Enum.zip(replies, peers), do: {claim, peer, vote}
       {claim, vote} = :persistent_term.get(${key}, {${never}, nil})
       {best, winner, _vote} = ${pick}([{claim, node(), vote} | ballots])
@@ -76,6 +77,8 @@ export function generateElection(
       voters = for {_claim, peer, vote} <- ballots, best == ${leads} or vote == winner, do: peer
       ${decision}
     end
+
+    ${askEachFunction(ask)}
 
     ${quorum.definition}`;
   // If the module uses a `GenServer` timeout, periodic messages would keep resetting it. Followers then get no periodic check, and sleep

@@ -246,15 +246,19 @@ function sectionInTransactionCode(
   const bound = assignmentCode(name, transaction(body));
   if (deferral.tails.length > 0) return `${bound}\n\n${doBlock(`with {:ok, ${name}} <- ${name}`, deferral.after(name, name))}`;
   if (!isResultUsed(file, last)) return transaction(body);
+  const unwrap = `with {:ok, result} <- ${name}, do: result`;
   if (last.kind === 'call' && isRepoCall(last) && last.name === 'update' && !edits.some(({ range }) => contains(last.range, range))) {
     const code = codeOf(file, last.range);
-    const unwrapped = elixir`
+    // A violated constraint needs a rollback to keep its changeset, but a rollback would also abort a caller's transaction.
+    const nested = freshName(file, last, 'nested?');
+    const checked = elixir`
       ${last.piped && code.includes('\n') ? `${code}\n|> case` : `case ${code}`} do
-        {:ok, updated} -> updated
-        {:error, changeset} -> ${repo}rollback(changeset)
+        {:error, changeset} when not ${nested} -> ${repo}rollback(changeset)
+        result -> result
       end`;
-    if (section.statements.length === 1) return transaction(unwrapped);
-    return transaction(codeOf(file, section.range, [...edits, replaceCode(file, last.range, unwrapped)]));
+    const whole =
+      section.statements.length === 1 ? checked : codeOf(file, section.range, [...edits, replaceCode(file, last.range, checked)]);
+    return `${nested} = ${repo}in_transaction?()\n\n${assignmentCode(name, transaction(whole))}\n\n${unwrap}`;
   }
-  return `${bound}\n\nwith {:ok, result} <- ${name}, do: result`;
+  return `${bound}\n\n${unwrap}`;
 }
