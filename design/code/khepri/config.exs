@@ -10,3 +10,6 @@ khepri_dir =
 
 if Path.type(khepri_dir) != :absolute, do: raise("KHEPRI_DATA_DIR must be an absolute path")
 config :my_app, khepri_dir: khepri_dir
+
+# Whether a store of one member accepts writes. Set it in production only if there is one node.
+config :my_app, khepri_alone: config_env() in [:dev, :test]

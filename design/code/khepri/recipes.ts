@@ -14,7 +14,9 @@ const recipe: Recipe = {
   children: ['MyApp.Thing'],
   needs: ['khepri'],
   connectsNodes: true,
-  notes: ['In production, set `KHEPRI_DATA_DIR` to a persistent disk, and call `MyApp.Thing.join/1` once on each further member.'],
+  notes: [
+    'In production, set `KHEPRI_DATA_DIR` to a persistent disk, and call `MyApp.Thing.join/1` once on each further member. A store of one member accepts writes only with `khepri_alone: true`.',
+  ],
 };
 
-export const recipes: Recipes = { other: withDrill(recipe, drill, 'config :my_app, khepri_dir: "drill-khepri"') };
+export const recipes: Recipes = { other: withDrill(recipe, drill, 'config :my_app, khepri_dir: "drill-khepri", khepri_alone: false') };

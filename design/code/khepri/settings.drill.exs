@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -25,5 +25,17 @@ drill "no acknowledged write is lost or applied twice" do
       {:ok, list} = Thing.get(key)
       list || []
     end)
+  end
+end
+
+drill "a member that lost its disk accepts no write until it has joined again" do
+  steps timeout: "4m" do
+    first = node_name(:a)
+    for other <- [:b, :c], do: wait_until(on(other, Thing.join(first), timeout: "40s") == :ok)
+    wait_until(on(:a, Thing.put(:key, 1)) == :ok)
+    restart(:c, disk: :empty)
+    assert on(:c, Thing.put(:key, 2)) == {:error, :not_joined}
+    wait_until(on(:c, Thing.join(first), timeout: "40s") == :ok)
+    wait_until(on(:c, Thing.get(:key)) == {:ok, 1})
   end
 end

@@ -1,10 +1,12 @@
 # The signatures of Khepri 0.17.
 defmodule :khepri do
-  def start(directory) when is_list(directory), do: {:ok, :khepri}
+  def start(directory, :khepri, _timeout) when is_list(directory), do: {:ok, :khepri}
+  def fence(:khepri, _timeout), do: :ok
+  def is_empty(:khepri, %{timeout: _}), do: true
   def put(:khepri, [_ | _], _value, %{timeout: _}), do: :ok
   def get_or([_ | _], _default, options) when is_map(options), do: {:error, :noproc}
 end
 
 defmodule :khepri_cluster do
-  def join(node) when is_atom(node), do: :ok
+  def join(node, _timeout) when is_atom(node), do: :ok
 end

@@ -1,0 +1,44 @@
+version(5)
+
+alias Shop.Thing
+
+drill "members change without a lost write" do
+  steps timeout: "5m" do
+    [a, b, c] = Enum.map(nodes(), &node_name/1)
+    assert {:error, _not_started} = on(:a, Thing.get(:key))
+    on(:a, Thing.open())
+    assert on(:a, Thing.put(:key, 0)) == {:error, :not_joined}
+
+    # The only copy, as a store of one member has it.
+    assert on(:a, :khepri.put([:thing, "key"], 1)) == :ok
+    assert on(:a, Thing.join(b), timeout: "40s") == {:error, :has_data}
+    for other <- [:b, :c, :b], do: until_ok(other, :join, [a])
+    until_ok(:a, :join, [b])
+    assert on(:c, Thing.get(:key)) == {:ok, 1}
+
+    restart(:c, disk: :empty)
+    assert on(:c, Thing.put(:key, 0)) == {:error, :not_joined}
+    assert {:error, _reason} = on(:a, Thing.join(c))
+    until_ok(:c, :join, [a])
+    assert on(:c, Thing.put(:key, 1, 2)) == :ok
+    restart(:c)
+    wait_until(on(:c, Thing.get(:key)) == {:ok, 2})
+
+    kill(:a)
+    for _again <- 1..2, do: until_ok(:b, :remove, [a])
+    assert on(:b, :khepri_cluster.nodes()) == {:ok, [b, c]}
+  end
+end
+
+drill "a write returns on a full link" do
+  steps timeout: "3m" do
+    for other <- [:b, :c], do: until_ok(other, :join, [node_name(:a)])
+    until_ok(:c, :put, [:key, 1])
+    cut(:c, traffic: true)
+    assert {:error, _unknown} = on(:c, Thing.put(:key, 2), timeout: "25s")
+    assert on(:c, Thing.get(:key), timeout: "25s") in [{:ok, 1}, {:error, :timeout}]
+  end
+end
+
+def until_ok(node, function, arguments),
+  do: wait_until(on(node, apply(Thing, function, arguments), timeout: "40s") == :ok)
