@@ -12,10 +12,13 @@ defmodule MyApp.Thing do
   def of(node, timeout \\ 2_000) do
     here = System.os_time(:microsecond)
     sent = System.monotonic_time(:microsecond)
-    there = :erpc.call(node, System, :os_time, [:microsecond], timeout)
+    # A send on a full link blocks, whatever the call's timeout. So another local process sends.
+    call = [node, System, :os_time, [:microsecond], timeout]
+    there = :erpc.call(node(), :erpc, :call, call, timeout)
     half = div(System.monotonic_time(:microsecond) - sent, 2)
     {:ok, there - here - half, half}
   catch
     :error, {:erpc, reason} -> {:error, reason}
+    :error, {:exception, {:erpc, reason}, _stack} -> {:error, reason}
   end
 end

@@ -6,7 +6,8 @@ defmodule MyApp.Thing do
 
   The cluster size comes from configuration, never from `Node.list/0`, which would give each side
   of a partition its own majority. It counts replies, because `Node.list/0` keeps a silent node
-  for 45 to 75 seconds. While a node is silent, each check waits half a second.
+  for 45 to 75 seconds. While a node is silent, `status/0` waits half a second, and `run/1` only
+  until a majority has replied.
 
   This is a guard, not consensus: a node can be cut off right after the check.
   """
@@ -20,21 +21,33 @@ defmodule MyApp.Thing do
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @doc "How many nodes reply (including this one), how many must, and whether that is reached."
-  def status do
+  def status, do: check(:all)
+
+  defp check(wait_for) do
     nodes = Application.fetch_env!(:my_app, :cluster_nodes)
     connected = Enum.filter([node() | Node.list()], &(&1 in nodes))
-    replies = :erpc.multicall(connected, :erlang, :node, [], 500)
-    seen = for {:ok, node} <- replies, do: node
-    visible = length(seen)
     needed = div(length(nodes), 2) + 1
+    seen = Enum.take(replying(connected), if(wait_for == :all, do: length(nodes), else: needed))
+    visible = length(seen)
     %{visible: visible, needed: needed, missing: nodes -- seen, quorum?: visible >= needed}
+  end
+
+  # A send on a full link blocks, whatever the call's timeout. So each node gets a task.
+  defp replying(nodes) do
+    ask = &:erpc.multicall([&1], :erlang, :node, [], 500)
+    options = [timeout: 500, on_timeout: :kill_task, max_concurrency: length(nodes) + 1]
+
+    Stream.flat_map(Task.async_stream(nodes, ask, [ordered: false] ++ options), fn
+      {:ok, [{:ok, node}]} -> [node]
+      _no_reply -> []
+    end)
   end
 
   @doc """
   Runs the function: `{:ok, result}`, or `{:error, {:no_quorum, status}}` without running it.
   """
   def run(function) when is_function(function, 0) do
-    case status() do
+    case check(:majority) do
       %{quorum?: true} -> {:ok, function.()}
       status -> {:error, {:no_quorum, status}}
     end
