@@ -11,6 +11,15 @@ export function sourceDrafts(root: string): readonly Draft[] {
     .map((file) => readDraft(root, path.basename(file, '.snippet')));
 }
 
+/** Replaces each line `include: PART` or `include: PART as NAME` with the code of `PART.part`, which several snippets share. */
+function withParts(root: string, code: string): string {
+  return code.replace(/^( *)include: (\S+)(?: as (\S+))?\n/gm, (_, margin: string, part: string, name: string) =>
+    readFileSync(path.join(root, `snippets/source/${part}.part`), 'utf8')
+      .replaceAll('NAME', () => name)
+      .replace(/^(?=.)/gm, margin),
+  );
+}
+
 function readDraft(root: string, prefix: string): Draft {
   const file = `snippets/source/${prefix}.snippet`;
   const [header = '', ...paragraphs] = readFileSync(path.join(root, file), 'utf8').split('\n\n');
@@ -18,7 +27,7 @@ function readDraft(root: string, prefix: string): Draft {
   const [title, description, template] = [field('title'), field('description'), field('template')];
   if (!title || !description) throw new Error(`${file} needs a title and a description.`);
 
-  let code = template ? templateCode(root, template) : paragraphs.join('\n\n');
+  let code = template ? templateCode(root, template) : withParts(root, paragraphs.join('\n\n'));
   const [appended, name] = field('append')?.split(' as ') ?? [];
   if (appended) code += `\n${readDraft(root, appended).code.replace(/\$\{module\}/g, `$&.${name}`)}`;
   return {

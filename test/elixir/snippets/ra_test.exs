@@ -76,7 +76,7 @@ defmodule Snippets.RaTest do
 
     :ok = call(cluster, d, Application, :stop, [:ra])
     assert {:error, {:node_not_ready, _}} = store.(a, :add_member, [servers, d])
-    assert {:error, :already_has_log} = store.(a, :add_member, [servers, b])
+    assert :ok = store.(a, :add_member, [servers, b])
     assert members(cluster, a, :my_cluster) == [a, b, c]
 
     {:ok, _apps} = call(cluster, d, Application, :ensure_all_started, [:ra])
