@@ -1,4 +1,4 @@
-version(1)
+version(5)
 
 alias MyApp.Thing
 
@@ -20,5 +20,22 @@ drill "no acknowledged write is lost or applied twice" do
       {:ok, {_version, list}} = Thing.fetch(key)
       list || []
     end)
+  end
+end
+
+drill "a write survives the loss of a disk, and then a node behind full links" do
+  steps timeout: "5m" do
+    on(:a, Thing.Raft.form(), timeout: "2m")
+    wait_until(on(:a, Thing.put(1, "key", 0, :first)) == {:ok, 1})
+
+    emptied = node_name(:c)
+    restart(:c, disk: :empty)
+    wait_until(on(:b, Thing.Raft.replace(emptied), timeout: "2m") == :ok, timeout: "2m")
+
+    cut(:a, traffic: true, noticed: [:b, :c])
+    wait_until(on(:c, Thing.put(2, "key", 1, :second)) == {:ok, 2}, timeout: "1m")
+    assert on(:a, Thing.fetch("key"), timeout: "30s") == {:error, :unknown}
+    heal()
+    wait_until(on(:a, Thing.fetch("key")) == {:ok, {2, :second}}, timeout: "1m")
   end
 end
