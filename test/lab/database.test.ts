@@ -200,8 +200,9 @@ test('a Repo gets a scratch database when Ecto comes from ERL_LIBS, and not from
   });
   const lab = await openTestLab(project, { env: { ...env, ERL_LIBS: path.join(ecto, '_build/prod/lib') } });
   t.after(() => lab.close());
-  const [node] = await lab.boot(1);
-  assert.match(JSON.stringify(await node!.eval('Shop.Repo.query!("SELECT current_database()::text").rows')), /netsplit_/);
+  const nodes = await lab.boot(1);
+  await lab.start(nodes);
+  assert.match(JSON.stringify(await nodes[0]!.eval('Shop.Repo.query!("SELECT current_database()::text").rows')), /netsplit_/);
 });
 
 test("the project's own databases were never written to, dropped or connected to", async () => {

@@ -15,6 +15,7 @@ defmodule MyApp.Thing do
   """
 
   use Supervisor
+  require Logger
   alias MyApp.Thing.Candidate
 
   # On every node, `:handover` must exceed `:silence` and `:shutdown` together. Raise it first.
@@ -77,7 +78,6 @@ defmodule MyApp.Thing do
   defp query(sql) do
     Postgrex.query!(__MODULE__.Lock, sql, []).rows
   rescue
-    # Postgrex has logged the cause.
-    DBConnection.ConnectionError -> :disconnected
+    error -> Logger.warning("#{inspect(__MODULE__)} cannot lead: #{Exception.message(error)}")
   end
 end
