@@ -1,10 +1,13 @@
 defmodule CallbacksTest do
   use ExUnit.Case
 
-  def crash, do: Task.await(Task.async(fn -> exit(:crash) end))
+  def crash, do: Task.await(Task.async(fn -> exit(:shutdown) end))
 
   test "a load that hangs frees its key" do
-    catch_exit(Shop.Cache.get(:hung, 0, {Process, :sleep, [:infinity]}))
+    {:ok, owner} = Shop.Cache.get(:hung, 0, {:erlang, :self, []})
+    monitor = Process.monitor(owner)
+    spawn(Shop.Cache, :get, [:hung, 0, {Process, :sleep, [:infinity]}])
+    assert_receive {:DOWN, ^monitor, _, _, :killed}
     assert Shop.Cache.get(:hung, 0, {Kernel, :abs, [1]}) == {:ok, 1}
   end
 
