@@ -38,7 +38,7 @@ function writeGeneratedCode(): readonly string[] {
   );
   const others = elixirFiles(templates).flatMap((name) => {
     const { text } = readSource(templates, name);
-    const folderName = /\.exs$/.test(name) ? (/test/.test(name) ? 'test' : 'config') : 'lib';
+    const folderName = /\.exs$/.test(name) ? (/test|^partition/.test(name) ? 'test' : 'config') : 'lib';
     return known.has(text)
       ? []
       : [

@@ -43,6 +43,7 @@ export async function createProject(one: Case): Promise<Project> {
   const applications = new Set(['logger', 'crypto', ...(one.applications ?? [])]);
   const root = writeProject({
     'mix.exs': mixFile(['logger']),
+    'priv/repo/migrations/.keep': '',
     'config/runtime.exs': 'import Config\n',
     'lib/shop/application.ex': applicationFile(one.children ?? []),
     'test/test_helper.exs': 'ExUnit.start(timeout: 180_000, assert_receive_timeout: 30_000, capture_log: true)\n',
