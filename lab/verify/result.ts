@@ -77,6 +77,8 @@ export interface SuiteResult {
   readonly blocked?: readonly string[];
   /** The ids of the failed tests that passed in a rerun. Undefined until the reruns have finished. */
   readonly flaky?: readonly string[];
+  /** The ids of the tests that failed in a rerun in which the fence blocked nothing. */
+  readonly failedUnblocked?: readonly string[];
 }
 
 export interface VersionResults {

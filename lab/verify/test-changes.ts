@@ -19,7 +19,7 @@ export function testChanges(before: SuiteResult | undefined, after: SuiteResult 
   const flaky = after.results.filter(({ id }) => after.flaky?.includes(id));
   const failed = after.results.filter((test) => !test.passed && !flaky.includes(test));
   // The fence can explain a test that fails in both versions. It can explain a new failure only if it blocked more than before.
-  const fenced = failed.filter(({ id }) => (former.get(id) === false ? blocked : isNewlyBlocked));
+  const fenced = failed.filter(({ id }) => !after.failedUnblocked?.includes(id) && (former.get(id) === false ? blocked : isNewlyBlocked));
   const failing = (was: boolean | undefined) => failed.filter((test) => former.get(test.id) === was && !fenced.includes(test));
   const wasRerun = after.flaky !== undefined;
   const { gone, replaced } = missingTests(before, after);
@@ -43,8 +43,10 @@ export function testChanges(before: SuiteResult | undefined, after: SuiteResult 
 
 const unknown = (...lines: readonly string[]): VerdictReason => ({ kind: 'unknown', message: lines.join('\n') });
 
+/** Ignores the numbers in targets, because tests make up ports and node names for each run. */
 function hasMoreBlocks(before: SuiteResult, after: SuiteResult): boolean {
-  const count = ({ blocked = [] }: SuiteResult, target: string) => blocked.filter((each) => each === target).length;
+  const shapeOf = (target: string) => target.replace(/\d+/g, '');
+  const count = ({ blocked = [] }: SuiteResult, target: string) => blocked.filter((each) => shapeOf(each) === shapeOf(target)).length;
   return [...new Set(after.blocked)].some((target) => count(after, target) > count(before, target));
 }
 

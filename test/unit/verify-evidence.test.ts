@@ -38,6 +38,8 @@ const cases: readonly (readonly [string, SuiteResult, SuiteResult, RegExp])[] = 
   ['a newly blocked test', suite(mixed), suite({ buys: false }, curl), /^Inconclusive: `--offline` may have broken 1 test\.$/],
   ['a test blocked in both versions', suite(mixed, curl), suite(mixed, curl), /^Inconclusive: `--offline`/],
   ['a broken test beside a blocked one', suite(mixed, curl), suite({ buys: false, broken: false }, curl), /^Worse/],
+  ['a block of a made-up name', suite(mixed, { blocked: ['node_7'] }), suite({ buys: false }, { blocked: ['node_42'] }), /^Worse/],
+  ['a test that also fails unblocked', suite(mixed), suite({ buys: false }, { ...curl, failedUnblocked: ['Shop buys'] }), /^Worse/],
   ['a block that breaks no test', suite({ buys: true }, curl), suite({ buys: true }, curl), /^Fixed/],
   ['a suite that always failed', suite({ buys: false }), suite({ buys: false }), /^Inconclusive: every test fails/],
   ['a flaky test', suite(mixed), suite({ buys: false }, { flaky: ['Shop buys'] }), /^Fixed.*, but Shop buys is flaky\.$/],
@@ -76,6 +78,21 @@ test('a newly failing test is flaky only if it passes where it has also failed',
   assert.deepEqual(await rerun((count) => count === 4), [['Shop buys'], 4]);
   assert.deepEqual(await rerun(() => true), [['Shop buys'], 2]);
   assert.deepEqual(await rerun((_count, isAlone) => isAlone), [[], 4]);
+});
+
+test('beside a broken test, a flaky one does not rerun the whole suite', async () => {
+  const other = { id: 'Other', passed: true, path: 'other_test.exs', line: 1 };
+  const selections: (readonly string[])[] = [];
+  const result = await rerunNewFailures(
+    suite({}),
+    { results: [...suite({ buys: false, slow: false }).results, other] },
+    async (selection) => {
+      selections.push(selection);
+      return suite({ buys: false, slow: true });
+    },
+  );
+  assert.deepEqual([result.flaky, result.failedUnblocked], [['Shop slow'], ['Shop buys']]);
+  assert.deepEqual(selections.slice(1), Array(3).fill(['--only', 'test:buys', 'shop_test.exs']));
 });
 
 test('documents, backups and redirected output are not sources', () => {
