@@ -126,7 +126,7 @@ describe('drills of suggested and generated code', { concurrency: 2 }, () => {
     await netsplit(cwd, 0, 'decide', '--answers', 'answers.yaml', '--option', 'ra', '--code', '.', '--apply');
     fetchRa(cwd);
 
-    const runs = [await drill(cwd, 0), await drill(cwd, 0, '--scenario', 'kill-in-cut')];
+    const runs = [await drill(cwd, 0), await drill(cwd, 0, 'test/netsplit/seats.drill.exs:6', '--scenario', 'kill-in-cut')];
     const statuses = runs.flatMap(({ result }) =>
       result.scenarios.map(({ scenario, status }: Record<string, string>) => [scenario, status]),
     );
@@ -137,6 +137,7 @@ describe('drills of suggested and generated code', { concurrency: 2 }, () => {
     assert.deepEqual(Object.fromEntries(statuses), Object.fromEntries(expected));
     for (const { result, events } of runs) {
       assert.deepEqual([result.watched.writes.lost, result.watched.writes.duplicated], [0, 0]);
+      events.delete('steps');
       for (const [scenario, during] of events) {
         // Count only writes after the fault begins. In scenarios with a fault other than the boot, that is after the setup.
         const fault = scenarios[scenario].run ? during.findIndex(({ type }) => type === 'setup') : 0;

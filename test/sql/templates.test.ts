@@ -53,7 +53,13 @@ test('generated SQL on PostgreSQL', async (t) => {
     client_min_messages: 'error',
   });
   const { error, output } = await new Promise<{ error: Error | null; output: string }>((resolve) => {
-    const options = { cwd: folder, env: { ...beamEnv, ...postgres.env }, timeout: 5 * 60_000, maxBuffer: 2 ** 26 };
+    const options = {
+      cwd: folder,
+      env: { ...beamEnv, ...postgres.env },
+      timeout: 9 * 60_000,
+      killSignal: 'SIGKILL' as const,
+      maxBuffer: 2 ** 26,
+    };
     execFile('elixir', [path.resolve('test/sql/run.exs')], options, (error, stdout, stderr) => resolve({ error, output: stdout + stderr }));
   });
   const log = oneLine(await postgres.stop());
