@@ -15,7 +15,7 @@ const recipe: Recipe = {
   needs: ['khepri'],
   connectsNodes: true,
   notes: [
-    'In production, set `KHEPRI_DATA_DIR` to a persistent disk, and call `MyApp.Thing.join/1` once on each further member. A store of one member accepts writes only with `khepri_alone: true`.',
+    'In production, set `KHEPRI_DATA_DIR` to a persistent disk, call `MyApp.Thing.form()` once on the first member, and `MyApp.Thing.join/1` once on each further member. A store of one member accepts writes only with `khepri_alone: true`.',
   ],
 };
 

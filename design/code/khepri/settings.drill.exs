@@ -8,6 +8,8 @@ drill "no acknowledged write is lost or applied twice" do
   scenarios([:cut, :kill, :freeze, :rolling])
 
   setup do
+    :ok = Thing.form()
+
     for other <- Node.list() do
       :ok = :erpc.call(other, Thing, :join, [node()], 30_000)
     end
@@ -31,6 +33,7 @@ end
 drill "a member that lost its disk accepts no write until it has joined again" do
   steps timeout: "4m" do
     first = node_name(:a)
+    wait_until(on(:a, Thing.form()) == :ok)
     for other <- [:b, :c], do: wait_until(on(other, Thing.join(first), timeout: "40s") == :ok)
     wait_until(on(:a, Thing.put(:key, 1)) == :ok)
     restart(:c, disk: :empty)

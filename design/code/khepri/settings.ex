@@ -3,11 +3,10 @@ defmodule MyApp.Thing do
   Values on three or five nodes with Khepri: writes need a majority, and each member reads from
   local memory. These nodes need stable names and persistent disks, as in a StatefulSet.
 
-  Call `join/1` on each additional member, with the name of the first. A member that has lost its
+  Call `form/0` on the first member, and `join/1` on each of the others. A member that has lost its
   disk stays out until you call `join/1` on it again, with the name of a member that has the data.
 
-  A write that returns an error may still have been applied. That includes a mismatch from
-  `put/3`, because Khepri repeats a write when the leader goes down.
+  A write that returns an error may still have been applied.
   """
 
   # By default Khepri waits forever for a majority.
@@ -22,9 +21,9 @@ defmodule MyApp.Thing do
     if has_log? or alone?(), do: with({:ok, _store} <- open(), do: :ignore), else: :ignore
   end
 
-  @doc false
-  @spec open() :: {:ok, atom} | {:error, term}
-  def open, do: :khepri.start(directory(), :khepri, @timeout)
+  @doc "Starts a new store. Call it only once, on the first member, and never after a lost disk."
+  @spec form() :: :ok | {:error, term}
+  def form, do: with({:ok, _store} <- open(), do: :ok)
 
   @doc """
   Joins the store of another node. It is safe to repeat. It returns `{:error, :has_data}` where it
@@ -66,12 +65,15 @@ defmodule MyApp.Thing do
     :khepri.get_or([:thing, to_string(key)], nil, options)
   end
 
+  # Khepri sends a write again when it loses the leader, and deduplicates only transactions.
   defp write(key, value) do
-    path = [:thing, key]
+    args = [[:thing, key], :khepri_payload.data(value)]
+    options = %{timeout: @timeout}
 
     within(@timeout, fn ->
       with :ok <- if(alone?(), do: :ok, else: joined()),
-           do: :khepri.put(:khepri, path, value, %{timeout: @timeout})
+           {:ok, result} <- :khepri.transaction(:khepri, &:khepri_tx.put/2, args, :rw, options),
+           do: result
     end)
   end
 
@@ -84,9 +86,6 @@ defmodule MyApp.Thing do
   end
 
   defp enter(node) do
-    # The first join also starts the first member.
-    _opened = :rpc.call(node, __MODULE__, :open, [], @timeout)
-
     with :ok <- drop(node(), node),
          {:ok, _store} <- open(),
          # A join that was interrupted leaves this store without a leader.
@@ -125,6 +124,7 @@ defmodule MyApp.Thing do
     end
   end
 
+  defp open, do: :khepri.start(directory(), :khepri, @timeout)
   defp directory, do: String.to_charlist(Application.fetch_env!(:my_app, :khepri_dir))
   defp alone?, do: Application.get_env(:my_app, :khepri_alone, false)
 end

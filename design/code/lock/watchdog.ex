@@ -5,6 +5,9 @@ defmodule MyApp.Thing.Watchdog do
   A lease `:lasts` for some milliseconds from the monotonic time at which it was `:asked` for, so
   a slow reply does not extend it. Its optional `:renew` is called ten times in that period.
   `:ok` starts a new period, `:unknown` does not, and `:lost` or an exception kills the work.
+
+  The linked processes that the work has started, such as tasks, are killed with it, and also when
+  it raises, throws or exits. If something else kills the work, they get only its exit signal.
   """
 
   @type lease :: %{optional(:renew) => function, asked: integer, lasts: non_neg_integer}
@@ -46,25 +49,53 @@ defmodule MyApp.Thing.Watchdog do
 
   defp watched(lease, work, owner) do
     worker = self()
-    watchdog = spawn(fn -> watch(lease, worker, owner) end)
+    earlier = links(worker)
+    watchdog = spawn(fn -> watch(lease, worker, owner, earlier) end)
 
     try do
       work.()
+    catch
+      kind, reason ->
+        kill(descendants(worker, earlier))
+        :erlang.raise(kind, reason, __STACKTRACE__)
     after
       # Once it is down, it cannot kill a caller that has moved on.
-      Process.exit(watchdog, :kill)
-      await_exit(Process.monitor(watchdog))
+      kill([watchdog])
     end
   end
 
-  defp watch(lease, worker, owner) do
+  defp watch(lease, worker, owner, earlier) do
     watchdog = self()
     Process.flag(:trap_exit, true)
     Enum.each([worker, owner], &Process.monitor/1)
     if lease[:renew], do: spawn_link(fn -> renew(lease, watchdog) end)
     await_loss(lease)
+    started = descendants(worker, earlier)
     Process.exit(worker, :kill)
+    kill(started)
     exit(:shutdown)
+  end
+
+  defp kill(pids) do
+    Enum.each(pids, &Process.unlink/1)
+    Enum.each(pids, &Process.exit(&1, :kill))
+    Enum.each(pids, &await_exit(Process.monitor(&1)))
+  end
+
+  defp descendants(pid, except) do
+    children = Enum.filter(links(pid) -- except, &started_by?(&1, pid))
+    children ++ Enum.flat_map(children, &descendants(&1, []))
+  end
+
+  # The parent of a supervised task is its supervisor.
+  defp started_by?(child, pid) do
+    info = Process.info(child, [:parent, :dictionary])
+    info[:parent] == pid or match?([^pid | _], info[:dictionary][:"$callers"])
+  end
+
+  defp links(pid) do
+    {:links, links} = Process.info(pid, :links) || {:links, []}
+    Enum.filter(links, &(is_pid(&1) and node(&1) == node()))
   end
 
   defp await_loss(lease) do

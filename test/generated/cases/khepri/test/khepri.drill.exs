@@ -6,7 +6,10 @@ drill "members change without a lost write" do
   steps timeout: "5m" do
     [a, b, c] = Enum.map(nodes(), &node_name/1)
     assert {:error, _not_started} = on(:a, Thing.get(:key))
-    on(:a, Thing.open())
+
+    # An empty node may be a member that lost its disk: a join must not start a second store there.
+    assert on(:c, Thing.join(a), timeout: "40s") == {:error, :noproc}
+    for name <- [:a, :b], do: until_ok(name, :form, [])
     assert on(:a, Thing.put(:key, 0)) == {:error, :not_joined}
 
     # The only copy, as a store of one member has it.
@@ -21,6 +24,9 @@ drill "members change without a lost write" do
     assert {:error, _reason} = on(:a, Thing.join(c))
     until_ok(:c, :join, [a])
     assert on(:c, Thing.put(:key, 1, 2)) == :ok
+    assert {:error, {:khepri, :mismatching_node, _}} = on(:c, Thing.put(:key, 1, 3))
+    until_ok(:c, :put, [:record, {:p_data, 1}])
+    assert on(:c, Thing.get(:record)) == {:ok, {:p_data, 1}}
     restart(:c)
     wait_until(on(:c, Thing.get(:key)) == {:ok, 2})
 
@@ -32,6 +38,7 @@ end
 
 drill "a write returns on a full link" do
   steps timeout: "3m" do
+    until_ok(:a, :form, [])
     for other <- [:b, :c], do: until_ok(other, :join, [node_name(:a)])
     until_ok(:c, :put, [:key, 1])
     cut(:c, traffic: true)

@@ -9,13 +9,13 @@ defmodule ServersTest do
   end
 
   test "work ends when its session, key or lease is gone" do
-    holders = for lock <- [Shop.Long, Shop.Redis, Shop.Etcd], do: hold(lock, "gone")
+    holders = for lock <- [Shop.Long, Shop.Redis, Shop.Etcd], do: hold(lock, "gone", &stubborn/0)
     Repo.query!("SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory'")
     Redix.command!(Shop.Redix, ["SET", "redis:lock:gone", "next holder"])
     {:ok, %{leases: leases}} = :eetcd_lease.leases(:operator)
     for %{ID: lease} <- leases, do: :eetcd_lease.revoke(:operator, lease)
 
-    for holder <- holders, do: assert_ends(holder.worker)
+    for holder <- holders, pid <- [holder.worker, holder.first], do: assert_ends(pid)
     assert_receive {:returned, {:error, :lost}}
     assert Redix.command!(Shop.Redix, ["GET", "redis:lock:gone"]) == "next holder"
   end

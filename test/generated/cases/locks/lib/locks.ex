@@ -38,6 +38,20 @@ defmodule Locks do
     %{caller: caller, worker: worker, first: result}
   end
 
+  @doc "Starts a linked process that ignores exit signals."
+  def stubborn do
+    parent = self()
+
+    pid =
+      spawn_link(fn ->
+        Process.flag(:trap_exit, true)
+        send(parent, {:traps, self()})
+        Process.sleep(:infinity)
+      end)
+
+    receive do: ({:traps, ^pid} -> pid)
+  end
+
   def assert_ends(pid) do
     monitor = Process.monitor(pid)
     assert_receive {:DOWN, ^monitor, _, _, _}

@@ -29,6 +29,22 @@ for lock <- Application.fetch_env!(:shop, :locks) do
       refute_received _any
     end
 
+    if Code.ensure_loaded?(Module.concat(lock, Watchdog)) do
+      test "failed work leaves no task, and its caller keeps its own processes" do
+        {:ok, supervisor} = Task.Supervisor.start_link()
+
+        work = fn ->
+          task = Task.Supervisor.async(supervisor, Process, :sleep, [:infinity])
+          raise KeyError, term: [task.pid, stubborn()]
+        end
+
+        error = assert_raise KeyError, fn -> run(@lock, "tasks", work) end
+        refute Enum.any?(error.term, &Process.alive?/1)
+        assert Process.alive?(supervisor)
+        assert Process.info(self(), :trap_exit) == {:trap_exit, false}
+      end
+    end
+
     # The ring runs the work in the key's process, which keeps the key until the work ends.
     if lock != Shop.Ring do
       test "a key is still held inside the work for another key" do

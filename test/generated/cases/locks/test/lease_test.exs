@@ -32,4 +32,27 @@ defmodule LeaseTest do
       assert Watchdog.run_isolated(lease, &hang/0) == {:error, :lost}
     end
   end
+
+  test "killed work takes along the processes that it started, and no others" do
+    {test, owner, foreign} = {self(), spawn(&hang/0), stubborn()}
+
+    spawn(fn ->
+      earlier = stubborn()
+
+      work = fn ->
+        Process.link(foreign)
+        {:ok, child} = Agent.start_link(&stubborn/0)
+        send(test, {:started, earlier, Agent.get(child, & &1)})
+        hang()
+      end
+
+      Watchdog.run(%{asked: now(), lasts: 600_000}, work, owner)
+    end)
+
+    assert_receive {:started, earlier, grandchild}
+    Process.exit(owner, :kill)
+    assert_ends(grandchild)
+    assert Process.alive?(earlier)
+    assert Process.alive?(foreign)
+  end
 end
