@@ -8,7 +8,10 @@ defmodule MyApp.Thing.Heal do
   serves nothing until it has such a copy. If all wait, one that a majority vouches for loads first.
 
   Where that is not safe, it logs an error and waits for `load_from/1`. It also starts a stopped
-  Mnesia, so stop this process before maintenance.
+  Mnesia that has a schema on disk, so stop this process before maintenance.
+
+  On a node that lost its disk, Mnesia must stay stopped until another replica has loaded the
+  tables. Otherwise it can load its empty copies, which then replace all others.
   """
 
   use GenServer
@@ -39,9 +42,17 @@ defmodule MyApp.Thing.Heal do
     if shared == [], do: {:error, :not_a_replica}, else: result
   end
 
+  @doc false
+  @spec stored?(node, atom) :: boolean
+  def stored?(node, table) do
+    dir = :erpc.call(node, :mnesia, :system_info, [:directory], @timeout)
+    files = for type <- ["DCD", "DAT"], do: Path.join(dir, "#{table}.#{type}")
+    Enum.any?(files, &:erpc.call(node, File, :exists?, [&1], @timeout))
+  end
+
   @impl true
   def init(nil) do
-    :ok = :mnesia.start()
+    if :mnesia.system_info(:use_dir), do: :ok = :mnesia.start()
     send(self(), :tick)
     {:ok, :ok}
   end
@@ -64,7 +75,14 @@ defmodule MyApp.Thing.Heal do
   end
 
   defp check do
-    if :mnesia.system_info(:is_running) == :no, do: :mnesia.start()
+    cond do
+      :mnesia.system_info(:is_running) != :no -> check_tables()
+      :mnesia.system_info(:use_dir) -> :mnesia.start() && check_tables()
+      true -> "has no data here, and stays stopped until you form or join the cluster."
+    end
+  end
+
+  defp check_tables do
     :mnesia.subscribe(:system)
     strangers = :mnesia.system_info(:db_nodes) -- active(:schema)
     for node <- strangers -- Node.list(), do: spawn(Node, :connect, [node])
@@ -103,6 +121,9 @@ defmodule MyApp.Thing.Heal do
   defp restart, do: with(:stopped <- :mnesia.stop(), do: :mnesia.start())
 
   defp maintain(table) do
+    if masters(table) == [] and not stored?(node(), table),
+      do: :mnesia.set_master_nodes(table, replicas(table) -- [node()])
+
     if active(table) == [] and List.first(vouched_for(table)) == node(),
       do: :mnesia.force_load_table(table)
 
@@ -116,6 +137,7 @@ defmodule MyApp.Thing.Heal do
   # A majority has recorded each confirmed write, so these replicas have missed none.
   defp vouched_for(table) do
     votes = ask(active(:schema), :table_info, [table, :master_nodes])
+    votes = Map.filter(votes, fn {node, _its} -> stored?(node, table) end)
 
     for candidate <- Enum.sort(Map.keys(votes)),
         voters = for({node, [_ | _] = its} <- votes, candidate in [node | its], do: node),

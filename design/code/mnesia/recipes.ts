@@ -22,6 +22,7 @@ const recipe: Recipe = {
   connectsNodes: true,
   notes: [
     'For production, put the names of your nodes into config/runtime.exs, set `MNESIA_DIR` to a persistent disk, and call `MyApp.Thing.form()` once when all of them run.',
+    'Unless a dependency starts Mnesia, move `:mnesia` to `included_applications` in mix.exs, so that it never starts by itself on a node that lost its disk.',
   ],
   needs: [],
 };

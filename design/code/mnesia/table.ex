@@ -5,6 +5,9 @@ defmodule MyApp.Thing do
   These nodes need stable names and persistent disks, as in a StatefulSet. Call `form/0` only
   once, on one node, when all are running. List `:mnesia` under `extra_applications`.
   Add this module to the supervision tree, and `MyApp.Thing.Heal` after it.
+
+  Unless a dependency starts Mnesia, move it to `included_applications`. Otherwise it runs before
+  this module, and replicas that boot just then can take the empty copy of a node with a new disk.
   """
 
   @table :thing
@@ -17,21 +20,39 @@ defmodule MyApp.Thing do
   def start do
     # Without this setting, Mnesia would keep its data in the working directory.
     Application.fetch_env!(:mnesia, :dir)
+    nodes = Application.fetch_env!(:my_app, :mnesia_nodes)
 
-    if Application.fetch_env!(:my_app, :mnesia_nodes) == [node()] do
+    if nodes == [node()] do
+      :ok = :mnesia.start()
       _ok_or_formed_before = form()
       :ok = :mnesia.wait_for_tables([@table], 60_000)
+    else
+      if not stored?(node()), do: stay_out(nodes -- [node()])
     end
 
     :ignore
   end
 
-  @doc "Creates the schema and the table on the configured nodes: `:ok` or `{:error, reason}`."
+  # A replica that boots joins any running Mnesia, whose empty copy could then replace the table.
+  defp stay_out(others) do
+    running? = :mnesia.system_info(:is_running) == :yes
+    if running? and :mnesia.system_info(:tables) == [:schema], do: :mnesia.stop()
+    # For a node that has the schema already.
+    :mnesia.set_master_nodes(@table, others)
+  end
+
+  @doc """
+  Creates the schema and the table on the configured nodes: `:ok` or `{:error, reason}`.
+
+  Call it again after a node has lost its disk: it reports that the table exists, and copies it.
+  Until another node has loaded the table, it returns `{:error, :not_loaded}`.
+  """
   def form do
     nodes = Application.fetch_env!(:my_app, :mnesia_nodes)
     options = [attributes: [:key, :value], disc_copies: nodes, majority: true]
 
-    with [{:ok, :ok}] <- Enum.uniq(:erpc.multicall(nodes, :mnesia, :start, [], 30_000)),
+    with :ok <- new_or_loaded(nodes),
+         [{:ok, :ok}] <- Enum.uniq(:erpc.multicall(nodes, :mnesia, :start, [], 30_000)),
          {:ok, _joined} <- :mnesia.change_config(:extra_db_nodes, nodes -- [node()]),
          # Mnesia starts with its schema in memory. If this fails, so does the next step.
          Enum.each(nodes, &:mnesia.change_table_copy_type(:schema, &1, :disc_copies)),
@@ -43,6 +64,17 @@ defmodule MyApp.Thing do
       _not_everywhere -> {:error, :mnesia_not_started}
     end
   end
+
+  defp new_or_loaded(nodes) do
+    holders = Enum.filter(nodes, &stored?/1)
+    sources = :erpc.multicall(holders, :mnesia, :table_info, [@table, :where_to_read], @timeout)
+    loaded? = Enum.any?(holders, &({:ok, &1} in sources))
+    if holders == [] or loaded?, do: :ok, else: {:error, :not_loaded}
+  catch
+    _kind, _unreachable -> {:error, :mnesia_not_started}
+  end
+
+  defp stored?(node), do: __MODULE__.Heal.stored?(node, @table)
 
   @doc """
   Changes a value: `{:ok, value}`, or `{:error, {:no_majority, table}}` on the minority side.

@@ -26,6 +26,20 @@ drill "a cluster of the released code upgrades, and then outlasts overlapping fa
     wait_until(on(:c, Thing.update(:late, & &1)) == {:ok, true}, timeout: "60s")
     restart(:b)
     await(nodes(), [:late | written])
+
+    # Only b keeps the last write. All three are back before a's Heal acts.
+    kill(:c)
+    put(:a, :last)
+    kill([:a, :b])
+    restart(:a, disk: :empty)
+    on(:a, :sys.suspend(Thing.Heal))
+    restart(:c)
+    assert on(:a, Thing.form(), timeout: "60s") == {:error, :mnesia_not_started}
+    restart(:b)
+    await([:b, :c], [:last | written])
+    on(:a, :sys.resume(Thing.Heal))
+    assert on(:a, Thing.form(), timeout: "60s") == {:error, {:already_exists, :thing}}
+    await(nodes(), [:last | written])
   end
 end
 
