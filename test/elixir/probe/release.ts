@@ -34,6 +34,7 @@ export async function buildRelease() {
 
   const environment = (name: string, flags = '') => ({
     ...process.env,
+    PATH: raEnv.PATH,
     RELEASE_DISTRIBUTION: 'name',
     RELEASE_NODE: nodeName(name),
     RELEASE_COOKIE: cookie,
