@@ -40,7 +40,7 @@ for (const eol of ['\n', '\r\n'])
 test('--apply writes nothing where a module of that name exists, or one file cannot be written', async (t) => {
   for (const [file, message] of [
     ['lib/shop/inventory.ex', /nothing was written: lib\/shop\/inventory\.ex already exists/],
-    ['test/support', /cannot be written/],
+    ['test/netsplit', /cannot be written/],
   ] as const) {
     const cwd = directory(t, { ...project, [file]: 'mine' });
     const entries = () => readdirSync(cwd, { recursive: true }).sort();
