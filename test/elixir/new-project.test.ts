@@ -87,7 +87,8 @@ test('decide --code --apply generates an inventory whose drill passes a cut of f
     assert :ok = Seats.deliver("d", :seat, 10)
     assert {:error, :id_reused} = Seats.deliver("d", :seat, 20)
     assert_raise FunctionClauseError, fn -> Seats.reserve("a", :seat, "1") end
-    assert {:error, :not_reserved} = Seats.release("a")
+    assert :ok = Seats.release("early")
+    assert {:error, :released} = Seats.reserve("early", :seat, 1)
     assert :ok = Seats.reserve("a", :seat, 1)
     assert {:error, {:already_reserved, 1}} = Seats.reserve("a", :seat, 50)
     for _ <- 1..2, do: assert(:ok = Seats.release("a"))
