@@ -70,8 +70,8 @@ test('the saved plan has implementation steps for the chosen option', async () =
   assertMentions(section(await orders(), /implementation/i), /^2\. /m, /sync|neighbour/i);
 });
 
-test('the saved plan tests a partition with `mix test` and with iptables', async () => {
-  for (const text of await Promise.all([berths(), orders()])) assertMentions(section(text, /testing/i), /mix test/, /iptables/);
+test('the saved plan tests a partition with a drill and with iptables', async () => {
+  for (const text of await Promise.all([berths(), orders()])) assertMentions(section(text, /testing/i), /netsplit drill/, /iptables/);
 });
 
 test('the saved plan lists what to monitor and when to alert', async () => {
