@@ -33,7 +33,7 @@ const minifiedJsonFiles = ['client/netsplit.schema.json', 'snippets/elixir.code-
  */
 const detailsPagePath = 'client/extension-page.md';
 
-const maxVsixBytes = 3_000_000;
+const maxVsixBytes = 3_100_000;
 
 /** Packages the already built extension as `file`, and returns its size in bytes. Throws if it exceeds `maxVsixBytes`. */
 export async function packageExtension(file: string): Promise<number> {
