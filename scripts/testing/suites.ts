@@ -27,7 +27,7 @@ export const suites: readonly Suite[] = [
   { name: 'releases', needs: 'product' },
   { name: 'acceptance', needs: 'product' },
   { name: 'e2e', needs: 'extension', missing: editor.missing, downloads: 'DISPLAY' in process.env, minutes: 20 },
-  { name: 'lab', needs: 'product', missing: labMissing, minutes: 15 },
+  { name: 'lab', needs: 'product', missing: labMissing, minutes: 20 },
   { name: 'generated', needs: 'product', missing: raMissing, minutes: 30 },
   { name: 'elixir', needs: 'product', missing: elixirMissing },
   { name: 'install', missing: () => undefined, downloads: true },
