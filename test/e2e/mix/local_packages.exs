@@ -7,9 +7,12 @@ defmodule LocalPackages do
 
   @behaviour Mix.SCM
 
+  # Looked up before Mix prunes the code path.
+  @ra to_string(:code.lib_dir(:ra))
+
   # It is built already: the command `true` does nothing, and Mix then links its `ebin`.
   def accepts_options(:ra, options),
-    do: Keyword.merge(options, dest: to_string(:code.lib_dir(:ra)), compile: "true")
+    do: Keyword.merge(options, dest: @ra, compile: "true")
 
   def accepts_options(:delta_crdt, options),
     do: Keyword.put(options, :dest, Path.join(__DIR__, "delta_crdt"))
