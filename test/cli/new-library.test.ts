@@ -10,7 +10,7 @@ import { directory, fixture, netsplit, read } from './netsplit';
 
 test('one new file makes a library known to the rules, the review and the hover', async (t) => {
   const copy = directory(t, {});
-  for (const part of 'cli client core design docs doctor host lab scripts server snippets test/corpus test/proofs .gitignore biome.json package.json tsconfig.json'.split(
+  for (const part of 'cli client core design docs doctor host lab scripts server snippets test/corpus test/elixir/code test/generated test/sql test/proofs .gitignore biome.json package.json tsconfig.json'.split(
     ' ',
   ))
     cpSync(part, path.join(copy, part), { recursive: true });

@@ -136,12 +136,18 @@ test('a question answered `unknown` is not asked again, and is listed as an assu
 
 /** Answers, each with a pattern for the technologies that it rules out. */
 const ruledOut: readonly (readonly [Situation, RegExp])[] = [
-  [{ network: 'none' }, /Phoenix\.PubSub(?!\.Redis|` over Redis|` with `adapter)|DeltaCrdt|Node\.list|:global\.|:ra\b|:nodeup|:erpc/],
+  [
+    { network: 'none' },
+    /Phoenix\.PubSub(?!\.Redis|` over Redis|` with `adapter)|DeltaCrdt|Node\.list|:global\.|:ra\b|:nodeup|:erpc(?:\.|, :ca)/,
+  ],
   [{ disks: false }, /StatefulSet|disks? that stays?/],
   [{ runs: ['embedded'] }, /Postgres|[Dd]atabase|\bRepo\b|Redis|Kafka|etcd/],
   [{ runs: ['kafka'] }, /\bRepo\b|outbox/],
   [{ runs: ['store'] }, /\bRepo\b|\bUPDATE\b/],
 ];
+
+/** In code, a call on this node only sets a deadline, and `outbox` is a queue in memory. */
+const localUses = /:erpc\.call\(node\(\)|outbox/g;
 
 test('no summary, step or code uses a technology that an answer rules out, for up to three answers', () => {
   const nothingKnown = { dependencies: [], files: new Map<string, string>() };
@@ -161,7 +167,7 @@ test('no summary, step or code uses a technology that an answer rules out, for u
       // Skip decisions that explicitly recommend adding a missing service.
       if (/You would have to run/.test(decision.recommended.why)) continue;
       if (!fitsWell(decision)) continue;
-      const texts = [sentence, ...steps, ...codeForDecision(decision, nothingKnown).files.map(({ text }) => text)];
+      const texts = [sentence, ...steps, ...codeForDecision(decision, nothingKnown).files.map(({ text }) => text.replace(localUses, ''))];
       for (const [given, names] of out)
         for (const text of texts) {
           // Ignore `forward`: it calls another node only if connected, and otherwise returns the owner.

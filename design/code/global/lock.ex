@@ -10,7 +10,7 @@ defmodule MyApp.Thing do
   While a connected node is silent, `run/2` blocks until that node is declared down: about a minute
   with the default `net_ticktime`.
 
-  Calls may nest. Start a database transaction inside the work: one around `run/2` would commit
+  Calls may nest. Start any transaction inside the work: one around `run/2` would commit
   after the key is released.
   """
 
