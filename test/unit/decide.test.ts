@@ -170,8 +170,10 @@ test('no summary, step or code uses a technology that an answer rules out, for u
       const texts = [sentence, ...steps, ...codeForDecision(decision, nothingKnown).files.map(({ text }) => text.replace(localUses, ''))];
       for (const [given, names] of out)
         for (const text of texts) {
-          // Ignore `forward`: it calls another node only if connected, and otherwise returns the owner.
-          const [name] = names.exec(text.replace(/^ {2}defp forward\([\s\S]*?:owned_by[\s\S]*?^ {2}end/m, '')) ?? [];
+          // Ignore `forward` and its helper: it calls another node only if connected, and otherwise returns the owner.
+          const [name] =
+            names.exec(text.replace(/^ {2}defp forward\([\s\S]*?:owned_by[\s\S]*?^ {2}end(?:\n\n.*\n {2}defp call_in_time.*\n.*)?/m, '')) ??
+            [];
           if (name !== undefined) found.add(`${kind}, ${JSON.stringify(given)}: ${option} (${score}) names ${name}`);
         }
     }
