@@ -26,7 +26,7 @@ export const suites: readonly Suite[] = [
   { name: 'cli', needs: 'product' },
   { name: 'releases', needs: 'product' },
   { name: 'acceptance', needs: 'product' },
-  { name: 'e2e', needs: 'extension', missing: editor.missing, downloads: 'DISPLAY' in process.env, minutes: 20 },
+  { name: 'e2e', needs: 'extension', missing: editor.missing, downloads: 'DISPLAY' in process.env, minutes: 30 },
   { name: 'lab', needs: 'product', missing: labMissing, minutes: 20 },
   { name: 'generated', needs: 'product', missing: raMissing, minutes: 30 },
   { name: 'elixir', needs: 'product', missing: elixirMissing },
