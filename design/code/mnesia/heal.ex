@@ -75,9 +75,12 @@ defmodule MyApp.Thing.Heal do
   end
 
   defp check do
+    running? = :mnesia.system_info(:is_running) != :no
+    has_schema? = not running? and :mnesia.system_info(:use_dir)
+
     cond do
-      :mnesia.system_info(:is_running) != :no -> check_tables()
-      :mnesia.system_info(:use_dir) -> :mnesia.start() && check_tables()
+      running? -> check_tables()
+      has_schema? -> :mnesia.start() && check_tables()
       true -> "has no data here, and stays stopped until you form or join the cluster."
     end
   end
