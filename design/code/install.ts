@@ -4,7 +4,7 @@ import { Configuration } from './config-file';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
 import { migrationPath } from './migrations';
-import { callbackModuleOf, withCallbackModule, withExtraApplication } from './mix-file';
+import { callbackModuleOf, withCallbackModule, withIncludedApplication } from './mix-file';
 import { addPackages } from './packages';
 import type { InstallTarget, Recipe, RecipeFile } from './recipe';
 import { applicationModule, isStarted, withChildren } from './supervision';
@@ -61,7 +61,7 @@ export function install(general: Recipe, project: ProjectFacts, app: string, wri
   const unstarted = children.filter((child) => !starts(child));
   if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths[0], target);
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
-  for (const name of recipe.applications ?? []) addExtraApplication(name, draft);
+  for (const name of recipe.includedApplications ?? []) includeApplication(name, draft);
 
   addNotes(recipe, services, children, target);
   return { files: draft.files, children: unstarted.map(write), dependencies, configuration, notes: [...new Set(draft.notes)] };
@@ -187,8 +187,8 @@ function addChildren(children: readonly string[], found: string | undefined, { a
   else draft.edit('mix.exs', withModule, 'Starts the application.');
 }
 
-function addExtraApplication(name: string, draft: Draft): void {
-  const edited = withExtraApplication(draft.read('mix.exs') ?? '', name);
-  if (edited === undefined) draft.notes.push(`Add \`:${name}\` to \`extra_applications\` in mix.exs.`);
-  else draft.edit('mix.exs', edited, `Starts :${name}.`);
+function includeApplication(name: string, draft: Draft): void {
+  const edited = withIncludedApplication(draft.read('mix.exs') ?? '', name);
+  if (edited === undefined) draft.notes.push(`Add \`:${name}\` to \`included_applications\` in mix.exs.`);
+  else draft.edit('mix.exs', edited, `Includes :${name}.`);
 }

@@ -75,14 +75,15 @@ export function withCallbackModule(text: string, module: string): string | undef
   return withApplicationKey(text, `mod: {${module}, []}`);
 }
 
-/** Adds an OTP application to `extra_applications`, creating the key if needed. Returns undefined if the list to edit is not a literal. */
-export function withExtraApplication(text: string, name: string): string | undefined {
+/** Adds an OTP application to `included_applications`, unless mix.exs lists it. Returns undefined if the list is not a literal. */
+export function withIncludedApplication(text: string, name: string): string | undefined {
   const code = maskLiterals(text);
-  if (new RegExp(`applications:\\s*\\[[^\\]]*(?::${name}\\b|\\b${name}:)`).test(code)) return text;
-  if (!/\bextra_applications:/.test(code)) return withApplicationKey(text, `extra_applications: [:logger, :${name}]`);
-  const list = listAfter(code, /\bextra_applications:\s*\[/);
-  // Keywords such as `wx: :optional` must stay last.
-  return list && withItems(text, list, [`:${name}`], list.items.filter(({ start }) => !/\w/.test(code.charAt(start))).length);
+  // A computed list may hold it, and a release refuses an application that is both started and included.
+  if (new RegExp(`:${name}\\b|\\b${name}:`).test(code)) return text;
+  if (/\bextra_applications:\s*~/.test(text)) return undefined;
+  if (!/\bincluded_applications:/.test(code)) return withApplicationKey(text, `included_applications: [:${name}]`);
+  const list = listAfter(code, /\bincluded_applications:\s*\[/);
+  return list && withItems(text, list, [`:${name}`]);
 }
 
 function withApplicationKey(text: string, entry: string): string | undefined {

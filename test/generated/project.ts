@@ -16,10 +16,12 @@ export interface Project {
   readonly applications: readonly string[];
 }
 
-const mixFile = (applications: readonly string[]): string => `defmodule Shop.MixProject do
+const atoms = (names: readonly string[]): string => `[${names.map((name) => `:${name}`).join(', ')}]`;
+
+const mixFile = (applications: readonly string[], included: readonly string[] = []): string => `defmodule Shop.MixProject do
   use Mix.Project
   def project, do: [app: :shop, version: "0.1.0", consolidate_protocols: false, deps: deps()]
-  def application, do: [extra_applications: [${applications.map((name) => `:${name}`).join(', ')}], mod: {Shop.Application, []}]
+  def application, do: [extra_applications: ${atoms(applications)}, included_applications: ${atoms(included)}, mod: {Shop.Application, []}]
 
   defp deps do
     []
@@ -41,6 +43,7 @@ const repoSettings = '\nconfig :shop, Shop.Repo, url: System.fetch_env!("DATABAS
 
 export async function createProject(one: Case): Promise<Project> {
   const applications = new Set(['logger', 'crypto', ...(one.applications ?? [])]);
+  const included: string[] = [];
   const root = writeProject({
     'mix.exs': mixFile(['logger']),
     'priv/repo/migrations/.keep': '',
@@ -54,11 +57,12 @@ export async function createProject(one: Case): Promise<Project> {
     assert.ok(typeof recipe === 'object', `There is no recipe "${id}".`);
     const { files, dependencies } = codeForOption(option, kind, name, await mixProjectAt(root));
     for (const file of files) if (one.generatedDrills || !file.path.startsWith('test/')) writeProject({ [file.path]: file.text }, root);
-    for (const each of [...dependencies.map(({ name }) => name), ...(recipe.applications ?? [])]) applications.add(each);
+    for (const { name } of dependencies) applications.add(name);
+    included.push(...(recipe.includedApplications ?? []).filter((name) => !applications.has(name)));
   }
   for (const [file, prefix] of Object.entries(one.snippets ?? {}))
     appendFileSync(path.join(root, file), `\n${expand(snippet(prefix), file, {}, '/src/shop/')}\n`);
-  writeProject({ 'mix.exs': mixFile([...applications]) }, root);
+  writeProject({ 'mix.exs': mixFile([...applications], included) }, root);
   const [own, settings, moreSettings] = [
     path.join(casesFolder, one.name),
     path.join(root, 'config/runtime.exs'),

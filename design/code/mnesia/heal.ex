@@ -11,7 +11,8 @@ defmodule MyApp.Thing.Heal do
   Mnesia that has a schema on disk, so stop this process before maintenance.
 
   On a node that lost its disk, Mnesia must stay stopped until another replica has loaded the
-  tables. Otherwise it can load its empty copies, which then replace all others.
+  tables. Otherwise it can load its empty copies, which then replace all others. So list `:mnesia`
+  under `included_applications` in mix.exs: under `extra_applications` it starts by itself.
   """
 
   use GenServer
@@ -31,9 +32,18 @@ defmodule MyApp.Thing.Heal do
     holders != [] and Map.new(holders, &{&1, :ok}) == ask(holders, :sync_log, [])
   end
 
-  @doc "For an operator: discards this node's copies, with any writes that `source` lacks."
+  @doc """
+  For an operator: discards this node's copies, with any writes that `source` lacks. If every
+  replica waits, first call `load_from(node())` on the one that was running last.
+  """
   @spec load_from(node) :: :ok | {:timeout, [atom]} | {:error, term}
-  def load_from(source) when source != node() do
+  def load_from(source) when source == node() do
+    waiting = Enum.filter(tables(), &(active(&1) == [] and stored?(source, &1)))
+    Enum.each(waiting, &:mnesia.force_load_table/1)
+    if waiting == [], do: {:error, :no_copy_waits}, else: :mnesia.wait_for_tables(waiting, 60_000)
+  end
+
+  def load_from(source) do
     shared = Enum.filter(tables(), &(source in replicas(&1)))
     others = Enum.reject(shared, &covered?/1)
     for table <- shared, do: :ok = :mnesia.set_master_nodes(table, [source])

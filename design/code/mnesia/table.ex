@@ -3,11 +3,11 @@ defmodule MyApp.Thing do
   Values in Mnesia that only a majority of the nodes may change.
 
   These nodes need stable names and persistent disks, as in a StatefulSet. Call `form/0` only
-  once, on one node, when all are running. List `:mnesia` under `extra_applications`.
+  once, on one node, when all are running. List `:mnesia` under `included_applications`.
   Add this module to the supervision tree, and `MyApp.Thing.Heal` after it.
 
-  Unless a dependency starts Mnesia, move it to `included_applications`. Otherwise it runs before
-  this module, and replicas that boot just then can take the empty copy of a node with a new disk.
+  If a dependency starts Mnesia, use `extra_applications`. Mnesia then runs before this module, so
+  start a node with a new disk last: replicas that boot beside it can take its empty copy.
   """
 
   @table :thing

@@ -27,6 +27,10 @@ drill "a cluster of the released code upgrades, and then outlasts overlapping fa
     restart(:b)
     await(nodes(), [:late | written])
 
+    # c can vouch for b only once it has seen b's copy loaded.
+    b = node_name(:b)
+    wait_until(b in on(:c, :mnesia.table_info(:thing, :master_nodes)), timeout: "60s")
+
     # Only b keeps the last write. All three are back before a's Heal acts.
     kill(:c)
     put(:a, :last)
@@ -57,10 +61,24 @@ drill "a table without a majority waits for the operator" do
     on(:a, :mnesia.dirty_write({:notes, 1, :kept}))
     put(:b, :late)
     heal()
-    wait_until(on(:a, :sys.get_state(Thing.Heal)) =~ "could lose writes to [:notes]")
+    wait_until(on(:a, inspect(:sys.get_state(Thing.Heal))) =~ "could lose writes to [:notes]")
     assert on(:a, :mnesia.dirty_read(:notes, 1)) == [{:notes, 1, :kept}]
     assert on(:a, Thing.Heal.load_from(b), timeout: "90s") == :ok
     await(nodes(), [:early, :late])
+
+    # Only a knows that b is current, and a stays down.
+    assert on(:a, :mnesia.delete_table(:notes)) == {:atomic, :ok}
+    kill(:b)
+    put(:a, :without_b)
+    kill(:c)
+    restart(:b)
+    put(:b, :without_c)
+    kill([:a, :b])
+    restart([:b, :c])
+    wait_until(on(:b, inspect(:sys.get_state(Thing.Heal))) =~ "waits for thing")
+    assert on(:b, Thing.Heal.load_from(b), timeout: "90s") == :ok
+    assert on(:c, Thing.Heal.load_from(b), timeout: "90s") == :ok
+    await([:b, :c], [:without_b, :without_c])
   end
 end
 
