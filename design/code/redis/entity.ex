@@ -7,6 +7,8 @@ defmodule MyApp.Thing do
 
   `{:error, {:owned_by, node}}` tells where the process runs: send the request there.
   `{:error, :lost}` means that the claim ran out, and the request changed nothing.
+
+  Use strings in the data: a node cannot load an atom that its running code does not have.
   """
 
   use GenServer, restart: :temporary

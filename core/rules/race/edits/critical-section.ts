@@ -51,7 +51,7 @@ export function lockSuggestion(
   return {
     class: 'lab',
     title: isLocal ? 'Read and write under a lock on this node' : 'Read and write under a :global.trans lock',
-    caveat: `Every writer must take the lock.${isLocal ? '' : mayBeApart ? ' It needs connected nodes, and no cluster was found.' : ' It does not hold across a partition.'}`,
+    caveat: `Every writer must take the lock.${isLocal ? '' : mayBeApart ? ' It needs connected nodes, and no cluster was found.' : ' It does not hold across a partition, and waits while a node is silent.'}`,
     edits: [wrapSection(file, section, isLocal ? onNode : inCluster, lastStep)],
   };
 }

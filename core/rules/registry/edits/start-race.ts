@@ -96,5 +96,6 @@ function suggestStartUnderLock(file: FileFacts, { lookup, start }: Race): readon
   const section = criticalStatementsOf(file, [lookup, start]);
   if (!name || !section || isInCapture(file, lookup)) return [];
   const locked = (body: string) => `:global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->\n  ${indented(body, '  ')}\nend)`;
-  return suggestToLab('Look it up and start it under a cluster-wide lock', wrapSection(file, section, locked));
+  const caveat = 'The lock does not hold across a partition, and waits while a node is silent.';
+  return suggestToLab({ title: 'Look it up and start it under a cluster-wide lock', caveat }, wrapSection(file, section, locked));
 }
