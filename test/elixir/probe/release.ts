@@ -40,7 +40,8 @@ export async function buildRelease() {
     RELEASE_COOKIE: cookie,
     RELEASE_MODE: 'interactive',
     ERL_EPMD_PORT: port,
-    ERL_AFLAGS: `+S 2 ${beam.noSpinning} -start_epmd false -kernel inet_dist_use_interface {127,0,0,1} ${flags}`,
+    // Otherwise `:global` sometimes drops the links within the majority of a cut too.
+    ERL_AFLAGS: `+S 2 ${beam.noSpinning} -start_epmd false -kernel inet_dist_use_interface {127,0,0,1} prevent_overlapping_partitions false ${flags}`,
   });
 
   async function run(name: string, command: string, args: readonly string[]): Promise<string> {
