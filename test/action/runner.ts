@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { labEnv, temporaryDirectory } from '../support/lab';
+import { quickCompiling } from '../support/quick-compiling';
 import { action, defaults, mapValues, type Step, type StringMap } from './definition';
 import { gitOutput, token } from './origin';
 
@@ -91,6 +92,7 @@ async function runScript({ run = '', shell }: Step, own: StringMap, job: Job) {
     // Drop the variables set by `npm test`, which a real job does not have.
     ...Object.fromEntries(Object.entries(labEnv).filter(([name]) => !/^(?:npm_config_local_prefix|NODE_TEST_CONTEXT)$/.test(name))),
     XDG_CACHE_HOME: cacheHome,
+    ...quickCompiling,
     // Only the first build downloads anything. Later runs unset this variable, which makes Node parse all certificates at each start.
     ...(caches.length > 0 && { NODE_EXTRA_CA_CERTS: undefined }),
     CI: 'true',

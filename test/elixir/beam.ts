@@ -4,18 +4,17 @@ import { spawn, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { outcomeOf } from '../cli/netsplit';
+import { quickCompiling } from '../support/quick-compiling';
 import { raEnv } from '../support/ra';
 
 /** Turns off the busy-waiting of idle schedulers, which takes CPU from other nodes and tests. */
 export const noSpinning = '+sbwt none +sbwtdcpu none +sbwtdio none';
 
-/**
- * Environment for Elixir and the nodes it starts. Skips compiler optimisation passes, which run after all errors and warnings are reported.
- */
+/** Environment for Elixir and the nodes it starts. */
 export const beamEnv: NodeJS.ProcessEnv = {
   ...process.env,
   ERL_AFLAGS: noSpinning,
-  ERL_COMPILER_OPTIONS: '[no_ssa_opt,no_recv_opt,no_bool_opt,no_share_opt,no_bsm_opt,no_throw_opt,no_postopt]',
+  ...quickCompiling,
 };
 
 /** Runs `elixir`, `elixirc` or `mix`, which must succeed, and returns what it prints. */

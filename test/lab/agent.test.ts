@@ -4,10 +4,15 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import test from 'node:test';
 import { labEnv, temporaryDirectory } from '../support/lab';
+import { quickCompiling } from '../support/quick-compiling';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
 function assertSucceeds(program: string, args: readonly string[], env = {}): string {
-  const { status, stdout, stderr } = spawnSync(program, args, { cwd: 'lab/agent', env: { ...labEnv, ...env }, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(program, args, {
+    cwd: 'lab/agent',
+    env: { ...labEnv, ...quickCompiling, ...env },
+    encoding: 'utf8',
+  });
   assert.equal(status, 0, stdout + stderr);
   return stdout;
 }

@@ -7,6 +7,7 @@ import test, { type TestContext } from 'node:test';
 import type { LabNode } from '../../lab/nodes/node';
 import { directorySnapshot, labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { startRace } from '../support/lab-cli';
+import { quickCompiling } from '../support/quick-compiling';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
 const git = (cwd: string, ...args: string[]) =>
@@ -268,7 +269,7 @@ test('a damaged cache inside the project is rebuilt, and hidden files next to ra
   };
   for (const [name, damage] of Object.entries(damages)) {
     damage();
-    const { status, stderr } = await startRace(root, [], { XDG_CACHE_HOME }).ended;
+    const { status, stderr } = await startRace(root, [], { XDG_CACHE_HOME, ...quickCompiling }).ended;
     assert.equal(status, 0, `${name}: ${stderr}`);
     assert.notDeepEqual(cached(/rewritten\/Elixir\.Shop/), []);
   }

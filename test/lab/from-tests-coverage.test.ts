@@ -10,6 +10,7 @@ import test, { after } from 'node:test';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { ectoFiles, migration, psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
+import { quickCompiling } from '../support/quick-compiling';
 import { netsplit } from '../support/race';
 
 const postgres = await startPostgres();
@@ -113,7 +114,7 @@ const root = writeProject({
 
 async function race(args: readonly string[], env = {}) {
   const { status, stdout, stderr } = await netsplit(root, ['race', '--verbose', '--output-file', 'json:report.json', ...args], {
-    env: { ...postgres.env, XDG_CACHE_HOME, ...env },
+    env: { ...postgres.env, XDG_CACHE_HOME, ...quickCompiling, ...env },
   });
   assert.notEqual(stdout, '', stderr);
   return { status, stdout, stderr, report: JSON.parse(readFileSync(path.join(root, 'report.json'), 'utf8')) };
