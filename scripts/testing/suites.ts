@@ -57,8 +57,8 @@ export const longFiles: readonly string[] = [
   'test/cli/memory-limit.test.ts',
 ];
 
-/** The timeout is long because the first run compiles Ash. */
-export const hexSuite: Suite = { name: 'hex', needs: 'product', missing: hexMissing, downloads: true, minutes: 60 };
+/** The timeout is long because the first run compiles Ash, and one file runs every generated drill. */
+export const hexSuite: Suite = { name: 'hex', needs: 'product', missing: hexMissing, downloads: true, minutes: 120 };
 
 /** Returns the suite's test files, relative to the repository and with forward slashes. */
 export function filesOf({ name }: Suite): string[] {

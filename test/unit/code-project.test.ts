@@ -510,3 +510,11 @@ test('design names are transliterated into module names, with a note if letters 
     assert.deepEqual([code.module, code.notes.some((note) => note.includes('Latin letters'))], [`Shop.${module}`, isNoted]);
   }
 });
+
+test('Mnesia is included, so that it does not start by itself, unless the project starts it already', async () => {
+  assert.match((await generate(bareMixProject, 'mnesia', 'other')).text('mix.exs'), /\[:logger\].*included_applications: \[:mnesia\]/s);
+  const started = mix().replace('[:logger]', '[:logger] ++ [:mnesia]');
+  const { text, notes } = await generate({ ...bareMixProject, 'mix.exs': started }, 'mnesia', 'other');
+  assert.equal(text('mix.exs'), started);
+  assert.match(notes, /start such a node last/);
+});

@@ -27,6 +27,8 @@ drill "totals move while a node is silent, and lose its counts when it dies" do
       wait_until(on(:b, Thing.total(:drill)) == total)
     end
 
+    # A blocked call would have returned only when the link closed.
+    assert node_name(:c) in on(:a, Node.list())
     heal()
     kill(:c)
     wait_until(on([:a, :b], Thing.total(:drill) == 2))

@@ -16,5 +16,8 @@ drill "connected nodes share one limit while a third is silent" do
         on(:b, Thing.check(client)) != :ok
       end
     end
+
+    # A blocked call would have returned only when the link closed.
+    assert node_name(:c) in on(:a, Node.list())
   end
 end

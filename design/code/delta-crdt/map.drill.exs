@@ -37,6 +37,8 @@ drill "a silent node with full links blocks no write" do
       wait_until(on(:b, Thing.items("drill")) == %{book: count})
     end
 
+    # A blocked call would have returned only when the link closed.
+    assert node_name(:c) in on(:a, Node.list())
     heal()
     wait_until(on(:c, Thing.items("drill")) == %{book: 2})
   end

@@ -24,6 +24,8 @@ drill "a silent node with full links blocks no write" do
       wait_until(on(:b, Thing.lookup(:drill)) == [{node_name(:a), value}])
     end
 
+    # A blocked call would have returned only when the link closed.
+    assert node_name(:c) in on(:a, Node.list())
     heal()
     wait_until(on(:c, Thing.lookup(:drill)) == [{node_name(:a), 2}])
   end

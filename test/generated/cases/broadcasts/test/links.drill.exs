@@ -30,6 +30,9 @@ drill "a full link blocks no counter, relay, cache or CRDT" do
     end
 
     wait_until(on(:b, Process.info(listener, :messages)) == {:messages, [1, 2]})
+
+    # A blocked call would have returned only when the link closed.
+    assert node_name(:c) in on(:a, Node.list())
     heal()
     wait_until(on(nodes(), Cart.items("ann") == %{book: 2, tea: 1}))
   end

@@ -37,6 +37,8 @@ drill "a full link blocks no table, limit, quorum read or traced call" do
     assert on(:a, failure(c, 100)) == {:erpc, :timeout}
     assert {:exception, :refused, _stack} = on(:a, failure(b, 30_000))
 
+    # A blocked call would have returned only when the link closed.
+    assert node_name(:c) in on(:a, Node.list())
     heal()
     wait_until(on(:c, Table.lookup(:key)) == [{a, 2}])
   end

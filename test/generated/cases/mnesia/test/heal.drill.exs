@@ -27,10 +27,6 @@ drill "a cluster of the released code upgrades, and then outlasts overlapping fa
     restart(:b)
     await(nodes(), [:late | written])
 
-    # c can vouch for b only once it has seen b's copy loaded.
-    b = node_name(:b)
-    wait_until(b in on(:c, :mnesia.table_info(:thing, :master_nodes)), timeout: "60s")
-
     # Only b keeps the last write. All three are back before a's Heal acts.
     kill(:c)
     put(:a, :last)
@@ -95,4 +91,6 @@ end
 
 def await(names, keys) do
   wait_until(on(names, Enum.all?(keys, &(Thing.get(&1) == {:ok, true}))), timeout: "60s")
+  # A node vouches for another only once it has seen that one's copy loaded.
+  for name <- names, do: wait_until(on(name, Thing.Heal.confirm(:thing)), timeout: "60s")
 end

@@ -21,5 +21,8 @@ drill "an id has one process after a cut, and calls wait for no other" do
     cut(:a, traffic: true)
     assert {:ok, new} = on(:b, Agent.start(Device, :register, [1]))
     assert on(:b, Device.newest(1)) == new
+
+    # A blocked call would have returned only when the link closed.
+    assert node_name(:a) in on(:b, Node.list())
   end
 end
