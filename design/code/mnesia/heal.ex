@@ -62,7 +62,7 @@ defmodule MyApp.Thing.Heal do
 
   @impl true
   def init(nil) do
-    if :mnesia.system_info(:use_dir), do: :ok = :mnesia.start()
+    if :mnesia.system_info(:use_dir), do: start()
     send(self(), :tick)
     {:ok, :ok}
   end
@@ -89,9 +89,14 @@ defmodule MyApp.Thing.Heal do
     has_schema? = not running? and :mnesia.system_info(:use_dir)
 
     cond do
-      running? -> check_tables()
-      has_schema? -> :mnesia.start() && check_tables()
-      true -> "has no data here, and stays stopped until you form or join the cluster."
+      running? ->
+        check_tables()
+
+      has_schema? ->
+        if start() == :ok, do: check_tables(), else: "did not start, and tries again."
+
+      true ->
+        "has no data here, and stays stopped until you form or join the cluster."
     end
   end
 
@@ -131,7 +136,25 @@ defmodule MyApp.Thing.Heal do
   defp rejoin(tables),
     do: "is cut off, and a restart could lose writes to #{inspect(tables)}. See load_from/1."
 
-  defp restart, do: with(:stopped <- :mnesia.stop(), do: :mnesia.start())
+  defp restart, do: with(:stopped <- :mnesia.stop(), do: start())
+  defp start, do: await_start(Task.async(&:mnesia.start/0))
+
+  # Mnesia asks only once how an interrupted commit ended, so in a partition it would wait forever.
+  # Do not set `max_wait_for_decision` instead: its abort can undo the commit on other replicas.
+  defp await_start(task) do
+    case Task.yield(task, @timeout) do
+      {:ok, result} ->
+        result
+
+      nil ->
+        with pid when is_pid(pid) <- Process.whereis(:mnesia_tm),
+             {_item, stack} <- Process.info(pid, :current_stacktrace),
+             true <- List.keymember?(stack, :wait_for_decision, 1),
+             do: Process.exit(pid, :kill)
+
+        await_start(task)
+    end
+  end
 
   defp maintain(table) do
     if masters(table) == [] and not stored?(node(), table),
