@@ -3,6 +3,7 @@ version(5)
 alias MyApp.Thing
 
 # Not promised: one holder in a partition. Add `:cut` to see both sides take the lock.
+# A node that has booted and not yet connected is such a side.
 drill "the lock has one holder while the nodes are connected" do
   scenarios([:kill, :rolling])
 
@@ -13,7 +14,9 @@ drill "the lock has one holder while the nodes are connected" do
   end
 
   write do
-    Thing.run(:drill, fn -> append(file, i) end)
+    if Node.list() == [],
+      do: {:error, :not_connected},
+      else: Thing.run(:drill, fn -> append(file, i) end)
   end
 
   observe do

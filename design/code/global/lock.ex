@@ -4,8 +4,8 @@ defmodule MyApp.Thing do
 
       MyApp.Thing.run(:report, fn -> write_report() end)
 
-  In a partition both sides can acquire the lock. Use it to avoid duplicate work, not to protect a
-  resource outside the cluster.
+  In a partition both sides can acquire the lock, as can a node that has booted and not yet
+  connected. Use it to avoid duplicate work, not to protect a resource outside the cluster.
 
   While a connected node is silent, `run/2` blocks until that node is declared down: about a minute
   with the default `net_ticktime`.

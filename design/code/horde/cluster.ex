@@ -7,7 +7,8 @@ defmodule MyApp.Thing do
 
   In a partition both sides run every process, even with Horde's quorum distribution. When it
   heals, one of two processes with the same name is stopped and its state is lost, so persist
-  important state elsewhere.
+  important state elsewhere. Horde can then also forget to restart the other one when its node is
+  lost, so call `start_child/1` again when a name has no process.
   """
 
   use Supervisor

@@ -1,6 +1,7 @@
 defmodule Shop.Deploy do
   @moduledoc "Loads another release of the machine, and restarts this node's member from its log."
 
+  @external_resource "lib/shop/raft.ex"
   @current File.read!("lib/shop/raft.ex")
   @unversioned File.read!("priv/unversioned.exs")
 

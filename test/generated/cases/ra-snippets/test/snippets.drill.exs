@@ -41,10 +41,13 @@ drill "a member is replaced, and calls return on full links" do
     for _again <- 1..2, do: assert(change(Add, :add_member) == :ok)
     wait_until(read(:c, :get, :key) == 1)
 
+    b = {:my_cluster, node_name(:b)}
+    wait_until(on(:b, :ra.transfer_leadership(b, b)) == :already_leader)
     cut(:a, traffic: true)
     assert command(2, {:put, :key, 2}) == :ok
     wait_until(on(:b, read_leaves_no_sender?(), timeout: "30s"), timeout: "20s")
     assert {:error, _reason} = on(:a, Raft.get(:key), timeout: "25s")
+    assert node_name(:a) in on(:b, Node.list())
   end
 end
 

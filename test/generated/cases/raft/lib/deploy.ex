@@ -1,6 +1,7 @@
 defmodule Shop.Deploy do
   @moduledoc "Boots a node with other code than the project's."
 
+  @external_resource "lib/shop/stock.ex"
   @stock File.read!("lib/shop/stock.ex")
   @released Enum.map_join(Path.wildcard("priv/7e8d51a/*.ex"), &File.read!/1)
 
