@@ -8,7 +8,8 @@ const singletonLibraries = ['Oban', 'Cluster.Supervisor'];
 /** Identifies a child spec by its `name:` or config key, or else by its module. `singletonLibraries` are always identified by module. */
 function identityOf(child: string): string {
   const module = /[A-Z][\w.]*/.exec(child)?.[0] ?? child;
-  return singletonLibraries.includes(module) ? module : (/(?:\bname:|_env!?\(:\w+,) ([A-Z][\w.]*)/.exec(child)?.[1] ?? module);
+  const library = singletonLibraries.find((one) => one === module || child.includes(`{${one},`));
+  return library ?? /(?:\bname:|_env!?\(:\w+,) ([A-Z][\w.]*)/.exec(child)?.[1] ?? module;
 }
 
 function mentionsModule(code: string, module: string): boolean {
