@@ -45,7 +45,7 @@ export const behaviours: Behaviours = {
   'Phoenix.Presence': { callbacks: 'init/1 handle_metas/4 fetch/2', isProcess: true },
 };
 
-export const packages: Packages = { phoenix: { requirement: '~> 1.7' }, dns_cluster: { discovery: 'by itself' } };
+export const packages: Packages = { phoenix: { requirement: '~> 1.7' }, dns_cluster: { discovery: 'by itself', requirement: '~> 0.2' } };
 
 export const sessions = { 'Plug.Session': { store: 'ets', advice: 'use `store: :cookie`' } };
 

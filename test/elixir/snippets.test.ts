@@ -41,9 +41,6 @@ test('every snippet is formatted, and compiles alone without a warning', () => {
 const tabStopValues = {
   my_app: 'shop',
   'MyApp.Machine': 'Shop.Machine',
-  'my_app@10.0.0.1': 'n2@127.0.0.2',
-  'my_app@10.0.0.2': 'n3@127.0.0.3',
-  'my_app@10.0.0.3': 'n4@127.0.0.4',
 };
 
 function moduleFile(file: string, prefix: string, more = {}): string {

@@ -1,7 +1,8 @@
 import Config
 
 # Finds nodes by a DNS name that lists all of them: a headless service on Kubernetes,
-# `my-app.internal` on Fly. The nodes must be named `my_app@ADDRESS` in `RELEASE_NODE`.
+# `my-app.internal` on Fly. Set RELEASE_DISTRIBUTION=name and RELEASE_NODE=my_app@ADDRESS. For
+# IPv6, as on Fly, also set ERL_AFLAGS="-proto_dist inet6_tcp".
 if dns = System.get_env("CLUSTER_DNS") do
   config :libcluster,
     topologies: [

@@ -20,13 +20,18 @@ unformatted =
 
 System.put_env("CLUSTER_DNS", "my-app.internal")
 for name <- ~w(RA_DATA_DIR KHEPRI_DATA_DIR MNESIA_DIR), do: System.put_env(name, "/data")
+System.put_env("CLUSTER_NODES", "a@host,b@host,c@host")
 System.put_env("NODE_IP", "127.0.0.1")
 System.put_env("NODE_NUMBER", "1")
 for name <- ~w(CERTFILE KEYFILE CACERTFILE), do: System.put_env("CLUSTER_#{name}", "node.pem")
 # A drill file is parsed, not compiled.
 files = Enum.reject(files, &(&1 =~ "/netsplit-drill"))
 {configs, modules} = Enum.split_with(files, &(&1 =~ "/config/"))
-for file <- configs, env <- [:dev, :prod], do: [_ | _] = Config.Reader.read!(file, env: env)
+
+# Topologies are skipped on a node without a name.
+for file <- configs, env <- [:dev, :prod] do
+  true = Config.Reader.read!(file, env: env) != [] or file =~ "/libcluster-"
+end
 
 ExUnit.start(autorun: false)
 {:ok, _modules, warnings} = Kernel.ParallelCompiler.compile_to_path(stubs ++ modules, ebin)

@@ -8,6 +8,7 @@ defmodule Snippets.RaTest do
   setup do
     directory = Path.expand("ra-#{System.unique_integer([:positive])}")
     System.put_env("RA_DATA_DIR", directory)
+    System.put_env("CLUSTER_NODES", "n2@127.0.0.2,n3@127.0.0.3,n4@127.0.0.4")
     env = Config.Reader.read!("config/runtime.exs", env: :prod)
     cluster = PeerCluster.start([:n2, :n3, :n4], apps: [:ra], env: env)
     on_exit(fn -> PeerCluster.stop(cluster) end)
