@@ -3,7 +3,7 @@ import {
   type CompletionItem,
   CompletionItemKind,
   type CompletionList,
-  type Disposable,
+  Disposable,
   type ExtensionContext,
   languages,
   type Position,
@@ -15,34 +15,36 @@ import {
   workspace,
 } from 'vscode';
 import { decodeLossy } from '../../core/text/encoding';
-import { projectFacts } from '../../design/code/project';
 import { completionAt } from '../../design/code/snippet-completion';
 import { bodyFor, parseSnippets, refersToModule, type Snippet } from '../../design/code/snippets';
 import type { ProjectFacts } from '../../design/code/types';
-import { mixFolder } from './design/project';
-import { readRegularFile } from './files';
-import { exists, pathWithin } from './folders';
+import { pathWithin } from './folders';
+import { offerSnippetNeeds } from './snippet-needs';
+import { mixFolderOf, projectIn, readTextOrUndefined } from './snippet-project';
 
 /** The most files that are searched for a module that a snippet refers to. */
 const maxSources = 2000;
 
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
-  let shipped: readonly Snippet[] | undefined;
+  let parsed: readonly Snippet[] | undefined;
+  async function shipped(): Promise<readonly Snippet[]> {
+    parsed ??= parseSnippets(decodeLossy(await workspace.fs.readFile(Uri.joinPath(extensionUri, 'snippets/elixir.code-snippets'))));
+    return parsed;
+  }
   /** Caches the project while one prefix is being typed, because VS Code requests completions on every keystroke. */
-  let cached: { readonly place: string; readonly project: Promise<ProjectFacts | undefined>; sources?: Promise<string[]> } | undefined;
+  let cached: { readonly place: string; readonly project: Promise<ProjectFacts> | undefined; sources?: Promise<string[]> } | undefined;
 
   async function provideCompletionItems(document: TextDocument, position: Position): Promise<CompletionList | undefined> {
     const [text, offset] = [document.getText(), document.offsetAt(position)];
-    shipped ??= parseSnippets(decodeLossy(await workspace.fs.readFile(Uri.joinPath(extensionUri, 'snippets/elixir.code-snippets'))));
-    const completion = completionAt(shipped, text.slice(0, offset), document.isUntitled ? undefined : document.uri.path);
+    const completion = completionAt(await shipped(), text.slice(0, offset), document.isUntitled ? undefined : document.uri.path);
     if (!completion?.snippets.length) {
       cached = undefined;
       return completion && placeholderCompletionList(completion.typed);
     }
     const { typed, snippets } = completion;
-    const root = await (document.isUntitled ? mixFolder() : mixFolderAbove(document.uri)).catch(() => undefined);
+    const root = await mixFolderOf(document);
     const place = `${document.uri}:${offset - typed.length}`;
-    if (cached?.place !== place) cached = { place, project: projectIn(root) };
+    if (cached?.place !== place) cached = { place, project: root && projectIn(root) };
     if (snippets.some(refersToModule)) cached.sources ??= sourcesIn(root);
     const [project, sources = []] = await Promise.all([cached.project, cached.sources]);
     const target = { project, path: root && pathWithin(root, document.uri), after: text.slice(offset), sources: [text, ...sources] };
@@ -64,7 +66,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
     return { items, isIncomplete: hasHyphen };
   }
 
-  return languages.registerCompletionItemProvider('elixir', { provideCompletionItems }, '-');
+  return Disposable.from(languages.registerCompletionItemProvider('elixir', { provideCompletionItems }, '-'), offerSnippetNeeds(shipped));
 }
 
 /**
@@ -73,21 +75,6 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
  */
 function placeholderCompletionList(typed: string): CompletionList {
   return { items: [{ label: typed, filterText: ' ' }], isIncomplete: true };
-}
-
-async function mixFolderAbove(file: Uri): Promise<Uri | undefined> {
-  const folder = Uri.joinPath(file, '..');
-  if (folder.path === file.path) return undefined;
-  return (await exists(Uri.joinPath(folder, 'mix.exs'))) ? folder : mixFolderAbove(folder);
-}
-
-function readTextOrUndefined(file: Uri): Promise<string | undefined> {
-  return readRegularFile(file).then(decodeLossy, () => undefined);
-}
-
-/** Reads the project without listing folders: snippets need only its names. */
-async function projectIn(root: Uri | undefined): Promise<ProjectFacts | undefined> {
-  return root && projectFacts({ now: Date.now(), read: (path) => readTextOrUndefined(Uri.joinPath(root, path)), list: async () => [] });
 }
 
 /**

@@ -180,6 +180,16 @@ export const topologyKeys: readonly string[] = ['strategy', 'config', 'connect',
 /** Strategies of other packages that live in libcluster's namespace. */
 export const foreignStrategies: ReadonlySet<string> = new Set(['Cluster.Strategy.Consul']);
 
+const packageByForeignStrategy: ReadonlyMap<string, string> = new Map([
+  ['Cluster.Strategy.Consul', 'libcluster_consul'],
+  ['ClusterEC2.Strategy.Tags', 'libcluster_ec2'],
+  ['LibclusterPostgres.Strategy', 'libcluster_postgres'],
+]);
+
+/** The package that defines a strategy, if it is known. */
+export const packageOfStrategy = (name: string): string | undefined =>
+  packageByForeignStrategy.get(name) ?? (strategies.has(name) ? 'libcluster' : undefined);
+
 /** Maps strategy names that never existed to the real strategy that was probably meant. */
 export const inventedStrategies: ReadonlyMap<string, string> = new Map([
   ['Cluster.Strategy.DNS', 'Cluster.Strategy.DNSPoll'],
@@ -211,8 +221,9 @@ export const connectionFunctions: Readonly<Record<string, Readonly<Record<string
 
 export const packages: Packages = {
   libcluster: { cluster: true, discovery: 'by topologies', version: '3.5.0', exportsSince: '3.2.0', requirement: '~> 3.3' },
-  libcluster_postgres: { cluster: true, discovery: 'by topologies', version: '0.2.0' },
-  libcluster_consul: { cluster: true, discovery: 'by topologies', service: 'etcd' },
+  libcluster_postgres: { cluster: true, discovery: 'by topologies', version: '0.2.0', requirement: '~> 0.2' },
+  libcluster_consul: { cluster: true, discovery: 'by topologies', service: 'etcd', requirement: '~> 1.1' },
+  libcluster_ec2: { cluster: true, discovery: 'by topologies', requirement: '~> 0.6' },
   'libcluster_*': { cluster: true, discovery: 'by topologies' },
 };
 

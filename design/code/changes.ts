@@ -14,7 +14,10 @@ export interface Changes {
   readonly differing: readonly Change[];
 }
 
-export async function changesFor({ files }: GeneratedCode, read: (path: string) => Promise<string | undefined>): Promise<Changes> {
+export async function changesFor(
+  { files }: Pick<GeneratedCode, 'files'>,
+  read: (path: string) => Promise<string | undefined>,
+): Promise<Changes> {
   const compared = await Promise.all(files.map(async (file) => ({ file, before: await read(file.path) })));
   const changed = compared.flatMap(({ file, before }) =>
     before === undefined || before.replaceAll('\r\n', '\n') === file.text.replaceAll('\r\n', '\n') ? [] : [{ ...file, before }],

@@ -54,7 +54,8 @@ function firstWord(prefix: string): string {
   return prefix.replace(/-.*/, '');
 }
 
-function belongsIn({ include, exclude = [] }: Snippet, path: string | undefined): boolean {
+/** Whether the snippet is offered in a file. */
+export function belongsIn({ include, exclude = [] }: Snippet, path: string | undefined): boolean {
   if (path === undefined) return true;
   const matches = (globs: readonly string[]): boolean => createMatcher(globs)(path.replace(/^\/+/, '')) === true;
   return (!include || matches(include)) && !matches(exclude);

@@ -11,6 +11,16 @@ export interface Snippet {
   readonly description: string;
   readonly include?: readonly string[];
   readonly exclude?: readonly string[];
+  readonly setup?: SnippetSetup;
+}
+
+/** What a snippet needs, as far as its code does not show it. VS Code ignores this field. */
+export interface SnippetSetup {
+  readonly packages?: readonly string[];
+  /** The wizard's recipe that has the snippet's template. */
+  readonly recipe?: readonly [option: string, key: string];
+  /** The template's name for the module in the first tab stop, unless it is `MyApp.Thing`. */
+  readonly module?: string;
 }
 
 /**
@@ -27,6 +37,10 @@ export function parseSnippets(json: string): readonly Snippet[] {
 /** Whether the snippet is a child specification. All others are whole statements. */
 export function isListItem({ body }: Snippet): boolean {
   return body[0]?.startsWith('{') === true;
+}
+
+export function isConfiguration({ include = [] }: Snippet): boolean {
+  return include.some((glob) => glob.includes('/config/'));
 }
 
 /** Where a snippet is inserted. */
@@ -96,7 +110,7 @@ function existingModule(body: string, sources: readonly string[]): ExistingModul
 }
 
 /** The full name of the module around an offset of masked code. */
-function moduleAt(code: string, offset: number): string {
+export function moduleAt(code: string, offset: number): string {
   const heads = [...code.slice(0, offset).matchAll(/\bdefmodule ([A-Z][\w.]*) do\b/g)];
   const around = heads.filter(({ index, 0: head }) => (closingOffset(code, index + head.length) ?? code.length) > offset);
   return around.map(([, name]) => name).join('.');

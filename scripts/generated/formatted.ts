@@ -9,6 +9,7 @@ export function formatWithBiome(file: string, text: string): string {
     cwd: root,
     input: text,
     encoding: 'utf8',
+    maxBuffer: Infinity,
   });
   if (status !== 0) throw new Error(`${file} cannot be formatted: ${stderr}`);
   return stdout;

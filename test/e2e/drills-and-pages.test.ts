@@ -7,3 +7,4 @@ import './stories/diagnosis';
 import './stories/edits';
 import './stories/preview';
 import './stories/typing';
+import './stories/snippet-needs';

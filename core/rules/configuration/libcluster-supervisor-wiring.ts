@@ -1,9 +1,11 @@
+import { roleOf } from '../../analysis/sources/file-role';
 import { branchesAround, onlyCallOf, sameValue } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/value';
 import { callsTo, collect, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../elixir/ir';
-import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
+import { packageOf } from '../../libraries/functions';
+import { connectionFunctions, functionKeys, packageOfStrategy } from '../../libraries/libcluster';
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { insertAt, replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
@@ -11,9 +13,11 @@ import { removeItem } from '../../lint/edits/lists';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';
+import { dependenciesLacking } from '../../project/missing-packages';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
-import { startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
-import { suggestClusterSupervisor, suggestUniqueChildId, suggestUniqueTopologyName } from './edits/topology';
+import { isInLibclusterConfig, isTopologyFileUnused, startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
+import { isOneOf } from '../../text/one-of';
+import { suggestClusterSupervisor, suggestPackage, suggestUniqueChildId, suggestUniqueTopologyName } from './edits/topology';
 
 export default {
   id: 'libcluster-supervisor-wiring',
@@ -27,6 +31,7 @@ export default {
   *check(file, context) {
     for (const argument of supervisorArgumentsIn(file)) yield* checkArgumentShape(file, argument);
     for (const topology of topologiesIn(file)) yield* checkUndefinedCallbacks(file, topology, context.project);
+    if (context.project) yield* checkMissingPackages(file, context.project);
     yield* checkDuplicateNames(file);
     yield* checkDuplicateChildIds(file);
     const place = context.project && unstartedTopologiesSetting(context.project);
@@ -200,6 +205,30 @@ const crashTimeByCallback = {
 } as const;
 
 // --- the whole project
+
+function* checkMissingPackages(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
+  for (const topology of topologiesIn(file)) {
+    const { strategy, strategyName = '', nameRange } = topology;
+    const name = packageOfStrategy(strategyName);
+    const list = name !== undefined && dependenciesLacking(project, name);
+    if (!strategy || !list || project.package || project.code.defines(strategyName)) continue;
+    if (!isOneOf(roleOf(file.path), 'production', 'setting') || isTopologyFileUnused(file.path, false, project)) continue;
+    const others = [...project.dependencies.keys()].filter((other) => other !== 'libcluster');
+    // A package of strategies depends on libcluster, and may be a fork of the missing one.
+    if (
+      others.some((other) => packageOf(other)?.discovery === 'by topologies' && (name === 'libcluster' || !packageOf(other)?.requirement))
+    )
+      continue;
+    const isLeftOver = !project.code.names('Cluster.Supervisor') && others.some((other) => packageOf(other)?.discovery === 'by itself');
+    yield {
+      range: nameRange ?? strategy.value.range,
+      about: name,
+      severity: isLeftOver ? 'info' : 'warning',
+      message: `Missing dependency \`${name}\`: this topology cannot run, so it connects no nodes. Add the package to mix.exs, or remove the topology.`,
+      suggestions: () => (isLeftOver ? [] : suggestPackage(project, name, list, isInLibclusterConfig(file, topology))),
+    };
+  }
+}
 
 /** Returns the production `topologies` setting if the project never starts `Cluster.Supervisor`. */
 function unstartedTopologiesSetting(project: ProjectFacts): ConfigEntry | undefined {

@@ -1,3 +1,5 @@
+import type { SnippetSetup } from '../../../design/code/snippets';
+
 /** A snippet before it is converted to the format of VS Code. */
 export interface Draft {
   readonly prefix: string;
@@ -8,6 +10,7 @@ export interface Draft {
   readonly needs: readonly string[];
   /** Elixir with named tab stops: see `snippetBodyOf`. Configuration starts with `import Config`, which is not inserted. */
   readonly code: string;
+  readonly setup?: SnippetSetup;
   /** Set for code that belongs only in migrations or in tests. */
   readonly folder?: 'migrations' | 'test';
 }

@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../../core/elixir/facts';
 import { packageOf } from '../../../core/libraries/functions';
+import { packageOfStrategy } from '../../../core/libraries/libcluster';
 import type { Snippet } from '../../../design/code/snippets';
 import { snippetBodyOf } from './body';
 import type { Draft } from './draft';
@@ -22,7 +23,9 @@ export function readSnippets(root: string): Snippets {
   return snippets;
 }
 
-function snippetOf({ prefix, title, description, needs, code, folder }: Draft): Snippet {
+function snippetOf({ prefix, title, description, needs: listed, code, folder, setup }: Draft): Snippet {
+  const strategies = code.match(/(?<=\bstrategy: )[A-Z][\w.]*/g) ?? [];
+  const needs = [...new Set([...listed, ...strategies.flatMap((name) => packageOfStrategy(name) ?? [])])];
   const isConfig = code.startsWith('import Config');
   const packages = needs.map((name) => `${name} ${packageOf(name)?.requirement}`).join(', ');
   const snippet = {
@@ -30,6 +33,7 @@ function snippetOf({ prefix, title, description, needs, code, folder }: Draft): 
     title,
     body: snippetBodyOf(code.replace(/^import Config\n\n/, '')),
     description: `${isConfig ? 'For config/*.exs: ' : ''}${description}${packages && ` Needs ${packages}.`}`,
+    setup: { ...(needs.length > 0 && { packages: needs }), ...setup },
   };
   if (isConfig) return { ...snippet, include: ['**/config/*.exs'] };
   if (folder) return { ...snippet, include: [folder === 'test' ? '**/test/**/*.exs' : '**/migrations/*.exs'] };
@@ -55,14 +59,28 @@ Ordinary code brings up no snippet. A prefix completes at the start of a line, f
 A snippet includes its helper modules. Completion fills in your project's names; **Snippets: Insert Snippet** lists the same snippets, with names from the file's path.
 Configuration is offered only in \`config/*.exs\`, migrations in \`migrations/\`, and tests in \`test/\`. Other editors get no snippets.
 
+### What a snippet needs
+
+After you insert a snippet, *Add what … needs* appears above it and in the status bar, if the project lacks something.
+Fill in the tab stops first: the action uses the names that you typed, saved or not.
+It previews its changes, and writes nothing until you choose *Apply*.
+
+It adds the packages, \`import Config\`, the settings that the code reads, and the children of the supervision tree.
+For a module that the wizard also generates, it adds the migration, the repo and the PubSub too.
+A package that is too old for the snippet gets a newer requirement.
+
+The action stays in the light bulb while most of the snippet's lines are unchanged.
+A process that needs an argument from you is not started.
+At the root of an umbrella, the action adds only \`import Config\`.
+
 ### Start a \`:ra\` cluster
 
-\`:ra\` needs node names that survive a deploy, so connect its nodes with \`libcluster-epmd\` or \`libcluster-kubernetes-dns-srv\`, and not with a snippet that names them by IP address, such as \`libcluster-dns-poll\` or \`libcluster-topology\`.
+\`:ra\` needs node names that survive a deploy. So connect its nodes with \`libcluster-topology\` and \`CLUSTER_NODES\`, \`libcluster-epmd\` or \`libcluster-kubernetes-dns-srv\`, and not with a snippet that names them by IP address, such as \`libcluster-dns-poll\`.
 
-1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Add \`MyApp.Raft\` to the supervision tree.
-2. In \`config/runtime.exs\`, insert \`ra-config\` and name the three nodes of production. There, set \`RA_DATA_DIR\` to an
-   absolute path on a persistent disk. The module does not start without a data directory.
-3. Start the nodes. On one of them, once, call \`MyApp.Raft.form()\`. In development and tests, the only member is the node itself.
+1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`, and apply what it needs: the package, \`ra-config\` and the child.
+2. List the members in \`CLUSTER_NODES\`, separated by commas. Without it, a node in development or tests runs alone.
+   In production, also set \`RA_DATA_DIR\` to an absolute path on a persistent disk.
+3. Start the nodes; a comment in \`config/runtime.exs\` has the commands. On one of them, once, call \`MyApp.Raft.form()\`.
 
 \`\`\`elixir
 {:ok, :ok} = MyApp.Raft.command("request-1", {:put, :colour, :green})
@@ -74,7 +92,7 @@ of your own. \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` fit 
 
 ### Connect nodes with libcluster
 
-Insert \`libcluster-topology\` in \`config/runtime.exs\`, and \`libcluster-supervisor\` as the first child of the application. For another discovery strategy, use
+Insert \`libcluster-topology\` in \`config/runtime.exs\`, and apply what it needs: the package, and a child that starts libcluster. To place that child yourself, insert \`libcluster-supervisor\`. For another discovery strategy, use
 its own \`libcluster-\` snippet in place of \`libcluster-topology\`.
 Until the supervisor is there, Netsplit reports that the topology is unused.
 

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Draft } from './draft';
-import { templateCode } from './templates';
+import { templateCode, templateSetup } from './templates';
 
 /** Reads one snippet from each file. The file name is the snippet's prefix. */
 export function sourceDrafts(root: string): readonly Draft[] {
@@ -36,6 +36,7 @@ function readDraft(root: string, prefix: string): Draft {
     description,
     needs: field('needs')?.split(', ') ?? [],
     code,
+    ...(template && { setup: templateSetup(root, template) }),
     ...(field('folder') === 'test' && { folder: 'test' }),
   };
 }

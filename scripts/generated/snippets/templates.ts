@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Recipe } from '../../../design/code/recipe';
 import { recipes } from '../../../design/code/recipes';
+import type { SnippetSetup } from '../../../design/code/snippets';
 import { root as repository } from '../../root';
 import type { Draft } from './draft';
 
@@ -37,6 +38,7 @@ export function templateDrafts(root: string): readonly Draft[] {
       description: companions.length > 0 ? `${summary} Use with ${companions.join(' and ')}.` : summary,
       needs: recipe?.needs ?? (isTopology ? ['libcluster'] : []),
       code: templateCode(root, file),
+      setup: templateSetup(root, file),
       ...(file.endsWith('.exs') && !text.startsWith('import Config') && { folder: isMigration ? 'migrations' : 'test' }),
     };
   });
@@ -58,10 +60,31 @@ export function templateCode(root: string, file: string): string {
     return withTabStops(code.replaceAll('MyApp.PeerCluster', `${own}.PeerCluster`), own);
   }
 
+  const included = includedTemplates(file, text);
+  return included.size > 1 ? withTabStops([...included].join('\n'), 'MyApp.Thing') : withTabStops(text, own);
+}
+
+/** A module's template, and those of its recipe that it calls. */
+function includedTemplates(file: string, text: string): ReadonlySet<string> {
   const others = (recipeOf(file, text)?.pieces ?? []).filter(([target]) => target.startsWith('lib/')).map(([, other]) => other);
   const included = new Set(file.endsWith('.ex') ? [text] : []);
   for (const one of included) for (const other of others) if (referencedModules(one).includes(moduleOf(other) ?? '')) included.add(other);
-  return included.size > 1 ? withTabStops([...included].join('\n'), 'MyApp.Thing') : withTabStops(text, own);
+  return included;
+}
+
+/** Links a template to the recipe with the fewest children among those of its option that use it. */
+export function templateSetup(root: string, file: string): SnippetSetup {
+  const text = readTemplate(root, file);
+  const module = includedTemplates(file, text).size === 1 ? moduleOf(text) : undefined;
+  const users = Object.entries(recipes).flatMap(([option, byKey]) =>
+    Object.entries(byKey)
+      .reverse()
+      .flatMap(([key, recipe]) =>
+        typeof recipe !== 'string' && usesTemplate(recipe, text) ? [{ option, key, size: recipe.children?.length ?? 0 }] : [],
+      ),
+  );
+  const [user] = users.filter(({ option }) => option === path.dirname(file)).sort((a, b) => a.size - b.size);
+  return { ...(user && { recipe: [user.option, user.key] }), ...(module !== undefined && module !== 'MyApp.Thing' && { module }) };
 }
 
 /**

@@ -6,19 +6,21 @@ import type { Entry } from '../../../analysis/values/evaluation/value';
 import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordPair, type List, type Pair, pairsOf, tupleItems } from '../../../elixir/ir';
+import { packageOf } from '../../../libraries/functions';
 import { baseNames, strategies } from '../../../libraries/libcluster';
-import { replace } from '../../../lint/edits/basic';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { removeUnusedCode } from '../../../lint/edits/leftovers';
-import { addItemAfter, addItems, removeItem } from '../../../lint/edits/lists';
+import { addItemAfter, addItems, editIn, removeItem } from '../../../lint/edits/lists';
 import type { PlaceholderValue } from '../../../lint/edits/settings';
-import type { Fix, Suggestion } from '../../../lint/rule';
+import type { Fix, SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import type { DependencyList } from '../../../project/missing-packages';
 import type { ProjectFacts } from '../../../project/project';
 import { appAt } from '../../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
-import type { Range, TextEdit } from '../../../text/positions';
+import { indentationAt, type Range, type TextEdit } from '../../../text/positions';
 
 function configOf(file: FileFacts, { config }: TopologyExpr): List | undefined {
   const list = config && evaluate(file, config.value).expr;
@@ -173,8 +175,29 @@ export function suggestUniqueChildId(file: FileFacts, child: Expr, given: Expr |
 
 /** Suggests starting `Cluster.Supervisor` in the application that depends on libcluster. */
 export function suggestClusterSupervisor(project: ProjectFacts): readonly Suggestion[] {
+  return suggestFix('Start Cluster.Supervisor with the application', addClusterSupervisor(project));
+}
+
+/** Adds a strategy's package. Also starts the supervisor if the project lacks it, and `isConfigured` says that it would find the topology. */
+export function suggestPackage(project: ProjectFacts, name: string, list: DependencyList, isConfigured: boolean): readonly Suggestion[] {
+  const item = `{:${name}, "${packageOf(name)?.requirement}"}`;
+  const dependency = editIn(project, 'mix.exs', (text) => addItemBelowComments(text, list, item));
+  const child = isConfigured && !project.code.mentions('Cluster.Supervisor') && addClusterSupervisor(project);
+  if (child) return suggestFix({ title: 'Add the package and start Cluster.Supervisor', caveat: 'Run `mix deps.get`.' }, dependency, child);
+  const caveat = 'Run `mix deps.get`. If nothing starts the topology, `libcluster-supervisor-wiring` reports that next.';
+  return suggestFix({ title: 'Add the package to mix.exs', caveat }, dependency);
+}
+
+/** The `deps` of a new project hold only comments. */
+function addItemBelowComments(text: string, list: DependencyList, item: string): SuggestedEdit {
+  const { start, end } = list.range;
+  const opening = text.slice(start, end - 1).trimEnd();
+  if (list.items.length > 0 || opening === '[') return addItems(text, list, [item]);
+  return insertAt(start + opening.length, `\n${indentationAt(text, start)}  ${item}`);
+}
+
+function addClusterSupervisor(project: ProjectFacts): SuggestedEdit | undefined {
   const app = appAt(project.apps, project.dependencies.get('libcluster')?.place?.path ?? '')?.name;
   const topologies = 'Application.get_env(:libcluster, :topologies, [])';
-  const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
-  return suggestFix('Start Cluster.Supervisor with the application', child);
+  return addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
 }

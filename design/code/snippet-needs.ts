@@ -1,0 +1,135 @@
+/** The edits that add what the snippets of a document need and the project lacks: packages, `import Config`, settings and children. */
+import { lineEnding } from '../../core/text/positions';
+import { Configuration, settingsIn } from './config-file';
+import { collisionOf } from './defined';
+import { Draft } from './draft';
+import { install } from './install';
+import { fillProjectNames, namesOf, snakeCase, underscored } from './names';
+import type { Recipe, RecipeFile } from './recipe';
+import { belongsIn } from './snippet-completion';
+import { ownModuleOf, type SnippetMatch, sampleOf, snippetsIn } from './snippet-match';
+import { blocksOf, recipeAround } from './snippet-recipe';
+import { isConfiguration, type Snippet } from './snippets';
+import { maskLiterals } from './source';
+import { isStarted } from './supervision';
+import type { CodeFile, ProjectFacts } from './types';
+
+export interface SnippetDocument {
+  /** Relative to the project; undefined for an untitled file. */
+  readonly path: string | undefined;
+  readonly text: string;
+}
+
+export interface SnippetNeeds {
+  /** The snippets that lack something. */
+  readonly matches: readonly SnippetMatch[];
+  /** The whole new text of each file. Empty if nothing is missing. */
+  readonly files: readonly CodeFile[];
+  /** The steps that are left to the user. */
+  readonly notes: readonly string[];
+}
+
+/** Stands for the snippet among the files of a recipe, so that the repo and the PubSub that it uses are set up. */
+const snippetPath = 'snippet';
+
+/** The snippets in a document, among those that are offered there. */
+export function snippetsInDocument(snippets: readonly Snippet[], { path, text }: SnippetDocument): readonly SnippetMatch[] {
+  return snippetsIn(snippets, text, (snippet) => belongsIn(snippet, path));
+}
+
+/** `snippets` are all shipped snippets. The document's text takes precedence over the project's copy. */
+export function snippetNeeds(snippets: readonly Snippet[], document: SnippetDocument, project: ProjectFacts): SnippetNeeds {
+  const before = new Map(project.files);
+  if (document.path !== undefined) before.set(document.path, document.text);
+  let current: ProjectFacts = { ...project, files: before };
+  const files = new Map<string, CodeFile>();
+  const matches = new Set<SnippetMatch>();
+  const notes: string[] = [];
+  const add = (match: SnippetMatch, written: readonly CodeFile[]) => {
+    for (const { path, text, what } of written.filter((file) => file.text !== current.files.get(file.path))) {
+      files.set(path, { path, text, what, ...(before.has(path) && { edit: true }) });
+      matches.add(match);
+      current = { ...current, files: new Map(current.files).set(path, text) };
+      if (!current.supervisors?.length && path.endsWith('/application.ex')) current = { ...current, supervisors: [path] };
+    }
+  };
+  for (const match of snippetsInDocument(snippets, document)) {
+    if (isConfiguration(match.snippet) && document.path !== undefined) add(match, importConfig(document.path, current));
+    if (project.app === undefined) {
+      notes.push('This folder has no application of its own. Add the packages and children to the application that needs them.');
+      continue;
+    }
+    const installed = installAround(match, snippets, current);
+    add(match, installed.files);
+    for (const { path } of installed.files) if (/(?:^|\/)config\//.test(path)) add(match, importConfig(path, current));
+    current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
+    if (matches.has(match)) notes.push(...installed.notes);
+  }
+  return { matches: [...matches], files: [...files.values()], notes: [...new Set(notes)] };
+}
+
+function importConfig(path: string, { files }: ProjectFacts): readonly CodeFile[] {
+  const text = files.get(path) ?? '';
+  if (/\b(?:import|use)[ (]+(?:Mix\.)?Config\b/.test(maskLiterals(text))) return [];
+  return [{ path, text: `import Config${lineEnding(text).repeat(2)}${text.replace(/^\s*\n/, '')}`, what: 'Imports `Config`.' }];
+}
+
+function installAround(match: SnippetMatch, snippets: readonly Snippet[], facts: ProjectFacts): ReturnType<typeof install> {
+  const { snippet, names } = match;
+  const { app, repo } = namesOf(facts);
+  const typedRepo = names.get('MyApp.Repo') ?? repo;
+  const project = typedRepo === repo ? facts : { ...facts, repo: typedRepo };
+  const write = writerFor(match, project);
+  const supervisors = (project.supervisors ?? []).map((path) => project.files.get(path) ?? '');
+  const whole = recipeAround(snippet, snippets, (child) => isStarted(supervisors, write(child)));
+  const isUnnamed = !snippet.include && !names.has(ownModuleOf(snippet));
+  const code = maskLiterals(sampleOf(snippet));
+  // The settings belong to the application that the code reads them from.
+  const reads = (/_env!?\(:my_app\b/.test(code) && names.get('my_app')) || app;
+  const recipe = isUnnamed ? { needs: whole.needs, pieces: [] } : withApplication(whole, reads === app ? 'my_app' : reads);
+  const adapt: Recipe['adapt'] = (general, target) => {
+    const adapted = recipe.adapt?.(general, target) ?? general;
+    const missing = adapted.pieces.flatMap((piece) => missingPartOf(piece, project, write));
+    // The overrides for a drill come only with the settings that they override.
+    const overrides = missing.some(isRuntime) ? adapted.pieces.filter((piece) => isRuntime(piece) && blocksOf(piece[1]).length === 0) : [];
+    return { ...adapted, pieces: [...missing, ...overrides, [snippetPath, code, '']] };
+  };
+  const installed = install({ ...recipe, adapt }, project, app, write);
+  return { ...installed, files: installed.files.filter(({ path, edit }) => path !== snippetPath && (edit || !project.files.has(path))) };
+}
+
+const isRuntime = ([path]: RecipeFile): boolean => path === 'config/runtime.exs';
+
+function withApplication(recipe: Recipe, app: string): Recipe {
+  const renamed = (text: string) => text.replaceAll(':my_app,', () => `:${app},`);
+  const pieces = recipe.pieces.map(([path, template, what]): RecipeFile => [path, renamed(template), what]);
+  return { ...recipe, pieces, children: (recipe.children ?? []).map(renamed) };
+}
+
+/** Returns a function that fills a template with the names in the snippet's tab stops, and otherwise with the project's. */
+function writerFor({ snippet, names }: SnippetMatch, project: ProjectFacts): (template: string) => string {
+  const own = names.get(ownModuleOf(snippet));
+  const table = names.get('thing');
+  const thing = table !== undefined && /^\w+$/.test(table) ? table : (snakeCase(own?.split('.').at(-1) ?? '') ?? 'thing');
+  const typed = new Map([...names].filter(([sample]) => /^MyApp\.[\w.]+$/.test(sample)));
+  if (own !== undefined) typed.set('lib/my_app/thing', `lib/${underscored(own)}`);
+  const samples = [...typed.keys()].sort((a, b) => b.length - a.length).map((sample) => sample.replaceAll('.', '\\.'));
+  const pattern = new RegExp(`\\b(${samples.join('|') || '(?!)'})\\b`);
+  return (template) =>
+    template
+      .split(pattern)
+      .map((part) => typed.get(part) ?? fillProjectNames(part, project, thing))
+      .join('');
+}
+
+/** Leaves out the settings and tables that the project has, however they are written. */
+function missingPartOf(piece: RecipeFile, project: ProjectFacts, write: (template: string) => string): readonly RecipeFile[] {
+  const [path, template, what] = piece;
+  if (path === 'config/test.exs') return [piece];
+  if (!path.startsWith('config/')) return collisionOf([{ path, text: write(template), what }], project.defined, () => false) ? [] : [piece];
+  const settings = new Configuration(new Draft(project.files), project.configFolder ?? 'config');
+  const isSet = (block: string) =>
+    settingsIn('', write(block)).some(({ app, key }) => settings.find(app, key).some(({ inTest }) => !inTest));
+  const missing = blocksOf(template).filter((block) => !isSet(block));
+  return missing.length === 0 ? [] : [[path, `import Config\n\n${missing.join('\n\n')}\n`, what]];
+}

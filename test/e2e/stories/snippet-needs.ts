@@ -1,0 +1,100 @@
+/** From two snippets in a new Mix project to the files of a cluster, which test/hex runs on three nodes. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { type Files, withClusterSnippets } from '../../support/snippet-needs';
+import { previewButton, waitForFileText } from '../design-window';
+import { folder, story, workbench } from '../window';
+
+const projectFiles = (): Files =>
+  Object.fromEntries(['mix.exs', 'lib/shop/application.ex'].map((name) => [name, readFileSync(path.join(folder, name), 'utf8')]));
+let fresh: Files;
+
+const step = story('snippet-needs', {
+  settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off' },
+  viewport: { width: 1280, height: 800 },
+  empty: true,
+  prepare() {
+    execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder });
+    for (const name of ['consensus', 'flags']) writeFileSync(path.join(folder, `lib/shop/${name}.ex`), '');
+    fresh = projectFiles();
+  },
+});
+
+const lens = (prefix: string) => workbench.editor.locator('.codelens-decoration a', { hasText: prefix });
+const button = (prefix: string) => workbench.page.locator('.statusbar-item', { hasText: `Add what ${prefix} needs` });
+
+async function complete(prefix: string): Promise<void> {
+  await workbench.page.keyboard.type(prefix);
+  await workbench.completions().locator('.monaco-list-row.focused', { hasText: prefix }).waitFor();
+  await workbench.page.keyboard.press('Enter');
+}
+
+async function save(name: string): Promise<void> {
+  await workbench.open(name);
+  await workbench.page.keyboard.press('Control+s');
+  await workbench.page.locator('.tab.active:not(.dirty)', { hasText: name }).waitFor();
+}
+
+step('the offer after ra-cluster leaves the focus, the tab stops and the other files alone', async () => {
+  const { keyboard } = workbench.page;
+  await workbench.open('shop.ex');
+  // Keywords have a colour once Netsplit is running.
+  await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
+  await workbench.open('consensus.ex');
+  await complete('ra-cluster');
+  await lens('ra-cluster').waitFor();
+  await workbench.picture('snippet-needs offer');
+  await keyboard.type('Shop.Raft');
+  await keyboard.press('Tab');
+  await keyboard.type('other');
+  await workbench.line('config :other, Shop.Raft').waitFor();
+  await keyboard.press('Shift+Tab');
+  await keyboard.press('Tab');
+  await keyboard.type('shop');
+  await keyboard.press('Escape');
+  assert.deepEqual(projectFiles(), fresh);
+  assert.equal(existsSync(path.join(folder, 'config')), false);
+  assert.equal(await workbench.page.locator('.tab.dirty').count(), 1);
+});
+
+step('accepting it sets up the renamed module, which is not saved yet', async () => {
+  await button('ra-cluster').click();
+  await workbench.page.locator('.multiDiffEditor .line-insert').first().waitFor();
+  await workbench.picture('snippet-needs preview');
+  await previewButton('Apply').click();
+  await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
+  await save('consensus.ex');
+});
+
+step('libcluster-topology gets the rest from the light bulb', async () => {
+  const { page } = workbench;
+  await page.getByRole('treeitem', { name: 'config', exact: true }).click();
+  await page.getByRole('treeitem', { name: 'runtime.exs' }).dblclick();
+  await page.locator('.monaco-editor.focused[data-uri$="/runtime.exs"]').waitFor();
+  await page.keyboard.press('Control+End');
+  await page.keyboard.press('Enter');
+  await complete('libcluster-topology');
+  await button('libcluster-topology').waitFor();
+  await workbench.quickFix('Add what libcluster-topology needs');
+  await previewButton('Apply').click();
+  await waitForFileText('mix.exs', ':libcluster');
+  await save('runtime.exs');
+  for (const [name, text] of Object.entries(await withClusterSnippets(fresh)))
+    assert.equal(await waitForFileText(name.replace('raft.ex', 'consensus.ex'), text), text);
+  await button('libcluster-topology').waitFor({ state: 'hidden' });
+});
+
+step('Insert Snippet brings the offer too, and Discard changes nothing', async () => {
+  const before = projectFiles();
+  await workbench.open('flags.ex');
+  await workbench.run('Snippets: Insert Snippet');
+  await workbench.page.getByPlaceholder('Select a snippet').waitFor();
+  await workbench.pick('horde-supervisor');
+  await lens('horde-supervisor').click();
+  await previewButton('Discard').click();
+  await button('horde-supervisor').waitFor();
+  assert.deepEqual(projectFiles(), before);
+  await save('flags.ex');
+});

@@ -1,0 +1,34 @@
+/** Inserts snippets into a project in memory, and accepts what the editor then offers. */
+import { projectFacts } from '../../design/code/project';
+import { snippetNeeds } from '../../design/code/snippet-needs';
+import { bodyFor } from '../../design/code/snippets';
+import { expand, snippet, snippets } from './snippets';
+
+export type Files = Readonly<Record<string, string>>;
+
+const factsOf = (files: Files) =>
+  projectFacts({
+    now: Date.UTC(2030, 0),
+    read: async (path) => files[path],
+    list: async (folder) => Object.keys(files).flatMap((path) => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : [])),
+  });
+
+export async function needsOf(files: Files, path: string) {
+  return snippetNeeds(snippets, { path, text: files[path] ?? '' }, await factsOf(files));
+}
+
+export async function withNeeds(files: Files, path: string): Promise<Files> {
+  return { ...files, ...Object.fromEntries((await needsOf(files, path)).files.map((file) => [file.path, file.text])) };
+}
+
+/** Completes a prefix at the end of a file, after an empty line. */
+export async function withSnippet(files: Files, prefix: string, path: string): Promise<Files> {
+  const body = bodyFor(snippet(prefix), { project: await factsOf(files), path, sources: Object.values(files) });
+  return { ...files, [path]: (files[path] ? `${files[path]}\n` : '') + expand({ ...snippet(prefix), body: [body] }, path) };
+}
+
+/** The files of `mix new shop --sup` after `ra-cluster` and `libcluster-topology`. test/e2e checks that the editor writes exactly these. */
+export async function withClusterSnippets(fresh: Files): Promise<Files> {
+  const raft = await withNeeds(await withSnippet(fresh, 'ra-cluster', 'lib/shop/raft.ex'), 'lib/shop/raft.ex');
+  return withNeeds(await withSnippet(raft, 'libcluster-topology', 'config/runtime.exs'), 'config/runtime.exs');
+}
