@@ -10,6 +10,7 @@ defmodule MyApp.Thing.Raft do
   Change one member at a time. After an error, call `add/1`, `remove/1` or `replace/1` again.
 
   A group of one node, as in development and tests, forms itself.
+  With `nodes: []`, that holds only for a node without a name, and `form/0` refuses beside peers.
   """
 
   alias MyApp.Thing.Group
@@ -23,20 +24,20 @@ defmodule MyApp.Thing.Raft do
   def start do
     case if(node() in nodes(), do: Group.start(@cluster), else: :ok) do
       :ok -> :ignore
-      {:error, :name_not_registered} -> start_without_data(nodes())
+      {:error, :name_not_registered} -> start_without_data(alone?())
       {:error, reason} -> {:error, reason}
     end
   end
 
-  defp start_without_data([_this_node]), do: with({:ok, _started, []} <- form(), do: :ignore)
+  defp start_without_data(true = _alone?), do: with({:ok, _started, []} <- form(), do: :ignore)
 
-  defp start_without_data(_nodes) do
+  defp start_without_data(false) do
     Logger.warning("#{inspect(__MODULE__)} has no data here: call form/0 or replace/1, once")
     :ignore
   end
 
   @doc "Starts the members for the first time."
-  def form, do: Group.form(group(), nodes())
+  def form, do: with(:ok <- check_members(), do: Group.form(group(), nodes()))
 
   @doc "Replaces a member that lost its disk with an empty one."
   def replace(node), do: with(:ok <- remove(node), do: add(node))
@@ -60,6 +61,18 @@ defmodule MyApp.Thing.Raft do
   """
   def query(function, arguments), do: Group.query(group(), function, arguments)
 
-  defp nodes, do: Application.fetch_env!(:my_app, __MODULE__)[:nodes]
+  # Without named members, each connected node would form its own group of one.
+  defp check_members do
+    case {named_nodes(), Node.list()} do
+      {[], [_ | _]} -> {:error, {:members_not_named, "Set CLUSTER_NODES on every node."}}
+      _named_or_alone -> :ok
+    end
+  end
+
+  # A node with a name may get peers later, so it is alone only if the configuration says so.
+  defp alone?, do: named_nodes() == [node()] or (named_nodes() == [] and not Node.alive?())
+
+  defp named_nodes, do: Application.fetch_env!(:my_app, __MODULE__)[:nodes]
+  defp nodes, do: with([] <- named_nodes(), do: [node()])
   defp group, do: {@cluster, nodes()}
 end

@@ -9,6 +9,7 @@ defmodule MyApp.Thing.Raft do
   fails: call them again.
 
   On a single node, as in development and tests, the groups form themselves.
+  With `nodes: []`, that holds only for a node without a name, and `form/0` refuses beside peers.
   """
 
   alias MyApp.Thing.Group
@@ -23,7 +24,7 @@ defmodule MyApp.Thing.Raft do
   def start do
     # Tries every group: members stay where they are when the configured nodes change.
     failed = for group <- groups(), {:error, reason} <- [Group.start(group)], do: {group, reason}
-    unformed = if nodes() == [node()], do: form(), else: groups()
+    unformed = if alone?(), do: form_groups(), else: groups()
 
     for {group, reason} <- failed, group in unformed, node() in place(group, nodes()) do
       Logger.warning("#{inspect(group)} does not run here: #{inspect(reason)}")
@@ -33,7 +34,9 @@ defmodule MyApp.Thing.Raft do
   end
 
   @doc "Starts all groups for the first time, and returns those that failed: `[]` on success."
-  def form do
+  def form, do: with(:ok <- check_members(), do: form_groups())
+
+  defp form_groups do
     Enum.reject(groups(), &match?({:ok, _all, []}, Group.form({&1, nodes()}, place(&1, nodes()))))
   end
 
@@ -72,7 +75,19 @@ defmodule MyApp.Thing.Raft do
   def query(key, function, arguments),
     do: Group.query({group_of(key), nodes()}, function, arguments)
 
-  defp nodes, do: Application.fetch_env!(:my_app, __MODULE__)[:nodes]
+  # Without named members, each connected node would form its own group of one.
+  defp check_members do
+    case {named_nodes(), Node.list()} do
+      {[], [_ | _]} -> {:error, {:members_not_named, "Set CLUSTER_NODES on every node."}}
+      _named_or_alone -> :ok
+    end
+  end
+
+  # A node with a name may get peers later, so it is alone only if the configuration says so.
+  defp alone?, do: named_nodes() == [node()] or (named_nodes() == [] and not Node.alive?())
+
+  defp named_nodes, do: Application.fetch_env!(:my_app, __MODULE__)[:nodes]
+  defp nodes, do: with([] <- named_nodes(), do: [node()])
   defp groups, do: for(i <- 0..(@groups - 1), do: :"thing_#{i}")
   defp group_of(key), do: :"thing_#{:erlang.phash2(key, @groups)}"
 

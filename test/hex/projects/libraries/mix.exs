@@ -22,7 +22,10 @@ defmodule Shop.MixProject do
         {:horde, "~> 0.10"},
         {:khepri, "~> 0.18"},
         {:lazy_html, "~> 0.1"},
-        {:libcluster, "~> 3.5"},
+        # libcluster_consul asks for 3.3.
+        {:libcluster, "~> 3.5", override: true},
+        {:libcluster_consul, "~> 1.3"},
+        {:libcluster_postgres, "~> 0.2"},
         {:libring, "~> 1.7"},
         {:mox, "~> 1.2"},
         {:oban, "~> 2.20"},
