@@ -43,6 +43,8 @@ defmodule MyApp.Thing.Group do
 
       if Enum.uniq(logs) == [{:ok, :undefined}] do
         with {:ok, _all, []} = formed <- :ra.start_cluster(:default, name, @machine, servers) do
+          # `:ra` saves its list of members after a delay. A crash before that would lose the log.
+          _saved = :erpc.multicall(members, :dets, :sync, [:ra_directory_reverse], 5_000)
           # A new group takes a moment to agree on its machine version.
           on_leader(group, 5_000, fn _leader, upgraded? -> upgraded? && {:ok, :ok} end)
           formed
