@@ -8,12 +8,12 @@ import { codeForOption } from '../../design/code/code';
 import { snippetNeeds } from '../../design/code/snippet-needs';
 import { writeProject } from '../support/lab';
 import { expand, snippet, snippets } from '../support/snippets';
-import { clusterStep } from '../support/tutorial';
 import { type Network, startNetwork, withNamespaces } from './namespaces/network';
 import { mixNew } from './namespaces/release';
 import type { Terminal } from './namespaces/terminal';
 import { prepareLibraries } from './project';
 
+const [, clusterStep = ''] = readFileSync('docs/tutorial.md', 'utf8').split(/^## \d+\. Start three nodes/m);
 const [commands = [], writes = [], reads = []] = [...clusterStep.matchAll(/^```\w+\n(.*?)\n```/gms)].map(([, text = '']) =>
   text.split('\n'),
 );

@@ -7,11 +7,6 @@ import { writeMixArchive } from '../../scripts/bundling/mix';
 import { temporaryDirectory, writeProject } from './lab';
 import { assertSucceeds, type Env, inTerminal, packageIn } from './mix-package';
 
-const [page = '', lastStep = ''] = readFileSync('docs/tutorial.md', 'utf8').split(/^## \d+\. Start three nodes.*/m);
-
-/** The step that has a project of its own, which test/hex/snippet-cluster.test.ts follows. */
-export const clusterStep = lastStep;
-
 /**
  * Runs each command, makes each edit, and compares each output with the page. A command must fail exactly where the page shows a finding.
  * `replaces` returns true for a command that must not run here. Returns the commands that ran.
@@ -23,6 +18,8 @@ export async function followTutorial(env: Env, replaces: (command: string, cwd: 
   assertSucceeds('mix archive.install --force netsplit.ez', cwd, env);
 
   const ran: string[] = [];
+  // The last step has a project of its own: test/hex/snippet-cluster.test.ts follows it.
+  const [page = ''] = readFileSync('docs/tutorial.md', 'utf8').split(/^## \d+\. Start three nodes/m);
   const [, snippetFile = ''] = /create `(\S+)`/.exec(page) ?? [];
   const blocks = [...page.matchAll(/^```(\w+)\n([\s\S]*?)\n```$/gm)];
   for (const [index, [, language, text = '']] of blocks.entries()) {
