@@ -5,6 +5,8 @@ export interface Diagnosis {
   readonly source: 'project' | 'log' | 'probe' | 'symptom';
   /** How much input was examined. Absent if `source` is `symptom`. */
   readonly checked?: DiagnosisCoverage;
+  /** Present if the project's files do not show that discovery dials the node's name. */
+  readonly cannotTell?: CannotTell;
   /** Most likely first. */
   readonly causes: readonly Cause[];
   /** Questions that the input leaves open, with advice on how to answer them. */
@@ -12,6 +14,15 @@ export interface Diagnosis {
   /** Each node's connections, if the input shows them. */
   readonly nodes?: readonly NodeView[];
 }
+
+export interface CannotTell {
+  /** A sentence for each missing fact, with code in backticks. */
+  readonly missing: readonly string[];
+  /** The shell command that probes a running node and diagnoses the output. */
+  readonly probe: string;
+}
+
+export const cannotTellHeadline = 'Cannot tell whether the nodes meet';
 
 /** How much input a diagnosis examined. */
 export interface DiagnosisCoverage {

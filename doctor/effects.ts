@@ -1,6 +1,8 @@
 /** Reports one cause per fault: its consequences become its evidence, and weaker guesses that it explains are dropped. */
+
 import { hypotheses } from './causes';
 import type { Observation } from './diagnosis';
+import { incompleteReleaseLines } from './log/known/incomplete-release';
 import { compareSuspects, type Suspect } from './log/suspects';
 
 /** Causes that report a missing connection without explaining it. */
@@ -143,7 +145,9 @@ function isEffectOf(effect: Suspect, cause: Suspect): boolean {
   if (isEffectOfStall(effect, cause)) return true;
   if (id === 'global-lock-held') return cause.id === 'node-not-responding';
   if (['application-start-failed', 'vm-crashed'].includes(id))
-    return bootSymptoms.has(symptomOf(cause)) ? areLoggedTogether(cause, effect) : isReasonOf(cause, effect);
+    return bootSymptoms.has(symptomOf(cause)) || incompleteReleaseLines.some(({ causes }) => causes.includes(cause.id))
+      ? areLoggedTogether(cause, effect)
+      : isReasonOf(cause, effect);
   // The node was restarted, and did not come up.
   if (id === 'node-stopped') return symptomOf(cause) === 'distribution-does-not-start' && areLoggedTogether(cause, effect);
   if (cause.likelihood === 'possible') return false;

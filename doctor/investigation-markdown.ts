@@ -15,8 +15,10 @@ const howToConfirm = 'Run Elixir code in IEx on one of the nodes and other comma
 /** Renders the section. Text from a log or probe is untrusted, so it is put in code spans or code blocks, or else escaped. */
 export function investigationSection(investigation: Investigation): Section {
   const { id, title, diagnosis, guide, changes, deployments } = investigation;
-  const { causes, nodes = [], unknown } = diagnosis;
+  const { causes, nodes = [], cannotTell } = diagnosis;
   const [first] = causes;
+  const missing = cannotTell && !first ? [...cannotTell.missing, `Ask a running node: \`${cannotTell.probe}\``] : [];
+  const unknown = [...missing, ...diagnosis.unknown];
   const change = changes.find(({ cause }) => cause === first?.id);
   const isSuspected = first !== undefined && first.evidence.length > 0;
   return {

@@ -1,4 +1,5 @@
-/** The shell commands that run the probe without Netsplit's command line. They read the script from the variable `PROBE`. */
+/** The shell commands that run the probe. They read the script from the variable `PROBE`. */
+import type { Platform } from '../core/project/formation/model';
 
 export interface ProbeCommand {
   readonly label: string;
@@ -22,4 +23,13 @@ export function probeCommands(release: string | undefined): readonly ProbeComman
  */
 export function withProbeScript(command: string, script: string): string {
   return `PROBE='${script.replaceAll("'", "'\\''")}'\n${command}`;
+}
+
+const labelByPlatform: Readonly<Partial<Record<Platform, string>>> = { kubernetes: 'Kubernetes', compose: 'Docker', fly: 'Fly.io' };
+
+/** Returns the platform's command for a terminal, where `netsplit doctor` supplies the script and reads its output. */
+export function probePipeline(release: string | undefined, platform: Platform | undefined): string {
+  const commands = probeCommands(release);
+  const chosen = commands.find(({ label }) => platform && label === labelByPlatform[platform]) ?? commands[0];
+  return `${chosen?.command.replace('$PROBE', '$(netsplit doctor --probe)')} | netsplit doctor -`;
 }

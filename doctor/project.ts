@@ -3,6 +3,7 @@ import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } 
 import { backtickedName } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
 import { splitProse } from '../core/text/words';
+import { whatIsMissing } from './cannot-tell';
 import { causeOf, hypotheses } from './causes';
 import { projectCoverage } from './checked';
 import type { Cause, Diagnosis, Observation } from './diagnosis';
@@ -58,6 +59,7 @@ const causesOfContradiction: Readonly<Record<ContradictionId, readonly [string, 
   'role-lacks-resource': ['kubernetes-forbidden'],
   'peers-hidden-until-ready': ['no-ready-pods'],
   'invalid-channel': ['discovery-finds-nobody'],
+  'socket-options-missing': ['discovery-lacks-socket-options'],
   'other-fly-app': ['discovery-finds-nobody'],
   'no-multicast': ['gossip-gets-no-packets'],
 };
@@ -288,8 +290,10 @@ export function withProjectEvidence(suspects: readonly Suspect[], project: Known
 
 export function diagnoseProject(project: KnownProject): Diagnosis {
   const obstacles = [...obstaclesIn(project)].sort((a, b) => Number(b.likelihood === 'certain') - Number(a.likelihood === 'certain'));
+  const cannotTell = project.formation && whatIsMissing(project.formation);
   return {
     source: 'project',
+    ...(cannotTell && { cannotTell }),
     checked: projectCoverage(project.formation ?? { deployments: [] }),
     causes: obstacles.map(({ id, evidence, placeholders, likelihood }) =>
       withProjectAdvice(causeOf(id, evidence, namesIn(project), placeholders, likelihood), project.formation),

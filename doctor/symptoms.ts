@@ -1,5 +1,6 @@
 /** The catalogue of symptoms. Each is a Markdown file in `symptoms`; its log lines are beside it, or in `log/known`. */
 
+import { incompleteReleaseLines } from './log/known/incomplete-release';
 import { lostConnectionLines } from './log/known/lost-connection';
 import { nodeDownLines } from './log/known/node-down';
 import type { Symptom } from './symptom';
@@ -63,7 +64,7 @@ export const symptoms: readonly Symptom[] = [
   obanNotifierDegraded,
   symptomOf(clusterIsIncomplete),
   nodesAreNotAlike,
-  symptomOf(nodeGoesDown, nodeDownLines),
+  symptomOf(nodeGoesDown, [...nodeDownLines, ...incompleteReleaseLines]),
   processIsNotRunning,
   remoteCallFails,
   queriesFailUnderLoad,

@@ -11,6 +11,8 @@ export interface Finder {
   /** Whether the strategy connects to `basename@address` by default. */
   readonly byAddress?: true;
   readonly isForKubernetes?: true;
+  /** Whether each node announces its own name, so that no setting says what is dialled. */
+  readonly isAnnounced?: true;
 }
 
 const libcluster = { library: 'libcluster' } as const;
@@ -39,7 +41,8 @@ export const finders: ReadonlyMap<string, Finder> = new Map<string, Finder>([
       byAddress: true,
     },
   ],
-  ['Cluster.Strategy.Gossip', { ...libcluster, mechanism: 'multicast' }],
+  ['Cluster.Strategy.Gossip', { ...libcluster, mechanism: 'multicast', isAnnounced: true }],
+  ['LibclusterPostgres.Strategy', { ...libcluster, mechanism: 'other', isAnnounced: true }],
   ['Cluster.Strategy.Epmd', { ...libcluster, mechanism: 'hosts' }],
 ]);
 

@@ -269,4 +269,7 @@ export const postgresChannel = {
   quotedSince: '0.2.0',
 } as const;
 
+/** The option that selects IPv6, the first libcluster_postgres that passes it on, and the variable with which Phoenix sets it for a Repo. */
+export const postgresSocket = { option: 'socket_options', passedSince: '0.1.3', phoenixSwitch: 'ECTO_IPV6' } as const;
+
 export const shortStrategy = (module: string): string => module.replace(/^Cluster\.Strategy\./, '');

@@ -8,6 +8,12 @@ import page from './consensus-group-stops.md';
 export const consensusGroupStops: Symptom = symptomOf(page, [
   { origin: 'Ra: ra.erl', causes: ['ra-system-not-started'], forms: ['system_not_started'] },
   {
+    origin: 'Ra: ra_server.erl',
+    causes: ['ra-groups-joined'],
+    forms: ['append_entries_rpc', 'heartbeat_rpc'].flatMap((rpc) => [`leader saw ${rpc} for same term`, `leader_saw_${rpc}_in_same_term`]),
+    suggests: () => [likely('ra-groups-joined')],
+  },
+  {
     origin: 'Ra: ra.erl',
     causes: ['ra-members-unreachable', 'ra-system-not-started', 'ra-api-mismatch'],
     forms: ['cluster_not_formed', 'ra: failed to form a new cluster', 'ra: failed to form new cluster', 'ra: a member of cluster'],

@@ -295,7 +295,7 @@ test('doctor reads text, a log inside the project, or only the project', async (
   assert.match(text, /^1\. The peer has another node name.*\nEvidence: line 1: .*\nConfirm \(IEx\): :erl_epmd\.names\(~c"10\.0\.1\.5"\)/);
   assert.ok(countWords(text) <= 400, `${countWords(text)} words`);
   assert.equal((await call('doctor', { path: 'log/app.log' })).text, text.replaceAll('line 1', 'log/app.log:1'));
-  assert.match((await call('doctor')).text, /Node name: [\s\S]*Nothing was checked\. Found no discovery/);
+  assert.match((await call('doctor')).text, /^Cannot tell .*Nothing was checked\. Found no discovery.* rpc .*Node name: /s);
   for (const outside of [path.join(elsewhere, 'app.log'), 'log/link.log'])
     assert.deepEqual(await call('doctor', { path: outside }), {
       text: `\`${outside}\` is outside of the project. Pass a path inside it.`,

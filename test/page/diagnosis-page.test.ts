@@ -108,6 +108,13 @@ test('a diagnosis that checked nothing is labelled as such, and points to the pr
   await opened.page.getByText('Run the script of “Copy the probe”.').waitFor();
 });
 
+test('a diagnosis that cannot tell opens with what is missing, and shows the command of the probe', async () => {
+  const cannotTell = { missing: ['The name: did not find `RELEASE_NODE`.'], probe: '' };
+  const { page } = await open(stateForLog({ source: 'project', cannotTell, causes: [], unknown: [] }));
+  assert.match(await page.locator('header').innerText(), /Cannot tell whether the nodes meet.*did not find RELEASE_NODE/s);
+  assert.match(await page.locator('.probe').innerText(), /kubectl exec POD/);
+});
+
 test("a symptom's investigation uses the project's module names or marked placeholders", async () => {
   const leaders = symptoms.find(({ id }) => id === 'duplicate-leaders') ?? assert.fail();
   const opened = await open(pageState(investigateSymptom(leaders, { ...shop, names: { 'MyApp.Singleton': 'Shop.Clock' } })));

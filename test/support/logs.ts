@@ -19,6 +19,17 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
     'Application shop exited: Shop.Application.start(:normal, []) returned an error: shutdown',
     'application-start-failed',
   ],
+  'Khepri in a release without erts': [
+    'Application shop exited: exited in: Shop.Application.start(:normal, [])\n** (ErlangError) Erlang error: {:horus_ex, :module_not_found, %{module: :erlang}}',
+    'erts-not-in-release',
+  ],
+  'the same in Erlang notation': ['exit with reason {horus_ex,module_not_found,#{module => erlang}}', 'erts-not-in-release'],
+  'a release without Mnesia': ['function :mnesia.start/0 is undefined (module :mnesia is not available)', 'application-not-in-release'],
+  'an image without CA certificates': [
+    'no match of right hand side value: {:error, :enoent}\n    (public_key 1.14) pubkey_os_cacerts.erl:38: :pubkey_os_cacerts.get/0',
+    'ca-certificates-missing',
+  ],
+  'two Raft leaders in one term': ['stock: leader saw append_entries_rpc for same term 1 this should not happen!', 'ra-groups-joined'],
   'a failed start of distribution': [
     'register/listen error: econnrefused\nKernel pid terminated (application_controller) ({application_start_failure,kernel,{{shutdown',
     'epmd-not-running',

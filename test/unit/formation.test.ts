@@ -40,6 +40,30 @@ const flyQuery = (query: string, name = '$FLY_APP_NAME@$FLY_PRIVATE_IP'): Files 
   'fly.toml': `app = "shop"\n[env]\nDNS_CLUSTER_QUERY = "${query}"\n`,
 });
 
+const topologies = (...all: readonly (readonly [strategy: string, config: string])[]): Files => ({
+  ...dns,
+  'config/runtime.exs': `import Config\nconfig :libcluster, topologies: [${all.map(([strategy, config], i) => `t${i}: [strategy: Cluster.Strategy.${strategy}, config: [${config}]]`)}]\n`,
+});
+const poll = (query: string, basename = 'shop') => ['DNSPoll', `query: "${query}", node_basename: "${basename}"`] as const;
+const oldFlyAppBeside = (other: readonly [string, string]): Files => ({
+  ...flyQuery('', 'shop@$FLY_PRIVATE_IP'),
+  ...topologies(poll('old.internal'), other),
+});
+const misnamed = longNameScript('sample@$POD_IP');
+const oneService = (text: string, path = 'compose.yaml'): Files => ({ [path]: `services:\n  web: {${text}}\n` });
+const byHostname = 'environment: [RELEASE_DISTRIBUTION=name, RELEASE_NODE=shop@web.lan]';
+const besideRepo = (repo: string, config: string, strategy = 'LibclusterPostgres.Strategy'): Files => ({
+  ...dns,
+  ...podIpNameScript,
+  'config/runtime.exs': `import Config\ndb = System.get_env("DB")\nconfig :shop, Shop.Repo, ${repo}\nconfig :libcluster, topologies: [main: [strategy: ${strategy}, config: ${config}]]\n`,
+});
+const ipv6Repo = 'hostname: db, socket_options: [:inet6]';
+const phoenixRepo = 'url: db, socket_options: if(System.get_env("ECTO_IPV6"), do: [:inet6], else: [])';
+const ownStrategy = (body: string): Files => ({
+  ...besideRepo(ipv6Repo, '[hostname: db]', 'Shop.Strategy.Postgres'),
+  'lib/postgres.ex': `defmodule Shop.Strategy.Postgres do\n  def connect(config), do: Postgrex.start_link(${body})\nend\n`,
+});
+
 const variable = (name: string, value: string) => `- name: ${name}\n  value: ${value}\n`;
 const podIp = '- name: POD_IP\n  valueFrom:\n    fieldRef:\n      fieldPath: status.podIP\n';
 const cookie = '- name: RELEASE_COOKIE\n  valueFrom:\n    secretKeyRef:\n      name: shop\n      key: cookie\n';
@@ -448,6 +472,65 @@ const cases: readonly Case[] = [
   ],
   ['Gossip on Fly.io', { ...gossip, ...longNameScript(flyName, ipv6), ...fly() }, ['no-multicast']],
   ['a query for another Fly.io app', flyQuery('fra.old.internal'), ['other-fly-app']],
+  ['another Fly.io app beside this one', oldFlyAppBeside(poll('shop.internal')), []],
+  ['another Fly.io app beside local hosts', oldFlyAppBeside(['Epmd', 'hosts: [:"shop@127.0.0.1"]']), ['other-fly-app']],
+  ['another Fly.io app beside a wrong basename', oldFlyAppBeside(poll('shop.internal', 'web')), ['basename-differs', 'other-fly-app']],
+  ['no manifest, and the name of the application is dialled', { ...topologies(poll('peers.lan')), ...misnamed }, ['basename-differs']],
+  [
+    'no manifest, and its Service is looked up',
+    { ...topologies(poll('shop-headless', 'myapp')), ...podIpNameScript },
+    ['basename-differs'],
+  ],
+  ['no manifest, and another application is dialled', { ...topologies(poll('shop-mail', 'mail')), ...podIpNameScript }, []],
+  ['a wrong basename beside the right one', { ...topologies(poll('shop.lan'), poll('shop.lan', 'sample')), ...misnamed }, []],
+  [
+    'a wrong basename beside a foreign query',
+    { ...topologies(poll('shop.lan'), poll('mail.lan', 'sample')), ...misnamed },
+    ['basename-differs'],
+  ],
+  [
+    'Compose runs Mix beside the release',
+    { ...topologies(poll('peers.lan')), ...misnamed, ...oneService('build: ., command: elixir --sname shop -S mix run --no-halt') },
+    ['basename-differs'],
+  ],
+  ['Compose runs a release that is meant for Kubernetes', { ...dns, ...misnamed, ...oneService('build: .') }, ['basename-differs']],
+  [
+    'a local Compose file whose service is dialled',
+    { ...topologies(poll('web')), ...oneService(`build: ., ${byHostname}`, 'compose.local.yaml') },
+    ['host-differs'],
+  ],
+  [
+    'a local Compose file whose service is not dialled',
+    { ...topologies(poll('peers.lan')), ...oneService(`build: ., ${byHostname}`, 'compose.local.yaml') },
+    [],
+  ],
+  [
+    'Compose starts a release that was built elsewhere',
+    { ...topologies(poll('web')), ...oneService(`image: debian, command: /app/bin/shop start, ${byHostname}`) },
+    ['host-differs'],
+  ],
+  ['Postgres without socket options', besideRepo(ipv6Repo, '[hostname: db]'), ['socket-options-missing']],
+  ['Postgres with socket options', besideRepo(ipv6Repo, `[${ipv6Repo}]`), []],
+  [
+    'Postgres 0.1.2 with socket options',
+    {
+      ...besideRepo(ipv6Repo, `[${ipv6Repo}]`),
+      'mix.exs': mix(', deps: [{:libcluster_postgres, "~> 0.1"}]'),
+      'mix.lock': '%{\n  "libcluster_postgres": {:hex, :libcluster_postgres, "0.1.2", "a", [:mix], [], "hexpm", "b"},\n}\n',
+    },
+    ['socket-options-missing'],
+  ],
+  ['Postgres with the settings of the Repo', besideRepo(ipv6Repo, 'Shop.Repo.config()'), []],
+  ['Postgres on another host', besideRepo(ipv6Repo, '[hostname: "other"]'), []],
+  ['Postgres beside options that select no family', besideRepo('hostname: db, socket_options: [keepalive: true]', '[hostname: db]'), []],
+  ['Postgres while ECTO_IPV6 is unset', besideRepo(phoenixRepo, '[hostname: URI.parse(db).host]'), []],
+  [
+    'Postgres from a URL while ECTO_IPV6 is set',
+    { ...besideRepo(phoenixRepo, 'Ecto.Repo.Supervisor.parse_url(db)'), Dockerfile: `${image}ENV ECTO_IPV6=true\n` },
+    ['socket-options-missing'],
+  ],
+  ['a Postgres strategy of the project', ownStrategy('config'), ['socket-options-missing']],
+  ['a Postgres strategy that adds socket options', ownStrategy('[socket_options: [:inet6]] ++ config'), []],
   ['a query for one region of this app', flyQuery('fra.shop.internal'), []],
   ['two Fly.io apps with one basename', { ...flyQuery('hub.internal', 'shop@$FLY_PRIVATE_IP'), 'fly.hub.toml': 'app = "hub"\n' }, []],
   ['two Fly.io apps that are named apart', { ...flyQuery('hub.internal'), 'fly.hub.toml': 'app = "hub"\n' }, ['other-fly-app']],
@@ -943,6 +1026,28 @@ test('a diagnosis of a project says how much it checked', () => {
   assert.equal(healthy?.isNothing, false);
   assert.match(healthy.text, /^Checked 8 of 12 settings, in 3 files \(k8s\/app\.yaml, rel\/env\.sh\.eex, config\/runtime\.exs\)/);
   assert.match(checkedIn({ ...base, ...script('export RELEASE_DISTRIBUTION=none') })?.text ?? '', /each node runs alone/);
+});
+
+test('doctor cannot tell unless the files show that discovery dials the name of the node', () => {
+  const verdictOn = (...files: readonly Files[]) =>
+    diagnoseProject({ findings: [], formation: formationIn(Object.assign({}, base, ...files)) }).cannotTell;
+  const missingIn = (...files: readonly Files[]) => verdictOn(...files)?.missing.join('\n') ?? '';
+  const listed = topology('Epmd', 'hosts: System.get_env("NODES") |> String.split(",") |> Enum.map(&String.to_atom/1)');
+  assert.equal(missingIn(dns, podIpNameScript, k8s()), '');
+  assert.equal(missingIn(flyQuery('shop.internal')), '');
+  assert.equal(missingIn(gossip, podIpNameScript), '');
+  assert.equal(missingIn(listed, compose('NODES: shop@n0,shop@n1', 'NODES: shop@n0,shop@n1')), '');
+  assert.match(missingIn(gossip), /^The node's name: did not find `RELEASE_NODE`/);
+  assert.match(missingIn(podIpNameScript), /^What connects the nodes/);
+  assert.match(missingIn(listed, podIpNameScript), /dials: `hosts` comes from `NODES`/);
+  assert.match(missingIn(dnsCluster, podIpNameScript), /^What `DNSCluster` looks up: .*`DNS_CLUSTER_QUERY`\.$/);
+  assert.match(missingIn(conditionalGossip, podIpNameScript), /Gossip` runs: /);
+  assert.match(missingIn(dns, longNameScript('shop@$HOST')), /it dials `shop@<IP address>`/);
+  assert.match(missingIn(topologies(poll('mail.lan', 'mail')), podIpNameScript), /it dials `mail@/);
+  assert.equal(
+    verdictOn(dns, k8s(envFrom('secretRef')))?.probe,
+    'kubectl exec POD -- bin/shop rpc "$(netsplit doctor --probe)" | netsplit doctor -',
+  );
 });
 
 test('without a Dockerfile, a fallback to loopback is reported if the manifest shows all variables', () => {

@@ -27,7 +27,7 @@ export async function diagnose(cwd: string, text?: string, file?: string, probe 
     const summaries = deploymentSummariesOf(project.formation).map(
       ({ title, rows }) => `${title}: ${rows.map(({ label, value }) => `${label}: ${value}`).join('; ')}.`,
     );
-    return [...summaries.map(oneLine), briefDiagnosis(diagnoseProject(project))].join('\n');
+    return [briefDiagnosis(diagnoseProject(project)), ...summaries.map(oneLine)].join('\n');
   }
   const reader = createDoctor();
   let hasText = text !== undefined && text.trim() !== '';

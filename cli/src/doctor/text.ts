@@ -1,7 +1,14 @@
 /** Renders a diagnosis for a terminal. Any text may come from a log, so control characters are made printable before colours are added. */
 
 import { countWithNoun } from '../../../core/text/words';
-import { type Cause, type Diagnosis, type NodeView, type Observation, tiedCausesWarning } from '../../../doctor/diagnosis';
+import {
+  type Cause,
+  cannotTellHeadline,
+  type Diagnosis,
+  type NodeView,
+  type Observation,
+  tiedCausesWarning,
+} from '../../../doctor/diagnosis';
 import type { PathFormatter } from '../files/shown-paths';
 import { describeFindings, type Summary, severities } from '../output/report';
 import { type Colours, oneLine, printableLines } from '../terminal/text';
@@ -22,8 +29,9 @@ const noCauseMessages: Readonly<Record<Diagnosis['source'], string>> = {
   symptom: 'No cause found.',
 };
 
-function describeNoCause({ source, checked }: Diagnosis): string {
+function describeNoCause({ source, checked, cannotTell }: Diagnosis): string {
   if (!checked) return noCauseMessages[source];
+  if (cannotTell) return `${cannotTellHeadline}. ${checked.isNothing ? 'Nothing was checked. ' : ''}${oneLine(checked.text)}`;
   const verdict = !checked.isNothing
     ? noCauseMessages[source]
     : source === 'log'
@@ -59,14 +67,17 @@ export function diagnosisText(
   showsAll: boolean,
   conclusion = describeNoCause(diagnosis),
 ): string {
-  const { source, checked, causes, unknown, nodes = [], deployments = [] } = diagnosis;
+  const { source, checked, cannotTell, causes, unknown, nodes = [], deployments = [] } = diagnosis;
   const inFull = causes.filter(({ likelihood }, index) => showsAll || index < causesShownInFull || likelihood !== 'possible');
   const others = causes.filter((cause) => !inFull.includes(cause));
   const list = (heading: string, items: readonly string[]) =>
     items.length > 0 ? [[colours.bold(heading), ...items.map((item) => `  - ${oneLine(item)}`)]] : [];
   const undecided = tiedCausesWarning(diagnosis);
-  const summary = (causes.length + unknown.length > 0 || checked?.isNothing ? colours.bold : colours.green)(conclusion);
+  const summary = (causes.length + unknown.length > 0 || checked?.isNothing || cannotTell ? colours.bold : colours.green)(conclusion);
   const details = [
+    ...(cannotTell && causes.length === 0
+      ? [...list('Missing from the files', cannotTell.missing), [colours.bold('Ask a running node'), `  ${colours.cyan(cannotTell.probe)}`]]
+      : []),
     ...(undecided ? [[colours.bold(undecided)]] : []),
     ...inFull.map((cause, index) => causeLines(cause, index + 1, colours)),
     ...list(

@@ -4,7 +4,7 @@ import { keyed } from 'lit/directives/keyed.js';
 import { type Likelihood, tiedCausesWarning } from '../../../doctor/diagnosis';
 import type { Investigation } from '../../../doctor/investigation';
 import { eyebrow, linkButton, title } from '../parts';
-import { prose } from '../prose';
+import { bullets, prose } from '../prose';
 import { startResultPage } from '../result-page';
 import { causesView } from './causes';
 import { connectionsView } from './connections';
@@ -64,7 +64,11 @@ function eyebrowOf({ diagnosis: { source }, input, project }: Investigation): st
 }
 
 function noCauseView(page: Page): TemplateResult {
-  const { source, checked } = page.investigation.diagnosis;
+  const { source, checked, cannotTell } = page.investigation.diagnosis;
+  if (cannotTell)
+    return html`<p>${prose(checked?.text ?? '')} Missing from the files:</p>
+      ${bullets(cannotTell.missing)}
+      <p>A running node can tell: run one of the commands under “Ask the running cluster”. You can also ${linkButton(page, 'start from a symptom', { type: 'investigate' })}.</p>`;
   const lookedAt = {
     symptom: '',
     project: 'The files that Netsplit can read do not contradict each other. They cannot show that the cluster forms.',

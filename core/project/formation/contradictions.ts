@@ -23,6 +23,7 @@ export const ruleIdByProblem = {
   'role-lacks-resource': 'discovery-finds-no-nodes',
   'peers-hidden-until-ready': 'discovery-finds-no-nodes',
   'invalid-channel': 'discovery-finds-no-nodes',
+  'socket-options-missing': 'discovery-finds-no-nodes',
   'other-fly-app': 'discovery-finds-no-nodes',
   'no-multicast': 'discovery-finds-no-nodes',
 };

@@ -59,7 +59,8 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
         ),
       }),
       dials: fact(targetNodeName(node, dialer)),
-      ...(site.hosts && { hosts: site.hosts.nodes }),
+      ...(finder.isAnnounced && { isAnnounced: true }),
+      ...(dialer.hosts && { hosts: dialer.hosts }),
       prunes: disconnectsUnlistedNodes(dialer),
     };
   }
@@ -145,8 +146,8 @@ const missingOptionResult = (site: DiscoveryDialer['site'], option: string | und
     ? undefined
     : { reason: `did not find the option ${backtickedName(option)}`, place: site };
 
-function targetNodeName(node: Node, { site, finder, basename, host }: DiscoveryDialer): Setting<NodeName> {
-  const [first] = site.hosts?.nodes ?? [];
+function targetNodeName(node: Node, { site, finder, basename, host, hosts }: DiscoveryDialer): Setting<NodeName> {
+  const [first] = hosts ?? [];
   if (first !== undefined) {
     const [base = '', rest = ''] = first.split('@');
     return { value: nodeNameOf({ base: [base], host: [rest.includes('#{') ? { label: rest } : rest] }), origin: '`hosts`', place: site };
@@ -156,7 +157,7 @@ function targetNodeName(node: Node, { site, finder, basename, host }: DiscoveryD
   if (finder.mechanism === 'hosts' && site.options.hosts) return { reason: '`hosts` is computed at run time', place: site.options.hosts };
   if (!host)
     return {
-      reason: finder.mechanism === 'multicast' ? 'each node announces its own name' : 'the strategy decides at run time',
+      reason: finder.isAnnounced ? 'each node announces its own name' : 'the strategy decides at run time',
       place: site,
     };
   const base = basename ?? (finder.basename ? undefined : node.name.value?.base);

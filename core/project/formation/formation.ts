@@ -7,6 +7,7 @@ import { supervisor } from '../../libraries/libcluster';
 import { lineAt, lineStarts, type Place } from '../../text/positions';
 import { runsSingleInstance } from '../evidence';
 import { isElixir, isManifest } from '../manifests';
+import { sampleContainersIn } from '../platforms/containers';
 import { skippedDeploymentFiles } from '../platforms/left-out';
 import type { ProjectFacts } from '../project';
 import { isStrategyReplaced, isTopologyFileUnused } from '../topologies';
@@ -14,6 +15,7 @@ import { checkPostgresChannel } from './channel';
 import { startConditionsIn } from './conditions';
 import { ruleIdByProblem } from './contradictions';
 import { checkCookies } from './cookies';
+import { deployedNodesOf } from './deployed-nodes';
 import { deploymentOf } from './deployment';
 import { type DiscoverySite, discoverySitePattern, discoverySitesIn, withMergedOptions } from './discovery-sites';
 import { checkKubernetesDiscovery } from './kubernetes-discovery';
@@ -22,10 +24,12 @@ import type { Formation, Location } from './model';
 import { checkNodeNames } from './names';
 import { checkNetwork } from './network';
 import { type DiscoveryDialer, type Node, nodeOf } from './node';
+import { looksForOwnNodes } from './own-nodes';
 import {
   type CheckContext,
   commandOnNode,
   type FormationChecker,
+  isDiscoveryEnabled,
   type ManualCheck,
   type Problem,
   placeOf,
@@ -33,6 +37,7 @@ import {
   rpcCommandFor,
 } from './problem';
 import { checkRaftMembers } from './raft-members';
+import { checkSocketOptions } from './socket-options';
 
 const formationChecks: readonly FormationChecker[] = [
   checkNodeNames,
@@ -40,6 +45,7 @@ const formationChecks: readonly FormationChecker[] = [
   checkCookies,
   checkKubernetesDiscovery,
   checkPostgresChannel,
+  checkSocketOptions,
   checkDiscoveryEnabled,
   checkRaftMembers,
 ];
@@ -113,7 +119,7 @@ const sampleLimit = 4;
 const sampleNodesOf = (project: ProjectFacts): readonly Node[] =>
   withSeparateBudget(() => {
     const sites = runningSites(project, projectDiscoverySites(project));
-    return launchesOf(project, true)
+    return launchesOf(project, sampleContainersIn)
       .slice(0, sampleLimit)
       .map((launch) => nodeOf(project, launch, sites));
   });
@@ -133,13 +139,14 @@ function runningSites(project: ProjectFacts, all: readonly DiscoverySite[]): rea
 
 function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis {
   const sites = runningSites(project, all);
-  const nodes = cachedLaunchesOf(project).map((launch) => nodeOf(project, launch, sites));
+  const nodes = deployedNodesOf(project, cachedLaunchesOf(project), sites);
   const groups = groupBy(nodes, ({ environment, container }) => `${environment} ${container?.platform}`);
   const found = new Map<string, WithAffectedNodes<Problem | ManualCheck>>();
   const isStarted = sites.some(({ topology }) => topology) && startsCluster(project);
   for (const peers of groups.values()) {
     for (const node of peers) {
       const configured = node.dialers.filter((dialer) => discoveryAppliesTo(project, node, nodes, dialer));
+      const connects = onceFor((dialer: DiscoveryDialer): boolean => connectsAlone(subject, dialer));
       const subject: CheckContext = {
         project,
         node,
@@ -148,6 +155,7 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
         dialers: configured.filter(
           ({ site, finder }) => (isStarted || !site.topology) && !(finder.isForKubernetes && node.container?.platform === 'compose'),
         ),
+        connectsWithout: (dialer) => subject.dialers.some((other) => other !== dialer && runsWhenever(other, dialer) && connects(other)),
       };
       for (const each of formationChecks.flatMap((test) => [...test(subject)])) {
         const item = 'others' in each ? moveToReportableFile(each, subject) : each;
@@ -164,6 +172,20 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
   }
   const items = [...found.values()];
   return { nodes, problems: items.filter((each) => 'others' in each), doubts: items.filter((each) => 'confirm' in each) };
+}
+
+const runsWhenever = (dialer: DiscoveryDialer, other: DiscoveryDialer): boolean =>
+  dialer.condition === undefined ? isDiscoveryEnabled(dialer) : dialer.condition === other.condition;
+
+/** Whether the discovery looks for the node's peers, and would add no problem if it were the only one. */
+function connectsAlone(subject: CheckContext, dialer: DiscoveryDialer): boolean {
+  if (!looksForOwnNodes(subject, dialer)) return false;
+  const problemsWith = (dialers: readonly DiscoveryDialer[]): readonly string[] =>
+    formationChecks
+      .flatMap((test) => [...test({ ...subject, dialers, configured: dialers, connectsWithout: () => false })])
+      .flatMap((each) => ('others' in each ? each.id : []));
+  const unrelated = problemsWith([]);
+  return problemsWith([dialer]).every((id) => unrelated.includes(id));
 }
 
 /** Merges the fixes of a problem that affects several nodes, so that a file they share is edited only once. */

@@ -181,7 +181,8 @@ function* checkDnsService(subject: CheckContext, pod: Pod, dialer: DiscoveryDial
     const message = `The Service \`${name}\` has no port. Without one it has no SRV records, and on some clusters no addresses, so discovery may find no nodes.`;
     yield { id: 'service-without-port', message, place: resourceNamePlace(found), confirm: confirmEndpoints(name) };
   }
-  if (isOwn && isHeadless(found) && serviceSelects(found, pod.labels) !== false) yield* checkReadinessDeadlock(subject, pod, found, place);
+  if (isOwn && isHeadless(found) && serviceSelects(found, pod.labels) !== false)
+    yield* checkReadinessDeadlock(subject, dialer, pod, found, place);
 }
 
 function* checkLabelSelector(subject: CheckContext, pod: Pod, dialer: DiscoveryDialer): Iterable<Problem | ManualCheck> {
@@ -204,7 +205,7 @@ function* checkLabelSelector(subject: CheckContext, pod: Pod, dialer: DiscoveryD
   const serving = services.filter((each) => serviceSelects(each, pod.labels) !== false);
   const [first] = [...serving.filter(isHeadless), ...serving];
   const [only, second] = serving.filter((each) => selectorMatches(selector, nodeAtPath(each, 'metadata', 'labels')) !== false);
-  if (mode === 'endpoints' && only && !second) yield* checkReadinessDeadlock(subject, pod, only, place);
+  if (mode === 'endpoints' && only && !second) yield* checkReadinessDeadlock(subject, dialer, pod, only, place);
   if (mode === 'pods' && podLabelsIn(pod).every((labels) => selectorMatches(selector, labels) === false)) {
     yield {
       id: 'selector-matches-nothing',

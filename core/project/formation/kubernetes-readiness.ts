@@ -1,9 +1,11 @@
 /** Detects a readiness deadlock: pods need peers to become ready, but discovery finds only ready pods. */
+
 import type { Place } from '../../text/positions';
 import { type DocumentNode, isTemplated, nodeAtPath, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource } from '../platforms/kubernetes';
 import type { Pod } from '../platforms/workload';
 import { resourceNamePlace } from './kubernetes-selectors';
+import type { DiscoveryDialer } from './node';
 import { bootWaitOf, findPeerTestForProbe } from './peer-waits';
 import { type CheckContext, hasSeveralReplicas, isDiscoveryEnabled, type Problem, relatedLocation } from './problem';
 
@@ -26,9 +28,15 @@ function findWaitForPeers({ project, node }: CheckContext, { container }: Pod): 
 }
 
 /** Reports a readiness deadlock. `service` is the Service that discovery uses, and `place` is the discovery option that refers to it. */
-export function checkReadinessDeadlock(subject: CheckContext, pod: Pod, service: DocumentNode, place: Place): readonly Problem[] {
-  const { project, node, dialers } = subject;
-  if (!hasSeveralReplicas(node) || dialers.length > 1 || !dialers.every(isDiscoveryEnabled)) return [];
+export function checkReadinessDeadlock(
+  subject: CheckContext,
+  dialer: DiscoveryDialer,
+  pod: Pod,
+  service: DocumentNode,
+  place: Place,
+): readonly Problem[] {
+  const { project, node } = subject;
+  if (!hasSeveralReplicas(node) || !isDiscoveryEnabled(dialer) || subject.connectsWithout(dialer)) return [];
   /** Whether the key definitely lacks the wanted value. False if a template may set it. */
   const lacks = ({ place: { path } }: DocumentNode, key: string, value: string | undefined, wanted: string): boolean =>
     value !== wanted && !isTemplated(value ?? '') && !(pod.bundle.isChart && value === undefined && project.textOf(path)?.includes(key));

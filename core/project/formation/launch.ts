@@ -8,7 +8,7 @@ import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
 import { contains } from '../../text/positions';
 import { isDevOrSamplePath } from '../manifests';
-import { containersIn, type OwnContainer, sampleContainersIn } from '../platforms/containers';
+import { containersIn, type OwnContainer } from '../platforms/containers';
 import { flyVariables } from '../platforms/fly';
 import { readFlags } from '../platforms/release';
 import { commandFlagsVariable, runShell, type ShellSnapshot } from '../platforms/shell';
@@ -66,14 +66,21 @@ const flagVariables = ['ERL_AFLAGS', 'ELIXIR_ERL_OPTIONS', commandFlagsVariable,
 const implicitVariablePattern = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS)_\w+)$|_SERVICE_|_PORT/;
 const ecsVariablePattern = /^ECS_|^AWS_EXECUTION_ENV$/;
 
-/** Returns a launch for each container and release. With `ofSamples`, uses the deployment files whose path marks them as examples. */
-export function launchesOf(project: ProjectFacts, ofSamples = false): readonly Launch[] {
+type ContainerSearch = (files: readonly TextFile[], names: readonly string[], folder: string) => readonly (OwnContainer | undefined)[];
+
+const productionContainersIn: ContainerSearch = (files, names, folder) => {
+  const containers = containersIn(files, names, folder);
+  return containers.length > 0 ? containers : [undefined];
+};
+
+/** Returns a launch for each container and release. `find` chooses the containers; `undefined` stands for an unknown platform. */
+export function launchesOf(project: ProjectFacts, find: ContainerSearch = productionContainersIn): readonly Launch[] {
   const { deploymentFiles, releases, apps, root } = project;
   const folder = root.slice(root.lastIndexOf('/') + 1);
   const names = [...new Set([...releases, ...apps].map(({ name }) => name))];
-  const containers = (ofSamples ? sampleContainersIn : containersIn)(deploymentFiles, names, folder);
+  const containers = find(deploymentFiles, names, folder);
   const mentions = createMentionSearch(deploymentFiles);
-  return (containers.length > 0 || ofSamples ? containers : [undefined]).flatMap((container) => {
+  return containers.flatMap((container) => {
     const image = imageOf(deploymentFiles, container, [...names, folder]);
     const started = (container?.command ? [container.command] : (image?.facts.commands ?? [])).flatMap(({ words }) =>
       words.join(' ').split(/[\s/]/),

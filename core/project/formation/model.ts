@@ -109,6 +109,8 @@ export interface Discovery {
   readonly query?: Fact<string>;
   /** The node name that the strategy connects to. For a static host list, its first entry. */
   readonly dials: Fact<NodeName>;
+  /** Whether each node announces its own name. `dials` is then unknown, but cannot be wrong. */
+  readonly isAnnounced?: true;
   /** The node names of a static host list. */
   readonly hosts?: readonly string[];
   /** Whether the strategy disconnects nodes that a lookup no longer returns. */
@@ -144,6 +146,7 @@ export type CheckId =
   | 'service-without-port'
   | 'rbac-missing'
   | 'channel-from-cookie'
+  | 'socket-options-unknown'
   | 'multicast-unknown'
   | 'raft-members-not-discovered'
   | 'ports-blocked';

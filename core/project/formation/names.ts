@@ -7,8 +7,8 @@ import { effectiveSettingOf } from '../config';
 import { isDevOrSamplePath } from '../manifests';
 import { displayText, literalOf, type SymbolicText, type UnknownPart, unknownPartsIn, withDefaults } from '../platforms/values';
 import type { TextFile } from '../text-files';
-import { selectsOwnPods } from './kubernetes-discovery';
 import { type DiscoveryDialer, hostKindOf, type Node, type SymbolicNodeName } from './node';
+import { isOwnName, isQueryNamedAfterApp, queriesOwnContainers } from './own-nodes';
 import {
   type CheckContext,
   commandOnNode,
@@ -369,15 +369,21 @@ function checkBasenameMatchesDiscovery(subject: CheckContext, name: SymbolicNode
   const wanted = displayText(basename);
   // If a variable enables the discovery and no file names the node, assume that the operator sets both.
   if (!option || !isComparableByDisplayText(basename) || wanted === '' || (!isIntendedToRun(dialer) && !node.name.place)) return undefined;
-  const isOwnGroup = node.isNameCertain && literalOf(basename) !== undefined && findsOwnNodes(node, dialer);
-  // If another discovery already finds this application's nodes, assume that this one targets a different application.
-  if (!isOwnGroup && subject.dialers.some((other) => other.query && isDiscoveryEnabled(other) && targetsOwnBasename(node, other)))
-    return undefined;
+  const isCertain = node.isNameCertain && literalOf(basename) !== undefined;
+  const isOwnGroup = isCertain && queriesOwnContainers(node, dialer);
+  const isForOwnNodes =
+    isOwnGroup || (isCertain && !site.isCustom && (isOwnName(subject, wanted) || isQueryNamedAfterApp(subject, dialer)));
+  // `shop_admin` beside a topology that spells out `shop` is no slip, but the name of another application.
+  const isSibling =
+    !isForOwnNodes &&
+    wanted.length > own.length &&
+    subject.dialers.some((other) => other.basename && isDiscoveryEnabled(other) && targetsOwnBasename(node, other));
+  if (isSibling) return undefined;
   const differs = ({ name: { value } }: Node): boolean => {
     if (!value || !isComparableByDisplayText(value.base) || displayText(value.base) === wanted) return false;
-    return isSimilarName(displayText(value.base), wanted) || (isOwnGroup && literalOf(value.base) !== undefined);
+    return isSimilarName(displayText(value.base), wanted) || (isForOwnNodes && literalOf(value.base) !== undefined);
   };
-  if (!peers.every(differs)) return undefined;
+  if (!peers.every(differs) || (!isOwnGroup && subject.connectsWithout(dialer))) return undefined;
   return {
     id: 'basename-differs',
     message:
@@ -388,15 +394,6 @@ function checkBasenameMatchesDiscovery(subject: CheckContext, name: SymbolicNode
     place: placeOf(option),
     others: named,
   };
-}
-
-/** Whether the discovery query resolves to this workload's own containers. */
-function findsOwnNodes(node: Node, dialer: DiscoveryDialer): boolean {
-  const { container } = node;
-  const query = dialer.query && literalOf(dialer.query);
-  if (!container?.isSure || query === undefined) return false;
-  const [name] = container.names;
-  return container.pod ? selectsOwnPods(container.pod, dialer) : [`${name}.internal`, `tasks.${name}`, name].includes(query);
 }
 
 /** Reports a node name that changes between deploys while Mnesia's directory persists. Mnesia stores the name in its schema. */

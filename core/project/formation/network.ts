@@ -2,6 +2,7 @@ import { pruning } from '../../libraries/libcluster';
 import { flyContainer } from '../platforms/fly';
 import { displayText, literalOf } from '../platforms/values';
 import { addressFamilyOf, type DiscoveryDialer, hostKindOf, type Node } from './node';
+import { flyAppOf } from './own-nodes';
 import {
   type CheckContext,
   commandOnNode,
@@ -131,18 +132,14 @@ function* checkMulticast(subject: CheckContext, dialer: DiscoveryDialer): Iterab
   };
 }
 
-/** Extracts the app from a Fly.io private DNS name: `shop` from `shop.internal` or `fra.shop.internal`. */
-const flyAppOf = ({ query }: DiscoveryDialer): string | undefined =>
-  /^(?:[\w-]+\.){0,4}([a-z\d-]+)\.internal\.?$/.exec(literalOf(query ?? []) ?? '')?.[1];
-
 function* checkFlyAppQuery(subject: CheckContext, dialer: DiscoveryDialer): Iterable<Problem> {
-  const { node, dialers, project } = subject;
+  const { node, project } = subject;
   const { container, name } = node;
   const { site } = dialer;
   const [own, sought] = [container?.names[0], flyAppOf(dialer)];
   if (container?.platform !== 'fly' || !container.isSure || !own || !sought || !isDiscoveryEnabled(dialer)) return;
-  const mayFindOwnApp = site.hasMoreQueries || dialers.some((each) => (flyAppOf(each) ?? own) === own);
-  if (mayFindOwnApp || site.isCustom || !targetsOwnBasename(node, dialer)) return;
+  if (sought === own || site.hasMoreQueries || site.isCustom || !targetsOwnBasename(node, dialer) || subject.connectsWithout(dialer))
+    return;
   // Two Fly apps from one repository may cluster on purpose, unless `FLY_APP_NAME` gives their nodes different names.
   const isSibling = project.deploymentFiles.some(
     ({ kind, path, facts }) => kind === 'fly' && flyContainer(path, facts).names[0] === sought,

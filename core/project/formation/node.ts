@@ -74,6 +74,8 @@ export interface DiscoveryDialer {
   readonly basename: SymbolicText | undefined;
   /** The form of host that the strategy connects to, such as `<IP address>`. Undefined if the mechanism does not determine it. */
   readonly host: UnknownPart | undefined;
+  /** The node names of a host list, from the code or from the variable that this deployment sets. */
+  readonly hosts: readonly string[] | undefined;
 }
 
 export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly DiscoverySite[]): Node {
@@ -381,9 +383,15 @@ function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite)
     query,
     basename: option(finder.basename ?? 'basename'),
     host: targetHostOf(site, finder, option('mode')),
+    hosts: site.hosts?.nodes ?? nodeNamesIn(start, site.hostsVariable),
     enabled: enabledOf(site, query, place, condition),
     condition,
   };
+}
+
+function nodeNamesIn(start: CommandEnvironment, variable: string | undefined): readonly string[] | undefined {
+  const names = variable === undefined ? undefined : literalOf(withDefaults(start.lookUp(variable)))?.match(/[^\s,;]+/g);
+  return names?.every((name) => /^[\w-]+@[\w.:-]+$/.test(name)) ? names : undefined;
 }
 
 /** Describes the condition, and what this deployment sets its environment variable to. */

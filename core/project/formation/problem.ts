@@ -27,6 +27,8 @@ export interface CheckContext {
   readonly configured: readonly DiscoveryDialer[];
   /** The subset of `configured` that a supervisor starts and that can work on the node's platform. */
   readonly dialers: readonly DiscoveryDialer[];
+  /** Whether the files show that another discovery connects these nodes whenever this one runs. */
+  connectsWithout(dialer: DiscoveryDialer): boolean;
 }
 
 export type FormationChecker = (subject: CheckContext) => Iterable<Problem | ManualCheck>;

@@ -23,9 +23,9 @@ export const replicaCountsOf = (service: DocumentNode): readonly DocumentNode[] 
 
 /**
  * Returns a container for each Compose service. An override file such as `compose.prod.yaml` is merged onto the `compose.yaml` beside it.
- * `folder` is the name of the project directory.
+ * `folder` is the name of the project directory, and `releases` has the names of its start scripts.
  */
-export function composeContainers(files: TextsByPath, folder: string): readonly Container[] {
+export function composeContainers(files: TextsByPath, folder: string, releases: readonly string[] = []): readonly Container[] {
   const roots = new Map<string, DocumentNode>();
   for (const [path, text] of files) {
     const root = /^["']?services["']?:/m.test(text) ? documentsOf(path, text).roots.find(isCompose) : undefined;
@@ -38,9 +38,16 @@ export function composeContainers(files: TextsByPath, folder: string): readonly 
     return entriesAt(root, 'services').map(([name, service]) => {
       const base = baseOf(path) === path ? undefined : nodeAtPath(roots.get(baseOf(path)), 'services', name);
       const place = nodeAtPath(root, 'services')?.keys?.get(name) ?? service.place;
-      return containerOf(files, folder, name, place, base ? [base, service] : [service]);
+      const container = containerOf(files, folder, name, place, base ? [base, service] : [service]);
+      return startsRelease(container, files, releases) ? { ...container, isBuiltHere: true } : container;
     });
   });
+}
+
+/** Whether the service calls the start script of one of these releases, which may have been built outside its image. */
+function startsRelease({ command, entrypoint, dockerfile = '' }: Container, files: TextsByPath, releases: readonly string[]): boolean {
+  const words = command ? [...(entrypoint?.words ?? []), ...command.words] : files.get(dockerfile)?.match(/(?<=^(?:ENTRYPOINT|CMD) ).*/gm);
+  return releases.includes(/\bbin\/(\w+)\W{1,9}(?:start|foreground)\b/.exec(words?.join(' ') ?? '')?.[1] ?? '');
 }
 
 const commandWordsOf = (command: DocumentNode | undefined): readonly string[] =>

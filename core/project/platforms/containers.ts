@@ -37,6 +37,20 @@ export function sampleContainersIn(texts: readonly TextFile[], names: readonly s
     .map((each) => ({ ...each, environment: `the sample ${each.place.path}` }));
 }
 
+/** Returns the project's services in every Compose file but the examples, also in those that are named for development. */
+export function composeServicesIn(texts: readonly TextFile[], names: readonly string[], folder: string): readonly OwnContainer[] {
+  const files = texts.filter(({ kind, path }) => isOneOf(kind, 'yaml', 'env', 'image') && !isSample(path));
+  const all = composeContainers(textsByPath(files), folder, names);
+  const understood = new Set(all.map(({ place }) => place.path));
+  const { containers, isSure } = ownContainers(all, names);
+  // Compose merges an override file by default, so the file beside it does not run alone.
+  const isOverridden = ({ place, names: [name] }: Container): boolean =>
+    all.some((other) => other.names[0] === name && other.place.path === place.path.replace(/\.ya?ml$/, '.override$&'));
+  return (isSure ? containers.slice(0, containerLimit) : [])
+    .filter((each) => !isOverridden(each))
+    .map((each) => ({ ...each, isSure, understood }));
+}
+
 const textsByPath = (some: readonly TextFile[]): TextsByPath => new Map(some.map(({ path, text }) => [path, text]));
 
 /**
@@ -66,7 +80,7 @@ export function containersIn(
     ecsContainers(textsByPath([...production, ...json])),
   ].map((containers) => ownContainers(containers, names));
   const compose = ownContainers(
-    composeContainers(textsByPath([...production, ...texts.filter(({ kind }) => kind === 'env' || kind === 'image')]), folder),
+    composeContainers(textsByPath([...production, ...texts.filter(({ kind }) => kind === 'env' || kind === 'image')]), folder, names),
     names,
   );
   const files = groupBy(compose.isSure ? compose.containers : [], ({ place }) => place.path);

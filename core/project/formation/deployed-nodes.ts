@@ -1,0 +1,63 @@
+/** Chooses the nodes that the formation checks judge. A Compose file counts by what it runs, since its name says little. */
+import { isDevOrSamplePath } from '../manifests';
+import { composeServicesIn } from '../platforms/containers';
+import { displayText, literalOf, withDefaults } from '../platforms/values';
+import type { ProjectFacts } from '../project';
+import type { DiscoverySite } from './discovery-sites';
+import { type Launch, launchesOf } from './launch';
+import { type DiscoveryDialer, type Node, nodeOf } from './node';
+import { queriesOwnContainers } from './own-nodes';
+import { isDiscoveryEnabled, runsOneOffCommand } from './problem';
+
+export function deployedNodesOf(project: ProjectFacts, launches: readonly Launch[], sites: readonly DiscoverySite[]): readonly Node[] {
+  const nodesFor = (some: readonly Launch[]): readonly Node[] => some.map((launch) => nodeOf(project, launch, sites));
+  const listed = nodesFor(launches);
+  if (sites.length === 0) return listed;
+  const bare = listed.every(isInCompose) ? nodesFor(launchesOf(project, () => [undefined])) : [];
+  const hidden = bare.filter((release) => isDeployedElsewhere(release, listed));
+  const kept = hidden.length > 0 ? listed.filter((node) => node.container?.isSure || !isForDevelopment(node)) : listed;
+  const dialled = nodesFor(launchesOf(project, composeServicesIn)).filter(
+    (node) => !kept.some((other) => other.container?.isSure && isSameService(node, other)) && isDialledRelease(node, listed),
+  );
+  const isReplaced = (node: Node): boolean =>
+    dialled.some((other) => isSameService(node, other) || (!node.container && dialsSame(node, other)));
+  return [...[...hidden, ...kept].filter((node) => !isReplaced(node)), ...dialled];
+}
+
+const isInCompose = ({ container }: Node): boolean => container?.platform === 'compose';
+
+const isSameService = ({ container: a }: Node, { container: b }: Node): boolean =>
+  a?.place.path === b?.place.path && a?.names[0] === b?.names[0];
+
+const targetsOf = ({ dialers }: Node): string => dialers.map(({ query = [], hosts }) => hosts ?? displayText(query)).join(' ');
+
+const dialsSame = (a: Node, b: Node): boolean => targetsOf(a) === targetsOf(b);
+
+/** Whether the container runs the sources with Mix, outside the `prod` environment. */
+function isForDevelopment({ container, image, start }: Node): boolean {
+  const command = (container?.command ? [container.command] : (image?.facts.commands ?? [])).flatMap(({ words }) => words).join(' ');
+  const runsMix = /(?:^|\s)(?:mix|iex)\s/.test(command) || (image !== undefined && !image.facts.release && isDevOrSamplePath(image.path));
+  const isProd = literalOf(withDefaults(start.lookUp('MIX_ENV'))) === 'prod' || command.includes('MIX_ENV=prod');
+  return runsMix && !isProd && !/\bbin\/\w+ (?:start|foreground)/.test(command);
+}
+
+/** Whether the project has a release that the Compose services do not stand for: they run Mix, or its discovery needs Kubernetes. */
+function isDeployedElsewhere({ image, script, name, dialers }: Node, services: readonly Node[]): boolean {
+  if (services.every(isForDevelopment)) return image?.facts.release !== undefined || script !== undefined;
+  return (
+    script !== undefined &&
+    name.place?.path === script.path &&
+    dialers.some((each) => each.finder.isForKubernetes && isDiscoveryEnabled(each))
+  );
+}
+
+/** Whether a Compose service runs the release, and its discovery names that service rather than a namesake on another platform. */
+function isDialledRelease(node: Node, listed: readonly Node[]): boolean {
+  const { container } = node;
+  if (!container || node.mixStart || isForDevelopment(node) || runsOneOffCommand(container)) return false;
+  if (listed.some((other) => other.container && !isInCompose(other) && dialsSame(node, other))) return false;
+  const namesService = (dialer: DiscoveryDialer): boolean =>
+    dialer.hosts?.some((name) => [container.hostname, ...container.names].includes(name.slice(name.indexOf('@') + 1))) ??
+    (!dialer.finder.isForKubernetes && queriesOwnContainers(node, dialer));
+  return node.dialers.some((dialer) => isDiscoveryEnabled(dialer) && namesService(dialer));
+}
