@@ -509,6 +509,17 @@ const cases: readonly Case[] = [
     { ...topologies(poll('web')), ...oneService(`image: debian, command: /app/bin/shop start, ${byHostname}`) },
     ['host-differs'],
   ],
+  [
+    'a helper starts the topology',
+    {
+      ...dns,
+      ...misnamed,
+      'lib/shop/application.ex': application(
+        'Shop.Boot.only_in({Cluster.Supervisor, [Application.get_env(:libcluster, :topologies)]}, [:prod])',
+      ),
+    },
+    ['basename-differs'],
+  ],
   ['Postgres without socket options', besideRepo(ipv6Repo, '[hostname: db]'), ['socket-options-missing']],
   ['Postgres with socket options', besideRepo(ipv6Repo, `[${ipv6Repo}]`), []],
   [
@@ -1035,6 +1046,7 @@ test('doctor cannot tell unless the files show that discovery dials the name of 
   const listed = topology('Epmd', 'hosts: System.get_env("NODES") |> String.split(",") |> Enum.map(&String.to_atom/1)');
   assert.equal(missingIn(dns, podIpNameScript, k8s()), '');
   assert.equal(missingIn(flyQuery('shop.internal')), '');
+  assert.equal(missingIn(topology('DNSPoll', 'query: "peers", node_basename: hd(String.split(to_string(node()), "@"))'), misnamed), '');
   assert.equal(missingIn(gossip, podIpNameScript), '');
   assert.equal(missingIn(listed, compose('NODES: shop@n0,shop@n1', 'NODES: shop@n0,shop@n1')), '');
   assert.match(missingIn(gossip), /^The node's name: did not find `RELEASE_NODE`/);

@@ -196,7 +196,11 @@ function mergeFixes({ fix }: Problem, other: Problem): Pick<Problem, 'fix'> {
 }
 
 const startsCluster = ({ children, code }: ProjectFacts): boolean =>
-  children.has(supervisor) || code.mayCall(`${supervisor}.start_link`) || code.mayCall(`${supervisor}.child_spec`);
+  children.has(supervisor) ||
+  code.mayCall(`${supervisor}.start_link`) ||
+  code.mayCall(`${supervisor}.child_spec`) ||
+  // A child spec that is passed to a helper or a wrapper is not among `children`.
+  code.gather([supervisor], startConditionsIn).length > 0;
 
 /** Whether the discovery configuration is relevant to this node: it is not disabled, and suits the node's platform and instance count. */
 function discoveryAppliesTo(

@@ -102,7 +102,7 @@ export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly Di
     epmdPort: epmdPortOf(start),
     ports: min.value === undefined ? min : { ...min, value: bounds || 'random' },
     tickTime: tickCall ? { reason: 'the code calls `set_net_ticktime`', place: tickCall } : (kernel('net_ticktime', 60) as Setting<number>),
-    dialers: sites.map((site) => dialerOf(project, launch, site)),
+    dialers: sites.map((site) => dialerOf(project, launch, site, name.value)),
   };
 }
 
@@ -367,10 +367,16 @@ export function resolveSymbolicValue(project: ProjectFacts, start: CommandEnviro
   });
 }
 
-function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite): DiscoveryDialer {
+/** Matches an option whose value is the part of `node()` before the `@`. */
+const ownBasenamePattern =
+  /: (?:hd\(String\.split\(to_string\(node\(\)\), "@"\)\)|node\(\) \|> (?:Atom\.)?to_string\(\) \|> String\.split\("@"\) \|> (?:hd|List\.first)\(\))$/;
+
+function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite, own: SymbolicNodeName | undefined): DiscoveryDialer {
   const finder = finders.get(site.module) ?? (isOwnDnsCluster(site.module) ? ownDnsCluster : otherStrategy);
   const option = (name: string | undefined): SymbolicText | undefined => {
     const given = name !== undefined && Object.hasOwn(site.options, name) ? site.options[name] : undefined;
+    const source = given && project.textOf(given.path)?.slice(given.range.start, given.range.end);
+    if (own && source && ownBasenamePattern.test(source.replace(/\s+/g, ' '))) return own.base;
     return given && resolveSymbolicValue(project, start, given.value);
   };
   const query = option(finder.query);
