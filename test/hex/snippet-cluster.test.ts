@@ -18,6 +18,9 @@ const [commands = [], writes = [], reads = []] = [...clusterStep.matchAll(/^```\
   text.split('\n'),
 );
 
+/** In place of ~/.erlang.cookie, which nodes that start at the same moment race to create. */
+const cookie = { ERL_FLAGS: '-setcookie test' };
+
 /** Stands for `mix deps.get`, with the libraries already compiled. */
 function getDependencies(libraries: string, root: string): void {
   const copy = (from: string, to = from) =>
@@ -33,7 +36,8 @@ describe('a cluster in development', withNamespaces, () => {
   let root = '';
   let libraries = '';
   const read = (file: string) => (existsSync(path.join(root, file)) ? readFileSync(path.join(root, file), 'utf8') : '');
-  const iex = (network: Network, name: string, cwd: string, env = {}) => network.start(1, `iex --name ${name}@127.0.0.1 -S mix`, cwd, env);
+  const iex = (network: Network, name: string, cwd: string, env = {}) =>
+    network.start(1, `iex --name ${name}@127.0.0.1 -S mix`, cwd, { ...cookie, ...env });
 
   before(async () => {
     libraries = prepareLibraries();
@@ -63,7 +67,7 @@ describe('a cluster in development', withNamespaces, () => {
     assert.deepEqual([...new Set(read('config/runtime.exs').match(/(?<=^# {3}).* -S mix$/gm))], commands);
     const network = await startNetwork(t);
     await network.start(1, 'mix compile', root).succeeds();
-    const nodes = commands.map((command) => network.start(1, command, root)) as [Terminal, Terminal];
+    const nodes = commands.map((command) => network.start(1, command, root, cookie)) as [Terminal, Terminal];
     await Promise.all(nodes.map((node) => node.until('length(Node.list()) == 2')));
     const [a, b] = nodes;
     for (const line of writes) assert.match(await a.evaluate(line), /^\{:ok,/);
@@ -97,7 +101,7 @@ describe('a cluster in development', withNamespaces, () => {
     const network = await startNetwork(t);
     const a = iex(network, 'a', wizard);
     assert.equal(await a.evaluate(':ra_directory.list_registered(:default)'), '[]');
-    await network.start(1, 'iex --name b@127.0.0.1', wizard).until('Node.connect(:"a@127.0.0.1")');
+    await network.start(1, 'iex --name b@127.0.0.1', wizard, cookie).until('Node.connect(:"a@127.0.0.1")');
     await a.until('Node.list() != []');
     for (const name of ['One', 'Many']) assert.match(await a.evaluate(`Shop.${name}.Raft.form()`), /members_not_named/);
   });
