@@ -1,13 +1,41 @@
 /** Templates are written for three nodes; this fits their lists of nodes and their drills to the size of a design. */
+import type { NodeList } from './deployment/topology';
 
 const sampleNodeListPattern = /^( *)(config .*,) (\w+: )\[:(\w+)@a, :\4@b, :\4@c\]$/gm;
 
 /** Replaces the sample list `[:shop@a, :shop@b, :shop@c]` in a config template with `count` nodes. */
 export function withMembers(text: string, count: number): string {
   return text.replace(sampleNodeListPattern, (_line, outer: string, call: string, key: string, app: string) => {
-    const names = [...'abcdefg'].slice(0, count).map((host) => `:${app}@${host}`);
+    const names = sampleNodes(app, count).map((node) => `:${node}`);
     const nodes = count > 7 ? `for(i <- 1..${count}, do: :"${app}@node#{i}")` : `[${names.join(', ')}]`;
     return `${outer}${call} ${key}${nodes}`;
+  });
+}
+
+export function sampleNodes(app: string, count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `${app}@${count > 7 ? `node${index + 1}` : 'abcdefg'[index]}`);
+}
+
+export function isSampleList(nodes: readonly string[]): boolean {
+  return nodes.join() === sampleNodes(nodes[0]?.split('@')[0] ?? '', nodes.length).join();
+}
+
+/** Matches what `withMembers` writes, also after its line has been wrapped. */
+const sizedListPattern =
+  /^( *)(config .*,)\s+(\w*nodes:)\s+(\[\s*:\w+@a(?:,\s+:\w+@[b-g])*\s*\]|for\(i <- 1\.\.\d+, do: :"\w+@node#\{i\}"\))$/gm;
+
+const sizeOf = (list: string): number => Number(/\.\.(\d+)/.exec(list)?.[1] ?? list.split(',').length);
+
+/** The length of the longest sample list in a configuration; 0 if it has none. */
+export function sampleSizeIn(text: string): number {
+  return Math.max(0, ...[...text.matchAll(sizedListPattern)].map(({ 4: list = '' }) => sizeOf(list)));
+}
+
+/** Replaces each sample list with the real names of that many members. */
+export function withNamedMembers(text: string, members: (count: number) => NodeList): string {
+  return text.replace(sizedListPattern, (_line, outer: string, call: string, key: string, list: string) => {
+    const { setup, expression } = members(sizeOf(list));
+    return [...setup, `${call} ${key} ${expression}`].map((line) => outer + line).join('\n');
   });
 }
 

@@ -1,5 +1,4 @@
 /** Generates the code for a decision from the Elixir templates in the subfolders. */
-import { packageOf } from '../../core/libraries/functions';
 import { recommendedVoters } from '../../core/libraries/quorum';
 import { optionFor, withAssumedAnswers } from '../decide/decide';
 import { stopsWhenIdle } from '../decide/facts';
@@ -10,8 +9,10 @@ import { options } from '../decide/options/index';
 import { type Answers, answersOf, thousandsFormat } from '../decide/questions';
 import type { Decision } from '../decide/types';
 import { withSafeAliases } from './aliases';
-import { withDrillNodes, withMembers } from './cluster-size';
+import { sampleNodes, withDrillNodes, withMembers } from './cluster-size';
 import { collisionOf } from './defined';
+import { planFor } from './deployment/plan';
+import { withPlannedMembers, writeDeployment } from './deployment/write';
 import { install } from './install';
 import { recipeLimitationOf } from './limits';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
@@ -69,27 +70,28 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const fitted = (template: string) =>
     withCacheLimit(stopsWhenIdle(kind, answers.lives) ? template : withoutIdleTimeout(template), answers);
   const sized = (template: string) => (recipe.drillsAllMembers ? withDrillNodes(template, members) : template);
-  const write = (template: string) => withMembers(rename(withSafeAliases(sized(fitted(template)), rename)), members);
-  const installed = install(recipe, project, app, write);
+  const needsMesh = options[option].connected !== undefined && !recipe.connectsNodes;
+  const isCutOff = needsMesh && answers.network === 'none' && option !== 'libcluster';
+  const plan = needsMesh && !isCutOff ? planFor(recipe, project, answers, sampleNodes(app, members)) : undefined;
+  const placed = (text: string) => (plan ? withPlannedMembers(text, plan) : text);
+  const write = (template: string) => placed(withMembers(rename(withSafeAliases(sized(fitted(template)), rename)), members));
+  // The plan decides which discovery the project gets, if any.
+  const own = plan?.isRequested ? { pieces: [], needs: [] } : recipe;
+  const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target)));
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
   const collision = collisionOf(installed.files, project.defined, isNamed);
-  const needsMesh = options[option].connected !== undefined && !recipe.connectsNodes;
+  const complete = installed.manual ? 'Only changes by hand are left.' : 'The project already has everything that this design needs.';
   return {
     ...empty,
     ...installed,
     ...(collision && !collision.inPlace && { refused: collision.text }),
-    notes: [...(collision ? [collision.text] : []), ...installed.notes, ...(needsMesh ? meshNotes(project, answers) : [])],
+    notes: [...(collision ? [collision.text] : []), ...installed.notes, ...(isCutOff ? [unconnectedNote] : [])],
     tested: coverageOf(option, key),
-    ...(installed.files.length === 0 && { exists: true, none: 'The project already has everything that this design needs.' }),
+    ...(installed.files.length === 0 && { exists: true, none: complete }),
   };
 }
 
-/** Returns warnings for code that relies on `Node.list/0` in a project whose nodes are not connected. */
-function meshNotes({ dependencies, files }: ProjectFacts, { network }: Answers): readonly string[] {
-  if (network === 'none') return ['This code needs connected nodes. Without a connection, each node works alone on its own data.'];
-  if (!files.has('mix.exs') || dependencies.some((name) => packageOf(name)?.discovery)) return [];
-  return ['No package in mix.exs connects the nodes. Add libcluster or dns_cluster, or each node works alone on its own data.'];
-}
+const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';
 
 function noCode(name: string, project: ProjectFacts): GeneratedCode {
   const { module, repo } = namesOf(project);

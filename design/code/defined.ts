@@ -48,7 +48,7 @@ async function inBatches<T>(paths: readonly string[], each: (path: string) => Pr
   return results;
 }
 
-function checksum(text: string): number {
+export function checksum(text: string): number {
   let sum = 0;
   for (let at = 0; at < text.length; at++) if (text[at] !== '\r') sum = (Math.imul(sum, 31) + text.charCodeAt(at)) | 0;
   return sum;

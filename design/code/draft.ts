@@ -1,10 +1,11 @@
 /** An in-memory overlay of the project's files that a recipe writes to, plus notes for the steps left to the user. */
 import { lineEnding } from '../../core/text/positions';
 import { withLineBreaks } from './line-breaks';
-import type { CodeFile } from './types';
+import type { CodeFile, ManualEdit } from './types';
 
 export class Draft {
   readonly notes: string[] = [];
+  readonly manual: ManualEdit[] = [];
   private readonly written = new Map<string, CodeFile>();
 
   constructor(private readonly existing: ReadonlyMap<string, string>) {}
@@ -26,7 +27,7 @@ export class Draft {
     const purposes = new Set([...(this.written.get(path)?.what.split(/(?<=\.) /) ?? []), what]);
     this.written.set(path, {
       path,
-      text: withLineBreaks(text, before).replaceAll('\n', lineEnding(before ?? '')),
+      text: (/\.exs?$/.test(path) ? withLineBreaks(text, before) : text).replaceAll('\n', lineEnding(before ?? '')),
       what: [...purposes].join(' '),
       ...(before !== undefined && { edit: true }),
     });

@@ -6,7 +6,7 @@ import { drillPath } from './drill/recipes';
 import { migrationPath } from './migrations';
 import { callbackModuleOf, withCallbackModule, withIncludedApplication } from './mix-file';
 import { addPackages } from './packages';
-import type { InstallTarget, Recipe, RecipeFile } from './recipe';
+import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
 import { applicationModule, isStarted, withChildren } from './supervision';
 import type { GeneratedCode, ProjectFacts } from './types';
 
@@ -34,10 +34,16 @@ end
   ],
 ];
 
-type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes'>;
+type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes' | 'manual'>;
 
-/** Applies a recipe to a draft of the project. `write` renders a template with the project's names. */
-export function install(general: Recipe, project: ProjectFacts, app: string, write: (template: string) => string): InstallResult {
+/** Applies a recipe to a draft of the project. `write` renders a template with the project's names. `deploy` runs after its files. */
+export function install(
+  general: Recipe,
+  project: ProjectFacts,
+  app: string,
+  write: (template: string) => string,
+  deploy?: (target: InstallTarget) => Addition,
+): InstallResult {
   const draft = new Draft(project.files);
   const settings = new Configuration(draft, project.configFolder ?? 'config');
   const paths = project.supervisors ?? [`lib/${app}/application.ex`].filter((path) => project.files.has(path));
@@ -56,15 +62,24 @@ export function install(general: Recipe, project: ProjectFacts, app: string, wri
   const { usesRepo, usesPubSub, lacksRepo } = services;
   const configuration = [...recipe.pieces, ...(lacksRepo ? repoSettings : [])].flatMap((piece) => addRecipeFile(piece, target));
   if (lacksRepo && project.repo === undefined) draft.create(`lib/${app}/repo.ex`, write(repoModule), 'The repo.');
-  const needs = packagesFor(recipe, services, target);
-  const children = childrenFor(recipe, services);
+  const added = deploy?.(target);
+  if (added) configuration.push(...added.configuration, ...added.pieces.flatMap((piece) => addRecipeFile(piece, target)));
+  const needs = [...packagesFor(recipe, services, target), ...(added?.needs ?? [])];
+  const children = childrenFor([...(added?.children ?? []), ...(recipe.children ?? [])], services);
   const unstarted = children.filter((child) => !starts(child));
   if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths[0], target);
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
   for (const name of recipe.includedApplications ?? []) includeApplication(name, draft);
 
   addNotes(recipe, services, children, target);
-  return { files: draft.files, children: unstarted.map(write), dependencies, configuration, notes: [...new Set(draft.notes)] };
+  return {
+    files: draft.files,
+    children: unstarted.map(write),
+    dependencies,
+    configuration,
+    notes: [...new Set(draft.notes)],
+    ...(draft.manual.length > 0 && { manual: draft.manual }),
+  };
 }
 
 const anyTemplateMatches = ({ pieces }: Recipe, pattern: RegExp): boolean => pieces.some(([, template]) => pattern.test(template));
@@ -105,8 +120,8 @@ function packagesFor(recipe: Recipe, { usesRepo, usesPubSub }: RepoAndPubSubNeed
   ];
 }
 
-function childrenFor(recipe: Recipe, { lacksRepo, lacksPubSub }: RepoAndPubSubNeeds): readonly string[] {
-  return [...(lacksRepo ? ['MyApp.Repo'] : []), ...(lacksPubSub ? [pubsubChild] : []), ...(recipe.children ?? [])];
+function childrenFor(own: readonly string[], { lacksRepo, lacksPubSub }: RepoAndPubSubNeeds): readonly string[] {
+  return [...(lacksRepo ? ['MyApp.Repo'] : []), ...(lacksPubSub ? [pubsubChild] : []), ...own];
 }
 
 function repoAndPubSubNotes(

@@ -3,7 +3,7 @@
 import type { Database } from '../decide/project';
 import type { Configuration } from './config-file';
 import type { Draft } from './draft';
-import type { ProjectFacts } from './types';
+import type { GeneratedCode, ProjectFacts } from './types';
 
 /**
  * One file of a recipe: its path (with placeholders), its template, and its purpose in one sentence. A file under `config/` is merged into
@@ -32,13 +32,16 @@ export interface Recipe {
   readonly members?: (nodes: number) => number;
   /** Set if its drills run on that many nodes, instead of three. */
   readonly drillsAllMembers?: true;
-  /** Set if the generated code connects its nodes itself, and so needs no discovery library. */
+  /** Set if the generated code connects its nodes without distributed Erlang, and so needs no discovery or node names. */
   readonly connectsNodes?: true;
   /** Manual steps for the user. */
   readonly notes?: readonly string[];
   /** A hook for a library that the project may already use. Extends the existing setup, and returns the remainder of the recipe. */
   readonly adapt?: (recipe: Recipe, target: InstallTarget) => Recipe;
 }
+
+/** What the deployment adds to a recipe. Its `configuration` is in the draft already. */
+export type Addition = Required<Pick<Recipe, 'pieces' | 'children' | 'needs'>> & Pick<GeneratedCode, 'configuration'>;
 
 /** The project that a recipe is written into. */
 export interface InstallTarget {

@@ -1,6 +1,7 @@
 /** Input and output types of code generation. */
 
 import type { Database } from '../decide/project';
+import type { Platform } from '../decide/questions';
 import type { TestCoverage } from './tested';
 
 export interface GeneratedCode {
@@ -22,6 +23,8 @@ export interface GeneratedCode {
   readonly configuration: readonly { readonly path: string; readonly text: string }[];
   /** Manual steps, and edits that could not be made: sentences with code in backticks. */
   readonly notes: readonly string[];
+  /** Lines for files that are never edited, such as the user's start script and manifests. */
+  readonly manual?: readonly ManualEdit[];
   /** Why the files must not be written: the project defines one of their modules or tables elsewhere. Repeated in `notes`. */
   readonly refused?: string;
   /** Whether the recipe was run or only compiled; absent where there is no code. */
@@ -37,6 +40,51 @@ export interface CodeFile {
   readonly what: string;
   /** Set if this is an edit to an existing file, for the user to review. */
   readonly edit?: true;
+}
+
+export interface ManualEdit {
+  readonly path: string;
+  /** Only the new lines. */
+  readonly text: string;
+  /** What to do with them. */
+  readonly what: string;
+}
+
+/** The Deployment or StatefulSet that runs the project. A value is undefined if it is missing or comes from a template. */
+export interface Workload {
+  readonly path: string;
+  readonly text: string;
+  readonly isStateful: boolean;
+  readonly name: string | undefined;
+  readonly namespace: string | undefined;
+  readonly service: string | undefined;
+  readonly replicas: number | undefined;
+  readonly labels: Readonly<Record<string, string>> | undefined;
+}
+
+export interface ComposeService {
+  readonly name: string;
+  readonly hostname: string | undefined;
+  /** Its source, followed by that of the anchors that it uses. */
+  readonly text: string;
+}
+
+export interface DeploymentFacts {
+  /** The folder in which the release is built: empty, or `../../` in an umbrella. */
+  readonly root: string;
+  /** The path of `env.sh.eex`, whether or not it exists. */
+  readonly script: string;
+  /** The paths of the files that can name the node on any platform. */
+  readonly launchers: readonly string[];
+  /** The paths of all manifests. */
+  readonly paths: readonly string[];
+  readonly platform?: Platform | undefined;
+  readonly workload?: Workload | undefined;
+  /** The workload's headless Service. */
+  readonly service?: { readonly path: string; readonly name: string; readonly text: string } | undefined;
+  /** The path of `fly.toml`. */
+  readonly fly?: string | undefined;
+  readonly compose?: { readonly path: string; readonly services: readonly ComposeService[] } | undefined;
 }
 
 /** The file that defines something, and a checksum of its text. */
@@ -62,6 +110,7 @@ export interface ProjectFacts {
   readonly phoenix?: boolean;
   /** The discovery strategy and its file, if it names nodes `app@<ip>`. A node's name then changes with its address. */
   readonly namedByAddress?: string;
+  readonly deployment?: DeploymentFacts;
   /** `apps_path`, set only at an umbrella root, which has no code of its own. */
   readonly appsPath?: string;
   /** Names of the packages that mix.exs lists. */

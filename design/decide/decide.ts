@@ -214,8 +214,8 @@ export function irrelevantAnswers(situation: Situation): readonly QuestionId[] {
     );
   };
   const given = outcome({});
-  // `nodes` and `count` always matter, because they set sizes in the generated code.
-  const used = ['nodes', 'count', ...Object.keys({ ...kind.normal, ...commonDefaults })];
+  // `nodes`, `count` and `platform` always matter, because they shape the generated code.
+  const used = ['nodes', 'count', 'platform', ...Object.keys({ ...kind.normal, ...commonDefaults })];
   return (Object.keys(answersOf(situation)) as QuestionId[]).filter(
     (id) => !used.includes(id) && questions[id].usual.every(([value]) => outcome({ [id]: value }) === given),
   );

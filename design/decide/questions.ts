@@ -12,6 +12,8 @@ export const delayLevels = ['now', 'seconds', 'minutes'] as const;
 /** How long one owner holds a lock, slot or reservation. */
 export type HoldDuration = 'moment' | 'job' | 'process' | 'minutes' | 'days' | 'indefinitely';
 
+export type Platform = 'kubernetes' | 'fly' | 'hosts';
+
 /** Typed answers for the engine. A missing key means unknown. */
 export interface Answers {
   readonly runs?: readonly (Service | 'mysql' | 'embedded')[];
@@ -42,6 +44,7 @@ export interface Answers {
   readonly external?: boolean;
   readonly days?: number;
   readonly partition?: CapAnswer;
+  readonly platform?: Platform;
 }
 
 export type QuestionId = keyof Answers;

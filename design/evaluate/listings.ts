@@ -4,11 +4,15 @@ import type { GeneratedCode } from '../code/types';
 import type { Listing } from './types';
 
 /** Returns listings of the dependencies, settings and supervisor children to add. */
-export function configurationOf({ dependencies, configuration, children = [] }: GeneratedCode, app: string): readonly Listing[] {
+export function configurationOf(
+  { dependencies, configuration, children = [], manual = [] }: GeneratedCode,
+  app: string,
+): readonly Listing[] {
   return [
     { path: 'mix.exs', text: dependencies.map(({ name, requirement }) => `{:${name}, ${JSON.stringify(requirement)}}`).join(',\n') },
     ...configuration,
     { path: `lib/${app}/application.ex`, text: children.join(',\n') },
+    ...manual.map(({ path, text, what }) => ({ path, text: `# ${what}\n${text}` })),
   ].filter(({ text }) => text.trim() !== '');
 }
 

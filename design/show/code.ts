@@ -1,4 +1,5 @@
 /** Selects the excerpt of generated code that is shown with a decision. */
+import { codeSpan, fencedCodeLines, languageOf, proseMarkdown } from '../../core/text/markdown';
 import { childrenToStartText } from '../code/code';
 import type { GeneratedCode } from '../code/types';
 
@@ -15,6 +16,15 @@ export function shownCode(code: GeneratedCode): ShownCode | undefined {
     start: childrenToStartText(code),
     text: file.text.replace(/^ *@(?:module)?doc (?:"""[\s\S]*?^ *"""|"[^"\n]*"|false)\n+/gm, ''),
   };
+}
+
+/** The changes that are left to the user, as lines of Markdown. */
+export function manualEditLines({ manual = [] }: GeneratedCode): readonly string[] {
+  return manual.flatMap(({ path, text, what }) => [
+    `${codeSpan(path)}: ${proseMarkdown(what)}`,
+    '',
+    ...fencedCodeLines(languageOf(path), text),
+  ]);
 }
 
 /** The excerpt length that fits on one screen with the rest of the decision. */

@@ -1,6 +1,7 @@
 /** The parts of the MCP tool `decide`'s answer that concern generated code and missing services. */
 import { bullets, fencedCodeLines, languageOf } from '../../../core/text/markdown';
 import { childrenToStartText } from '../../../design/code/code';
+import { isUnedited } from '../../../design/code/deployment/stamp';
 import { dependencyText } from '../../../design/code/mix-file';
 import type { GeneratedCode } from '../../../design/code/types';
 import { optionFor, useCaseOf } from '../../../design/decide/decide';
@@ -8,6 +9,7 @@ import type { OptionId } from '../../../design/decide/ids';
 import { kinds } from '../../../design/decide/kinds/index';
 import { minFitScore, needsNewService } from '../../../design/decide/rank';
 import type { ConsideredOption } from '../../../design/decide/types';
+import { manualEditLines } from '../../../design/show/code';
 import type { Report } from '../../../design/show/report';
 
 /** If the selected option needs a service that the user does not run, names the best option that needs none. */
@@ -24,14 +26,16 @@ export function newServiceLines({ decision, selected }: Report): readonly string
 /** Lists the new files and what to add to existing ones. Edited files are not quoted, because a configuration can hold secrets. */
 export function codeMarkdown(code: GeneratedCode): string {
   if (code.refused) return code.refused;
-  if (code.files.length === 0) return `There is no code for this decision. ${code.none ?? ''}`.trimEnd();
+  if (code.files.length === 0 && !code.manual) return `There is no code for this decision. ${code.none ?? ''}`.trimEnd();
   const block = (title: string, path: string, text: string) => [`${title} \`${path}\`:`, ...fencedCodeLines(languageOf(path), text)];
   const settingsPaths = code.configuration.map(({ path }) => path);
   return [
     'Nothing was written.',
     ...code.files.flatMap(({ path, text, edit }) => (edit || settingsPaths.includes(path) ? [] : block('Create', path, text))),
+    ...code.files.flatMap(({ path, text, edit }) => (edit && isUnedited(text) ? block('Replace', path, text) : [])),
     ...code.configuration.flatMap(({ path, text }) => block('Add to', path, text)),
     ...(code.dependencies.length > 0 ? block('Add to `deps` in', 'mix.exs', code.dependencies.map(dependencyText).join(',\n')) : []),
+    ...manualEditLines(code),
     ...bullets([childrenToStartText(code) ?? [], code.notes].flat()),
   ].join('\n');
 }

@@ -56,6 +56,8 @@ export async function writeCode(
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
     host.note(`add to \`deps\` in mix.exs:\n${code.dependencies.map(dependencyText).join(',\n')}`);
   if (code.notes.length > 0) host.note(`remaining steps:\n${code.notes.map((note) => `* ${note}`).join('\n')}`);
+  for (const edit of code.manual ?? [])
+    host.note(printableLines(`change ${shown(edit)} by hand. ${edit.what}\n${edit.text.trimEnd().replace(/^(?=.)/gm, '  ')}`));
   if (apply && differing.length > 0) host.note(`kept your version of ${differing.map(shown).join(', ')}.`);
   if (apply || edited.length + differing.length === 0) return;
 

@@ -6,6 +6,7 @@ import { changesFor, conflictIn } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
 import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
 import type { Decision } from '../../../design/decide/types';
+import { manualEditLines } from '../../../design/show/code';
 import { section } from '../../../design/show/evaluation';
 import { reportOf } from '../../../design/show/report';
 import { chooseFolder } from '../folders';
@@ -28,7 +29,7 @@ export async function previewGeneratedFiles(decision: Decision, memory: Memento,
   const project = await projectOf(folder);
   const { code, selected, evaluation } = reportOf(decision, project);
   const [first] = code.files;
-  if (!first) return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes].join(' ') };
+  if (!first && !code.manual) return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes].join(' ') };
   if (code.refused) return { done: false, text: `Nothing was created. ${code.refused}` };
   const changes = await changesFor(code, (path) => textOf(uriOf(path)));
   const conflict = conflictIn(changes);
@@ -49,12 +50,15 @@ export async function previewGeneratedFiles(decision: Decision, memory: Memento,
   const steps = joinLines([
     ...section(1, 'Next steps', [proseMarkdown(selected.sentence), '']),
     ...section(2, 'Before you run it', bullets(notes.map(proseMarkdown))),
+    ...section(2, 'Change by hand', manualEditLines(code)),
     ...section(2, 'Implementation', numberedList(selected.steps.map(proseMarkdown))),
     ...section(2, 'Files', bullets(code.files.map(({ path, what }) => `${codeSpan(path)}: ${proseMarkdown(what)}`))),
   ]);
+  if (!first) return void (await showNextSteps(steps));
+  const left = code.manual ? ` Change ${paths(code.manual)} by hand.` : '';
   const finish = async (text: string): Promise<undefined> => {
     await window.showTextDocument(uriOf(first.path), { preview: false });
-    void window.showInformationMessage(text, 'Show Next Steps').then((choice) => choice && showNextSteps(steps));
+    void window.showInformationMessage(text + left, 'Show Next Steps').then((choice) => choice && showNextSteps(steps));
   };
   if (edits.length === 0) return finish('The files already exist.');
   const amount = `${countWithNoun(created.length, 'new file')}${edited.length > 0 ? ` and changes to ${countWithNoun(edited.length, 'file')}` : ''}`;

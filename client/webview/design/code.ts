@@ -9,10 +9,17 @@ import { tabsView } from './tabs';
 
 export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
   const { code } = page;
-  const { files, none, notes, tested } = code;
-  if (files.length === 0) return none === undefined ? nothing : section('Code', html`<p>${prose(none)}</p>`);
+  const { files, none, notes, tested, manual = [] } = code;
+  if (files.length + manual.length === 0) return none === undefined ? nothing : section('Code', html`<p>${prose(none)}</p>`);
   const start = files.some(({ path }) => path.endsWith('/application.ex')) ? undefined : childrenToStartText(code);
-  const tabs = files.map((file) => ({ id: file.path, title: shortName(file, files), content: () => fileView(page, file) }));
+  const tabs = [
+    ...files.map((file) => ({ id: file.path, title: shortName(file, files), content: () => fileView(page, file) })),
+    ...manual.map((edit, index) => ({
+      id: `manual-${index}`,
+      title: `${shortName(edit, files)} (by hand)`,
+      content: () => fileView(page, edit),
+    })),
+  ];
   return html`<section class="code">
     <h2>Code</h2>
     ${tested ? html`<p class="tested">${toneIcon(tested.level === 'compiled' ? 'caution' : 'good')} ${prose(tested.text)}</p>` : nothing}

@@ -76,9 +76,10 @@ export function startDesignPage(root: HTMLElement): void {
     const decision = decide(situation, fromProject);
     const { option: _option, ...unpicked } = situation;
     const { name: _name, ...unnamed } = situation;
+    const platform = project.deployment?.platform;
     const page: Page = {
       decision,
-      answers: useCaseOf(decision.situation)?.answers ?? {},
+      answers: { ...(platform && { platform }), ...useCaseOf(decision.situation)?.answers },
       sources: inferredAnswerSourcesOf(decision.situation, project),
       view,
       question: view.opened ?? nextQuestionToAsk(decision, situation),

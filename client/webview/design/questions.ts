@@ -10,7 +10,7 @@ import { kindField } from './kind-field';
 import type { Page } from './model';
 
 /** Questions about the cluster itself, which the evaluation uses for every use case. */
-const clusterQuestions: readonly string[] = ['runs', 'network', 'nodes', 'regions'] satisfies QuestionId[];
+const clusterQuestions: readonly string[] = ['runs', 'network', 'nodes', 'regions', 'platform'] satisfies QuestionId[];
 
 export function questionsView(page: Page): TemplateResult {
   const { decision, question, answers } = page;
@@ -20,7 +20,10 @@ export function questionsView(page: Page): TemplateResult {
   const listed = closed.filter(({ id }) =>
     id === 'partition'
       ? decision.capChoice
-      : situation[id] !== undefined || id === 'nodes' || (!question && assumed.some((one) => one.question === id)),
+      : situation[id] !== undefined ||
+        id === 'nodes' ||
+        (id === 'platform' && situation.kind === 'cluster') ||
+        (!question && assumed.some((one) => one.question === id)),
   );
   const more = closed.filter((one) => !listed.includes(one) && (one.id in answers || clusterQuestions.includes(one.id)));
   return html`

@@ -12,4 +12,10 @@ if Path.type(khepri_dir) != :absolute, do: raise("KHEPRI_DATA_DIR must be an abs
 config :my_app, khepri_dir: khepri_dir
 
 # Whether a store of one member accepts writes. Set it in production only if there is one node.
-config :my_app, khepri_alone: config_env() in [:dev, :test]
+# For three nodes, export CLUSTER_NODES=a@127.0.0.1,b@127.0.0.1,c@127.0.0.1 in three terminals:
+#   iex --name a@127.0.0.1 -S mix
+#   iex --name b@127.0.0.1 -S mix
+#   iex --name c@127.0.0.1 -S mix
+names = String.split(System.get_env("CLUSTER_NODES", ""), [",", " "], trim: true)
+several? = config_env() == :dev and Node.alive?() and length(names) > 1
+config :my_app, khepri_alone: config_env() in [:dev, :test] and not several?

@@ -13,9 +13,8 @@ const recipe: Recipe = {
   ],
   children: ['MyApp.Thing'],
   needs: ['khepri'],
-  connectsNodes: true,
   notes: [
-    'In production, set `KHEPRI_DATA_DIR` to a persistent disk, call `MyApp.Thing.form()` once on the first member, and `MyApp.Thing.join/1` once on each further member. A store of one member accepts writes only with `khepri_alone: true`.',
+    'With several members, call `MyApp.Thing.form()` once on the first member, and `MyApp.Thing.join/1` once on each further member. A store of one member accepts writes only with `khepri_alone: true`.',
   ],
 };
 

@@ -19,9 +19,8 @@ const recipe: Recipe = {
   ],
   children: ['MyApp.Thing', 'MyApp.Thing.Heal'],
   includedApplications: ['mnesia'],
-  connectsNodes: true,
   notes: [
-    'For production, put the names of your nodes into config/runtime.exs, set `MNESIA_DIR` to a persistent disk, and call `MyApp.Thing.form()` once when all of them run.',
+    'With several members, call `MyApp.Thing.form()` once when all of them run.',
     '`:mnesia` belongs under `included_applications` in mix.exs, so that it never starts by itself on a node that lost its disk. If a dependency starts Mnesia, `mix release` needs it under `extra_applications`: then start such a node last.',
   ],
   needs: [],

@@ -13,9 +13,16 @@ if Path.type(ra_dir) != :absolute, do: raise("RA_DATA_DIR must be an absolute pa
 config :ra, data_dir: String.to_charlist(ra_dir)
 
 # The members, which need stable names. Other nodes may call them. In development and tests: only
-# this node.
+# this node, by default.
 if config_env() in [:dev, :test] do
-  config :my_app, MyApp.Thing.Raft, nodes: [node()]
+  # For three nodes, export CLUSTER_NODES=a@127.0.0.1,b@127.0.0.1,c@127.0.0.1 in three terminals:
+  #   iex --name a@127.0.0.1 -S mix
+  #   iex --name b@127.0.0.1 -S mix
+  #   iex --name c@127.0.0.1 -S mix
+  names = String.split(System.get_env("CLUSTER_NODES", ""), [",", " "], trim: true)
+  named? = config_env() == :dev and Node.alive?() and names != []
+  members = if named?, do: Enum.map(names, &String.to_atom/1), else: [node()]
+  config :my_app, MyApp.Thing.Raft, nodes: members
 else
   config :my_app, MyApp.Thing.Raft, nodes: [:my_app@a, :my_app@b, :my_app@c]
 end

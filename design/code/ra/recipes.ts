@@ -41,10 +41,7 @@ export function raftRecipe(
     ],
     children: ['MyApp.Thing.Raft'],
     needs: ['ra'],
-    connectsNodes: true,
-    notes: [
-      'For production, put the names of your nodes into config/runtime.exs, set `RA_DATA_DIR` to a persistent disk, and call `MyApp.Thing.Raft.form()` once when all of them run.',
-    ],
+    notes: ['With several members, call `MyApp.Thing.Raft.form()` once when all of them run.'],
   };
   return drill === undefined ? recipe : withDrill(recipe, drill, drillSettings);
 }

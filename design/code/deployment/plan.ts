@@ -1,0 +1,119 @@
+/** Chooses node names, discovery and members that agree with each other, with the recipe and with the project. */
+import type { Answers, Platform } from '../../decide/questions';
+import { isSampleList, sampleSizeIn } from '../cluster-size';
+import { withLineBreaks } from '../line-breaks';
+import { namesOf } from '../names';
+import type { Recipe } from '../recipe';
+import type { DeploymentFacts, ProjectFacts } from '../types';
+import {
+  type Discovery,
+  discoveryOf,
+  diskVariablesIn,
+  hasNamedStore,
+  launchersOf,
+  listedNodesIn,
+  nodeNameOf,
+  productionCodeOf,
+} from './existing';
+import { fly } from './fly';
+import { hosts } from './hosts';
+import { kubernetes } from './kubernetes';
+import type { Cluster, Layout } from './layout';
+import { addressStrategy, discoverySettings, listStrategy, literalNodes, nodesFromEnvironment, portableSettings } from './topology';
+
+export interface Plan {
+  readonly cluster: Cluster;
+  readonly target: { readonly platform: Platform; readonly layout: Layout } | undefined;
+  /** The discovery that suits the names. It is written unless the project's own is kept. */
+  readonly settings: string;
+  /** The discovery settings of an earlier run, if they are unedited. */
+  readonly earlier: string | undefined;
+  /** The project's own discovery, if it cannot find nodes with stable names. */
+  readonly unsuitable: Discovery | undefined;
+  /** Whether the user asked for discovery itself, and not for code that needs it. */
+  readonly isRequested: boolean;
+}
+
+const layouts: Readonly<Record<Platform, (cluster: Cluster) => Layout>> = { kubernetes, fly, hosts };
+const noDeployment: DeploymentFacts = { root: '', script: 'rel/env.sh.eex', launchers: [], paths: [] };
+
+/**
+ * `sample` is the list of members that the recipe has if nothing is known about their names. Returns undefined if the project has a cluster
+ * already, and the recipe asks nothing new of it.
+ */
+export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers, sample: readonly string[]): Plan | undefined {
+  const { app } = namesOf(project);
+  const { deployment: facts = noDeployment, configFolder = 'config' } = project;
+  const platform = answers.platform ?? facts.platform;
+  const code = productionCodeOf(project);
+  const templates = recipe.pieces.map(([, template]) => template).join('\n');
+  const addsStore = diskVariablesIn(templates).length > 0;
+  const disks = diskVariablesIn(code + templates);
+  const isStable = disks.length > 0 || hasNamedStore(project);
+  const launchers = launchersOf(project, facts, platform);
+  const release = /\breleases(?::|,\s*do:|\s+do)\s*\[\s*(\w+):/.exec(project.files.get('mix.exs') ?? '')?.[1] ?? app;
+  const name = nodeNameOf(launchers, release);
+  const found = discoveryOf(project);
+  const isRequested = recipe.needs.includes('libcluster');
+  if (found && !isRequested && !addsStore && (name || isStable || !platform)) return undefined;
+
+  const listed = listedNodesIn(code, isSampleList);
+  const base: Cluster = {
+    app,
+    basename: listed?.[0]?.split('@')[0] ?? found?.basename ?? name?.basename ?? app,
+    isStable,
+    disks,
+    nodes: Math.ceil(answers.nodes ?? 3),
+    members: Math.max(addsStore ? sample.length : 0, sampleSizeIn(code), isStable ? (listed?.length ?? 0) : 0) || (isStable ? 3 : 0),
+    listed,
+    kept: undefined,
+    name,
+    facts,
+    launchers,
+  };
+  const written = listed ?? listedNodesIn(code) ?? (sampleSizeIn(templates) > 0 ? sample : undefined);
+  const runtime = project.files.get(`${configFolder}/runtime.exs`)?.replaceAll('\r\n', '\n') ?? '';
+  const earlier = found && possibleSettings(base, written).flatMap((settings) => blockIn(runtime, settings) ?? [])[0];
+  const own = earlier ? undefined : found;
+  // A fixed host keeps its address, so members may be named after it.
+  const hasFixedAddresses = (platform ?? 'hosts') === 'hosts' && listed?.every((node) => /@[\d.]+$/.test(node));
+  const unsuitable = isStable && own?.dials === 'address' && !hasFixedAddresses ? own : undefined;
+  const readsNodes =
+    /env!\("CLUSTER_NODES"|nodes: Enum\.map\(names/.test(code) || (own?.dials === 'list' && code.includes('CLUSTER_NODES'));
+  const cluster = { ...base, readsNodes, kept: unsuitable ? undefined : own };
+  const target = platform && { platform, layout: layouts[platform](cluster) };
+  return { cluster, target, settings: settingsFor(cluster, target?.layout, written), earlier, unsuitable, isRequested };
+}
+
+function settingsFor(
+  { app, basename, isStable, name }: Cluster,
+  layout: Layout | undefined,
+  members: readonly string[] | undefined,
+): string {
+  const own = name?.host === 'address' && name.basename === undefined ? undefined : basename;
+  const polling = (query = '') => addressStrategy(query.replace(/\$\{(\w+)\}/, '#{System.fetch_env!("$1")}'), own);
+  const isNamed = isStable || name?.host === 'long' || name?.host === 'short';
+  const portable = isNamed ? listStrategy(members ? literalNodes(members) : nodesFromEnvironment) : undefined;
+  const settings = discoverySettings(app, layout ? (layout.strategy ?? polling(layout.query)) : portable);
+  return withLineBreaks(settings.replace(`node_basename: "${app}"`, `node_basename: "${basename}"`));
+}
+
+/** Finds a block by its code, and returns it with the comment that it has there. */
+function blockIn(text: string, block: string): string | undefined {
+  const code = block.replace(/^(?:#.*\n)*/, '');
+  const at = text.indexOf(code);
+  return at < 0 ? undefined : (/(?<=^|\n)(?:#.*\n)*$/.exec(text.slice(0, at))?.[0] ?? '') + code;
+}
+
+/** Everything that an earlier run can have written, on any platform and with or without a store. */
+function possibleSettings(cluster: Cluster, members: readonly string[] | undefined): readonly string[] {
+  const variants = [cluster, { ...cluster, listed: undefined }, { ...cluster, isStable: false, members: 0, listed: undefined }];
+  return [
+    ...variants.flatMap((one) => [
+      ...Object.values(layouts).map((layout) => settingsFor(one, layout(one), members)),
+      settingsFor(one, undefined, members),
+      settingsFor(one, undefined, undefined),
+    ]),
+    withLineBreaks(portableSettings(cluster.app)),
+  ];
+}

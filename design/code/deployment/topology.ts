@@ -1,0 +1,74 @@
+/** The libcluster settings that the wizard writes: one strategy for production, and `CLUSTER_NODES` in development. */
+import dnsPoll from '../libcluster/dns_poll.exs';
+import { fillPlaceholders } from '../names';
+
+/** Elixir for a list of nodes: the statements that prepare it, and its expression. */
+export interface NodeList {
+  readonly setup: readonly string[];
+  readonly expression: string;
+}
+
+export interface Strategy {
+  readonly comment: string;
+  readonly module: string;
+  readonly setup?: readonly string[];
+  readonly options: string;
+}
+
+export const nodesFromEnvironment: NodeList = {
+  setup: ['names = String.split(System.get_env("CLUSTER_NODES", ""), [",", " "], trim: true)'],
+  expression: 'Enum.map(names, &String.to_atom/1)',
+};
+
+export function literalNodes(names: readonly string[]): NodeList {
+  return { setup: [], expression: `[${names.map((name) => (/^[a-z]\w*@\w+$/.test(name) ? `:${name}` : `:"${name}"`)).join(', ')}]` };
+}
+
+export function listStrategy({ setup, expression }: NodeList): Strategy {
+  return {
+    comment: 'Connects the listed nodes. Without the timeout, they would not reconnect after a partition.',
+    module: 'Epmd',
+    setup,
+    options: `hosts: ${expression}, timeout: 5_000`,
+  };
+}
+
+/** Without a `basename`, each node dials its own. */
+export function addressStrategy(query: string, basename: string | undefined): Strategy {
+  return {
+    comment: 'Finds the nodes in DNS. Each must be named after its IP address.',
+    module: 'DNSPoll',
+    options: `query: "${query}", node_basename: ${basename ? `"${basename}"` : 'hd(String.split(to_string(node()), "@"))'}`,
+  };
+}
+
+function topology(app: string, { module, setup = [], options }: Strategy): string {
+  return `${setup.map((line) => `  ${line}\n\n`).join('')}  config :libcluster,
+    topologies: [
+      ${app}: [
+        strategy: Cluster.Strategy.${module},
+        config: [${options}]
+      ]
+    ]`;
+}
+
+/** Discovery by the DNS name in `CLUSTER_DNS`, for an unknown platform. */
+export function portableSettings(app: string): string {
+  return fillPlaceholders(dnsPoll, app, '', '').replace('import Config', '').trim();
+}
+
+/** One block for config/runtime.exs. */
+export function discoverySettings(app: string, strategy: Strategy | undefined): string {
+  const production = strategy
+    ? `# ${strategy.comment}\nif config_env() not in [:dev, :test] do\n${topology(app, strategy)}\nend`
+    : portableSettings(app);
+  return `${production}
+
+if config_env() == :dev and Node.alive?() do
+  # For three nodes, export CLUSTER_NODES=a@127.0.0.1,b@127.0.0.1,c@127.0.0.1 in three terminals:
+  #   iex --name a@127.0.0.1 -S mix
+  #   iex --name b@127.0.0.1 -S mix
+  #   iex --name c@127.0.0.1 -S mix
+${topology(app, listStrategy(nodesFromEnvironment))}
+end`;
+}

@@ -1,0 +1,171 @@
+/** Tests the deployment's half of generated code: `check` and doctor accept it, and the user's own files stay as they are. */
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { mixProjectAt } from '../../cli/src/design/mix-project';
+import { codeForOption } from '../../design/code/code';
+import type { OptionId } from '../../design/decide/ids';
+import type { Platform } from '../../design/decide/questions';
+import { directory, netsplit, read, write } from './netsplit';
+
+type Files = Readonly<Record<string, string>>;
+
+const application = (dependency: string, child: string): Files => ({
+  'mix.exs': `defmodule Shop.MixProject do
+  use Mix.Project
+  def project, do: [app: :shop, version: "1.0.0", deps: deps()]
+  def application, do: [extra_applications: [:logger], mod: {Shop.Application, []}]
+
+  defp deps do
+    [${dependency}]
+  end
+end
+`,
+  'lib/shop/application.ex': `defmodule Shop.Application do
+  use Application
+
+  def start(_type, _args) do
+    children = [
+${child}      ShopWeb.Endpoint
+    ]
+
+    Supervisor.start_link(children, strategy: :one_for_one)
+  end
+end
+`,
+});
+
+const [runtime, script] = ['config/runtime.exs', 'rel/env.sh.eex'];
+const fresh = application('', '');
+const phoenix = {
+  ...application(
+    '{:phoenix, "~> 1.8"}, {:dns_cluster, "~> 0.2.0"}',
+    '      {DNSCluster, query: Application.get_env(:shop, :dns_cluster_query) || :ignore},\n',
+  ),
+  [runtime]: 'import Config\n\nif config_env() == :prod do\n  config :shop, :dns_cluster_query, System.get_env("DNS_CLUSTER_QUERY")\nend\n',
+};
+const deployment = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: store, namespace: sales}
+spec:
+  replicas: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: store
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: store
+    spec:
+      containers:
+        - name: web
+          image: example.org/shop:1
+`;
+const compose = `x-node: &node\n  build: .\nservices:\n  db:\n    image: postgres\n${['one', 'two', 'three'].map((name) => `  ${name}:\n    <<: *node\n    hostname: ${name}\n`).join('')}`;
+
+async function generate(cwd: string, option: OptionId, platform?: Platform) {
+  const code = codeForOption(option, 'other', option, await mixProjectAt(cwd), platform && { platform });
+  write(cwd, Object.fromEntries(code.files.map(({ path, text }) => [path, text])));
+  const lines = (file: string) => code.manual?.find(({ path }) => path === file)?.text ?? '';
+  return { ...code, paths: code.files.map(({ path }) => path), lines };
+}
+
+async function generated(t: TestContext, files: Files, options: readonly OptionId[], platform?: Platform): Promise<string> {
+  const cwd = directory(t, files);
+  // A later run takes the platform from the files of the first.
+  for (const [index, option] of options.entries()) await generate(cwd, option, index === 0 ? platform : undefined);
+  return cwd;
+}
+
+const targets: readonly (readonly [name: string, Files, Platform?])[] = [
+  ['Kubernetes', {}, 'kubernetes'],
+  ['Fly.io', { 'fly.toml': 'app = "shop-prod"\n' }],
+  ['hosts', {}, 'hosts'],
+  ['Compose', { 'compose.yaml': compose }],
+];
+
+for (const [name, files, platform] of targets)
+  for (const [kind, base] of Object.entries({ fresh, phoenix }))
+    for (const options of [['libcluster'], ['libcluster', 'ra']] as const)
+      test(`check and doctor accept ${options.join(' and ')} on ${name}, in a ${kind} project`, async (t) => {
+        const cwd = await generated(t, { ...base, ...files }, options, platform);
+        for (const option of options)
+          assert.deepEqual(
+            (await generate(cwd, option)).files.filter(({ edit }) => edit),
+            [],
+          );
+        assert.equal(read(cwd, 'lib/shop/application.ex').includes('DNSCluster'), base === phoenix && options.length === 1);
+        const { findings } = JSON.parse((await netsplit(['check', '--no-cache', '--format', 'json'], { cwd })).stdout);
+        assert.deepEqual(
+          findings.map(({ message }: { message: string }) => message),
+          [],
+        );
+        assert.match((await netsplit(['doctor'], { cwd })).stdout, /No contradiction found/);
+      });
+
+test('a store and discovery agree in either order, with or without a platform', async (t) => {
+  for (const [name, files, platform] of [...targets, ['no platform', {}] as const])
+    for (const store of ['ra', 'khepri', 'mnesia'] as const) {
+      const contents = async (...options: OptionId[]) => {
+        const project = await mixProjectAt(await generated(t, { ...fresh, ...files }, options, platform));
+        assert.equal(project.files.has(script), name !== 'no platform');
+        assert.doesNotMatch(project.files.get(runtime) ?? '', /DNSPoll/);
+        return [runtime, script, 'k8s/shop.yaml'].map((path) => project.files.get(path)?.split('\n').sort());
+      };
+      assert.deepEqual(await contents('libcluster', store), await contents(store, 'libcluster'), `${store} on ${name}`);
+    }
+});
+
+test('without a platform, other code gets no package, and discovery dials the members that the user named', async (t) => {
+  const cwd = await generated(t, { ...fresh, 'compose.yaml': 'services:\n  app:\n    build: .\n    command: mix phx.server\n' }, [
+    'mnesia',
+  ]);
+  assert.doesNotMatch(read(cwd, 'mix.exs'), /libcluster/);
+  write(cwd, { [runtime]: read(cwd, runtime).replace(':shop@a, :shop@b, :shop@c', ':db@x, :db@y, :db@z') });
+  assert.ok(!(await generate(cwd, 'libcluster')).paths.includes(script));
+  assert.match(read(cwd, runtime), /hosts: \[:db@x, :db@y, :db@z\]/);
+});
+
+test('the Service fits an existing Deployment, which a store asks to become a StatefulSet', async (t) => {
+  const cwd = await generated(t, { ...fresh, 'deploy/base/web.yml': deployment.replaceAll('\n', '\r\n') }, ['gossip']);
+  assert.match(read(cwd, 'deploy/base/store-headless.yaml'), /namespace: sales\n[\s\S]*selector:\n {4}app.kubernetes.io\/name: store\n/);
+  assert.match((await netsplit(['doctor'], { cwd })).stdout, /No contradiction found/);
+  const { paths, lines } = await generate(cwd, 'ra');
+  assert.ok(!paths.some((path) => path.startsWith('deploy/')));
+  assert.match(
+    lines('deploy/base/web.yml'),
+    /^kind: StatefulSet\n[\s\S]*serviceName: store-headless[\s\S]*- name: web\n[\s\S]*RA_DATA_DIR/,
+  );
+});
+
+test('the script of fly launch stays, and so does DNSCluster until its names are changed', async (t) => {
+  const own = `export ERL_AFLAGS="-proto_dist inet6_tcp"
+export DNS_CLUSTER_QUERY="\${FLY_APP_NAME}.internal"
+export RELEASE_DISTRIBUTION="name"
+export RELEASE_NODE="\${FLY_APP_NAME}-\${FLY_IMAGE_REF##*-}@\${FLY_PRIVATE_IP}"
+`;
+  const cwd = directory(t, { ...phoenix, [script]: own });
+  const { paths, manual } = await generate(cwd, 'libcluster');
+  assert.deepEqual([paths, manual], [[], undefined]);
+  const { stderr } = await netsplit(['decide', '--kind', 'inventory', '--option', 'ra', '--code', '.', '--apply'], { cwd });
+  assert.match(stderr, /change rel\/env.sh.eex by hand.*\n +export RELEASE_NODE="shop@\$\{FLY_MACHINE_ID\}/);
+  assert.match(stderr, /libcluster replaces it/);
+  assert.equal(read(cwd, script), own);
+  assert.match(read(cwd, 'lib/shop/application.ex'), /DNSCluster/);
+});
+
+test('a generated file is the user’s once it is edited', async (t) => {
+  const cwd = await generated(t, fresh, ['libcluster'], 'kubernetes');
+  const own = [script, 'k8s/shop.yaml'];
+  for (const path of own) write(cwd, { [path]: `${read(cwd, path)}# Reviewed.\n` });
+  const { paths, lines } = await generate(cwd, 'khepri');
+  for (const path of own) assert.deepEqual([paths.includes(path), lines(path) !== ''], [false, true]);
+});
+
+test('a topology of the user’s gives the names, and is never edited', async (t) => {
+  const own =
+    'import Config\n\nconfig :libcluster, topologies: [k: [strategy: Cluster.Strategy.Kubernetes.DNS, config: [service: "peers", application_name: "web"]]]\n';
+  const cwd = await generated(t, { ...fresh, [runtime]: own }, ['libcluster'], 'kubernetes');
+  assert.match(read(cwd, script), /RELEASE_NODE="web@\$\{POD_IP\}"/);
+  assert.match((await generate(cwd, 'ra')).lines(runtime), /DNSSRV[\s\S]*service: "peers"/);
+  assert.ok(read(cwd, runtime).startsWith(own));
+});
