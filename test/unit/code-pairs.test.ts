@@ -298,7 +298,7 @@ const expected: Record<KindId, Record<string, string>> = {
   },
   cluster: {
     'no-cluster': 'none',
-    libcluster: 'settings',
+    libcluster: 'libcluster/keeper',
     partisan: 'partisan/messages',
     'separate-clusters': 'none',
   },

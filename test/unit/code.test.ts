@@ -140,7 +140,7 @@ test('a decision without code explains why', () => {
 
 test('a five-node decision configures five Raft voters', () => {
   const { files } = codeForDecision(decisionFor('ra', { kind: 'inventory', nodes: 5 }), emptyProject);
-  assert.equal(files.find(({ path }) => path === 'config/runtime.exs')?.text.match(/@/g)?.length, 5);
+  assert.equal(files.find(({ path }) => path === 'config/runtime.exs')?.text.match(/:my_app@/g)?.length, 5);
 });
 
 test('only on-demand processes get an idle timeout', () => {

@@ -40,12 +40,12 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
   const text = `${settings}\n`;
   const nothing: Addition = { pieces: [], children: [], needs: [], configuration: [] };
   // In an umbrella, the shared settings may be for the supervisor of another application.
-  const isRunning =
-    starts('Cluster.Supervisor') || starts(discoveryChild) || (cluster.facts.root !== '' && (kept ?? earlier) !== undefined);
+  const isElsewhere = cluster.facts.root !== '' && (kept ?? earlier) !== undefined;
+  const isRunning = isElsewhere || starts(discoveryChild);
   const mayAdd = isRequested || target !== undefined;
   const library = {
     ...nothing,
-    ...(mayAdd && { needs: ['libcluster'], ...(!isRunning && { pieces: discoveryPieces, children: [discoveryChild] }) }),
+    ...(mayAdd && { needs: ['libcluster'], pieces: isRunning ? [] : discoveryPieces, children: isElsewhere ? [] : [discoveryChild] }),
   };
   if (kept) {
     if (isRequested) draft.notes.push(`The project’s ${kept.library === 'dns_cluster' ? '`DNSCluster`' : 'own discovery'} was kept.`);

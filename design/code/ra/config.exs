@@ -12,15 +12,15 @@ ra_dir =
 if Path.type(ra_dir) != :absolute, do: raise("RA_DATA_DIR must be an absolute path")
 config :ra, data_dir: String.to_charlist(ra_dir)
 
-# The members, which need stable names. Other nodes may call them. In development and tests: only
-# this node, by default.
+# The members, which need stable names. Other nodes may call them. In tests, and in development
+# without a node name: only this node.
 if config_env() in [:dev, :test] do
   # For three nodes, export CLUSTER_NODES=a@127.0.0.1,b@127.0.0.1,c@127.0.0.1 in three terminals:
   #   iex --name a@127.0.0.1 -S mix
   #   iex --name b@127.0.0.1 -S mix
   #   iex --name c@127.0.0.1 -S mix
   names = String.split(System.get_env("CLUSTER_NODES", ""), [",", " "], trim: true)
-  named? = config_env() == :dev and Node.alive?() and names != []
+  named? = config_env() == :dev and Node.alive?()
   members = if named?, do: Enum.map(names, &String.to_atom/1), else: [node()]
   config :my_app, MyApp.Thing.Raft, nodes: members
 else
