@@ -99,6 +99,12 @@ for (const [name, files, platform] of targets)
           findings.map(({ message }: { message: string }) => message),
           [],
         );
+        // Only the user knows the names of hosts and Machines, so the wizard asks for them in a note.
+        const host = name === 'hosts' ? 'shop.test' : 'vm.shop-prod.internal';
+        const values = { CLUSTER_NODES: `shop@a.${host},shop@b.${host},shop@c.${host}`, DNS_CLUSTER_QUERY: host };
+        const notes = (await generate(cwd, 'libcluster')).notes.join();
+        for (const [variable, value] of Object.entries(values))
+          if (notes.includes(variable)) write(cwd, { [script]: `${read(cwd, script)}export ${variable}="${value}"\n` });
         assert.match((await netsplit(['doctor'], { cwd })).stdout, /No contradiction found/);
       });
 

@@ -61,7 +61,7 @@ export function lines(...parts: readonly (string | false | undefined)[]): string
 }
 
 /** A YAML key with an indented value, or nothing if the value is empty. */
-export function block(key: string, ...parts: Parameters<typeof lines>): string {
+export function block(key: string, ...parts: readonly (string | false | undefined)[]): string {
   const value = lines(...parts);
   return value && `${key}:\n${value.replace(/^(?=.)/gm, '  ')}`;
 }
