@@ -129,17 +129,18 @@ class UnclaimedLines {
 
 /** The weight that is present less the weight that is missing, or 0 if too much is missing. */
 function scoreOf(lines: readonly WeightedLine[], document: UnclaimedLines): number {
-  const total = lines.reduce((sum, { weight }) => sum + weight, 0);
+  let total = lines.reduce((sum, { weight }) => sum + weight, 0);
   let [present, missing, count, hasCode] = [0, 0, 0, false];
   for (const line of lines) {
     if (document.placesOf(line).length > 0) {
       present += line.weight;
       count++;
       hasCode ||= !line.isProse;
-    } else if (!line.isProse) missing += line.weight;
+    } else if (line.isProse) total -= line.weight;
+    else missing += line.weight;
     if (missing > (1 - minShare) * total) return 0;
   }
-  return count > 1 && hasCode && present >= minShare * (present + missing) ? present - missing : 0;
+  return count > 1 && hasCode ? present - missing : 0;
 }
 
 /** The first two `defmodule` lines. */

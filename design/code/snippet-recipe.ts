@@ -37,7 +37,7 @@ function aroundSettings({ needs, pieces, children = [] }: Recipe): Recipe {
   };
 }
 
-/** The main module needs the rest of its recipe. A helper module needs only its own child, and the settings if it reads any. */
+/** The main module needs the rest of its recipe. A helper module needs only the children that it names, and the settings if it reads any. */
 function aroundModules(recipe: Recipe, code: string, starts: (child: string) => boolean): Recipe {
   const defined = modulesOf(code);
   const isInserted = (template: string) => modulesOf(template).some((name) => defined.includes(name));
@@ -47,7 +47,7 @@ function aroundModules(recipe: Recipe, code: string, starts: (child: string) => 
     return {
       needs,
       pieces: /\bApplication\.\w+_env\b/.test(code) ? pieces.filter(([path]) => path.startsWith('config/')) : [],
-      children: children.filter((child) => namesIn(child).some((name) => defined.includes(name))),
+      children: children.filter((child) => namesIn(child).some((name) => name !== 'MyApp.Thing' && namesIn(code).includes(name))),
     };
   const unstarted = children.filter((child) => !starts(child)).flatMap(namesIn);
   const isNeeded = ([path, template]: RecipeFile) =>

@@ -36,7 +36,8 @@ export function templateDrafts(root: string): readonly Draft[] {
       prefix,
       title: titles[prefix] ?? summary,
       description: companions.length > 0 ? `${summary} Use with ${companions.join(' and ')}.` : summary,
-      needs: recipe?.needs ?? (isTopology ? ['libcluster'] : []),
+      // A helper that several options share calls none of their packages.
+      needs: (path.dirname(file) in recipes ? recipe?.needs : undefined) ?? (isTopology ? ['libcluster'] : []),
       code: templateCode(root, file),
       setup: templateSetup(root, file),
       ...(file.endsWith('.exs') && !text.startsWith('import Config') && { folder: isMigration ? 'migrations' : 'test' }),
