@@ -119,7 +119,7 @@ step('the third step inserts both kinds of snippet', async () => {
   await openWalkthroughStep('snippets');
   for (const [button, hasText] of [
     ['Insert a Raft state machine', /@behaviour\s:ra_machine/],
-    ['Insert a libcluster topology', /Cluster\.Strategy\.DNSPoll/],
+    ['Insert a libcluster topology', /Cluster\.Strategy\.Epmd/],
   ] as const) {
     await press(button);
     await untitled().locator('.view-line', { hasText }).waitFor();

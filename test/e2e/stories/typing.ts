@@ -80,8 +80,10 @@ step('ra-config is offered beside the words of the file, and configures the exis
   await keyboard.press('Control+End');
   await typePrefix('ra', 'ra-config');
   await keyboard.press('Enter');
-  await workbench.line('config :shop, Shop.Ledger, nodes: ra_nodes').waitFor();
+  await workbench.tabStop().waitFor();
   await keyboard.press('Escape');
+  await keyboard.press('Control+End');
+  await workbench.line('config :shop, Shop.Ledger, nodes: ra_nodes').waitFor();
 });
 
 step('libcluster-topology is offered once, with the name from mix.exs', async () => {
