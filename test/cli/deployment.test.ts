@@ -114,7 +114,7 @@ test('a store and discovery agree in either order, with or without a platform', 
       const contents = async (...options: OptionId[]) => {
         const project = await mixProjectAt(await generated(t, { ...fresh, ...files }, options, platform));
         assert.equal(project.files.has(script), name !== 'no platform');
-        assert.doesNotMatch(project.files.get(runtime) ?? '', /DNSPoll/);
+        assert.doesNotMatch(project.files.get(runtime) ?? '', /DNSPoll|Kubernetes\.DNS,/);
         return [runtime, script, 'k8s/shop.yaml'].map((path) => project.files.get(path)?.split('\n').sort());
       };
       assert.deepEqual(await contents('libcluster', store), await contents(store, 'libcluster'), `${store} on ${name}`);

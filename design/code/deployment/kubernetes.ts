@@ -11,6 +11,7 @@ interface Resources {
   readonly namespaceVariable: string;
 }
 
+const ownNamespace = '$(cat /var/run/secrets/kubernetes.io/serviceaccount/namespace)';
 const epmdPort = block('ports', '- name: epmd\n  port: 4369');
 const publishEarly = '# Nodes must find each other before they are ready.\npublishNotReadyAddresses: true';
 const volumeClaim = `- metadata:
@@ -33,7 +34,9 @@ export function kubernetes(cluster: Cluster): Layout {
   return {
     host: isStateful ? podHost : address ? `\${${address}}` : '$(hostname -i)',
     stableHosts: new RegExp(`^${name}-\\d+\\.${service}\\.`),
-    query: service,
+    // `DNSPoll` ignores the resolver's search list, so it needs the full name.
+    query: cluster.kept?.library === 'libcluster' ? `${service}.${facts.workload?.namespace ?? ownNamespace}.svc.cluster.local` : service,
+    isService: true,
     strategy: isStateful
       ? {
           comment: 'Finds the pods of the StatefulSet by their stable names.',

@@ -34,6 +34,8 @@ export interface Layout {
   readonly stableHosts?: RegExp;
   /** The DNS name that lists the addresses of all nodes, as shell text. */
   readonly query?: string | undefined;
+  /** Whether `query` names a Kubernetes Service. */
+  readonly isService?: true;
   /** Absent where the nodes are found by `query`. */
   readonly strategy?: Strategy | undefined;
   readonly members: (count: number) => NodeList;

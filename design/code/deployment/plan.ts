@@ -91,7 +91,7 @@ function settingsFor(
   members: readonly string[] | undefined,
 ): string {
   const own = name?.host === 'address' && name.basename === undefined ? undefined : basename;
-  const polling = (query = '') => addressStrategy(query.replace(/\$\{(\w+)\}/, '#{System.fetch_env!("$1")}'), own);
+  const polling = (query = '') => addressStrategy(query.replace(/\$\{(\w+)\}/, '#{System.fetch_env!("$1")}'), own, layout?.isService);
   const isNamed = isStable || name?.host === 'long' || name?.host === 'short';
   const portable = isNamed ? listStrategy(members ? literalNodes(members) : nodesFromEnvironment) : undefined;
   const settings = discoverySettings(app, layout ? (layout.strategy ?? polling(layout.query)) : portable);

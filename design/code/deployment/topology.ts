@@ -33,12 +33,13 @@ export function listStrategy({ setup, expression }: NodeList): Strategy {
   };
 }
 
-/** Without a `basename`, each node dials its own. */
-export function addressStrategy(query: string, basename: string | undefined): Strategy {
+/** Without a `basename`, each node dials its own. `isService` selects the strategy that looks a name up in the pod's own namespace. */
+export function addressStrategy(query: string, basename: string | undefined, isService = false): Strategy {
+  const name = basename ? `"${basename}"` : 'hd(String.split(to_string(node()), "@"))';
   return {
     comment: 'Finds the nodes in DNS. Each must be named after its IP address.',
-    module: 'DNSPoll',
-    options: `query: "${query}", node_basename: ${basename ? `"${basename}"` : 'hd(String.split(to_string(node()), "@"))'}`,
+    module: isService ? 'Kubernetes.DNS' : 'DNSPoll',
+    options: isService ? `service: "${query}", application_name: ${name}` : `query: "${query}", node_basename: ${name}`,
   };
 }
 
