@@ -27,8 +27,10 @@ test('every snippet is recognized, gets its packages without a sample name, and 
       const files = await withNeeds({ ...fresh, [path]: text }, path);
       for (const name of one.setup?.packages ?? [])
         if (!new RegExp(`\\{:${name}, "(?!>= 0.0.0)`).test(files['mix.exs'] ?? '')) faults.push(`${one.prefix}: lacks ${name}`);
+      // A tab stop that still says `Shop.Thing` names that module.
+      const sampleName = text.includes('Shop.Thing') ? /MyApp|my_app/ : /MyApp|my_app|\.Thing\b/;
       for (const [other, written] of Object.entries(files))
-        if (other !== path && /MyApp|my_app|\.Thing\b/.test(other + written)) faults.push(`${one.prefix}: sample name in ${other}`);
+        if (other !== path && sampleName.test(other + written)) faults.push(`${one.prefix}: sample name in ${other}`);
       for (const again of (await needsOf(files, path)).files) faults.push(`${one.prefix}: ${again.path} again`);
     }
   assert.deepEqual(faults, []);

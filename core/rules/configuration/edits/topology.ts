@@ -7,7 +7,7 @@ import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordPair, type List, type Pair, pairsOf, tupleItems } from '../../../elixir/ir';
 import { packageOf } from '../../../libraries/functions';
-import { baseNames, strategies } from '../../../libraries/libcluster';
+import { baseNames, strategies, supervisor } from '../../../libraries/libcluster';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
 import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
@@ -182,7 +182,7 @@ export function suggestClusterSupervisor(project: ProjectFacts): readonly Sugges
 export function suggestPackage(project: ProjectFacts, name: string, list: DependencyList, isConfigured: boolean): readonly Suggestion[] {
   const item = `{:${name}, "${packageOf(name)?.requirement}"}`;
   const dependency = editIn(project, 'mix.exs', (text) => addItemBelowComments(text, list, item));
-  const child = isConfigured && !project.code.mentions('Cluster.Supervisor') && addClusterSupervisor(project);
+  const child = isConfigured && !project.code.mentions(supervisor) && addClusterSupervisor(project);
   if (child) return suggestFix({ title: 'Add the package and start Cluster.Supervisor', caveat: 'Run `mix deps.get`.' }, dependency, child);
   const caveat = 'Run `mix deps.get`. If nothing starts the topology, `libcluster-supervisor-wiring` reports that next.';
   return suggestFix({ title: 'Add the package to mix.exs', caveat }, dependency);
