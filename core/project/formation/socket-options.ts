@@ -57,7 +57,7 @@ function isSwitchedOn({ project, node }: CheckContext, { path, evaluated }: Conf
 
 const ignoresOption = (project: ProjectFacts): boolean =>
   project.dependencies.get(postgresChannel.package)?.locked !== undefined &&
-  isDependencyOlderThan(project, postgresChannel.package, passedSince) &&
+  isDependencyOlderThan(project, postgresChannel.package, passedSince) === true &&
   !isUnreleased(project, postgresChannel.package);
 
 function lacksOption(project: ProjectFacts, { module, options, isOpen, path }: DiscoverySite): boolean {
