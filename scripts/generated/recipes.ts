@@ -11,6 +11,33 @@ export function recipesSection(): string {
 
 ${items.join('\n')}
 
+### Deployment
+
+For \`--kind cluster\`, and with code that needs distributed Erlang, the wizard writes discovery and \`rel/env.sh.eex\`. On
+Kubernetes it adds a headless Service, and a workload if you have none. **No real platform was tried.** The library
+suite boots releases of these files in network namespaces that imitate Kubernetes, Fly.io and fixed hosts.
+
+The answer \`platform\` is \`kubernetes\`, \`fly\` or \`hosts\`, as in \`--set platform=fly\`. Without it, the wizard looks for a
+workload, a \`fly.toml\`, or a Compose file that runs the release. It searches the project's root and folders such as
+\`k8s\` and \`deploy\`.
+
+| Platform | Node name and discovery | With \`:ra\`, Khepri or Mnesia |
+| --- | --- | --- |
+| Kubernetes | The pod's address, with \`Kubernetes.DNS\` | A StatefulSet with disks, and \`Kubernetes.DNSSRV\` |
+| Fly.io | The private IPv6 address, with \`DNSPoll\` | \`ID.vm.APP.internal\`, listed in \`CLUSTER_NODES\`, and a volume |
+| Fixed hosts | The host's name, listed in \`CLUSTER_NODES\` | The same, and a directory that you choose |
+| Compose | The services' host names; \`DNSPoll\` for replicas of one service | A service and a volume for each member |
+| Not known | The address, with \`DNSPoll\` on \`CLUSTER_DNS\` | \`Epmd\` with the members' names |
+
+- If the platform is not known, there is no start script or manifest. Only \`--kind cluster\` then adds libcluster.
+- Your start script, manifests and topology are never changed. The wizard shows the lines to add.
+- A later run may update what the wizard wrote itself, until you edit it. So you can add Raft before or after discovery.
+- \`DNSCluster\` stays, unless the code needs stable names. Then libcluster replaces it.
+- Doctor cannot tell what is dialled while \`CLUSTER_NODES\` is set only outside your files.
+- No cookie is written to a file. Set \`RELEASE_COOKIE\` from a secret.
+- In development, \`CLUSTER_NODES\` lists the nodes for libcluster, and the members for Raft and Mnesia. A comment in
+  \`config/runtime.exs\` has the commands for three nodes. A node without a name runs alone, and needs no epmd.
+
 ### How the code was tested
 
 Beside each recipe, the wizard names the strongest test that runs it:
