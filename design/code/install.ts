@@ -4,7 +4,7 @@ import { Configuration } from './config-file';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
 import { migrationPath } from './migrations';
-import { callbackModuleOf, withCallbackModule, withIncludedApplication } from './mix-file';
+import { type ApplicationsKey, callbackModuleOf, withApplication, withCallbackModule } from './mix-file';
 import { addPackages } from './packages';
 import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
 import { applicationModule, isStarted, withChildren } from './supervision';
@@ -69,7 +69,8 @@ export function install(
   const unstarted = children.filter((child) => !starts(child));
   if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths[0], target);
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
-  for (const name of recipe.includedApplications ?? []) includeApplication(name, draft);
+  for (const name of recipe.applications ?? []) addApplication('extra_applications', name, draft);
+  for (const name of recipe.includedApplications ?? []) addApplication('included_applications', name, draft);
 
   addNotes(recipe, services, children, target);
   return {
@@ -202,8 +203,8 @@ function addChildren(children: readonly string[], found: string | undefined, { a
   else draft.edit('mix.exs', withModule, 'Starts the application.');
 }
 
-function includeApplication(name: string, draft: Draft): void {
-  const edited = withIncludedApplication(draft.read('mix.exs') ?? '', name);
-  if (edited === undefined) draft.notes.push(`Add \`:${name}\` to \`included_applications\` in mix.exs.`);
-  else draft.edit('mix.exs', edited, `Includes :${name}.`);
+function addApplication(key: ApplicationsKey, name: string, draft: Draft): void {
+  const edited = withApplication(draft.read('mix.exs') ?? '', key, name);
+  if (edited === undefined) draft.notes.push(`Add \`:${name}\` to \`${key}\` in mix.exs.`);
+  else draft.edit('mix.exs', edited, `Adds :${name}.`);
 }

@@ -75,15 +75,18 @@ export function withCallbackModule(text: string, module: string): string | undef
   return withApplicationKey(text, `mod: {${module}, []}`);
 }
 
-/** Adds an OTP application to `included_applications`, unless mix.exs lists it. Returns undefined if the list is not a literal. */
-export function withIncludedApplication(text: string, name: string): string | undefined {
+export type ApplicationsKey = 'extra_applications' | 'included_applications';
+
+/** Adds an OTP application under `key`, unless mix.exs lists it. Returns undefined if the list to edit is not a literal. */
+export function withApplication(text: string, key: ApplicationsKey, name: string): string | undefined {
   const code = maskLiterals(text);
   // A computed list may hold it, and a release refuses an application that is both started and included.
-  if (new RegExp(`:${name}\\b|\\b${name}:`).test(code)) return text;
+  if (new RegExp(`:${name}\\b(?!\\.)|\\b${name}:`).test(code)) return text;
   if (/\bextra_applications:\s*~/.test(text)) return undefined;
-  if (!/\bincluded_applications:/.test(code)) return withApplicationKey(text, `included_applications: [:${name}]`);
-  const list = listAfter(code, /\bincluded_applications:\s*\[/);
-  return list && withItems(text, list, [`:${name}`]);
+  if (!code.includes(`${key}:`)) return withApplicationKey(text, `${key}: [${key === 'extra_applications' ? ':logger, ' : ''}:${name}]`);
+  const list = listAfter(code, new RegExp(`\\b${key}:\\s*\\[`));
+  // Keywords such as `wx: :optional` must stay last.
+  return list && withItems(text, list, [`:${name}`], list.items.filter(({ start }) => !/\w/.test(code.charAt(start))).length);
 }
 
 function withApplicationKey(text: string, entry: string): string | undefined {

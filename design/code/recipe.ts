@@ -24,6 +24,8 @@ export interface Recipe {
   readonly needs: readonly string[];
   /** Version requirements for the packages in `needs` that must be newer than the default. */
   readonly requirements?: Readonly<Record<string, string>>;
+  /** Applications of OTP, for `extra_applications`. */
+  readonly applications?: readonly string[];
   /** Applications of OTP that the code starts itself. */
   readonly includedApplications?: readonly string[];
   /** Supported databases. The default is PostgreSQL alone for a recipe that needs postgrex, and any database for the others. */

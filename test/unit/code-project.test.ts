@@ -518,3 +518,7 @@ test('Mnesia is included, so that it does not start by itself, unless the projec
   assert.equal(text('mix.exs'), started);
   assert.match(notes, /start such a node last/);
 });
+
+test('code that calls :crypto starts it', async () => {
+  assert.match((await generate(bareMixProject, 'ids', 'no-database')).text('mix.exs'), /extra_applications: \[:logger, :crypto\]/);
+});
