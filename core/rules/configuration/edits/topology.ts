@@ -175,14 +175,18 @@ export function suggestUniqueChildId(file: FileFacts, child: Expr, given: Expr |
 
 /** Suggests starting `Cluster.Supervisor` in the application that depends on libcluster. */
 export function suggestClusterSupervisor(project: ProjectFacts): readonly Suggestion[] {
-  return suggestFix('Start Cluster.Supervisor with the application', addClusterSupervisor(project));
+  const caveat = project.dependencies.has('libcluster_postgres')
+    ? 'A database outage can then stop the application. The snippet `libcluster-supervisor` outlasts one.'
+    : undefined;
+  return suggestFix({ title: 'Start Cluster.Supervisor with the application', caveat }, addClusterSupervisor(project));
 }
 
 /** Adds a strategy's package. Also starts the supervisor if the project lacks it, and `isConfigured` says that it would find the topology. */
 export function suggestPackage(project: ProjectFacts, name: string, list: DependencyList, isConfigured: boolean): readonly Suggestion[] {
   const item = `{:${name}, "${packageOf(name)?.requirement}"}`;
   const dependency = editIn(project, 'mix.exs', (text) => addItemBelowComments(text, list, item));
-  const child = isConfigured && !project.code.mentions(supervisor) && addClusterSupervisor(project);
+  // Under a plain supervisor, the Postgres strategy stops the application in a database outage.
+  const child = isConfigured && name !== 'libcluster_postgres' && !project.code.mentions(supervisor) && addClusterSupervisor(project);
   if (child) return suggestFix({ title: 'Add the package and start Cluster.Supervisor', caveat: 'Run `mix deps.get`.' }, dependency, child);
   const caveat = 'Run `mix deps.get`. If nothing starts the topology, `libcluster-supervisor-wiring` reports that next.';
   return suggestFix({ title: 'Add the package to mix.exs', caveat }, dependency);
