@@ -92,11 +92,6 @@ describe('a cluster in development', withNamespaces, () => {
     ] as const)
       for (const file of codeForOption(option, 'other', name, await mixProjectAt(wizard)).files)
         writeProject({ [file.path]: file.text }, wizard);
-    const settings = readFileSync(path.join(wizard, 'config/runtime.exs'), 'utf8');
-    writeProject(
-      { 'config/runtime.exs': `${settings}\nfor raft <- [Shop.One.Raft, Shop.Many.Raft], do: config(:shop, raft, nodes: [])\n` },
-      wizard,
-    );
     getDependencies(libraries, wizard);
     const network = await startNetwork(t);
     const a = iex(network, 'a', wizard);

@@ -43,8 +43,7 @@ defmodule MyApp.Thing.Group do
 
       if Enum.uniq(logs) == [{:ok, :undefined}] do
         with {:ok, _all, []} = formed <- :ra.start_cluster(:default, name, @machine, servers) do
-          # `:ra` saves its list of members after a delay. A crash before that would lose the log.
-          _saved = :erpc.multicall(members, :dets, :sync, [:ra_directory_reverse], 5_000)
+          save(members)
           # A new group takes a moment to agree on its machine version.
           on_leader(group, 5_000, fn _leader, upgraded? -> upgraded? && {:ok, :ok} end)
           formed
@@ -53,6 +52,12 @@ defmodule MyApp.Thing.Group do
         {:error, :formed_before_or_node_missing}
       end
     end)
+  end
+
+  # `:ra` saves its list of members after a delay. A crash before that would lose the log.
+  defp save(nodes) do
+    _saved = :erpc.multicall(nodes, :dets, :sync, [:ra_directory_reverse], 5_000)
+    :ok
   end
 
   @doc "The command's reply, or `{:error, :unknown}` after 1.5 seconds for each attempt."
@@ -116,7 +121,8 @@ defmodule MyApp.Thing.Group do
         {:error, :lost_its_disk}
 
       {{:error, :name_not_registered}, false} ->
-        :ra.start_server(:default, name, server, @machine, Enum.map(members, &{name, &1}))
+        servers = Enum.map(members, &{name, &1})
+        with :ok <- :ra.start_server(:default, name, server, @machine, servers), do: save([node])
 
       {:ok, false} ->
         alone? = match?({:ok, [^server], _leader}, :ra.members({:local, server}))
