@@ -4,7 +4,7 @@ import { titleOf } from '../core/project/formation/rows';
 import { backtickedName } from '../core/text/markdown';
 import { joinWithAnd } from '../core/text/words';
 import type { CannotTell } from './diagnosis';
-import { probePipeline } from './probe-commands';
+import { probeCommandOn } from './probe-commands';
 
 /** Returns undefined if, in every deployment with distribution, some discovery is shown to dial the node's name. */
 export function whatIsMissing({ deployments }: Pick<Formation, 'deployments'>): CannotTell | undefined {
@@ -15,7 +15,7 @@ export function whatIsMissing({ deployments }: Pick<Formation, 'deployments'>): 
     const titles = deployments.filter((_, index) => gaps[index]?.includes(gap)).map(titleOf);
     return titles.length < deployments.length ? `${gap} (for ${joinWithAnd(titles)}).` : `${gap}.`;
   });
-  return { missing, probe: probePipeline(first.release, first.platform.kind === 'unknown' ? undefined : first.platform.value) };
+  return { missing, probe: probeCommandOn(first.release, first.platform.kind === 'unknown' ? undefined : first.platform.value) };
 }
 
 function gapsOf(deployment: Deployment): readonly string[] {

@@ -18,7 +18,7 @@ export interface Diagnosis {
 export interface CannotTell {
   /** A sentence for each missing fact, with code in backticks. */
   readonly missing: readonly string[];
-  /** The shell command that probes a running node and diagnoses the output. */
+  /** The shell command that probes a running node. A front end supplies the script for its `$PROBE`. */
   readonly probe: string;
 }
 

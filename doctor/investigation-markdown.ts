@@ -17,7 +17,10 @@ export function investigationSection(investigation: Investigation): Section {
   const { id, title, diagnosis, guide, changes, deployments } = investigation;
   const { causes, nodes = [], cannotTell } = diagnosis;
   const [first] = causes;
-  const missing = cannotTell && !first ? [...cannotTell.missing, `Ask a running node: \`${cannotTell.probe}\``] : [];
+  const missing =
+    cannotTell && !first
+      ? [...cannotTell.missing, `Ask a running node, with the script of the probe in \`PROBE\`: \`${cannotTell.probe}\``]
+      : [];
   const unknown = [...missing, ...diagnosis.unknown];
   const change = changes.find(({ cause }) => cause === first?.id);
   const isSuspected = first !== undefined && first.evidence.length > 0;

@@ -27,9 +27,9 @@ export function withProbeScript(command: string, script: string): string {
 
 const labelByPlatform: Readonly<Partial<Record<Platform, string>>> = { kubernetes: 'Kubernetes', compose: 'Docker', fly: 'Fly.io' };
 
-/** Returns the platform's command for a terminal, where `netsplit doctor` supplies the script and reads its output. */
-export function probePipeline(release: string | undefined, platform: Platform | undefined): string {
+/** Returns the platform's command, or else the one for the host. */
+export function probeCommandOn(release: string | undefined, platform: Platform | undefined): string {
   const commands = probeCommands(release);
   const chosen = commands.find(({ label }) => platform && label === labelByPlatform[platform]) ?? commands[0];
-  return `${chosen?.command.replace('$PROBE', '$(netsplit doctor --probe)')} | netsplit doctor -`;
+  return chosen?.command ?? '';
 }

@@ -1056,10 +1056,7 @@ test('doctor cannot tell unless the files show that discovery dials the name of 
   assert.match(missingIn(conditionalGossip, podIpNameScript), /Gossip` runs: /);
   assert.match(missingIn(dns, longNameScript('shop@$HOST')), /it dials `shop@<IP address>`/);
   assert.match(missingIn(topologies(poll('mail.lan', 'mail')), podIpNameScript), /it dials `mail@/);
-  assert.equal(
-    verdictOn(dns, k8s(envFrom('secretRef')))?.probe,
-    'kubectl exec POD -- bin/shop rpc "$(netsplit doctor --probe)" | netsplit doctor -',
-  );
+  assert.equal(verdictOn(dns, k8s(envFrom('secretRef')))?.probe, 'kubectl exec POD -- bin/shop rpc "$PROBE"');
 });
 
 test('without a Dockerfile, a fallback to loopback is reported if the manifest shows all variables', () => {

@@ -2,11 +2,11 @@
 
 import path from 'node:path';
 import type { Diagnosis } from '../../../doctor/diagnosis';
-import { createDoctor, diagnoseProject } from '../../../doctor/doctor';
+import { createDoctor } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
 import { withForwardSlashes } from '../../../host/disk';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
-import { deploymentSummariesOf, findFileMistakenForLog, readProject } from '../doctor/project';
+import { deploymentSummariesOf, diagnoseFiles, findFileMistakenForLog, readProject } from '../doctor/project';
 import { diagnosisText, observationText } from '../doctor/text';
 import { Failure } from '../failure';
 import { projectAt } from '../options/project-argument';
@@ -27,7 +27,7 @@ export async function diagnose(cwd: string, text?: string, file?: string, probe 
     const summaries = deploymentSummariesOf(project.formation).map(
       ({ title, rows }) => `${title}: ${rows.map(({ label, value }) => `${label}: ${value}`).join('; ')}.`,
     );
-    return [briefDiagnosis(diagnoseProject(project)), ...summaries.map(oneLine)].join('\n');
+    return [briefDiagnosis(diagnoseFiles(project)), ...summaries.map(oneLine)].join('\n');
   }
   const reader = createDoctor();
   let hasText = text !== undefined && text.trim() !== '';

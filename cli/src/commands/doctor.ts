@@ -3,13 +3,13 @@
  * script.
  */
 import path from 'node:path';
-import { createDoctor, type Doctor, diagnoseProject } from '../../../doctor/doctor';
+import { createDoctor, type Doctor } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
 import { withForwardSlashes } from '../../../host/disk';
 import { causeRules } from '../doctor/causes';
 import { findingsFrom } from '../doctor/findings';
 import { bytesOfFile, finishReading, streamText, withByteCount } from '../doctor/input';
-import { deploymentSummariesOf, findFileMistakenForLog, readProject } from '../doctor/project';
+import { deploymentSummariesOf, diagnoseFiles, findFileMistakenForLog, readProject } from '../doctor/project';
 import { describeDiagnosis, diagnosisText, type FullDiagnosis, withShownPaths } from '../doctor/text';
 import { Failure } from '../failure';
 import { createPathFormatter, relativePath } from '../files/shown-paths';
@@ -85,7 +85,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const project = opened && (await readProject(opened.root, host, opened, lintProgressOf(parsed, host)));
   const diagnosis: FullDiagnosis =
     project && !reader
-      ? { ...diagnoseProject(project), deployments: deploymentSummariesOf(project.formation) }
+      ? { ...diagnoseFiles(project), deployments: deploymentSummariesOf(project.formation) }
       : finishReading(reader ?? createDoctor(), project);
   const mistaken = await findFileMistakenForLog(diagnosis, logs, host.cwd);
   if (mistaken) {

@@ -9,7 +9,7 @@ import { exclusionOf } from '../../../core/project/production';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import type { Diagnosis } from '../../../doctor/diagnosis';
-import { doctorRules, type KnownProject } from '../../../doctor/doctor';
+import { diagnoseProject, doctorRules, type KnownProject } from '../../../doctor/doctor';
 import { relativePath } from '../files/shown-paths';
 import { type LintProgressCallback, lintProject } from '../lint/lint-paths';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
@@ -43,6 +43,15 @@ export async function readProject(
   }));
   const inProduction = findings.filter((finding) => !exclusionOf(project.code, project, finding));
   return { findings: inProduction, formation: formationOf(project), names: resolvePlaceholderNames(project) };
+}
+
+/** Diagnoses the project's files. The probe's command becomes a pipeline that can be pasted into a terminal. */
+export function diagnoseFiles(project: DoctorProject): Diagnosis {
+  const diagnosis = diagnoseProject(project);
+  const { cannotTell } = diagnosis;
+  if (!cannotTell) return diagnosis;
+  const probe = `${cannotTell.probe.replace('$PROBE', '$(netsplit doctor --probe)')} | netsplit doctor -`;
+  return { ...diagnosis, cannotTell: { ...cannotTell, probe } };
 }
 
 export function deploymentSummariesOf(formation: Formation): readonly DeploymentSummary[] {
