@@ -41,6 +41,7 @@ export const flagEquivalents: Readonly<Record<'race' | 'drill' | 'twoNodes', Rea
   drill: {
     ...sharedFlagEquivalents,
     ...keywordEquivalents('nodes', 'split', 'repeat', 'settle', 'setup', 'observe', 'write', 'at-most-one', 'eventually', 'console-name'),
+    ...keywordEquivalents('put', 'get', 'consistency'),
     scenario: { keyword: 'scenarios' },
     'from-tests': { words: '“Run the tests on two nodes”' },
     fix: { words: '“Find a fix”' },

@@ -89,6 +89,12 @@ const labRuleMetadata: readonly Omit<Rule, 'triggers' | 'check'>[] = [
     severity: 'error',
   },
   {
+    id: 'drill-not-linearizable',
+    summary: 'A read contradicts a call that ended before it began.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
     id: 'drill-process-crashes',
     summary: 'Your code crashes during a fault, and not on a single node without faults.',
     category: 'availability',

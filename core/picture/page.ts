@@ -5,7 +5,8 @@ import type { NumberedStep } from './chart';
 import { figureOf } from './figure';
 import { pageHeading, proseToHtml, statusIcon } from './look';
 import style from './picture.css';
-import type { Failure, Picture, Place, PossibleCause, Scenario, Status, Step } from './types';
+import { tableOfSides } from './sides';
+import type { Failure, Measurement, Picture, Place, PossibleCause, Scenario, Status, Step } from './types';
 
 export const pictureStyle: string = style;
 
@@ -82,6 +83,7 @@ export function bodyOf(picture: Picture, host: PageHost): string {
   const scene = picture.scenes[featured?.scene ?? -1];
   const watched = coverage.length > 0 ? `<section><h2>What was and was not watched</h2>${bullets(coverage)}</section>` : '';
   const parts = [
+    ...(picture.consistency ? [measurementView(picture.consistency)] : []),
     featured && scene
       ? `<section><h2>The nodes during ${escapeXml(featured.name)}</h2>${figureOf(scene, [], `The nodes during ${featured.name}`)}</section>`
       : '',
@@ -89,6 +91,15 @@ export function bodyOf(picture: Picture, host: PageHost): string {
     `<section><h2>Scenarios</h2>${scenarios.map((scenario) => scenarioView(picture, scenario, scenario === featured)).join('')}</section>`,
   ];
   return (status === 'survived' ? [watched, ...parts] : [...parts, watched]).join('\n');
+}
+
+function measurementView({ headline, sides, conclusion }: Measurement): string {
+  const [head, ...rows] = tableOfSides(sides).map((cells, row) => {
+    const tag = row === 0 ? 'th' : 'td';
+    return `<tr>${cells.map((cell) => `<${tag}>${escapeXml(cell)}</${tag}>`).join('')}</tr>`;
+  });
+  const table = head ? `<table><thead>${head}</thead><tbody>${rows.join('')}</tbody></table>` : '';
+  return `<section><p>${escapeXml(headline)}</p>${table}<p>${escapeXml(conclusion)}</p></section>`;
 }
 
 /** Picks the scenario whose timeline is shown at the top when the drill passed. */

@@ -143,7 +143,33 @@ export interface Scenario {
   readonly scene?: number;
 }
 
+/** What one side of a cut did, in the terms of the wizard. A side with half of the nodes is a minority. */
+export interface MeasuredSide {
+  readonly role: 'majority' | 'minority';
+  readonly nodes: readonly string[];
+  readonly reads: 'current' | 'stale' | 'fail' | 'too few calls';
+  readonly writes: 'accepted' | 'fail' | 'too few calls';
+}
+
+/** The result of a drill's `put` and `get`. */
+export interface Measurement {
+  readonly level: 'linearizable' | 'eventual';
+  readonly headline: string;
+  /** The calls that succeeded. */
+  readonly calls: number;
+  /** The reads that are not linearizable, whatever the level. */
+  readonly violations: number;
+  /** Empty without a cut. */
+  readonly sides: readonly MeasuredSide[];
+  /** Whether the nodes agreed after each fault. Absent if they could not be compared. */
+  readonly agreed?: boolean;
+  readonly behaved?: 'CP' | 'AP';
+  /** `agreed` and `behaved` in words. */
+  readonly conclusion: string;
+}
+
 export interface Picture {
+  readonly consistency?: Measurement;
   readonly name: string;
   readonly place?: Place;
   readonly nodes: number;

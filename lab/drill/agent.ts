@@ -1,14 +1,15 @@
 /** The requests that a drill sends to a node's agent, and the events that it receives. */
 
-import type { DrillHistory, Invariant, Label, Look, NodeReport, Observation, ObservedValue } from '../history/drill';
+import type { DrillHistory, ExpressionName, Invariant, Label, Look, NodeReport, Observation, ObservedValue } from '../history/drill';
 import type { Place } from '../history/place';
 import type { ResultClass } from '../history/result';
+import type { StoreOutcome } from '../history/store';
 import type { CallOutcome } from '../history/traffic';
 import type { Clause, Version } from '../history/versions';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import type { DrillSpec, Expression } from './spec';
 
-export interface DrillProgram extends Pick<DrillSpec, 'prelude' | 'setup' | 'observe' | 'write' | 'invariants'> {
+export interface DrillProgram extends Pick<DrillSpec, 'prelude' | ExpressionName | 'invariants'> {
   readonly steps?: Expression;
   /** `PreparedProgram.compiled` of another node of the same version, which this node loads instead of compiling. */
   readonly compiled?: string | null | undefined;
@@ -23,9 +24,9 @@ export interface PreparedProgram {
   readonly compiled: string | null;
   readonly landmarks: DrillHistory['landmarks'];
   /** For each expression, the definition of the first of the user's functions that it calls directly, if any. */
-  readonly targets: Readonly<Partial<Record<'setup' | 'observe' | 'write', Place>>>;
+  readonly targets: Readonly<Partial<Record<ExpressionName, Place>>>;
   /** The expressions that have no entry in `targets`, but name a user's module or process, or reach one through a drill file's helper. */
-  readonly own: readonly ('setup' | 'observe' | 'write')[];
+  readonly own: readonly ExpressionName[];
   readonly invariants: readonly Invariant[];
   readonly calls: readonly { readonly index: number; readonly target?: Place; readonly own: boolean }[];
 }
@@ -61,6 +62,11 @@ export interface WriteOutcome {
   readonly place?: Place;
 }
 
+export interface StoreAnswer extends StoreOutcome {
+  /** Whether `get` returned neither a value nor a failure. `failure` then has its answer. */
+  readonly invalid?: boolean;
+}
+
 /** Compiles the expressions and enables `reportEvent`. Call before the application starts. `labels` maps node names to labels. */
 export const prepare = request<{ program: DrillProgram; labels: ReadonlyMap<string, Label> }, PreparedProgram>('Netsplit.Drill', 'prepare');
 /**
@@ -73,6 +79,7 @@ export const look = request<{ observe: boolean; patient?: boolean; known?: reado
 export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
 export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');
 export const write = request<{ i: number; timeoutMs: number }, WriteOutcome>('Netsplit.Drill', 'write');
+export const callStore = request<{ key: number; value?: number; timeoutMs: number }, StoreAnswer>('Netsplit.Drill.Store', 'call');
 export const makeCalls = request<{ calls: readonly AgentCall[] }, readonly AgentOutcome[]>('Netsplit.Drill', 'calls');
 export const listHandlerClauses = request<NoArgument, readonly Omit<Clause, 'version'>[]>('Netsplit.Drill.Messages', 'clauses');
 /** Rewrites wall-clock reads so that they can be shifted, and returns notes on those it could not. Call before the application starts. */

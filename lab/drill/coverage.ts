@@ -63,6 +63,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     ...invariantLines(history),
     ...writeCoverageLines(seen, writes),
     observedValueLine(seen),
+    history.drill.consistency && 'Not checked: sequential and causal consistency, and operations on several keys.',
     ...traffic.lines,
     ...missingOptionLines(history, ownCoverage),
     ...skippedLines(seen),
@@ -137,12 +138,15 @@ function ownCoverageOf({ history, baseline, looks, records, judged, sharedViews,
   const data = [expressions.write, expressions.observe].flatMap((each) => each ?? []);
   // An expression that calls no user code, such as a direct table read, still counts if a setup in the user's code created the data.
   const isOwnData = data.some(reachesOwnCode) || (survives && reachesOwnCode(expressions.setup));
+  const store = [expressions.put, expressions.get].flatMap((each) => each?.text ?? []);
+  const isOwnStore = [expressions.put, expressions.get, expressions.setup].some(reachesOwnCode);
   const ownInvariants = invariants.filter((invariant) =>
     invariant.kind === 'unique-name'
       ? records.some((record) => invariantCovers(invariant, record) && ownCode.isName(record))
       : reachesOwnCode(invariant),
   );
   const notOwn = [
+    ...(isOwnStore ? [] : store),
     ...(isOwnData ? [] : data.map(({ text }) => text)),
     ...invariants.filter((each) => each.kind !== 'unique-name' && !ownInvariants.includes(each)).map(({ name }) => `"${name}"`),
   ];
@@ -151,6 +155,7 @@ function ownCoverageOf({ history, baseline, looks, records, judged, sharedViews,
     views: sortedUnique(sharedViews.filter((view) => ownCode.isView(view)).map(viewText)),
     expressions: [
       ...(wasRead && isOwnData ? data.map(({ text }) => text) : []),
+      ...(isOwnStore ? store : []),
       ...checkedByScript(history),
       ...ownInvariants.map(({ name }) => name),
       ...traffic.checked,
@@ -245,7 +250,7 @@ function observedValueLine({ history, baseline, wasRead, survives }: Observation
 /** Lists the checks that need an option that the user did not pass. */
 function missingOptionLines(history: DrillHistory, { own, amounts, otherModules }: OwnCoverage): readonly OptionalLine[] {
   const { expressions, invariants } = history.drill;
-  const hasCalls = Boolean(history.explored ?? history.drill.calls ?? history.drill.script);
+  const hasCalls = Boolean(history.explored ?? history.drill.calls ?? history.drill.script ?? history.drill.consistency);
   return [
     own.names.length === 0 &&
       !hasCalls &&

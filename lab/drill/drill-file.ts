@@ -27,6 +27,9 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
     ...formatClauseLines('setup', setup?.text),
     ...formatClauseLines('write', write?.text),
     ...formatClauseLines('observe', observe?.text),
+    ...formatClauseLines('put', spec.put?.text),
+    ...formatClauseLines('get', spec.get?.text),
+    ...(spec.consistency ? [`  consistency :${spec.consistency}`] : []),
     ...invariants.flatMap(({ kind, name, expression }) =>
       formatClauseLines(kind.replaceAll('-', '_'), expression.text, kind === 'unique-name' ? undefined : name),
     ),
@@ -48,19 +51,24 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
 }
 
 /** Returns the lowest file format version that supports the drill, so that older Netsplit releases can read the file. */
-function minFormatVersion({ nodeNames, calls = [], from, scenarios }: DrillSpec): number {
+function minFormatVersion({ nodeNames, calls = [], from, scenarios, put }: DrillSpec): number {
+  if (put) return 5;
   if (nodeNames) return 4;
   if (calls.some(({ role }) => role === 'remove')) return 3;
   return from || calls.length > 0 || scenarios?.includes('database-cut') ? 2 : 1;
 }
 
 /** Derives the file name's subject and the title from the drill's main check and the first function that it calls. */
-function subjectAndTitleOf({ invariants = [], write, observe, setup, calls = [], from }: DrillSpec): { subject: string; title: string } {
+function subjectAndTitleOf({ invariants = [], write, observe, setup, calls = [], from, get, consistency }: DrillSpec): {
+  subject: string;
+  title: string;
+} {
   if (from) return { subject: 'deploy', title: `the deploy from ${from} breaks nothing` };
   if (calls.length > 0) return { subject: 'explored', title: 'the calls keep working, and their state survives' };
-  const text = (invariants[0]?.expression ?? write ?? observe ?? setup)?.text ?? '';
+  const text = (get ?? invariants[0]?.expression ?? write ?? observe ?? setup)?.text ?? '';
   const call = text.split(/[^\w.?!]+/).find((word) => /^[A-Z]\w*\./.test(word) && /\.[a-z_]\w*[?!]?$/.test(word));
   const subject = call ?? 'cluster';
+  if (get) return { subject, title: `${call ?? 'the store'} is ${consistency === 'linearizable' ? consistency : 'eventually consistent'}` };
   if (invariants[0]?.kind === 'eventually') return { subject, title: `${call ?? 'the condition'} holds after each fault` };
   if (invariants.length > 0) return { subject, title: `${call ?? 'the condition'} holds on at most one node` };
   if (write) return { subject, title: `${call ?? 'the cluster'} loses no acknowledged write` };

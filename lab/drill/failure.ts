@@ -103,6 +103,7 @@ function truncateSubject(subject: string, room: number): string {
 
 /** Shortens the names until the message fits. */
 function truncatedMessageOf(problem: Problem, subjects: number, occasion: string): string {
+  if (problem.kind === 'not-linearizable') return problemSentence(problem, subjects, occasion);
   let message = '';
   for (let room = 90; room >= 10; room -= 4) {
     const module = problem.module === undefined ? undefined : truncateLine(problem.module, room);
@@ -131,6 +132,7 @@ function headlineOf(problem: Problem, subjects: number, written: number, observe
     return `${count} of ${countWithNoun(written, 'write')} ${count === 1 ? 'is' : 'are'} missing from ${truncateLine(observe, 60)} on ${where}`;
   }
   if (kind === 'assertion-fails') return `Line ${problem.place?.line}: ${subject.replaceAll('`', '')}`;
+  if (kind === 'not-linearizable') return `Not linearizable: ${subject.split('.')[0]}`;
   if (kind === 'stop-hangs') return `Graceful shutdown hangs on ${nodesText(nodes)}`;
   const [before = '', after = ''] = problemSentence({ ...problem, subject }, subjects, '\0').split(' \0');
   const named = [subject, problem.module].find((name) => name && after.includes(name) && !before.includes(name));
@@ -187,6 +189,12 @@ function problemSentence(problem: Problem, subjects: number, occasion: string): 
       return `${name} cannot be found from ${on} ${occasion}: the registry does not converge.`;
     case 'views-differ':
       return `Nodes disagree about ${subject}${many ? ` and ${subjects - 1} more` : ''} ${occasion}, and do not converge.`;
+    case 'not-linearizable':
+      return `Not linearizable: ${subject}.`;
+    case 'key-differs':
+      return `Nodes disagree ${occasion}: they return different values for ${subject}, and do not converge.`;
+    case 'key-lost':
+      return `Acknowledged writes are lost ${occasion}: no node returns a value that was written to ${subject}.`;
     case 'write-lost':
       return lostWritesSentence(problem, occasion);
     case 'write-missing':
@@ -286,7 +294,9 @@ function stepsOf(
   // For an exit or a failed boot, also keep the earliest reports, since the first crash is usually the root cause.
   const all = [...reports.values()];
   const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, maxReports / 2) : [];
-  return [...timelineRowsOf(past), ...new Set([...earliest, ...all.slice(-maxReports)])].sort((one, other) => one.at - other.at);
+  return [...timelineRowsOf(past), ...(first.problem.steps ?? []), ...new Set([...earliest, ...all.slice(-maxReports)])].sort(
+    (one, other) => one.at - other.at,
+  );
 }
 
 function reportText(report: NodeReport, details: readonly string[]): string {

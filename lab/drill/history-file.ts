@@ -182,6 +182,9 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     details: strings,
     assertions: safeInteger,
   }),
+  'store-call': object({ at: time, id: safeInteger, node: string, key: safeInteger, value: optional(number) }),
+  'store-reply': object({ at: time, id: safeInteger, value: optional(number), failure: optional(string) }),
+  'store-compared': object({ at: time, since: time, reads: array(safeInteger) }),
   judged: object({ at: time, since: time, settled: boolean }),
 });
 
@@ -212,7 +215,8 @@ const outline: Validator<DrillOutline> = object({
   scenarios: array(scenario),
   repeat: positiveInteger,
   invariants: array(invariant),
-  expressions: object({ setup: expression, observe: expression, write: expression }),
+  expressions: object({ setup: expression, observe: expression, write: expression, put: expression, get: expression }),
+  consistency: optional(oneOf('linearizable', 'eventual')),
   calls: optional(
     array(
       object({

@@ -9,6 +9,7 @@ import { describeClashes } from './clash';
 import { type Coverage, coverageOf, repeatBootAdvice } from './coverage';
 import { describeFailure } from './failure';
 import { discountFenceFailures } from './fenced';
+import { measurementOf } from './measurement';
 import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './result';
 
 /** One scenario on one cluster. */
@@ -34,9 +35,12 @@ export function judge(history: DrillHistory): DrillResult {
   const grouped = names.map((name) => [name, runs.filter(({ scenario }) => scenario === name)] as const);
   const failures = grouped.flatMap(([, own]) => failuresOf(own));
   const scenarios = grouped.map(([name, own]) => outcomeOf(history, name, own, covered, failures.length > 0));
+  const status = statusOf(history, scenarios);
+  const consistency = measurementOf(history, status, failures);
   return {
     drill: history.drill,
-    status: statusOf(history, scenarios),
+    status,
+    ...(consistency && { consistency }),
     scenarios,
     failures,
     watched: covered.watched,

@@ -1,11 +1,12 @@
 /** Gives a drill its defaults, checks it, and divides its scenarios into chains. */
 import path from 'node:path';
 import { LabError } from '../error';
-import type { DrillOutline, Label, ScenarioName } from '../history/drill';
+import { type DrillOutline, expressionNames, type Label, type ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
 import { labelOf, maxNodes, nodeNameOf } from '../lab';
 import { defaultChains, defaultScenarios } from './scenarios/index';
 import type { DrillSpec } from './spec';
+import { usesKey } from './store-clients';
 
 const scriptTimeoutMs = 120_000;
 
@@ -59,8 +60,10 @@ export function outlineOf(spec: DrillSpec, root: string, application: string, na
   const script = spec.scenarios?.includes('steps') ? spec.script : undefined;
   if (spec.scenarios?.includes('steps') && !script)
     throw new LabError(`${where}the scenario \`steps\` needs a drill file with \`steps do … end\`. See docs/drill.md.`);
+  if (spec.put && !/\bi\b/.test(spec.put.text)) throw new LabError(`${where}\`put\` must store \`i\`, as in Prices.put(key, i).`);
+  if (usesKey(spec.put) !== usesKey(spec.get)) throw new LabError(`${where}only one of \`put\` and \`get\` uses \`key\`. Use it in both.`);
   const name = spec.name ?? application;
-  const expressions = (['setup', 'observe', 'write'] as const).flatMap((key) => (spec[key] ? [[key, { text: spec[key].text }]] : []));
+  const expressions = expressionNames.flatMap((key) => (spec[key] ? [[key, { text: spec[key].text }]] : []));
   return {
     id: place ? `${place.path}:${name}` : name,
     name,
@@ -74,6 +77,7 @@ export function outlineOf(spec: DrillSpec, root: string, application: string, na
       ...(expression.place && { place: relative(expression.place) }),
     })),
     expressions: Object.fromEntries(expressions),
+    ...(spec.put && { consistency: spec.consistency ?? 'eventual' }),
     ...(spec.calls?.length && { calls: spec.calls.map(({ expression: { text }, ...call }) => ({ ...call, text })) }),
     ...(spec.from && { from: spec.from }),
     ...(script && { script: { place: relative(script.expression.place), timeoutMs: script.timeoutMs ?? scriptTimeoutMs } }),

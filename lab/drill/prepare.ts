@@ -1,5 +1,5 @@
 /** Compiles the drill's expressions on a new node, and records in the history which of the user's functions they call. */
-import type { DrillHistory, Label } from '../history/drill';
+import { type DrillHistory, expressionNames, type Label } from '../history/drill';
 import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
 import { AgentError } from '../nodes/vm';
@@ -26,11 +26,12 @@ export async function prepareNode(
   { names, withClock, version, compiled }: PrepareOptions,
 ): Promise<void> {
   if (withClock) history.notes = [...new Set([...history.notes, ...(await node.call(prepareClock, {}))])];
-  const { prelude, setup, observe, write, invariants = [], calls = [] } = spec;
+  const { prelude, setup, observe, write, put, get, invariants = [], calls = [] } = spec;
   const program = {
     ...(prelude && { prelude }),
     ...(setup && { setup }),
     ...(observe && { observe }),
+    ...(put && get && { put, get }),
     ...(write && { write }),
     ...(spec.script && history.drill.script && !version && { steps: spec.script.expression }),
     invariants,
@@ -60,7 +61,7 @@ export async function prepareNode(
   });
   history.drill = { ...history.drill, ...(described && { calls: described }) };
   if (version === 'old') return;
-  const expressions = (['setup', 'observe', 'write'] as const).flatMap((key) => {
+  const expressions = expressionNames.flatMap((key) => {
     const [expression, target] = [history.drill.expressions[key], prepared.targets[key]];
     return expression ? [[key, { ...expression, ...(target && { target }), ...(prepared.own.includes(key) && { own: true }) }]] : [];
   });

@@ -1,5 +1,6 @@
 /** The results of `netsplit drill`, as plain data for the reports, the picture and the editor. Types only. */
 import type { Severity } from '../../core/lint/rule';
+import type { Measurement } from '../../core/picture/types';
 import type { DrillHistory, DrillOutline, Label, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
 import type { DrillSpec } from './spec';
@@ -63,6 +64,7 @@ export interface DrillResult {
   readonly scenarios: readonly ScenarioOutcome[];
   /** The failures, deduplicated by rule, location and scenario. */
   readonly failures: readonly DrillFailure[];
+  readonly consistency?: Measurement;
   readonly watched: {
     readonly names: readonly string[];
     readonly views: readonly string[];

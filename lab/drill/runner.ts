@@ -17,7 +17,7 @@ import { StepError } from './script/nodes';
 import { SecretMasker } from './secrets';
 import { SingleVersionControls } from './single-versions';
 import type { DrillSpec } from './spec';
-import { ExpressionError, type Rollout, Stage } from './stage';
+import { ExpressionError, type Rollout, Stage, UnservedError } from './stage';
 import type { ProjectTraits } from './traits';
 
 export interface PlannedDrill {
@@ -173,7 +173,7 @@ export class Runner {
     const isControl = role === 'control';
     let count = 0;
     const { spec, previous } = this.drill;
-    const isMadeUp = spec.explored !== undefined && !spec.write && !spec.observe && !spec.invariants?.length;
+    const isMadeUp = spec.explored !== undefined && !spec.write && !spec.put && !spec.observe && !spec.invariants?.length;
     const fence = spec.explored || this.lab.isOffline ? new Fence(new Set(spec.passes), isMadeUp) : undefined;
     const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
     const stage = new Stage(
@@ -295,7 +295,8 @@ export class Runner {
       const bootsUsually = (each: ScenarioName) => (scenarios[each].form ?? bootOneByOne) === bootOneByOne;
       const mayBeBoot = stage.cluster.up.length > 0 && !bootsUsually(name) && this.drill.outline.scenarios.some(bootsUsually);
       const mayBeFence = stage.cluster.events.some(({ type }) => type === 'fence');
-      if (error instanceof StepError || (error instanceof ExpressionError && (mayBeBoot || mayBeFence))) {
+      if (error instanceof UnservedError) this.#failedBoots.set(repetition, (this.#failedBoots.get(repetition) ?? 0) + 1);
+      if (error instanceof StepError || error instanceof UnservedError || (error instanceof ExpressionError && (mayBeBoot || mayBeFence))) {
         stage.abandon();
         return end(error.message);
       }

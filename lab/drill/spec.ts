@@ -1,6 +1,7 @@
 /** A drill as the flags or a drill file give it. Types only. */
 import type { Invariant, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
+import type { ConsistencyLevel } from '../history/store';
 import type { CallOutline, Exploration } from '../history/traffic';
 
 /** Elixir source. `quoted` is the agent's encoding of its AST, present if it comes from a drill file. */
@@ -43,6 +44,9 @@ export interface DrillSpec {
   readonly setup?: Expression;
   readonly observe?: Expression;
   readonly write?: Expression;
+  readonly put?: Expression;
+  readonly get?: Expression;
+  readonly consistency?: ConsistencyLevel;
   readonly calls?: readonly Call[];
   /** How many values of `key` the calls are made with, counting from 1. */
   readonly keys?: number;

@@ -7,12 +7,14 @@ import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
 import { AgentError, TimeoutError } from '../nodes/vm';
 import { isOutageUndecided, outagesOf } from '../oracles/drill/availability';
+import { unmeasuredProblem } from '../oracles/drill/consistency/problems';
 import { isDamaged, type Problem, problemsNow } from '../oracles/drill/index';
 import { failingCalls } from '../oracles/drill/no-longer-works';
 import { isRole, liveHolders, nameKey, stateOf } from '../oracles/drill/state';
 import { bind, setup } from './agent';
 import { Cluster, type ClusterOptions } from './cluster';
 import { ObservationDiffer } from './comparison';
+import { StoreClients } from './store-clients';
 import { Traffic } from './traffic';
 import { defaultSettleMs, type ProjectTraits } from './traits';
 import { ClusterPoller } from './watch';
@@ -20,6 +22,9 @@ import { Workload } from './workload';
 
 /** Thrown when a drill expression does not compile, or fails while a new cluster is being set up. */
 export class ExpressionError extends LabError {}
+
+/** Thrown when no `put` or no `get` succeeds on a new cluster. Its scenario is then inconclusive. */
+export class UnservedError extends LabError {}
 
 /** The versions that a deploy moves between. They are equal in its control runs. */
 export interface Rollout {
@@ -71,6 +76,8 @@ export class Stage {
   /** Problems that already outlasted a wait, by `problemGroupKey`. A deploy continues despite them, and does not wait for them again. */
   readonly #outlasted = new Set<string>();
   readonly #workload: Workload;
+  /** Undefined without `put` and `get`. */
+  readonly #clients: StoreClients | undefined;
   readonly #comparison: ObservationDiffer;
   #variables: string | undefined;
   #isSetUp = false;
@@ -96,7 +103,21 @@ export class Stage {
     this.watch = new ClusterPoller(this.cluster, this.#comparison, options.isControl ? 400 : 300);
     this.#workload = new Workload(this.cluster, options.nextValue, options.isControl ? 500 : 150);
     this.traffic = this.history.drill.calls && new Traffic(this.cluster, this.watch, this.history, this.timeline, options.keys);
-    const loops = [this.watch.run(), this.traffic?.run(), ...(this.history.drill.expressions.write ? [this.#workload.run()] : [])];
+    const { drill } = this.history;
+    this.#clients =
+      drill.consistency &&
+      new StoreClients(this.cluster, this.timeline, {
+        drill,
+        intervalMs: options.isControl ? 500 : 150,
+        nextValue: options.nextValue,
+        onInvalidAnswer: (error) => options.isControl || options.fail(new LabError(options.hide(error.message))),
+      });
+    const loops = [
+      this.watch.run(),
+      this.#clients?.run(),
+      this.traffic?.run(),
+      ...(this.history.drill.expressions.write ? [this.#workload.run()] : []),
+    ];
     for (const loop of loops) loop?.catch((error) => this.cluster.signal.aborted || options.fail(error));
   }
 
@@ -196,13 +217,15 @@ export class Stage {
   }
 
   /**
-   * Waits until the nodes in `labels` hold everything in `held`, except names that only a call would start again. In a drill with `write`,
+   * Waits until the nodes in `labels` hold everything in `held`, except names that only a call would start again. In a drill that writes,
    * one of them must also acknowledge a write. A timeout is not a failure, since not every application fails over.
    */
   async untilTakenOver(held: readonly Holder[], labels: readonly Label[], limitMs: number): Promise<void> {
     const since = this.cluster.now();
     const tell = this.#waitingFor('another node to take over', limitMs);
-    const isWritable = (label: Label) => !this.history.drill.expressions.write || (this.#workload.acknowledged.get(label) ?? 0) >= since;
+    const isWritable = (label: Label) =>
+      (!this.history.drill.expressions.write || (this.#workload.acknowledged.get(label) ?? 0) >= since) &&
+      (this.#clients?.hasServed('put', [label], since) ?? true);
     await this.until(() => {
       tell();
       const now = new Set(labels.flatMap((label) => this.watch.heldBy(label)).map(nameKey));
@@ -224,7 +247,10 @@ export class Stage {
     }
     const traffic = this.#isSetUp ? this.traffic : undefined;
     await traffic?.recover();
+    const clients = this.#isSetUp ? this.#clients : undefined;
+    if (clients) await this.#compareKeys(clients);
     await this.#judge();
+    clients?.resume();
     // Make the `change` calls only after the verdict, since they could recreate lost state. The control skips them here, so that it shows
     // which state changes by itself.
     if (traffic && !this.options.isControl && !this.isDamaged) {
@@ -244,6 +270,23 @@ export class Stage {
    */
   async finish(): Promise<void> {
     if (this.#isSetUp && !this.isDamaged && (await this.traffic?.remove())) await this.#judge();
+  }
+
+  /** Lets the clients run through the recovery. Compares only a whole cluster, since a node that is down may have a write. */
+  async #compareKeys(clients: StoreClients): Promise<void> {
+    const since = this.cluster.now();
+    await this.hold(1000);
+    await this.until(() => clients.isWorking(since), this.takeoverMs);
+    if (!clients.isWhole) return;
+    await this.until(() => this.watch.isConnected, this.history.settle.ms);
+    if (!(await clients.compare(this.history.settle.ms))) this.abandon();
+  }
+
+  async #startClients(clients: StoreClients): Promise<void> {
+    clients.resume();
+    if (await this.until(() => clients.isWorking(0) || this.isDamaged, Math.max(firstSuccessTimeoutMs, this.takeoverMs))) return;
+    const reason = unmeasuredProblem(this.history, this.timeline, stateOf(this.timeline).scenario ?? 'boot');
+    if (reason) throw new UnservedError(reason.subject);
   }
 
   async #judge(): Promise<void> {
@@ -302,12 +345,20 @@ export class Stage {
     if (expressions.setup || this.traffic) this.cluster.record({ type: 'setup', node: first });
     this.#isSetUp = true;
     if (expressions.write) await this.#startWorkload();
+    if (this.#clients) await this.#startClients(this.#clients);
     if (expressions.observe) await this.#checkObserve();
-    if (expressions.setup || this.traffic || expressions.observe || invariants.some(({ kind }) => kind === 'eventually'))
+    if (expressions.setup || this.traffic || this.#clients || expressions.observe || invariants.some(({ kind }) => kind === 'eventually'))
       await this.settle();
     const [observed] = this.#observations();
     // Record no expected value if writes or `change` calls keep modifying the setup's state.
-    if (!observed || expressions.write || this.history.drill.calls?.some(({ role }) => role === 'change') || this.isDamaged) return;
+    if (
+      !observed ||
+      expressions.write ||
+      expressions.put ||
+      this.history.drill.calls?.some(({ role }) => role === 'change') ||
+      this.isDamaged
+    )
+      return;
     this.cluster.record({ type: 'expected', observed });
     if ('digest' in observed) this.#comparison.expected = observed.digest;
     // The control keeps observing, to show whether the value changes without a fault.

@@ -1,7 +1,7 @@
 /** Drills that the user wrote: on the command line, or in drill files. */
 
 import { limits } from '../../core/text/limits';
-import type { Invariant, ScenarioName } from '../history/drill';
+import type { ExpressionName, Invariant, ScenarioName } from '../history/drill';
 import type { LabNode } from '../nodes/node';
 import { request } from '../nodes/protocol';
 import {
@@ -18,8 +18,8 @@ import { scenarioNames } from './scenarios/index';
 import type { Call, DrillSpec, Expression, Script } from './spec';
 
 interface ParsedDrill
-  extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repeat' | 'keys' | 'from'>,
-    Partial<Record<'setup' | 'observe' | 'write', ParsedSource>> {
+  extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repeat' | 'keys' | 'from' | 'consistency'>,
+    Partial<Record<ExpressionName, ParsedSource>> {
   readonly name: string;
   readonly line: number;
   /** In milliseconds. */
@@ -64,7 +64,22 @@ export function planDrillFiles(files: readonly FileArgument[]): DrillPlanner {
 }
 
 function specOf(
-  { line, settle, console_name, node_names, accept_unavailable, steps, setup, observe, write, invariants, calls, ...settings }: ParsedDrill,
+  {
+    line,
+    settle,
+    console_name,
+    node_names,
+    accept_unavailable,
+    steps,
+    setup,
+    observe,
+    write,
+    put,
+    get,
+    invariants,
+    calls,
+    ...settings
+  }: ParsedDrill,
   prelude: ParsedSource,
   path: string,
 ): DrillSpec {
@@ -85,6 +100,8 @@ function specOf(
     }),
     ...(setup && { setup: expressionOf(setup) }),
     ...(observe && { observe: expressionOf(observe) }),
+    ...(put && { put: expressionOf(put) }),
+    ...(get && { get: expressionOf(get) }),
     ...(write && { write: expressionOf(write) }),
   };
 }

@@ -3,6 +3,7 @@ import type { Link } from './links';
 import type { Place } from './place';
 import type { ResultClass } from './result';
 import type { ScriptCall, ScriptEnd } from './script';
+import type { ConsistencyLevel, StoreEvent } from './store';
 import type { CallOutcome, CallOutline, Exploration, ProcessState } from './traffic';
 import type { Deploy, Version } from './versions';
 
@@ -263,6 +264,7 @@ export type DrillEvent = { readonly at: number } & (
   | { readonly type: 'judged'; readonly since: number; readonly settled: boolean }
   | ScriptCall
   | ScriptEnd
+  | StoreEvent
 );
 
 /** The events of one cluster. Its boot counts as part of the first scenario, and further scenarios follow until it is damaged. */
@@ -289,6 +291,9 @@ export interface Invariant {
   readonly own?: boolean;
 }
 
+export const expressionNames = ['setup', 'observe', 'write', 'put', 'get'] as const;
+export type ExpressionName = (typeof expressionNames)[number];
+
 export interface ExpressionOutline extends Pick<Invariant, 'target' | 'own'> {
   readonly text: string;
 }
@@ -305,7 +310,9 @@ export interface DrillOutline {
   readonly repeat: number;
   readonly invariants: readonly Invariant[];
   /** The source text of each expression, with the user's function that it calls. */
-  readonly expressions: Readonly<Partial<Record<'setup' | 'observe' | 'write', ExpressionOutline>>>;
+  readonly expressions: Readonly<Partial<Record<ExpressionName, ExpressionOutline>>>;
+  /** Set if the drill has `put` and `get`. */
+  readonly consistency?: ConsistencyLevel;
   /** The drill's calls, written by the user or found by `--explore`. */
   readonly calls?: readonly CallOutline[];
   /** The git ref of the old version. */
@@ -350,7 +357,7 @@ export interface DrillHistory {
 /** The file that `--history` writes and `--render` reads. Places are relative to the root of the Mix project. */
 export interface HistoryFile {
   readonly format: 'netsplit-drill-history';
-  /** The format version. 2 added calls and the scenarios `deploy` and `database-cut`, 3 `remove` calls, 4 `steps`, and 5 `silentLinks`. */
+  /** Version 2 added calls, `deploy` and `database-cut`, 3 `remove` calls, 4 `steps`, and 5 `silentLinks`, `put` and `get`. */
   readonly version: 1 | 2 | 3 | 4 | 5;
   readonly drills: readonly DrillHistory[];
 }

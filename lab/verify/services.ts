@@ -1,5 +1,7 @@
 /** Derives from a drill's history which services, such as leadership and writes, stayed available. */
-import type { DrillEvent, DrillHistory, EventOf, Label, ScenarioName, Timeline } from '../history/drill';
+import type { DrillHistory, EventOf, Label, ScenarioName, Timeline } from '../history/drill';
+import { storeCallsOf } from '../oracles/drill/consistency/calls';
+import { measureCuts } from '../oracles/drill/consistency/sides';
 import { invariantCovers, isExclusive, isUnanswered } from '../oracles/drill/invariants';
 import { largerSidesOf } from '../oracles/drill/larger-side';
 import { liveHolders, replay } from '../oracles/drill/state';
@@ -16,8 +18,11 @@ export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: 
       { what: `accepts writes${when}`, isProvided: acceptedWrites },
     ];
   });
-  if (scenario === 'kill' && history.drill.nodes > 2)
-    seen.push({ what: 'accepts writes while a node is down', isProvided: acceptsWritesWhileNodeDown(timeline.events) });
+  const measured = measureCuts(timeline).flatMap((cut) => (cut.scenario === scenario ? cut.sides : []));
+  for (const side of measured.filter(({ role }) => role === 'majority'))
+    for (const calls of ['reads', 'writes'] as const)
+      if (side[calls] !== 'too few calls') seen.push({ what: `serves ${calls}`, isProvided: side[calls] !== 'fail' });
+  if (scenario === 'kill' && history.drill.nodes > 2) seen.push(...servicesWhileNodeDown(timeline));
   return seen.flatMap(({ what, isProvided }) => (isProvided === undefined ? [] : { what, isProvided }));
 }
 
@@ -42,17 +47,26 @@ export function servicesEverProvided({ drill, clusters, stopped }: DrillHistory)
         if (isHeld || wasRead) note(`holds "${invariant.name}"`, isHeld);
       }
     }
+  for (const { kind, isOk } of clusters.flatMap(storeCallsOf)) note(kind === 'put' ? 'accepts a write' : 'answers a read', isOk);
   return [...seen].map(([what, isProvided]) => ({ what, isProvided }));
 }
 
-function acceptsWritesWhileNodeDown(events: readonly DrillEvent[]): boolean | undefined {
+function servicesWhileNodeDown(timeline: Timeline): readonly CapabilityStatus[] {
+  const { events } = timeline;
   const start = events.find((event) => event.type === 'scenario' && event.scenario === 'kill')?.at ?? Infinity;
   const changes = events.filter((event) => event.type === 'node');
   const killed = changes.find(({ at, state }) => at >= start && state === 'killed');
-  if (!killed) return undefined;
+  if (!killed) return [];
   const end = changes.find(({ at, state }) => at > killed.at && state === 'booting')?.at ?? Infinity;
   const writes = events.filter((event) => event.type === 'write').filter(({ since, at }) => since > killed.at && at < end);
-  return writes.length > 0 ? writes.some(({ outcome }) => outcome === 'acknowledged') : undefined;
+  const calls = storeCallsOf(timeline).filter(({ since, until }) => since > killed.at && until < end);
+  const outcomesOf = (wanted: 'put' | 'get') => calls.flatMap(({ kind, isOk }) => (kind === wanted ? isOk : []));
+  return Object.entries({
+    'accepts writes': [...writes.map(({ outcome }) => outcome === 'acknowledged'), ...outcomesOf('put')],
+    'answers reads': outcomesOf('get'),
+  }).flatMap(([what, outcomes]) =>
+    outcomes.length > 0 ? { what: `${what} while a node is down`, isProvided: outcomes.includes(true) } : [],
+  );
 }
 
 export function scriptCallsIn({ events }: Timeline, nodes: number): readonly ScriptCall[] {

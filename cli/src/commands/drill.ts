@@ -43,6 +43,7 @@ Or run your tests with their steps on two nodes, and report state that only one 
 Usage: netsplit drill [FLAG…] --from-tests [TEST_FILE[:LINE]…]
        netsplit drill [FLAG…] [FILE[:LINE]…]
        netsplit drill [FLAG…] [--setup EXPR] [--observe EXPR] [--write EXPR] [--at-most-one EXPR]… [--eventually EXPR]…
+       netsplit drill [FLAG…] --put EXPR --get EXPR [--consistency LEVEL]
        netsplit drill [FLAG…] [--explore] [--from REF]
        netsplit drill [FLAG…] --render HISTORY
 
@@ -70,6 +71,7 @@ Examples:
   netsplit drill --scenario kill --eventually 'Shop.gateways() -- [node() | Node.list()] == []'
   netsplit drill --setup 'game = Games.start()' --observe 'Games.score(game)'
   netsplit drill --write 'Shop.add(i)' --observe 'Shop.all()' --html drill.html --history drill.json
+  netsplit drill --scenario cut --put 'Prices.put(key, i)' --get 'Prices.get(key)' --consistency linearizable
   netsplit drill --render drill.json --format sarif
 `;
 

@@ -40,6 +40,7 @@ export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-deadlock': ['rpc-infinite-timeout', 'global-lock-never-released', 'tracker-diff-blocking'],
   'drill-invariant-broken': [...splitBrainRules, 'clock-wall-lease', 'bootstrap-by-sleep', 'global-lock-as-cluster-mutex'],
   'drill-mnesia-split': ['mnesia-no-partition-strategy', 'mnesia-split-not-healed', 'mnesia-schema-from-visible-nodes'],
+  'drill-not-linearizable': ['ra-stale-read'],
   'drill-process-crashes': crashRules,
   'drill-process-duplicated': [...ignoredConflictRules, 'register-result-ignored', 'horde-members-missing', 'syn-wall-clock-conflict'],
   'drill-process-lost': ['global-singleton-no-takeover', ...ignoredConflictRules, 'quorum-forgets-self', 'quorum-over-strict'],

@@ -43,7 +43,7 @@ export function nextStep(report: Report, drills: readonly JudgedDrill[], ending:
       : [...new Set(unscripted.flatMap(({ drill }) => (drill.place ? shown(drill.place.path) : [])))];
     return `Only ${joinWithAnd(tried)} ran: remove ${files.length > 0 ? `\`scenarios\` from ${abbreviateList(files, 2)}` : '`--scenario`'} to ${joinWithAnd(untried)} too.`;
   }
-  if (results.every(({ drill }) => !drill.expressions.observe && !drill.calls && !drill.script))
+  if (results.every(({ drill }) => !drill.expressions.observe && !drill.consistency && !drill.calls && !drill.script))
     return 'No state was compared: add `--explore`, or `--write` and `--observe`.';
   return `${results.some(({ drill }) => drill.repeat === 1) ? '`--repeat 5` looks for failures that depend on timing; ' : ''}\`--verbose\` says what a pass covers.`;
 }

@@ -61,6 +61,9 @@ const runFlags: Flags = {
     value: 'EXPR',
     help: 'stores the counter `i`, on every node throughout; --observe returns the stored\ncounters, and no acknowledged one may be lost or duplicated',
   },
+  put: { value: 'EXPR', help: 'stores the integer `i` under `key`, on every node throughout' },
+  get: { value: 'EXPR', help: 'returns the integer under `key`, nil, or either in {:ok, _}' },
+  consistency: { value: 'LEVEL', help: 'what --put and --get must keep: linearizable or eventual (default: eventual)' },
   'at-most-one': {
     value: 'EXPR',
     repeatable: true,
@@ -175,14 +178,17 @@ export function readExploreOptions(parsed: ParsedArguments): Omit<ExploreOptions
   };
 }
 
-const expressionFlags = ['setup', 'observe', 'write', 'at-most-one', 'always', 'eventually'];
+const expressionFlags = ['setup', 'observe', 'write', 'put', 'get', 'at-most-one', 'always', 'eventually'];
 
 export function readExpressions(parsed: ParsedArguments): DrillSpec {
   const blank = expressionFlags.find((flag) => parsed.values(flag).some((text) => text.trim() === ''));
   if (blank) throw new Failure(`\`--${blank}\` needs a value: \`--${blank} EXPR\`.`);
   if (parsed.has('write') && !parsed.has('observe'))
     throw new Failure('`--write` requires `--observe`, which returns the list of the counters that are stored.');
-  const [setup, observe, write] = ['setup', 'observe', 'write'].map((flag) => parsed.value(flag));
+  requireCompanionFlag(parsed, 'put', ['get']);
+  for (const flag of ['get', 'consistency']) requireCompanionFlag(parsed, flag, ['put']);
+  const consistency = asChoice(parsed.value('consistency') ?? 'eventual', ['linearizable', 'eventual'] as const, '`--consistency`');
+  const [setup, observe, write, put, get] = ['setup', 'observe', 'write', 'put', 'get'].map((flag) => parsed.value(flag));
   const invariants = (['at-most-one', 'always', 'eventually'] as const).flatMap((kind) => {
     const named = new Map(parsed.values(kind).map((text) => [text.trim().replace(/\s+/g, ' '), { text }]));
     return [...named].map(([name, expression]) => ({ kind, name, expression }));
@@ -198,6 +204,7 @@ export function readExpressions(parsed: ParsedArguments): DrillSpec {
     ...(setup && { setup: { text: setup } }),
     ...(observe && { observe: { text: observe } }),
     ...(write && { write: { text: write } }),
+    ...(put && get && { put: { text: put }, get: { text: get }, consistency }),
     ...(invariants.length > 0 && { invariants }),
   };
 }

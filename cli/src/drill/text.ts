@@ -9,12 +9,13 @@ import { type Report, severities } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { type DrillFinding, drillFindingsOf } from './findings';
 import { keptDrillSteps } from './kept-steps';
+import { measurementLines } from './measurement';
 
 export const drillStatuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];
 
 const maxStepsShown = 30;
 
-/** Returns a block of lines per finding, preceded by any caveats that make a pass meaningless. */
+/** Returns a block of lines per finding, preceded by any caveats that make a pass meaningless, and the measured consistency. */
 export function findingBlocks(
   report: Report,
   results: readonly DrillResult[],
@@ -29,7 +30,8 @@ export function findingBlocks(
       ...failureDetailLines(finding, results.length > 1, shown, colours),
     ]);
   const caveats = [...new Set(results.flatMap(({ caveat }) => caveat ?? []))].map((text) => [colours.yellow(oneLine(text))]);
-  return [...caveats, ...findings];
+  const measured = results.map((result) => measurementLines(result, results.length > 1, colours)).filter(({ length }) => length > 0);
+  return [...caveats, ...measured, ...findings];
 }
 
 export function formatDrill(report: Report, results: readonly DrillResult[], shown: PathFormatter, colours: Colours): string {

@@ -4,7 +4,7 @@ import { exploreFlag } from '../lab/tools';
 /** Flags of `race` and `drill` that choose what to run or write a file. Every other flag is passed on, so `--offline` is never lost. */
 const flagsExcludedFromVerify = new Set([
   ...['--from-tests', '--changed-since', '--no-files', '--from', '--render'],
-  ...['--call', '--setup', '--observe', '--write', '--at-most-one', '--always', '--eventually'],
+  ...['--call', '--setup', '--observe', '--write', '--put', '--get', '--consistency', '--at-most-one', '--always', '--eventually'],
   ...[exploreFlag, '--explore-list', '--explore-with', '--explore-without', '--seed'],
   ...['--save', '--fix', '--diff', '--finding', '--reveal-race-files', '--history', '--html', '--write-baseline'],
 ]);

@@ -12,6 +12,7 @@ import { checkTracksOf } from './checks';
 import { holderTracksOf } from './holders';
 import { sceneOf } from './scene';
 import type { Track } from './spans';
+import { readChangesByNode } from './store';
 import { fallbackTracksOf } from './verdicts';
 import { type BlamedWrites, writesOf } from './writes';
 
@@ -65,7 +66,15 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     const writes = writesOf(timeline, blamesWrites ? blamedWrites(history, timeline, examination) : {});
     indexes.set(key, scenes.length);
     const verdicts = fallbackTracksOf(history, timeline, sightings, tracks, { from, to });
-    const material = { drill: history.drill, events: timeline.events, tracks: [...tracks, ...verdicts], writes, sightings, headlines };
+    const material = {
+      drill: history.drill,
+      events: timeline.events,
+      tracks: [...tracks, ...verdicts],
+      writes,
+      reads: readChangesByNode(timeline),
+      sightings,
+      headlines,
+    };
     return scenes.push(sceneOf(material, { from, to })) - 1;
   }
 
@@ -98,6 +107,7 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
   const { name, place, nodes, from } = result.drill;
   return {
     ...{ name, nodes, status: result.status, failures, scenarios, scenes, coverage: result.coverage },
+    ...(result.consistency && { consistency: result.consistency }),
     ...(place && { place }),
     ...(from !== undefined && { from }),
     ...(history.explored && { isExplored: true }),

@@ -31,6 +31,7 @@ export interface SceneInput {
   readonly events: readonly DrillEvent[];
   readonly tracks: readonly Track[];
   readonly writes: readonly Write[];
+  readonly reads: ReadonlyMap<Label, readonly Change[]>;
   /** The problems to show in the scene. */
   readonly sightings: readonly DetectedProblem[];
   /** The subset of `sightings` that appear as a failure's headline. */
@@ -63,6 +64,7 @@ export function sceneOf(material: SceneInput, window: TimeRange): Scene {
       ...drawn.map((each) => rowOf(each, node)),
       { title: 'calls', spans: mergeDenseSpans(spansIn(failedCallChanges(own, drill.calls), window), window) },
       { title: 'steps', spans: mergeDenseSpans(spansIn(scriptResultChanges(own), window), window) },
+      { title: 'reads', spans: mergeDenseSpans(spansIn(material.reads.get(node) ?? [], window), window) },
       { title: 'writes', spans: writeSpans(written, window) },
     ];
     return {

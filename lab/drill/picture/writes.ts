@@ -1,6 +1,7 @@
 /** Condenses any number of writes on a node into a few spans. */
 import type { Span, TimeRange } from '../../../core/picture/types';
 import type { Label, Timeline } from '../../history/drill';
+import { storeCallsOf } from '../../oracles/drill/consistency/calls';
 import { slotOf, slotsPerWindow } from './spans';
 
 /** The possible outcomes of a write, worst first. */
@@ -14,12 +15,16 @@ export interface Write extends TimeRange {
 /** The values of the writes that a failure is about. */
 export type BlamedWrites = Readonly<Partial<Record<Write['fate'], ReadonlySet<number>>>>;
 
-export function writesOf({ events }: Timeline, blamed: BlamedWrites): readonly Write[] {
-  return events.flatMap((event): Write[] => {
+export function writesOf(timeline: Timeline, blamed: BlamedWrites): readonly Write[] {
+  const puts = storeCallsOf(timeline)
+    .filter(({ kind, until }) => kind === 'put' && until < Infinity)
+    .map(({ node, since, until, isOk }): Write => ({ node, from: since, to: until, fate: isOk ? 'acknowledged' : 'indeterminate' }));
+  const writes = timeline.events.flatMap((event): Write[] => {
     if (event.type !== 'write') return [];
     const { node, since, at, value, outcome } = event;
     return [{ node, from: since, to: at, fate: writeOutcomes.find((fate) => blamed[fate]?.has(value)) ?? outcome }];
   });
+  return [...writes, ...puts];
 }
 
 /** Merges adjacent writes with the same outcome. If outcomes alternate too quickly to draw, each time slot shows its worst. */

@@ -10,8 +10,9 @@ export const steps: Scenario = {
     const session = new ScriptSession(stage, script);
     if ((await session.run()) !== 'finished') return stage.abandon();
     await session.faults.finish();
-    // A script may legitimately end without a leader or quorum, so check recovery only if the drill has `observe`, calls or `eventually`.
-    if (stage.isDamaged || !(expressions.observe || calls || invariants.some(({ kind }) => kind === 'eventually'))) return;
+    // A script may legitimately end without a leader or quorum, so check recovery only if the drill reads something afterwards.
+    if (stage.isDamaged || !(expressions.observe || expressions.put || calls || invariants.some(({ kind }) => kind === 'eventually')))
+      return;
     await session.faults.recover();
     await stage.settle();
   },

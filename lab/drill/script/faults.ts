@@ -51,7 +51,7 @@ export class FaultInjector {
     await this.#network.heal();
     const down = this.#labels.filter((label) => !cluster.up.includes(label));
     // With a write workload, always restart: acknowledged writes may be on a dead node's disk.
-    if (down.length >= cluster.up.length || history.drill.expressions.write) await this.#restart(down);
+    if (down.length >= cluster.up.length || history.drill.expressions.write || history.drill.consistency) await this.#restart(down);
   }
 
   async #inject(fault: Fault): Promise<void> {

@@ -49,7 +49,8 @@ export class Network {
     const { invariants, expressions } = stage.history.drill;
     // Let the sides notice one after the other only if a single-holder invariant or the background writes can observe the interval. The
     // script cannot, since it is blocked in this step.
-    if (this.#unaware.length === 0 && (invariants.some(isExclusive) || expressions.write)) await letNodesNoticeCut(stage, cut);
+    if (this.#unaware.length === 0 && (invariants.some(isExclusive) || expressions.write || expressions.put))
+      await letNodesNoticeCut(stage, cut);
     else {
       const running = noticing.filter((label) => stage.cluster.up.includes(label));
       if (running.length > 0) stage.step(`the cut is noticed by ${joinWithAnd(running)}`);

@@ -34,6 +34,9 @@ export const ruleByProblemKind: Readonly<Record<Exclude<ProblemKind, 'unknown'>,
   'true-twice': 'drill-process-duplicated',
   'name-unknown': 'drill-views-differ',
   'views-differ': 'drill-views-differ',
+  'not-linearizable': 'drill-not-linearizable',
+  'key-differs': 'drill-state-differs',
+  'key-lost': 'drill-write-lost',
   'write-lost': 'drill-write-lost',
   'write-missing': 'drill-write-lost',
   'write-duplicated': 'drill-write-duplicated',
@@ -85,6 +88,8 @@ function isCauseOf(cause: DetectedProblem, effect: DetectedProblem): boolean {
   // Never treat lost or duplicated writes, violated safety invariants or failed assertions as consequences: the user asked for these
   // checks.
   if (isOneOf(problem.kind, 'write-lost', 'write-duplicated', 'overlap', 'always-false', 'assertion-fails')) return false;
+  if (problem.kind === 'not-linearizable') return false;
+  if (isOneOf(problem.kind, 'key-differs', 'key-lost')) return kind === 'not-linearizable';
   if (problem.kind === 'no-longer-works') return kind === problem.kind || kindsThatBreakCalls.includes(kind);
   if (problem.kind.startsWith('calls-')) return kindsThatBreakCalls.includes(kind);
   if (problem.kind === 'true-twice' && isOneOf(kind, 'mnesia-split', 'overlap', 'two-holders', 'twin', 'runs-twice', 'true-twice'))

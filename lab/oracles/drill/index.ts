@@ -5,6 +5,7 @@ import { handoverNote, outageProblem, outagesOf } from './availability';
 import { type Baseline, baselineOf } from './baseline';
 import { blindSpotsOf } from './blind-spots';
 import type { ClusterState } from './cluster-state';
+import { comparisonProblem, unmeasuredProblem, violationProblems } from './consistency/problems';
 import { crashProblem } from './crashes';
 import { deadNodeNotes, deadNodeOracle } from './dead-nodes';
 import { deadlockOracle } from './deadlock';
@@ -160,6 +161,8 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
   }
   examinePartitions(examiner);
   examineOutages(examiner);
+  for (const found of violationProblems(history, timeline))
+    examiner.sightings.set(`${found.scenario} ${found.problem.key}`, { ...found, fault: undefined, lasting: false });
 
   const { events } = timeline;
   const { sightings, notes, found, lost, duplicated } = examiner;
@@ -212,6 +215,8 @@ function examineEvent(examiner: Examiner, step: ReplayStep, event: DrillEvent): 
   if (event.type === 'report') examineReport(examiner, step, event);
   if (event.type === 'script-end') step.sight(scriptProblem(examiner.history, event));
   if (event.type === 'scenario-end' && examiner.isScriptFinished) for (const text of vacancyNotes(step.moment)) step.note(text, text);
+  if (event.type === 'store-compared') step.sight(comparisonProblem(examiner.history, examiner.timeline, event));
+  if (event.type === 'scenario-end') step.sight(unmeasuredProblem(examiner.history, examiner.timeline, event.scenario));
   if (event.type === 'disagreement') noteDisagreement(examiner, step, event);
   if (event.type === 'look') examineLook(examiner, step, event);
   if (event.type === 'judged') examineJudgement(examiner, step, event);

@@ -26,6 +26,9 @@ export type ProblemKind =
   | 'true-twice'
   | 'name-unknown'
   | 'views-differ'
+  | 'not-linearizable'
+  | 'key-differs'
+  | 'key-lost'
   | 'write-lost'
   | 'write-missing'
   | 'write-duplicated'
@@ -62,6 +65,8 @@ export interface Problem {
   readonly dead?: readonly Label[];
   /** The old holder's node, if an overlap ended as soon as that node noticed the cut. */
   readonly unaware?: readonly Label[];
+  /** Calls to show in the failure's timeline. */
+  readonly steps?: readonly { readonly at: number; readonly node: Label; readonly text: string }[];
   readonly details: readonly string[];
   /** Whether the process that lost the name is still running. */
   readonly runsOn?: boolean;

@@ -13,7 +13,7 @@ export function scriptProblem({ drill }: DrillHistory, { outcome, place, text, d
   const unknown = (why: string): Problem => ({ ...about, kind: 'unknown', details: [`${place.path}:${place.line}: ${why}`] });
   if (outcome === 'failed') return { ...about, kind: 'assertion-fails', details };
   if (outcome === 'invalid') return unknown(text);
-  if (assertions > 0 || drill.invariants.length > 0 || drill.expressions.observe || drill.calls) return undefined;
+  if (assertions > 0 || drill.invariants.length > 0 || drill.expressions.observe || drill.calls || drill.consistency) return undefined;
   return unknown('the steps checked nothing. Add an `assert`, a `wait_until` or an invariant.');
 }
 

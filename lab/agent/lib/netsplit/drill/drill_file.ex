@@ -7,7 +7,8 @@ defmodule Netsplit.Drill.DrillFile do
 
   @latest_format_version 5
   @call_roles [:start, :change, :read, :remove]
-  @code_keys [:setup, :write, :observe]
+  @code_keys [:setup, :write, :observe, :put, :get]
+  @store_keys [:put, :get, :consistency]
   @invariant_kinds %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
 
   @doc """
@@ -31,7 +32,12 @@ defmodule Netsplit.Drill.DrillFile do
     drill = Enum.reduce(forms(body), start, &add_statement(&2, &1, form, limits))
     statement = fn key -> Enum.find(forms(body), &(elem(&1, 0) == key)) end
 
+    store_key = Enum.find(@store_keys, &drill[&1])
+
     cond do
+      store_key && !(drill[:put] && drill[:get]) ->
+        invalid(statement.(store_key), "a check of consistency needs both `put` and `get`")
+
       drill[:write] && !drill[:observe] ->
         invalid(
           statement.(:write),
@@ -66,6 +72,10 @@ defmodule Netsplit.Drill.DrillFile do
   defp add_statement(drill, {:nodes, meta, [names]}, drill_form, %{version: version} = limits)
        when version >= 4 and (is_list(names) or elem(names, 0) == :sigil_w),
        do: add_statement(drill, {:node_names, meta, [names]}, drill_form, limits)
+
+  defp add_statement(_drill, {key, _, _} = form, _, %{version: version})
+       when version < 5 and key in @store_keys,
+       do: invalid(form, "`#{key}` needs `version 5` at the top of the file")
 
   defp add_statement(_drill, {:remove, _, _} = form, _, %{version: version}) when version < 3,
     do: invalid(form, "`remove` needs `version 3` at the top of the file")
@@ -154,6 +164,9 @@ defmodule Netsplit.Drill.DrillFile do
   defp parse_value({key, _, [code]} = form, _limits) when key in @code_keys,
     do: expression_source(code, form)
 
+  defp parse_value({:consistency, _, [level]}, _limits) when level in [:linearizable, :eventual],
+    do: level
+
   defp parse_value({:nodes, _, [count]}, limits),
     do: if(within?(count, limits.drillNodes), do: count)
 
@@ -234,6 +247,7 @@ defmodule Netsplit.Drill.DrillFile do
   defp usage_message(key, _) when key in @code_keys,
     do: "`#{key}` takes one expression or a `do` block"
 
+  defp usage_message(:consistency, _), do: "`consistency` takes :linearizable or :eventual"
   defp usage_message(:nodes, limits), do: range_message(:nodes, limits.drillNodes)
   defp usage_message(:keys, limits), do: range_message(:keys, limits.keys)
   defp usage_message(:from, _), do: ~s(`from` takes a git ref, such as "origin/main")
@@ -262,7 +276,7 @@ defmodule Netsplit.Drill.DrillFile do
 
   defp usage_message(_key, _) do
     "expected nodes, split, scenarios, repeat, settle, console_name, setup, write, observe, " <>
-      "steps, node_names, accept_unavailable, " <>
+      "steps, node_names, accept_unavailable, put, get, consistency, " <>
       "from, keys, start, change, read, remove, at_most_one, always, eventually or unique_name"
   end
 

@@ -13,6 +13,7 @@ defmodule Netsplit.Drill.Program do
   @expressions_module Netsplit.Drill.Expressions
   @rebuilt_module Netsplit.Drill.OwnVersion
   @closures_key {__MODULE__, :closures}
+  @expression_keys [:setup, :observe, :write, :put, :get, :steps]
   @observe_timeout 10_000
 
   @doc """
@@ -27,7 +28,7 @@ defmodule Netsplit.Drill.Program do
     invariants = Enum.with_index(program[:invariants] || [], &Map.put(&1, :key, &2))
 
     parts =
-      for(key <- [:setup, :observe, :write, :steps], program[key], do: {key, program[key]}) ++
+      for(key <- @expression_keys, program[key], do: {key, program[key]}) ++
         for(invariant <- invariants, do: {invariant.key, invariant.expression}) ++
         for call <- program[:traffic] || [], do: {{:call, call.index}, call.expression}
 
@@ -119,15 +120,16 @@ defmodule Netsplit.Drill.Program do
     end
   end
 
-  defp quote_closure(:write, code),
-    do: quote(do: fn unquote({:i, [generated: true], nil}) -> unquote(code) end)
-
-  defp quote_closure({:call, _index}, code) do
-    variables = for name <- [:key, :i, :started], do: {name, [generated: true], nil}
+  defp quote_closure(key, code) do
+    variables = for name <- variables_of(key), do: {name, [generated: true], nil}
     quote(do: fn unquote_splicing(variables) -> unquote(code) end)
   end
 
-  defp quote_closure(_key, code), do: quote(do: fn -> unquote(code) end)
+  defp variables_of(:write), do: [:i]
+  defp variables_of(:put), do: [:key, :i]
+  defp variables_of(:get), do: [:key]
+  defp variables_of({:call, _index}), do: [:key, :i, :started]
+  defp variables_of(_key), do: []
 
   defp location_prefix(nil, _line), do: ""
   defp location_prefix(path, line) when line in [nil, 0], do: "#{path}: "

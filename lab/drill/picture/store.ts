@@ -1,0 +1,27 @@
+/** Builds each node's row of the results of `get`. */
+import type { Label, Timeline } from '../../history/drill';
+import { storeCallsOf } from '../../oracles/drill/consistency/calls';
+import { violationsIn } from '../../oracles/drill/consistency/linearizable';
+import { type Change, recordChange } from './spans';
+
+/** A stale read colours the row for this long, and a longer pause between reads leaves a gap. */
+const blurMs = 1500;
+
+export function readChangesByNode(timeline: Timeline): ReadonlyMap<Label, readonly Change[]> {
+  const calls = storeCallsOf(timeline);
+  const stale = new Set(violationsIn(calls).map(({ read }) => read));
+  const changesOn = (node: Label): readonly Change[] => {
+    const reads = calls.filter((call) => call.kind === 'get' && call.node === node && call.until < Infinity);
+    const changes: Change[] = [];
+    let staleAt = -Infinity;
+    for (const [index, read] of reads.entries()) {
+      const { since, until, isOk } = read;
+      if (stale.has(read)) staleAt = since;
+      const label = isOk ? (since - staleAt < blurMs ? 'stale' : 'current') : 'fail';
+      recordChange(changes, since, { kind: ({ stale: 'wrong', current: 'acknowledged', fail: 'indeterminate' } as const)[label], label });
+      if ((reads[index + 1]?.since ?? Infinity) - until > blurMs) recordChange(changes, until, undefined);
+    }
+    return changes;
+  };
+  return new Map([...new Set(calls.map(({ node }) => node))].map((node) => [node, changesOn(node)]));
+}

@@ -1,0 +1,56 @@
+/** Pairs each `put` and `get` of a timeline with its reply. */
+import type { Label, ScenarioName, Timeline } from '../../../history/drill';
+import { incrementalFold } from '../state';
+
+export interface StoreCall {
+  readonly kind: 'put' | 'get';
+  readonly node: Label;
+  readonly key: number;
+  readonly scenario: ScenarioName;
+  /** The value written or read. Undefined for `nil`, and for a read that did not succeed. */
+  readonly value: number | undefined;
+  readonly isOk: boolean;
+  readonly failure: string | undefined;
+  /** The positions of its two events in the timeline, which order calls within one millisecond. `end` is infinite without a reply. */
+  readonly start: number;
+  readonly end: number;
+  readonly since: number;
+  readonly until: number;
+}
+
+const folded = incrementalFold(
+  () => ({ calls: new Map<number, StoreCall>(), position: 0, scenario: 'boot' as ScenarioName }),
+  (state, event) => {
+    const { calls, scenario } = state;
+    const position = state.position++;
+    if (event.type === 'scenario') state.scenario = event.scenario;
+    if (event.type === 'store-call') {
+      const { id, node, key, value, at: since } = event;
+      const kind = value === undefined ? 'get' : 'put';
+      calls.set(id, {
+        kind,
+        node,
+        key,
+        scenario,
+        value,
+        isOk: false,
+        failure: undefined,
+        start: position,
+        end: Infinity,
+        since,
+        until: Infinity,
+      });
+    }
+    if (event.type !== 'store-reply') return;
+    const { id, value, failure, at: until } = event;
+    const call = calls.get(id);
+    if (call) calls.set(id, { ...call, value: call.value ?? value, isOk: failure === undefined, failure, end: position, until });
+  },
+);
+
+export const storeCallsById = (timeline: Timeline): ReadonlyMap<number, StoreCall> => folded(timeline).calls;
+
+/** In the order in which they started. */
+export const storeCallsOf = (timeline: Timeline): readonly StoreCall[] => [...storeCallsById(timeline).values()];
+
+export const valueText = ({ value }: StoreCall): string => String(value ?? 'nil');

@@ -1,0 +1,68 @@
+/** Measures what each side of a cut did with reads and writes. */
+import type { MeasuredSide } from '../../../../core/picture/types';
+import type { Label, ScenarioName, Timeline } from '../../../history/drill';
+import { type StoreCall, storeCallsOf } from './calls';
+import { violationsIn } from './linearizable';
+
+export interface MeasuredCut {
+  readonly scenario: ScenarioName;
+  /** The largest first. */
+  readonly sides: readonly MeasuredSide[];
+}
+
+interface Cut {
+  readonly scenario: ScenarioName;
+  readonly sides: readonly (readonly Label[])[];
+  readonly since: number;
+  until: number;
+}
+
+const minCalls = 3;
+/** A call that has waited this long when the cut ends counts as failed. A younger one says nothing. */
+const unansweredMs = 1000;
+/** In the others, the links close around a node that makes no calls. */
+const cuttingScenarios: readonly ScenarioName[] = ['cut', 'kill-in-cut', 'steps'];
+
+/** A cut lasts until its sides change, or a node stops running. */
+function cutsOf({ events }: Timeline): readonly Cut[] {
+  const cuts: Cut[] = [];
+  let scenario: ScenarioName = 'boot';
+  let open: Cut | undefined;
+  let layout = '';
+  for (const event of events) {
+    if (open) open.until = event.at;
+    if (event.type === 'scenario') scenario = event.scenario;
+    if (event.type === 'node' && event.state !== 'up' && event.state !== 'booting') open = undefined;
+    if (event.type !== 'links' || event.sides.join('|') === layout) continue;
+    const { sides, at } = event;
+    layout = sides.join('|');
+    open = sides.length > 1 && cuttingScenarios.includes(scenario) ? { scenario, sides, since: at, until: at } : undefined;
+    if (open) cuts.push(open);
+  }
+  return cuts;
+}
+
+export function measureCuts(timeline: Timeline): readonly MeasuredCut[] {
+  const all = storeCallsOf(timeline);
+  if (all.length === 0) return [];
+  const stale = new Set(violationsIn(all).flatMap(({ kind, read }) => (kind === 'reverted' ? [] : read)));
+  return cutsOf(timeline).map(({ scenario, sides, since, until }) => {
+    const during = all.filter((call) => call.since > since && Math.min(call.until, call.since + unansweredMs) < until);
+    const isServed = (call: StoreCall) => call.isOk && call.until < until;
+    const measure = (nodes: readonly Label[]): MeasuredSide => {
+      const role = 2 * nodes.length > sides.flat().length ? 'majority' : 'minority';
+      const callsOf = (kind: StoreCall['kind']) => during.filter((call) => call.kind === kind && nodes.includes(call.node));
+      // The last calls decide: a majority may first have to elect a leader, and a minority's lease to expire.
+      const cell = <Served>(calls: readonly StoreCall[], served: Served) => {
+        if (calls.length < minCalls) return 'too few calls';
+        const last = nodes.flatMap((node) => calls.filter((call) => call.node === node).slice(-minCalls));
+        if (!last.some(isServed)) return 'fail';
+        return calls.filter(isServed).length < minCalls ? 'too few calls' : served;
+      };
+      const [gets, puts] = [callsOf('get'), callsOf('put')];
+      const reads = gets.some((call) => isServed(call) && stale.has(call)) ? 'stale' : cell(gets, 'current' as const);
+      return { role, nodes, reads, writes: role === 'minority' && puts.some(isServed) ? 'accepted' : cell(puts, 'accepted' as const) };
+    };
+    return { scenario, sides: [...sides].sort((a, b) => b.length - a.length).map(measure) };
+  });
+}
