@@ -43,3 +43,10 @@ drill "a silent node with full links blocks no write" do
     wait_until(on(:c, Thing.items("drill")) == %{book: 2})
   end
 end
+
+drill "reads and writes are eventually consistent through a cut" do
+  scenarios([:cut])
+  consistency(:eventual)
+  put(Thing.put("drill", key, i))
+  get(Thing.items("drill")[key])
+end

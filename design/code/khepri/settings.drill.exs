@@ -42,3 +42,20 @@ drill "a member that lost its disk accepts no write until it has joined again" d
     wait_until(on(:c, Thing.get(:key)) == {:ok, 1})
   end
 end
+
+# Reads are local, so they are not linearizable.
+drill "reads and writes are eventually consistent through a cut" do
+  scenarios([:cut])
+  consistency(:eventual)
+
+  setup do
+    :ok = Thing.form()
+
+    for other <- Node.list() do
+      :ok = :erpc.call(other, Thing, :join, [node()], 30_000)
+    end
+  end
+
+  put(Thing.put(key, i))
+  get(Thing.get(key))
+end

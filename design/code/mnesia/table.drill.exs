@@ -36,3 +36,16 @@ drill "a stale node does not overwrite the nodes that restart beside it" do
     wait_until(on(nodes(), Thing.get(:key) == {:ok, :new}), timeout: "60s")
   end
 end
+
+# Not linearizable: a node reads its own copy until it notices that it is cut off.
+drill "reads and writes are eventually consistent through a cut" do
+  scenarios([:cut])
+  consistency(:eventual)
+
+  setup do
+    Thing.form()
+  end
+
+  put(Thing.update(key, fn _old -> i end))
+  get(Thing.get(key))
+end

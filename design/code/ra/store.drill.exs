@@ -39,3 +39,24 @@ drill "a write survives the loss of a disk, and then a node behind full links" d
     wait_until(on(:a, Thing.fetch("key")) == {:ok, {2, :second}}, timeout: "1m")
   end
 end
+
+drill "reads and writes are linearizable through a cut" do
+  scenarios([:cut])
+  consistency(:linearizable)
+
+  setup do
+    Thing.Raft.form()
+  end
+
+  put do
+    with {:ok, {version, _old}} <- Thing.fetch(key) do
+      Thing.put(i, key, version, i)
+    end
+  end
+
+  get do
+    with {:ok, {_version, value}} <- Thing.fetch(key) do
+      value
+    end
+  end
+end
