@@ -1,11 +1,12 @@
 /** Renders a drill's results as HTML, for both the editor page and the standalone file. All text from the drill is escaped. */
+
+import { tableOfSides } from '../text/sides';
 import { escapeXml } from '../text/svg';
 import { countWithNoun, formatSeconds } from '../text/words';
 import type { NumberedStep } from './chart';
 import { figureOf } from './figure';
 import { pageHeading, proseToHtml, statusIcon } from './look';
 import style from './picture.css';
-import { tableOfSides } from './sides';
 import type { Failure, Measurement, Picture, Place, PossibleCause, Scenario, Status, Step } from './types';
 
 export const pictureStyle: string = style;

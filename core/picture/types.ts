@@ -2,6 +2,7 @@
  * The data behind a drill's result page. The lab computes it, and the editor and the HTML file render it. Times are milliseconds since the
  * cluster started.
  */
+import type { MeasuredSide } from '../text/sides';
 
 /** The path is relative to the root of the Mix project, and the line counts from 1. */
 export interface Place {
@@ -143,13 +144,7 @@ export interface Scenario {
   readonly scene?: number;
 }
 
-/** What one side of a cut did, in the terms of the wizard. A side with half of the nodes is a minority. */
-export interface MeasuredSide {
-  readonly role: 'majority' | 'minority';
-  readonly nodes: readonly string[];
-  readonly reads: 'current' | 'stale' | 'fail' | 'too few calls';
-  readonly writes: 'accepted' | 'fail' | 'too few calls';
-}
+export type { MeasuredSide };
 
 /** The result of a drill's `put` and `get`. */
 export interface Measurement {

@@ -4,6 +4,7 @@ import type { CallOutline } from '../../lab/history/traffic';
 import type { Version } from '../../lab/history/versions';
 import type { ruleByProblemKind } from '../../lab/oracles/drill/causes';
 import { Cluster, historyOf, listsEveryNode, type ModelConfig, type PlantedBug, placeOf, processOf } from './drill-model';
+import { storeHistory } from './store-history';
 
 export interface FailureCase {
   readonly history: () => DrillHistory;
@@ -220,6 +221,12 @@ export const failureCases: Readonly<Partial<Record<keyof typeof ruleByProblemKin
     ['c: stored writes: 2 missing'],
     { data: 'writes' },
   ),
+  'not-linearizable': {
+    history: () => storeHistory('linearizable', (script) => [script.put('b', 2), script.get('a', 1), script.heal(2, 2, 2)]),
+    red: ['a: violation: a stale read'],
+  },
+  'key-differs': { history: () => storeHistory('eventual', (script) => script.heal(undefined, 1, 1)), red: ['a: key 1: differs'] },
+  'key-lost': { history: () => storeHistory('eventual', (script) => script.heal()), red: ['a: key 1: lost'] },
   'write-duplicated': caseWithBug(
     alterAllLooks((look) => withStoredValues(look, (values) => [1, ...values])),
     ['cluster: writes: 1 duplicated'],

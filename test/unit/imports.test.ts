@@ -37,7 +37,7 @@ const forRules =
   /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|coverage|rule|suggestion)$)/;
 /** Matches the modules that turn a drill's history into its result or picture. */
 const drillJudgeModules =
-  'lab/drill/(?:judge|failure|clash|crossing|made-up-calls|fenced|coverage|traffic-coverage|result|spec|script/timeline|picture/.+)$';
+  'lab/drill/(?:judge|measurement|failure|clash|crossing|made-up-calls|fenced|coverage|traffic-coverage|result|spec|script/timeline|picture/.+)$';
 
 const importBoundaries: readonly ImportBoundary[] = [
   {

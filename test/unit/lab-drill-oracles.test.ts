@@ -213,7 +213,9 @@ test('each rule of a drill has a planted fault', () => {
   // These two rules need real nodes, so test/lab/drill-from-tests.test.ts covers them.
   const ofTests = ['drill-state-on-one-node', 'drill-state-lost-at-deploy'];
   const ids = labRules.flatMap(({ id }) => (id.startsWith('drill-') && !ofTests.includes(id) ? [id] : []));
-  const withCalls = (['state-reset', 'change-unheard'] as const).flatMap((kind) => judge(failureCases[kind]!.history()).failures);
+  const withCalls = (['state-reset', 'change-unheard', 'not-linearizable'] as const).flatMap(
+    (kind) => judge(failureCases[kind]!.history()).failures,
+  );
   assert.deepEqual([...new Set([...faults.map(([, rule]) => `drill-${rule}`), ...withCalls.map(({ rule }) => rule)])].sort(), ids);
 });
 
