@@ -118,6 +118,12 @@ export const toolInputSchemas = {
     setup: optionalString('Elixir that creates state once; the other expressions see its variables'),
     observe: optionalString('Elixir that reads state on each node: it must survive and agree'),
     write: optionalString('Elixir that stores the counter `i`; `observe` must then return the stored counters'),
+    put: optionalString('Elixir that stores the integer `i` under the integer `key`; with `get`, measures consistency'),
+    get: optionalString('Elixir that returns the integer under `key`, nil, or either in {:ok, _}; {:error, _} is a failed read'),
+    consistency: z
+      .enum(['linearizable', 'eventual'])
+      .optional()
+      .describe('For `put` and `get`. linearizable: no read is stale. eventual (default): the nodes agree after each fault'),
     atMostOne: optionalString(
       'Elixir that may be true on at most one node, also during a cut. It also demands a takeover: if it was true on a node before a fault, it must be again afterwards',
     ),

@@ -1,4 +1,5 @@
 /** Formats the JSON of `netsplit drill` as the answer of the MCP tool `drill`. */
+import type { Measurement } from '../../../core/picture/types';
 import { truncateLine } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
 import type { Place } from '../../../lab/history/place';
@@ -14,7 +15,7 @@ export type JsonDrillFailure = Omit<DrillFailure, 'place' | 'steps' | 'possibleC
   };
 
 interface JsonDrills extends JsonLabReport<{ readonly drill: JsonDrillFailure }> {
-  readonly drills: readonly (Pick<DrillResult, 'scenarios' | 'coverage'> & {
+  readonly drills: readonly (Pick<DrillResult, 'scenarios' | 'coverage' | 'consistency'> & {
     readonly name: string;
     readonly answers?: readonly (Pick<ScriptCall, 'node' | 'text' | 'outcome' | 'answer'> & Place)[];
   })[];
@@ -22,7 +23,7 @@ interface JsonDrills extends JsonLabReport<{ readonly drill: JsonDrillFailure }>
 
 export function drillAnswer(report: JsonDrills, notes: string): string {
   const { drills } = report;
-  const summaries = drills.map(({ name, scenarios, coverage, answers = [] }) => {
+  const summaries = drills.map(({ name, scenarios, coverage, consistency, answers = [] }) => {
     const outcomes = scenarios.map(({ scenario, status }) => `${scenario} ${status.replace('-', ' ')}`).join(', ');
     const remarks = scenarios.flatMap(({ scenario, status, reason, notes: own }) =>
       status === 'failed' ? [] : [...(reason && !notes.includes(reason) ? [reason] : []), ...own].map((note) => `${scenario}: ${note}`),
@@ -33,6 +34,7 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
     );
     return [
       `${drills.length > 1 ? `${name}: ` : ''}${outcomes}.`,
+      ...(consistency ? consistencyLines(consistency) : []),
       ...limitLineCount(remarks, answerLimits.lines),
       ...withoutMiddle(returned, answerLimits.steps, String),
       ...limitLineCount(coverage, answerLimits.lines),
@@ -40,6 +42,11 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
   });
   const lines = findingsAndSummary(report, notes, ({ drill: failure }) => ({ ...failure, details: drillDetails(failure) }));
   return printableLines([...lines, ...limitLineCount(summaries, answerLimits.lines)].join('\n'));
+}
+
+function consistencyLines({ headline, sides, conclusion }: Measurement): readonly string[] {
+  const rows = sides.map(({ role, nodes, reads, writes }) => `During the cut, ${role} (${nodes.join(', ')}): reads ${reads}, writes ${writes}.`);
+  return [headline, ...rows, conclusion];
 }
 
 export function drillDetails({ scenario, runs, steps, details }: JsonDrillFailure): readonly string[] {

@@ -28,6 +28,8 @@ interface FindingSite {
 interface Draft {
   readonly title: string;
   readonly lines: readonly string[];
+  /** The file format that the lines need, if not the first. */
+  readonly version?: number;
 }
 
 /** Returns undefined if no drill can reproduce the finding. */
@@ -54,6 +56,7 @@ export const drafters: Readonly<Record<string, Drafter>> = {
   // With an even number of nodes, both halves pass the check.
   'quorum-half-is-not-majority': (site) => draftElectionDrill(site, 4),
   'quorum-over-strict': draftStrictQuorumDrill,
+  'ra-stale-read': draftStaleReadDrill,
   'register-result-ignored': draftNameConflictDrill,
   'swarm-message-unhandled': draftNameConflictDrill,
   'swarm-static-quorum-misconfigured': (site) => draftLibraryQuorumDrill(site, 5),
@@ -65,10 +68,10 @@ export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFindin
   if (module && !isAlias(module.name)) return undefined;
   const draft = drafters[rule.id]?.({ file, range, code, module, subject: module?.name ?? 'the application' });
   if (!draft) return undefined;
-  const { title, lines } = draft;
+  const { title, lines, version } = draft;
   return {
     name: `${fileStemOf(module?.name ?? rule.id)}.drill.exs`,
-    text: [...fileHeaderLines(rule.id, 'drill', lines), `drill "${title}" do`, ...lines.map((line) => `  ${line}`), 'end', ''].join('\n'),
+    text: [...fileHeaderLines(rule.id, 'drill', lines, version), `drill "${title}" do`, ...lines.map((line) => `  ${line}`), 'end', ''].join('\n'),
   };
 }
 
@@ -178,6 +181,19 @@ function draftLibraryQuorumDrill({ subject }: FindingSite, nodes: number): Draft
       scenariosLine([':cut']),
       `setup ${todo('start a child that has a cluster-wide name')}`,
       `unique_name ${todo('the name of that child')}`,
+    ],
+  };
+}
+
+function draftStaleReadDrill({ subject }: FindingSite): Draft {
+  return {
+    title: `${subject} has no stale read in a cut`,
+    version: 5,
+    lines: [
+      scenariosLine([':cut']),
+      `put ${todo('store the integer i under key')}`,
+      `get ${todo('return the integer under key, or nil, through the reported query')}`,
+      'consistency :linearizable',
     ],
   };
 }
