@@ -35,17 +35,22 @@ async function drillTool(cwd: string, request: Record<string, unknown>): Promise
   const client = new Client({ name: 'test', version: '1.0.0' });
   const env = labEnv as Record<string, string>;
   await client.connect(new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp', '--allow-run'], cwd, env }));
-  const { content } = await client.callTool({ name: 'drill', arguments: request }, undefined, { timeout: 600_000 }).finally(() => client.close());
+  const { content } = await client
+    .callTool({ name: 'drill', arguments: request }, undefined, { timeout: 600_000 })
+    .finally(() => client.close());
   return (content as { text: string }[])[0]?.text ?? '';
 }
 
-describe('consistency', { concurrency: 3 }, () => {
+describe('consistency', { concurrency: 4 }, () => {
   test('a local read is stale in a cut, --render judges it again, and --save keeps the drill', async () => {
     const cwd = copyPrices();
     const run = await startDrill(cwd, [...staleReadFlags, '--history', 'h.json', '--format', 'json']).ended;
     assert.equal(run.status, 1, run.stdout + run.stderr);
     const { findings, drills } = JSON.parse(run.stdout);
-    assert.deepEqual(findings.map(({ rule, path }: Record<string, string>) => [rule, path]), [['drill-not-linearizable', 'lib/prices.ex']]);
+    assert.deepEqual(
+      findings.map(({ rule, path }: Record<string, string>) => [rule, path]),
+      [['drill-not-linearizable', 'lib/prices.ex']],
+    );
     const { headline, agreed, behaved } = drills[0].consistency;
     assert.match(headline, /^Not linearizable: a stale read\./);
     assert.deepEqual([agreed, behaved], [true, undefined]);
@@ -66,7 +71,7 @@ describe('consistency', { concurrency: 3 }, () => {
   });
 
   test('a put that never succeeds is inconclusive', async () => {
-    const flags = ['--nodes', '2', '--scenario', 'boot', '--put', '{:error, {:full, key, i}}', '--get', 'Prices.get(key)'];
+    const flags = ['--scenario', 'boot', '--put', '{:error, {:full, key, i}}', '--get', 'Prices.get(key)'];
     const { status, stdout, stderr } = await startDrill(copyPrices(), flags).ended;
     assert.equal(status, 2, stdout + stderr);
     assert.match(stdout, /inconclusive/);
@@ -75,7 +80,7 @@ describe('consistency', { concurrency: 3 }, () => {
 
   test('a get that returns no integer is an error that says what to return', async () => {
     const store = { put: 'Prices.put(key, i)', get: '%{price: Prices.get(key)}', consistency: 'eventual' };
-    const answer = await drillTool(copyPrices(), { nodes: 2, scenarios: ['boot'], ...store });
+    const answer = await drillTool(copyPrices(), { scenarios: ['boot'], ...store });
     assert.match(answer, /`get` returned %\{price: .* on node \w\. Make it return the integer/);
   });
 });

@@ -2,7 +2,13 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { temporaryDirectory, writeProject } from './lab';
 
-export const staleReadFlags = ['--scenario=cut', '--put=Prices.put(key, i)', '--get=Prices.get(key)', '--consistency=linearizable', '--save'];
+export const staleReadFlags = [
+  '--scenario=cut',
+  '--put=Prices.put(key, i)',
+  '--get=Prices.get(key)',
+  '--consistency=linearizable',
+  '--save',
+];
 
 export function copyPrices(): string {
   const cwd = temporaryDirectory();

@@ -45,7 +45,9 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
 }
 
 function consistencyLines({ headline, sides, conclusion }: Measurement): readonly string[] {
-  const rows = sides.map(({ role, nodes, reads, writes }) => `During the cut, ${role} (${nodes.join(', ')}): reads ${reads}, writes ${writes}.`);
+  const rows = sides.map(
+    ({ role, nodes, reads, writes }) => `During the cut, ${role} (${nodes.join(', ')}): reads ${reads}, writes ${writes}.`,
+  );
   return [headline, ...rows, conclusion];
 }
 

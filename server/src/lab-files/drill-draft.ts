@@ -71,7 +71,13 @@ export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFindin
   const { title, lines, version } = draft;
   return {
     name: `${fileStemOf(module?.name ?? rule.id)}.drill.exs`,
-    text: [...fileHeaderLines(rule.id, 'drill', lines, version), `drill "${title}" do`, ...lines.map((line) => `  ${line}`), 'end', ''].join('\n'),
+    text: [
+      ...fileHeaderLines(rule.id, 'drill', lines, version),
+      `drill "${title}" do`,
+      ...lines.map((line) => `  ${line}`),
+      'end',
+      '',
+    ].join('\n'),
   };
 }
 

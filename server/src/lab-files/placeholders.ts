@@ -8,7 +8,12 @@ export const todo = (what: string): string => `raise(${elixirString(`TODO: ${wha
 export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module);
 
 /** Returns the file's opening comment and its `version` line. */
-export function fileHeaderLines(rule: string, command: 'race' | 'drill', lines: readonly string[], version = command === 'race' ? 2 : 1): readonly string[] {
+export function fileHeaderLines(
+  rule: string,
+  command: 'race' | 'drill',
+  lines: readonly string[],
+  version = command === 'race' ? 2 : 1,
+): readonly string[] {
   const next = lines.some((line) => line.includes('raise("TODO')) ? 'Replace each TODO, then run it' : 'Run it';
   return [
     `# Reproduces a finding of ${rule}.`,
