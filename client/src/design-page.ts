@@ -1,5 +1,5 @@
 /** Hosts the webviews of the design wizard and the simulator. They compute everything themselves; this module does their file access. */
-import { type ExtensionContext, type Uri, ViewColumn, type WebviewPanel, window } from 'vscode';
+import { commands, type ExtensionContext, type Uri, ViewColumn, type WebviewPanel, window } from 'vscode';
 import { decide } from '../../design/decide/decide';
 import { readSituation } from '../../design/decide/situation';
 import type { Situation } from '../../design/decide/types';
@@ -11,9 +11,12 @@ import { createOutbox, isAcknowledgement } from '../webview/delivery';
 import { isRecord, isToExtension, type ToExtension, type ToPage } from '../webview/messages';
 import { previewGeneratedFiles } from './design/code';
 import { showOutcome } from './design/outcome';
-import { parseProjectUri, projectOf } from './design/project';
+import { mixFolder, parseProjectUri, projectOf } from './design/project';
 import { saveDecision } from './design/save';
+import { createTrials, type Trials } from './design/trials';
+import { showDrillCommand } from './drill/presenter';
 import type { Outcome } from './knowledge-base';
+import type { Lab } from './lab/lab';
 import { copyToClipboard, loadPage } from './panels';
 
 type PageKind = 'design' | 'simulator';
@@ -24,11 +27,15 @@ const viewType = (kind: PageKind): string => `netsplit.${kind}`;
 
 interface Page {
   readonly panel: WebviewPanel;
+  isClosed: boolean;
   tell(message: ToPage): void;
 }
 
 /** There is at most one simulator panel, whereas each decision gets its own design panel. */
 let simulator: Page | undefined;
+
+/** Shared by all design panels, because a run may outlive its panel. Set on activation. */
+let trials: Trials;
 
 /** Opens a design page prefilled with `answers`. `root` is the folder of the Mix project, if known. */
 export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string, saved?: string): void {
@@ -46,7 +53,8 @@ export function openSimulator(context: ExtensionContext, scenario?: Scenario): v
 }
 
 /** Restores the panels after a window reload. Each webview reads its own saved state. */
-export function registerDesignPage(context: ExtensionContext): void {
+export function registerDesignPage(context: ExtensionContext, lab: Lab): void {
+  trials = createTrials(context.workspaceState, lab);
   for (const kind of ['design', 'simulator'] as const) {
     const deserializeWebviewPanel = async (panel: WebviewPanel, state: unknown) =>
       void attachPageToPanel(context, kind, panel, parseProjectUri(isRecord(state) && state.root));
@@ -62,17 +70,23 @@ function attachPageToPanel(context: ExtensionContext, kind: PageKind, panel: Web
   const { webview } = panel;
   const post = (message: ToPage) => void webview.postMessage(message);
   const outbox = createOutbox(post);
-  const page: Page = { panel, tell: outbox.send };
+  const page: Page = { panel, isClosed: false, tell: outbox.send };
+  const showTrials = async () => {
+    const folder = root ?? (await mixFolder());
+    const list = folder ? await trials.list(folder) : [];
+    if (!page.isClosed) post({ type: 'trials', trials: list });
+  };
   const showProject = async () => {
     const project = await projectOf(root);
     post({ type: 'project', project: { ...project, files: [...project.files] } });
+    await showTrials();
   };
   const subscriptions = [
     webview.onDidReceiveMessage(async (message: unknown) => {
       if (isAcknowledgement(message)) return outbox.acknowledge(message);
       if (!isToExtension(message)) return;
       if (message.type === 'name') return setTabTitle(panel, message.text);
-      if (message.type !== 'ready') return showOutcome(await handlePageMessage(message, context, root));
+      if (message.type !== 'ready') return showOutcome(await handlePageMessage(message, context, page, root));
       try {
         if (kind === 'design') await showProject();
       } finally {
@@ -81,7 +95,9 @@ function attachPageToPanel(context: ExtensionContext, kind: PageKind, panel: Web
     }),
     // Reread the project when the panel becomes active: the user may have changed it meanwhile.
     panel.onDidChangeViewState(() => void (kind === 'design' && panel.active && showProject())),
+    trials.onDidChange(() => void (kind === 'design' && showTrials())),
     panel.onDidDispose(() => {
+      page.isClosed = true;
       if (simulator === page) simulator = undefined;
       for (const one of subscriptions) one.dispose();
     }),
@@ -103,6 +119,7 @@ function setTabTitle(panel: WebviewPanel, decision: string): void {
 async function handlePageMessage(
   message: Exclude<ToExtension, { type: 'ready' | 'name' }>,
   context: ExtensionContext,
+  page: Page,
   root: Uri | undefined,
 ): Promise<Outcome | undefined> {
   try {
@@ -110,8 +127,25 @@ async function handlePageMessage(
       case 'copy':
         await copyToClipboard(message.text);
         return undefined;
-      case 'create-files':
-        return await previewGeneratedFiles(decide(readSituation(message.answers).situation), context.workspaceState, root);
+      case 'create-files': {
+        const { situation } = readSituation(message.answers);
+        const accept = (folder: Uri, path: string) => {
+          if (page.isClosed) openDesignPage(context, situation, folder);
+          else page.panel.reveal();
+          return trials.start(folder, path);
+        };
+        return await previewGeneratedFiles(decide(situation), context.workspaceState, { add: trials.add, accept }, root);
+      }
+      case 'start-trial':
+      case 'cancel-trial': {
+        const folder = root ?? (await mixFolder());
+        if (folder) await trials[message.type === 'start-trial' ? 'start' : 'cancel'](folder, message.text);
+        return undefined;
+      }
+      case 'show-drill':
+        return void (await commands.executeCommand(showDrillCommand, { id: message.text }));
+      case 'show-output':
+        return void (await commands.executeCommand('testing.showMostRecentOutput'));
       case 'save':
         return await saveDecision(decide(readSituation(message.answers).situation), context.workspaceState, root);
       case 'open':

@@ -107,7 +107,8 @@ export async function activate(
 
   // package.json uses this context key to show menu items and assistant tools only in windows with Elixir.
   void commands.executeCommand('setContext', 'netsplit.active', true);
-  registerDesignPage(context);
+  const lab = registerLab(context, started, labCli, confirmed);
+  registerDesignPage(context, lab);
   const diagnosisPanel = createDiagnosisPanel(context);
   context.subscriptions.push(
     log,
@@ -121,7 +122,7 @@ export async function activate(
     registerChat(),
     answerFileRequests(started),
     registerReview(context, started),
-    registerLab(context, started, labCli, confirmed),
+    lab,
     commands.registerCommand(designCommand, (argument?: unknown) => design(context, argument)),
     commands.registerCommand('netsplit.simulate', (argument?: unknown) => simulate(context, argument)),
     commands.registerCommand('netsplit.investigate', (argument?: unknown) => investigate(started, diagnosisPanel, argument)),

@@ -1,6 +1,7 @@
 /** Messages between the webviews and the extension. They are plain data, validated by the receiver. */
 import type { Place } from '../../core/picture/types';
 import type { ProjectFacts } from '../../design/code/types';
+import type { Trial } from './design/trial-state';
 
 /** A message from a page to the extension. `answers` is parsed like an answers file. */
 export type ToExtension =
@@ -8,6 +9,11 @@ export type ToExtension =
   /** The decision's name, for the tab title. Empty until a use case or name is given. */
   | { readonly type: 'name'; readonly text: string }
   | { readonly type: 'copy'; readonly text: string }
+  /** `text` is the path of the drill file. */
+  | { readonly type: 'start-trial' | 'cancel-trial'; readonly text: string }
+  /** `text` is the id of the drill's item in the Testing view. */
+  | { readonly type: 'show-drill'; readonly text: string }
+  | { readonly type: 'show-output' }
   | { readonly type: 'create-files' | 'save' | 'simulate' | 'open'; readonly answers: unknown };
 
 /** `ProjectFacts` in serialisable form: the `files` map becomes a list of entries. */
@@ -16,6 +22,7 @@ export type SerializedProjectFacts = Omit<ProjectFacts, 'files'> & { readonly fi
 /** A message from the extension to a page. */
 export type ToPage =
   | { readonly type: 'project'; readonly project: SerializedProjectFacts }
+  | { readonly type: 'trials'; readonly trials: readonly Trial[] }
   /** Replaces the page's answers. `root` is the project's URI, which the page persists across window reloads. */
   | {
       readonly type: 'answers';
@@ -79,6 +86,10 @@ const requiredFieldByType: Readonly<Record<ToExtension['type'], 'text' | 'answer
   ready: undefined,
   name: 'text',
   copy: 'text',
+  'start-trial': 'text',
+  'cancel-trial': 'text',
+  'show-drill': 'text',
+  'show-output': undefined,
   'create-files': 'answers',
   save: 'answers',
   simulate: 'answers',
@@ -94,6 +105,7 @@ export function isToExtension(value: unknown): value is ToExtension {
 /** Validates an incoming message. Other scripts also post messages to the window. */
 export function isToPage(value: unknown): value is ToPage {
   if (!isRecord(value)) return false;
+  if (value.type === 'trials') return Array.isArray(value.trials) && value.trials.every(isRecord);
   if (value.type === 'run-status') return value.run === undefined || isRecord(value.run);
   const needed = { project: 'project', answers: 'answers', simulation: 'scenario', investigation: 'shown', race: 'shown', drill: 'shown' }[
     String(value.type)

@@ -6,3 +6,4 @@ import './stories/new-project';
 import './stories/design';
 import './stories/offers';
 import './stories/two-nodes';
+import './stories/trial';

@@ -9,6 +9,7 @@ import type { Decision } from '../../../design/decide/types';
 import { manualEditLines } from '../../../design/show/code';
 import { section } from '../../../design/show/evaluation';
 import { reportOf } from '../../../design/show/report';
+import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-state';
 import { chooseFolder } from '../folders';
 import type { Outcome } from '../knowledge-base';
 import { offerEdits } from './edits';
@@ -20,8 +21,19 @@ export function stateBeforeCodeKey({ app }: ProjectFacts, { module }: GeneratedC
   return `netsplit.design.stateBefore.${app}.${module}`;
 }
 
+export interface TrialOffer {
+  /** Called once the drill file exists. */
+  add(folder: Uri, subject: TrialSubject): Promise<void>;
+  accept(folder: Uri, path: string): Promise<void>;
+}
+
 /** Previews the generated files as diffs. Returns an outcome only if it stops early; the result of applying them is shown later. */
-export async function previewGeneratedFiles(decision: Decision, memory: Memento, root?: Uri): Promise<Outcome | undefined> {
+export async function previewGeneratedFiles(
+  decision: Decision,
+  memory: Memento,
+  offer: TrialOffer,
+  root?: Uri,
+): Promise<Outcome | undefined> {
   const folder =
     root ?? (await mixFolder()) ?? (await chooseFolder('Folder for the files', 'Open a folder first. The files are created in it.'))?.uri;
   if (!folder) return undefined;
@@ -56,9 +68,15 @@ export async function previewGeneratedFiles(decision: Decision, memory: Memento,
   ]);
   if (!first) return void (await showNextSteps(steps));
   const left = code.manual ? ` Change ${paths(code.manual)} by hand.` : '';
+  const trial = project.files.has('mix.exs') ? trialSubjectOf(decision, { code, selected }) : undefined;
   const finish = async (text: string): Promise<undefined> => {
+    if (trial) await offer.add(folder, trial);
     await window.showTextDocument(uriOf(first.path), { preview: false });
-    void window.showInformationMessage(text + left, 'Show Next Steps').then((choice) => choice && showNextSteps(steps));
+    const buttons = [
+      { title: 'Show Next Steps', run: () => showNextSteps(steps) },
+      ...(trial ? [{ title: 'Test It on Real Nodes', run: () => offer.accept(folder, trial.path) }] : []),
+    ];
+    void window.showInformationMessage(text + left, ...buttons).then((choice) => choice?.run());
   };
   if (edits.length === 0) return finish('The files already exist.');
   const amount = `${countWithNoun(created.length, 'new file')}${edited.length > 0 ? ` and changes to ${countWithNoun(edited.length, 'file')}` : ''}`;

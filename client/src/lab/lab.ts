@@ -1,12 +1,11 @@
 /**
  * The entry point of this folder: registers races and drills in the Testing view, and their commands. The CLI runs them in a child process.
  */
-import { type Command, commands, Disposable, type ExtensionContext, type TestItem, tests, window } from 'vscode';
+import { type Command, commands, Disposable, type ExtensionContext, type TestItem, tests, type Uri, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { drillFindingCommand, type ReproduceArguments, reproduceCommand } from '../../../core/workspace/protocol';
 import type { ShownRace } from '../../webview/race/messages';
 import type { ConfirmedFindingFilter } from '../confirmed';
-import type { Deploy } from '../drill/deploy';
 import { createExploreConsent } from '../drill/explore-consent';
 import { createDrillPresenter, showDrillCommand } from '../drill/presenter';
 import { openHistory, openHistoryCommand } from '../drill/saved-history';
@@ -19,7 +18,7 @@ import { canRun } from './consent';
 import { verifyCommand } from './panel';
 import type { RunAgain } from './presenter';
 import { createRunner, type Runner } from './runner';
-import { createRunScheduler } from './runs';
+import { createRunScheduler, type RunOptions, type RunWatcher } from './runs';
 import { saveForFinding } from './save';
 import { createSquiggles } from './squiggles';
 import { type RunKind, runKinds, type ToolName, toolNames, tools } from './tools';
@@ -36,14 +35,22 @@ const showResultCommandFor = (tool: ToolName): Command => ({
   command: commandIdsByTool[tool].show,
 });
 
+export interface Lab extends Disposable {
+  /** Runs a drill file as the Testing view does, or tells the user why it cannot. */
+  runDrillFile(file: Uri, watcher?: RunWatcher): Promise<void>;
+}
+
 export function registerLab(
   context: ExtensionContext,
   client: BaseLanguageClient,
   cli: LabCli | undefined,
   confirmed: ConfirmedFindingFilter,
-): Disposable {
+): Lab {
   const reproducing = commands.registerCommand(reproduceCommand, async (file: ReproduceArguments) => void (await saveForFinding(file)));
-  return Disposable.from(reproducing, ...(cli ? registerRuns(context, client, cli, confirmed) : registerBrowserStubs()));
+  const { parts, runDrillFile } = cli
+    ? registerRuns(context, client, cli, confirmed)
+    : { parts: registerBrowserStubs(), runDrillFile: async () => void canRun(undefined, 'drill') };
+  return { runDrillFile, dispose: () => Disposable.from(reproducing, ...parts).dispose() };
 }
 
 /** Registers the commands for the browser, where they explain that nothing can run. Race and drill files can still be written. */
@@ -68,7 +75,7 @@ function registerRuns(
   client: BaseLanguageClient,
   cli: LabCli,
   confirmed: ConfirmedFindingFilter,
-): readonly Disposable[] {
+): Pick<Lab, 'runDrillFile'> & { readonly parts: readonly Disposable[] } {
   const controller = tests.createTestController('netsplit', 'Netsplit');
   const projects = () => childrenOf(controller.items);
   const allItems = () => projects().flatMap(withDescendants);
@@ -104,7 +111,7 @@ function registerRuns(
   };
   const { runChosen, inTurn } = createRunScheduler({ context, cli, controller, tree, runners });
 
-  function runFound(tool: ToolName, id: string, otherwise: string, deploy?: Deploy): Promise<void> {
+  function runFound(tool: ToolName, id: string, otherwise: string, options: RunOptions): Promise<void> {
     const choose = async () => {
       // List the item if it is hidden. For example, a library has no Explore item, but its drill's page can request one.
       if (!itemWith(id)) await tree.offer(id);
@@ -112,11 +119,11 @@ function registerRuns(
       if (!found) void window.showErrorMessage(otherwise);
       return found && [found];
     };
-    return runChosen(tool, choose, deploy);
+    return runChosen(tool, choose, options);
   }
 
   function runAgain(tool: ToolName): RunAgain {
-    return (item, name, deploy) => runFound(tool, item, `“${name}” is no longer in the Testing view. Start a run from there.`, deploy);
+    return (item, name, deploy) => runFound(tool, item, `“${name}” is no longer in the Testing view. Start a run from there.`, { deploy });
   }
 
   async function chooseFiles(tool: ToolName): Promise<readonly TestItem[] | undefined> {
@@ -149,11 +156,15 @@ function registerRuns(
     const saved = await saveForFinding(file);
     if (!saved) return;
     if (saved.hasPlaceholder) return void window.showInformationMessage('Replace each TODO, then run the drill with the button beside it.');
-    const why = 'The drill file is not in a Mix project of this workspace. Open its project’s folder to run it.';
-    await runFound('drill', `file ${saved.uri}`, why);
+    await runDrillFile(saved.uri);
   }
 
-  return [
+  function runDrillFile(file: Uri, watcher?: RunWatcher): Promise<void> {
+    const why = 'The drill file is not in a Mix project of this workspace. Open its project’s folder to run it.';
+    return runFound('drill', `file ${file}`, why, watcher ? { watcher } : {});
+  }
+
+  const parts = [
     tree,
     ...Object.values(runners),
     controller,
@@ -181,4 +192,5 @@ function registerRuns(
       );
     }),
   ];
+  return { parts, runDrillFile };
 }

@@ -15,13 +15,17 @@ import type { TestTree } from './tree';
 export interface JobOutcome {
   /** Opens the page of the first finding, or else of the first result that has one. */
   readonly showPage: (() => void) | undefined;
+  readonly pages: readonly ResultOrigin[];
   readonly hasFinding: boolean;
   readonly error: string | undefined;
   readonly summary: string | undefined;
 }
 
+/** `pages` are those of the results so far. */
+export type ReportProgress = (message: string, pages: readonly ResultOrigin[]) => void;
+
 export interface Runner extends Disposable {
-  run(job: Job, settings: Invocation, run: TestRun, token: CancellationToken, progress: (message: string) => void): Promise<JobOutcome>;
+  run(job: Job, settings: Invocation, run: TestRun, token: CancellationToken, progress: ReportProgress): Promise<JobOutcome>;
   readonly track: TrackRun;
   /** Forgets the results of the items whose id matches. */
   forget(matches: (id: string) => boolean): void;
@@ -63,7 +67,8 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
   return {
     dispose: () => parts.dispose(),
     track: presenter.track,
-    async run(job, settings, run, token, progress) {
+    async run(job, settings, run, token, report) {
+      const progress = (message: string): void => report(message, outcome.pages);
       const { handle, outcome } = createRunEventHandler(presenter, job, run, token, views, progress);
       const invocation = { ...settings, args: mergeJobAndSettingArguments(job.tool, job.args, settings.args) };
       const explores = job.args.includes(exploreFlag);
@@ -75,7 +80,7 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
       // A run that was cancelled opens a page only for a finding.
       const [page] = [...outcome.findings, ...(token.isCancellationRequested ? [] : outcome.pages)];
       const showPage = page && (() => presenter.show(page, { preserveFocus: true }));
-      return { showPage, hasFinding: outcome.findings.length > 0, error: outcome.error, summary: outcome.summary };
+      return { showPage, pages: outcome.pages, hasFinding: outcome.findings.length > 0, error: outcome.error, summary: outcome.summary };
     },
     forget(matches) {
       squiggles.clear(matches);

@@ -15,7 +15,7 @@ import { askForDeploy, type Deploy } from '../drill/deploy';
 import type { Invocation, LabCli } from './cli';
 import { canRun, confirmRun } from './consent';
 import { isDeploy, type Job, jobsOf, runKindOf, withDeploy } from './jobs';
-import type { JobOutcome, Runner } from './runner';
+import type { JobOutcome, ReportProgress, Runner } from './runner';
 import { type RunKind, runKinds, tools } from './tools';
 import { childrenOf, markSurvived, rootOf, type TestTree } from './tree';
 
@@ -27,11 +27,23 @@ interface RunDependencies {
   readonly runners: Readonly<Record<RunKind, Runner>>;
 }
 
-/**
- * Starts a run from a command. `choose` selects the test items once the tree is up to date. Passing `deploy` skips the questions of a
- * deploy drill.
- */
-export type RunChosen = (tool: RunKind, choose: () => Promise<readonly TestItem[] | undefined>, deploy?: Deploy) => Promise<void>;
+/** Follows a run of one job. It is not called if the run is refused, or the user does not consent. */
+export interface RunWatcher {
+  begin(cancellation: CancellationTokenSource): void;
+  readonly report: ReportProgress;
+  /** Has no outcome if the job did not start. May be called again after a cancellation. */
+  end(outcome?: JobOutcome): void;
+}
+
+export interface RunOptions {
+  /** Skips the questions of a deploy drill. */
+  readonly deploy?: Deploy | undefined;
+  /** Shows the progress and the result itself, so no page opens. */
+  readonly watcher?: RunWatcher;
+}
+
+/** Starts a run from a command. `choose` selects the test items once the tree is up to date. */
+export type RunChosen = (tool: RunKind, choose: () => Promise<readonly TestItem[] | undefined>, options?: RunOptions) => Promise<void>;
 
 export interface RunScheduler {
   readonly runChosen: RunChosen;
@@ -53,7 +65,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
   /** Starts a test run. Commands pass `opensPage` to show progress in the panel; the Testing view shows progress itself. */
   async function start(
     request: TestRunRequest,
-    { given, opensPage }: { given?: Deploy | undefined; opensPage?: true } = {},
+    { deploy: given, watcher, opensPage }: RunOptions & { opensPage?: true } = {},
   ): Promise<void> {
     if (!canRun(cli)) return;
     await tree.settled();
@@ -95,8 +107,10 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
         return [kind, runners[kind].track({ name, tab: opensPage && tools[kind].tab, cancellation })];
       }),
     );
+    watcher?.begin(cancellation);
     const cancelWhileQueued = token.onCancellationRequested(() => {
       for (const page of pages.values()) page.end();
+      watcher?.end();
     });
     try {
       await inTurn(async () => {
@@ -108,24 +122,27 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
           if (job.unwritten) for (const item of job.targets) run.started(item);
           const kind = runKindOf(job);
           pages.get(kind)?.report('Starting');
+          watcher?.report('Starting', []);
           const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[kind].plural }, (progress) =>
-            runners[kind].run(withDeploy(job, deploys.get(job.project)), invocation, run, token, (message) => {
+            runners[kind].run(withDeploy(job, deploys.get(job.project)), invocation, run, token, (message, results) => {
               progress.report({ message });
               pages.get(kind)?.report(message);
+              watcher?.report(message, results);
             }),
           );
           endings[kind].push(ending);
         }
       });
-      for (const tool of runKinds) showJobOutcomes(tool, endings[tool]);
+      if (!watcher) for (const tool of runKinds) showJobOutcomes(tool, endings[tool]);
     } finally {
       for (const [kind, page] of pages) page.end(token.isCancellationRequested ? undefined : summaryOf(endings[kind]));
+      watcher?.end(Object.values(endings).flat()[0]);
       run.end();
     }
   }
 
   /** Like the Testing view, saves the open files before the run unless `testing.saveBeforeTest` is off. */
-  const runChosen: RunChosen = async (tool, choose, deploy) => {
+  const runChosen: RunChosen = async (tool, choose, options) => {
     if (!canRun(cli, tool)) return;
     await tree.settled();
     if (tree.mixProjects().length === 0)
@@ -133,7 +150,7 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
     const items = await choose();
     if (!items) return;
     if (workspace.getConfiguration('testing').get('saveBeforeTest', true)) await workspace.saveAll();
-    await start(new TestRunRequest(items, undefined, profile), { given: deploy, opensPage: true });
+    await start(new TestRunRequest(items, undefined, profile), { ...options, ...(!options?.watcher && { opensPage: true }) });
   };
   return { runChosen, inTurn };
 }

@@ -15,6 +15,7 @@ import { partitionFigure } from './partition';
 import { capBadge } from './parts';
 import { tabsView } from './tabs';
 import { tradeOffFigure } from './trade-off';
+import { trialButton, trialView } from './trial';
 
 export function answerView(page: DecidedPage): TemplateResult {
   const { decision, selected } = page;
@@ -30,6 +31,7 @@ export function answerView(page: DecidedPage): TemplateResult {
       ${page.view.saved ? html`<p class="note">${page.view.saved}</p>` : nothing}
     </header>
     ${page.view.notice ? html`<p class="callout caution" role="status">${prose(page.view.notice)}</p>` : nothing}
+    ${trialView(page)}
     ${tabsView({ name: 'parts', label: 'Evaluation', open: page.view.tab, select: (tab) => page.setView({ tab }) }, tabs)}
   `;
 }
@@ -48,13 +50,15 @@ function recommendationStatus({ decision: { nothingFits }, selected, recommended
   </p>`;
 }
 
-function actions({ decision, selected, code, ask }: DecidedPage): TemplateResult {
+function actions(page: DecidedPage): TemplateResult {
+  const { decision, selected, code, trial, ask } = page;
   const hasFiles = code.files.length > 0;
   const simulated = simulatedOptionOf(decision);
   const standIn = html`<span class="note">The simulator has no model of this option, and shows ${simulated ? html`“${prose(simulated.name)}”` : 'its examples'}.</span>`;
   const request = (type: 'create-files' | 'save' | 'simulate') => () => ask({ type, answers: decision.situation });
   return html`<div class="actions">
-    ${hasFiles ? html`<vscode-button @click=${request('create-files')}>Create the files</vscode-button>` : nothing}
+    ${hasFiles ? html`<vscode-button ?secondary=${trial !== undefined} @click=${request('create-files')}>Create the files</vscode-button>` : nothing}
+    ${trialButton(page)}
     <vscode-button ?secondary=${hasFiles} @click=${request('save')}>Save the decision</vscode-button>
     <vscode-button secondary @click=${request('simulate')}>Simulate a partition</vscode-button>
     ${simulated?.option === selected.option ? nothing : standIn}

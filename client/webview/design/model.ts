@@ -4,6 +4,7 @@ import type { Answers } from '../../../design/decide/questions';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import type { Report } from '../../../design/show/report';
 import type { ToExtension } from '../messages';
+import type { Trial } from './trial-state';
 
 /** UI state, such as the open tab or half-typed input. It never affects the decision. */
 export interface ViewState {
@@ -48,4 +49,6 @@ export interface Page {
 /** The page once there is a recommendation. */
 export interface DecidedPage extends Page, Report {
   readonly recommended: Recommendation;
+  /** Set once the selected option's files, with a drill file among them, have been created. */
+  readonly trial: Trial | undefined;
 }

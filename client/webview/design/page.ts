@@ -13,6 +13,7 @@ import type { Page, ViewState } from './model';
 import { nothingFitsView } from './nothing-fits';
 import { questionsView } from './questions';
 import { startView } from './start';
+import { type Trial, trialSubjectOf } from './trial-state';
 
 export function startDesignPage(root: HTMLElement): void {
   const line = connectToExtension((message) => {
@@ -20,6 +21,10 @@ export function startDesignPage(root: HTMLElement): void {
       project = message.project;
       fromProject = situationFromProject(project);
       update(situation, {});
+    }
+    if (message.type === 'trials') {
+      trials = message.trials;
+      show();
     }
     if (message.type === 'answers') {
       isLoading = false;
@@ -47,6 +52,7 @@ export function startDesignPage(root: HTMLElement): void {
   // reread.
   let fromProject: Situation = readSituation(kept.fromProject ?? {}).situation;
   let projectRoot = textOrNothing(kept.root);
+  let trials: readonly Trial[] = [];
   let tabName: string | undefined;
 
   function update(next: Situation, change: ViewState): void {
@@ -110,7 +116,7 @@ export function startDesignPage(root: HTMLElement): void {
     render(
       html`<div class="design">
         <aside aria-label="Questions">${questionsView(page)}</aside>
-        <main class="page">${mainView(page, project, isLoading)}</main>
+        <main class="page">${mainView(page, project, trials, isLoading)}</main>
       </div>`,
       root,
     );
@@ -127,12 +133,15 @@ export function startDesignPage(root: HTMLElement): void {
   for (const answers of otherClasses) line.say({ type: 'open', answers });
 }
 
-function mainView(page: Page, project: SerializedProjectFacts, isLoading: boolean): TemplateResult {
+function mainView(page: Page, project: SerializedProjectFacts, trials: readonly Trial[], isLoading: boolean): TemplateResult {
   const { decision } = page;
   const { recommended } = decision;
   if (!recommended) return startView(page, isLoading);
   const view = isUndecided(decision) ? nothingFitsView : answerView;
-  return view({ ...page, recommended, ...reportOf(decision, { ...project, files: new Map(project.files) }) });
+  const report = reportOf(decision, { ...project, files: new Map(project.files) });
+  const subject = trialSubjectOf(decision, report);
+  const trial = subject && trials.find(({ path, design }) => path === subject.path && design === subject.design);
+  return view({ ...page, recommended, trial, ...report });
 }
 
 function textOrNothing(value: unknown): string | undefined {

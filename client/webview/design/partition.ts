@@ -1,11 +1,9 @@
-/** Draws the selected design under a partition, with whether each side can read and write. */
+/** Draws the selected design under a partition, with whether each side can read and write: as stated, or as a drill measured it. */
 import { html, nothing, svg, type TemplateResult } from 'lit';
 import type { Tone } from '../../../core/picture/look';
-import type { PartitionAccess } from '../../../design/decide/types';
-import { accessText } from '../../../design/evaluate/guarantee';
 import { toneIcon } from '../parts';
 import type { DecidedPage } from './model';
-import { partitionLayoutOf, type Side } from './partition-layout';
+import { measuredLayoutOf, type Operation, partitionLayoutOf, type Side } from './partition-layout';
 
 interface Point {
   readonly x: number;
@@ -18,13 +16,18 @@ const middle = { x: width / 2, y: height / 2 };
 /** A side with more nodes is drawn as a ring of this many, with the real count in the centre. */
 const maxDrawnNodes = 7;
 const defaultNodeCount = 3;
+const operations: readonly Operation[] = ['reads', 'writes'];
 
-export function partitionFigure({ selected, answers, evaluation }: DecidedPage): TemplateResult {
+export function partitionFigure({ selected, answers, evaluation, trial }: DecidedPage): TemplateResult {
   const { guarantee } = selected;
-  const { caption: cut, sides } = partitionLayoutOf(guarantee, answers.nodes ?? defaultNodeCount, evaluation.quorum.voters);
-  const caption = answers.nodes === undefined ? `e.g. ${cut}` : cut;
+  const measured = measuredLayoutOf(guarantee, trial?.run);
+  const { caption: cut, sides } = measured ?? partitionLayoutOf(guarantee, answers.nodes ?? defaultNodeCount, evaluation.quorum.voters);
+  const caption = answers.nodes === undefined && !measured ? `e.g. ${cut}` : cut;
   const { service } = guarantee;
-  const described = sides.flatMap(({ name, access }) => (access ? [`${name}: ${Object.values(accessText(access)).join('. ')}.`] : []));
+  const described = sides.flatMap(({ name, text, stated }) => {
+    const cells = text && operations.map((what) => (stated?.[what] ? `${text[what]} (stated: ${stated[what]})` : text[what]));
+    return cells ? [`${name}: ${cells.join('. ')}.`] : [];
+  });
   const alternative = [`${caption}.`, ...(service === undefined ? [] : [`The data is in ${service}.`]), ...described].join(' ');
   return html`<section class="cut">
     <h2>In a partition <span class="quiet">${caption}</span></h2>
@@ -59,7 +62,7 @@ function drawNodesAndLinks(sides: readonly Side[], service: string | undefined, 
     ${store ? svg`<path class="store" d="M${store.x - 16} ${store.y - 13} v26 a16 6 0 0 0 32 0 v-26 a16 6 0 0 0 -32 0 a16 6 0 0 0 32 0" />` : nothing}
     ${groups.map(
       ({ points, access, nodes, centre }) => svg`
-        ${points.map(({ x, y }) => svg`<circle class="node ${access?.writes ?? ''}" cx=${x} cy=${y} r=${points.length > 4 ? 7 : 10} />`)}
+        ${points.map(({ x, y }) => svg`<circle class="node ${access?.writes.replaceAll(' ', '-') ?? ''}" cx=${x} cy=${y} r=${points.length > 4 ? 7 : 10} />`)}
         ${nodes > maxDrawnNodes ? svg`<text class="total" x=${centre.x} y=${centre.y + 4}>${nodes.toLocaleString('en')}</text>` : nothing}`,
     )}
   `;
@@ -77,17 +80,20 @@ function pointsOnRing(count: number, centre: Point, halfWidth: number): readonly
   });
 }
 
-const toneByAccess: Readonly<Record<PartitionAccess['reads'] | PartitionAccess['writes'], Tone>> = {
+const toneByAccess: Readonly<Record<NonNullable<Side['access']>[Operation], Tone>> = {
   current: 'good',
   accepted: 'good',
   stale: 'caution',
   buffered: 'caution',
   fail: 'bad',
+  'too few calls': 'caution',
 };
 
-function sideView({ name, access }: Side): TemplateResult {
+function sideView({ name, access, text, stated }: Side): TemplateResult {
+  const difference = (what: Operation) =>
+    stated?.[what] ? html`<strong class="stated callout bad">Stated: ${stated[what]}</strong>` : nothing;
   return html`<div class="side">
     <strong>${name}</strong>
-    ${access ? (['reads', 'writes'] as const).map((what) => html`<span>${toneIcon(toneByAccess[access[what]])} ${accessText(access)[what]}</span>`) : nothing}
+    ${access ? operations.map((what) => html`<span>${toneIcon(toneByAccess[access[what]])} ${text?.[what]} ${difference(what)}</span>`) : nothing}
   </div>`;
 }

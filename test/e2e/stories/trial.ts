@@ -1,0 +1,65 @@
+/** Tests *Test it on real nodes*: from the wizard's generated cart to the measured sides in its partition picture. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { cpSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { labEnv } from '../../support/lab';
+import { designPage, previewButton, waitForFileText } from '../design-window';
+import { dialog, labTimeout } from '../testing-view';
+import { folder, story, workbench } from '../window';
+
+const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
+const drillFile = 'test/netsplit/basket.drill.exs';
+
+const step = story('trial', {
+  settings: { 'workbench.colorTheme': 'Dark Modern', 'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } },
+  viewport: { width: 1280, height: 800 },
+  empty: true,
+  prepare: () => void execFileSync('mix', ['new', '.', '--app', 'market', '--sup'], { cwd: folder, env: labEnv }),
+});
+
+const button = (name: string) => designPage().getByRole('button', { name });
+const result = () => designPage().getByRole('region', { name: 'Test on real nodes' });
+
+step('the test is offered once the files exist, asks for consent, and says that dependencies are missing', async () => {
+  await workbench.open('market.ex');
+  await workbench.status.waitFor();
+  await workbench.run('Netsplit: CAP Design Wizard');
+  await workbench.pick('Shopping cart');
+  await designPage().locator('.verdict').waitFor();
+  await designPage().getByRole('textbox', { name: 'What do you call it?' }).fill('basket');
+  await designPage().getByRole('radio', { name: 'CRDT with delta_crdt' }).click();
+  assert.equal(await button('Test it on real nodes').count(), 0);
+  await button('Create the files').click();
+  await previewButton('Apply').click();
+  await workbench.messages().getByRole('button', { name: 'Test It on Real Nodes' }).click();
+  await dialog().getByText('MIX_ENV=dev').waitFor();
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await result().getByText('The test could not run').waitFor(labTimeout);
+  assert.match(await result().innerText(), /mix deps\.get|Hex/);
+  await workbench.picture('trial-unfetched');
+});
+
+step('a test can be cancelled, and the next one draws the measured sides', async () => {
+  cpSync('test/e2e/mix/delta_crdt', path.join(folder, 'vendor/delta_crdt'), { recursive: true });
+  const mix = await waitForFileText('mix.exs', '{:delta_crdt, ');
+  writeFileSync(path.join(folder, 'mix.exs'), mix.replace(/\{:delta_crdt, "[^"]+"\}/, '{:delta_crdt, path: "vendor/delta_crdt"}'));
+  // The file's other drills take minutes, and the library suite runs them.
+  const drills = await waitForFileText(drillFile, 'consistency(');
+  const measuring = drills.replace(/^drill [\s\S]*?^end\n/gm, (drill) => (drill.includes('consistency(') ? drill : ''));
+  writeFileSync(path.join(folder, drillFile), measuring);
+
+  await button('Test it on real nodes').click();
+  await button('Cancel the test').click();
+  await result().getByText('The test was cancelled.').waitFor(labTimeout);
+  await button('Test it on real nodes').click();
+  await button('Cancel the test').waitFor();
+  await button('Test it on real nodes').waitFor(labTimeout);
+  await workbench.picture('trial-measured');
+  assert.match(await result().innerText(), /both sides did what the design states[\s\S]*Passed:[\s\S]*behaved as AP/);
+  await designPage()
+    .getByRole('img', { name: /^measured, cut 2 \| 1\..* Minority \(\w\): Reads were stale\. Writes succeeded\.$/ })
+    .waitFor();
+  await result().getByRole('button', { name: 'eventually consistent' }).click();
+  await workbench.page.getByRole('tab', { name: /^Drill/ }).waitFor();
+});
