@@ -46,12 +46,16 @@ test('the test is offered only for the option that was created, and a run withou
   for (const name of ['Cancel the test', passed.name, 'Show output']) await button(page, name).click();
   await page.asked('show-output');
   const text = 'test/netsplit/prices.drill.exs';
-  assert.deepEqual(page.said.filter(isToExtension).slice(-4), [
-    { type: 'start-trial', text },
-    { type: 'cancel-trial', text },
-    { type: 'show-drill', text: passed.item },
-    { type: 'show-output' },
-  ]);
+  assert.deepEqual(
+    page.said.filter((message) => isToExtension(message) && message.type !== 'name'),
+    [
+      { type: 'ready' },
+      { type: 'start-trial', text },
+      { type: 'cancel-trial', text },
+      { type: 'show-drill', text: passed.item },
+      { type: 'show-output' },
+    ],
+  );
   for (const [run, expected] of [
     [{ ...ended(), state: 'cancelling' }, 'Cancelling…'],
     [{ ...ended(), state: 'cancelled' }, 'The test was cancelled.'],

@@ -36,7 +36,7 @@ step('the test is offered once the files exist, asks for consent, and says that 
   await dialog().getByText('MIX_ENV=dev').waitFor();
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   await result().getByText('The test could not run').waitFor(labTimeout);
-  assert.match(await result().innerText(), /mix deps\.get|Hex/);
+  assert.match(await result().innerText(), /mix deps\.get/);
   await workbench.picture('trial-unfetched');
 });
 
