@@ -36,7 +36,7 @@ step('the test is offered once the files exist, asks for consent, and says that 
   await dialog().getByText('MIX_ENV=dev').waitFor();
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   await result().getByText('The test could not run').waitFor(labTimeout);
-  assert.match(await result().innerText(), /mix deps\.get/);
+  assert.match((await result().textContent()) ?? '', /mix deps\.get/);
   await workbench.picture('trial-unfetched');
 });
 
@@ -56,7 +56,7 @@ step('a test can be cancelled, and the next one draws the measured sides', async
   await button('Cancel the test').waitFor();
   await button('Test it on real nodes').waitFor(labTimeout);
   await workbench.picture('trial-measured');
-  assert.match(await result().innerText(), /both sides did what the design states[\s\S]*Passed:[\s\S]*behaved as AP/);
+  assert.match((await result().textContent()) ?? '', /both sides did what the design states[\s\S]*Passed:[\s\S]*behaved as AP/);
   await designPage()
     .getByRole('img', { name: /^measured, cut 2 \| 1\..* Minority \(\w\): Reads were stale\. Writes succeeded\.$/ })
     .waitFor();
