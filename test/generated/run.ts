@@ -6,9 +6,10 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { outcomeOf } from '../cli/netsplit';
 import { beamEnv } from '../elixir/beam';
-import { labEnv } from '../support/lab';
+import { labEnv, temporaryDirectory } from '../support/lab';
 import { startDrill } from '../support/lab-cli';
 import type { Case } from './cases';
+import { checkClaims, type DrillReport } from './claims';
 import { applyEdit, createProject } from './project';
 import { startServers } from './servers';
 
@@ -41,22 +42,25 @@ export async function runCase(t: TestContext, one: Case, libraries: NodeJS.Proce
     assert.match(stdout, expected, stdout + stderr);
   }
 
-  async function runDrills(some: readonly Check[], expected: RegExp): Promise<void> {
-    const { stdout, stderr } = await startDrill(root, ['--no-progress', ...some.map(({ place }) => place)], env).ended;
+  async function runDrills(some: readonly Check[], expected: RegExp): Promise<readonly DrillReport[]> {
+    const report = path.join(temporaryDirectory(), 'report.json');
+    const args = ['--no-progress', '--output-file', `json:${report}`, ...some.map(({ place }) => place)];
+    const { stdout, stderr } = await startDrill(root, args, env).ended;
     assert.match(stdout, expected, stdout + stderr);
+    return JSON.parse(readFileSync(report, 'utf8')).drills;
   }
 
   const [tests, drills] = [checks.filter(({ isDrill }) => !isDrill), checks.filter(({ isDrill }) => isDrill)];
   if (mutants !== 'only' && tests.length > 0) await runTests(tests, /^[1-9]\d* tests?, 0 failures(?!.*invalid)/m);
-  if (mutants !== 'only' && drills.length > 0) await runDrills(drills, /^(?:The drill|All \d+ drills) passed/m);
+  if (mutants !== 'only' && drills.length > 0) checkClaims(t, one, await runDrills(drills, /^(?:The drill|All \d+ drills) passed/m));
   for (const mutant of one.mutants ?? []) {
     const check = all.find(({ name }) => name === mutant.fails);
     assert.ok(check, `No test or drill is called "${mutant.fails}".`);
     const undo = applyEdit(root, mutant);
     if (mutants !== 'none' && checks.includes(check))
-      await t.test(`${t.name}: "${check.name}" fails without ${JSON.stringify(mutant.find)}`, () =>
-        check.isDrill ? runDrills([check], /^The drill failed/m) : runTests([check], /^\d+ tests?, [1-9]\d* failure/m),
-      );
+      await t.test(`${t.name}: "${check.name}" fails without ${JSON.stringify(mutant.find)}`, async () => {
+        await (check.isDrill ? runDrills([check], /^The drill failed/m) : runTests([check], /^\d+ tests?, [1-9]\d* failure/m));
+      });
     undo();
   }
 }

@@ -7,7 +7,7 @@ import { changesFor, conflictIn } from '../../design/code/changes';
 import { codeForOption } from '../../design/code/code';
 import { drillPath } from '../../design/code/drill/recipes';
 import { recipes } from '../../design/code/recipes';
-import { decide } from '../../design/decide/decide';
+import { decide, selectedOptionOf } from '../../design/decide/decide';
 import type { OptionId } from '../../design/decide/ids';
 import { documentMarkdown } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
@@ -58,6 +58,14 @@ test('each generated drill file parses, has a check and a "Not promised" note, a
         `${name}: ${call.module}.${call.name}/${length}`,
       );
     }
+  }
+});
+
+test('the drill of each key-value store checks the consistency level that the wizard states', () => {
+  for (const option of ['ra', 'raft-groups', 'khepri', 'mnesia', 'delta-crdt'] as const) {
+    const stated = selectedOptionOf(decide({ kind: 'state', option }))?.guarantee.consistency;
+    const text = codeForOption(option, 'state', 'Seat holds', shop).files.find((file) => file.path === path)?.text ?? '';
+    assert.equal(/^ {2}consistency\(:(\w+)\)$/m.exec(text)?.[1], stated === 'linearizable' ? stated : 'eventual', option);
   }
 });
 

@@ -1,0 +1,3 @@
+import Config
+
+config :ra, data_dir: ~c"ra"
