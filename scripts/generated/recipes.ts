@@ -56,6 +56,21 @@ nothing across nodes, or for discovery and Partisan, which a drill cannot test.
 
 Drill the code for \`:ra\`, Khepri and Mnesia in \`dev\` or \`test\`, where it reads its members from \`NETSPLIT_NODES\`. In other environments, a node
 boots only if \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\` is an absolute path.
+
+### Test it on real nodes
+
+After you apply *Create the files*, the wizard offers *Test it on real nodes* for code that has a drill file. Run
+\`mix deps.get\` first. The button runs the whole file, which takes a few minutes. It uses the Testing view's
+confirmation and settings, so it needs a trusted workspace and cannot run in a browser.
+
+The page lists each drill's result; click its name for the timeline. If a drill has \`put\` and \`get\`, the partition
+picture shows what each side of the cut did:
+
+- A cell that contradicts the design also shows what was stated. Current reads do not contradict "may be stale".
+- A cell with too few calls says so, and is not compared.
+- Without a measured cut, the picture keeps showing what the design states.
+
+The result stays until the next test or a reload of the window. Test again after you edit the code.
 `;
 }
 

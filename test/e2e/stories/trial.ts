@@ -3,19 +3,22 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { labEnv } from '../../support/lab';
+import { labEnv, writeProject } from '../../support/lab';
 import { designPage, previewButton, waitForFileText } from '../design-window';
 import { dialog, labTimeout } from '../testing-view';
-import { folder, story, workbench } from '../window';
+import { folder, setFolderSettings, story, workbench } from '../window';
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 const drillFile = 'test/netsplit/basket.drill.exs';
 
 const step = story('trial', {
-  settings: { 'workbench.colorTheme': 'Dark Modern', 'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } },
+  settings: { 'workbench.colorTheme': 'Dark Modern' },
   viewport: { width: 1280, height: 800 },
   empty: true,
-  prepare: () => void execFileSync('mix', ['new', '.', '--app', 'market', '--sup'], { cwd: folder, env: labEnv }),
+  prepare() {
+    execFileSync('mix', ['new', '.', '--app', 'market', '--sup'], { cwd: folder, env: labEnv });
+    writeProject({ '.vscode/settings.json': '{}' }, folder);
+  },
 });
 
 const button = (name: string) => designPage().getByRole('button', { name });
@@ -23,6 +26,7 @@ const result = () => designPage().getByRole('region', { name: 'Test on real node
 
 step('the test is offered once the files exist, asks for consent, and says that dependencies are missing', async () => {
   await workbench.open('market.ex');
+  await setFolderSettings('with the settings for a trial', { 'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } });
   await workbench.status.waitFor();
   await workbench.run('Netsplit: CAP Design Wizard');
   await workbench.pick('Shopping cart');
