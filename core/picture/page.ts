@@ -100,7 +100,7 @@ function measurementView({ headline, sides, conclusion }: Measurement): string {
     return `<tr>${cells.map((cell) => `<${tag}>${escapeXml(cell)}</${tag}>`).join('')}</tr>`;
   });
   const table = head ? `<table><thead>${head}</thead><tbody>${rows.join('')}</tbody></table>` : '';
-  return `<section><p>${escapeXml(headline)}</p>${table}<p>${escapeXml(conclusion)}</p></section>`;
+  return `<section><p>${escapeXml(headline)} ${escapeXml(conclusion)}</p>${table}</section>`;
 }
 
 /** Picks the scenario whose timeline is shown at the top when the drill passed. */

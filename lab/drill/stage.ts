@@ -251,6 +251,8 @@ export class Stage {
     if (clients) await this.#compareKeys(clients);
     await this.#judge();
     clients?.resume();
+    // The next fault should meet fresh writes, and calls in flight.
+    if (clients && !isWriting) await this.hold(400);
     // Make the `change` calls only after the verdict, since they could recreate lost state. The control skips them here, so that it shows
     // which state changes by itself.
     if (traffic && !this.options.isControl && !this.isDamaged) {

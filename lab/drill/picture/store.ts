@@ -4,7 +4,7 @@ import { storeCallsOf } from '../../oracles/drill/consistency/calls';
 import { violationsIn } from '../../oracles/drill/consistency/linearizable';
 import { type Change, recordChange } from './spans';
 
-/** A stale read colours the row for this long, and a longer pause between reads leaves a gap. */
+/** Stale reads this close are drawn as one span, and a longer pause between reads leaves a gap. */
 const blurMs = 1500;
 
 export function readChangesByNode(timeline: Timeline): ReadonlyMap<Label, readonly Change[]> {
@@ -13,11 +13,13 @@ export function readChangesByNode(timeline: Timeline): ReadonlyMap<Label, readon
   const changesOn = (node: Label): readonly Change[] => {
     const reads = calls.filter((call) => call.kind === 'get' && call.node === node && call.until < Infinity);
     const changes: Change[] = [];
-    let staleAt = -Infinity;
+    const staleTimes = reads.flatMap((read) => (stale.has(read) ? read.since : []));
+    let passed = 0;
     for (const [index, read] of reads.entries()) {
       const { since, until, isOk } = read;
-      if (stale.has(read)) staleAt = since;
-      const label = isOk ? (since - staleAt < blurMs ? 'stale' : 'current') : 'fail';
+      if (stale.has(read)) passed++;
+      const isStale = stale.has(read) || (staleTimes[passed] ?? Infinity) - (staleTimes[passed - 1] ?? -Infinity) < blurMs;
+      const label = isOk ? (isStale ? 'stale' : 'current') : 'fail';
       recordChange(changes, since, { kind: ({ stale: 'wrong', current: 'acknowledged', fail: 'indeterminate' } as const)[label], label });
       if ((reads[index + 1]?.since ?? Infinity) - until > blurMs) recordChange(changes, until, undefined);
     }
