@@ -184,7 +184,7 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
   }),
   'store-call': object({ at: time, id: safeInteger, node: string, key: safeInteger, value: optional(number) }),
   'store-reply': object({ at: time, id: safeInteger, value: optional(number), failure: optional(string) }),
-  'store-compared': object({ at: time, since: time, reads: array(safeInteger) }),
+  'store-compared': object({ at: time, since: time, reads: array(safeInteger), writesFail: optional(boolean) }),
   judged: object({ at: time, since: time, settled: boolean }),
 });
 

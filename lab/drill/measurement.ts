@@ -40,7 +40,7 @@ export function measurementOf(history: DrillHistory, status: DrillStatus, failur
 
   const tables = history.clusters.flatMap(measureCuts).map(({ sides }) => sides);
   const gaps = (table: Table) => countCells(table, 'too few calls');
-  const [sides = []] = [...tables].sort((a, b) => gaps(a) - gaps(b) || countCells(b, 'stale') - countCells(a, 'stale'));
+  const [sides = []] = [...tables].sort((a, b) => countCells(b, 'stale') - countCells(a, 'stale') || gaps(a) - gaps(b));
   const complete = tables.filter((table) => gaps(table) === 0);
   const always = (holds: (table: Table) => boolean) => complete.length > 0 && complete.every(holds);
   const isAvailable = agreed && always((table) => countCells(table, 'fail') === 0);

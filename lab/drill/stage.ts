@@ -280,8 +280,8 @@ export class Stage {
     await this.hold(1000);
     await this.until(() => clients.isWorking(since), this.takeoverMs);
     if (!clients.isWhole) return;
-    await this.until(() => this.watch.isConnected, this.history.settle.ms);
-    if (!(await clients.compare(this.history.settle.ms))) this.abandon();
+    await this.until(() => this.watch.isConnected && clients.isWorking(since), this.history.settle.ms);
+    if (!(await clients.compare(since, this.history.settle.ms))) this.abandon();
   }
 
   async #startClients(clients: StoreClients): Promise<void> {

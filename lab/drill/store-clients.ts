@@ -80,7 +80,7 @@ export class StoreClients {
   }
 
   /** Pauses the clients, and reads each key on each node until they agree or `limitMs` has passed. Returns whether they agreed. */
-  async compare(limitMs: number): Promise<boolean> {
+  async compare(wholeSince: number, limitMs: number): Promise<boolean> {
     const { cluster, timeline } = this;
     this.#isPaused = true;
     await cluster.race(Promise.all(this.#pending));
@@ -91,7 +91,7 @@ export class StoreClients {
       const reads = await cluster.race(Promise.all(calls));
       const hasAgreed = !disagreementIn(timeline, reads);
       if (hasAgreed || isLast) {
-        cluster.record({ type: 'store-compared', since, reads });
+        cluster.record({ type: 'store-compared', since, reads, ...(!this.isWorking(wholeSince) && { writesFail: true }) });
         return hasAgreed;
       }
       await cluster.sleep(2 * this.options.intervalMs);

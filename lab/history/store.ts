@@ -14,4 +14,4 @@ export type StoreEvent =
   | { readonly type: 'store-call'; readonly id: number; readonly node: string; readonly key: number; readonly value?: number }
   | ({ readonly type: 'store-reply'; readonly id: number } & StoreOutcome)
   /** The end of a wait, without writes, for the nodes to agree. `reads` has the ids of the last `get` of each key on each node. */
-  | { readonly type: 'store-compared'; readonly since: number; readonly reads: readonly number[] };
+  | { readonly type: 'store-compared'; readonly since: number; readonly reads: readonly number[]; readonly writesFail?: boolean };

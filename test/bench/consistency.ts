@@ -8,7 +8,7 @@ import { timedNetsplit } from './timed';
 
 const limits = { ratio: 1.3, megabytes: 300, growth: 15 };
 
-/** The least CPU time of ten runs, in milliseconds, on overlapping calls of which some reads are stale. */
+/** The least time of ten runs, in milliseconds, on overlapping calls of which some reads are stale. */
 function checkingTime(count: number): number {
   const script = new StoreScript();
   for (let value = 1; value <= count / 2; value++) {
@@ -19,10 +19,9 @@ function checkingTime(count: number): number {
   const calls = storeCallsOf({ repetition: 1, events: script.events });
   const times = Array.from({ length: 10 }, () => {
     // Both sizes check as many calls in all, so that both pay for collecting their garbage.
-    const [before, rounds] = [process.cpuUsage(), 200_000 / count];
+    const [before, rounds] = [performance.now(), 200_000 / count];
     for (let round = 0; round < rounds; round++) assert.equal(violationsIn(calls).length, count / 200);
-    const { user, system } = process.cpuUsage(before);
-    return (user + system) / 1000 / rounds;
+    return (performance.now() - before) / rounds;
   });
   return Math.min(...times);
 }
@@ -32,11 +31,10 @@ const store = `defmodule Store do
   def start(_type, _args), do: GenServer.start_link(Store, %{}, name: Store)
   def put(key, value), do: GenServer.abcast(Store, %{key => value})
   def all, do: GenServer.call(Store, :all)
-  def init(data), do: {:net_kernel.monitor_nodes(true), data}
+  def init(data), do: {elem(:timer.send_interval(300, :sync), 0), data}
   def handle_call(:all, _from, data), do: {:reply, data, data}
   def handle_cast(more, data), do: {:noreply, Map.merge(data, more, fn _key, a, b -> max(a, b) end)}
-  def handle_info({:nodeup, node}, data), do: {:noreply, tap(data, &GenServer.cast({Store, node}, &1))}
-  def handle_info(_other, data), do: {:noreply, data}
+  def handle_info(:sync, data), do: {:noreply, tap(data, &GenServer.abcast(Store, &1))}
 end
 `;
 

@@ -135,3 +135,11 @@ test('only the variable `key` gives a drill several keys', () => {
   for (const text of ['get(key)', 'get("k#{key}")', 'get(key: key)']) assert.ok(usesKey({ text }), text);
   for (const text of ['get(:key)', 'get("key")', 'get(key: 1)', 'get(row.key)', 'get_key()']) assert.ok(!usesKey({ text }), text);
 });
+
+test('nodes that agree only because their writes never recover are no pass', () => {
+  const history = storeHistory('linearizable', (script) => {
+    script.heal(1, 1, 1);
+    Object.assign(script.events.at(-1)!, { writesFail: true });
+  });
+  assert.equal(judge(history).status, 'inconclusive');
+});

@@ -18,15 +18,23 @@ export interface Violation {
 interface Version {
   readonly put: StoreCall | undefined;
   settledAt: number;
-  settledBy?: StoreCall;
+  settledBy: StoreCall | undefined;
   /** The call with this value that started last, leaving out violations. */
-  latest?: StoreCall;
+  latest: StoreCall | undefined;
   /** The first acknowledged `put` that started after this value had settled. */
-  replacedBy?: StoreCall;
+  replacedBy: StoreCall | undefined;
 }
 
+const newVersion = (put: StoreCall | undefined, settledAt: number): Version => ({
+  put,
+  settledAt,
+  settledBy: undefined,
+  latest: undefined,
+  replacedBy: undefined,
+});
+
 class Register {
-  readonly #nil: Version = { put: undefined, settledAt: -1 };
+  readonly #nil: Version = newVersion(undefined, -1);
   readonly #versions = new Map<number | undefined, Version>([[undefined, this.#nil]]);
   /** In the order in which they settled. The first `#replaced` have a `replacedBy`. */
   readonly #settled: Version[] = [this.#nil];
@@ -35,7 +43,7 @@ class Register {
   #newest: readonly Version[] = [];
 
   add(put: StoreCall): void {
-    this.#versions.set(put.value, { put, settledAt: Infinity });
+    this.#versions.set(put.value, newVersion(put, Infinity));
   }
 
   start(call: StoreCall): Violation | undefined {

@@ -39,13 +39,9 @@ function describe(violation: Violation): string {
 export function violationProblems(history: DrillHistory, timeline: Timeline): readonly TimedProblem[] {
   if (history.drill.consistency !== 'linearizable') return [];
   const weightOf = (violation: Violation) => (violation.kind === 'stale' ? lagOf(violation) : -1);
-  const firstSeenIn = new Map<string, ScenarioName>();
   const found = new Map<ScenarioName, { readonly worst: Violation; readonly count: number }>();
   for (const violation of violationsIn(storeCallsOf(timeline))) {
-    const { key, value, scenario } = violation.read;
-    // After a lost write, the scenarios that follow read the same old value through no fault of their own.
-    if ((firstSeenIn.get(`${key} ${value}`) ?? scenario) !== scenario) continue;
-    firstSeenIn.set(`${key} ${value}`, scenario);
+    const { scenario } = violation.read;
     const { worst = violation, count = 0 } = found.get(scenario) ?? {};
     found.set(scenario, { worst: weightOf(violation) > weightOf(worst) ? violation : worst, count: count + 1 });
   }
@@ -59,7 +55,10 @@ export function violationProblems(history: DrillHistory, timeline: Timeline): re
       nodes: [worst.read.node],
       since: (worst.newer?.until ?? worst.read.since) - 1,
       steps,
-      details: [`${count === 1 ? 'One read contradicts' : `${count} reads contradict`} earlier calls in this scenario.`],
+      details: [
+        `${count === 1 ? 'One read contradicts' : `${count} reads contradict`} earlier calls in this scenario.`,
+        ...(worst.kind === 'unwritten' ? ['If the clusters of this drill share a store outside their nodes, use --serial.'] : []),
+      ],
     };
     return { problem, scenario, at: Math.max(...steps.map(({ at }) => at)) };
   });
@@ -68,7 +67,8 @@ export function violationProblems(history: DrillHistory, timeline: Timeline): re
 export function comparisonProblem(history: DrillHistory, timeline: Timeline, event: EventOf<'store-compared'>): Problem | undefined {
   const { kind, reads = [] } = disagreementIn(timeline, event.reads) ?? {};
   const [first] = reads;
-  if (!first) return undefined;
+  if (!first)
+    return event.writesFail ? doubt('No `put` succeeded once the cluster was whole again, so its recovery was not checked.') : undefined;
   const nodes = [...new Set(reads.map(({ node }) => node))].sort();
   if (kind === 'unreadable')
     return doubt(
