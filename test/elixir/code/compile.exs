@@ -10,6 +10,9 @@ System.put_env("NODE_NUMBER", "1")
 System.put_env("NODE_IP", "127.0.0.1")
 for name <- ~w(CERTFILE KEYFILE CACERTFILE), do: System.put_env("CLUSTER_#{name}", "node.pem")
 System.put_env("NETSPLIT_NODES", "a@127.0.0.1,b@127.0.0.1")
+System.put_env("CLUSTER_NODES", "a@127.0.0.1,b@127.0.0.1")
+# Some topologies apply only to a node with a name.
+{:ok, _pid} = :net_kernel.start(:"my_app@127.0.0.1", %{dist_listen: false})
 {settings, modules} = Enum.split_with(files, &(&1 =~ "/config/"))
 
 for file <- settings,
