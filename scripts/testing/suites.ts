@@ -53,6 +53,9 @@ export const longFiles: readonly string[] = [
   'test/unit/edits.test.ts',
   'test/cli/changes.test.ts',
   'test/unit/decide-fitness.test.ts',
+  'test/unit/code-project.test.ts',
+  'test/cli/deployment.test.ts',
+  'test/unit/snippet-needs.test.ts',
   'test/cli/jobs.test.ts',
   'test/cli/memory-limit.test.ts',
 ];
