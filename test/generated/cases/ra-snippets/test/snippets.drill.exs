@@ -70,10 +70,12 @@ def read(name, query, key) do
   with {:ok, {_index, value}, _leader} <- result, do: value
 end
 
-# A call to the silent member leaves a process that is suspended on the full link.
+# A call to the silent member leaves a process that is suspended on the full link. The leader's
+# heartbeats can leave one too, which has the group leader of `:ra`.
 def read_leaves_no_sender? do
   before = Process.list()
+  blocked = [status: :suspended, group_leader: Process.group_leader()]
 
   Raft.get(:key) == {:ok, 2} and
-    Enum.all?(Process.list() -- before, &(Process.info(&1, :status) != {:status, :suspended}))
+    Enum.all?(Process.list() -- before, &(Process.info(&1, [:status, :group_leader]) != blocked))
 end
