@@ -20,6 +20,8 @@ export interface StoryOptions {
   readonly viewport: ViewportSize;
   /** Start with an empty folder instead of a copy of `examples/inventory`. */
   readonly empty?: true;
+  /** Starts VS Code again. It can keep a closed document of an earlier story, and then refuses to save over the replaced file. */
+  readonly newWindow?: true;
   /** Changes the folder before the first step. */
   prepare?(): void | Promise<void>;
 }
@@ -69,7 +71,7 @@ export function story(title: string, options: StoryOptions): Step {
     void test(`${title}: ${name}`, async () => {
       if (stuck !== undefined) throw new Error(`This goes on from “${stuck}”, which failed.`);
       try {
-        begun ??= isUsable ? reuse(options) : open(options);
+        begun ??= isUsable && !options.newWindow ? reuse(options) : open(options);
         await begun;
         await run();
       } catch (error) {

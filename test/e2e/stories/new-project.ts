@@ -94,6 +94,7 @@ function stories(): void {
     settings: { 'workbench.colorTheme': 'Light Modern' },
     viewport: { width: 1280, height: 800 },
     empty: true,
+    newWindow: true,
     prepare() {
       execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder, env });
     },
