@@ -12,6 +12,7 @@ import {
   SnippetString,
   SnippetTextEdit,
   type TextDocument,
+  TextEdit,
   window,
   workspace,
 } from 'vscode';
@@ -26,11 +27,14 @@ import {
   SnippetTextEdit as SentSnippet,
   TextDocumentEdit,
 } from 'vscode-languageclient';
+import { applyEdits } from '../../core/text/positions';
 import { type BaselineParams, caveatCommand, explainCommand } from '../../core/workspace/protocol';
 import { investigateActions } from './chat/investigate';
 import { ruleOf } from './chat/subjects';
 import type { ConfirmedFinding, ConfirmedFindingFilter } from './confirmed';
-import { previewEdit } from './refactor-preview';
+import { isDisabling, lightBulbEntries } from './light-bulb';
+import type { FileChange } from './preview/changes';
+import { showPreview } from './preview/preview';
 
 export const createCodeActionMiddleware =
   (clientOf: () => BaseLanguageClient, confirmed: ConfirmedFindingFilter): NonNullable<Middleware['provideCodeActions']> =>
@@ -59,22 +63,27 @@ export const createCodeActionMiddleware =
       return actions.filter((action) => isFixOf(rule, action));
     };
     const wantsFixes = context.only?.contains(EditorKind.QuickFix) ?? true;
-    const [own, ...behind] = await Promise.all([
-      ask(document, range, convert.asCodeActionContextSync(context)),
-      ...(wantsFixes ? confirmed.behind(document.uri, range) : []).map(fixesOf),
-    ]);
+    const hidden = wantsFixes ? confirmed.behind(document.uri, range) : [];
+    const [own, ...behind] = await Promise.all([ask(document, range, convert.asCodeActionContextSync(context)), ...hidden.map(fixesOf)]);
     const keyOf = ({ title, edit }: SentAction) => JSON.stringify([title, edit]);
     const more = new Map(behind.flat().map((action) => [keyOf(action), action]));
     for (const action of more.size > 0 ? own : []) more.delete(keyOf(action));
-    const actions = await Promise.all([...more.values(), ...own].map((action) => asCodeAction(client, action)));
     const hasFix = (diagnostic: Diagnostic): boolean =>
       (diagnostic.source === 'netsplit race' ? behind.flat() : own.filter((action) => isFixForDiagnostic(diagnostic, action))).some(
         isCompleteEdit,
       );
     const unfixed = wantsFixes ? context.diagnostics.filter((diagnostic) => !hasFix(diagnostic)) : [];
-    const firstDisabling = actions.findIndex(({ title }) => title.startsWith('Disable '));
-    actions.splice(firstDisabling < 0 ? actions.length : firstDisabling, 0, ...investigateActions(document.uri, unfixed));
-    return actions;
+    const investigating = investigateActions(document.uri, unfixed).map(({ title, command, diagnostics = [] }) => ({
+      title,
+      kind: CodeActionKind.QuickFix,
+      diagnostics: diagnostics.map((each) => convert.asDiagnostic(each)),
+      ...(command && { command }),
+    }));
+    const entries = lightBulbEntries(
+      [...more.values(), ...own, ...investigating],
+      ({ source, code }) => source === 'netsplit race' || hidden.some(({ rule }) => rule === code),
+    );
+    return Promise.all(entries.map((action) => asCodeAction(client, action)));
   };
 
 const isFixForDiagnostic = (diagnostic: Diagnostic, action: SentAction): boolean =>
@@ -85,33 +94,57 @@ const isCompleteEdit = ({ title }: SentAction): boolean => !title.includes('(fil
 
 export const isAction = (sent: SentAction | Command): sent is SentAction => !Command.is(sent);
 
-export const isFixOf = (rule: string, { title, edit, diagnostics = [] }: SentAction): boolean =>
-  edit !== undefined && !title.startsWith('Disable ') && diagnostics.some(({ code }) => code === rule);
+export const isFixOf = (rule: string, action: SentAction): boolean =>
+  action.edit !== undefined && !isDisabling(action) && (action.diagnostics ?? []).some(({ code }) => code === rule);
+
+export const caveatOf = ({ command }: SentAction): string | undefined =>
+  command?.command === caveatCommand ? command.arguments?.[0] : undefined;
 
 const previewCommand = '_netsplit.previewEdit';
 
-/**
- * Converts a code action. One that needs a preview becomes a command: otherwise VS Code would show its caveat only after applying it, and
- * would save its files.
- */
+/** Converts a code action. One that needs confirmation becomes a command that opens the preview. */
 export function asCodeAction(client: BaseLanguageClient, sent: SentAction): Promise<CodeAction> {
   const { edit, ...rest } = sent;
   if (!edit?.changeAnnotations) return convertActionWithEdit(client, sent);
   return client.protocol2CodeConverter.asCodeAction({ ...rest, command: Command.create(sent.title, previewCommand, sent) });
 }
 
-export function registerPreview(client: BaseLanguageClient): Disposable {
+export function registerActionPreview(client: BaseLanguageClient): Disposable {
   return commands.registerCommand(previewCommand, async (sent: SentAction) => {
-    const documentChanges = sent.edit?.documentChanges ?? [];
-    const files = documentChanges.filter(TextDocumentEdit.is);
-    const first = files.find(hasSnippets) ?? files[0];
-    const { edit, command } = await convertActionWithEdit(client, { ...sent, edit: { documentChanges } });
-    if (!edit || !first || !client.validateWorkspaceEdit({ documentChanges }))
+    const documentChanges = (sent.edit?.documentChanges ?? []).filter(TextDocumentEdit.is);
+    const files = await Promise.all(documentChanges.map((change) => fileChangeOf(client, change)));
+    if (!client.validateWorkspaceEdit({ documentChanges }))
       return void window.showErrorMessage('The fix was not applied: the file has changed.');
-    if (command) await commands.executeCommand(command.command);
-    await previewEdit(sent.title, edit, client.protocol2CodeConverter.asUri(first.textDocument.uri), snippetEditsOf(client, first));
+    const rank = ({ uri, edits }: FileChange) =>
+      edits?.[0] instanceof SnippetTextEdit ? 0 : `${uri}` === `${window.activeTextEditor?.document.uri}` ? 1 : 2;
+    const caveat = caveatOf(sent);
+    await showPreview({
+      title: sent.title,
+      caveats: caveat ? [caveat] : [],
+      files: files.sort((a, b) => rank(a) - rank(b)),
+      saves: false,
+      name: 'the edit',
+      again: `“${sent.title}”`,
+    });
   });
 }
+
+async function fileChangeOf(client: BaseLanguageClient, change: TextDocumentEdit): Promise<FileChange> {
+  const convert = client.protocol2CodeConverter;
+  const document = await workspace.openTextDocument(convert.asUri(change.textDocument.uri));
+  const plain = change.edits.map(
+    (edit) => new TextEdit(convert.asRange(edit.range), 'snippet' in edit ? insertedText(edit.snippet.value) : edit.newText),
+  );
+  const before = document.getText();
+  const text = applyEdits(
+    before,
+    plain.map(({ range, newText }) => ({ range: { start: document.offsetAt(range.start), end: document.offsetAt(range.end) }, newText })),
+  );
+  return { uri: document.uri, before, text, edits: hasSnippets(change) ? snippetEditsOf(client, change) : plain };
+}
+
+/** Converts a snippet to plain text. Handles only escapes and tab stops, which is all that the server uses. */
+const insertedText = (snippet: string): string => snippet.replace(/\\(.)|\$\{\d+:|\}/g, '$1');
 
 async function convertActionWithEdit(client: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
   const convert = client.protocol2CodeConverter;

@@ -1,6 +1,6 @@
 /** Starts the language server and registers the commands. Shared by the desktop and browser entry points. */
 import { CancellationError, commands, EventEmitter, type ExtensionContext, window } from 'vscode';
-import { type BaseLanguageClient, type LanguageClientOptions, RevealOutputChannelOn } from 'vscode-languageclient';
+import { type BaseLanguageClient, type CodeAction, type LanguageClientOptions, RevealOutputChannelOn } from 'vscode-languageclient';
 import {
   type ConfigureArguments,
   configureCommand,
@@ -17,14 +17,13 @@ import {
 import { writeBaseline } from './baseline';
 import { discardCancelledPulls } from './cancelled-pulls';
 import { registerChat } from './chat/investigate';
-import { createCodeActionMiddleware, registerPreview, showFullCaveat } from './code-actions';
+import { createCodeActionMiddleware, registerActionPreview, showFullCaveat } from './code-actions';
 import { createConfiguration } from './configuration';
 import { configure } from './configure';
 import { createConfirmedFindingFilter } from './confirmed';
 import { createCrashHandler, showServerError } from './crashes';
 import { copyDebugInfo } from './debug-info';
 import { design } from './design/design';
-import { registerProposedChanges } from './design/edits';
 import { investigate } from './design/investigate';
 import { learn } from './design/learn';
 import { simulate } from './design/simulate';
@@ -33,11 +32,13 @@ import { registerDiagnose } from './diagnosis/diagnose';
 import type { StreamFile } from './diagnosis/input';
 import { createDiagnosisPanel } from './diagnosis/panel';
 import { answerFileRequests } from './files';
-import { applyFix, registerFixAll } from './fixes';
+import { applyFix, chooseAction, registerFixAll } from './fixes';
 import type { LabCli } from './lab/cli';
 import { registerLab } from './lab/lab';
 import { configureLanguage } from './language';
+import { chooseActionCommand } from './light-bulb';
 import { explainRule, ruleDocsFolder } from './pages';
+import { registerPreview } from './preview/preview';
 import { registerReview } from './review';
 import { provideSemanticTokens } from './semantic-tokens';
 import { provideSnippets } from './snippets';
@@ -131,10 +132,11 @@ export async function activate(
     commands.registerCommand('netsplit.explainRule', (rule?: unknown, heading?: unknown) => explainRule(context, rule, heading)),
     registerWalkthrough(context, started),
     registerFixAll(started),
-    registerPreview(started),
+    registerActionPreview(started),
+    commands.registerCommand(chooseActionCommand, (...actions: CodeAction[]) => chooseAction(started, actions)),
     commands.registerCommand(fixCommand, (fix: FixArguments) => applyFix(started, fix)),
     commands.registerCommand(configureCommand, (given: ConfigureArguments) => configure(started, given)),
-    registerProposedChanges(),
+    registerPreview(),
     commands.registerCommand('netsplit.writeBaseline', () => writeBaseline(started, labCli)),
     commands.registerCommand('netsplit.createConfig', () => createConfiguration()),
     commands.registerCommand('netsplit.lintWorkspace', () => lintWorkspace(started)),

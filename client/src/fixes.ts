@@ -10,7 +10,7 @@ import {
   Range,
 } from 'vscode-languageclient';
 import type { BaselineParams, FixArguments } from '../../core/workspace/protocol';
-import { asCodeAction, isAction, isFixOf } from './code-actions';
+import { asCodeAction, caveatOf, isAction, isFixOf } from './code-actions';
 
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
 const notRunningMessage = 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
@@ -89,8 +89,13 @@ export async function chooseFix(
     return void window.showInformationMessage(`This file has no fix for ${rule} now. Run the drill again.`);
   const selection = client.protocol2CodeConverter.asRange(finding.range);
   await window.showTextDocument(file, { viewColumn: editor.viewColumn ?? viewColumn, selection });
-  const choices = fixes.map((action) => ({ label: action.title, detail: action.command?.arguments?.[0], action }));
-  const chosen = await window.showQuickPick(choices, { title: `Fix ${rule}`, placeHolder: 'Which edit?', ignoreFocusOut: true });
+  await chooseAction(client, fixes, `Fix ${rule}`);
+}
+
+/** Lists the actions with their caveats, and runs the chosen one. */
+export async function chooseAction(client: BaseLanguageClient, actions: readonly CodeAction[], title = 'Netsplit'): Promise<void> {
+  const choices = actions.map((action) => ({ label: action.title, detail: caveatOf(action) ?? '', action }));
+  const chosen = await window.showQuickPick(choices, { title, placeHolder: 'Choose an action', ignoreFocusOut: true });
   if (chosen && !(await applyCodeAction(client, chosen.action)))
     void window.showErrorMessage('The fix was not applied: the file is read-only or has changed.');
 }
@@ -112,9 +117,9 @@ async function actionsAt(
   return (actions ?? []).filter(isAction);
 }
 
-/** Returns whether the edit was made or previewed. */
+/** Returns false if the action has an edit that was neither made nor previewed. */
 async function applyCodeAction(client: BaseLanguageClient, action: CodeAction): Promise<boolean> {
-  if (!action.edit || !client.validateWorkspaceEdit(action.edit)) return false;
+  if (action.edit && !client.validateWorkspaceEdit(action.edit)) return false;
   const { edit, command } = await asCodeAction(client, action);
   if (edit && !(await workspace.applyEdit(edit))) return false;
   if (command) await commands.executeCommand(command.command, ...(command.arguments ?? []));

@@ -26,12 +26,12 @@ import { changesFor } from '../../design/code/changes';
 import { type SnippetNeeds, snippetNeeds, snippetsInDocument } from '../../design/code/snippet-needs';
 import type { Snippet } from '../../design/code/snippets';
 import { section } from '../../design/show/evaluation';
-import { offerEdits } from './design/edits';
 import { showNextSteps } from './design/next-steps';
 import { showOutcome } from './design/outcome';
 import { hasDecodingErrors, textOf } from './design/project';
 import { pathWithin } from './folders';
 import type { Outcome } from './knowledge-base';
+import { showPreview } from './preview/preview';
 import { mixFolderOf, projectIn } from './snippet-project';
 
 const command = 'netsplit.addSnippetNeeds';
@@ -150,9 +150,13 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
   const steps = [...changes.differing.map(({ path }) => `Kept your version of ${path}.`), ...notes];
   if (edits.length === 0) return { done: true, text: ['Nothing was added.', ...steps].join(' ') };
-  offerEdits({
-    folder,
-    edits,
+  const files = edits.map(({ path, before, text }) => ({ uri: Uri.joinPath(folder, path), before, text }));
+  const isOwn = ({ uri }: { readonly uri: Uri }) => `${uri}` === `${offer.document.uri}`;
+  await showPreview({
+    title: commandFor(offer).title.replace('…', ''),
+    caveats: steps,
+    files: files.sort((a, b) => Number(isOwn(b)) - Number(isOwn(a))),
+    saves: true,
     name: 'what the snippet needs',
     again: `“${commandFor(offer).title}”`,
     async onApplied() {

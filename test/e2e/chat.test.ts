@@ -54,8 +54,18 @@ async function assertNotOffered(file: string): Promise<void> {
   await goToFinding(file);
   await workbench.bulb().click();
   const menu = workbench.page.locator('.action-widget');
-  await menu.getByText('for this line').first().waitFor();
+  await menu
+    .getByText(/Disable .*…/)
+    .first()
+    .waitFor();
   assert.equal(await menu.getByText(title).count(), 0);
+  if (await menu.getByText(/More .*…/).isVisible()) {
+    await workbench.choose('actions…');
+    await workbench.page.getByPlaceholder('Choose an action').waitFor();
+    const list = workbench.page.locator('.quick-input-list .monaco-list-row');
+    await list.first().waitFor();
+    assert.equal(await list.getByText(title).count(), 0);
+  }
   await workbench.page.keyboard.press('Escape');
 }
 

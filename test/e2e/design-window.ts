@@ -5,12 +5,12 @@ import type { FrameLocator, Locator } from 'playwright-core';
 import { folder, workbench } from './window';
 
 export function designPage(): FrameLocator {
-  return workbench.page.frameLocator('iframe.webview').frameLocator('iframe#active-frame');
+  return workbench.page.locator('iframe.webview').first().contentFrame().frameLocator('iframe#active-frame');
 }
 
-/** A button in the title bar of the proposed changes. */
+/** A button of the proposed changes. */
 export function previewButton(name: 'Apply' | 'Discard'): Locator {
-  return workbench.page.locator('.editor-actions').getByRole('button', { name, exact: true });
+  return workbench.preview.locator(`#${name.toLowerCase()}`);
 }
 
 /** Waits until the workspace file contains `text`, and returns its content. */

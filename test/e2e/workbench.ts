@@ -1,5 +1,5 @@
 /** A page object that drives VS Code's window with the keyboard and the mouse. */
-import type { Locator, Page } from 'playwright-core';
+import type { FrameLocator, Locator, Page } from 'playwright-core';
 import { saveScreenshot } from './host/browser';
 
 /** A workbench in which a folder is open. */
@@ -35,12 +35,13 @@ export interface Workbench {
   completions(): Locator;
   /** Picks a code action from the open menu. */
   choose(title: string): Promise<void>;
-  /** Opens the quick fix menu at the caret and picks an action. Retries, because VS Code drops the request on a busy machine. */
+  /** Opens the quick fix menu at the caret and picks an action, also from its lists. Retries, because a busy VS Code drops the request. */
   quickFix(title: string): Promise<void>;
   /** A tab stop in the editor that has the focus. */
   tabStop(): Locator;
-  /** The panel of the refactor preview. */
-  readonly preview: Locator;
+  /** The page of the proposed changes. */
+  readonly preview: FrameLocator;
+  readonly previewTab: Locator;
   endPreview(button: 'Apply' | 'Discard'): Promise<void>;
   /** Saves a screenshot in `out/screenshots`. */
   picture(name: string): Promise<void>;
@@ -109,11 +110,17 @@ export function workbenchOf(page: Page): Workbench {
   const quickFix = (title: string) =>
     withRetries(async (timeout) => {
       await page.keyboard.press('Control+.');
-      await action(title).waitFor({ timeout });
-      await action(title).click({ timeout: 15_000 });
+      const list = page.locator('.action-widget .action', {
+        hasText: / this (line|file|project)$/.test(title) ? /Disable .*…/ : /More .*…/,
+      });
+      await action(title).or(list).first().waitFor({ timeout });
+      if (await action(title).isVisible()) return action(title).click({ timeout: 15_000 });
+      await list.click({ timeout: 15_000 });
+      await rows.filter({ hasText: title }).first().click({ timeout: 15_000 });
     }, dismiss);
 
-  const preview = page.locator('.bulk-edit-panel');
+  const preview = page.locator('iframe.webview').last().contentFrame().frameLocator('iframe#active-frame');
+  const previewTab = page.locator('.tab', { hasText: 'Proposed Changes' });
 
   return {
     page,
@@ -139,10 +146,10 @@ export function workbenchOf(page: Page): Workbench {
     quickFix,
     tabStop: () => page.locator('.monaco-editor.focused .snippet-placeholder').first(),
     preview,
+    previewTab,
     endPreview: async (name) => {
-      await preview.locator('.monaco-list-row').first().waitFor();
-      await preview.getByRole('button', { name }).click();
-      await preview.waitFor({ state: 'hidden' });
+      await preview.locator(`#${name.toLowerCase()}`).click();
+      await previewTab.waitFor({ state: 'hidden' });
     },
     picture: (name) => saveScreenshot(page, name),
   };

@@ -27,7 +27,7 @@ test("the tutorial's quick fix removes the squiggle on the line that it names", 
   const [fix] = await editor.codeActions(uri, squiggle.range);
   assert.ok(fix);
   assert.equal(fix.title, fromTutorial(/choose \*([^*]+)\*/));
-  assert.equal(page.includes('refactor preview'), fix.edit?.changeAnnotations !== undefined);
+  assert.equal(page.includes('Proposed Changes'), fix.edit?.changeAnnotations !== undefined);
   await editor.apply(fix);
   assert.deepEqual(await editor.diagnostics(uri), []);
 });

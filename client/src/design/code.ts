@@ -12,7 +12,7 @@ import { reportOf } from '../../../design/show/report';
 import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-state';
 import { chooseFolder } from '../folders';
 import type { Outcome } from '../knowledge-base';
-import { offerEdits } from './edits';
+import { showPreview } from '../preview/preview';
 import { showNextSteps } from './next-steps';
 import { hasDecodingErrors, mixFolder, projectOf, textOf } from './project';
 
@@ -71,7 +71,7 @@ export async function previewGeneratedFiles(
   const trial = project.files.has('mix.exs') ? trialSubjectOf(decision, { code, selected }) : undefined;
   const finish = async (text: string): Promise<undefined> => {
     if (trial) await offer.add(folder, trial);
-    await window.showTextDocument(uriOf(first.path), { preview: false });
+    if (edits.length === 0) await window.showTextDocument(uriOf(first.path), { preview: false });
     const buttons = [
       { title: 'Show Next Steps', run: () => showNextSteps(steps) },
       ...(trial ? [{ title: 'Test It on Real Nodes', run: () => offer.accept(folder, trial.path) }] : []),
@@ -80,9 +80,11 @@ export async function previewGeneratedFiles(
   };
   if (edits.length === 0) return finish('The files already exist.');
   const amount = `${countWithNoun(created.length, 'new file')}${edited.length > 0 ? ` and changes to ${countWithNoun(edited.length, 'file')}` : ''}`;
-  offerEdits({
-    folder,
-    edits,
+  await showPreview({
+    title: `Create the files for ${code.module}`,
+    caveats: [...(left ? [left.trim()] : []), ...notes],
+    files: edits.map(({ path, before, text }) => ({ uri: uriOf(path), before, text })),
+    saves: true,
     name: 'generated changes',
     again: 'Create the files',
     async onApplied() {

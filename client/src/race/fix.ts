@@ -1,7 +1,6 @@
 /** *Find a fix*: the CLI tries candidates for one finding in a copy of the project, and the proven fix is previewed. */
 import { type Command, commands, Disposable, type ExtensionContext, ProgressLocation, type TestItem, Uri, window } from 'vscode';
 import { type Fix, isShownRace, type ShownRace } from '../../webview/race/messages';
-import { offerEdits } from '../design/edits';
 import type { Invocation, LabCli, Report, ScenarioResult } from '../lab/cli';
 import { canRun, confirmRun } from '../lab/consent';
 import { jobsOf } from '../lab/jobs';
@@ -11,6 +10,7 @@ import { mergeJobAndSettingArguments } from '../lab/settings';
 import type { Squiggles } from '../lab/squiggles';
 import { kindOf } from '../lab/tree';
 import { saveOpenFiles } from '../lab/unsaved-files';
+import { showPreview } from '../preview/preview';
 import { findFixCommand, previewFixCommand, type RacePanel } from './panel';
 
 export const findFixAction: Command = { title: 'Find a fix', command: findFixCommand };
@@ -57,9 +57,12 @@ export function registerFixes(parts: FixDependencies): Disposable {
     // The diffs open in the active group, and must not cover the page.
     await commands.executeCommand('workbench.action.focusFirstEditorGroup');
     const paths = fix.files.map(({ path }) => path).join(', ');
-    offerEdits({
-      folder: Uri.parse(root, true),
-      edits: fix.files.map(({ path, before, after }) => ({ path, before: before ?? undefined, text: after })),
+    const folder = Uri.parse(root, true);
+    await showPreview({
+      title: `Proven fix for ${failure.path}`,
+      caveats: fix.caveats ?? [],
+      files: fix.files.map(({ path, before, after }) => ({ uri: Uri.joinPath(folder, path), before: before ?? undefined, text: after })),
+      saves: true,
       name: 'the fix',
       again: findFixAction.title,
       async onApplied() {

@@ -93,8 +93,8 @@ async function applyQuickFix({ file, at, title }: EditShape): Promise<number> {
   await workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first().waitFor();
   const line = await goTo(shapesProject[file] ?? '', at);
   await workbench.quickFix(title);
-  await workbench.preview.or(unsavedBadge()).filter({ visible: true }).waitFor();
-  if (await workbench.preview.isVisible()) await workbench.endPreview('Apply');
+  await workbench.previewTab.or(unsavedBadge()).filter({ visible: true }).waitFor();
+  if (await workbench.previewTab.isVisible()) await workbench.endPreview('Apply');
   return line;
 }
 
@@ -107,8 +107,6 @@ for (const [name, shape] of Object.entries(shapes)) {
     const expected = await applyWithCli(before, file, await applyQuickFix(shape));
     await untilSaved('shop', expected);
     if (stops.length === 0) {
-      const changed = Object.keys(before).filter((each) => expected[each] !== before[each]);
-      if (!changed.includes(file)) await workbench.open(path.basename(changed[0] ?? ''));
       await workbench.page.keyboard.press('Control+z');
       return untilSaved('shop', before);
     }
@@ -122,10 +120,9 @@ for (const [name, shape] of Object.entries(shapes)) {
   });
 }
 
-step('the caveat of an edit is shown, with or without a preview', async () => {
+step('the caveat of an edit without a preview is shown in full', async () => {
   await workbench.run('Notifications: Show Notifications');
   const messages = workbench.page.locator('.notifications-center .notification-list-item');
-  for (const caveat of ['Its default scope', 'Check all senders']) await messages.filter({ hasText: caveat }).waitFor();
   // A collapsed notification would show only the first line of the caveat.
   await messages.filter({ hasText: 'Its default scope' }).and(workbench.page.locator('.expanded')).waitFor();
   assert.equal(await messages.locator('.codicon-error').count(), 0);

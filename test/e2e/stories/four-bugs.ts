@@ -35,7 +35,7 @@ async function takeFromBulb(file: string, title: RegExp): Promise<void> {
   await entries.filter({ hasText: 'Disable' }).first().waitFor();
   const titles = await entries.allInnerTexts();
   assert.match(titles[0] ?? '', title);
-  assert.match(titles.at(-1) ?? '', /^Disable .* for this project/);
+  assert.match(titles.at(-1) ?? '', /^Disable .*…/);
   await workbench.picture(`bulb in ${file}`);
   await workbench.choose((titles[0] ?? '').trim());
 }
@@ -71,8 +71,7 @@ step('the light bulb of an election opens the wizard for its module, in the proj
 
 step('without a configured cluster size, the election edit leaves a tab stop for it', async () => {
   await takeFromBulb('standby.ex', /^Require a majority, and step down.* \(fill in\)/);
-  await workbench.preview.getByText('standby.ex').click();
-  await workbench.page.locator('.multiDiffEditor .line-insert').first().waitFor();
+  await workbench.preview.locator('ins').first().waitFor();
   await workbench.picture('preview of an election');
   await workbench.endPreview('Apply');
   await workbench.tabStop().waitFor();

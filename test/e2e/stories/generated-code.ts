@@ -55,7 +55,7 @@ step('the edits are shown as diffs, and one click applies and saves them all', a
   await design().getByRole('heading', { level: 1, name: 'Raft' }).click();
   await createFiles();
   await workbench.page.locator('.tab.active', { hasText: 'Proposed Changes' }).waitFor();
-  await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
+  await workbench.preview.locator('ins').first().waitFor();
   await workbench.picture('generated-code-review');
   assert.deepEqual(texts(), before);
   await previewButton('Apply').click();

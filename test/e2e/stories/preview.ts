@@ -1,4 +1,4 @@
-/** Tests the refactor preview of a two-file template edit, and the link from a finding without an edit to its corrected example. */
+/** Tests the preview of a two-file template edit, and the link from a finding without an edit to its corrected example. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -17,32 +17,67 @@ const step = story('preview', {
 
 const squiggle = () => workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first();
 const title = 'Pass the value in the command';
+const changedGame = `# Mine.\n${shapesProject['lib/game.ex']}`;
 const unsaved = () => workbench.page.locator('.tab.dirty');
 
-step('the preview shows the caveat and the changed files, and Discard changes nothing', async () => {
+async function openPreview(): Promise<void> {
   await workbench.open('dice.ex');
   await squiggle().click({ force: true });
   await workbench.quickFix(title);
-  await workbench.preview.getByText('game.ex').waitFor();
-  await workbench.messages().filter({ hasText: 'Check all senders' }).waitFor();
+  await workbench.preview.getByText('lib/game.ex').waitFor();
+}
+
+step('a narrow preview clips no code and keeps the caveat and Apply in sight, and Escape discards it', async () => {
+  const { page, preview } = workbench;
+  await openPreview();
   await workbench.picture('preview');
-  await workbench.endPreview('Discard');
+  await page.setViewportSize({ width: 640, height: 480 });
+  const caveat = preview.getByRole('note').filter({ hasText: 'Check all senders' });
+  const signal = AbortSignal.timeout(60_000);
+  while (((await caveat.boundingBox())?.width ?? Infinity) > 640) signal.throwIfAborted();
+  await preview.locator('ins').last().scrollIntoViewIfNeeded();
+  await workbench.picture('preview narrow');
+  assert.ok(await preview.locator('html').evaluate((root) => root.scrollTop > 0 && root.scrollWidth <= root.clientWidth));
+  for (const part of [caveat, preview.getByRole('button', { name: 'Apply' })])
+    assert.ok(await part.evaluate((element) => element.getBoundingClientRect().top >= 0));
+  await page.keyboard.press('Escape');
+  await workbench.previewTab.waitFor({ state: 'hidden' });
+  await page.setViewportSize({ width: 1280, height: 760 });
   assert.equal(await unsaved().count(), 0);
 });
 
-step('an edit started from the hover keeps its tab stop after the diff is viewed, and saves no file', async () => {
+step('Ctrl+Enter applies the edit to both files, and one undo reverts it', async () => {
+  await openPreview();
+  await workbench.page.keyboard.press('Control+Enter');
+  await unsaved().nth(1).waitFor();
+  await workbench.tabStop().waitFor();
+  await workbench.page.keyboard.press('Control+z');
+  await unsaved().first().waitFor({ state: 'hidden' });
+});
+
+step('nothing is applied if another program has changed one of the files', async () => {
+  await openPreview();
+  write(folder, { 'lib/game.ex': changedGame });
+  await workbench.endPreview('Apply');
+  await workbench.messages().filter({ hasText: 'Nothing was applied, because lib/game.ex changed' }).waitFor();
+  assert.equal(await unsaved().count(), 0);
+  await workbench.open('game.ex');
+  await workbench.line('# Mine.').waitFor();
+  await workbench.open('dice.ex');
+});
+
+step('an edit started from the hover and applied from the palette keeps its tab stop, and saves no file', async () => {
   const link = workbench.hover().getByText(title);
   await workbench.point(squiggle(), link);
   await link.click();
-  await workbench.preview.getByText('game.ex').click();
-  await workbench.page.locator('.multiDiffEditor .line-insert').first().waitFor();
-  await workbench.picture('preview with diff');
-  await workbench.endPreview('Apply');
+  await workbench.preview.locator('ins').first().waitFor();
+  await workbench.run('Netsplit: Apply Proposed Changes');
   await unsaved().nth(1).waitFor();
   await workbench.tabStop().waitFor();
   await workbench.page.keyboard.type('pips');
   await workbench.line('[pips | all]').waitFor();
-  for (const file of ['lib/dice.ex', 'lib/game.ex']) assert.equal(readFileSync(path.join(folder, file), 'utf8'), shapesProject[file]);
+  assert.equal(readFileSync(path.join(folder, 'lib/dice.ex'), 'utf8'), shapesProject['lib/dice.ex']);
+  assert.equal(readFileSync(path.join(folder, 'lib/game.ex'), 'utf8'), changedGame);
 });
 
 step('a finding without an edit opens its page at the corrected example', async () => {

@@ -234,7 +234,7 @@ step('Find a fix previews a proven edit, which is refused for a changed file and
   await workbench.quickFix('Find a fix');
   await message('Finding a fix').getByRole('button', { name: 'Cancel' }).waitFor();
   await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(labTimeout);
-  await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
+  await workbench.preview.locator('ins').first().waitFor();
   await workbench.page.getByRole('button', { name: 'Apply the fix' }).waitFor();
   await workbench.picture('race-fix');
   await workbench.open('shelves.ex');

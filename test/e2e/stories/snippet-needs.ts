@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Files, withClusterSnippets } from '../../support/snippet-needs';
 import { previewButton, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
@@ -61,18 +62,27 @@ step('the offer after ra-cluster leaves the focus, the tab stops and the other f
 
 step('accepting it sets up the renamed module, which is not saved yet', async () => {
   await button('ra-cluster').click();
-  await workbench.page.locator('.multiDiffEditor .line-insert').first().waitFor();
+  await workbench.preview.locator('ins').first().waitFor();
   await workbench.picture('snippet-needs preview');
   await previewButton('Apply').click();
   await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
+});
+
+step('one undo restores the changed files on disk and deletes the new one', async () => {
+  await workbench.page.keyboard.press('Control+z');
+  for (const [name, text] of Object.entries(fresh)) assert.equal(await waitForFileText(name, text), text);
+  const signal = AbortSignal.timeout(60_000);
+  while (existsSync(path.join(folder, 'config/runtime.exs'))) await delay(50, undefined, { signal });
+  await workbench.run('Notifications: Clear All Notifications');
   await save('consensus.ex');
+  await button('ra-cluster').click();
+  await workbench.endPreview('Apply');
+  await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
 });
 
 step('libcluster-topology gets the rest from the light bulb', async () => {
   const { page } = workbench;
-  await page.getByRole('treeitem', { name: 'config', exact: true }).click();
-  await page.getByRole('treeitem', { name: 'runtime.exs' }).dblclick();
-  await page.locator('.monaco-editor.focused[data-uri$="/runtime.exs"]').waitFor();
+  await workbench.open('runtime.exs');
   await page.keyboard.press('Control+End');
   await page.keyboard.press('Enter');
   await complete('libcluster-topology');

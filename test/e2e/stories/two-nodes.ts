@@ -42,7 +42,7 @@ step('a failing run adds a diagnostic and opens a page with the steps of each no
 step('Find a fix proves an edit on two nodes, and applies it', async () => {
   await shown().getByRole('button', { name: 'Find a fix' }).click();
   await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(labTimeout);
-  await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
+  await workbench.preview.locator('ins').first().waitFor();
   await workbench.picture('two-nodes-fix');
   await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();
   await shown().getByRole('heading', { name: 'Applied fix' }).waitFor();

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, teardown, test } from 'mocha';
 import { EndOfLine, Range, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
-import { applyCodeAction, closeAll, open, remove, untilFindings } from './editor';
+import { applyCodeAction, applyListedAction, closeAll, open, remove, untilFindings } from './editor';
 import { fix, fixedVotes, quorum, votes, votesFindings } from './texts';
 
 suite('Documents', () => {
@@ -32,7 +32,7 @@ suite('Documents', () => {
     const { document } = await open('lib/windows.ex', votes.replaceAll('\n', '\r\n'));
     assert.equal(document.eol, EndOfLine.CRLF);
     await untilFindings(document.uri, votesFindings);
-    await applyCodeAction(document, 3, `Disable ${quorum} for this line`);
+    await applyListedAction(document, 3, `Disable ${quorum} for this line`);
     await applyCodeAction(document, 2, fix);
     await untilFindings(document.uri, []);
     assert.doesNotMatch(document.getText(), /[^\r]\n/);

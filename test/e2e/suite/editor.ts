@@ -103,3 +103,22 @@ export async function applyCodeAction(document: TextDocument, line: number, titl
   assert.ok(action?.edit, `“${title}” has no edit.`);
   assert.ok(await workspace.applyEdit(action.edit));
 }
+
+/** Waits for a list in the light bulb that has this action, narrows the list to it, and accepts it. */
+export async function applyListedAction(document: TextDocument, line: number, title: string): Promise<void> {
+  const isWanted = (action: CodeAction) => action.title === title;
+  const list = await until(
+    async () => (await actionsAt(document, line)).find(({ command }) => command?.arguments?.some(isWanted))?.command,
+    (found) => found !== undefined,
+    `“${title}” at line ${line}`,
+  );
+  assert.ok(list);
+  const { version } = document;
+  const chosen = commands.executeCommand(list.command, list.arguments?.find(isWanted));
+  await until(
+    async () => commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem'),
+    () => document.version > version,
+    'the edit',
+  );
+  await chosen;
+}

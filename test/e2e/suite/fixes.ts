@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setup, suite, teardown, test } from 'mocha';
 import { ConfigurationTarget, commands, Position, type TextDocument, WorkspaceEdit, workspace } from 'vscode';
-import { actionsAt, applyCodeAction, closeAll, open, remove, until, untilFindings } from './editor';
+import { actionsAt, applyCodeAction, applyListedAction, closeAll, open, remove, until, untilFindings } from './editor';
 import { fix, quorum, votes, votesFindings } from './texts';
 
 const file = 'lib/votes.ex';
@@ -49,10 +49,10 @@ suite('Fixes', () => {
   });
 
   test('a rule is turned off for a line, and for a file', async () => {
-    await applyCodeAction(document, 3, `Disable ${quorum} for this line`);
+    await applyListedAction(document, 3, `Disable ${quorum} for this line`);
     assert.match(document.lineAt(2).text, /^ {2}# netsplit:disable-for-next-line quorum-half-is-not-majority$/);
     await untilFindings(document.uri, [`2 ${quorum}`]);
-    await applyCodeAction(document, 2, `Disable ${quorum} for this file`);
+    await applyListedAction(document, 2, `Disable ${quorum} for this file`);
     await untilFindings(document.uri, []);
   });
 

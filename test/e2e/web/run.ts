@@ -28,6 +28,19 @@ const folder = Uri.from({ scheme: 'tmp', path: '/shop' });
 const file = Uri.joinPath(folder, 'lib/votes.ex');
 const configuration = Uri.joinPath(folder, '.netsplit.json');
 
+const election = `defmodule Shop.Election do
+  use GenServer
+
+  def handle_info({:nodedown, down}, state) do
+    if down == state.leader do
+      {:noreply, %{state | leader: node()}}
+    else
+      {:noreply, state}
+    end
+  end
+end
+`;
+
 const tests: Readonly<Record<string, () => Promise<void>>> = {
   async 'the tests run in a browser, on a virtual file system'() {
     assertJsonEqual(env.uiKind, UIKind.Web);
@@ -67,6 +80,20 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
   async 'semantic tokens mark defmodule as a keyword'() {
     const tokens = await commands.executeCommand<SemanticTokens>('vscode.provideDocumentSemanticTokens', file);
     assertJsonEqual([...tokens.data.slice(0, 4)], [0, 0, 'defmodule'.length, semanticTokenTypes.indexOf('keyword')]);
+  },
+
+  async 'a long edit is previewed and applied, even in an untitled document'() {
+    const document = await workspace.openTextDocument({ language: 'elixir', content: election });
+    await window.showTextDocument(document);
+    await until('a finding', () => findings(document.uri).length > 0, true);
+    const range = languages.getDiagnostics(document.uri)[0]?.range;
+    const [action] = await commands.executeCommand<CodeAction[]>('vscode.executeCodeActionProvider', document.uri, range);
+    await commands.executeCommand(action?.command?.command ?? '', ...(action?.command?.arguments ?? []));
+    await until('the preview', () => window.tabGroups.activeTabGroup.activeTab?.label, 'Proposed Changes');
+    assertJsonEqual(document.getText(), election);
+    await commands.executeCommand('netsplit.applyProposedChanges');
+    await until('the edit', () => document.getText().includes('defp cluster_size'), true);
+    await commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
   },
 
   async 'a rule is explained'() {

@@ -1,0 +1,87 @@
+/** Applies changes to several files as one undo step, unless one of the files has changed since they were computed. */
+import {
+  type Disposable,
+  Range,
+  type SnippetTextEdit,
+  type TextDocument,
+  TextDocumentChangeReason,
+  TextEdit,
+  type Uri,
+  WorkspaceEdit,
+  workspace,
+} from 'vscode';
+import { decodeLossy } from '../../../core/text/encoding';
+import { lineEnding, minimalEditBetween } from '../../../core/text/positions';
+import { exists } from '../folders';
+
+export interface FileChange {
+  readonly uri: Uri;
+  /** The file's text when the change was computed; undefined for a new file. */
+  readonly before: string | undefined;
+  readonly text: string;
+  /** The edits that turn `before` into `text`, if their places or tab stops matter. */
+  readonly edits?: readonly (TextEdit | SnippetTextEdit)[];
+}
+
+export interface FileState extends FileChange {
+  /** Undefined if the file does not exist. */
+  readonly document: TextDocument | undefined;
+  readonly onDisk: string | undefined;
+}
+
+export function readFileStates(changes: readonly FileChange[]): Promise<readonly FileState[]> {
+  return Promise.all(
+    changes.map(async (change) => {
+      const { uri } = change;
+      // An untitled document or a notebook cell has no file.
+      if (workspace.fs.isWritableFileSystem(uri.scheme) === undefined)
+        return { ...change, document: workspace.textDocuments.find((open) => `${open.uri}` === `${uri}`), onDisk: undefined };
+      if (!(await exists(uri))) return { ...change, document: undefined, onDisk: undefined };
+      return { ...change, document: await workspace.openTextDocument(uri), onDisk: decodeLossy(await workspace.fs.readFile(uri)) };
+    }),
+  );
+}
+
+/** Ignores a byte order mark and the kind of line ending, which VS Code changes when it opens a file. */
+const normalized = (text: string | undefined): string | undefined => text?.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
+
+const isSameText = (a: string | undefined, b: string | undefined): boolean => normalized(a) === normalized(b);
+
+/** Returns the files that someone else has changed. The disk is compared with `earlier` too, because a document follows it with a delay. */
+export function staleFiles(files: readonly FileState[], earlier = files): readonly FileState[] {
+  return files.filter(({ before, text, document, onDisk }, index) => {
+    const isExpected = (now: string | undefined) => isSameText(now, before) || isSameText(now, text);
+    return !isExpected(document?.getText()) || (onDisk !== earlier[index]?.onDisk && !isExpected(onDisk));
+  });
+}
+
+export async function applyChanges(files: readonly FileState[]): Promise<void> {
+  const edit = new WorkspaceEdit();
+  // Creating comes first: if it fails, no existing file has been edited.
+  for (const { uri, text, document } of files) if (!document) edit.createFile(uri, { contents: new TextEncoder().encode(text) });
+  for (const { uri, text, document, edits } of files)
+    if (document && !isSameText(document.getText(), text)) edit.set(uri, edits ?? [editTo(document, text)]);
+  if (!(await workspace.applyEdit(edit))) throw new Error('Could not apply the changes. Check that the files can be written.');
+}
+
+function editTo(document: TextDocument, text: string): TextEdit {
+  const now = document.getText();
+  const { range, newText } = minimalEditBetween(now, text.replace(/\r?\n/g, lineEnding(now)));
+  return new TextEdit(new Range(document.positionAt(range.start), document.positionAt(range.end)), newText);
+}
+
+export async function saveChanges(files: readonly FileState[]): Promise<void> {
+  await Promise.all(files.map(({ document }) => document?.save()));
+  const unsaved = files.filter(({ document }) => document?.isDirty);
+  if (unsaved.length > 0) throw new Error(`Applied the changes, but could not save ${namesOf(unsaved)}.`);
+}
+
+/** Saves a file again when its change is undone or redone. Undo deletes the new files at once, and the saved ones would still use them. */
+export function saveOnUndo(files: readonly FileChange[]): Disposable {
+  return workspace.onDidChangeTextDocument(({ document, reason }) => {
+    const file = reason && files.find(({ uri }) => `${uri}` === `${document.uri}`);
+    if (file && isSameText(document.getText(), reason === TextDocumentChangeReason.Undo ? file.before : file.text)) void document.save();
+  });
+}
+
+export const namesOf = (files: readonly FileChange[]): string => files.map(({ uri }) => workspace.asRelativePath(uri)).join(', ');

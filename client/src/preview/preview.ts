@@ -1,0 +1,105 @@
+/** The preview of every edit that needs one: templates, what a snippet needs, the wizard's files and proven fixes. */
+import { commands, Disposable, ThemeColor, ViewColumn, type WebviewPanel, window, workspace } from 'vscode';
+import { type PreviewText, previewPage, previewTitle } from '../../webview/preview/page';
+import { showOutcome } from '../design/outcome';
+import type { Outcome } from '../knowledge-base';
+import { applyChanges, type FileChange, type FileState, namesOf, readFileStates, saveChanges, saveOnUndo, staleFiles } from './changes';
+
+export interface Proposal extends PreviewText {
+  /** The first file gets the focus after *Apply*, so that its tab stops and *Undo* work. */
+  readonly files: readonly FileChange[];
+  /** Completes the status bar label “Apply …”. */
+  readonly name: string;
+  /** The label of the action that computes the changes again. Named in the error when files have changed meanwhile. */
+  readonly again: string;
+  /** Returns the outcome to show, if any. */
+  onApplied?(): Promise<Outcome | undefined>;
+}
+
+const applyCommand = 'netsplit.applyProposedChanges';
+
+/** The open preview. A new one replaces it. */
+let pending: { readonly proposal: Proposal; readonly shown: readonly FileState[]; readonly panel: WebviewPanel } | undefined;
+let latestProposal: Proposal | undefined;
+let undoListener: Disposable | undefined;
+
+export function registerPreview(): Disposable {
+  return Disposable.from(
+    commands.registerCommand(applyCommand, () => report(apply())),
+    commands.registerCommand('netsplit.discardProposedChanges', discard),
+    new Disposable(discard),
+    new Disposable(() => undoListener?.dispose()),
+  );
+}
+
+/** Opens the preview. The changes stay pending until they are applied or the preview is closed. */
+export const showPreview = (proposal: Proposal): Promise<void> => report(open(proposal));
+
+const report = async (work: Promise<Outcome | undefined>): Promise<void> =>
+  showOutcome(await work.catch((error: Error) => ({ done: false, text: error.message })));
+
+function refuseStale(stale: readonly FileState[], { again }: Proposal): void {
+  if (stale.length > 0) throw new Error(`Nothing was applied, because ${namesOf(stale)} changed in the meantime. Choose ${again} again.`);
+}
+
+async function open(proposal: Proposal): Promise<undefined> {
+  latestProposal = proposal;
+  const shown = await readFileStates(proposal.files);
+  if (proposal !== latestProposal) return;
+  refuseStale(staleFiles(shown), proposal);
+  discard();
+  const options = { enableScripts: true, enableFindWidget: true, localResourceRoots: [] };
+  const panel = window.createWebviewPanel('netsplit.preview', previewTitle, ViewColumn.Active, options);
+  const files = shown.map(({ uri, before, text }) => ({ path: workspace.asRelativePath(uri), before, text }));
+  panel.webview.html = previewPage(proposal, files, crypto.randomUUID());
+  const parts = Disposable.from(
+    statusButton(proposal),
+    panel.webview.onDidReceiveMessage((button: unknown) => (button === 'apply' ? report(apply()) : discard())),
+  );
+  panel.onDidDispose(() => {
+    parts.dispose();
+    setPending(undefined);
+  });
+  setPending({ proposal, shown, panel });
+}
+
+function setPending(preview: typeof pending): void {
+  pending = preview;
+  void commands.executeCommand('setContext', 'netsplit.hasProposedChanges', preview !== undefined);
+}
+
+/** Adds an Apply button to the status bar, which stays visible while the user reads another file. */
+function statusButton({ name, files, saves }: Proposal): Disposable {
+  const button = window.createStatusBarItem();
+  button.text = `$(check) Apply ${name}`;
+  button.tooltip = `Netsplit: ${saves ? 'change and save' : 'change'} ${namesOf(files)}`;
+  button.backgroundColor = new ThemeColor('statusBarItem.warningBackground');
+  button.command = applyCommand;
+  button.show();
+  return button;
+}
+
+function discard(): void {
+  pending?.panel.dispose();
+}
+
+async function apply(): Promise<Outcome | undefined> {
+  if (!pending) return undefined;
+  const { proposal, shown, panel } = pending;
+  const [first] = shown;
+  const viewColumn = panel.viewColumn ?? ViewColumn.Active;
+  const focusFirst = () => first && window.showTextDocument(first.uri, { viewColumn, preview: false });
+  discard();
+  // VS Code keeps tab stops only in the active editor. If the file is gone, the check below says so.
+  if (first?.document) await focusFirst()?.then(undefined, () => undefined);
+  const files = await readFileStates(proposal.files);
+  refuseStale(staleFiles(files, shown), proposal);
+  await applyChanges(files);
+  if (!first?.document) await focusFirst();
+  if (proposal.saves) {
+    await saveChanges(files);
+    undoListener?.dispose();
+    undoListener = saveOnUndo(files);
+  }
+  return proposal.onApplied?.();
+}

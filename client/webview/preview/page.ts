@@ -1,0 +1,71 @@
+/** Renders proposed changes as one column of diffs, under a header that keeps the caveat and the buttons in sight. */
+import { structuredPatch } from 'diff';
+import { pageDocument, proseToHtml, sharedPageCss } from '../../../core/picture/look';
+import { escapeXml } from '../../../core/text/svg';
+import { countWithNoun } from '../../../core/text/words';
+import style from './preview.css';
+
+export const previewTitle = 'Proposed Changes';
+
+export interface PreviewText {
+  readonly title: string;
+  /** What to know before applying. */
+  readonly caveats: readonly string[];
+  /** Whether applying also saves the files. */
+  readonly saves: boolean;
+}
+
+interface PreviewFile {
+  readonly path: string;
+  /** Undefined for a new file. */
+  readonly before: string | undefined;
+  readonly text: string;
+}
+
+const script = `const api = acquireVsCodeApi();
+for (const button of document.querySelectorAll('button')) button.onclick = () => api.postMessage(button.id);
+if (navigator.userAgent.includes('Macintosh')) document.querySelector('kbd').textContent = 'Cmd+Enter';
+const header = document.querySelector('header');
+new ResizeObserver(() => document.documentElement.style.setProperty('--header', header.offsetHeight + 'px')).observe(header);
+scrollTo(0, api.getState()?.top ?? 0);
+onscroll = () => api.setState({ top: scrollY });`;
+
+export function previewPage({ title, caveats, saves }: PreviewText, files: readonly PreviewFile[], nonce: string): string {
+  const created = files.filter(({ before }) => before === undefined).length;
+  const amounts = [
+    ...(created < files.length ? [countWithNoun(files.length - created, 'changed file')] : []),
+    ...(created > 0 ? [countWithNoun(created, 'new file')] : []),
+  ];
+  const caveat = caveats.map((each) => `<p>${proseToHtml(each)}</p>`).join('');
+  // Changes to the user's own code come first: they are short, and would be lost below the new files.
+  const ordered = [...files].sort((a, b) => Number(a.before === undefined) - Number(b.before === undefined));
+  return pageDocument({
+    title: previewTitle,
+    allowed: `style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'`,
+    head: `<style nonce="${nonce}">${sharedPageCss}${style}</style>`,
+    body: `<h1>${proseToHtml(title)}</h1><header>
+${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</div>`}
+<div class="actions"><button id="apply">Apply <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
+<span class="quiet">${amounts.join(', ')}. ${saves ? 'Apply also saves.' : 'Apply does not save.'}</span></div></header>
+<main>${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
+  });
+}
+
+function fileSection({ path, before, text }: PreviewFile): string {
+  const [old = '', now = ''] = [before, text].map((each) => each?.replaceAll('\r\n', '\n'));
+  const { hunks } = structuredPatch(path, path, old, now, undefined, undefined, { context: 3 });
+  const count = (sign: string) => hunks.flatMap(({ lines }) => lines).filter((line) => line.startsWith(sign)).length;
+  const size = before === undefined ? `new file, ${countWithNoun(count('+'), 'line')}` : `+${count('+')} −${count('-')}`;
+  const blocks = hunks.map(({ newStart, lines }) => {
+    let number = newStart;
+    const rows = lines
+      .filter((line) => !line.startsWith('\\'))
+      .map((line) => {
+        const tag = line.startsWith('+') ? 'ins' : line.startsWith('-') ? 'del' : 'div';
+        return `<${tag} data-line="${tag === 'del' ? '' : number++}"><code>${escapeXml(line.slice(1))}</code></${tag}>`;
+      });
+    return `<div class="hunk">${rows.join('')}</div>`;
+  });
+  const summary = `<summary><strong>${escapeXml(path)}</strong> <span class="quiet">${size}</span></summary>`;
+  return `<details open class="${before === undefined ? 'created' : 'edited'}">${summary}${blocks.join('')}</details>`;
+}
