@@ -51,7 +51,7 @@ export async function previewGeneratedFiles(
   for (const { path, before } of edited)
     if (await hasDecodingErrors(uriOf(path), before))
       return { done: false, text: `Nothing was created: ${path} is not UTF-8. Save it as UTF-8.` };
-  const paths = (files: readonly { readonly path: string }[]) => files.map(({ path }) => path).join(', ');
+  const paths = (files: readonly { readonly path: string }[]) => [...new Set(files.map(({ path }) => path))].join(', ');
   const unlisted = project.files.has('mix.exs') ? [] : code.dependencies;
   const notes = [
     ...(differing.length > 0 ? [`Kept your version of ${paths(differing)}.`] : []),

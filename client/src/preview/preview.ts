@@ -58,7 +58,7 @@ async function open(proposal: Proposal): Promise<undefined> {
   );
   panel.onDidDispose(() => {
     parts.dispose();
-    setPending(undefined);
+    if (pending?.panel === panel) setPending(undefined);
   });
   setPending({ proposal, shown, panel });
 }
@@ -89,17 +89,22 @@ async function apply(): Promise<Outcome | undefined> {
   const [first] = shown;
   const viewColumn = panel.viewColumn ?? ViewColumn.Active;
   const focusFirst = () => first && window.showTextDocument(first.uri, { viewColumn, preview: false });
-  discard();
-  // VS Code keeps tab stops only in the active editor. If the file is gone, the check below says so.
-  if (first?.document) await focusFirst()?.then(undefined, () => undefined);
-  const files = await readFileStates(proposal.files);
-  refuseStale(staleFiles(files, shown), proposal);
-  await applyChanges(files);
-  if (!first?.document) await focusFirst();
-  if (proposal.saves) {
-    await saveChanges(files);
-    undoListener?.dispose();
-    undoListener = saveOnUndo(files);
+  setPending(undefined);
+  try {
+    // VS Code keeps tab stops only in the active editor. If the file is gone, the check below says so.
+    if (first?.document) await focusFirst()?.then(undefined, () => undefined);
+    const files = await readFileStates(proposal.files);
+    refuseStale(staleFiles(files, shown), proposal);
+    await applyChanges(files);
+    if (!first?.document) await focusFirst();
+    if (proposal.saves) {
+      await saveChanges(files);
+      undoListener?.dispose();
+      undoListener = saveOnUndo(files);
+    }
+  } finally {
+    // Closed last: its editor group could close with it, and the file would then cover a result page.
+    panel.dispose();
   }
   return proposal.onApplied?.();
 }
