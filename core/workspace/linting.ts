@@ -12,7 +12,8 @@ import { manifestProblemOf } from '../project/problem';
 import type { ProjectFacts } from '../project/project';
 import { codeOf, staysInCells } from '../text/livebook';
 import type { ReadProblem } from '../text/problem';
-import type { FileSettings, Workspace } from './workspace';
+import type { ProjectTexts } from './projects';
+import type { FileSettings } from './workspace';
 
 /** A file's text and its lint result. */
 export interface LintedFile {
@@ -58,7 +59,7 @@ function readProjectAsConfigured(project: ProjectFacts, cluster: boolean | undef
   return withClusterSetting(project, cluster);
 }
 
-export function createLinter(rules: readonly Rule[], { projects }: Workspace): Linter {
+export function createLinter(rules: readonly Rule[], { projects }: { readonly projects: ProjectTexts }): Linter {
   const prefilters = { elixir: createPrefilter(rules), manifest: createManifestPrefilter(rules) };
 
   const candidates: Linter['candidates'] = ({ root, path, subject, levelOf, isConfigured, cluster }, written, found, expandFor) => {

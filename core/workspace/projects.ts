@@ -36,6 +36,14 @@ interface Project {
   updating: Promise<unknown>;
 }
 
+/** What a linter reads of the projects. */
+export type ProjectTexts = Pick<Projects, 'sourceOf' | 'textOf' | 'withText'>;
+
+/** One state of one project, which later edits do not change. */
+export interface FrozenProject extends ProjectTexts {
+  readonly facts: ProjectFacts;
+}
+
 export interface Projects {
   /** The root of the project that the files of a folder belong to: where its `mix.exs` is, or that of the umbrella that it is part of. */
   rootOf(folder: string): Promise<string | undefined>;
@@ -46,6 +54,8 @@ export interface Projects {
    * them.
    */
   factsOf(root: string, asking?: readonly string[]): Promise<ProjectFacts | undefined>;
+  /** Copies the project as `factsOf` last read it. The copy shares no analysis with it, so `recorder` sees every read. */
+  freeze(root: string, recorder: Recorder): FrozenProject;
   /** Whether the last scan of the project exceeded the file limit. */
   isTooLarge(root: string): boolean;
   /** Returns a `SourceFile` with this text, in the project at `root` or standalone. */
@@ -194,6 +204,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       project.updating = updated.catch(() => undefined);
       return updated;
     },
+    freeze: (root, recorder) => frozenCopyOf(projectAt(root), emptySources(extract, recorder, tuning), recorder),
     isTooLarge: (root) => projects.get(root)?.walk?.complete === false,
     sourceOf: (root, path, text) => ((root === undefined ? undefined : projects.get(root)?.sources) ?? loneFiles).of(path, text),
     withText(root, path, text) {
@@ -249,6 +260,25 @@ function applyFileChanges(project: Project, changes: ReadonlyMap<string, string 
 
 const buildProjectFacts = ({ root, manifests, sources, recorder }: Project): ProjectFacts =>
   buildProject({ root, texts: manifests, sources, recorder });
+
+function frozenCopyOf(project: Project, empty: Sources, recorder: Recorder): FrozenProject {
+  const [files, manifests] = [new Map(project.files), new Map(project.manifests)];
+  const elixir = [...files.keys()].flatMap((path) => project.sources.at(path) ?? []);
+  const edited = elixir.filter(({ text, earlier }) => earlier && earlier.text !== text);
+  // Replay each file's last edit, so that one with a syntax error keeps its last good version. The empty change ends the edit run.
+  const sources = empty
+    .with(new Map(elixir.map(({ path, text, earlier }) => [path, earlier?.text ?? text])))
+    .with(new Map(edited.map(({ path, text }) => [path, text])))
+    .with(new Map());
+  recorder.attach(sources, files);
+  const facts = buildProject({ root: project.root, texts: manifests, sources, recorder });
+  return {
+    facts,
+    sourceOf: (_root, path, text) => sources.of(path, text),
+    textOf: (_root, path) => files.get(path),
+    withText: (root, path, text) => buildProject({ root, texts: new Map(manifests).set(path, text), sources, recorder }),
+  };
+}
 
 /** Whether `mix`, the text of a `mix.exs`, declares an umbrella that has an app at the relative `path`. */
 function isAppOf(mix: string | undefined, path: string | undefined): boolean {

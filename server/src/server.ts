@@ -45,6 +45,7 @@ import {
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
 import { createWorkspace } from '../../core/workspace/workspace';
+import type { createCachedPasses } from '../../host/cache/passes';
 import { createConfigurationErrorPublisher } from './diagnostics/configuration-errors';
 import { createDiagnosticsService } from './diagnostics/open-documents';
 import { createPullRegistration, pullOptions } from './diagnostics/pull-registration';
@@ -71,6 +72,8 @@ declare const NETSPLIT_VERSION: string;
 export interface ServerHost {
   /** Absent in a browser. */
   readonly disk?: FileSystem;
+  /** Absent in a browser, where each scan of the workspace lints every file. */
+  readonly createCachedPasses?: typeof createCachedPasses;
   /** URI of the folder with the rules' pages, unless the client names another one. */
   readonly pages?: string;
 }
@@ -156,8 +159,19 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     pages: support.options.pages ?? place.pages,
     log,
   });
-  const { diagnose } = answers;
-  const diagnostics = createDiagnosticsService({ connection, support, documents, files, diagnose, settingsOf, workspaceFiles });
+  const { diagnose, diagnoseClosed } = answers;
+  const startPass = place.createCachedPasses?.(rules, projects);
+  const diagnostics = createDiagnosticsService({
+    connection,
+    support,
+    documents,
+    files,
+    diagnose,
+    diagnoseClosed,
+    startPass,
+    settingsOf,
+    workspaceFiles,
+  });
   const updatePullRegistration = createPullRegistration(connection, async () => (await workspaceFiles.scope()) !== 'off');
   const registerPull = async () => (support.dynamicPull ? updatePullRegistration() : undefined);
 

@@ -1,14 +1,16 @@
-// npm run bench:editor -- [PATH…]
+// npm run bench:editor -- [--only keystroke|save] [--against BUILT_CHECKOUT] [--edits N] [PATH…]
 // Compares the time from a keystroke to diagnostics with the time to parse the edited file. The project has 10,000 files, made of copies of
-// one application.
+// one application. Then measures saves in the application itself: see `editor-saves.ts`.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { parseArgs } from 'node:util';
 import { loadParser } from '../../core/elixir/parser';
 import { type Editor, startEditor, uriOf } from '../lsp/editor';
 import { stdio } from '../lsp/transports';
 import { cacheClearingSource, inTransaction } from '../support/cross-file';
+import { measureSaves } from './editor-saves';
 import { grownProject } from './grown-project';
 
 const rounds = 21;
@@ -100,17 +102,29 @@ function median(values: readonly number[]): number {
 
 const files = 10_000;
 
-const applications = process.argv.length > 2 ? process.argv.slice(2) : ['examples/inventory'];
-const ratios: number[] = [];
-for (const application of applications) {
-  const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-editor-'));
-  try {
-    const own = readdirSync(application, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex')).length;
-    const { report, worst } = await measureEditor(grownProject(application, Math.ceil(files / own), path.join(scratch, 'project')));
-    console.log(applications.length > 1 ? `${application}\n${report}\n` : report);
-    ratios.push(worst);
-  } finally {
-    rmSync(scratch, { recursive: true });
+async function measureKeystrokes(applications: readonly string[]): Promise<void> {
+  const ratios: number[] = [];
+  for (const application of applications) {
+    const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-editor-'));
+    try {
+      const own = readdirSync(application, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex')).length;
+      const { report, worst } = await measureEditor(grownProject(application, Math.ceil(files / own), path.join(scratch, 'project')));
+      console.log(applications.length > 1 ? `${application}\n${report}\n` : report);
+      ratios.push(worst);
+    } finally {
+      rmSync(scratch, { recursive: true });
+    }
   }
+  if (applications.length > 1) console.log(`the worst keystroke: ${Math.max(...ratios).toFixed(2)} times a parse`);
 }
-if (applications.length > 1) console.log(`the worst keystroke: ${Math.max(...ratios).toFixed(2)} times a parse`);
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { only: { type: 'string' }, against: { type: 'string' }, edits: { type: 'string', default: '1000' } },
+});
+assert.ok([undefined, 'keystroke', 'save'].includes(values.only), '--only takes `keystroke` or `save`.');
+assert.match(values.edits, /^\d+$/, '--edits takes a number.');
+const applications = positionals.length > 0 ? positionals : ['examples/inventory'];
+if (values.only !== 'save') await measureKeystrokes(applications);
+if (values.only !== 'keystroke')
+  for (const application of applications) await measureSaves(application, values.against, Number(values.edits));

@@ -4,9 +4,10 @@ import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import { createConnection, type Message, StreamMessageReader, StreamMessageWriter } from 'vscode-languageserver/node';
+import { createCachedPasses } from '../../host/cache/passes';
 import { disk } from '../../host/disk';
 import { refusingAfterShutdown } from '../../server/src/protocol/shutdown';
-import { startServer } from '../../server/src/server';
+import { type ServerHost, startServer } from '../../server/src/server';
 import type { Transport } from './transports';
 
 /**
@@ -27,16 +28,20 @@ function readerOf(stream: PassThrough): StreamMessageReader {
   return reader;
 }
 
-export const inMemory: Transport = {
+const inMemoryOn = (host: ServerHost): Transport => ({
   name: 'in memory',
   hasDisk: true,
   async start(t) {
     const [input, output] = [new PassThrough(), new PassThrough()];
     const connection = createConnection(readerOf(input), new StreamMessageWriter(output), refusingAfterShutdown());
-    startServer(connection, { disk, pages: pathToFileURL(path.resolve('docs/rules')).href });
+    startServer(connection, { ...host, pages: pathToFileURL(path.resolve('docs/rules')).href });
     const writer = new ClientWriter(input);
     // `shutdown` stops the server's background work.
     t.after(() => writer.write({ jsonrpc: '2.0', id: 'last', method: 'shutdown' } as Message));
     return { reader: readerOf(output), writer, ended: new Promise(() => {}), errors: () => '' };
   },
-};
+});
+
+export const inMemory = inMemoryOn({ disk, createCachedPasses });
+
+export const inMemoryWithoutCache = inMemoryOn({ disk });

@@ -29,6 +29,8 @@ import {
 export interface Server {
   readonly reader: MessageReader;
   readonly writer: MessageWriter;
+  /** Absent unless the server is a process. */
+  readonly pid?: number | undefined;
   /** Resolves with the exit code, or null for a worker. */
   readonly ended: Promise<number | null>;
   /** Returns the server's stderr so far. */
@@ -67,10 +69,10 @@ function processServer({ child, ended }: ReturnType<typeof killAfterTest>, reade
   if (reader instanceof ReadableStreamMessageReader) reader.partialMessageTimeout = 0;
   let stderr = '';
   child.stderr?.on('data', (chunk) => (stderr += chunk));
-  return { reader, writer, ended, errors: () => stderr };
+  return { reader, writer, pid: child.pid, ended, errors: () => stderr };
 }
 
-const stdioWith = (args: readonly string[]): Transport => ({
+export const stdioWith = (args: readonly string[]): Transport => ({
   name: 'stdio',
   hasDisk: true,
   async start(t) {
@@ -89,14 +91,16 @@ export const stdio = process.env.NETSPLIT_TEST_BYTECODE
   ? stdioWith([path.resolve('out/test/lsp/start-server.cjs'), ...execArgv])
   : plainStdio;
 
-export const nodeIpc: Transport = {
+export const nodeIpcOf = (bundle: string): Transport => ({
   name: 'node-ipc',
   hasDisk: true,
   async start(t) {
     const server = killAfterTest(t, fork(bundle, ['--node-ipc'], { silent: true }));
     return processServer(server, new IPCMessageReader(server.child), new IPCMessageWriter(server.child));
   },
-};
+});
+
+export const nodeIpc = nodeIpcOf(bundle);
 
 export const socket: Transport = {
   name: 'socket',

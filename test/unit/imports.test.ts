@@ -216,8 +216,14 @@ const importBoundaries: readonly ImportBoundary[] = [
     ],
   },
   {
-    name: 'host imports from core only text and the file system interface',
-    files: /^host\//,
+    name: 'the cache of results imports no front end and no rule',
+    files: /^host\/cache\//,
+    allows: only(/^(?:host\/cache\/|node:|core\/(?!rules\/))/),
+    refuses: [['host/cache/project', 'cli/src/failure']],
+  },
+  {
+    name: 'the rest of host imports from core only text and the file system interface',
+    files: /^host\/(?!cache\/)/,
     allows: only(/^(?:host\/|node:|core\/text\/|core\/workspace\/files$)/),
     refuses: [['host/disk', 'cli/src/failure']],
   },

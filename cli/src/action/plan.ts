@@ -1,7 +1,7 @@
 /** Decides, from the action's inputs and the workflow's event, which commands to run and which folders to cache. */
 import { existsSync, mkdirSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { digestOf } from '../cache/digest';
+import { digestOf } from '../../../host/cache/digest';
 import { userCacheFolder } from '../cache/user-folder';
 import { Failure } from '../failure';
 import { findBase } from './base';

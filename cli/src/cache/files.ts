@@ -2,11 +2,11 @@
 import { mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { DefaultSerializer, deserialize } from 'node:v8';
+import { digestLength, digestOf } from '../../../host/cache/digest';
+import type { StoredCache } from '../../../host/cache/stored';
 import { readRegularFile } from '../../../host/disk';
 import { writeFile } from '../files/atomic-write';
 import type { Host } from '../terminal/host';
-import { digestLength, digestOf } from './digest';
-import type { StoredCache } from './stored';
 import { removeOldest, userCacheFolder } from './user-folder';
 
 /** No method throws: a missing, full or read-only home directory only causes cache misses. */

@@ -1,7 +1,8 @@
 /** The incremental cache of `netsplit check`: only results that an edit can affect are recomputed. See `docs/contributing/analysis.md`. */
+
+import { createProjectCache, type ProjectCache } from '../../../host/cache/project';
+import { emptyStoredCache } from '../../../host/cache/stored';
 import type { CacheFiles } from './files';
-import { createProjectCache, type ProjectCache } from './project';
-import { emptyStoredCache } from './stored';
 
 export interface Cache {
   /** Returns the cache of the project at `root`. Pass undefined for the files outside any project. */

@@ -6,8 +6,8 @@ import { createExtractor, type Extract } from '../../../core/elixir/extract';
 import { loadParser } from '../../../core/elixir/parser';
 import type { PackedTree } from '../../../core/elixir/read';
 import { withBudget } from '../../../core/elixir/step-budget';
-import { useExpansionJson } from '../cache/changes';
-import { encode } from '../cache/encoding';
+import { useExpansionJson } from '../../../host/cache/changes';
+import { encode } from '../../../host/cache/encoding';
 import { type Batch, type File, type SummaryRequest, stateDone, stateTaken, stateWaiting, type WorkerResult } from './thread-protocol';
 
 const { files, parsing, summarising, port }: Batch = workerData;

@@ -7,8 +7,8 @@ import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_thread
 import type { PerformanceOptions } from '../../../core/analysis/sources/project-sources';
 import { summarise } from '../../../core/analysis/summaries/summary';
 import type { PackedTree } from '../../../core/elixir/read';
-import { useExpansionJson } from '../cache/changes';
-import { decode } from '../cache/encoding';
+import { useExpansionJson } from '../../../host/cache/changes';
+import { decode } from '../../../host/cache/encoding';
 import {
   type Batch,
   type File,

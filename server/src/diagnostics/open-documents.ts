@@ -122,7 +122,7 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
     if (includeBaseline && document) return { kind: 'full', items: [...(await diagnose(uri, () => document.getText(), 'complete', true))] };
     const last = run === 'onSave' && document && isDirty(document) ? reports.last(uri, previousResultId) : undefined;
     if (last) return last;
-    const diagnostics = document ? await diagnose(uri, () => document.getText(), effortFor(document)) : [];
+    const diagnostics = document ? await diagnose(uri, () => document.getText(), effortFor(document)) : workspace.diagnosticsOf(uri);
     return reports.of(uri, diagnostics, previousResultId);
   }
 
@@ -171,10 +171,13 @@ export function createDiagnosticsService(options: DiagnosticsOptions): Diagnosti
     saved(document) {
       clean.set(document.uri, document.version);
     },
-    closed({ uri }) {
-      clean.delete(uri);
+    closed(document) {
+      const { uri } = document;
       reports.forget(uri);
-      workspace.invalidate();
+      // A scan may have seen an unsaved edit, even one that was undone since.
+      if (isDirty(document)) workspace.invalidate();
+      else logRejection(connection, `Closing ${uri}`, workspace.closedUnchanged(uri));
+      clean.delete(uri);
       if (support.pull) return;
       clearTimeout(timers.get(uri));
       timers.delete(uri);

@@ -16,6 +16,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { textOf } from '../../../core/workspace/files';
 import type { WorkspaceSummary } from '../../../core/workspace/protocol';
+import type { CachedPass } from '../../../host/cache/passes';
 import type { OverlayFileSystem } from '../files/open-files';
 import type { FoundFiles, WorkspaceFiles } from '../files/workspace-files';
 import { logRejection } from '../protocol/logged-failures';
@@ -44,6 +45,10 @@ export interface WorkspaceDiagnostics {
   next(token: CancellationToken): Promise<WorkspaceSummary>;
   /** Marks the results as stale, and wakes any waiting pull. */
   invalidate(): void;
+  /** Repeats the file's last report without linting, because a client may drop the diagnostics of a document that it closes. */
+  closedUnchanged(uri: string): Promise<void>;
+  /** What the last scan found in a file; nothing if that scan is stale. */
+  diagnosticsOf(uri: string): readonly Diagnostic[];
   /** Releases all pending requests. */
   stop(): void;
 }
@@ -54,6 +59,9 @@ export interface WorkspaceOptions {
   readonly files: OverlayFileSystem;
   /** Lints `text` as the content of `uri`. With the effort `complete`, waits for the project to load. */
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
+  diagnoseClosed(uri: string, text: string, pass: CachedPass | undefined): Promise<readonly Diagnostic[]>;
+  /** Undefined if the host has no cache. */
+  readonly startPass: (() => CachedPass) | undefined;
   readonly workspaceFiles: WorkspaceFiles;
 }
 
@@ -62,6 +70,7 @@ interface Scan {
   readonly token: CancellationToken;
   /** Resolves when the token is cancelled. */
   readonly cancelled: Promise<undefined>;
+  readonly pass: CachedPass | undefined;
   files: number;
   findings: number;
   ended: WorkspaceSummary['ended'];
@@ -70,7 +79,7 @@ interface Scan {
 }
 
 export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: ReportCache): WorkspaceDiagnostics {
-  const { connection, documents, files, diagnose, workspaceFiles } = options;
+  const { connection, documents, files, diagnose, diagnoseClosed, startPass, workspaceFiles } = options;
   /** Incremented on every change. `scanned` is the generation last linted, and `givenUp` the one whose scan the user cancelled. */
   let generation = 0;
   let scanned = -1;
@@ -78,7 +87,10 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
   const waiting = new Set<() => void>();
   const asked = new Set<{ readonly since: number; answer(summary: WorkspaceSummary): void }>();
   let stopped = false;
-  /** The reported files whose result ids have not yet been compared with the client's. */
+  let scannedRoots: readonly string[] = [];
+  /** What scans last reported, by normalised path. */
+  const results = new Map<string, { readonly uri: string; readonly diagnostics: readonly Diagnostic[] }>();
+  /** The paths of the reported files whose result ids have not yet been compared with the client's. */
   const unconfirmed = new Set<string>();
 
   /**
@@ -86,16 +98,20 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
    * that keeps no result ids cannot cause a loop.
    */
   function lostReports(previous: ReadonlyMap<string, string>): WorkspaceDocumentDiagnosticReport[] {
-    const closed = [...unconfirmed].filter((uri) => !documents.get(uri));
+    const closed = [...unconfirmed].flatMap((file) => (files.document(file) ? [] : (results.get(file) ?? [])));
     unconfirmed.clear();
-    return closed.flatMap((uri) => {
-      const report = reports.last(uri, previous.get(uri));
-      return report?.kind === 'full' ? { ...report, uri, version: null } : [];
+    return closed.flatMap(({ uri, diagnostics }) => {
+      const report = reports.of(uri, diagnostics, previous.get(uri));
+      return report.kind === 'full' ? { ...report, uri, version: null } : [];
     });
   }
 
   function touched(): void {
     generation++;
+    wake();
+  }
+
+  function wake(): void {
     for (const resume of waiting) resume();
     waiting.clear();
   }
@@ -123,11 +139,13 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       const name = document?.uri ?? uri;
       seen.add(name);
       const text = await textOf(files, file);
-      const linting = text === undefined ? [] : diagnose(name, () => document?.getText() ?? text, 'complete');
+      const linting =
+        text === undefined ? [] : document ? diagnose(name, () => document.getText(), 'complete') : diagnoseClosed(name, text, scan.pass);
       // The first load of a large project is slow, so stop waiting for it on cancellation.
       const diagnostics = await Promise.race([linting, scan.cancelled]);
       if (diagnostics === undefined) return;
-      unconfirmed.add(name);
+      results.set(file, { uri: name, diagnostics });
+      unconfirmed.add(file);
       scan.files++;
       scan.findings += diagnostics.length;
       yield { ...reports.of(name, diagnostics, previous.get(name)), uri: name, version: document?.version ?? null };
@@ -138,6 +156,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       }
     }
     if (scan.token.isCancellationRequested) return;
+    for (const [file, { uri }] of results) if (!seen.has(uri)) results.delete(file);
     for (const uri of previous.keys()) {
       if (!seen.has(uri) && !documents.get(uri)) yield { ...reports.of(uri, [], previous.get(uri)), uri, version: null };
     }
@@ -154,6 +173,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     const scan: Scan = {
       token: cancellation.token,
       cancelled: new Promise((resolve) => cancellation.token.onCancellationRequested(() => resolve(undefined))),
+      pass: startPass?.(),
       files: 0,
       findings: 0,
       ended: 'cancelled',
@@ -169,13 +189,16 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     const showing = asked.size > 0 ? undefined : setTimeout(() => void tell(), progressDelayMs);
     try {
       if (!showing) await tell();
-      const files = await workspaceFiles.find(() => scan.token.isCancellationRequested);
+      const roots = await workspaceFiles.roots();
+      if (!scan.token.isCancellationRequested) scannedRoots = roots;
+      const files = await workspaceFiles.findBelow(roots, () => scan.token.isCancellationRequested);
       for await (const item of workspaceReports(scan, files, previous)) report(item);
     } finally {
       clearTimeout(showing);
       cancelling.dispose();
       scan.over = true;
       scan.progress?.done();
+      scan.pass?.end(scan.ended === 'complete');
     }
     // If the client cancelled, it may pull again at once, so do not mark the scan as done. A scan that the user cancelled does count as
     // done.
@@ -201,13 +224,22 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
 
   return {
     invalidate: touched,
+    async closedUnchanged(uri) {
+      const roots = await workspaceFiles.roots();
+      // The scope `open` depends on which documents are open.
+      if (roots.length !== scannedRoots.length || roots.some((root) => !scannedRoots.includes(root))) return touched();
+      const file = normalizedPathOf(URI.parse(uri));
+      if (results.has(file)) unconfirmed.add(file);
+      wake();
+    },
+    diagnosticsOf: (uri) => (scanned === generation ? (results.get(normalizedPathOf(URI.parse(uri)))?.diagnostics ?? []) : []),
     async pull({ previousResultIds }, token, progress) {
       // Long poll: the client pulls again as soon as it is answered, so wait until something changes. Do not wait if:
       // - the token is already cancelled, because its listeners would never fire;
       // - the client has no results yet, unless the user cancelled the scan.
-      const isKnown = scanned === generation && (previousResultIds.length > 0 || givenUp === generation);
+      const isKnown = () => scanned === generation && (previousResultIds.length > 0 || givenUp === generation);
       const previous = new Map(previousResultIds.map(({ uri, value }) => [uri, value]));
-      if (isKnown && !token.isCancellationRequested) {
+      while (isKnown() && !stopped && !token.isCancellationRequested) {
         const lost = lostReports(previous);
         if (lost.length > 0) return { items: lost };
         await new Promise<void>((resume) => {

@@ -11,6 +11,7 @@ import { createLinter, type LintedFile } from '../../../core/workspace/linting';
 import { pathWithin } from '../../../core/workspace/places';
 import type { FileStatus, NotLinted } from '../../../core/workspace/protocol';
 import type { FileSettings, Workspace } from '../../../core/workspace/workspace';
+import type { CachedPass } from '../../../host/cache/passes';
 import { isTooLarge } from '../files/open-files';
 import type { Settings } from '../protocol/settings';
 import { normalizedPathOf, uriOf } from '../protocol/uris';
@@ -39,9 +40,10 @@ export type DocumentSettings =
 export interface LintService {
   /**
    * Returns the linter for a URI, or undefined if linting is off, or the file is excluded or foreign. Unless `complete` is set, the file is
-   * linted without project facts while a large project is still loading.
+   * linted without project facts while a large project is still loading. With a `pass`, findings may come from the cache, and then
+   * have no suggestions.
    */
-  linterAt(uri: string, complete?: boolean): Promise<LintText | undefined>;
+  linterAt(uri: string, complete?: boolean, pass?: CachedPass): Promise<LintText | undefined>;
   documentSettingsOf(uri: string): Promise<DocumentSettings>;
   /**
    * Returns the syntax error or exceeded limit, if any, that prevents a full check of the text. Undefined for a text too large to lint at
@@ -97,7 +99,7 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
     return { editor, settings, ...(notLinted && { notLinted }) };
   };
 
-  const linterAt: LintService['linterAt'] = async (spelled, complete = false) => {
+  const linterAt: LintService['linterAt'] = async (spelled, complete = false, pass) => {
     const standing = await documentSettingsOf(spelled);
     if (standing.notLinted || !standing.settings.subject) return undefined;
     const { settings } = standing;
@@ -108,7 +110,7 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
         once(`${spelled} is larger than ${manifestKindOf(path) === 'yaml' ? '500 kB' : '2 MiB'} and is not linted.`);
         return linter.lint(settings, '', undefined);
       }
-      const linted = linter.lint(settings, text, project, undefined, undefined, expandFor);
+      const linted = pass?.lint(settings, text) ?? linter.lint(settings, text, project, undefined, undefined, expandFor);
       for (const { rule, error } of linted.result.failures) {
         const detail = error instanceof Error ? (error.stack ?? error.message) : error;
         once(`The rule ${rule.id} failed on ${spelled}: ${detail}`, `${rule.id} ${spelled}`);

@@ -39,6 +39,7 @@ import {
 } from '../../../core/workspace/protocol';
 import { prepareUserSuggestions, suggestionFormattingAt } from '../../../core/workspace/suggestions';
 import type { Workspace } from '../../../core/workspace/workspace';
+import type { CachedPass } from '../../../host/cache/passes';
 import { isTooLarge, type OverlayFileSystem } from '../files/open-files';
 import type { ClientSupport } from '../protocol/client-capabilities';
 import { errorStackOrMessage } from '../protocol/logged-failures';
@@ -57,6 +58,8 @@ export interface DocumentHandlers {
    * `quick` expands wrappers only for the rules that had a finding last time.
    */
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
+  /** Like a complete `diagnose`, for a file that is not open. */
+  diagnoseClosed(uri: string, text: string, pass: CachedPass | undefined): Promise<readonly Diagnostic[]>;
   codeActions(params: CodeActionParams & BaselineParams): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
   status(uri: string): Promise<FileStatus>;
@@ -104,18 +107,24 @@ export function createDocumentHandlers({
   };
   const commands = new Set((support.options.commands ?? []).flatMap((command) => known[command] ?? []));
 
-  function toDiagnostic(lines: convert.Lines, finding: LintFinding, uri: string, { settings: { root } }: LintedFile): Diagnostic {
+  function toDiagnostic(lines: convert.Lines, finding: LintFinding, uri: string, { settings: { root }, project }: LintedFile): Diagnostic {
     const fileAt = (path: string) => {
-      const text = root && projects.textOf(root, path);
+      const text = root && (project?.textOf(path) ?? projects.textOf(root, path));
       return root && text !== undefined ? { uri: uriOf(placeIn(root, path)).toString(), text } : undefined;
     };
     return convert.toDiagnostic(lines, finding, { support, uri, pageOf, fileAt });
   }
 
+  function toDiagnostics(uri: string, linted: LintedFile): readonly Diagnostic[] {
+    if (linted.result.findings.length === 0) return [];
+    const lines = convert.linesOf(linted.text);
+    return mergeByCause(linted.result.findings).map((finding) => toDiagnostic(lines, finding, uri, linted));
+  }
+
   /** Like `linting.linterAt`, but hides the baseline's findings unless the settings or the caller ask for them. */
-  async function linterAt(uri: string, complete: boolean, includeBaseline = false): Promise<LintText | undefined> {
+  async function linterAt(uri: string, complete: boolean, includeBaseline = false, pass?: CachedPass): Promise<LintText | undefined> {
     const standing = await standingOf(uri);
-    const lintText = await linting.linterAt(uri, complete);
+    const lintText = await linting.linterAt(uri, complete, pass);
     if (!lintText || standing.notLinted || standing.editor.showBaseline || includeBaseline) return lintText;
     return (text, expandFor) => hideBaseline(lintText(text, expandFor));
   }
@@ -170,8 +179,12 @@ export function createDocumentHandlers({
         const unfinished = linted.result.failures.map(({ rule }) => rule.id);
         measured.set(uri, { version: document.version, took: performance.now() - started, unfinished });
       }
-      const lines = convert.linesOf(linted.text);
-      return mergeByCause(linted.result.findings).map((finding) => toDiagnostic(lines, finding, uri, linted));
+      return toDiagnostics(uri, linted);
+    },
+
+    async diagnoseClosed(uri, text, pass) {
+      const lintText = await linterAt(uri, true, false, pass);
+      return lintText ? toDiagnostics(uri, lintText(text)) : [];
     },
 
     async codeActions({ textDocument: { uri }, range, context, includeBaseline }) {

@@ -17,8 +17,8 @@ export interface WorkspaceFiles {
   scope(): Promise<Settings['workspaceDiagnostics']>;
   /** Sets the scope to `all` for the rest of the session, overriding the settings. */
   askForAll(): void;
-  /** Finds the Elixir files and deployment manifests in `scope()`: in all folders, in the projects with an open file, or nowhere. */
-  find(isCancelled: () => boolean): Promise<FoundFiles>;
+  /** The folders in `scope()`: all open folders, the projects with an open file, or none. */
+  roots(): Promise<readonly string[]>;
   /** Finds the distinct Elixir files and deployment manifests below these folders, up to `netsplit.maxFiles`. */
   findBelow(roots: readonly string[], isCancelled: () => boolean): Promise<FoundFiles>;
 }
@@ -54,7 +54,7 @@ export function createWorkspaceFiles({ documents, workspace, settings, folders, 
       everything = true;
     },
     findBelow,
-    async find(isCancelled) {
+    async roots() {
       const wanted = await scope();
       const roots = new Set(wanted === 'all' ? folders() : []);
       for (const document of wanted === 'open' ? documents.all() : []) {
@@ -62,7 +62,7 @@ export function createWorkspaceFiles({ documents, workspace, settings, folders, 
         const root = await workspace.projects.rootOf(folderOf(file) ?? file);
         if (root !== undefined) roots.add(root);
       }
-      return findBelow([...roots], isCancelled);
+      return [...roots];
     },
   };
 }

@@ -3,14 +3,13 @@
  * the same answers.
  */
 
-import { questionNamed } from '../../../core/analysis/sources/file-queries';
-import { hasUsingMacro } from '../../../core/analysis/sources/macros';
-import type { CacheSlot, Derive, Recorder, SourceFile } from '../../../core/analysis/sources/source-file';
-import { onceFor } from '../../../core/elixir/facts';
-import { withBudget } from '../../../core/elixir/step-budget';
-import { type FileRead, memoOf, noteRead, type Read, type SearchRead, withoutRecording } from '../../../core/incremental/reads';
-import { ruleBudget } from '../../../core/lint/linter';
-import { changesSince, type Snapshot, useExpansionJson } from './changes';
+import { questionNamed } from '../../core/analysis/sources/file-queries';
+import type { CacheSlot, Derive, Recorder, SourceFile } from '../../core/analysis/sources/source-file';
+import { onceFor } from '../../core/elixir/facts';
+import { withBudget } from '../../core/elixir/step-budget';
+import { type FileRead, memoOf, noteRead, type Read, type SearchRead, withoutRecording } from '../../core/incremental/reads';
+import { ruleBudget } from '../../core/lint/linter';
+import { changesSince, definesMacro, type Snapshot, useExpansionJson } from './changes';
 import { digestOf, type Hash, hashOf } from './digest';
 import { decode, encode } from './encoding';
 import { createGraphWriter, emptyGraph, type ReadId, searchAt } from './graph';
@@ -107,6 +106,9 @@ export function createProjectCache(before: StoredCache): ProjectCache {
     if (textDigests.get(path)?.[0] !== text) textDigests.set(path, [text, digestOf(text)]);
     return textDigests.get(path)?.[1] as string;
   }
+  /** In an editor, the earlier version answers for a file that does not parse. */
+  const digestOfSource = ({ path, text, earlier }: SourceFile): string =>
+    digestOfText(path, text) + (earlier ? digestOf(earlier.text) : '');
   const keyOf = ({ path, text, key }: CacheSlot): string => `${digestOfText(path, text)} ${hashOf(key)}`;
 
   /** Returns the results of this run, plus the stored ones that are still valid. */
@@ -120,12 +122,12 @@ export function createProjectCache(before: StoredCache): ProjectCache {
     return all;
   }
 
-  function currentFile(path: string, { text }: SourceFile): StoredFile {
+  function currentFile(path: string, source: SourceFile): StoredFile {
     const old = changed.has(path) ? undefined : stored.files.get(path);
     if (old && !derived.has(path)) return old;
     return {
-      digest: digestOfText(path, text),
-      hasMacro: hasUsingMacro(text),
+      digest: digestOfSource(source),
+      hasMacro: definesMacro(source),
       derived: new Map([...(old?.derived ?? []), ...(derived.get(path) ?? [])]),
     };
   }
@@ -140,7 +142,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
       snapshot = {
         sources,
         files,
-        digests: new Map([...files].map(([path, { text }]) => [path, digestOfText(path, text)])),
+        digests: new Map([...files].map(([path, source]) => [path, digestOfSource(source)])),
         manifests: digestOf(manifests.sort().join('\n')),
       };
       ({ stored, paths: changed } = changesSince(before, snapshot));

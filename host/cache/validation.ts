@@ -1,8 +1,8 @@
 /** Checks whether stored reads are still valid, by repeating their queries on the changed files. */
 
-import { searchNamed } from '../../../core/analysis/sources/file-queries';
-import type { SourceFile } from '../../../core/analysis/sources/project-sources';
-import type { FileRead, SearchRead } from '../../../core/incremental/reads';
+import { searchNamed } from '../../core/analysis/sources/file-queries';
+import type { SourceFile } from '../../core/analysis/sources/project-sources';
+import type { FileRead, SearchRead } from '../../core/incremental/reads';
 import type { Hash } from './digest';
 import { fileReadAt, type Graph, listAt, pathAt, type ReadId, searchAt } from './graph';
 

@@ -3,7 +3,7 @@
  * A project has tens of thousands of reads and a run inspects few, so they are decoded on demand.
  */
 
-import type { FileRead, Read, SearchRead } from '../../../core/incremental/reads';
+import type { FileRead, Read, SearchRead } from '../../core/incremental/reads';
 import type { Hash } from './digest';
 
 /** Identifies a stored read by the index of its first cell in `Graph.cells`. */

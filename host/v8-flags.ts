@@ -1,5 +1,5 @@
 /**
- * Tunes V8 for short runs; its defaults suit long-running servers. The flags are not a stable interface, so they are set only on Node
+ * Tunes V8 for short spells of work; its defaults suit busy servers. The flags are not a stable interface, so they are set only on Node
  * versions known to have them.
  */
 import { setFlagsFromString } from 'node:v8';
@@ -26,4 +26,11 @@ export function tuneForCheck(): void {
   // Collect less often: most surviving objects are IR that lives until exit, so a full garbage collection frees little.
   setFlagsFromString('--heap-growing-percent=100');
   setFlagsFromString(nodeMajorVersion < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000');
+}
+
+/** The language server runs the same code as `check`, but for hours, so it keeps its heap small. */
+export function tuneForServer(): void {
+  if (nodeMajorVersion > 24) return;
+  tuneForCheck();
+  setFlagsFromString('--heap-growing-percent=30');
 }

@@ -1,6 +1,6 @@
 /** SHA-256 digests for file contents, and a fast hash for the answers to recorded queries. */
 import { createHash } from 'node:crypto';
-import { countSteps } from '../../../core/elixir/step-budget';
+import { countSteps } from '../../core/elixir/step-budget';
 
 /** In hex digits, so 128 bits. */
 export const digestLength = 32;

@@ -1,6 +1,6 @@
 /** The format of a project's cache file. */
 
-import type { UseArguments } from '../../../core/analysis/sources/macros';
+import type { UseArguments } from '../../core/analysis/sources/macros';
 import { emptyGraph, type Graph, type ReadId } from './graph';
 
 /** Invariant: every result and read is valid for the versions in `files`. */

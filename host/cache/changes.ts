@@ -1,7 +1,7 @@
 /** Finds the changes to a project since its cache was written. */
 
-import { hasUsingMacro, type Macros, type UseArguments } from '../../../core/analysis/sources/macros';
-import type { SourceFile, Sources } from '../../../core/analysis/sources/project-sources';
+import { hasUsingMacro, type Macros, type UseArguments } from '../../core/analysis/sources/macros';
+import type { SourceFile, Sources } from '../../core/analysis/sources/project-sources';
 import { emptyStoredCache, type StoredCache } from './stored';
 
 export interface Changes {
@@ -22,9 +22,12 @@ export interface Snapshot {
 
 export const useExpansionJson = (macros: Macros, use: UseArguments): string => JSON.stringify(macros.broughtBy(...use) ?? null);
 
+export const definesMacro = (source: SourceFile | undefined): boolean =>
+  source !== undefined && (hasUsingMacro(source.text) || definesMacro(source.earlier));
+
 export function changesSince(stored: StoredCache, { sources, files, digests, manifests }: Snapshot): Changes {
   const paths = new Set([...digests.keys(), ...stored.files.keys()].filter((path) => digests.get(path) !== stored.files.get(path)?.digest));
-  const isMacro = (path: string): boolean => stored.files.get(path)?.hasMacro || hasUsingMacro(files.get(path)?.text ?? '');
+  const isMacro = (path: string): boolean => stored.files.get(path)?.hasMacro || definesMacro(files.get(path));
   if (
     stored.uses.length > 0 &&
     [...paths].some(isMacro) &&

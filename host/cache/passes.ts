@@ -1,0 +1,73 @@
+/** The cache for a process that lints a workspace again and again. Each pass is like a run of `check`, with the cache file in memory. */
+import type { LintFinding, LintResult } from '../../core/lint/linter';
+import type { Rule } from '../../core/lint/rule';
+import { createLinter, type LintedFile, type Linter } from '../../core/workspace/linting';
+import type { FrozenProject, Projects } from '../../core/workspace/projects';
+import type { FileSettings } from '../../core/workspace/workspace';
+import { createProjectCache, type ProjectCache } from './project';
+import { emptyStoredCache, type StoredCache } from './stored';
+
+/** A pass sees each project as it was at the first `lint` in it. */
+export interface CachedPass {
+  /** Call `Projects.factsOf` first. Returns undefined if the project is too large, or the pass does not have this text of the file. */
+  lint(settings: FileSettings, text: string): LintedFile | undefined;
+  /** Keeps the results for the next pass. A complete pass also frees those of projects that it did not reach. */
+  end(isComplete: boolean): void;
+}
+
+interface OpenProject {
+  readonly cache: ProjectCache;
+  readonly linter: Linter;
+  /** Undefined for the files outside any project. */
+  readonly frozen: FrozenProject | undefined;
+}
+
+/** Returns a function that starts a pass. */
+export function createCachedPasses(rules: readonly Rule[], projects: Projects): () => CachedPass {
+  const stored = new Map<string | undefined, StoredCache>();
+
+  function openAt(root: string | undefined): OpenProject {
+    const cache = createProjectCache(stored.get(root) ?? emptyStoredCache);
+    const frozen = root === undefined ? undefined : projects.freeze(root, cache);
+    return { cache, frozen, linter: createLinter(rules, { projects: frozen ?? projects }) };
+  }
+
+  return () => {
+    const open = new Map<string | undefined, OpenProject>();
+    return {
+      lint(settings, text) {
+        const { root, path } = settings;
+        if (root !== undefined && projects.isTooLarge(root)) return undefined;
+        const project = open.get(root) ?? openAt(root);
+        open.set(root, project);
+        return root === undefined || project.frozen?.textOf(root, path) === text ? lintCached(project, settings, text) : undefined;
+      },
+      end(isComplete) {
+        if (isComplete) for (const root of stored.keys()) if (!open.has(root)) stored.delete(root);
+        for (const [root, { cache }] of open) {
+          const next = cache.toStore();
+          if (next) stored.set(root, next);
+        }
+        open.clear();
+      },
+    };
+  };
+}
+
+function lintCached({ cache, linter, frozen }: OpenProject, settings: FileSettings, text: string): LintedFile {
+  const file = { path: frozen ? settings.path : settings.file, text };
+  const lintWith = (rules: readonly Rule[]): LintedFile => linter.lint(settings, text, frozen?.facts, rules);
+  const candidates = cache.remember({ ...file, kind: 'candidates', key: settings.identity() }, () =>
+    linter.candidates(settings, text, frozen?.facts),
+  );
+  if (candidates.length === 0) return lintWith([]);
+  const slot = { ...file, kind: 'findings', key: [settings.identity(), ...candidates.map(({ id }) => id)].join() };
+  const result = cache.find<LintResult>(slot);
+  return result ? { ...lintWith([]), result } : cache.compute(slot, () => lintWith(candidates), resultToKeep);
+}
+
+/** Drops the functions, which hold on to the IR. Keeps nothing if a rule failed. */
+function resultToKeep({ result: { findings, suppressed, failures } }: LintedFile): LintResult | undefined {
+  const plain = ({ suggestions: _, unless: __, ...finding }: LintFinding): LintFinding => finding;
+  return failures.length > 0 ? undefined : { findings: findings.map(plain), suppressed: suppressed.map(plain), failures, settled: [] };
+}

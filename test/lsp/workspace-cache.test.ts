@@ -1,0 +1,173 @@
+/** Scans of the workspace lint only what a change can affect, and report the same as a server without a cache. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import path from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { FileChangeType } from 'vscode-languageserver/node';
+import { createExtractor } from '../../core/elixir/extract';
+import { rules } from '../../core/rules/index';
+import { lintWorkspace } from '../../core/workspace/protocol';
+import { write } from '../cli/netsplit';
+import { cacheClearingSource, files, inTransaction } from '../support/cross-file';
+import { changingProject, randomFrom } from '../support/random-changes';
+import { startEditor, temporaryFolder, uriOf } from './editor';
+import { inMemory, inMemoryWithoutCache } from './in-memory';
+import { problemsOf } from './problems';
+import { election } from './texts';
+
+const shop = {
+  ...files,
+  'lib/base.ex':
+    'defmodule Shop.Base do\n  defmacro __using__(_) do\n    quote do\n      def expire(id), do: Cachex.del(:prices, id)\n    end\n  end\nend\n',
+  'lib/prices.ex': cacheClearingSource,
+  'lib/updates.ex': inTransaction,
+  'lib/items.ex': inTransaction.replace('Updates do', 'Items do\n  use Shop.Base').replace('Shop.Prices.changed', 'expire'),
+  'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=none\nexport RELEASE_COOKIE=secret\n',
+};
+
+async function startOn(t: TestContext, folder: string, transport = inMemory, workspaceDiagnostics = 'all') {
+  const editor = await startEditor(t, transport, { folders: [uriOf(folder)], settings: { workspaceDiagnostics, profile: 'strict' } });
+  const problems = problemsOf(editor);
+  /** Unlike a save, this does not wait for further changes. */
+  async function scan() {
+    await Promise.all([editor.connection.sendRequest(lintWorkspace, {}), problems.pull()]);
+    return problems.all();
+  }
+  return { editor, problems, scan };
+}
+
+/** Returns a function that lists the files on which a rule has run since its last call. */
+function watchRules(t: TestContext): () => string[] {
+  const linted: string[] = [];
+  for (const rule of rules) {
+    const { check } = rule;
+    const watched: typeof check = (file, context) => {
+      linted.push(file.path);
+      return check.call(rule, file, context);
+    };
+    Object.assign(rule, { check: watched });
+    t.after(() => void Object.assign(rule, { check }));
+  }
+  return () => [...new Set(linted.splice(0))].sort();
+}
+
+async function checkedShop(t: TestContext, opened: keyof typeof shop, scope?: string) {
+  const folder = temporaryFolder(t);
+  write(folder, { ...shop, 'lib/election.ex': election, 'notes.livemd': `\`\`\`elixir\n${election}\`\`\`\n` });
+  const server = await startOn(t, folder, inMemory, scope);
+  const uri = uriOf(folder, opened);
+  await server.editor.open(uri, shop[opened]);
+  await server.problems.pull();
+  const isReported = () =>
+    server.problems.all()[uriOf(folder, 'lib/updates.ex')]?.some(({ code }) => code === 'told-before-commit') ?? false;
+  assert.ok(isReported());
+  return { ...server, uri, isReported };
+}
+
+test('a save lints the callers of what changed, and no unrelated file', async (t) => {
+  const { editor, problems, uri, isReported } = await checkedShop(t, 'lib/prices.ex');
+  const linted = watchRules(t);
+  await editor.change(uri, `# Moves the related place.\n${cacheClearingSource}`);
+  await Promise.all([editor.save(uri), problems.pull()]);
+  assert.deepEqual(
+    linted().filter((file) => /updates|election|stock|notes/.test(file)),
+    ['lib/updates.ex'],
+  );
+  assert.ok(isReported());
+});
+
+test('closing an unchanged tab lints nothing, and keeps its findings', async (t) => {
+  const { editor, problems, uri } = await checkedShop(t, 'lib/updates.ex');
+  const [before, linted, pending] = [problems.all(), watchRules(t), problems.pull()];
+  await editor.close(uri);
+  // VS Code pulls a document once more after closing it.
+  assert.deepEqual(await editor.diagnostics(uri), before[uri]);
+  assert.deepEqual(await pending, [uri]);
+  assert.deepEqual([problems.all(), linted()], [before, []]);
+});
+
+test('closing the last tab of a project clears its findings in the scope `open`', async (t) => {
+  const { editor, problems, uri } = await checkedShop(t, 'lib/prices.ex', 'open');
+  await Promise.all([problems.pull(), editor.close(uri)]);
+  assert.deepEqual(problems.all(), {});
+});
+
+test('closing a tab restores the findings that an undone edit had removed', async (t) => {
+  const { editor, problems, uri, scan, isReported } = await checkedShop(t, 'lib/prices.ex');
+  await editor.change(uri, cacheClearingSource.replace('del', 'get'));
+  await scan();
+  assert.ok(!isReported());
+  await editor.change(uri, cacheClearingSource);
+  await Promise.all([problems.pull(), editor.close(uri)]);
+  assert.ok(isReported());
+});
+
+test('closed files see the last good version of a file with a syntax error', async (t) => {
+  const { editor, uri, scan, isReported } = await checkedShop(t, 'lib/prices.ex');
+  for (const call of ['del', 'get', 'del']) {
+    await editor.change(uri, cacheClearingSource.replace('del', call));
+    await editor.pull(uri);
+    await editor.change(uri, cacheClearingSource.replace(/changed.*/, '('));
+    await scan();
+    assert.equal(isReported(), call === 'del');
+  }
+});
+
+function textsIn(folder: string): Map<string, string> {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => statSync(path.join(folder, file)).isFile());
+  return new Map(paths.sort().map((file) => [file, readFileSync(path.join(folder, file), 'utf8')]));
+}
+
+for (const seed of [1, 2]) {
+  test(`cached diagnostics equal fresh ones after random changes (seed ${seed})`, async (t) => {
+    // Changes are made in `draft`, and reach the servers either through the disk or as unsaved edits.
+    const [draft, folder, random, extract] = [temporaryFolder(t), temporaryFolder(t), randomFrom(seed), await createExtractor()];
+    const change = changingProject(draft, shop, random);
+    write(folder, shop);
+    const [cached, uncached] = [await startOn(t, folder), await startOn(t, folder, inMemoryWithoutCache)];
+    const unsaved = new Map<string, string>();
+    const done: string[] = [];
+
+    async function apply(file: string, text: string | undefined, isSaved: boolean) {
+      const uri = uriOf(folder, file);
+      if (text === undefined) rmSync(path.join(folder, file));
+      else if (isSaved) write(folder, { [file]: text });
+      for (const { editor } of [cached, uncached]) {
+        if (text !== undefined && !isSaved) await (unsaved.has(uri) ? editor.change(uri, text) : editor.open(uri, text, ''));
+        else if (unsaved.has(uri)) await editor.close(uri);
+        if (isSaved) await editor.changeFiles([{ uri, type: text === undefined ? FileChangeType.Deleted : FileChangeType.Changed }]);
+      }
+      if (text === undefined || isSaved) unsaved.delete(uri);
+      else unsaved.set(uri, text);
+      done.push(`  ${file}: ${isSaved ? 'on disk' : 'unsaved'}`);
+    }
+
+    const linted = watchRules(t);
+    const count = { cached: 0, uncached: 0, restarts: 0, crossFile: 0 };
+    let [texts, shown] = [textsIn(draft), await cached.scan()];
+    await uncached.scan();
+    for (let round = 0; round < 60; round++) {
+      done.push(change());
+      const next = textsIn(draft);
+      const changed = [...new Set([...texts.keys(), ...next.keys()])].filter((file) => texts.get(file) !== next.get(file));
+      for (const file of changed) await apply(file, next.get(file), !texts.has(file) || !next.has(file) || random(2) === 0);
+      linted();
+      const found = await cached.scan();
+      count.cached += linted().length;
+      assert.deepEqual(found, await uncached.scan(), done.join('\n'));
+      count.uncached += linted().length;
+      // A new server cannot know the last good version of a broken file.
+      if (round % 3 === 0 && ![...next].some(([file, text]) => /\.exs?$/.test(file) && extract(file, text).broken)) {
+        const fresh = await startOn(t, folder, inMemoryWithoutCache);
+        for (const [uri, text] of unsaved) await fresh.editor.open(uri, text, '');
+        assert.deepEqual(found, await fresh.scan(), done.join('\n'));
+        count.restarts++;
+      }
+      const others = [...next.keys()].filter((file) => !changed.includes(file)).map((file) => uriOf(folder, file));
+      if (changed.every((file) => file.endsWith('.ex')) && others.some((uri) => found[uri]?.length !== shown[uri]?.length))
+        count.crossFile++;
+      [texts, shown] = [next, found];
+    }
+    assert.ok(count.crossFile >= 3 && count.restarts >= 5 && count.cached < 0.8 * count.uncached, JSON.stringify(count));
+  });
+}
