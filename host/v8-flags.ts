@@ -2,7 +2,7 @@
  * Tunes V8 for short spells of work; its defaults suit busy servers. The flags are not a stable interface, so they are set only on Node
  * versions known to have them.
  */
-import { setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 const nodeMajorVersion = Number.parseInt(process.versions.node, 10);
 
@@ -32,5 +32,22 @@ export function tuneForCheck(): void {
 export function tuneForServer(): void {
   if (nodeMajorVersion > 24) return;
   tuneForCheck();
-  setFlagsFromString('--heap-growing-percent=30');
+  limitYoungGeneration();
+  setFlagsFromString('--heap-growing-percent=20');
+}
+
+/** A semi-space doubles in size, so it stops growing at 8 MB. */
+const fullSemiSpaceBytes = 6_000_000;
+let semiSpaceGrowth = 2;
+
+/**
+ * Keeps the young generation small: Node 24 lets it take 128 MB. Its maximum is fixed before a script starts, and editors start the server
+ * in many ways, so this switches its growth off and on. Call it often, because V8 shrinks the space when the process is idle.
+ */
+export function limitYoungGeneration(): void {
+  if (nodeMajorVersion < 23 || nodeMajorVersion > 24) return;
+  const space = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
+  const growth = space && space.space_used_size + space.space_available_size > fullSemiSpaceBytes ? 1 : 2;
+  if (growth !== semiSpaceGrowth) setFlagsFromString(`--semi-space-growth-factor=${growth}`);
+  semiSpaceGrowth = growth;
 }

@@ -3,7 +3,7 @@ import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { URI, Utils } from 'vscode-uri';
 import { createCachedPasses } from '../../host/cache/passes';
 import { disk } from '../../host/disk';
-import { tuneForServer } from '../../host/v8-flags';
+import { limitYoungGeneration, tuneForServer } from '../../host/v8-flags';
 import { refusingAfterShutdown } from './protocol/shutdown';
 import { startServer } from './server';
 
@@ -14,5 +14,6 @@ if (!process.argv.some((argument) => /^--(stdio|node-ipc|socket|pipe)(=|$)/.test
 startServer(createConnection(ProposedFeatures.all, refusingAfterShutdown()), {
   disk,
   createCachedPasses,
+  beforeParse: limitYoungGeneration,
   pages: Utils.joinPath(URI.file(__dirname), '../docs/rules').toString(),
 });

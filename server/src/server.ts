@@ -74,6 +74,8 @@ export interface ServerHost {
   readonly disk?: FileSystem;
   /** Absent in a browser, where each scan of the workspace lints every file. */
   readonly createCachedPasses?: typeof createCachedPasses;
+  /** Lets the host manage its memory during a long analysis. */
+  beforeParse?(): void;
   /** URI of the folder with the rules' pages, unless the client names another one. */
   readonly pages?: string;
 }
@@ -96,7 +98,10 @@ const watchedGlobs = [
 
 /** Serves one client over `connection` until it sends `exit`. */
 export function startServer(connection: Connection, place: ServerHost): void {
-  const extractor = createExtractor();
+  const extractor = createExtractor((text, parse) => {
+    place.beforeParse?.();
+    return parse(text);
+  });
   let session: Session | undefined;
   // The fallback for requests without a handler.
   connection.onRequest((method) =>

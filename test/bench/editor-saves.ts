@@ -11,7 +11,7 @@ import { nodeIpcOf, stdioWith, type Transport } from '../lsp/transports';
 
 const editsPerSave = 100;
 
-/** Servers take turns at each step, and must report the same. The build at `against` has other rules, and skips the long run of edits. */
+/** The servers do each step at the same time, so under the same load. The build at `against` skips the long run of edits. */
 export async function measureSaves(application: string, against: string | undefined, edits: number): Promise<void> {
   if (process.platform !== 'linux') return console.log('Saves are measured only under Linux.');
   const ending: (() => unknown)[] = [];
@@ -77,8 +77,12 @@ async function startSession(name: string, transport: Transport, application: str
         await editor.connection.sendRequest('textDocument/diagnostic', { textDocument: { uri: uriOf(root, file) }, includeBaseline: true });
     },
     async checkAll() {
-      const [summary] = await Promise.all([editor.connection.sendRequest<WorkspaceSummary>(lintWorkspace, {}), problems.pull()]);
-      assert.equal(summary.ended, 'complete');
+      // On a busy machine, a scan can reach its time limit.
+      for (let attempt = 0; attempt < 5; attempt++) {
+        const [summary] = await Promise.all([editor.connection.sendRequest<WorkspaceSummary>(lintWorkspace, {}), problems.pull()]);
+        if (summary.ended === 'complete') return;
+      }
+      assert.fail(`${name} does not finish its scan.`);
     },
     /** Adds a function, and changes its body with each edit. */
     async type(tab: number, count: number) {
@@ -100,14 +104,13 @@ async function startSession(name: string, transport: Transport, application: str
 }
 
 async function measure(step: string, sessions: readonly Session[], act: (session: Session) => Promise<unknown>): Promise<void> {
-  const cells: string[] = [];
-  for (const session of sessions) {
+  const cells = sessions.map(async (session) => {
     const before = cpuSecondsOf(session);
     await act(session);
     const peakKib = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${session.pid}/status`, 'utf8'))?.[1]);
-    cells.push(`${(cpuSecondsOf(session) - before).toFixed(2)} s, ${((peakKib * 1024) / 1e6).toFixed(0)} MB`);
-  }
-  printRow(step, cells);
+    return `${(cpuSecondsOf(session) - before).toFixed(2)} s, ${((peakKib * 1024) / 1e6).toFixed(0)} MB`;
+  });
+  printRow(step, await Promise.all(cells));
 }
 
 /** The user and system time of all threads. */

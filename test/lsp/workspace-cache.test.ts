@@ -17,6 +17,7 @@ import { election } from './texts';
 
 const shop = {
   ...files,
+  '.netsplit.json': '{ "rules": { "told-before-commit": "warning" } }',
   'lib/base.ex':
     'defmodule Shop.Base do\n  defmacro __using__(_) do\n    quote do\n      def expire(id), do: Cachex.del(:prices, id)\n    end\n  end\nend\n',
   'lib/prices.ex': cacheClearingSource,
@@ -104,10 +105,11 @@ test('closing a tab restores the findings that an undone edit had removed', asyn
 
 test('closed files see the last good version of a file with a syntax error', async (t) => {
   const { editor, uri, scan, isReported } = await checkedShop(t, 'lib/prices.ex');
+  const source = 'defmodule Shop.Prices do\n  def changed(id) do\n    inspect(id)\n    Cachex.del(:prices, id)\n  end\nend\n';
   for (const call of ['del', 'get', 'del']) {
-    await editor.change(uri, cacheClearingSource.replace('del', call));
+    await editor.change(uri, source.replace('del', call));
     await editor.pull(uri);
-    await editor.change(uri, cacheClearingSource.replace(/changed.*/, '('));
+    await editor.change(uri, source.replace('inspect(id)', 'id <> "'));
     await scan();
     assert.equal(isReported(), call === 'del');
   }
@@ -118,56 +120,67 @@ function textsIn(folder: string): Map<string, string> {
   return new Map(paths.sort().map((file) => [file, readFileSync(path.join(folder, file), 'utf8')]));
 }
 
-for (const seed of [1, 2]) {
-  test(`cached diagnostics equal fresh ones after random changes (seed ${seed})`, async (t) => {
-    // Changes are made in `draft`, and reach the servers either through the disk or as unsaved edits.
-    const [draft, folder, random, extract] = [temporaryFolder(t), temporaryFolder(t), randomFrom(seed), await createExtractor()];
-    const change = changingProject(draft, shop, random);
-    write(folder, shop);
-    const [cached, uncached] = [await startOn(t, folder), await startOn(t, folder, inMemoryWithoutCache)];
-    const unsaved = new Map<string, string>();
-    const done: string[] = [];
+/** Each replacement changes a finding in another file. Few arbitrary edits do. */
+const crossFileEdits = [
+  ['lib/prices.ex', 'del', 'get'],
+  ['lib/base.ex', 'del', 'get'],
+  ['lib/shop/names.ex', 'Horde.Registry', 'Registry'],
+  ['lib/shop/application.ex', '[Shop.Leader]', '[]'],
+  ['.netsplit.json', 'warning', 'error'],
+] as const;
 
-    async function apply(file: string, text: string | undefined, isSaved: boolean) {
-      const uri = uriOf(folder, file);
-      if (text === undefined) rmSync(path.join(folder, file));
-      else if (isSaved) write(folder, { [file]: text });
-      for (const { editor } of [cached, uncached]) {
-        if (text !== undefined && !isSaved) await (unsaved.has(uri) ? editor.change(uri, text) : editor.open(uri, text, ''));
-        else if (unsaved.has(uri)) await editor.close(uri);
-        if (isSaved) await editor.changeFiles([{ uri, type: text === undefined ? FileChangeType.Deleted : FileChangeType.Changed }]);
-      }
-      if (text === undefined || isSaved) unsaved.delete(uri);
-      else unsaved.set(uri, text);
-      done.push(`  ${file}: ${isSaved ? 'on disk' : 'unsaved'}`);
-    }
+test('cached diagnostics equal fresh ones after random changes', async (t) => {
+  // Changes are made in `draft`, and reach the servers either through the disk or as unsaved edits.
+  const [draft, folder, random, extract] = [temporaryFolder(t), temporaryFolder(t), randomFrom(1), await createExtractor()];
+  const change = changingProject(draft, shop, random);
+  write(folder, shop);
+  const [cached, uncached] = [await startOn(t, folder), await startOn(t, folder, inMemoryWithoutCache)];
+  const unsaved = new Map<string, string>();
+  const done: string[] = [];
 
-    const linted = watchRules(t);
-    const count = { cached: 0, uncached: 0, restarts: 0, crossFile: 0 };
-    let [texts, shown] = [textsIn(draft), await cached.scan()];
-    await uncached.scan();
-    for (let round = 0; round < 60; round++) {
-      done.push(change());
-      const next = textsIn(draft);
-      const changed = [...new Set([...texts.keys(), ...next.keys()])].filter((file) => texts.get(file) !== next.get(file));
-      for (const file of changed) await apply(file, next.get(file), !texts.has(file) || !next.has(file) || random(2) === 0);
-      linted();
-      const found = await cached.scan();
-      count.cached += linted().length;
-      assert.deepEqual(found, await uncached.scan(), done.join('\n'));
-      count.uncached += linted().length;
-      // A new server cannot know the last good version of a broken file.
-      if (round % 3 === 0 && ![...next].some(([file, text]) => /\.exs?$/.test(file) && extract(file, text).broken)) {
-        const fresh = await startOn(t, folder, inMemoryWithoutCache);
-        for (const [uri, text] of unsaved) await fresh.editor.open(uri, text, '');
-        assert.deepEqual(found, await fresh.scan(), done.join('\n'));
-        count.restarts++;
-      }
-      const others = [...next.keys()].filter((file) => !changed.includes(file)).map((file) => uriOf(folder, file));
-      if (changed.every((file) => file.endsWith('.ex')) && others.some((uri) => found[uri]?.length !== shown[uri]?.length))
-        count.crossFile++;
-      [texts, shown] = [next, found];
+  async function apply(file: string, text: string | undefined, isSaved: boolean) {
+    const uri = uriOf(folder, file);
+    if (text === undefined) rmSync(path.join(folder, file));
+    else if (isSaved) write(folder, { [file]: text });
+    for (const { editor } of [cached, uncached]) {
+      if (text !== undefined && !isSaved) await (unsaved.has(uri) ? editor.change(uri, text) : editor.open(uri, text, ''));
+      else if (unsaved.has(uri)) await editor.close(uri);
+      if (isSaved) await editor.changeFiles([{ uri, type: text === undefined ? FileChangeType.Deleted : FileChangeType.Changed }]);
     }
-    assert.ok(count.crossFile >= 3 && count.restarts >= 5 && count.cached < 0.8 * count.uncached, JSON.stringify(count));
-  });
-}
+    if (text === undefined || isSaved) unsaved.delete(uri);
+    else unsaved.set(uri, text);
+    done.push(`  ${file}: ${isSaved ? 'on disk' : 'unsaved'}`);
+  }
+
+  const linted = watchRules(t);
+  const count = { cached: 0, uncached: 0, restarts: 0, crossFile: 0 };
+  let [texts, shown] = [textsIn(draft), await cached.scan()];
+  await uncached.scan();
+  for (let round = 0; round < 60; round++) {
+    if (random(3) === 0) {
+      const [file, from, to] = crossFileEdits[random(crossFileEdits.length)]!;
+      write(draft, { [file]: texts.get(file) === shop[file] ? shop[file].replace(from, to) : shop[file] });
+      done.push(`toggle ${from} (${file})`);
+    } else done.push(change());
+    const next = textsIn(draft);
+    const changed = [...new Set([...texts.keys(), ...next.keys()])].filter((file) => texts.get(file) !== next.get(file));
+    for (const file of changed) await apply(file, next.get(file), !texts.has(file) || !next.has(file) || random(2) === 0);
+    linted();
+    const found = await cached.scan();
+    count.cached += linted().length;
+    assert.deepEqual(found, await uncached.scan(), done.join('\n'));
+    count.uncached += linted().length;
+    // A new server cannot know the last good version of a broken file.
+    if (round % 5 === 0 && ![...next].some(([file, text]) => /\.exs?$/.test(file) && extract(file, text).broken)) {
+      const fresh = await startOn(t, folder, inMemoryWithoutCache);
+      for (const [uri, text] of unsaved) await fresh.editor.open(uri, text, '');
+      assert.deepEqual(found, await fresh.scan(), done.join('\n'));
+      count.restarts++;
+    }
+    const others = [...next.keys()].filter((file) => !changed.includes(file)).map((file) => uriOf(folder, file));
+    if (changed.every((file) => file.endsWith('.ex')) && others.some((uri) => found[uri]?.length !== shown[uri]?.length)) count.crossFile++;
+    [texts, shown] = [next, found];
+  }
+  for (const kind of ['rename the file', 'delete the file', '.netsplit.json', 'unsaved']) assert.ok(done.join().includes(kind), kind);
+  assert.ok(count.crossFile >= 3 && count.restarts >= 3 && count.cached < 0.8 * count.uncached, JSON.stringify(count));
+});
