@@ -11,10 +11,15 @@ import { nodeIpcOf, stdioWith, type Transport } from '../lsp/transports';
 
 const editsPerSave = 100;
 
+/** Makes a server's clock count CPU time, so that a busy machine does not cut a scan short at its time limit. */
+const cpuClockScript = 'performance.now = () => process.cpuUsage().user / 1000';
+
 /** The servers do each step at the same time, so under the same load. The build at `against` skips the long run of edits. */
 export async function measureSaves(application: string, against: string | undefined, edits: number): Promise<void> {
   if (process.platform !== 'linux') return console.log('Saves are measured only under Linux.');
   const ending: (() => unknown)[] = [];
+  const { NODE_OPTIONS = '' } = process.env;
+  process.env.NODE_OPTIONS = `${NODE_OPTIONS} --import=data:text/javascript,${encodeURIComponent(cpuClockScript)}`;
   try {
     const start = (name: string, transport: Transport) => startSession(name, transport, application, (end) => void ending.unshift(end));
     const own = [
@@ -42,6 +47,7 @@ export async function measureSaves(application: string, against: string | undefi
     });
     assert.deepEqual(own[0].messages(), own[1].messages());
   } finally {
+    process.env.NODE_OPTIONS = NODE_OPTIONS;
     for (const end of ending) await end();
   }
 }
@@ -77,12 +83,8 @@ async function startSession(name: string, transport: Transport, application: str
         await editor.connection.sendRequest('textDocument/diagnostic', { textDocument: { uri: uriOf(root, file) }, includeBaseline: true });
     },
     async checkAll() {
-      // On a busy machine, a scan can reach its time limit.
-      for (let attempt = 0; attempt < 5; attempt++) {
-        const [summary] = await Promise.all([editor.connection.sendRequest<WorkspaceSummary>(lintWorkspace, {}), problems.pull()]);
-        if (summary.ended === 'complete') return;
-      }
-      assert.fail(`${name} does not finish its scan.`);
+      const [summary] = await Promise.all([editor.connection.sendRequest<WorkspaceSummary>(lintWorkspace, {}), problems.pull()]);
+      assert.equal(summary.ended, 'complete');
     },
     /** Adds a function, and changes its body with each edit. */
     async type(tab: number, count: number) {
