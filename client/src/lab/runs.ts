@@ -17,7 +17,7 @@ import { canRun, confirmRun } from './consent';
 import { isDeploy, type Job, jobsOf, runKindOf, withDeploy } from './jobs';
 import type { JobOutcome, ReportProgress, Runner } from './runner';
 import { type RunKind, runKinds, tools } from './tools';
-import { childrenOf, markSurvived, rootOf, type TestTree } from './tree';
+import { markSurvived, rootOf, type TestTree } from './tree';
 
 interface RunDependencies {
   readonly context: ExtensionContext;
@@ -67,11 +67,14 @@ export function createRunScheduler({ context, cli, controller, tree, runners }: 
     request: TestRunRequest,
     { deploy: given, watcher, opensPage }: RunOptions & { opensPage?: true } = {},
   ): Promise<void> {
+    const { include, exclude } = request;
+    // Run All Tests has no `include`. It is meant for ExUnit, and must not start nodes and inject faults.
+    if (!include)
+      return void window.setStatusBarMessage('Races and drills run only when chosen: run a project or a file in the Testing view.', 10_000);
     if (!canRun(cli)) return;
     await tree.settled();
-    const jobsNow = () => jobsOf(request.include ?? childrenOf(controller.items), request.exclude);
-    // Stay silent for Run All Tests (no `include`), which calls this controller even in projects without race or drill files.
-    if (jobsNow().length === 0 && request.include)
+    const jobsNow = () => jobsOf(include, exclude);
+    if (jobsNow().length === 0)
       void window.showInformationMessage(
         'There are no race files or drill files in test/netsplit. Expand the project, and run one of its entries.',
       );

@@ -35,7 +35,7 @@ export function settingsOf(tool: RunKind, read: (setting: string) => unknown): S
 /** Flags that apply only with `--explore`. Each takes a value. */
 const exploreOnlyFlags = ['--explore-with', '--explore-without', '--seed'];
 
-/** Combines the job's arguments with those from the settings. `--explore` is dropped from the settings, so Run All Tests never explores. */
+/** Combines the job's arguments with those from the settings. `--explore` is dropped from the settings, so a drill file never explores. */
 export function mergeJobAndSettingArguments(tool: ToolName, ofJob: readonly string[], ofSettings: readonly string[]): readonly string[] {
   const isShaping = (each: string, index: number) =>
     exploreOnlyFlags.some((flag) => includesFlag([each], flag) || ofSettings[index - 1] === flag);

@@ -54,6 +54,13 @@ step("the Testing view's menu has Run All commands only for file kinds that exis
   await workbench.page.keyboard.press('Escape');
 });
 
+step('Run All Tests starts no drill and asks nothing', async () => {
+  await workbench.run('Test: Run All Tests');
+  await workbench.page.locator('.part.statusbar').getByText('Races and drills run only when chosen').waitFor();
+  assert.equal(await dialog().count(), 0);
+  assert.equal(await row(/Queued|Running/).count(), 0);
+});
+
 step('Run Anyway adds the hidden entry and asks for confirmation', async () => {
   await workbench.run('Netsplit: Race the Calls from the Tests');
   await workbench.messages().filter({ hasText: 'inventory has no tests' }).getByRole('button', { name: 'Run Anyway' }).click();
