@@ -1,6 +1,16 @@
-/** Comments and brackets of Elixir, for an editor in which no other extension defines them. */
-import { type Disposable, type LanguageConfiguration, languages } from 'vscode';
+/** Comments, brackets, quotes and indentation of Elixir, for an editor in which no other extension defines them. */
+import { Disposable, IndentAction, type LanguageConfiguration, languages } from 'vscode';
 import { unlessContributed } from './other-extensions';
+import { alignWhileTyping } from './typing/align';
+import { opensBody } from './typing/indentation';
+import { leaveQuotesOpenInText } from './typing/quotes';
+import { indentByTwoSpaces } from './typing/two-spaces';
+
+const brackets: [string, string][] = [
+  ['{', '}'],
+  ['[', ']'],
+  ['(', ')'],
+];
 
 /**
  * Omits `do`/`end`, because VS Code would treat `do:` as an unclosed bracket. Omits `<<`/`>>`, because VS Code would auto-insert `>>` but
@@ -8,17 +18,28 @@ import { unlessContributed } from './other-extensions';
  */
 const configuration: LanguageConfiguration = {
   comments: { lineComment: '#' },
-  brackets: [
-    ['{', '}'],
-    ['[', ']'],
-    ['(', ')'],
+  brackets,
+  autoClosingPairs: [
+    ...brackets.map(([open, close]) => ({ open, close })),
+    ...['"', "'"].flatMap((quote) => [
+      { open: quote, close: quote },
+      // The longest opening wins, so nothing is added to a heredoc's delimiter, a character, `name`'s or an escape.
+      ...[quote + quote, '?', '`', '\\'].map((before) => ({ open: before + quote, close: '' })),
+    ]),
   ],
+  onEnterRules: [{ beforeText: opensBody, action: { indentAction: IndentAction.Indent } }],
 };
 
 /** Registers the configuration only while no other extension provides one, because ours would override it. */
 export function configureLanguage(): Disposable {
   return unlessContributed(
     (contributes) => contributes.languages?.some(({ id, configuration }) => id === 'elixir' && configuration !== undefined),
-    () => languages.setLanguageConfiguration('elixir', configuration),
+    () =>
+      Disposable.from(
+        languages.setLanguageConfiguration('elixir', configuration),
+        alignWhileTyping(),
+        leaveQuotesOpenInText(),
+        indentByTwoSpaces(),
+      ),
   );
 }

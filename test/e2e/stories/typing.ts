@@ -1,4 +1,4 @@
-/** Types key by key, to check that completion leaves ordinary Elixir alone and that snippet prefixes complete. */
+/** Types key by key, to check that lines indent, that completion leaves ordinary Elixir alone and that snippet prefixes complete. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -13,7 +13,7 @@ const step = story('typing', {
   empty: true,
   prepare() {
     for (const name of ['.vscode', 'config', 'lib/shop', 'test']) mkdirSync(path.join(folder, name), { recursive: true });
-    for (const name of [...fixtures, 'ledger.ex']) writeFileSync(pathOf(name), '');
+    for (const name of [...fixtures, 'quote.ex', 'ledger.ex']) writeFileSync(pathOf(name), '');
     writeFileSync(path.join(folder, 'mix.exs'), 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n');
     writeFileSync(path.join(folder, 'config/runtime.exs'), 'import Config\n# range libclustered\n');
     writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
@@ -34,18 +34,21 @@ async function typePrefix(keys: string, prefix = keys): Promise<void> {
 }
 
 for (const name of fixtures) {
-  step(`${name} is saved as it was typed`, async () => {
+  step(`${name} is saved as it was typed, and indented`, async () => {
     const { keyboard } = workbench.page;
     // VS Code completes the words of open files with or without Netsplit.
     await setFolderSettings('No words', { 'editor.wordBasedSuggestions': 'off' });
     await workbench.open(name);
-    const lines = readFileSync(`test/fixtures/typing/${name}`, 'utf8')
-      .trim()
-      .split(/\s*\n\s*/);
+    const lines = readFileSync(`test/fixtures/typing/${name}`, 'utf8').trim().split(/\n+/);
     for (const [index, line] of lines.entries()) {
-      await keyboard.type(line);
+      await keyboard.type(line.trim());
       // Keywords have a colour once Netsplit is running.
       if (index === 0) await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
+      // The extension moves a line a moment after the key, which closes the completion list.
+      await workbench.editor
+        .locator('.view-line', { hasText: new RegExp(`^${line.replace(/[^\w ]/g, '\\$&').replaceAll(' ', '\\s')}$`) })
+        .nth(lines.slice(0, index).filter((other) => other === line).length)
+        .waitFor();
       // Trigger completion explicitly, so that an empty result shows "No suggestions" and can be awaited.
       await keyboard.press('Control+Space');
       await rows().or(workbench.completions().getByText('No suggestions')).filter({ visible: true }).first().waitFor();
@@ -56,6 +59,13 @@ for (const name of fixtures) {
     assert.equal(readFileSync(pathOf(name), 'utf8'), `${lines.join('\n')}\n`);
   });
 }
+
+step('a quote closes itself', async () => {
+  await workbench.open('quote.ex');
+  await workbench.page.keyboard.type('a = "b');
+  await save('quote.ex');
+  assert.equal(readFileSync(pathOf('quote.ex'), 'utf8'), 'a = "b"');
+});
 
 step('typing ra lists the ra-* snippets; continuing with rate dismisses them, and with ra-cl keeps them', async () => {
   const { keyboard } = workbench.page;
