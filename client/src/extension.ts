@@ -33,6 +33,7 @@ import type { StreamFile } from './diagnosis/input';
 import { createDiagnosisPanel } from './diagnosis/panel';
 import { answerFileRequests } from './files';
 import { applyFix, chooseAction, registerFixAll } from './fixes';
+import { hoverOutsideFindings, showFindingsFirst } from './hover';
 import type { LabCli } from './lab/cli';
 import { registerLab } from './lab/lab';
 import { configureLanguage } from './language';
@@ -87,6 +88,7 @@ export async function activate(
     middleware: {
       provideCodeActions: createCodeActionMiddleware(() => started, confirmed),
       executeCommand: showFullCaveat,
+      provideHover: hoverOutsideFindings,
       ...discardCancelledPulls(
         () => new CancellationError(),
         () => linted.fire(),
@@ -116,7 +118,8 @@ export async function activate(
     trace,
     linted,
     configureLanguage(),
-    provideSemanticTokens(started),
+    provideSemanticTokens(started, context.extensionUri),
+    showFindingsFirst(started),
     showStatus(started, linted.event),
     provideSnippets(context),
     provideTasks(),

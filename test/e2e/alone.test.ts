@@ -22,6 +22,7 @@ const step = story('alone', {
   prepare() {
     writeFileSync(path.join(folder, 'lib/votes.ex'), votes);
     writeFileSync(path.join(folder, 'lib/example.ex'), example);
+    writeFileSync(path.join(folder, 'lib/empty.ex'), '');
   },
 });
 
@@ -187,6 +188,12 @@ for (const [theme, kind] of [
   });
 }
 
+step('distributed calls are bold, and other calls are not', async () => {
+  await workbench.open('quorum.ex');
+  await workbench.editor.locator('.mtkb', { hasText: 'list' }).first().waitFor();
+  assert.equal(await workbench.editor.locator('.mtkb', { hasText: /length|div/ }).count(), 0);
+});
+
 /** Waits until VS Code's token inspector, opened on `defmodule`, matches the filter. */
 async function inspect(filter: { hasText: string; hasNotText: string }): Promise<void> {
   const inspector = workbench.page.locator('.token-inspect-widget');
@@ -203,6 +210,14 @@ step("installing an extension with an Elixir grammar turns off Netsplit's highli
   // The grammar colours the parts of a module's name one by one; a semantic token would join them.
   await token('Leader').waitFor();
   await inspect({ hasText: 'source.elixir', hasNotText: 'semantic token type' });
+});
+
+step('beside that extension, Netsplit neither indents nor closes quotes', async () => {
+  await workbench.open('empty.ex');
+  await workbench.page.keyboard.type('if a do \n\t"');
+  await workbench.page.keyboard.press('Control+s');
+  await workbench.page.locator('.tab.active:not(.dirty)').waitFor();
+  assert.equal(readFileSync(path.join(folder, 'lib/empty.ex'), 'utf8'), 'if a do \n    "');
 });
 
 step("uninstalling the grammar extension restores Netsplit's highlighting", async () => {

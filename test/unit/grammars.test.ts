@@ -20,8 +20,8 @@ const host = 'node_modules/tm-grammars/grammars/elixir.json';
 await loadWASM(readFileSync(createRequire(import.meta.url).resolve('vscode-oniguruma/release/onig.wasm')));
 
 /** Loads the Elixir grammar with the given injections. */
-async function grammar(injections: readonly Contribution[]): Promise<IGrammar> {
-  const paths = new Map([['source.elixir', host], ...injections.map((one) => [one.scopeName, one.path] as const)]);
+async function grammar(injections: readonly Contribution[], elixir = host): Promise<IGrammar> {
+  const paths = new Map([['source.elixir', elixir], ...injections.map((one) => [one.scopeName, one.path] as const)]);
   const registry = new Registry({
     onigLib: Promise.resolve({ createOnigScanner, createOnigString }),
     loadGrammar: async (scope) => {
@@ -38,12 +38,9 @@ async function grammar(injections: readonly Contribution[]): Promise<IGrammar> {
 const baseGrammar = await grammar([]);
 const injectedGrammar = await grammar(injected);
 
-/** Returns each character with its scopes, excluding those that Netsplit adds. */
-function characters(within: IGrammar, text: string): readonly string[] {
-  return tokenize(within, text).flatMap(({ text: piece, scopes }) => {
-    const theirs = scopes.filter((scope) => !/\.distributed\.|\.netsplit$/.test(scope)).join(' ');
-    return [...piece].map((character) => `${character} ${theirs}`);
-  });
+/** Returns the scopes of each character. */
+function characters(within: IGrammar, text: string): readonly (readonly string[])[] {
+  return tokenize(within, text).flatMap(({ text: piece, scopes }) => [...piece].map(() => scopes));
 }
 
 interface Piece {
@@ -145,17 +142,29 @@ test('nothing in strings, comments, documentation or sigils is highlighted', () 
   }
 });
 
+test('in a template, calls are bold in code but not in text', async () => {
+  const templates = await grammar(injected, 'test/fixtures/template.tmLanguage.json');
+  const pieces = tokenize(templates, '~H"Node.list() {Node.self()} <%= :pg.start() %>"');
+  const bold = pieces.filter(({ scopes }) => scopes.includes('strong.distributed.elixir')).map(({ text }) => text);
+  assert.deepEqual(bold, ['Node', 'self', ':', 'pg', 'start']);
+});
+
 test('the injections preserve every scope of the Elixir grammar', () => {
   const sources = ['examples', 'design/code'].flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => path.join(folder, file)),
   );
   const texts = [
     ...sources.filter((file) => /\.exs?$/.test(file)).map((file) => readFileSync(file, 'utf8')),
+    'cond do\n  :global.whereis_name(a) == :undefined -> 1\n  Node.alive?() -> 2\nend',
     'case Horde.Registry.lookup(r, k) do\n  [] -> Node.self()\n  [{pid, _}] when node(pid) != :x -> :rpc.call(node(pid), A, :b, [])\nend',
   ];
   for (const text of texts) {
     const without = characters(baseGrammar, text);
-    const changed = characters(injectedGrammar, text).filter((character, i) => character !== without[i]);
+    const changed = characters(injectedGrammar, text).filter((scopes, i) => {
+      // A distributed call has the same scopes everywhere, though the Elixir grammar gives it fewer in the head of a clause.
+      const isCall = scopes.includes('strong.distributed.elixir');
+      return `${scopes.filter((scope) => (isCall ? without[i]?.includes(scope) : !scope.endsWith('.netsplit')))}` !== `${without[i]}`;
+    });
     assert.deepEqual(changed, []);
   }
 });

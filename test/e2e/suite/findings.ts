@@ -85,6 +85,21 @@ suite('Findings', () => {
     assert.match(text, /^Two majorities always share a member/);
     assert.match(text, /- Fix: \[Require one more than half\]\(command:/);
   });
+
+  test("a finding's hover comes once, above that of a provider that started later", async () => {
+    const { document } = await open('lib/inventory/quorum.ex');
+    const later = languages.registerHoverProvider('elixir', { provideHover: () => ({ contents: ['Documentation'] }) });
+    try {
+      const hovers = await until(
+        () => commands.executeCommand<Hover[]>('vscode.executeHoverProvider', document.uri, new Position(8, 6)),
+        ([first]) => first?.contents[0] instanceof MarkdownString && first.contents[0].value.startsWith('Two majorities'),
+        "the finding's hover to be first",
+      );
+      assert.equal(hovers.length, 2);
+    } finally {
+      later.dispose();
+    }
+  });
 });
 
 /** Reads NETSPLIT_EXPECTED into "LINE RULE" strings by file, for Elixir files only. */
