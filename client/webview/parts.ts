@@ -44,6 +44,6 @@ export function linkButton<Request>({ ask }: { ask(request: Request): void }, te
 }
 
 /** Renders a code block, focusable so that the keyboard can scroll it. */
-export function listing(path: string, text: string): TemplateResult {
+export function listing(path: string, text: string | readonly (string | TemplateResult)[]): TemplateResult {
   return html`<pre class="listing" tabindex="0" role="group" aria-label="Content of ${path}"><code>${text}</code></pre>`;
 }

@@ -20,7 +20,7 @@ export function maskLiterals(text: string): string {
 }
 
 /** The next comment, character, string or sigil. */
-function nextLiteral(text: string, from: number): Range | undefined {
+export function nextLiteral(text: string, from: number): Range | undefined {
   const pattern = /#[^\r\n]*|(?<!\w)\?\\?\S|(~[a-z]|~[A-Z]+)("""|'''|["'/|([{<])|("""|'''|["'])/g;
   pattern.lastIndex = from;
   const found = pattern.exec(text);

@@ -8,11 +8,16 @@ import type { GeneratedCode } from './types';
 /** Matches an unqualified function or attribute in backticks, which refers to the generated module. */
 const unqualifiedNamePattern = /`(?:[a-z_]+[?!]?(?:\/\d|\([a-z_, ]*\))|@\w+)`/g;
 
+/** Whether a text refers to the generated module or its functions. */
+export function namesGeneratedCode(text: string): boolean {
+  return text.search(unqualifiedNamePattern) >= 0 || /\bgenerated\b/.test(text);
+}
+
 export function withStepsFor(code: GeneratedCode, kind: KindId, selected: Recommendation): Recommendation {
   if (code.files.length > 0 || code.exists) return selected;
   const text = selected.steps.join(' ');
   const names = [...new Set(text.match(unqualifiedNamePattern))];
-  if (names.length === 0 && !/\bgenerated\b/.test(text)) return selected;
+  if (!namesGeneratedCode(text)) return selected;
   const limit = recipeLimitationOf(kind, selected.option as OptionId);
   if (limit && 'steps' in limit && limit.steps && limit.instead === code.none) return { ...selected, steps: limit.steps };
   const yours = (step: string) => step.replace(/\bthe generated\b/g, 'your').replace(/ as generated|\bgenerated /g, '');

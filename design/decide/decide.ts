@@ -6,6 +6,7 @@ import { capAnswerOf, hasCapChoice } from './cap-choice';
 import type { KindId, OptionId } from './ids';
 import { partitionOf } from './in-cluster';
 import { kinds } from './kinds/index';
+import { conflictLesson, lessonFor } from './lesson';
 import type { Kind } from './option';
 import { options } from './options/index';
 import { type Answers, amountOf, answersOf, clauseOf, type QuestionId, questionOf, questions, thousandsFormat } from './questions';
@@ -74,12 +75,12 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
     (one, other) => Number(other.id === kind.asksFirst) - Number(one.id === kind.asksFirst) || other.regret - one.regret,
   );
   const next = decisiveQuestions.find(({ id }) => known[id] === undefined);
+  const nothingFits = isGoodFit(first) ? undefined : alternativesFor(use, answers);
+  const best = withTableGrowthWarning(bestRecommendationFor(use, first), use, answers);
   return {
     situation: known,
-    recommended: withTableGrowthWarning(bestRecommendationFor(use, first), use, answers),
-    ...(!isGoodFit(first) && {
-      nothingFits: { relax: relaxations(assumed, (changed) => rank(kind, withAssumedAnswers(kind, { ...answers, ...changed }))[0]) },
-    }),
+    recommended: nothingFits?.lesson ? { ...best, sentence: nothingFits.lesson.headline } : best,
+    ...(nothingFits && { nothingFits }),
     ...(chosen && { chosen: withTableGrowthWarning(toRecommendation(chosen, use), use, answers) }),
     others: others.map((other) => toConsideredOption(other, use)),
     assumed: decisiveQuestions.map(({ id, likeliest }) => ({
@@ -88,15 +89,25 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
       otherwise: `If ${clauseOf(id, likeliest.value)}, ${likeliest.result}.`,
     })),
     ...(next && { next: questionOf(next.id) }),
-    ...(hasCapChoice(kind) && { capChoice: capChoiceOf(kind, answers, (chosen ?? first).option) }),
+    ...(hasCapChoice(kind) && { capChoice: capChoiceOf(use.kind, answers, (chosen ?? first).option) }),
   };
 }
 
-function capChoiceOf(kind: Kind, answers: Answers, selected: OptionId): CapChoice {
+function alternativesFor(use: UseCase, given: Answers): Decision['nothingFits'] {
+  const kind = kinds[use.kind];
+  const relax = relaxations(use.answers, (changed) => rank(kind, withAssumedAnswers(kind, { ...given, ...changed }))[0]);
+  const lesson = lessonFor(use, relax);
+  return { relax, ...(lesson && { lesson }) };
+}
+
+function capChoiceOf(id: KindId, answers: Answers, selected: OptionId): CapChoice {
+  const kind = kinds[id];
   const answer = answers.partition ?? capAnswerOf(optionFor(kind, selected, withAssumedAnswers(kind, answers)));
   const partition = answer === 'refuse' ? 'continue' : 'refuse';
-  const [best] = rank(kind, withAssumedAnswers(kind, { ...answers, partition }));
-  const result = isGoodFit(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : 'nothing fits well';
+  const flipped = withAssumedAnswers(kind, { ...answers, partition });
+  const [best] = rank(kind, flipped);
+  const unfit = conflictLesson({ kind: id, answers: flipped }) ? 'only compromises remain' : 'another answer must change';
+  const result = isGoodFit(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : unfit;
   return { answer, given: answers.partition !== undefined, otherwise: `With \`partition: ${partition}\`, ${result}.` };
 }
 

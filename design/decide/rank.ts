@@ -30,6 +30,8 @@ interface Candidate {
   readonly reason: string;
   /** The penalty for running in several regions. */
   readonly distance: ScorePenalty | undefined;
+  /** The penalty for replicating data that may be lost. */
+  readonly replication: ScorePenalty | undefined;
 }
 
 type ScorePenalty = readonly [points: number, why: string];
@@ -54,7 +56,14 @@ const withOverrides = (option: Option, change: Partial<Option> | false | undefin
 export function rank(kind: Kind, answers: Answers): Ranking {
   const candidates = (Object.entries(kind.fits) as [OptionId, readonly [number, string]][]).map(([id, [fit, reason]]): Candidate => {
     const option = optionFor(kind, id, answers);
-    return { id, option, fit, reason: option.why ?? reason, distance: regionPenaltyOf(kind, option, answers) };
+    return {
+      id,
+      option,
+      fit,
+      reason: option.why ?? reason,
+      distance: regionPenaltyOf(kind, option, answers),
+      replication: replicationPenaltyOf(kind, option, answers),
+    };
   });
   const ranked = scoreAndSort(candidates, answers);
   if (!answers.regions) return ranked;
@@ -74,6 +83,15 @@ function regionPenaltyOf({ background }: Kind, option: Option, { regions, reads 
   if (far !== undefined) return [3, far];
   if (!on || local === 'requests' || (local === 'reads' && reads === 'often')) return undefined;
   return [3, `A call from another region waits for ${serviceNamesOf(option)}: 50 to 200 ms.`];
+}
+
+/**
+ * Applies only to kinds with a default for `survives`. In the others, the base score of in-memory replicas already assumes that the data
+ * may be lost, so confirming that must cost nothing.
+ */
+function replicationPenaltyOf({ normal }: Kind, { keeps, readEverywhere }: Option, { survives }: Answers): ScorePenalty | undefined {
+  const isNeedless = normal.survives !== undefined && survives === false && keeps === 'copies' && !readEverywhere;
+  return isNeedless ? [2, 'It replicates data that you can afford to lose.'] : undefined;
 }
 
 /** If the winner also has cross-region latency, a loser whose worst drawback is that latency is explained by its next drawback instead. */
@@ -130,7 +148,7 @@ function demoteBelow(running: RankedOption, one: RankedOption): RankedOption {
 }
 
 /** Scores one option. `lighter` is the name of a simpler option that would suffice, for which this one loses points. */
-function scoreCandidate({ id, option, fit, reason, distance }: Candidate, answers: Answers, lighter?: string): RankedOption {
+function scoreCandidate({ id, option, fit, reason, distance, replication }: Candidate, answers: Answers, lighter?: string): RankedOption {
   const { name } = option;
   const ruledOut = ruleOutReason(option, answers);
   if (ruledOut !== undefined) return { option: id, name, score: 0, why: ruledOut, reason, drawbacks: [ruledOut], ruledOut: true };
@@ -139,7 +157,9 @@ function scoreCandidate({ id, option, fit, reason, distance }: Candidate, answer
   const unmet = unmetRequirements(option, answers);
   const against = [
     ...unmet,
-    ...[...penaltiesFor(option, answers), ...(distance ? [distance] : []), ...excess].sort(([one], [other]) => other - one),
+    ...[...(replication ? [replication] : []), ...penaltiesFor(option, answers), ...(distance ? [distance] : []), ...excess].sort(
+      ([one], [other]) => other - one,
+    ),
   ];
   const drawbacks = against.map(([, why]) => why);
   const score = against.reduce((left, [points]) => left - points, fit);
@@ -240,7 +260,6 @@ function penaltiesFor(option: Option, answers: Answers): readonly ScorePenalty[]
       `A side that cannot reach ${serviceNamesOf(option)} cannot write, and here both must continue.`,
     ],
     [(on || decides === 'outside') && keeps === 'disk' && survives === false, 2, 'It persists what may be lost.'],
-    [keeps === 'copies' && survives === false && !option.readEverywhere, 2, 'It replicates data that you can afford to lose.'],
     [true, option.against?.[0] ?? 0, option.against?.[1]],
     [twice === 'harmless', 4, option.harmless],
     [reads === 'often', 4, option.busy],

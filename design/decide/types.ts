@@ -1,4 +1,5 @@
 /** The input and output types of the design engine, shared by the terminal, the design page, documents and assistants. */
+import type { LabelledText } from '../shared/labelled';
 
 /** The answers that describe one use case. Any may be missing. The keys are those of answers files. */
 export interface Situation {
@@ -47,7 +48,7 @@ export interface Decision {
   /** Absent only while the kind is unknown. If `nothingFits` is set, this is merely the closest option, as its `sentence` explains. */
   readonly recommended?: Recommendation;
   /** Set if no option reaches `minFitScore`. */
-  readonly nothingFits?: { readonly relax: readonly Relaxation[] };
+  readonly nothingFits?: { readonly relax: readonly Relaxation[]; readonly lesson?: Lesson };
   /**
    * The option picked by `situation.option`, unless it is the recommendation and fits well. Also present in `others` or as `recommended`.
    */
@@ -73,6 +74,16 @@ export interface CapChoice {
   readonly given: boolean;
   /** A sentence that names the opposite answer and its result. */
   readonly otherwise: string;
+}
+
+/** Why the chosen side of the CAP trade-off has no sound design. */
+export interface Lesson {
+  readonly headline: string;
+  readonly reason: string;
+  /** A conflict in this kind's data. Absent if the side only lacks a prerequisite, such as a database. */
+  readonly example?: { readonly before: string; readonly sides: readonly [string, string]; readonly outcome: string };
+  /** What teams do instead, each with its cost. Netsplit neither scores nor generates these. */
+  readonly compromises: readonly LabelledText[];
 }
 
 /** Other answers with which an option would fit, and that option. */

@@ -8,7 +8,7 @@ export function capLabel({ cap, consistency }: Guarantee): string {
 }
 
 /** Names the two sides of a partition: by size or, if a service holds the data, by whether they reach it. */
-export function sideNames({ service }: Guarantee): { readonly majority: string; readonly minority: string } {
+export function sideNames({ service }: Pick<Guarantee, 'service'>): { readonly majority: string; readonly minority: string } {
   return service === undefined
     ? { majority: 'Majority side', minority: 'Minority side' }
     : { majority: `Side that reaches ${service}`, minority: 'Side that is cut off' };

@@ -1,10 +1,11 @@
 /** Renders the one-screen summary of a decision as Markdown, as shown in the terminal. */
 import { bullets, codeSpan, fencedCodeLines, joinLines, languageOf, numberedList, proseMarkdown } from '../../core/text/markdown';
+import { namesGeneratedCode } from '../code/steps';
 import type { GeneratedCode } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
 import { isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
 import { obviousLoserReasons } from '../decide/shortlist';
-import type { ConsideredOption, Decision } from '../decide/types';
+import type { ConsideredOption, Decision, Lesson } from '../decide/types';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
 import { excerpt, shownCode } from './code';
 import type { Report } from './report';
@@ -24,21 +25,49 @@ export function answerMarkdown(report: Report): string {
 
 /** Renders the "nothing fits" explanation, or returns undefined if an option fits or was picked. */
 export function nothingFitsMarkdown(decision: Decision): string | undefined {
-  const { recommended, others, nothingFits } = decision;
+  const { recommended, nothingFits } = decision;
   if (!recommended || !nothingFits || !isUndecided(decision)) return undefined;
-  const all = [recommended, ...others];
-  const idsWith = (reason: string) => all.filter(({ why }) => why === reason).map(({ option }) => codeSpan(option));
-  const obstacles = [...new Set(all.map(({ why }) => why))].slice(0, 8).map((why) => `${idsWith(why).join(', ')}: ${why}`);
+  const { lesson, relax } = nothingFits;
+  const idsOf = (options: readonly ConsideredOption[]) => options.map(({ option }) => codeSpan(option)).join(', ');
+  const relaxed = titledBlock(relaxTitle, bullets(relax.map((one) => `If ${one.condition}: ${scoreLine(one)}`)));
+  if (lesson) {
+    const ids = idsOf([recommended, ...decision.others]);
+    return joinLines([...lessonLines(lesson), ...relaxed, `To evaluate an option anyway, give its id as \`option\`: ${ids}.`, '']);
+  }
+  const obstacles = obstaclesOf(decision).map(({ options, why }) => proseMarkdown(`${idsOf(options)}: ${why}`));
   return joinLines([
     `**Decision**: ${recommended.sentence} ${nothingFitsText}`,
     '',
-    ...titledBlock(relaxTitle, bullets(nothingFits.relax.map((one) => `If ${one.condition}: ${scoreLine(one)}`))),
-    ...titledBlock(obstaclesTitle, bullets(obstacles.map(proseMarkdown))),
+    ...relaxed,
+    ...titledBlock(obstaclesTitle, bullets(obstacles.slice(0, 8))),
     'To evaluate one of them anyway, give its id as `option`.',
     '',
   ]);
 }
 
+/** Groups the options by the reason for their score. */
+export function obstaclesOf({
+  recommended,
+  others,
+}: Decision): readonly { readonly why: string; readonly options: readonly ConsideredOption[] }[] {
+  const all = recommended ? [recommended, ...others] : others;
+  return [...new Set(all.map(({ why }) => why))].map((why) => ({ why, options: all.filter((one) => one.why === why) }));
+}
+
+function lessonLines({ headline, reason, example, compromises }: Lesson): readonly string[] {
+  return [
+    `**Trade-off**: ${proseMarkdown(`${headline} ${reason}`)}`,
+    '',
+    ...(example ? titledBlock('In a partition', bullets(exampleSentences(example))) : []),
+    ...titledBlock(compromisesTitle, bullets(compromises.map(({ label, text }) => `${label}: ${text}`))),
+  ];
+}
+
+export function exampleSentences({ before, sides, outcome }: NonNullable<Lesson['example']>): readonly string[] {
+  return [`Before: ${before}.`, `One side: ${sides[0]}.`, `Other side: ${sides[1]}.`, `Result: ${outcome}`];
+}
+
+export const compromisesTitle = 'The usual compromises';
 export const nothingFitsText = 'No option that Netsplit knows is sound for these answers, so it recommends none.';
 export const relaxTitle = 'Relax a requirement';
 export const obstaclesTitle = 'What stands in the way';
@@ -47,7 +76,7 @@ export const unmigratedAnswersTitle = 'Kept from answers format 1';
 export const unmigratedAnswersExplanation =
   'These answers have no exact equivalent today. The closest one was used where there is one, so check the decision against them.';
 
-function renderSummary({ decision, selected }: Report, code: readonly string[], most: number): string {
+function renderSummary({ decision, selected, code: { module, files } }: Report, code: readonly string[], most: number): string {
   const { sentence, guarantee, steps, watch } = selected;
   const { chosen, assumed, nothingFits } = decision;
   const rival = rivalIn(decision);
@@ -69,6 +98,7 @@ function renderSummary({ decision, selected }: Report, code: readonly string[], 
       ].map(proseMarkdown),
     ),
     ...titledBlock('In a partition', bullets(sidesOf(selected).map(([side, happens]) => `${side}: ${proseMarkdown(happens)}`))),
+    ...(files.length > 0 && [...steps, ...watch].some(namesGeneratedCode) ? [`**Generated module**: ${codeSpan(module)}`, ''] : []),
     ...titledBlock('Steps', numberedList(steps.map(proseMarkdown))),
     ...titledBlock('What goes wrong', bullets(watch.slice(0, most).map(proseMarkdown))),
     ...titledBlock(

@@ -14,6 +14,8 @@ export interface SavedChoice {
   readonly option: string | undefined;
   /** The Decision line as Markdown; undefined if nothing was chosen. */
   readonly sentence: string | undefined;
+  /** The saved answers, if the record says that no option fitted them. */
+  readonly unfitAnswers: Situation | undefined;
   /** The defaults that the decision assumed when it was saved, where they differ from the current defaults. */
   readonly assumed: Situation;
   readonly date: string | undefined;
@@ -42,6 +44,7 @@ export function choiceIn(record: string, situation: Situation): SavedChoice {
   return {
     option: offered.find(({ id }) => id === option)?.id,
     sentence,
+    unfitAnswers: sentence === undefined && (line ?? first(/^\*\*Trade-off\*\*: (.+)/)) ? situation : undefined,
     assumed,
     date: first(/^\*\*Date\*\*: (\d{4}-\d\d-\d\d)$/),
     state: first(/^((?:Before this decision|When this was evaluated), .+)/),

@@ -27,11 +27,13 @@ export function reopen(situation: Situation, choice: SavedChoice | undefined, pr
   const advice = today.nothingFits ? 'no option fits well' : `Netsplit recommends “${today.recommended?.name}”`;
   if (option === undefined) {
     const report = reportOf(today, project);
-    if (choice.sentence === undefined)
-      return {
-        ...report,
-        notice: today.nothingFits ? undefined : `${title} was saved without a choice. Today’s advice differs: ${advice}.`,
-      };
+    if (choice.sentence === undefined) {
+      if (today.nothingFits) return report;
+      const saved: Situation | undefined = choice.unfitAnswers && { ...situationFromProject(project), ...choice.unfitAnswers };
+      const isUnchanged = saved && Object.entries(today.situation).every(([id, value]) => String(saved[id]) === String(value));
+      const notice = `${title} was saved without a choice. Today’s advice differs: ${advice}.`;
+      return { ...report, ...(isUnchanged && { verbatim: choice.text }), notice };
+    }
     const notice = `${title} is shown as it was saved, because its Decision line names no option that Netsplit evaluates for this use case. Today’s advice differs: ${advice}.`;
     return { ...report, verbatim: choice.text, notice };
   }

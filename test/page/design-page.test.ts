@@ -33,6 +33,8 @@ const editorSize = { width: 915, height: 690 };
 
 const tabsOf = ({ page }: DesignPage) => page.getByRole('tablist', { name: 'Evaluation' }).getByRole('tab');
 const openTab = (page: DesignPage, name: string) => tabsOf(page).getByText(name, { exact: true }).click();
+const openFolds = ({ page }: DesignPage) =>
+  page.locator('main details:not([open]) > summary').evaluateAll((all) => all.map((one) => (one as HTMLElement).click()));
 const cutText = ({ page }: DesignPage) => page.locator('.cut').getByRole('img').getAttribute('aria-label');
 
 async function chooseKind({ page }: DesignPage, text: string): Promise<void> {
@@ -70,6 +72,7 @@ for (const theme of themeNames) {
       cart,
       losers: { kind: 'presence', count: 500_000 },
       picked: { ...fiveNodes, disks: false, option: 'ra' },
+      lesson: { ...seats, partition: 'continue' },
       inventory: fiveNodes,
     })) {
       await show(page, answers);
@@ -79,9 +82,10 @@ for (const theme of themeNames) {
     for (const tab of (await tabsOf(page).all()).slice(1)) {
       await tab.click();
       const name = await tab.innerText();
+      await page.picture(`design ${theme} ${name}`);
+      await openFolds(page);
       assert.deepEqual(await violations(page.page), [], name);
       assert.equal((await overflow(page)).right, 0, name);
-      await page.picture(`design ${theme} ${name}`);
     }
     await page.page.getByRole('combobox').click();
     await page.page.getByRole('listbox').waitFor();
@@ -108,24 +112,22 @@ test('with forced colours, the picked option and the side that accepts writes re
   await page.picture('design forced colours');
 });
 
-test('for every kind the first screen has at most 500 words, and shows decision, label, buttons and pictures without scrolling', async () => {
+test('for every kind the first screen has at most 300 words and no name from the generated code, and shows decision, label, buttons and pictures without scrolling', async () => {
   const page = await openPage(editorSize);
   for (const { id: kind } of kindChoices) {
-    for (const answers of [{ kind }, { kind, runs: ['none'], nodes: 5 }]) {
+    for (const answers of [{ kind }, { kind, runs: ['none'], nodes: 5 }, { kind, partition: 'continue' }]) {
       await show(page, answers);
       const name = JSON.stringify(answers);
-      const { selected, code } = reportFor(answers);
+      const { selected, decision } = reportFor(answers);
       const { guarantee } = selected;
       const text = renderedText(await page.page.getByRole('main').innerText());
       const { scope, partitionCost, latency } = guarantee;
-      for (const part of [selected.sentence, capLabel(guarantee), scope, partitionCost, latency, code.tested?.text ?? '', ...code.notes])
+      const lesson = decision.nothingFits?.lesson;
+      for (const part of [selected.sentence, ...(lesson ? [lesson.reason] : [capLabel(guarantee), scope, partitionCost, latency])])
         assert.ok(text.includes(renderedText(part)), `${name}: ${part}`);
-      const listing = renderedText((await page.page.locator('pre').allInnerTexts()).join(' '));
-      const words = text
-        .replace(listing, '')
-        .split(' ')
-        .filter((word) => /\p{L}/u.test(word)).length;
-      assert.ok(words <= 500, `${name}: ${words} words`);
+      assert.doesNotMatch(text, /\s(?:[a-z_]+[?!]?\/\d|@\w)|the generated/, name);
+      const words = text.split(' ').filter((word) => /\p{L}/u.test(word)).length;
+      assert.ok(words <= 300, `${name}: ${words} words`);
       for (const { bottom } of await boxes(page, 'h1, .cap, .actions, .trade-off, .cut'))
         assert.ok(bottom <= editorSize.height, `${name}: ${bottom}`);
       assert.equal((await overflow(page)).right, 0, name);
@@ -249,24 +251,32 @@ test('the tabs contain the whole evaluation and every generated file, and work w
   for (const answers of [fiveNodes, cart, { kind: 'state', option: 'delta-crdt' }, { kind: 'cluster', nodes: 120 }]) {
     await show(page, answers);
     const { evaluation, code } = reportFor(answers);
-    await tabsOf(page).first().click();
+    assert.deepEqual(await tabsOf(page).allInnerTexts(), ['Decision', 'Options', 'Code', 'Plan']);
+    await openTab(page, 'Code');
     const files = await page.page.getByRole('tablist', { name: 'Files' }).getByRole('tab').all();
     assert.equal(files.length, code.files.length);
     for (const [index, tab] of files.entries()) {
       await tab.click();
-      assert.equal(await page.page.locator('pre').textContent(), code.files[index]?.text);
+      assert.equal(await page.page.locator('.files pre').textContent(), code.files[index]?.text);
     }
     await tabsOf(page).first().focus();
     let text = '';
     for (const _ of await tabsOf(page).all()) {
       await page.page.keyboard.press('ArrowRight');
       assert.equal(await page.page.locator(':focus').getAttribute('aria-selected'), 'true');
+      await openFolds(page);
       text += ` ${renderedText((await page.page.locator('#parts-panel').textContent()) ?? '')}`;
       assert.equal((await overflow(page)).right, 0);
     }
     const { option: _, options, algorithms, ...rest } = evaluation;
     const compared = options.map(({ name, why, pros, cons }) => [name, why, pros, cons]);
-    for (const part of textsOf([rest, compared, algorithms.map(({ option: _option, ...verdict }) => verdict)]))
+    for (const part of textsOf([
+      rest,
+      code.notes,
+      code.tested?.text,
+      compared,
+      algorithms.map(({ option: _option, ...verdict }) => verdict),
+    ]))
       assert.ok(text.includes(renderedText(part)), part);
   }
 });
@@ -364,6 +374,14 @@ test('the project prefills answers and module names, and the buttons send the cu
   const page = await openPage({ state: { answers: { ...seats, nodes: 5 } } });
   await page.tell({ type: 'project', project: shop });
   await page.page.locator('.answered', { hasText: 'Postgres' }).waitFor();
+  await openTab(page, 'Code');
+  const colourOf = (text: string) =>
+    page.page
+      .locator('.files .token')
+      .getByText(text)
+      .first()
+      .evaluate((one) => getComputedStyle(one).color);
+  assert.equal(new Set(await Promise.all(['defmodule', 'Shop', '"""'].map(colourOf))).size, 3);
   assert.match(await page.page.locator('.code .file-head').innerText(), /^lib\/shop\/seat_reservations\.ex\s/);
   for (const name of ['Create the files', 'Save the decision', 'Copy']) await page.page.getByRole('button', { name }).click();
   await chooseKind(page, 'Shopping cart');
@@ -468,6 +486,7 @@ for (const theme of ['Light Modern', 'Dark Modern'] as const) {
     assert.equal(await button('Create the files').count(), 0);
     assert.deepEqual(await violations(page.page), []);
     await page.picture(`design ${theme} unfit`);
+    await page.page.getByText('What stands in the way').click();
     await button('Claim with an expiry').click();
     await page.picture(`design ${theme} unfit picked`);
     await button('Back to what would fit').click();
@@ -483,10 +502,32 @@ for (const theme of ['Light Modern', 'Dark Modern'] as const) {
 
 test('the CAP question is visible from the start, and changing its answer replaces a picked option', async () => {
   const design = await openPage({ theme: 'Light Modern', ...editorSize, state: { answers: { kind: 'state', option: 'khepri' } } });
-  await design.page.getByRole('button', { name: /Assumed: Refuse, for consistency/ }).click();
-  await design.page.getByRole('button', { name: /Go on, for availability/ }).click();
+  await design.page.getByRole('radio', { name: /^Consistency/, checked: true }).waitFor();
+  await design.page.getByText('It goes on').click();
   assert.match(await headline(design).innerText(), /DeltaCrdt/);
   assert.match(await design.page.locator('.assumptions').innerText(), /may be lost/);
   await show(design, { kind: 'ids' });
-  assert.equal(await design.page.locator('#answer-partition').count(), 0);
+  assert.equal(await design.page.locator('.cap-switch').count(), 0);
+});
+
+test('the CAP switch keeps the focus and its place on a scrolled page, between a design and a lesson', async () => {
+  for (const [width, scroll] of [
+    [915, 20],
+    [400, 330],
+  ] as const) {
+    const design = await openPage({ width, height: 600, state: { answers: fiveNodes, tab: 'code' } });
+    await design.page.getByRole('radio', { name: /^Consistency/ }).focus();
+    await design.page.evaluate((top) => scrollTo(0, top), scroll);
+    const [before] = await boxes(design, '.cap-switch');
+    for (const [key, picture] of [
+      ['ArrowRight', /1 unit, 2 buyers/],
+      ['ArrowLeft', /Writes fail/],
+    ] as const) {
+      await design.page.keyboard.press(key);
+      assert.match((await cutText(design)) ?? '', picture);
+      const [after] = await boxes(design, '.cap-switch:has(:focus:checked)');
+      assert.ok(Math.abs(after!.top - before!.top) <= 1, `${width} ${key}: ${before!.top}, ${after!.top}`);
+      await design.picture(`design switch ${width} ${key}`);
+    }
+  }
 });

@@ -45,7 +45,7 @@ const requiredCodeByKind: Record<KindId, RegExp> = {
   presence: /Phoenix\.Presence|def (?:online|list)/,
   counter: /def (?:add|increment)\(/,
   cache: /def (?:get|fetch)\(/,
-  configuration: /def (?:get|fetch)\b|fun_with_flags/,
+  configuration: /def (?:get|fetch|items)\b|fun_with_flags/,
   metadata: /def (?:get|fetch|lookup|call|put)\(/,
   messaging: /broadcast|pg_notify|produce/,
   events: /def (?:publish|post)\(/,

@@ -100,3 +100,14 @@ test('a saved decision has under 550 visible words, and keeps its original date 
   assert.match(text, /\*\*Date\*\*: 2026-03-14[\s\S]*listed no clustering/);
   assert.ok(text.slice(0, text.indexOf('<details>')).split(/\s+/).length < 550);
 });
+
+test('a record in which nothing fitted reopens without a choice, until an answer changes', () => {
+  const stock = reopenSaved(save(newReport({ kind: 'inventory', partition: 'continue' })));
+  assert.ok(stock.decision.nothingFits?.lesson);
+  assert.deepEqual([stock.notice, stock.verbatim], [undefined, undefined]);
+  const chat = { kind: 'messaging', partition: 'continue' };
+  const text = record(chat, '**Decision**: Nothing fits well here.');
+  assert.match(documentMarkdown(reopenSaved(text)), /Nothing fits well here/);
+  assert.match(reopenSaved(text).notice ?? '', /saved without a choice.*Phoenix\.PubSub/);
+  assert.equal(reopen({ ...chat, survives: false }, savedDecisions(text)[0]!.choices[0], project).verbatim, undefined);
+});

@@ -43,7 +43,7 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
   const where = `Saved in ${workspace.asRelativePath(file)}${choice?.date ? ` on ${choice.date}` : ''}.`;
   if (verbatim === undefined) return openDesignPage(context, decision.situation, root, notice, where);
   const document = await workspace.openTextDocument(file);
-  const line = document.lineAt(document.positionAt(document.getText().indexOf(choice?.sentence ?? '')));
+  const line = document.lineAt(document.positionAt(document.getText().indexOf(choice?.sentence ?? verbatim.replace(/\n.*/s, ''))));
   await window.showTextDocument(document, { selection: line.range });
   void window.showWarningMessage(notice ?? '', 'Decide Again').then((again) => again && openDesignPage(context, situation, root));
 }

@@ -1,39 +1,35 @@
 /** Renders the recommendation, its CAP label and the action buttons, followed by the Decision and evaluation tabs. */
 import { html, nothing, type TemplateResult } from 'lit';
+import { namesGeneratedCode } from '../../../design/code/steps';
 import { rivalIn } from '../../../design/decide/decide';
 import { obviousLoserReasons } from '../../../design/decide/shortlist';
 import type { ConsideredOption } from '../../../design/decide/types';
 import { unmigratedAnswersExplanation, unmigratedAnswersTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
 import { simulatedOptionOf } from '../../../design/simulate/scenario-for';
-import { eyebrow, listSection, section, title, toneIcon } from '../parts';
-import { numberedSteps, prose } from '../prose';
-import { codeView } from './code';
+import { eyebrow, listSection, title, toneIcon } from '../parts';
+import { prose } from '../prose';
 import { evaluationTabs } from './evaluation';
-import type { DecidedPage } from './model';
+import type { AnswerParts, DecidedPage } from './model';
 import { partitionFigure } from './partition';
 import { capBadge } from './parts';
 import { tabsView } from './tabs';
 import { tradeOffFigure } from './trade-off';
 import { trialButton, trialView } from './trial';
 
-export function answerView(page: DecidedPage): TemplateResult {
+export function answerView(page: DecidedPage): AnswerParts {
   const { decision, selected } = page;
   const tabs = [{ id: 'decision', title: 'Decision', content: () => decisionTab(page) }, ...evaluationTabs(page)];
-  return html`
-    <header>
-      <div class="verdict" aria-live="polite">
-        <div class="first-line">${eyebrow('Design', titleOf(decision.situation))}${recommendationStatus(page)}</div>
-        ${title(prose(selected.sentence))}
-        <p>${capBadge(selected.guarantee)} ${prose(selected.guarantee.scope)}</p>
-      </div>
-      ${actions(page)}
-      ${page.view.saved ? html`<p class="note">${page.view.saved}</p>` : nothing}
-    </header>
-    ${page.view.notice ? html`<p class="callout caution" role="status">${prose(page.view.notice)}</p>` : nothing}
-    ${trialView(page)}
-    ${tabsView({ name: 'parts', label: 'Evaluation', open: page.view.tab, select: (tab) => page.setView({ tab }) }, tabs)}
-  `;
+  return {
+    verdict: html`<div class="first-line">${eyebrow('Design', titleOf(decision.situation))}${recommendationStatus(page)}</div>
+      ${title(prose(selected.sentence))}
+      <p>${capBadge(selected.guarantee)} ${prose(selected.guarantee.scope)}</p>`,
+    actions: html`${actions(page)} ${page.view.saved ? html`<p class="note">${page.view.saved}</p>` : nothing}`,
+    picture: partitionFigure(page),
+    body: html`${page.view.notice ? html`<p class="callout caution" role="status">${prose(page.view.notice)}</p>` : nothing}
+      ${trialView(page)}
+      ${tabsView({ name: 'parts', label: 'Evaluation', open: page.view.tab, select: (tab) => page.setView({ tab }) }, tabs)}`,
+  };
 }
 
 /** Shows whether the selected option is the recommended one. If not, adds a link back to the recommendation. */
@@ -69,24 +65,24 @@ function decisionTab(page: DecidedPage): TemplateResult {
   const { decision, selected, recommended } = page;
   const isPicked = selected.option !== recommended.option;
   const rival = rivalIn(decision);
-  const [risk] = selected.watch;
+  // Risks that name functions or settings make sense only beside the code.
+  const risk = selected.watch.find((text) => !text.includes('`') && !namesGeneratedCode(text));
   const scores = html`<ul class="plain scores">
     ${scoreListItem(selected)} ${rival ? scoreListItem(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
     ${obviousLoserReasons(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
   </ul>`;
   return html`
     <div class="figures">
-      <div>${tradeOffFigure(page)} ${scores} ${assumptions(page)}</div>
+      <div>${tradeOffFigure(page)} ${scores}</div>
       <div>
-        ${partitionFigure(page)}
+        <h2>What you give up</h2>
         <p class="costs">${prose(selected.guarantee.partitionCost)}</p>
         <p class="costs"><strong>Normal latency:</strong> ${prose(selected.guarantee.latency)}</p>
+        ${risk === undefined ? nothing : html`<p class="costs callout caution"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
+        ${assumptions(page)}
       </div>
     </div>
-    ${risk === undefined ? nothing : html`<p class="callout caution"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
-    ${section('Steps', numberedSteps(selected.steps))}
     ${listSection(unmigratedAnswersTitle, decision.situation.kept ?? [], keptAnswersView)}
-    ${codeView(page)}
   `;
 }
 

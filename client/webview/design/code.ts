@@ -2,8 +2,9 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { childrenToStartText } from '../../../design/code/code';
 import type { CodeFile } from '../../../design/code/types';
-import { listing, section, toneIcon } from '../parts';
+import { section, toneIcon } from '../parts';
 import { bullets, prose } from '../prose';
+import { colouredListing } from './listing';
 import type { DecidedPage } from './model';
 import { tabsView } from './tabs';
 
@@ -21,10 +22,10 @@ export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
     })),
   ];
   return html`<section class="code">
-    <h2>Code</h2>
+    <h2>Files</h2>
     ${tested ? html`<p class="tested">${toneIcon(tested.level === 'compiled' ? 'caution' : 'good')} ${prose(tested.text)}</p>` : nothing}
-    ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes]) : nothing}
     ${tabsView({ name: 'files', label: 'Files', open: page.view.file, select: (file) => page.setView({ file }) }, tabs)}
+    ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes]) : nothing}
   </section>`;
 }
 
@@ -39,5 +40,5 @@ function fileView({ ask }: DecidedPage, { path, text, what, edit }: CodeFile): T
       <p><code>${path}</code> ${edit ? html`<strong>Your file, after the edit.</strong>` : nothing} ${prose(what)}</p>
       <button type="button" class="small" @click=${() => ask({ type: 'copy', text })}>Copy</button>
     </div>
-    ${listing(path, text)}`;
+    ${colouredListing(path, text)}`;
 }

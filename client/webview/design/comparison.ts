@@ -17,21 +17,27 @@ export function optionCards(page: DecidedPage): TemplateResult {
 
 function optionCard(page: DecidedPage, compared: ComparedOption): TemplateResult {
   const { option, name, score, why, ruledOut, pros, cons } = compared;
-  return html`<section class="card ${option === page.selected.option ? 'current' : ''}">
-    <div class="card-head">
-      <h2>${prose(name)}${!page.decision.nothingFits && option === page.recommended.option ? html` <span class="badge good">★ Recommended</span>` : nothing}</h2>
-      ${capBadge(compared.guarantee)}
-      <p class="fit">
-        ${ruledOut ? html`${toneIcon('bad')} <strong>Ruled out</strong>` : html`<span class="bar" .style=${`--score: ${score}`}></span><span class="score"><strong>${score}</strong>/10</span>`}
-      </p>
-      ${pickButton(page, option)}
-    </div>
-    <p>${prose(why)}</p>
-    <div class="cards">
-      <div><h3>${toneIcon('good')} Pros</h3>${bullets(pros)}</div>
-      <div><h3>${toneIcon('bad')} Cons</h3>${bullets(cons)}</div>
-    </div>
-  </section>`;
+  return html`<div class="compared">
+    <details class="fold">
+      <summary>
+        <span class="card-head">
+          <strong>${prose(name)}${!page.decision.nothingFits && option === page.recommended.option ? html`&nbsp;<span role="img" aria-label="recommended">★</span>` : nothing}</strong>
+          ${capBadge(compared.guarantee)}
+          <span class="fit">
+            ${ruledOut ? html`${toneIcon('bad')} <strong>Ruled out</strong>` : html`<span class="bar" .style=${`--score: ${score}`}></span><span class="score"><strong>${score}</strong>/10</span>`}
+          </span>
+        </span>
+      </summary>
+      <div class="fold-body">
+        <p>${prose(why)}</p>
+        <div class="cards">
+          <div><h3>${toneIcon('good')} Pros</h3>${bullets(pros)}</div>
+          <div><h3>${toneIcon('bad')} Cons</h3>${bullets(cons)}</div>
+        </div>
+      </div>
+    </details>
+    ${pickButton(page, option)}
+  </div>`;
 }
 
 export function algorithmCards(page: DecidedPage): TemplateResult {
@@ -42,7 +48,7 @@ export function algorithmCards(page: DecidedPage): TemplateResult {
     verdict,
     option,
   }: AlgorithmVerdict) => html`<section class="card ${option === page.selected.option ? 'current' : ''}">
-    <div class="card-head"><h2>${prose(name)}</h2><p>${toneIcon(fits ? 'good' : 'bad')} ${fits ? 'Fits' : 'Does not fit'}</p></div>
+    <div class="card-head"><h3>${prose(name)}</h3><p>${toneIcon(fits ? 'good' : 'bad')} ${fits ? 'Fits' : 'Does not fit'}</p></div>
     <p class="quiet">${prose(summary)}</p>
     <p>${prose(verdict)}</p>
     ${option === undefined ? nothing : html`<p>${pickButton(page, option)}</p>`}

@@ -2,41 +2,77 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { sidesOf } from '../../../design/evaluate/guarantee';
 import type { ConsistencyModel, Listing, Quorum } from '../../../design/evaluate/types';
-import { listing, listSection, section } from '../parts';
+import { section } from '../parts';
 import { bullets, numberedSteps, prose, table } from '../prose';
+import { codeView } from './code';
 import { algorithmCards, optionCards } from './comparison';
+import { colouredListing } from './listing';
 import type { DecidedPage } from './model';
-import { definitionList } from './parts';
+import { definitionList, fold, listFold } from './parts';
 import type { Tab } from './tabs';
 
 export function evaluationTabs(page: DecidedPage): readonly Tab[] {
-  const tab = (title: string, view: (page: DecidedPage) => TemplateResult): Tab => ({
-    id: title.toLowerCase(),
-    title,
-    content: () => view(page),
-  });
   return [
-    tab('Requirements', requirementsView),
-    tab('Options', optionCards),
-    ...(page.evaluation.algorithms.length > 0 ? [tab('Algorithms', algorithmCards)] : []),
-    tab('Consistency', consistencyView),
-    tab('Failures', failuresView),
-    tab('Plan', planView),
-    tab('Operations', operationsView),
+    { id: 'options', title: 'Options', content: () => optionsTab(page) },
+    { id: 'code', title: 'Code', content: () => codeTab(page) },
+    { id: 'plan', title: 'Plan', content: () => planTab(page) },
   ];
 }
 
-function requirementsView({ evaluation, decision }: DecidedPage): TemplateResult {
-  const assumptions = decision.assumed.map(({ text, otherwise }) => `${text} ${otherwise}`);
+function optionsTab(page: DecidedPage): TemplateResult {
+  const { currentState, requirements, rationale, algorithms, consistency } = page.evaluation;
+  const assumptions = page.decision.assumed.map(({ text, otherwise }) => `${text} ${otherwise}`);
   return html`
-    ${section('Current state', html`<p>${prose(evaluation.currentState)}</p>`)}
-    ${listSection('Requirements', evaluation.requirements, definitionList)}
-    ${listSection('Rationale', evaluation.rationale, bullets)}
-    ${listSection('Assumptions that could change the decision', assumptions, bullets)}
+    ${section('Scores, pros and cons', optionCards(page))}
+    ${section('Behind the scores', [
+      fold('Current state and requirements', definitionList([{ label: 'Current state', text: currentState }, ...requirements])),
+      listFold('Rationale', rationale, bullets),
+      listFold('Assumptions that could change the decision', assumptions, bullets),
+      listFold('Algorithms: Raft, CRDTs, Paxos, Multi-Raft', algorithms, () => algorithmCards(page)),
+      listFold('Consistency models, the strongest first', consistency, consistencyCards),
+    ])}
   `;
 }
 
-function consistencyView({ evaluation }: DecidedPage): TemplateResult {
+function codeTab(page: DecidedPage): TemplateResult {
+  const { configuration, operations } = page.evaluation;
+  const listings = (all: readonly Listing[]) =>
+    all.map(({ path, text }) => html`<p class="file-head"><code>${path}</code></p>${colouredListing(path, text)}`);
+  return html`
+    ${codeView(page)}
+    ${section('Steps', numberedSteps(page.selected.steps))}
+    <div>${listFold('Configuration', configuration, listings)} ${listFold('Common operations', operations ? [operations] : [], listings)}</div>
+  `;
+}
+
+function planTab({ evaluation, selected }: DecidedPage): TemplateResult {
+  const { plan, design, quorum, partitionHandling, cluster, gotchas, debugging, references } = evaluation;
+  const failures = evaluation.failures.map(({ when, result }) => [prose(when), prose(result)]);
+  const monitoring = plan.monitoring.map(({ signal, alert }) => [prose(signal), prose(alert)]);
+  const sides = sidesOf(selected).map(([label, text]) => ({ label, text }));
+  return html`
+    ${section('How it behaves', [
+      listFold('Reads and writes', design, definitionList),
+      fold('Quorum', quorumView(quorum)),
+      fold('Partition handling', definitionList([...sides, ...partitionHandling])),
+      listFold('Failure modes', failures, (rows) => html`<div class="failures">${table('Failure modes', ['When', 'Result'], rows)}</div>`),
+    ])}
+    ${section('Build it', [
+      listFold('Implementation', plan.implementation, numberedSteps),
+      listFold('Cluster configuration', cluster, definitionList),
+      listFold('Testing', plan.testing, bullets),
+      listFold('Gotchas', gotchas, bullets),
+    ])}
+    ${section('Run it', [
+      listFold('Monitoring', monitoring, (rows) => table('Monitoring', ['Signal', 'Alert'], rows)),
+      listFold('Debugging', debugging, definitionList),
+      listFold('Rollback', plan.rollback, numberedSteps),
+      listFold('References', references, (urls) => html`<ul>${urls.map((url) => html`<li><a href=${url}>${url}</a></li>`)}</ul>`),
+    ])}
+  `;
+}
+
+function consistencyCards(models: readonly ConsistencyModel[]): TemplateResult {
   const card = ({
     level,
     meaning,
@@ -53,20 +89,7 @@ function consistencyView({ evaluation }: DecidedPage): TemplateResult {
       { label: 'Use when', text: useWhen },
     ])}
   </section>`;
-  return html`
-    ${listSection('Reads and writes', evaluation.design, definitionList)}
-    ${listSection('Consistency models, the strongest first', evaluation.consistency, (models) => html`<div class="cards">${models.map(card)}</div>`)}
-  `;
-}
-
-function failuresView({ evaluation, selected }: DecidedPage): TemplateResult {
-  const failures = evaluation.failures.map(({ when, result }) => [prose(when), prose(result)]);
-  return html`
-    ${section('Each side of a partition', definitionList(sidesOf(selected).map(([label, text]) => ({ label, text }))))}
-    ${section('Quorum', quorumView(evaluation.quorum))}
-    ${listSection('Failure modes', failures, (rows) => html`<div class="failures">${table('Failure modes', ['When', 'Result'], rows)}</div>`)}
-    ${listSection('Partition handling', evaluation.partitionHandling, definitionList)}
-  `;
+  return html`<div class="cards">${models.map(card)}</div>`;
 }
 
 function quorumView({ text, voters, majority, tolerated }: Quorum): TemplateResult {
@@ -78,29 +101,5 @@ function quorumView({ text, voters, majority, tolerated }: Quorum): TemplateResu
   return html`
     ${voters === undefined ? nothing : html`<dl class="numbers">${figures.map(([label, value]) => html`<div class="card"><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>`}
     <p>${prose(text)}</p>
-  `;
-}
-
-function planView({ evaluation: { plan } }: DecidedPage): TemplateResult {
-  const monitoring = plan.monitoring.map(({ signal, alert }) => [prose(signal), prose(alert)]);
-  return html`
-    ${listSection('Implementation', plan.implementation, numberedSteps)}
-    ${listSection('Testing', plan.testing, bullets)}
-    ${listSection('Monitoring', monitoring, (rows) => table('Monitoring', ['Signal', 'Alert'], rows))}
-    ${listSection('Rollback', plan.rollback, numberedSteps)}
-  `;
-}
-
-function operationsView({ evaluation }: DecidedPage): TemplateResult {
-  const { cluster, configuration, operations, gotchas, debugging, references } = evaluation;
-  const listings = (all: readonly Listing[]) =>
-    all.map(({ path, text }) => html`<p class="file-head"><code>${path}</code></p>${listing(path, text)}`);
-  return html`
-    ${listSection('Cluster', cluster, definitionList)}
-    ${listSection('Configuration', configuration, listings)}
-    ${listSection('Common operations', operations ? [operations] : [], listings)}
-    ${listSection('Gotchas', gotchas, bullets)}
-    ${listSection('Debugging', debugging, definitionList)}
-    ${listSection('References', references, (urls) => html`<ul>${urls.map((url) => html`<li><a href=${url}>${url}</a></li>`)}</ul>`)}
   `;
 }

@@ -1,7 +1,8 @@
 /** The state, derived data and actions that the design page passes to its views. */
+import type { TemplateResult } from 'lit';
 import type { AnswerSources } from '../../../design/decide/project';
 import type { Answers } from '../../../design/decide/questions';
-import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
+import type { AnswerValue, CapAnswer, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import type { Report } from '../../../design/show/report';
 import type { ToExtension } from '../messages';
 import type { Trial } from './trial-state';
@@ -35,6 +36,8 @@ export interface Page {
   setView(change: ViewState): void;
   /** Records an answer and moves to the next question, unless `stay` is true. */
   answer(question: Question, value: AnswerValue, stay?: boolean): void;
+  /** Sets the CAP choice. Passing none lets the other answers decide it again. */
+  chooseSide(answer?: CapAnswer): void;
   open(question: Question): void;
   name(text: string): void;
   /** Selects an option to show. Passing none clears the user's selection, as does passing the recommended option if it fits. */
@@ -44,6 +47,14 @@ export interface Page {
   /** Moves the focus to the first element that matches. */
   focus(selector: string): void;
   ask(message: ToExtension): void;
+}
+
+/** The parts of the main column that surround the CAP switch. */
+export interface AnswerParts {
+  readonly verdict: TemplateResult;
+  readonly actions: unknown;
+  readonly picture: unknown;
+  readonly body: TemplateResult;
 }
 
 /** The page once there is a recommendation. */

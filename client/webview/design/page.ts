@@ -9,6 +9,7 @@ import { reportOf, titleOf } from '../../../design/show/report';
 import { connectToExtension } from '../host';
 import { isRecord, type SerializedProjectFacts } from '../messages';
 import { answerView } from './answer';
+import { capSwitch } from './cap-switch';
 import type { Page, ViewState } from './model';
 import { nothingFitsView } from './nothing-fits';
 import { questionsView } from './questions';
@@ -81,6 +82,7 @@ export function startDesignPage(root: HTMLElement): void {
   function show(): void {
     const decision = decide(situation, fromProject);
     const { option: _option, ...unpicked } = situation;
+    const { partition: _partition, ...withoutChoices } = unpicked;
     const { name: _name, ...unnamed } = situation;
     const platform = project.deployment?.platform;
     const page: Page = {
@@ -92,12 +94,15 @@ export function startDesignPage(root: HTMLElement): void {
       setView: (change) => update(situation, change),
       answer(asked, value, stay = false) {
         const isOtherKind = asked.id === 'kind' && value !== situation.kind;
-        const isOtherSide = asked.id === 'partition' && value !== 'unknown' && value !== decision.capChoice?.answer;
         update(
-          { ...(isOtherKind || isOtherSide ? unpicked : situation), [asked.id]: value },
+          { ...(isOtherKind ? withoutChoices : situation), [asked.id]: value },
           { opened: stay ? asked : undefined, draft: undefined },
         );
         if (!stay && asked.id !== 'kind') focusQuestion(asked.id);
+      },
+      chooseSide(partition) {
+        const others = partition === decision.capChoice?.answer ? situation : withoutChoices;
+        update({ ...others, ...(partition && { partition }) }, {});
       },
       open(asked) {
         update(situation, { opened: asked, draft: undefined });
@@ -141,7 +146,13 @@ function mainView(page: Page, project: SerializedProjectFacts, trials: readonly 
   const report = reportOf(decision, { ...project, files: new Map(project.files) });
   const subject = trialSubjectOf(decision, report);
   const trial = subject && trials.find(({ path, design }) => path === subject.path && design === subject.design);
-  return view({ ...page, recommended, trial, ...report });
+  const { verdict, actions, picture, body } = view({ ...page, recommended, trial, ...report });
+  // Both views share this template, so that the switch keeps its element and the focus.
+  return html`<div class="figures">
+      <header><div class="verdict" aria-live="polite">${verdict}</div>${actions}</header>
+      <div>${capSwitch(page)} ${picture}</div>
+    </div>
+    ${body}`;
 }
 
 function textOrNothing(value: unknown): string | undefined {

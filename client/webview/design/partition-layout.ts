@@ -32,7 +32,11 @@ const statedSide = (name: string, nodes: number, access: PartitionAccess | undef
   text: access && accessText(access),
 });
 
-export function partitionLayoutOf(guarantee: Guarantee, nodes: number, voters: number | undefined): PartitionLayout {
+export function partitionLayoutOf(
+  guarantee: Pick<Guarantee, 'service' | 'sides'>,
+  nodes: number,
+  voters: number | undefined,
+): PartitionLayout {
   const { service, sides } = guarantee;
   const names = sideNames(guarantee);
   // Ignore the voter count of an external service: its voters are not the user's nodes.

@@ -1,6 +1,9 @@
 /** Draws the selected design under a partition, with whether each side can read and write: as stated, or as a drill measured it. */
 import { html, nothing, svg, type TemplateResult } from 'lit';
 import type { Tone } from '../../../core/picture/look';
+import type { Answers } from '../../../design/decide/questions';
+import type { CapAnswer, Lesson } from '../../../design/decide/types';
+import { exampleSentences } from '../../../design/show/answer';
 import { toneIcon } from '../parts';
 import type { DecidedPage } from './model';
 import { measuredLayoutOf, type Operation, partitionLayoutOf, type Side } from './partition-layout';
@@ -18,24 +21,56 @@ const maxDrawnNodes = 7;
 const defaultNodeCount = 3;
 const operations: readonly Operation[] = ['reads', 'writes'];
 
-export function partitionFigure({ selected, answers, evaluation, trial }: DecidedPage): TemplateResult {
+export function partitionFigure({ decision, selected, answers, evaluation, trial }: DecidedPage): TemplateResult {
   const { guarantee } = selected;
   const measured = measuredLayoutOf(guarantee, trial?.run);
   const { caption: cut, sides } = measured ?? partitionLayoutOf(guarantee, answers.nodes ?? defaultNodeCount, evaluation.quorum.voters);
   const caption = answers.nodes === undefined && !measured ? `e.g. ${cut}` : cut;
   const { service } = guarantee;
+  // A design without shared state has no reads or writes to show, only that each side keeps working.
+  if (!guarantee.sides && service === undefined && sides.length > 1 && decision.capChoice?.answer === 'continue' && !decision.chosen)
+    return choiceFigure(answers, 'continue');
   const described = sides.flatMap(({ name, text, stated }) => {
     const cells = text && operations.map((what) => (stated?.[what] ? `${text[what]} (stated: ${stated[what]})` : text[what]));
     return cells ? [`${name}: ${cells.join('. ')}.`] : [];
   });
   const alternative = [`${caption}.`, ...(service === undefined ? [] : [`The data is in ${service}.`]), ...described].join(' ');
-  return html`<section class="cut">
-    <h2>In a partition <span class="quiet">${caption}</span></h2>
-    <div class="card frame" role="img" aria-label=${alternative}>
-      <svg aria-hidden="true" viewBox="0 0 ${width} ${height}">${drawNodesAndLinks(sides, service, answers.network !== 'none')}</svg>
-      ${guarantee.sides ? html`<div class="sides">${sides.map(sideView)}</div>` : nothing}
-    </div>
-  </section>`;
+  return figure(
+    caption,
+    alternative,
+    html`${drawing(sides, service, answers)} ${guarantee.sides ? html`<div class="sides">${sides.map(sideView)}</div>` : nothing}`,
+  );
+}
+
+/** Draws the CAP choice where no design fits it, with the lesson's example if there is one. */
+export function lessonFigure({ decision: { capChoice, nothingFits }, answers }: DecidedPage): TemplateResult | typeof nothing {
+  return capChoice ? choiceFigure(answers, capChoice.answer, nothingFits?.lesson?.example) : nothing;
+}
+
+function choiceFigure(answers: Answers, choice: CapAnswer, example?: Lesson['example']): TemplateResult {
+  const writing = { reads: 'stale', writes: 'accepted' } as const;
+  const minority = choice === 'continue' ? writing : ({ reads: 'fail', writes: 'fail' } as const);
+  const nodes = Math.max(choice === 'continue' ? 2 : 3, answers.nodes ?? defaultNodeCount);
+  const { caption, sides } = partitionLayoutOf({ sides: { majority: writing, minority } }, nodes, undefined);
+  const labels = example?.sides ?? (choice === 'continue' ? ['Goes on alone', 'Goes on alone'] : ['Goes on', 'Refuses writes']);
+  return figure(
+    nodes === answers.nodes ? caption : `e.g. ${caption}`,
+    example ? exampleSentences(example).join(' ') : `${caption}. One side: ${labels[0]}. Other side: ${labels[1]}.`,
+    html`${example ? html`<p><span class="badge">${example.before}</span></p>` : nothing}
+      ${drawing(sides, undefined, answers)}
+      <div class="sides">${labels.map((label) => html`<strong>${label}</strong>`)}</div>
+      ${example ? html`<p class="outcome">${toneIcon('bad')} <strong>${example.outcome}</strong></p>` : nothing}`,
+  );
+}
+
+function figure(caption: string, alternative: string, content: TemplateResult): TemplateResult {
+  return html`<div class="cut">
+    <div class="card frame" role="img" aria-label=${alternative}><p class="note">In a partition: ${caption}</p>${content}</div>
+  </div>`;
+}
+
+function drawing(sides: readonly Side[], service: string | undefined, { network }: Answers): TemplateResult {
+  return html`<svg aria-hidden="true" viewBox="0 0 ${width} ${height}">${drawNodesAndLinks(sides, service, network !== 'none')}</svg>`;
 }
 
 function drawNodesAndLinks(sides: readonly Side[], service: string | undefined, connected: boolean): TemplateResult {

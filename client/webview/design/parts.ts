@@ -1,5 +1,5 @@
 /** Small pieces that several views of the design page share. */
-import { html, type TemplateResult } from 'lit';
+import { html, nothing, type TemplateResult } from 'lit';
 import type { Guarantee } from '../../../design/decide/types';
 import { capLabel } from '../../../design/evaluate/guarantee';
 import type { LabelledText } from '../../../design/shared/labelled';
@@ -7,6 +7,20 @@ import { prose } from '../prose';
 
 export function definitionList(items: readonly LabelledText[]): TemplateResult {
   return html`<dl class="definitions">${items.map(({ label, text }) => html`<dt>${prose(label)}</dt><dd>${prose(text)}</dd>`)}</dl>`;
+}
+
+/** A section that shows only its heading until it is opened. */
+export function fold(heading: string, content: unknown): TemplateResult {
+  return html`<details class="fold"><summary><h3>${heading}</h3></summary><div class="fold-body">${content}</div></details>`;
+}
+
+/** A fold for a list, left out when the list is empty. */
+export function listFold<Item>(
+  heading: string,
+  items: readonly Item[],
+  view: (items: readonly Item[]) => unknown,
+): TemplateResult | typeof nothing {
+  return items.length === 0 ? nothing : fold(heading, view(items));
 }
 
 export function capBadge(guarantee: Guarantee): TemplateResult {

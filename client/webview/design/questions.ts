@@ -15,15 +15,14 @@ const clusterQuestions: readonly string[] = ['runs', 'network', 'nodes', 'region
 export function questionsView(page: Page): TemplateResult {
   const { decision, question, answers } = page;
   const { situation, assumed, recommended } = decision;
-  const closed = recommended ? allQuestions.filter(({ id }) => id !== 'kind' && id !== question?.id) : [];
-  // Always list the node count, because the diagram shows it. Also list the CAP choice if the use case has one.
-  const listed = closed.filter(({ id }) =>
-    id === 'partition'
-      ? decision.capChoice
-      : situation[id] !== undefined ||
-        id === 'nodes' ||
-        (id === 'platform' && situation.kind === 'cluster') ||
-        (!question && assumed.some((one) => one.question === id)),
+  const closed = recommended ? allQuestions.filter(({ id }) => id !== 'kind' && id !== 'partition' && id !== question?.id) : [];
+  // Always list the node count, because the diagram shows it.
+  const listed = closed.filter(
+    ({ id }) =>
+      situation[id] !== undefined ||
+      id === 'nodes' ||
+      (id === 'platform' && situation.kind === 'cluster') ||
+      (!question && assumed.some((one) => one.question === id)),
   );
   const more = closed.filter((one) => !listed.includes(one) && (one.id in answers || clusterQuestions.includes(one.id)));
   return html`
@@ -51,7 +50,8 @@ function answerButton(page: Page, question: Question): TemplateResult {
 /** Returns the text of the assumed answer, or undefined if the user has answered or nothing is assumed. */
 function assumptionFor({ decision, answers }: Page, question: Question): string | undefined {
   const given = decision.situation[question.id];
-  const value = question.id === 'partition' ? decision.capChoice?.answer : answers[question.id as QuestionId];
+  const isAssumed = decision.assumed.some((one) => one.question === question.id);
+  const value = answers[question.id as QuestionId] ?? (question.kind === 'yes-no' && isAssumed ? false : undefined);
   if ((given !== undefined && given !== unknownAnswer) || value === undefined) return undefined;
   return answerText(question, value) || answerText(question, 'none');
 }

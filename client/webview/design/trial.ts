@@ -9,13 +9,10 @@ import { contradictsDesign, measuredLayoutOf } from './partition-layout';
 import { isRunning, type TrialDrill, type TrialRun } from './trial-state';
 
 /** One button starts and cancels, so that it keeps the focus. */
-export function trialButton({ trial, ask, setView }: DecidedPage): TemplateResult | typeof nothing {
+export function trialButton({ trial, ask }: DecidedPage): TemplateResult | typeof nothing {
   if (!trial) return nothing;
   const cancels = isRunning(trial.run);
-  const click = () => {
-    ask({ type: cancels ? 'cancel-trial' : 'start-trial', text: trial.path });
-    if (!cancels) setView({ tab: 'decision' });
-  };
+  const click = () => ask({ type: cancels ? 'cancel-trial' : 'start-trial', text: trial.path });
   return html`<vscode-button @click=${click}>${cancels ? 'Cancel the test' : 'Test it on real nodes'}</vscode-button>`;
 }
 

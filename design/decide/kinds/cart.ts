@@ -16,7 +16,7 @@ export const cart = kindFrom(page, {
     'delta-crdt': [
       9,
       'Both sides of a partition accept changes, and the merge keeps items added on either side.',
-      ({ offline, twice, partition }) => ({
+      ({ offline, twice, partition, shared }) => ({
         steps: [
           deltaCrdt.steps[0],
           'Set quantities with the generated `put/3`, and call `clear/1` at checkout. Carts unchanged for seven days expire.',
@@ -28,8 +28,13 @@ export const cart = kindFrom(page, {
           ...deltaCrdt.watch.slice(0, 1),
         ],
         ...(!offline &&
-          partition !== 'continue' &&
-          twice !== 'merges' && { against: [2, 'Carts in memory can be lost, and here writes may wait for a connection.'] }),
+          (partition !== 'continue' || !shared) &&
+          twice !== 'merges' && {
+            against: [
+              2,
+              `Carts in memory can be lost, and here ${shared ? 'writes may wait for a connection' : 'only one browser needs each'}.`,
+            ],
+          }),
       }),
     ],
     'key-value': [9, 'One record per cart, which every node and device sees.'],

@@ -4,6 +4,21 @@ import type { Answers } from '../questions';
 const rareReadPenalty = ({ reads }: Answers): Partial<Option> =>
   reads === 'seldom' ? { against: [2, 'It caches what is seldom read.'] } : {};
 
+const mergedSettings = ({ partition }: Answers): Partial<Option> => ({
+  sentence: (it) => `Keep ${it} in a \`DeltaCrdt.AWLWWMap\` on every node, with safe defaults in your code.`,
+  steps: [
+    'Change a setting with the generated `put/3`, passing a group such as `:flags`, the name and the value.',
+    'Read the group with `items/1`, and merge it over your defaults.',
+    'Put `ready?/0` into the readiness probe, and deploy one node at a time.',
+  ],
+  watch: [
+    'If all nodes stop at once, every setting returns to its default: move lasting changes into the code.',
+    'A kill switch reaches only its own side of a partition: set it on both.',
+    'If only reads must go on, a stored value with a copy on each node is safer.',
+  ],
+  ...(partition !== 'continue' && { against: [3, 'Of two concurrent changes, one is silently dropped.'] }),
+});
+
 export const configuration: Kind = {
   text: 'Settings and feature flags',
   detail: 'The same for all users, and changed by hand. A user’s own settings are ordinary data.',
@@ -32,7 +47,7 @@ export const configuration: Kind = {
       ({ reads }) => reads === 'often' && { against: [3, 'Nearly every request would query it, and fail while the database is down.'] },
     ],
     ra: [6, 'Khepri does the same with less code.'],
-    'delta-crdt': [4, 'Of two concurrent changes, one is silently dropped.'],
+    'delta-crdt': [7, 'Either side can change a setting. You give up durable storage, and one of two concurrent changes.', mergedSettings],
     mnesia: [4, 'A minority cannot read its settings, and must restart Mnesia.'],
   },
 };

@@ -7,6 +7,8 @@ export const messaging = kindFrom(page, {
   requires: ['Eventual', 'Messages reach those who are connected.'],
   it: 'messages',
   normal: { runs: ['postgres'], survives: true, writesPerSecond: 100, nodes: 3, regions: false, days: 365 },
+  // A node that is cut off cannot reach the stored history, so going on means live delivery only.
+  implied: ({ partition }) => (partition === 'continue' ? { survives: false } : {}),
   obvious: ['pubsub'],
   fits: {
     relay: [
@@ -20,7 +22,14 @@ export const messaging = kindFrom(page, {
       'Readers who were offline load what they missed.',
       ({ survives }) => !survives && { against: [3, 'It needs a table and a new API, where a broadcast is enough.'] },
     ],
-    pubsub: [10, 'Fast and simple for those who are connected; the others miss the message.'],
+    pubsub: [
+      10,
+      'Fast and simple for those who are connected; the others miss the message.',
+      ({ partition }) =>
+        partition === 'continue' && {
+          why: 'Each side keeps delivering its own messages. You give up the history, and delivery to the other side.',
+        },
+    ],
     'key-value': [8, 'A partition for each conversation, sorted by time: it grows with its nodes.'],
     shards: [7, 'Each room lives in one database: only worth it when one primary cannot keep up.'],
     redis: [

@@ -44,12 +44,14 @@ export const rateLimit = kindFrom(page, {
     postgres: [
       10,
       'The count stays exact, across nodes and deploys.',
-      ({ twice, survives, late }) => ({
+      ({ twice, survives, late, partition }) => ({
         most: { writesPerSecond: [5_000, 'each request is a write to one primary'] },
         ...(twice !== 'damage' &&
           late !== 'now' &&
           (twice === 'harmless' || late === 'minutes') && { against: [2, writePerRequestReason] }),
-        ...(twice !== 'damage' && !survives && { against: [5, writePerRequestReason] }),
+        ...(twice !== 'damage' && !survives && partition !== 'refuse' && { against: [5, writePerRequestReason] }),
+        // Refusing needs one shared count, so storing it is no excess.
+        ...(partition === 'refuse' && { keeps: 'shared' }),
       }),
     ],
     batches: [

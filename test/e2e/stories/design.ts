@@ -58,6 +58,20 @@ step('picking a use case opens the design page with a recommendation', async () 
   await workbench.picture('design-page');
 });
 
+step('the CAP switch changes the picture and the advice, by mouse and by keyboard', async () => {
+  await designPage()
+    .getByRole('radio', { name: /^Availability/ })
+    .click();
+  await designPage().getByRole('img', { name: '1 unit, 2 buyers' }).waitFor();
+  await designPage().getByRole('heading', { name: 'A share for each node' }).waitFor();
+  await workbench.picture('design-lesson');
+  await workbench.page.keyboard.press('ArrowLeft');
+  await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
+  await designPage().getByRole('img', { name: 'Writes fail' }).waitFor();
+  await designPage().getByRole('button', { name: 'Reset' }).click();
+  await designPage().getByText('Assumed', { exact: true }).waitFor();
+});
+
 step('the wizard recommends Postgres with a database and Raft without, and opens the partition simulator', async () => {
   await designPage().getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
   await tab('Design: Seat reservations').waitFor();

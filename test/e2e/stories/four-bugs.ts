@@ -64,6 +64,7 @@ step('the light bulb of an election opens the wizard for its module, in the proj
   await workbench.open('standby.ex');
   await squiggles().first().click({ force: true });
   await workbench.quickFix('Design this…');
+  await designPage().getByRole('tab', { name: 'Code', exact: true }).click();
   await designPage().getByText('Depot.StandbyLeader').first().waitFor();
   await workbench.picture('wizard from the bulb');
   await workbench.page.locator('.tab', { hasText: 'Design: Depot.Standby' }).click({ button: 'middle' });
