@@ -41,8 +41,8 @@ test('--kind alone prints a plain-text summary, and names a question that could 
   const { status, stdout, stderr } = await netsplit(['decide', '--kind', 'inventory'], { cwd });
   assert.equal(status, 0);
   assert.deepEqual(
-    stdout.match(/^[A-Z][\w -]+(?=:|$)/gm)?.slice(0, 9),
-    ['Decision', 'Score', 'Runner-up', 'CAP', 'In a partition', 'Steps', 'What goes wrong', 'Assumed', 'Code'],
+    stdout.match(/^[A-Z][\w -]+(?=:|$)/gm)?.slice(0, 10),
+    ['Decision', 'Score', 'Runner-up', 'CAP', 'In a partition', 'Generated module', 'Steps', 'What goes wrong', 'Assumed', 'Code'],
     stdout,
   );
   assert.match(stdout, /^3\. .*\n\n/m);

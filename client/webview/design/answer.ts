@@ -73,13 +73,12 @@ function decisionTab(page: DecidedPage): TemplateResult {
   </ul>`;
   return html`
     <div class="figures">
-      <div>${tradeOffFigure(page)} ${scores}</div>
+      <div>${tradeOffFigure(page)} ${scores} ${assumptions(page)}</div>
       <div>
         <h2>What you give up</h2>
         <p class="costs">${prose(selected.guarantee.partitionCost)}</p>
         <p class="costs"><strong>Normal latency:</strong> ${prose(selected.guarantee.latency)}</p>
         ${risk === undefined ? nothing : html`<p class="costs callout caution"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
-        ${assumptions(page)}
       </div>
     </div>
     ${listSection(unmigratedAnswersTitle, decision.situation.kept ?? [], keptAnswersView)}
