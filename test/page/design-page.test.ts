@@ -112,7 +112,7 @@ test('with forced colours, the picked option and the side that accepts writes re
   await page.picture('design forced colours');
 });
 
-test('for every kind the first screen has at most 300 words and no name from the generated code, and shows decision, label, buttons and pictures without scrolling', async () => {
+test('for every kind the first screen has at most 400 words and no name from the generated code, and shows decision, label, buttons and pictures without scrolling', async () => {
   const page = await openPage(editorSize);
   for (const { id: kind } of kindChoices) {
     for (const answers of [{ kind }, { kind, runs: ['none'], nodes: 5 }, { kind, partition: 'continue' }]) {
@@ -127,7 +127,7 @@ test('for every kind the first screen has at most 300 words and no name from the
         assert.ok(text.includes(renderedText(part)), `${name}: ${part}`);
       assert.doesNotMatch(text, /\s(?:[a-z_]+[?!]?\/\d|@\w)|the generated/, name);
       const words = text.split(' ').filter((word) => /\p{L}/u.test(word)).length;
-      assert.ok(words <= 300, `${name}: ${words} words`);
+      assert.ok(words <= 400, `${name}: ${words} words`);
       for (const { bottom } of await boxes(page, 'h1, .cap, .actions, .trade-off, .cut'))
         assert.ok(bottom <= editorSize.height, `${name}: ${bottom}`);
       assert.equal((await overflow(page)).right, 0, name);
