@@ -106,7 +106,7 @@ function capChoiceOf(id: KindId, answers: Answers, selected: OptionId): CapChoic
   const partition = answer === 'refuse' ? 'continue' : 'refuse';
   const flipped = withAssumedAnswers(kind, { ...answers, partition });
   const [best] = rank(kind, flipped);
-  const unfit = conflictLesson({ kind: id, answers: flipped }) ? 'only compromises remain' : 'another answer must change';
+  const unfit = conflictLesson({ kind: id, answers: flipped }) ? 'only compromises remain' : 'nothing fits yet';
   const result = isGoodFit(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : unfit;
   return { answer, given: answers.partition !== undefined, otherwise: `With \`partition: ${partition}\`, ${result}.` };
 }

@@ -80,6 +80,8 @@ function renderSummary({ decision, selected, code: { module, files } }: Report, 
   const { sentence, guarantee, steps, watch } = selected;
   const { chosen, assumed, nothingFits } = decision;
   const rival = rivalIn(decision);
+  // The shortest form has no words to spare.
+  const introducesModule = most > 1 && files.length > 0 && [...steps, ...watch].some(namesGeneratedCode);
   return joinLines([
     `**Decision**: ${proseMarkdown(sentence)}`,
     '',
@@ -98,7 +100,7 @@ function renderSummary({ decision, selected, code: { module, files } }: Report, 
       ].map(proseMarkdown),
     ),
     ...titledBlock('In a partition', bullets(sidesOf(selected).map(([side, happens]) => `${side}: ${proseMarkdown(happens)}`))),
-    ...(files.length > 0 && [...steps, ...watch].some(namesGeneratedCode) ? [`**Generated module**: ${codeSpan(module)}`, ''] : []),
+    ...(introducesModule ? [`**Generated module**: ${codeSpan(module)}`, ''] : []),
     ...titledBlock('Steps', numberedList(steps.map(proseMarkdown))),
     ...titledBlock('What goes wrong', bullets(watch.slice(0, most).map(proseMarkdown))),
     ...titledBlock(

@@ -524,6 +524,7 @@ test('the CAP switch keeps the focus and its place on a scrolled page, between a
       ['ArrowLeft', /Writes fail/],
     ] as const) {
       await design.page.keyboard.press(key);
+      await design.page.evaluate(() => new Promise(requestAnimationFrame));
       assert.match((await cutText(design)) ?? '', picture);
       const [after] = await boxes(design, '.cap-switch:has(:focus:checked)');
       assert.ok(Math.abs(after!.top - before!.top) <= 1, `${width} ${key}: ${before!.top}, ${after!.top}`);

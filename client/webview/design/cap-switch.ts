@@ -30,8 +30,11 @@ export function capSwitch({ decision: { capChoice }, chooseSide, focus }: Page):
 function keepInPlace(element: Element, change: () => void): void {
   const { top } = element.getBoundingClientRect();
   change();
-  const target = scrollY + element.getBoundingClientRect().top - top;
-  // A shorter answer must still leave room to scroll that far.
-  document.body.style.minHeight = `calc(100vh + ${Math.max(0, target)}px)`;
-  scrollTo(scrollX, target);
+  // New buttons render asynchronously, so measure just before the next paint.
+  requestAnimationFrame(() => {
+    const target = element.getBoundingClientRect().top - top + scrollY;
+    // A shorter answer must still leave room to scroll that far.
+    document.body.style.minHeight = `calc(100vh + ${Math.max(0, target)}px)`;
+    scrollTo(scrollX, target);
+  });
 }
