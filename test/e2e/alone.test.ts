@@ -214,10 +214,10 @@ step("installing an extension with an Elixir grammar turns off Netsplit's highli
 
 step('beside that extension, Netsplit neither indents nor closes quotes', async () => {
   await workbench.open('empty.ex');
-  await workbench.page.keyboard.type('if a do \n\t"');
+  await workbench.page.keyboard.type('if a do \n"');
   await workbench.page.keyboard.press('Control+s');
   await workbench.page.locator('.tab.active:not(.dirty)').waitFor();
-  assert.equal(readFileSync(path.join(folder, 'lib/empty.ex'), 'utf8'), 'if a do \n    "');
+  assert.equal(readFileSync(path.join(folder, 'lib/empty.ex'), 'utf8'), 'if a do \n"');
 });
 
 step("uninstalling the grammar extension restores Netsplit's highlighting", async () => {
