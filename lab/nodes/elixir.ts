@@ -29,12 +29,14 @@ const requiredVersionsText = 'Elixir 1.14 or later on Erlang/OTP 25 or later';
  */
 export async function findElixir(run: Run, root: string): Promise<Elixir> {
   const programs = ['elixir', 'erl'].map((name) => findOnPath(name, run.env, root));
-  const file = path.join(run.cache, 'elixirs', `${digest(JSON.stringify(programs))}.json`);
-  const kept = readCachedElixir(file, run.env);
+  // These variables can keep a VM from starting. They are in the key, so that a terminal and an editor do not evict each other's entry.
+  const variables = Object.entries(run.env).filter(([name]) => /^(?:ERL|ELIXIR)_/.test(name));
+  const file = path.join(run.cache, 'elixirs', `${digest(JSON.stringify([programs, variables.sort()]))}.json`);
+  const kept = readCachedElixir(file);
   if (kept) return kept;
   const found = await probeElixir(run, root);
   const isDirect = programsOf(found).every((program, index) => resolveSymlinks(program) === programs[index]);
-  if (isDirect) cacheElixir(file, found, run.env);
+  if (isDirect) cacheElixir(file, found);
   return found;
 }
 
@@ -76,29 +78,25 @@ function findOnPath(name: string, env: Environment, cwd: string): string | undef
   return undefined;
 }
 
-/**
- * Returns a cache validator that changes after an in-place upgrade, or with the `ERL_*` and `ELIXIR_*` variables, which can keep a VM from
- * starting.
- */
-function installationFingerprint(found: Elixir, env: Environment): string {
+/** Returns a cache validator that changes after an in-place upgrade. */
+function installationFingerprint(found: Elixir): string {
   const files = [...programsOf(found), path.join(found.libraries, 'elixir/ebin/elixir.app'), path.resolve(found.erl, '../../releases')];
-  const variables = Object.entries(env).filter(([name]) => /^(?:ERL|ELIXIR)_/.test(name));
-  return digest(JSON.stringify([found, files.map((file) => statSync(file).ctimeMs), variables.sort()]));
+  return digest(JSON.stringify([found, files.map((file) => statSync(file).ctimeMs)]));
 }
 
-function readCachedElixir(file: string, env: Environment): Elixir | undefined {
+function readCachedElixir(file: string): Elixir | undefined {
   try {
     const { stamp, found }: { stamp: string; found: Elixir } = JSON.parse(readFileSync(file, 'utf8'));
-    return stamp === installationFingerprint(found, env) ? found : undefined;
+    return stamp === installationFingerprint(found) ? found : undefined;
   } catch {
     return undefined;
   }
 }
 
-function cacheElixir(file: string, found: Elixir, env: Environment): void {
+function cacheElixir(file: string, found: Elixir): void {
   try {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    writeFileSync(file, JSON.stringify({ stamp: installationFingerprint(found, env), found }));
+    writeFileSync(file, JSON.stringify({ stamp: installationFingerprint(found), found }));
   } catch {
     // Caching is optional: the next run detects Elixir again.
   }
