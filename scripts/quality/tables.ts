@@ -3,7 +3,14 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readTsv, stricterVerdict, type TsvRow } from '../generated/corpus';
 
-const labelTables = ['verdicts.tsv', 'information.tsv', 'new-findings.tsv', 'classic-bugs.tsv', 'sampled-findings.tsv'];
+const labelTables = [
+  'verdicts.tsv',
+  'information.tsv',
+  'new-findings.tsv',
+  'classic-bugs.tsv',
+  'sampled-findings.tsv',
+  'blind-findings.tsv',
+];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 
 /** One row of score.tsv. For a planted bug, `place` is its id and `rule` is `planted`. */

@@ -64,7 +64,7 @@ export async function nodeTest({ files, options, env, minutes, downloads, isHeld
 }
 
 /**
- * Delays V8's optimising compilers even more than cli/src/process/v8-flags.ts does: most test code finishes before optimisation pays off.
+ * Delays V8's optimising compilers even more than host/v8-flags.ts does: most test code finishes before optimisation pays off.
  */
 export function v8Flags(more: readonly string[] = ['--no-turbo-inlining']): readonly string[] {
   const node = Number.parseInt(process.versions.node, 10);
