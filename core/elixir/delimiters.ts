@@ -33,6 +33,9 @@ function stringTokenPattern(closer: string, interpolates: boolean): RegExp {
   return token;
 }
 
+/** Called at the end of each comment, string or sigil, and pair of brackets or `do … end`. `depth` counts the delimiters around it. */
+type SpanVisitor = (kind: 'comment' | 'literal' | 'group', start: number, end: number, depth: number) => void;
+
 interface DelimiterScan {
   readonly text: string;
   readonly stack: OpenDelimiter[];
@@ -43,7 +46,7 @@ interface DelimiterScan {
 const syntaxError = (at: number, what: string): ReadProblem => ({ kind: 'syntax', at, cause: `syntax error: ${what}` });
 const unclosedError = ({ at, opener, closer }: OpenDelimiter): ReadProblem => syntaxError(at, `\`${opener}\` has no closing \`${closer}\``);
 
-export function matchDelimiters(text: string): DelimiterScanResult {
+export function matchDelimiters(text: string, visit?: SpanVisitor): DelimiterScanResult {
   const stack: OpenDelimiter[] = [];
   const scan: DelimiterScan = { text, stack, multiline: undefined };
   let depth = 0;
@@ -54,11 +57,14 @@ export function matchDelimiters(text: string): DelimiterScanResult {
     const match = pattern.exec(text);
     if (!match) return resultAtEnd(scan, depth);
     position = pattern.lastIndex;
+    const { length } = stack;
     if (open?.inside) readStringToken(scan, match, open);
     else {
       const problem = readCodeToken(scan, match, open);
       if (problem) return { depth, problem };
     }
+    if (open && stack.length < length) visit?.(open.inside ? 'literal' : 'group', open.at, position, stack.length);
+    else if (visit && !open?.inside && match[0][0] === '#') visit('comment', match.index, position, length);
     depth = Math.max(depth, stack.length);
   }
 }

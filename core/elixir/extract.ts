@@ -29,6 +29,7 @@ class Facts implements FileFacts {
   readonly modules: FileFacts['modules'];
   readonly script: Expr;
   readonly comments: FileFacts['comments'];
+  readonly declarations: FileFacts['declarations'];
   readonly calls: FileFacts['calls'];
   readonly captures: FileFacts['captures'];
   readonly byId: readonly Expr[];
@@ -44,6 +45,7 @@ class Facts implements FileFacts {
     this.modules = lowered.modules;
     this.script = lowered.script;
     this.comments = lowered.comments;
+    this.declarations = lowered.declarations;
     this.calls = lowered.calls;
     this.captures = lowered.captures;
     this.byId = lowered.exprs;

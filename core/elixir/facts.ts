@@ -22,6 +22,7 @@ export interface FileFacts {
   /** The code outside any module, as in a config file or a script. */
   readonly script: Expr;
   readonly comments: readonly Comment[];
+  readonly declarations: readonly Declaration[];
   /** All calls, keyed by `Module.function` and ordered by id. If the module is unknown, the key is `?.function`. */
   readonly calls: ReadonlyMap<string, readonly Call[]>;
   /** All captures of the form `&Mod.fun/arity`, keyed by `Module.function`. */
@@ -100,6 +101,15 @@ export interface FunctionClause extends CodeUnit {
   readonly defaults: ReadonlyMap<number, Expr>;
   /** Whether the clause uses the keyword form, `def f(x), do: …`. */
   readonly oneLine: boolean;
+}
+
+/** A directive, type spec, annotation or piece of documentation. These are not expressions. */
+export interface Declaration {
+  /** `alias`, `import`, `require`, `use`, or an attribute such as `@spec`. */
+  readonly keyword: string;
+  /** The first name after the keyword: a directive's module in full, the function of a `@spec`, the `true` of `@impl true`. Or empty. */
+  readonly subject: string;
+  readonly range: Range;
 }
 
 export interface Comment {

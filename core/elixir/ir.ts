@@ -156,6 +156,8 @@ export interface Capture extends ExprBase {
   readonly kind: 'capture';
   readonly module?: string | undefined;
   readonly receiver?: Expr | undefined;
+  /** The range of the module or receiver before the dot. Undefined for a local or imported function. */
+  readonly qualifier?: Range | undefined;
   readonly name: string;
   readonly arity: number;
 }
@@ -445,6 +447,26 @@ export function containsKind(e: Expr, ...kinds: readonly Expr['kind'][]): boolea
   for (const { kind } of descendants(e)) if (kinds.includes(kind)) return true;
   return false;
 }
+
+/** Whether `e` or any of its descendants passes the test. */
+export function hasPart(e: Expr, test: (part: Expr) => boolean): boolean {
+  for (const part of descendants(e)) if (test(part)) return true;
+  return false;
+}
+
+/** Whether `e` contains one of the atoms, as a value or a key. */
+export const containsAtom = (e: Expr, ...values: readonly string[]): boolean =>
+  hasPart(e, (part) => part.kind === 'atom' && values.includes(part.value));
+
+/** Returns the name or literal content of `e` itself, without its children. An interpolation in a string becomes `#{}`. */
+export function labelOf(e: Expr): string {
+  if (e.kind === 'string' || e.kind === 'charlist') return e.parts.map((part) => (typeof part === 'string' ? part : '#{}')).join('');
+  if (e.kind === 'atom' || e.kind === 'integer' || e.kind === 'float') return String(e.value);
+  return e.kind === 'sigil' ? e.text : 'name' in e ? e.name : '';
+}
+
+/** Whether a name or literal in `e` matches. */
+export const containsLabel = (e: Expr, pattern: RegExp): boolean => hasPart(e, (part) => pattern.test(labelOf(part)));
 
 /** Returns the leading atom of a tuple: `error` for `{:error, reason}`. */
 export function tagOf(e: Expr | undefined): string | undefined {

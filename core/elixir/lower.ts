@@ -28,15 +28,15 @@ import { expandAlias, type MacroContext, nestedScope, type Scope } from './scope
 
 export type LoweredFile = Pick<
   FileFacts,
-  'modules' | 'script' | 'comments' | 'calls' | 'captures' | 'exprs' | 'owners' | 'broken' | 'errorAt' | 'tooDeepAt'
+  'modules' | 'script' | 'comments' | 'declarations' | 'calls' | 'captures' | 'exprs' | 'owners' | 'broken' | 'errorAt' | 'tooDeepAt'
 >;
 
 export function lower({ root, comments, broken, errorAt }: SyntaxTree, text: string, expanding: MacroContext = {}): LoweredFile {
   const ir = new IrBuilder(text, lowerNode, expanding);
   const script = lowerScript(ir, root);
-  const { modules, calls, captures, exprs, owners, tooDeepAt } = ir;
+  const { modules, declarations, calls, captures, exprs, owners, tooDeepAt } = ir;
   const written = comments.map((comment) => ({ range: rangeOf(comment), text: ir.source(comment) }));
-  return { modules, script, comments: written, calls, captures, exprs, owners, broken, errorAt, tooDeepAt };
+  return { modules, script, comments: written, declarations, calls, captures, exprs, owners, broken, errorAt, tooDeepAt };
 }
 
 function lowerNode(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr | undefined {

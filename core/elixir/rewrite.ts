@@ -107,11 +107,12 @@ export function rewriteFacts(
     owners.set((copies[id] as Expr).id, clauses.get(owner) as FunctionClause);
   }
   for (const def of defs.values()) def.clauses = def.clauses.map((clause) => clauses.get(clause) as FunctionClause);
-  const { path, text, comments, broken, errorAt, tooDeepAt } = file;
+  const { path, text, comments, declarations, broken, errorAt, tooDeepAt } = file;
   return factsOf(path, text, {
     modules,
     script: copyOf(file.script),
     comments,
+    declarations,
     calls,
     captures,
     exprs,

@@ -177,6 +177,9 @@ export function strategyNamed(name: string, exactVersionOf: (name: string) => st
 /** The topology keys that libcluster reads. It ignores all others. */
 export const topologyKeys: readonly string[] = ['strategy', 'config', 'connect', 'disconnect', 'list_nodes'];
 
+/** Before this version, libcluster also passes this topology key to its supervisor. */
+export const retiredTopologyKey = { name: 'child_spec', removedIn: '3.0' };
+
 /** Strategies of other packages that live in libcluster's namespace. */
 export const foreignStrategies: ReadonlySet<string> = new Set(['Cluster.Strategy.Consul']);
 

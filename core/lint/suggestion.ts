@@ -3,6 +3,7 @@
 import { diffLines } from 'diff';
 import { firstFound, groupBy } from '../elixir/facts';
 import type { Layout, LayoutDraft } from '../elixir/layout/layout';
+import { withBlankProse } from '../elixir/tokens';
 import { lowestVersion } from '../project/mix';
 import { type Label, labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
@@ -84,7 +85,7 @@ function formatDraft(before: string, edits: readonly TextEdit[], draft: LayoutDr
 /** Whether `Logger.warning`, added in Elixir 1.11, is available. */
 function hasLoggerWarning(text: string, { options }: SuggestionContext): boolean {
   const [major, minor] = lowestVersion(options.context.project?.elixir?.requirement ?? '') ?? [1, 11];
-  return major > 1 || minor >= 11 || text.includes('Logger.warning');
+  return major > 1 || minor >= 11 || withBlankProse(text).includes('Logger.warning');
 }
 
 /** Falls back to `Logger.error` rather than `Logger.warn`, which is deprecated in newer versions that the project may also support. */

@@ -111,6 +111,7 @@ export function manifestFacts(path: string, text: string): FileFacts {
     parents: new Int32Array(0),
     exprs: [],
     byId: [],
+    declarations: [],
     owners: new Map(),
     broken: false,
   };

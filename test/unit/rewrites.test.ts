@@ -4,8 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { emptySources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
+import { groupBy } from '../../core/elixir/facts';
+import { tabStopEnd, tabStopStart, withBlankMarkers } from '../../core/lint/edits/markers';
 import { lint } from '../../core/lint/linter';
 import { applicableRulesIn, createPrefilter } from '../../core/lint/prefilter';
 import type { Finding, Rule, Suggestion } from '../../core/lint/rule';
@@ -14,6 +17,7 @@ import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { applyEdits } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
+import { respellings, structureOf } from '../support/respellings';
 import { type Rewrite, rewrites, targetsOf } from '../support/rewrites';
 import { casesOf, isElixir, nameOf } from '../support/rule-cases';
 import { outcomeOfSuggestion, suggestionContextOf } from '../support/suggestions';
@@ -59,16 +63,61 @@ function checkerOf(rule: Rule) {
   };
 }
 
-const cases = rules.flatMap((rule) => {
+const checkedCases = rules.flatMap((rule) => {
   const check = checkerOf(rule);
   return (rule.last ? [] : casesOf(rule).filter(isElixir)).flatMap((example) =>
     [example.bad, example.good].flatMap((text, side) => {
       const { file, findings = [] } = text === undefined ? {} : check(example.project, { [example.path]: withoutCarets(text) });
-      const targets = file && findings.length > 0 === (side === 0) ? targetsOf(rule, file, findings) : [];
-      return targets.length > 0 ? { rule, example, check, targets, count: findings.length, edits: editsOf(findings) } : [];
+      return file ? { rule, example, check, file, findings, isWrong: side === 0, edits: editsOf(findings) } : [];
     }),
   );
 });
+
+const cases = checkedCases.flatMap(({ rule, example, check, file, findings, isWrong, edits }) => {
+  const targets = findings.length > 0 === isWrong ? targetsOf(rule, file, findings) : [];
+  return targets.length > 0 ? { rule, example, check, targets, count: findings.length, edits } : [];
+});
+
+/** Describes findings and the results of their edits, without positions, spaces and comments. */
+function meaningOf(findings: readonly Finding[], edits: readonly Suggestion[], own: string, texts: Record<string, string>) {
+  const results = edits.flatMap((suggestion) =>
+    [...groupBy(suggestion.edits, ({ path = own }) => path)].map(([path, some]) => {
+      const text = applyEdits(texts[path] ?? '', some)
+        .replaceAll(tabStopStart, '')
+        .replaceAll(tabStopEnd, '');
+      return isElixir({ path }) ? structureOf(extract(path, withBlankMarkers(text))) : text;
+    }),
+  );
+  const said = findings.map(({ severity, message }) => `${severity}: ${message.replace(/lines? \d+| /g, '')}`);
+  return { findings: said, 'offered edits': edits.map((edit) => edit.class), 'edited code': results };
+}
+
+for (const [kind, respell] of Object.entries(respellings)) {
+  test(`every case keeps its findings and the meaning of its edits with ${kind}`, (t) => {
+    const results = checkedCases.flatMap(({ rule, example, check, file, findings, isWrong, edits }) => {
+      const before = { ...example.project, [file.path]: file.text };
+      const corrected = isWrong ? [example.good ?? '', ...Object.values(example.suggested?.[0] ?? {})].join('\n').trim() : '';
+      const after = { ...before };
+      for (const [path, text] of Object.entries(before).filter(([path]) => isElixir({ path }))) {
+        const original = path === file.path ? file : extract(path, text);
+        if (!original.broken) after[path] = applyEdits(text, respell(original, corrected));
+      }
+      if (isDeepStrictEqual(before, after)) return [];
+      const result = check(after, { [file.path]: after[file.path] ?? '' });
+      assert.equal(result.file && structureOf(result.file), structureOf(file), `The rewrite changes the code:\n${after[file.path]}`);
+      // This rule reads comments on purpose: if the supervisor is commented out, the finding stays, as information without an edit.
+      if (rule.id === 'libcluster-supervisor-wiring' && result.file?.comments.some(({ text }) => text.includes('Cluster.Supervisor')))
+        return { name: nameOf(example), changed: result.findings.length === findings.length ? undefined : 'findings' };
+      const expected = Object.values(meaningOf(findings, edits, file.path, before));
+      const actual = Object.entries(meaningOf(result.findings, editsOf(result.findings), file.path, after));
+      return { name: nameOf(example), changed: actual.find(([, value], at) => !isDeepStrictEqual(value, expected[at]))?.[0] };
+    });
+    t.diagnostic(`${results.length} cases are rewritten`);
+    assert.ok(results.length >= 100, 'The rewrite applies.');
+    const failures = results.flatMap(({ name, changed }) => (changed ? `${name}: other ${changed}` : []));
+    assert.ok(failures.length === 0, `\n${failures.join('\n')}`);
+  });
+}
 
 for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
   test(`findings survive a refactoring with ${kind}`, (t) => {

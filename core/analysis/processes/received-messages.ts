@@ -1,6 +1,7 @@
 /** Checks which messages a module has clauses for. */
 
 import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../../elixir/facts';
+import { withBlankProse } from '../../elixir/tokens';
 import { knownBehaviours, moduleSearchWords } from '../../libraries/functions';
 import type { Code } from '../summaries/project-code';
 import type { ModuleSummary } from '../summaries/summary';
@@ -26,4 +27,4 @@ export function mayHaveHiddenClauses(module: ModuleDef | ModuleSummary, code?: C
   });
 }
 
-const mentionsHandleInfo = ({ text }: FileFacts) => [text.includes('handle_info')];
+const mentionsHandleInfo = ({ text }: FileFacts) => [withBlankProse(text).includes('handle_info')];

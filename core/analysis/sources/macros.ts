@@ -1,9 +1,10 @@
 /** Resolves what `use` of one of the project's own modules injects. Macros are not run: their `quote` blocks are read as written. */
 
 import type { Extract } from '../../elixir/extract';
-import type { FileFacts, FunctionClause, ModuleDef } from '../../elixir/facts';
+import { type FileFacts, type FunctionClause, type ModuleDef, textOf } from '../../elixir/facts';
 import { statementsOf } from '../../elixir/ir';
 import type { UseExpansion } from '../../elixir/scope';
+import { withBlankProse } from '../../elixir/tokens';
 
 export interface Macros {
   /** Whether the file defines `__using__`, or did in an earlier version. */
@@ -121,7 +122,7 @@ function quotesOf(file: FileFacts, name: string, which: string | undefined): Rea
     const result = statementsOf(clause.body).at(-1);
     if (result?.kind !== 'quote') continue;
     quotes.add(result.range.start);
-    for (const [, helper] of file.text.slice(result.range.start, result.range.end).matchAll(/unquote\((\w+)\(\)\)/g))
+    for (const [, helper] of withBlankProse(textOf(file, result.range)).matchAll(/unquote\((\w+)\(\)\)/g))
       for (const each of clausesOf(helper, 0)) pending.add(each);
   }
   return quotes;

@@ -45,7 +45,7 @@ const functionHeadPattern = /def(?<=(?:^|\n|;|\bdo:?)[ \t]{0,40}def)(?:p|delegat
 const directivePattern =
   /\b(?:import|use|to:)[ (]+[:A-Z_][\w.]*|\b(?:alias|require)[ (][:\w.]+,(?: warn: \w+,)?\s*as: \w+|\n[ \t]*@(?!(?:(?:module|type)?doc|spec|typep?|impl|callback)\b)\w+ +(?:"""[^"]*|.*)/g;
 const callPattern =
-  /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/])|(?<= {2}|= |do: |-> )[a-z_]\w*[?!]?(?= [\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> |as: :)[a-z_]\w*[?!]?/g;
+  /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/])|(?<= {2}|= |do: |-> )[a-z_]\w*[?!]?(?= [\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> ?|as: :)[a-z_]\w*[?!]?/g;
 const mfaPattern = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
 
 const prosePattern =

@@ -1,7 +1,8 @@
 /** Recognises operations that take a lock, from library calls and SQL or Redis commands rather than from the project's function names. */
 
-import { ancestorsOf, enclosing, type FileFacts, parentOf, textOf } from '../../elixir/facts';
-import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../elixir/ir';
+import { ancestorsOf, enclosing, type FileFacts, onceFor, parentOf, textOf } from '../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom, isUnderscored, keywordValue, labelOf, stringValue, tupleItems } from '../../elixir/ir';
+import { withBlankProse } from '../../elixir/tokens';
 import { lockCalls, lockRequests } from '../../libraries/etcd';
 import { type FunctionReference, hasAnyEffect, libraryModuleOf, modulesWithEffect } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
@@ -55,7 +56,7 @@ export const lockPrefilter =
 /** Returns the lock that a string, sigil, atom or `quote` requests, judging by its source text. */
 function lockOfText(file: FileFacts, e: Expr): Lock | undefined {
   const text = isOneOf(e.kind, 'string', 'charlist', 'sigil', 'quote', 'atom') ? textOf(file, e.range) : '';
-  const lock = lockPrefilter.test(text) ? lockOfCommand(file, e, text) : undefined;
+  const lock = lockPrefilter.test(text) ? lockOfCommand(file, e, e.kind === 'quote' ? withBlankProse(text) : text) : undefined;
   return lock && !isLogOrErrorMessage(file, e) && !isOnlyCompared(file, e) ? lock : undefined;
 }
 
@@ -101,8 +102,8 @@ function ignoresReply(file: FileFacts, e: Expr): boolean {
   const call = [...ancestorsOf(file, e)].find(({ kind }) => kind === 'call');
   const use = call && parentOf(file, call);
   const reply = use?.kind === 'match' || use?.kind === 'arrow' ? tupleItems(use.pattern)[1] : undefined;
-  const isCommand = call?.kind === 'call' && /^(?:command!?|q)$/.test(call.name) && !/\.p?call\(/.test(textOf(file, e.range));
-  return isCommand && reply !== undefined && textOf(file, reply.range).startsWith('_');
+  const isCommand = call?.kind === 'call' && /^(?:command!?|q)$/.test(call.name) && !/\.p?call\(/.test(labelOf(e));
+  return isCommand && isUnderscored(reply);
 }
 
 /** Whether the text is a Redis `SETNX` or `SET … NX`, as a list, a `~w` sigil, one string or a Lua script. */
@@ -114,14 +115,16 @@ function setsIfAbsent(file: FileFacts, e: Expr, text: string): boolean {
   // `EXPIRE` and `ZADD` have the option too.
   const parent = parentOf(file, e);
   const verb = parent?.kind === 'list' ? stringValue(parent.items[0])?.toUpperCase() : undefined;
-  return verb === 'SET' || ((verb === undefined || /^(?:NX|EX|PX)$/.test(verb)) && /"SET"/i.test(file.text));
+  return verb === 'SET' || ((verb === undefined || /^(?:NX|EX|PX)$/.test(verb)) && hasSetVerb(file));
 }
+
+const hasSetVerb = onceFor((file: FileFacts) => file.exprs.some((e) => stringValue(e)?.toUpperCase() === 'SET'));
 
 /** Whether the command is only mentioned (in a list of command names, a map key or prose) rather than sent. */
 function isOnlyMentioned(file: FileFacts, e: Expr): boolean {
   const parent = parentOf(file, e);
   if (parent?.kind === 'pair' && parent.key === e) return true;
-  const own = e.kind === 'sigil' ? e.text : (stringValue(e) ?? textOf(file, e.range).replace(/^["']+/, ''));
+  const own = labelOf(e);
   if (/\.p?call\(/.test(own)) return false;
   const words = own.trim().split(/\s+/);
   const isItem = words.length === 1 && parent?.kind === 'list';

@@ -1,7 +1,7 @@
 /** Cachex caches that route each key to one owner node, so that a change on any node applies to all. */
 
-import { collect, type FileFacts, textOf } from '../../elixir/facts';
-import { type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
+import { collect, type FileFacts } from '../../elixir/facts';
+import { type Expr, isAlias, isAtom, keywordValue, tupleItems } from '../../elixir/ir';
 import { cacheStart } from '../../libraries/cachex';
 import type { Code } from '../summaries/project-code';
 import { evaluate } from '../values/evaluation/evaluate';
@@ -21,7 +21,7 @@ function routedCachesIn(file: FileFacts): readonly { readonly name: string | und
     const values = args.flatMap((arg) => (arg.kind === 'list' ? [arg, ...arg.items] : arg));
     const option = (key: string): Value | undefined => values.flatMap((value) => lookUp(value, key) ?? [])[0];
     const router = option('router');
-    const isLocal = router !== undefined && /^(?:router\(\s*module:\s*)?[\w.]*\bLocal\b/.test(textOf(file, router.expr.range));
+    const isLocal = router !== undefined && isLocalRouter(router.expr);
     // Cachex 3 has `nodes:` instead of a router.
     if (router ? isLocal : !option('nodes')) return [];
     const name = option('name') ?? values.find(({ kind }) => kind !== 'list');
@@ -33,4 +33,10 @@ function startArguments(e: Expr): readonly Expr[] {
   if (e.kind === 'call') return e.module === cacheStart.module && cacheStart.functions.includes(e.name) ? e.args : [];
   const [module, ...rest] = tupleItems(e);
   return isAlias(module, cacheStart.module) ? rest.slice(isAtom(rest[0], 'start_link') ? 1 : 0) : [];
+}
+
+/** Whether `e` is the `Local` router, alone or as `router(module: …)`. */
+function isLocalRouter(e: Expr): boolean {
+  const module = e.kind === 'call' && e.name === 'router' ? keywordValue(e.args[0], 'module') : e;
+  return module?.kind === 'alias' && module.name.split('.').includes('Local');
 }

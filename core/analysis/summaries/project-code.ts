@@ -1,7 +1,8 @@
 /** `Code`: the interface through which rules query other files. Files are parsed and summarised on demand. */
 
-import { type CodeUnit, collect, type FileFacts, onceFor } from '../../elixir/facts';
+import { type CodeUnit, collect, type FileFacts, onceFor, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { withBlankProse } from '../../elixir/tokens';
 import { type Memo, memoIn } from '../../incremental/reads';
 import { type IsVersionBefore, splitName } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
@@ -14,6 +15,7 @@ import {
   filesContaining,
   filesThatMayCall,
   filesThatMayName,
+  filesWithCode,
   isNamedAsValue,
   isNamedElsewhere,
   isNonTestFile,
@@ -70,9 +72,9 @@ export interface Code {
   isNamedElsewhere(module: string): boolean;
   /** Whether the function may be called by its name: `get "/stock", StockController, :show`, `module.show()`, `{Task, &Stock.load/0}`. */
   isNamedAsValue(module: string, name: string): boolean;
-  /** Whether the text of any non-test file contains the word, even in a comment. */
+  /** Whether any non-test file contains the word outside comments and documentation. */
   mentions(word: string): boolean;
-  /** Returns the files that contain all the words, sorted by path. */
+  /** Returns the files that contain all the words outside comments and documentation, sorted by path. */
   filesWith(words: PrefilterWords): readonly FileSummary[];
   /** Runs `find` on each file that contains all the words, and concatenates the results. */
   gather<Item>(words: PrefilterWords, find: Find<Item>): readonly Item[];
@@ -173,9 +175,9 @@ export function codeOf(sources: Sources, versions?: IsVersionBefore): Code {
     ],
     isNamedElsewhere: (module) => isNamedElsewhere(sources, module),
     isNamedAsValue: (module, name) => isNamedAsValue(sources, module, name),
-    mentions: (word) => holding([word]).length > 0,
+    mentions: (word) => filesWithCode(sources, [word]).length > 0,
     filesNaming: (module) => filesThatMayName(sources, module).map(lazySummaryOf),
-    filesWith: (words) => holding(words).map(lazySummaryOf),
+    filesWith: (words) => filesWithCode(sources, words).map(lazySummaryOf),
     gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
     gather: (words, find) => collect(holding(words), (source) => source.derived(find)),
     gatherCalling: (name, find) => naming(name).flatMap((source) => (source.derived(calleesIn).ranges[name] ? source.derived(find) : [])),
@@ -225,7 +227,7 @@ function mentionedNamesIn(file: FileFacts): ReadonlySet<string> {
     else if (e.kind === 'alias') found.add(e.name);
     else if (e.kind === 'call' || e.kind === 'capture') {
       if (e.module !== undefined) found.add(e.module.replace(/^:/, ''));
-    } else if (e.kind === 'quote' && !file.broken) scan(file.text.slice(e.range.start, e.range.end));
+    } else if (e.kind === 'quote' && !file.broken) scan(withBlankProse(textOf(file, e.range)));
   }
   for (const module of file.modules) {
     found.add(module.name);

@@ -1,7 +1,7 @@
 /** Checks the arguments of `:global` locks and Mnesia activities, some of which give no mutual exclusion. */
 
-import { type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
+import type { FileFacts } from '../../elixir/facts';
+import { type Call, descendants, type Expr, isAtom, labelOf, tupleItems } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import { definitionOf } from './data-flow';
 import { type Origin, originsOf } from './origins';
@@ -44,7 +44,7 @@ function originMayDifferPerCaller(file: FileFacts, requester: Expr, origin: Orig
   if (origin.kind === 'field' && requesterNamePattern.test(origin.name)) return true;
   const last = origin.kind === 'parameter' ? origin.path.at(-1) : undefined;
   if (last?.step === 'key') return requesterNamePattern.test(last.key);
-  return requesterNamePattern.test(requester.kind === 'variable' ? requester.name : textOf(file, requester.range));
+  return requesterNamePattern.test(labelOf(requester.kind === 'field' ? requester : ([...descendants(requester)].at(-1) ?? requester)));
 }
 
 /** Matches names that suggest the locked resource rather than the requester. */

@@ -2,6 +2,7 @@
 
 import { type FileFacts, type FunctionClause, parentOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { isSingleTerm } from '../../elixir/tokens';
 import { isOneOf } from '../../text/one-of';
 import { applyEdits, contains, indentationAt, type Range, type TextEdit } from '../../text/positions';
 import { parameterIndexOf } from './bindings';
@@ -68,9 +69,5 @@ export function fillTemplate(template: string, codeFor: (slot: string) => string
   return isWhole ? code : undefined;
 }
 
-/** Wraps the code in parentheses if it may have an operator outside brackets. */
-export function asOperand(code: string): string {
-  let outside = code.replace(/"[^"]*"/g, '');
-  for (let before = ''; before !== outside; ) [before, outside] = [outside, outside.replace(/[([{][^()[\]{}]*[)\]}]/g, '')];
-  return /\s|^-/.test(outside) ? `(${code})` : code;
-}
+/** Wraps code or a template in parentheses, unless it is a single term. */
+export const asOperand = (code: string): string => (isSingleTerm(code.replace(slotPattern, 'slot')) ? code : `(${code})`);

@@ -8,7 +8,13 @@ import { addAlias, addImport, type Scope, type UseExpansion } from '../scope';
 import type { IrBuilder, MutableModule } from './ir-builder';
 import { moduleName } from './names';
 
-export function applyAliasDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, onlyWithAs = false): undefined {
+export function applyDirective(ir: IrBuilder, keyword: string, argsNode: SyntaxNode, range: Range, scope: Scope): undefined {
+  ir.addDeclaration(keyword, argsNode, range, scope);
+  if (keyword === 'use') return applyUseDirective(ir, argsNode, range, scope);
+  return keyword === 'import' ? applyImportDirective(ir, argsNode, scope) : applyAliasDirective(ir, argsNode, scope, keyword === 'require');
+}
+
+function applyAliasDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, onlyWithAs: boolean): undefined {
   const [target, options] = argsNode.kids;
   if (!target) return undefined;
   if (target.kind === 'dot') {
@@ -29,7 +35,7 @@ export function applyAliasDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: 
   return undefined;
 }
 
-export function applyImportDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope): undefined {
+function applyImportDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope): undefined {
   const [target, options] = argsNode.kids;
   const module = target ? moduleName(ir.value(target, scope)) : undefined;
   if (module === undefined) return undefined;
@@ -48,7 +54,7 @@ export function applyImportDirective(ir: IrBuilder, argsNode: SyntaxNode, scope:
   return undefined;
 }
 
-export function applyUseDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, scope: Scope): undefined {
+function applyUseDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, scope: Scope): undefined {
   const [target, options] = argsNode.kids;
   const module = target ? moduleName(ir.value(target, scope)) : undefined;
   scope.uses.any = true;

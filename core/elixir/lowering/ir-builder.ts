@@ -1,10 +1,10 @@
 /** The mutable state shared by all lowering functions while they build the IR of one file. */
 
 import type { Range } from '../../text/positions';
-import type { FunctionClause, FunctionDef, ModuleDef } from '../facts';
+import type { Declaration, FunctionClause, FunctionDef, ModuleDef } from '../facts';
 import { type Call, type Capture, depthLimit, type Expr } from '../ir';
 import type { NodeKind, SyntaxNode } from '../node';
-import type { MacroContext, Scope } from '../scope';
+import { expandAlias, type MacroContext, type Scope } from '../scope';
 
 /** Elixir's limit for atoms. Longer names are truncated, because the rules' regular expressions assume short input. */
 const maxNameLength = 255;
@@ -35,6 +35,7 @@ export class IrBuilder {
   readonly calls = new Map<string, Call[]>();
   readonly captures = new Map<string, Capture[]>();
   readonly owners = new Map<number, FunctionClause>();
+  readonly declarations: Declaration[] = [];
   readonly modules: ModuleDef[] = [];
   /** The innermost module around what is being lowered, and its functions by name and arity. */
   module: MutableModule | undefined;
@@ -92,6 +93,13 @@ export class IrBuilder {
     return this.operatorIn(this.operatorRange(left, right));
   }
 
+  addDeclaration(keyword: string, args: SyntaxNode, range: Range, scope: Scope): void {
+    let first = args.kids[0];
+    while (first?.kind === 'binary_operator' || first?.kind === 'call') first = first.kids[0];
+    const name = first && (nameNodeKinds.has(first.kind) || first.kind === 'boolean') ? this.source(first) : '';
+    this.declarations.push({ keyword, subject: first?.kind === 'alias' ? expandAlias(scope, name) : name, range });
+  }
+
   // --- expressions
 
   /** Registers an expression. Its `id` must be `exprs.length`, read after its children have been lowered. */
@@ -123,7 +131,16 @@ export class IrBuilder {
 
   addCapture(range: Range, name: string, arity: number, module: string | undefined, receiver?: Expr): Capture {
     const dynamic = module === undefined ? receiver : undefined;
-    const capture: Capture = { kind: 'capture', module, receiver: dynamic, name, arity, range, id: this.exprs.length };
+    const capture: Capture = {
+      kind: 'capture',
+      module,
+      receiver: dynamic,
+      qualifier: receiver?.range,
+      name,
+      arity,
+      range,
+      id: this.exprs.length,
+    };
     addToIndex(this.captures, capture);
     return this.add(capture);
   }

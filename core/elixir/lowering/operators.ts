@@ -9,7 +9,7 @@ import type { IrBuilder } from './ir-builder';
 import { moduleName } from './names';
 import { lowerPattern, splitGuard } from './patterns';
 
-/** Docs, types and annotations, which are left out of the IR. */
+/** Docs, types and annotations, which are recorded as declarations and yield no expression. */
 const ignoredAttributes: ReadonlySet<string> = new Set([
   'spec',
   'type',
@@ -82,7 +82,10 @@ function lowerAttribute(ir: IrBuilder, operand: SyntaxNode, range: Range, scope:
   const [target, args] = operand.kids;
   if (target?.kind !== 'identifier' || args?.kind !== 'arguments') return ir.unknown(operand);
   const name = ir.source(target);
-  if (ignoredAttributes.has(name)) return undefined;
+  if (ignoredAttributes.has(name)) {
+    ir.addDeclaration(`@${name}`, args, range, scope);
+    return undefined;
+  }
   const argument = args.kids[0];
   if (!argument) return undefined;
   const val = ir.value(argument, scope);

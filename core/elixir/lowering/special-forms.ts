@@ -3,7 +3,7 @@ import type { Expr } from '../ir';
 import type { Scope } from '../scope';
 import { type CallSyntax, lowerClauses, notSpecialForm, splitSections } from './blocks';
 import { lowerCase, lowerFor, lowerIf, lowerReceive, lowerTry, lowerWith } from './branches';
-import { applyAliasDirective, applyImportDirective, applyUseDirective } from './directives';
+import { applyDirective } from './directives';
 import { definitionKeywords, lowerDefinition } from './functions';
 import type { IrBuilder } from './ir-builder';
 import { lowerDefmodule, lowerDefstruct, lowerQuote } from './modules';
@@ -16,13 +16,10 @@ export function lowerSpecialForm(ir: IrBuilder, name: string, call: CallSyntax, 
     case 'defimpl':
       return argsNode && !piped ? lowerDefmodule(ir, name, call, argsNode, scope) : notSpecialForm;
     case 'alias':
-      return argsNode && !piped ? applyAliasDirective(ir, argsNode, scope) : notSpecialForm;
     case 'require':
-      return argsNode && !piped ? applyAliasDirective(ir, argsNode, scope, true) : notSpecialForm;
     case 'import':
-      return argsNode && !piped ? applyImportDirective(ir, argsNode, scope) : notSpecialForm;
     case 'use':
-      return argsNode && !piped ? applyUseDirective(ir, argsNode, range, scope) : notSpecialForm;
+      return argsNode && !piped ? applyDirective(ir, name, argsNode, range, scope) : notSpecialForm;
     case 'defstruct':
       return argsNode && ir.module && !piped ? lowerDefstruct(ir, argsNode, scope, ir.module) : notSpecialForm;
     case 'quote':

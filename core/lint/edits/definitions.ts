@@ -2,6 +2,7 @@
 
 import { localCallsOf } from '../../analysis/values/data-flow';
 import { clauseMatching, type Shape } from '../../analysis/values/pattern-matching';
+import { declarationsIn, hasSpec } from '../../elixir/declarations';
 import {
   type FileFacts,
   type FunctionClause,
@@ -12,7 +13,7 @@ import {
   textOf,
 } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { indentationAt, type TextEdit } from '../../text/positions';
+import { contains, indentationAt, type TextEdit } from '../../text/positions';
 import { insertAt } from './basic';
 import { insertAbove, insertAfter, withCommentsAbove } from './code';
 
@@ -41,7 +42,7 @@ export function addFunctionClause(file: FileFacts, def: FunctionDef, code: strin
  */
 export function canAppendParameter(file: FileFacts, { def, defaults }: FunctionClause): boolean {
   const isPlain = !def.callback && def.clauses.length === 1 && defaults.size === 0;
-  return isPlain && localCallsOf(file, def).length === 0 && !file.text.includes(`@spec ${def.name}(`);
+  return isPlain && localCallsOf(file, def).length === 0 && !hasSpec(file, def);
 }
 
 /** Returns the edit that adds `require Logger`, or no edits if it is already there or `module` is undefined. */
@@ -54,20 +55,17 @@ export const requireLogger = (file: FileFacts, module: ModuleDef | undefined): r
 export function addDirective(file: FileFacts, module: ModuleDef | undefined, directive: string): readonly TextEdit[] {
   if (!module) return [];
   const firstFunction = Math.min(module.range.end, ...module.functions.map(({ nameRange }) => nameRange.start));
-  const head = file.text.slice(module.range.start, firstFunction).replace(/"""[\s\S]*?"""/g, (text) => text.replace(/[^\n]/g, '"'));
-  if (head.split('\n').some((line) => line.replace(/#.*/, '').trim() === directive)) return [];
+  const head = declarationsIn(file, { start: module.range.start, end: firstFunction }, 'use', 'import', 'require', 'alias', '@moduledoc');
+  const nested = [...module.body, ...file.modules.filter(({ range }) => range.start > module.range.start)];
+  const own = head.filter(({ range }) => !nested.some((each) => contains(each.range, range)));
+  if (own.some(({ range }) => textOf(file, range) === directive)) return [];
   // A snippet, as in documentation, may have functions without a `defmodule`.
-  if (!/^def(?:module|impl)\b/.test(head)) return [insertAbove(file, module.range.start, `${directive}\n`)];
+  if (module.name === '') return [insertAbove(file, module.range.start, `${directive}\n`)];
   const indentation = `${indentationAt(file.text, module.range.start)}  `;
-  // Matches a directive or `@moduledoc`, including its continuation lines.
-  const opening = new RegExp(
-    String.raw`^${indentation}(use|import|require|alias|@moduledoc) .*(?:\r?\n(?:${indentation}[ }\])].*|"+))*`,
-    'gm',
-  );
-  const last = [...head.matchAll(opening)].at(-1);
-  const end = module.range.start + (last ? last.index + last[0].length : head.search(/\r?\n|$/));
-  const at = file.text[end - 1] === '\r' ? end - 1 : end;
-  const gap = last && !directive.startsWith(`${last[1]} `) ? '\n' : '';
+  const last = own.at(-1);
+  const { end } = last?.range ?? module.nameRange;
+  const at = end + file.text.slice(end).search(/\r?\n|$/);
+  const gap = last && !directive.startsWith(`${last.keyword} `) ? '\n' : '';
   return [insertAt(at, `${gap}\n${indentation}${directive}${last ? '' : '\n'}`)];
 }
 
@@ -94,8 +92,8 @@ export function addCallbackClause(
   const callbacks = module.functions.filter(({ callback }) => callback !== undefined);
   const last = (callbacks.length > 0 ? callbacks : module.functions).at(-1)?.clauses.at(-1);
   if (!last) return [];
-  const impl = /^[ \t]*(@impl (?:true|GenServer))\b/m.exec(textOf(file, module.range))?.[1];
-  const added = impl ? `\n${impl}\n${code}` : `\n${code}`;
+  const impl = declarationsIn(file, module.range, '@impl').find(({ subject }) => subject === 'true' || subject === 'GenServer');
+  const added = impl ? `\n@impl ${impl.subject}\n${code}` : `\n${code}`;
   if (name !== 'handle_info') return [insertAfter(file, last.clause.range, added)];
   const others =
     'def handle_info(message, state) do\n  Logger.warning("Unexpected message: #{inspect(message)}")\n  {:noreply, state}\nend';

@@ -4,12 +4,15 @@
  */
 
 import { bindingCreatedBy, usesOf } from '../../analysis/values/bindings';
+import { declarationsIn } from '../../elixir/declarations';
 import { type FileFacts, type ModuleDef, textOf } from '../../elixir/facts';
+import { withBlankComments } from '../../elixir/tokens';
 import { applyEdits, contains, overlaps, type Range, type TextEdit } from '../../text/positions';
 import type { SuggestedEdit } from '../rule';
 import { replace } from './basic';
 
-const countMentions = (name: string, text: string): number => text.split(new RegExp(`(?<![\\w.])${name}(?![\\w?!])`)).length - 1;
+const countMentions = (name: string, text: string): number =>
+  withBlankComments(text).split(new RegExp(`(?<![\\w.])${name}(?![\\w?!])`)).length - 1;
 
 /**
  * Returns the edits, plus removals of the attributes and aliases that they leave unused. Returns undefined if they leave an optional
@@ -24,7 +27,7 @@ export function withUnusedNamesRemoved(file: FileFacts, edits: readonly Suggeste
     const { range } = [...own, ...removals][at] as TextEdit;
     const module = file.modules.filter((each) => contains(each.range, range)).at(-1);
     if (!module) continue;
-    for (const name of new Set(textOf(file, range).match(/(?<![\w.])[@A-Z]\w*/g))) {
+    for (const name of new Set(withBlankComments(textOf(file, range)).match(/(?<![\w.])[@A-Z]\w*/g))) {
       const [all, definition] = [[...own, ...removals], definitionLinesOf(file, module, name)];
       if (!definition || all.some((edit) => overlaps(edit.range, definition))) continue;
       const removal = replace(definition, '');
@@ -37,10 +40,11 @@ export function withUnusedNamesRemoved(file: FileFacts, edits: readonly Suggeste
 /**
  * Returns the lines that define `@name` or the alias `Name`, with their comments. If they start a paragraph, includes blank lines below.
  */
-function definitionLinesOf({ text }: FileFacts, module: ModuleDef, name: string): Range | undefined {
+function definitionLinesOf(file: FileFacts, module: ModuleDef, name: string): Range | undefined {
+  const { text } = file;
   const write = module.body.find((e) => e.kind === 'attribute-write' && `@${e.name}` === name);
-  const alias = new RegExp(`^ *alias [\\w.]+(?:\\.|, as: )${name}(?=\\r?\\n)`, 'm').exec(text);
-  const range = write?.range ?? (alias && { start: alias.index, end: alias.index + alias[0].length });
+  const full = module.aliases.find(([short]) => short === name)?.[1];
+  const range = (write ?? declarationsIn(file, module.range, 'alias').find(({ subject }) => subject === full))?.range;
   if (!range) return undefined;
   const above = text.slice(0, text.lastIndexOf('\n', range.start) + 1).replace(/(?:^ *#.*\r?\n)+(?![\s\S])/m, '');
   const below = (/(?:^|\n\r?\n| do\r?\n)$/.test(above) ? /^.*(?:\r?\n)+/ : /^.*\r?\n/).exec(text.slice(range.end));

@@ -1,5 +1,5 @@
 import { type FileFacts, firstFound } from '../../elixir/facts';
-import { statementsOf } from '../../elixir/ir';
+import { bothOrders, type Expr, isAtom, statementsOf } from '../../elixir/ir';
 import { isInProduction } from '../../project/environment';
 import { formationOf } from '../../project/formation/formation';
 import { appAt, type ProjectFacts } from '../../project/project';
@@ -62,12 +62,17 @@ export function configuredNodesCode(file: FileFacts, project: ProjectFacts | und
   return `Application.fetch_env!(${app}, ${tabStop(`:${known ?? key}`)})`;
 }
 
+const isProductionTest = (e: Expr): boolean =>
+  e.kind === 'binary' &&
+  e.operator === '==' &&
+  bothOrders(e).some(([a, b]) => a.kind === 'call' && a.name === 'config_env' && isAtom(b, 'prod'));
+
 /**
  * Returns where to insert a production setting: at the end of an `if config_env() == :prod` that has no `else`, or otherwise of the file.
  */
 function productionEndIn({ script, text }: FileFacts) {
   const statements = statementsOf(script);
-  const branch = statements.find((e) => e.kind === 'if' && /^if config_env\(\) == :prod do\b/.test(text.slice(e.range.start, e.range.end)));
+  const branch = statements.find((e) => e.kind === 'if' && !e.unless && isProductionTest(e.condition) && text.endsWith('end', e.range.end));
   const isInBranch = branch?.kind === 'if' && !branch.alternative;
   return [{ isInBranch, at: text.slice(0, isInBranch ? branch.range.end - 'end'.length : undefined).trimEnd().length }];
 }

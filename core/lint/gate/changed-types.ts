@@ -4,7 +4,8 @@
 
 import { definitionOf, resultsOf, resultsOfFunction } from '../../analysis/values/data-flow';
 import { type Origin, originsOf } from '../../analysis/values/origins';
-import { addToGroup, type FileFacts, findModule, functionsIn, isProcess, moduleOf, textOf } from '../../elixir/facts';
+import { declarationsIn } from '../../elixir/declarations';
+import { addToGroup, type FileFacts, findModule, functionsIn, isProcess, moduleOf } from '../../elixir/facts';
 import { type Expr, type MapExpr, tagOf, tupleItems } from '../../elixir/ir';
 import type { Change, EditFault } from './change';
 
@@ -62,7 +63,7 @@ function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
     const module = findModule(file, struct || undefined);
     // Treat a struct as private if it has no functions and is never returned, like a nested `State` module.
     const isInner = module && module !== moduleOf(file, e) && module.functions.length === 0 && !returned.has(module.name);
-    const isPrivate = module && (isInner || isProcess(module) || textOf(file, module.range).includes('@opaque '));
+    const isPrivate = module && (isInner || isProcess(module) || declarationsIn(file, module.range, '@opaque').length > 0);
     if (struct && !isPrivate) for (const [key, field] of fieldsOf(e)) note(`\`${key}\` of \`%${struct}{}\``, field, true);
   }
   return types;

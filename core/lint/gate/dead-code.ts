@@ -4,6 +4,7 @@ import { bindingCreatedBy, usesOf } from '../../analysis/values/bindings';
 import { capturesOf, clausesOf, localCallsOf } from '../../analysis/values/data-flow';
 import { enclosing, type FileFacts, functionClauseOf, functionsIn, type ModuleDef, textOf } from '../../elixir/facts';
 import { type Clause, descendants, type Expr, isAtom, isVariable, type Variable } from '../../elixir/ir';
+import { withBlankComments } from '../../elixir/tokens';
 import { type Change, distinctFaults, type EditFault, newFaults } from './change';
 import { isMacroSyntax } from './undefined-names';
 
@@ -36,7 +37,7 @@ const aliasDirectivePattern = /^[ \t]*alias [\w.]+(?:\{[^}]*\}|, as: \w+)?/gm;
 
 /** Attributes and aliases are looked for in the text: type specs and templates use them too, and are not in the IR. */
 function unusedDefinitions(file: FileFacts, module: ModuleDef): readonly string[] {
-  const text = textOf(file, module.range).replace(/^[ \t]*#(?!\{).*/gm, '');
+  const text = withBlankComments(textOf(file, module.range));
   const words: readonly string[] =
     text.replace(aliasDirectivePattern, (directive) => directive.split('.')[0] ?? '').match(/(?<![\w.])[@A-Z]\w*[?!]?/g) ?? [];
   const aliased = new Set(text.match(aliasDirectivePattern)?.join().match(/\w+/g));

@@ -3,6 +3,7 @@
 import { bindingCreatedBy, bindingOf } from '../../analysis/values/bindings';
 import { calledFunction } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
+import { isRequired } from '../../elixir/declarations';
 import { ancestorsOf, callsTo, type FileFacts, findModule, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../elixir/ir';
 import { queryModules } from '../../libraries/ecto';
@@ -61,7 +62,7 @@ const nonBuiltInCalls = (file: FileFacts): readonly Call[] =>
 function undefinedFunctionsIn(file: FileFacts): readonly EditFault[] {
   return nonBuiltInCalls(file).flatMap((call) => {
     if (call.module === 'Logger' && /^(?:debug|info|notice|warn|warning|error)$/.test(call.name))
-      return /\b(?:require|import) Logger\b/.test(file.text) ? [] : { reason: 'logs without `require Logger`' };
+      return isRequired(file, 'Logger') ? [] : { reason: 'logs without `require Logger`' };
     const caller = functionClauseOf(file, call)?.def.module;
     const home = call.local && call.module === undefined ? caller : findModule(file, call.module);
     const def = calledFunction(file, call);

@@ -69,7 +69,8 @@ export function callSiteOf(file: FileFacts, call: Call, { home, def }: WrapperDe
   );
   const code = pieces.map((piece) => (typeof piece === 'string' ? piece : textOf(file, (call.args[piece] as Expr).range))).join('');
   const isGuarded = clause.guard !== undefined || clause.patterns.some(({ kind }) => kind !== 'variable');
-  const doesMore = statementsOf(clause.body).some(isLogging) || /^[ \t]*@decorate/m.test(home.text);
+  const doesMore =
+    statementsOf(clause.body).some(isLogging) || ['decorate', 'decorate_all'].some((name) => def.module.attributes.has(name));
   const isReplaceable = isLocal && !isGuarded && !doesMore;
   return { home, def, call, result, pieces, code, parameters, isGuarded, isReplaceable };
 }

@@ -6,9 +6,10 @@ import { directDefinitionsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { envVariableReadBy, textOf as literalOf, type UnknownValue } from '../../analysis/values/evaluation/value';
 import { ancestorPairsOf, collect, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isAlias, isVariable, tupleItems } from '../../elixir/ir';
+import { type Call, descendants, type Expr, hasPart, isAlias, isAtom, isVariable, stringValue, tupleItems } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { backtickedName } from '../../text/markdown';
+import { isOneOf } from '../../text/one-of';
 import { environmentBit, environmentsAt } from '../environment';
 
 export interface DiscoveryCondition {
@@ -60,6 +61,11 @@ function isPresenceCheck(file: FileFacts, given: Expr, parent: Expr, child: Expr
   );
 }
 
+const isComputedStrategy = (e: Expr): boolean => e.kind === 'pair' && isAtom(e.key, 'strategy') && !isOneOf(e.value.kind, 'atom', 'alias');
+
+const comparesWithString = (e: Expr): boolean =>
+  e.kind === 'binary' && /^[=!]==?$/.test(e.operator) && e.right.kind === 'string' && stringValue(e.right) !== '';
+
 function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCondition | undefined {
   const shown = ({ range }: Expr): string => {
     const source = textOf(file, range).replace(/\s+/g, ' ');
@@ -67,7 +73,7 @@ function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCo
   };
   const only = (text: string, subject?: Expr, isCompared = false): DiscoveryCondition => {
     const variable = subject && envVariableIn(file, subject);
-    const isOpen = /strategy: (?!:|[A-Z][\w.]{0,200}[,\s\]])/.test(textOf(file, parent.range));
+    const isOpen = hasPart(parent, isComputedStrategy);
     return {
       text: `it runs only if ${text}${isOpen ? ', and another branch chooses the strategy at run time' : ''}`,
       ...(variable && { variable: { ...variable, isCompared } }),
@@ -77,7 +83,7 @@ function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCo
     const holds = parent.unless ? undefined : child === parent.consequent;
     const text =
       holds === undefined ? `${shown(parent.condition)} selects it` : `${shown(parent.condition)} ${holds ? 'holds' : 'does not hold'}`;
-    return only(text, parent.condition, /[=!]= ?"[^"]/.test(textOf(file, parent.condition.range)));
+    return only(text, parent.condition, hasPart(parent.condition, comparesWithString));
   }
   if (parent.kind === 'binary' && child === parent.right && /^(?:&&|and)$/.test(parent.operator))
     return only(`${shown(parent.left)} holds`, parent.left);

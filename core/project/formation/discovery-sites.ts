@@ -4,9 +4,19 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn as writtenOptionsIn } from '../../analysis/values/evaluation/evaluate';
 import { alternativesOf, entriesOf, envVariableReadBy, isNil, textOf, type Value } from '../../analysis/values/evaluation/value';
-import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf, textOf as sourceOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import { conditionOf as subjectOf } from '../../elixir/ir';
+import { isOwnNodeCall } from '../../analysis/values/known-functions';
+import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import {
+  calledName,
+  containsLabel,
+  type Expr,
+  hasPart,
+  isAlias,
+  isAtom,
+  isEmptyList,
+  stringValue,
+  conditionOf as subjectOf,
+} from '../../elixir/ir';
 import { dnsCluster, flame } from '../../libraries/discovery';
 import { application } from '../../libraries/libcluster';
 import type { Place, Range } from '../../text/positions';
@@ -28,6 +38,8 @@ export interface SymbolicReference {
 
 export interface DiscoveryOption extends Place {
   readonly value: SymbolicValue;
+  readonly isOwnBasename?: true;
+  readonly isEmptyList?: true;
 }
 
 export interface DiscoverySite extends Place {
@@ -65,11 +77,27 @@ export function symbolicValueOf(value: Value, depth = 0): SymbolicValue {
   return [source.kind === 'configuration' ? { setting: [source.app, source.key], ...otherwise } : 'prod'];
 }
 
+/** Whether `e` computes the part of this node's name before the `@`. */
+function isOwnBasename(e: Expr | undefined): boolean {
+  const argumentsOf = (call: Expr | undefined, ...names: string[]) =>
+    call?.kind === 'call' && names.includes(calledName(call)) ? call.args : [];
+  const [parts] = argumentsOf(e, 'Kernel.hd', 'List.first');
+  const [name, separator] = argumentsOf(parts, 'String.split');
+  const [node] = argumentsOf(name, 'Kernel.to_string', 'Atom.to_string');
+  return stringValue(separator) === '@' && node !== undefined && isOwnNodeCall(node);
+}
+
+const traitsOf = (e: Expr): Pick<DiscoveryOption, 'isOwnBasename' | 'isEmptyList'> =>
+  isOwnBasename(e) ? { isOwnBasename: true } : isEmptyList(e) ? { isEmptyList: true } : {};
+
 function optionsIn(file: FileFacts, list: Expr | undefined): Pick<DiscoverySite, 'options' | 'isOpen'> {
   const value = list && evaluate(file, list);
   const entries = value && entriesOf(value);
   const options = (entries ?? []).map(({ name, value: given, expr }): [string, DiscoveryOption] => {
-    return [name, { path: file.path, range: expr.range, value: symbolicValueOf(given) }];
+    return [
+      name,
+      { path: file.path, range: expr.range, value: symbolicValueOf(given), ...traitsOf(expr.kind === 'pair' ? expr.value : expr) },
+    ];
   });
   return {
     options: Object.fromEntries(options.reverse()),
@@ -84,7 +112,7 @@ export const discoverySitesIn = (file: FileFacts): readonly DiscoverySite[] => [
 ];
 
 function isConditional(file: FileFacts, e: Expr): boolean {
-  const isOnEnvironment = (condition: Expr): boolean => /config_env|Mix\.env|\benv\b/.test(sourceOf(file, condition.range));
+  const isOnEnvironment = (condition: Expr): boolean => containsLabel(condition, /^(?:config_)?env$/);
   const isBranch = (each: Expr): boolean => {
     const subject = subjectOf(each);
     return subject ? !isOnEnvironment(subject) : each.kind === 'cond' || (each.kind === 'fn' && each.clauses.length > 1);
@@ -109,7 +137,7 @@ export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEn
   const merged = later.flatMap((entry): [string, DiscoveryOption][] => {
     const [{ path, range, evaluated }, [, , part, key, deeper]] = [entry, entry.keys];
     return part === 'config' && key && !deeper
-      ? [[key, { path, range, value: isUnconditional(entry) ? symbolicValueOf(evaluated) : [{}] }]]
+      ? [[key, { path, range, value: isUnconditional(entry) ? symbolicValueOf(evaluated) : [{}], ...traitsOf(entry.value) }]]
       : [];
   });
   return { ...site, options: { ...site.options, ...Object.fromEntries(merged) } };
@@ -120,6 +148,9 @@ function hostsVariableOf(file: FileFacts, hosts: Expr | undefined): Pick<Discove
   const hostsVariable = read && !other ? envVariableReadBy(evaluate(file, read)) : undefined;
   return hostsVariable === undefined ? {} : { hostsVariable };
 }
+
+const isStandardConnect = (e: Expr): boolean =>
+  isAtom(e, 'connect_node') || (e.kind === 'tuple' && isAlias(e.items[0], 'Node') && isAtom(e.items[1], 'connect'));
 
 function topologySites(file: FileFacts): readonly DiscoverySite[] {
   return topologiesIn(file).flatMap((topology) => {
@@ -135,9 +166,7 @@ function topologySites(file: FileFacts): readonly DiscoverySite[] {
       isSwitched: isGatedByEnvVariable(file, topology),
       ...conditionFieldOf(file, topology.options),
       ...(isConditional(file, topology.options) && { isConditional: true }),
-      isCustom:
-        given.options.resolver !== undefined ||
-        (connect !== undefined && !/connect_node|Node, :connect/.test(sourceOf(file, connect.range))),
+      isCustom: given.options.resolver !== undefined || (connect !== undefined && !hasPart(connect, isStandardConnect)),
       ...(hosts ? { hosts } : hostsVariableOf(file, config && writtenOptionsIn(file, config.value).get('hosts'))),
       topology: {
         name: topology.name,
@@ -162,7 +191,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
     const written = name ? symbolicValueOf(name) : [{}];
     const isUnknown = (part: string | SymbolicReference): boolean => typeof part !== 'string' && !part.variable && !part.setting;
     // Phoenix generates the `:dns_cluster_query` setting. Projects often read it through their own helpers, so match it by name.
-    const isPhoenix = written.some(isUnknown) && /dns_cluster_query/i.test(sourceOf(file, start.options.range));
+    const isPhoenix = written.some(isUnknown) && containsLabel(start.options, /dns_cluster_query/i);
     const value: SymbolicValue = isPhoenix ? [{ setting: ['', 'dns_cluster_query'] }] : written;
     return {
       path: file.path,

@@ -367,16 +367,11 @@ export function resolveSymbolicValue(project: ProjectFacts, start: CommandEnviro
   });
 }
 
-/** Matches an option whose value is the part of `node()` before the `@`. */
-const ownBasenamePattern =
-  /: (?:hd\(String\.split\(to_string\(node\(\)\), "@"\)\)|node\(\) \|> (?:Atom\.)?to_string\(\) \|> String\.split\("@"\) \|> (?:hd|List\.first)\(\))$/;
-
 function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite, own: SymbolicNodeName | undefined): DiscoveryDialer {
   const finder = finders.get(site.module) ?? (isOwnDnsCluster(site.module) ? ownDnsCluster : otherStrategy);
   const option = (name: string | undefined): SymbolicText | undefined => {
     const given = name !== undefined && Object.hasOwn(site.options, name) ? site.options[name] : undefined;
-    const source = given && project.textOf(given.path)?.slice(given.range.start, given.range.end);
-    if (own && source && ownBasenamePattern.test(source.replace(/\s+/g, ' '))) return own.base;
+    if (own && given?.isOwnBasename) return own.base;
     return given && resolveSymbolicValue(project, start, given.value);
   };
   const query = option(finder.query);

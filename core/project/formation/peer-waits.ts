@@ -27,7 +27,6 @@ import {
   functionClauseOf,
   functionsIn,
   moduleOf,
-  textOf,
 } from '../../elixir/facts';
 import {
   arrowValuesOf,
@@ -37,6 +36,7 @@ import {
   conditionOf,
   descendants,
   type Expr,
+  hasPart,
   isAtom,
   isEmptyList,
   stringValue,
@@ -171,7 +171,8 @@ const peerWaitsIn = (file: FileFacts) => {
     const givesUp =
       again.some(({ args }) => args.some((arg) => arg.kind !== 'variable' && arg.kind !== 'attribute')) ||
       def.clauses.some((clause) => callsIn(file, clause).some(({ name }) => /_time$|_now$/.test(name)));
-    if (again.length === 0 || givesUp || !def.clauses.some((clause) => /sleep|receive/.test(textOf(file, clause.clause.range)))) return [];
+    const pauses = (e: Expr): boolean => e.kind === 'receive' || (e.kind === 'call' && e.name.includes('sleep'));
+    if (again.length === 0 || givesUp || !def.clauses.some(({ clause }) => hasPart(clause, pauses))) return [];
     const branches = def.clauses.flatMap((clause) => exprsIn(file, clause)).filter((e) => conditionsOf(e).length > 0);
     return successInputsOf(file, [...branches, ...branches.flatMap(conditionsOf)]).test ? again.slice(0, 1) : [];
   });

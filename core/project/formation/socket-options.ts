@@ -1,7 +1,7 @@
 /** Checks that discovery through PostgreSQL, which opens its own connections, reaches the database as the Repo does. */
 import { alternativesOf, listOf, textOf } from '../../analysis/values/evaluation/value';
+import { calledName, containsAtom, type Expr, isAtom, labelOf } from '../../elixir/ir';
 import { postgresChannel, postgresSocket } from '../../libraries/libcluster';
-import type { Place } from '../../text/positions';
 import { effectiveSettingOf } from '../config';
 import { displayText, literalOf, opaquePart } from '../platforms/values';
 import { type ConfigEntry, isDependencyOlderThan, isUnreleased, type ProjectFacts } from '../project';
@@ -10,8 +10,6 @@ import { type DiscoveryDialer, resolveSymbolicValue } from './node';
 import { type CheckContext, type ManualCheck, type Problem, placeOf, relatedLocation, rpcCommandFor } from './problem';
 
 const { option: key, passedSince, phoenixSwitch } = postgresSocket;
-
-const sourceAt = (project: ProjectFacts, { path, range }: Place): string => project.textOf(path)?.slice(range.start, range.end) ?? '';
 
 export function* checkSocketOptions(subject: CheckContext): Iterable<Problem | ManualCheck> {
   const { project, node, dialers } = subject;
@@ -42,16 +40,16 @@ export function* checkSocketOptions(subject: CheckContext): Iterable<Problem | M
 
 /** Whether the entry is a Repo's socket options in production, and can contain `:inet6`. */
 function selectsIpv6(project: ProjectFacts, entry: ConfigEntry): boolean {
-  const { app, keys, evaluated, path, value } = entry;
+  const { app, keys, evaluated, value } = entry;
   if (keys.length !== 2 || keys[1] !== key || !keys[0]?.includes('Repo') || effectiveSettingOf(project.config, app, keys) !== entry)
     return false;
   const items = listOf(evaluated).items.flatMap(alternativesOf);
-  return items.some((item) => textOf(item) === 'inet6') || sourceAt(project, { path, range: value.range }).includes(':inet6');
+  return items.some((item) => textOf(item) === 'inet6') || containsAtom(value, 'inet6');
 }
 
 /** Phoenix generates a switch for IPv6 in every project, so that one counts only if the deployment sets it. */
 function isSwitchedOn({ project, node }: CheckContext, { path, evaluated }: ConfigEntry): boolean {
-  if ((evaluated.kind === 'list' && !evaluated.open) || !project.textOf(path)?.includes(phoenixSwitch)) return true;
+  if ((evaluated.kind === 'list' && !evaluated.open) || !fileHasLabel(project, path, phoenixSwitch)) return true;
   return /^(?:true|1)$/.test(literalOf(node.start.lookUp(phoenixSwitch)) ?? '');
 }
 
@@ -62,20 +60,16 @@ const ignoresOption = (project: ProjectFacts): boolean =>
 
 function lacksOption(project: ProjectFacts, { module, options, isOpen, path }: DiscoverySite): boolean {
   const given = options[key];
-  if (given) return /:\s*\[\s*\]$/.test(sourceAt(project, given));
+  if (given) return given.isEmptyList === true;
   // The code that starts the topology, or a strategy of the project, may add the option.
   const handlers = ['topologies', `defmodule ${module} do`].flatMap((word) => project.code.filesWith([word]));
   const mayAdd = (file: string): boolean => {
-    const uses =
-      project
-        .textOf(file)
-        ?.replace(/#(?!\{).*/g, '')
-        .match(/socket_options:|:socket_options|Repo\.config\b|_env!?\([^()\n]{1,99}Repo\)/g) ?? [];
+    const uses = project.code.factsAt(file)?.exprs.filter((e) => isAtom(e, key) || readsRepoConfig(e)) ?? [];
     return uses.length > project.config.filter((entry) => entry.path === file && entry.keys.at(-1) === key).length;
   };
   if (handlers.some((file) => file.path !== path && !file.path.endsWith('.exs') && mayAdd(file.path))) return false;
   // A URL cannot hold socket options.
-  if (isOpen) return project.textOf(path)?.includes('.parse_url') === true && !mayAdd(path);
+  if (isOpen) return fileHasLabel(project, path, 'parse_url') && !mayAdd(path);
   return (options.hostname ?? options.url) !== undefined;
 }
 
@@ -95,3 +89,10 @@ function hasSameHost(
   const other = resolveSymbolicValue(project, node.start, written);
   return literalOf(own) && literalOf(other) ? displayText(own) === displayText(other) : undefined;
 }
+
+const fileHasLabel = ({ code }: ProjectFacts, path: string, label: string): boolean =>
+  code.factsAt(path)?.exprs.some((e) => labelOf(e) === label) ?? false;
+
+const readsRepoConfig = (e: Expr): boolean =>
+  calledName(e).endsWith('Repo.config') ||
+  (e.kind === 'call' && /_env!?$/.test(e.name) && e.args.some((arg) => arg.kind === 'alias' && arg.name.endsWith('Repo')));

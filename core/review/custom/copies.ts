@@ -17,6 +17,7 @@ import type { Step, Summary } from '../../analysis/summaries/summary';
 import { reachedFrom } from '../../analysis/values/data-flow';
 import { type FileFacts, findFunction, moduleOf, textOf } from '../../elixir/facts';
 import { countSteps as spend } from '../../elixir/step-budget';
+import { withBlankProse } from '../../elixir/tokens';
 import { functionsWithEffect, libraryFunctions, modulesWithEffect, splitName } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
 import type { PartKind } from '../../libraries/part';
@@ -278,7 +279,7 @@ const cacheUpdatePattern = new RegExp(String.raw`(?:${modulesWithEffect('clears 
 /** Finds `quote` blocks that contain both a cache update and a multi-node call. Searches their text, since quoted code has no facts. */
 function quotedCopiesIn(file: FileFacts) {
   return file.exprs.flatMap((e) => {
-    const text = e.kind === 'quote' ? textOf(file, e.range) : '';
+    const text = e.kind === 'quote' ? withBlankProse(textOf(file, e.range)) : '';
     const call = /(?:rpc|GenServer)\.(?:multi_?call|multicast|abcast|eval_everywhere)\(/.exec(text);
     if (!call || !cacheUpdatePattern.test(text)) return [];
     const start = e.range.start + call.index;

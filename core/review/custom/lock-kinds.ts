@@ -8,7 +8,7 @@ import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { isLogged } from '../../analysis/values/logging';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, stringValue } from '../../elixir/ir';
+import { type Call, callsBelow, containsAtom, containsLabel, descendants, type Expr, stringValue } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
 
@@ -64,9 +64,8 @@ function kindOfCall(file: FileFacts, call: Call): ExternalLock | undefined {
   const parts = dependenciesInFileOf(file, rows).flatMap((e) => [...descendants(e)]);
   const isOnLeases = parts.some((e) => isLeaseName(e.kind === 'alias' ? e.name : (stringValue(e) ?? '')));
   const hasHolder = [...parts, ...call.args.flatMap((e) => dependenciesInFileOf(file, e))].some(namesHolder);
-  const changes = textOf(file, call.range);
-  const takesRow =
-    leaseColumn.test(changes) || (/\b(?:locked|claimed)_by:/.test(changes) && /\bnode\(\)|Node\.self|worker_id|instance_id/.test(changes));
+  const namesWorker = containsLabel(call, /worker_id|instance_id/) || callsBelow(call).some(namesHolder);
+  const takesRow = containsLabel(call, leaseColumn) || (containsAtom(call, 'locked_by', 'claimed_by') && namesWorker);
   if (call.name === 'update_all' && takesRow) return 'rowLease';
   return hasHolder && (isOnLeases || hasElectionVocabulary(file, call)) ? 'rowLease' : undefined;
 }

@@ -22,9 +22,9 @@ export default {
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
     pattern: [
-      /(?:\bdefp? \w*(?:merge|resolve)|Map\.merge\()(?:(?!\n *defp? )[\s\S]){0,2000}?(?: [<>]=?\s|\.(?:compare|after\?|before\?))|abcast|broadcast|multi_?ca|Node\.list/,
+      /(?:\bdefp? \w*(?:merge|resolve)|Map\.merge\()(?:(?!\n *defp? )[\s\S]){0,2000}?(?:(?<![-|=<>~])[<>](?![-<>])|\.(?:compare|after\?|before\?))|abcast|broadcast|multi_?ca|Node\.list/,
       /merge|resolve|def handle_(?:cast|call|info)/,
-      / [<>]=?\s|\.(?:compare|after\?|before\?)/,
+      /(?<![-|=<>~])[<>](?![-<>])|\.(?:compare|after\?|before\?)/,
     ],
   },
 

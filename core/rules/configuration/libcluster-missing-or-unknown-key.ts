@@ -2,12 +2,12 @@ import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { type Entry, entriesOf, isNil, keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { type FileFacts, textOf } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
-import { type Strategy, strategyNamed, topologyKeys } from '../../libraries/libcluster';
+import { retiredTopologyKey, type Strategy, strategyNamed, topologyKeys } from '../../libraries/libcluster';
 import { exactVersionOf, findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { isUnreleased } from '../../project/project';
+import { isDependencyOlderThan, isUnreleased } from '../../project/project';
 import { areTopologiesNeverStarted, isTopologyUnused, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
 import { isDevOrTestTopology } from './analysis/topology-stage';
@@ -49,7 +49,7 @@ function* findingsOf(file: FileFacts, topology: TopologyExpr, strategy: Strategy
   const entries = config && entriesOf(config);
   const pairless = config && checkKeywordList(file, topology, config);
   if (pairless) yield pairless;
-  const misplaced = checkTopLevelKeys(file, topology, strategy);
+  const misplaced = checkTopLevelKeys(file, topology, strategy, context);
   yield* misplaced.map(({ finding }) => finding);
   if (config && !entries) return;
   const unread = (entries ?? []).flatMap((entry) => checkIgnoredKey(file, topology, strategy, entries ?? [], entry) ?? []);
@@ -84,11 +84,12 @@ interface KeyFinding {
 }
 
 /** Reports top-level topology keys that are unknown or belong under `config:`. */
-function checkTopLevelKeys(file: FileFacts, topology: TopologyExpr, strategy: Strategy): readonly KeyFinding[] {
+function checkTopLevelKeys(file: FileFacts, topology: TopologyExpr, strategy: Strategy, { project }: Context): readonly KeyFinding[] {
   return topology.pairs.flatMap((pair): KeyFinding[] => {
     const { key } = pair;
     if (key.kind !== 'atom' || topologyKeys.includes(key.value)) return [];
     const { value: name } = key;
+    if (name === retiredTopologyKey.name && isDependencyOlderThan(project, 'libcluster', retiredTopologyKey.removedIn)) return [];
     const own = strategyReadsKey(strategy, name) ? name : strategy.renamed[name];
     const meant = own === undefined ? nearest(name, topologyKeys) : undefined;
     const advice =

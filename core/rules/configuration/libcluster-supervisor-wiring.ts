@@ -36,19 +36,22 @@ export default {
     yield* checkDuplicateChildIds(file);
     const place = context.project && unstartedTopologiesSetting(context.project);
     if (context.project && place?.path === file.path) {
+      const { project } = context;
+      // No code refers to `Cluster.Supervisor`. A child that is commented out was probably turned off on purpose.
+      const isTurnedOff = project.code.gather(['Cluster.Supervisor'], commentedSupervisorsIn).length > 0;
       yield {
         range: place.keyRange,
         message:
           '`Cluster.Supervisor` is never started: these topologies are unused and the nodes never connect. Add it to a supervision tree.',
-        // No code refers to `Cluster.Supervisor`. If the name still occurs in the text, it was probably commented out on purpose, so use
-        // `info`.
-        severity: context.project.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
-        suggestions: () =>
-          context.project?.code.mentions('Cluster.Supervisor') === false ? suggestClusterSupervisor(context.project) : [],
+        severity: isTurnedOff ? 'info' : 'warning',
+        suggestions: () => (isTurnedOff ? [] : suggestClusterSupervisor(project)),
       };
     }
   },
 } satisfies Rule;
+
+const commentedSupervisorsIn = ({ comments }: FileFacts) =>
+  comments.flatMap(({ text, range }) => (text.includes('Cluster.Supervisor') ? range : []));
 
 // --- the argument of the supervisor
 

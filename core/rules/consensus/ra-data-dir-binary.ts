@@ -59,7 +59,9 @@ function isBinary(value: Expr): boolean {
 function asCharlist(file: FileFacts, value: Expr): Fix {
   const text = textOf(file, value.range);
   const isPlain = value.kind === 'string' && /^"(?!"")/.test(text);
+  // `=~` is an operator.
+  const gap = file.text[value.range.start - 1] === '=' ? ' ' : '';
   return isPlain
-    ? { title: 'Write a charlist', edits: [replace(value.range, `~c${text}`)] }
+    ? { title: 'Write a charlist', edits: [replace(value.range, `${gap}~c${text}`)] }
     : { title: 'Convert it to a charlist', edits: [replace(value.range, `String.to_charlist(${text})`)] };
 }

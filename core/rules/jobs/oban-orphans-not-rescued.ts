@@ -1,6 +1,7 @@
 import { textOf } from '../../analysis/values/evaluation/value';
-import { ancestorsOf, collect, type FileFacts, groupBy, parentOf } from '../../elixir/facts';
-import { calledName, descendants, isAlias, isAtom, stringValue } from '../../elixir/ir';
+import { isLogged } from '../../analysis/values/logging';
+import { ancestorsOf, collect, enclosing, type FileFacts, groupBy, parentOf } from '../../elixir/facts';
+import { calledName, children, descendants, type Expr, isAlias, isAtom, labelOf, stringValue } from '../../elixir/ir';
 import { otherPlugins } from '../../libraries/oban';
 import { compareVersions } from '../../libraries/versions';
 import { coverageOf } from '../../lint/coverage';
@@ -137,8 +138,8 @@ function jobTableIdOf(settings: readonly ConfigEntry[]): string {
 function rescuesIn(file: FileFacts): readonly (Place & { readonly isCertain: boolean })[] {
   const { path, exprs } = file;
   if (path.endsWith('.exs') || !isProductionPath(path)) return [];
-  const inSql = /\bupdate\s+\S{0,40}oban_jobs\b[^;]{0,600}'executing'/i.exec(file.text);
-  if (inSql) return [{ path, range: { start: inSql.index, end: inSql.index + inSql[0].length }, isCertain: true }];
+  const inSql = exprs.find((e) => rescueSql.test(sqlOf(file, e)) && !isLogged(file, e) && enclosing(file, e, 'call')?.name !== 'raise');
+  if (inSql) return [{ path, range: inSql.range, isCertain: true }];
   const isAboutJobs = exprs.some((e) => isAlias(e, 'Oban.Job') || stringValue(e) === 'oban_jobs');
   const updates = exprs.some((e) => e.kind === 'call' && /Repo\.update|^Oban\.retry_/.test(calledName(e)));
   return collect(exprs, (e) => {
@@ -149,4 +150,13 @@ function rescuesIn(file: FileFacts): readonly (Place & { readonly isCertain: boo
     const selects = isIn(/^(?:from|where)$/) && !isIn(/^(?:aggregate|exists\?|one!?)$/) && !isAmongStates;
     return selects || updates ? { path, range: e.range, isCertain: selects && updates } : [];
   });
+}
+
+const rescueSql = /\bupdate\s+\S{0,40}oban_jobs\b[^;]{0,600}'executing'/i;
+
+/** Returns the content of a string, or of a whole chain of `<>`, without SQL comments. */
+function sqlOf(file: FileFacts, e: Expr): string {
+  const isJoin = (part: Expr | undefined): boolean => part?.kind === 'binary' && part.operator === '<>';
+  const joined = (part: Expr): string => (isJoin(part) ? children(part).map(joined).join('') : labelOf(part));
+  return isJoin(parentOf(file, e)) ? '' : joined(e).replace(/--.*/g, '');
 }

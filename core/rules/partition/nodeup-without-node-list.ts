@@ -3,6 +3,7 @@ import { bindingCreatedBy, usesOf } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
 import { calledFunction, dependsOn, resultsOf } from '../../analysis/values/data-flow';
 import {
+  atomsIn,
   type FileFacts,
   type FunctionClause,
   findFunction,
@@ -26,8 +27,7 @@ export default {
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
   *check(file) {
-    if (!/\bnodeup\b/.test(file.text)) return;
-    for (const module of file.modules) {
+    for (const module of file.modules.filter((each) => atomsIn(each, file).has('nodeup'))) {
       const [subscription] = subscriptionsOf(file, module);
       const init = findFunction(module, 'init', 1);
       if (!subscription || !init || init.clauses.length !== 1 || mayHaveHiddenClauses(module) || asksForNodes(file, module)) continue;

@@ -1,7 +1,7 @@
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { allOrigins, type Origin, originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, isAtom, tagOf, tupleItems } from '../../elixir/ir';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import { type Call, containsAtom, isAtom, tagOf, tupleItems } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
@@ -59,7 +59,7 @@ function supportsOldOtp(file: FileFacts, { project }: Context): boolean {
   return (
     usesNew ||
     callsTo(file, ['Code.ensure_loaded?', 'Code.ensure_loaded', 'Kernel.function_exported?']).some((call) =>
-      /:pg2?\b/.test(textOf(file, call.range)),
+      containsAtom(call, 'pg', 'pg2'),
     )
   );
 }

@@ -2,8 +2,8 @@ import { type CallSite, callSiteOf, placeOf, stepAt, stepsIn } from '../../analy
 import { findOnSomeCallPath } from '../../analysis/solver/call-paths';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { dependenciesInFileOf } from '../../analysis/values/data-flow';
-import { type FileFacts, textOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import type { FileFacts } from '../../elixir/facts';
+import { type Call, labelOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepoCall } from './analysis/commits';
 
@@ -43,7 +43,7 @@ const pooledQueries = (file: FileFacts, sql: RegExp): readonly Call[] =>
     if (e.kind !== 'call' || !/^(?:query|one|all)!?$/.test(e.name)) return false;
     const query = e.module === 'Ecto.Adapters.SQL' ? e.args[1] : isRepoCall(e) && e.args[0];
     const parts = query ? dependenciesInFileOf(file, query) : [];
-    return parts.some(({ kind, range }) => (kind === 'string' || kind === 'sigil') && sql.test(textOf(file, range)));
+    return parts.some((part) => (part.kind === 'string' || part.kind === 'sigil') && sql.test(labelOf(part)));
   });
 
 /** Whether the call may run inside a checkout or transaction, including one opened by a project function. */

@@ -12,8 +12,8 @@ import { keyOf } from '../../analysis/values/evaluation/value';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { itemKeepingFunctions, returnedBy } from '../../analysis/values/flow/containers';
 import { everything, withPath } from '../../analysis/values/flow/parts';
-import { ancestorsOf, collect, exprsIn, type FileFacts, fullNameOf, functionsIn, textOf } from '../../elixir/facts';
-import { type Call, calledName, descendants, type Expr, isAtom, isEnumeration, keywordValue } from '../../elixir/ir';
+import { ancestorsOf, collect, exprsIn, type FileFacts, fullNameOf, functionsIn } from '../../elixir/facts';
+import { type Call, calledName, descendants, type Expr, hasPart, isAtom, isEnumeration, keywordValue, labelOf } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
@@ -40,7 +40,7 @@ export default {
       const isOneJob = productionEntryPointsOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
       if (!parallel && (isOneJob || !isRunByMany(code, file, call))) continue;
       // Deduplicating a batch or incrementing on conflict suggests that the same keys recur.
-      const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || /\binc:|\+/.test(textOf(file, conflict.range));
+      const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || hasPart(conflict, isIncrement);
       yield {
         range: call.callee,
         silencedBy: lockProtecting(file, project, { reads: [call], write: call }),
@@ -52,6 +52,9 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** Whether `e` is the key `inc:`, a sum, or SQL with a sum. */
+const isIncrement = (e: Expr): boolean => isAtom(e, 'inc') || (e.kind === 'binary' ? e.operator : labelOf(e)).includes('+');
 
 /** The maximum number of upserts checked per file, since each one's rows are traced through the whole file. */
 const maxUpsertsPerFile = 25;

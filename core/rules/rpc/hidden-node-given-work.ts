@@ -1,8 +1,8 @@
 import { iteratedCollectionOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { nodeStatesOf, originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, calledName, type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import { type Call, calledName, containsAtom, type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
 import { argumentOf, functionsWhere, functionsWithEffect } from '../../libraries/functions';
 import { randomStrategy } from '../../libraries/quantum';
 import { replace } from '../../lint/edits/basic';
@@ -36,7 +36,7 @@ export default {
         message:
           'Node list includes hidden nodes: work can be sent to a remote console, which cannot run it. Use `Node.list/0`, which lists only visible nodes.',
         related: [related],
-        suggestions: () => suggestVisibleNodesOnly(file, asked),
+        suggestions: () => suggestVisibleNodesOnly(asked),
       };
     }
     const job = file.exprs.find(isRandomClusterStrategy);
@@ -70,10 +70,9 @@ const remoteRunFunctions = [
 ];
 
 /** Suggests listing only visible nodes. Not for `:hidden` alone, which asks for hidden nodes on purpose. */
-function suggestVisibleNodesOnly(file: FileFacts, { args: [kinds], piped }: Call): readonly Suggestion[] {
-  const written = kinds ? textOf(file, kinds.range) : '';
-  if (!kinds || piped || !/:(?:connected|known|visible)/.test(written)) return [];
-  return suggestFix('Exclude hidden nodes', replace(kinds.range, /:(?:this|known)/.test(written) ? '[:this, :visible]' : ''));
+function suggestVisibleNodesOnly({ args: [kinds], piped }: Call): readonly Suggestion[] {
+  if (!kinds || piped || !containsAtom(kinds, 'connected', 'known', 'visible')) return [];
+  return suggestFix('Exclude hidden nodes', replace(kinds.range, containsAtom(kinds, 'this', 'known') ? '[:this, :visible]' : ''));
 }
 
 /** Suggests an explicit node list, but only from the configured `hosts`: with guessed names the job would never run. */

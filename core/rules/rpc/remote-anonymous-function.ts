@@ -1,6 +1,6 @@
 import { definitionOf } from '../../analysis/values/data-flow';
 import { mayComeFrom } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
+import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Capture, calledName, type Expr, type Fn, isAtom, tupleItems } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { queries } from '../../libraries/ra';
@@ -54,7 +54,7 @@ function sentFunctions(file: FileFacts): readonly { readonly call: Call; readonl
     const [code, name, args] = call.args.slice(libraryFunctionOf(call)?.runs ?? 1);
     // Also look inside `:rpc.call(node, :erlang, :apply, [fn …, arguments])`.
     const fn = isAtom(name, 'apply') && args?.kind === 'list' ? args.items[0] : code;
-    return fn && isTiedToBuild(file, definitionOf(file, fn)) ? { call, fn } : [];
+    return fn && isTiedToBuild(definitionOf(file, fn)) ? { call, fn } : [];
   });
 }
 
@@ -65,6 +65,6 @@ function hasRemoteSupervisor(file: FileFacts, call: Call): boolean {
 }
 
 /** Whether the function value is tied to one build of its module: a closure, or a local capture such as `&work/1`. */
-function isTiedToBuild(file: FileFacts, e: Expr): e is Fn | Capture {
-  return e.kind === 'fn' || (e.kind === 'capture' && !e.receiver && !textOf(file, e.range).includes('.'));
+function isTiedToBuild(e: Expr): e is Fn | Capture {
+  return e.kind === 'fn' || (e.kind === 'capture' && !e.qualifier);
 }

@@ -22,6 +22,7 @@ import {
   parentOf,
 } from '../../../elixir/facts';
 import { type Call, children, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { withBlankProse, withBlanks } from '../../../elixir/tokens';
 import { hasAnyEffect } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { escapingReadings, readingsExposedByGetters } from './escapes';
@@ -91,10 +92,9 @@ function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: TimeTrace, p
   if (callsIn(file, module).some(({ name }) => name === 'assign') && fields.some(isInTemplate)) return true;
 
   const name = lastPart(module.name);
-  const siblings = file.text.slice(0, module.range.start) + file.text.slice(module.range.end);
+  const siblings = file.modules.length > 1 ? withBlankProse(withBlanks(file.text, [module.range])) : '';
   const isFound = (...words: [string, ...string[]]): boolean =>
-    (file.modules.length > 1 && words.every((word) => siblings.includes(word))) ||
-    (project?.code.filesWith(words).some(({ path }) => path !== file.path) ?? false);
+    words.every((word) => siblings.includes(word)) || (project?.code.filesWith(words).some(({ path }) => path !== file.path) ?? false);
   if ([...trace.publicFunctions].some((def) => isFound(name, def.name))) return true;
   if (fields.some((field) => (isProcess(module) ? isFound(name, field, ':sys.') : isFound(name, field)))) return true;
   // A caller can pass the record on to code that never names this module.

@@ -73,7 +73,7 @@ function publicFieldIn(
   makers: readonly FunctionDef[],
 ): Expr | undefined {
   const isState = readings.size > 0 && makers.length === 0;
-  const isPrivate = (name: string) => findModule(file, name) && (isState || /^[ \t]*@opaque /m.test(file.text));
+  const isPrivate = (name: string) => findModule(file, name) && (isState || file.declarations.some(({ keyword }) => keyword === '@opaque'));
   return firstFound(fields, ([name, [read]]) => {
     if (module.struct?.has(name) && !isPrivate(module.name)) return read;
     return fieldWritesIn(file, module, name).find((write) => {

@@ -4,8 +4,9 @@ import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-wri
 import { bindingOf, boundTo, isOnlyUse } from '../../../analysis/values/bindings';
 import { areAllCallsKnown, calledFunction, definitionOf, localCallsOf, onlyCallOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
+import { hasSpec, typespecsOf } from '../../../elixir/declarations';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, containsKind, type Expr } from '../../../elixir/ir';
+import { type Call, containsKind, containsLabel, type Expr } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -99,7 +100,8 @@ function suggestMonotonicField(file: FileFacts, check: TimeCheck, project: Proje
   const module = moduleOf(file, check.expr);
   const shifts: Expr[] = [];
   const time = unshiftedTimeOf(file, check.time, shifts);
-  const isEnd = shifts.length === 0 && /expir|until|deadline|end|_to\b/.test(textOf(file, time.range) + fieldNameOf(file, time));
+  const endWords = /expir|until|deadline|end|_to\b/;
+  const isEnd = shifts.length === 0 && (containsLabel(time, endWords) || endWords.test(fieldNameOf(file, time) ?? ''));
   const now = unshiftedTimeOf(file, check.now, shifts);
   const { readings, shifts: moved } = traceOf(file, now);
   const [reading] = readings;
@@ -114,7 +116,7 @@ function suggestMonotonicField(file: FileFacts, check: TimeCheck, project: Proje
   if (module.struct?.has(name ?? '')) return undefined;
   if (writes.length + check.trace.readings.size > 0) {
     const isOnlyCheck = connectedOperations(file, [check])?.operations.length === 1;
-    const isTyped = /^[ \t]*@(?:typep?|opaque|spec) .*%\{/m.test(textOf(file, module.range));
+    const isTyped = typespecsOf(file, module).some(({ code }) => code.includes('%{'));
     const buildsAll = writes.length > 0 && writes.every((write) => isReadingInMap(file, write));
     if (!buildsAll || !isOnlyCheck || isTyped || hasUntracedUse(file, module, [check.trace], project)) return undefined;
   }
@@ -202,6 +204,6 @@ function rewriteTimeRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr,
   if (source.from !== 'parameter' || source.path.some(({ step }) => step !== 'tuple') || localCallsOf(file, source.clause.def).length > 0)
     return false;
   edits.push(insertAt(binding.at.range.start, '{:monotonic, '), insertAt(binding.at.range.end, '}'));
-  const { clauses, callback, name: functionName } = source.clause.def;
-  return clauses.length === 1 && callback === undefined && !file.text.includes(`@spec ${functionName}(`);
+  const { clauses, callback } = source.clause.def;
+  return clauses.length === 1 && callback === undefined && !hasSpec(file, source.clause.def);
 }

@@ -5,7 +5,8 @@
 
 import { parameterBehind } from '../../../analysis/values/bindings';
 import { calledFunction, callingClausesOf } from '../../../analysis/values/data-flow';
-import { type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { typespecsOf } from '../../../elixir/declarations';
+import { type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import type { Range, TextEdit } from '../../../text/positions';
@@ -26,22 +27,20 @@ interface TimeType {
   readonly key: { readonly name: string; readonly isDirect: boolean } | undefined;
 }
 
-/** Matches a type or spec attribute, including its continuation lines. */
-const typespecPattern = /^([ \t]*)@(typep?|opaque|spec) (\w+[?!]?).*(?:\r?\n\1[ \t}\])].*)*/gm;
 const timeTypePattern =
   /(?:\b(?:Naive)?(?:Date)?Time\.t|:(?:erlang|os)\.timestamp|\b(non_neg|pos)_integer)\b(?:\(\))?|%(?:Naive)?(?:Date)?Time\{\}/g;
 
 const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts): readonly TimeType[] =>
-  [...textOf(file, module.range).matchAll(typespecPattern)].flatMap(({ 0: text, 2: kind, 3: name, index: offset }) =>
+  typespecsOf(file, module).flatMap(({ code: text, keyword, subject, range }) =>
     [...text.matchAll(timeTypePattern)].map(({ 0: type, 1: sign, index }) => {
-      const [start, before] = [module.range.start + offset + index, text.slice(Math.max(0, index - 200), index)];
+      const [start, before] = [range.start + index, text.slice(Math.max(0, index - 200), index)];
       const [, key, between = ''] = /\b(\w+): ((?:(?!\w: )[\s\S])*)$/.exec(before) ?? [];
       return {
         range: { start, end: start + type.length },
         isDate: sign === undefined,
-        spec: kind === 'spec' ? name : undefined,
-        isResult: /\) ::|^@spec \w+[?!]? ::/.test(text.slice(0, index).trimStart()),
-        key: key === undefined ? undefined : { name: key, isDirect: /^(?:[\w:]+ \| )*$/.test(between) },
+        spec: keyword === '@spec' ? subject : undefined,
+        isResult: /\)\s*::|^@spec \w+[?!]?\s*::/.test(text.slice(0, index)),
+        key: key === undefined ? undefined : { name: key, isDirect: /^(?:[\w:]+\s*\|\s*)*$/.test(between) },
       };
     }),
   ),

@@ -2,8 +2,8 @@
 
 import { isOnlyUse } from '../../../analysis/values/bindings';
 import { directDefinitionsOf } from '../../../analysis/values/data-flow';
-import { exprsIn, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
+import { exprsAt, exprsIn, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { containsLabel, type Expr } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
 import { wrapArgumentInCall, wrapInCall } from '../../../lint/edits/pipes';
@@ -16,10 +16,10 @@ const title = 'Convert the node names to atoms';
 export function atomSuggestions(file: FileFacts, e: Expr, shape: NodeNameShape, { isMixed, source }: StringOrigin): readonly Suggestion[] {
   const literals = atomLiteralEdits(file, e);
   if (literals) return suggestFix(title, ...literals);
-  const isCharlist = source?.path === file.path && /^(?:'|~[cC])|to_charlist/.test(textOf(file, source.range));
+  const isCharlist = source?.path === file.path && exprsAt(file, source.range).some(makesCharlist);
   if (isMixed || isCharlist) return [];
   if (e.kind === 'capture')
-    return suggestFix(title, replace(e.range, `&${textOf(file, e.range).replace(/^&|\/1$/g, '')}(String.to_atom(&1))`));
+    return suggestFix(title, replace(e.range, `&${e.qualifier ? `${textOf(file, e.qualifier)}.` : ''}${e.name}(String.to_atom(&1))`));
   if (shape === 'list' && isInCapture(file, e)) return [];
   const [name, rest] = shape === 'list' ? ['Enum.map', '&String.to_atom/1'] : ['String.to_atom', ''];
   const call = parentOf(file, e);
@@ -28,6 +28,9 @@ export function atomSuggestions(file: FileFacts, e: Expr, shape: NodeNameShape, 
     call?.kind === 'call' ? wrapArgumentInCall(file, call, call.args.indexOf(e), name, rest) : wrapInCall(file, e, name, rest),
   );
 }
+
+const makesCharlist = (e: Expr): boolean =>
+  e.kind === 'charlist' || (e.kind === 'sigil' && e.name.toLowerCase() === 'c') || containsLabel(e, /^to_charlist$/);
 
 /** Returns edits that rewrite string literals as atoms. Undefined if a value is not a literal or has other uses. */
 function atomLiteralEdits(file: FileFacts, e: Expr): readonly TextEdit[] | undefined {

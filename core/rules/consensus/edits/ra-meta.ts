@@ -3,6 +3,7 @@
 import { sitesLeadingTo } from '../../../analysis/solver/call-paths';
 import { areAllCallsKnown, callingClausesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
+import { hasSpec } from '../../../elixir/declarations';
 import {
   callsTo,
   enclosing,
@@ -107,9 +108,8 @@ function passMeta(
   if (needing.some((clause) => isApplyClause(clause) && clause.def.module !== machine)) return undefined;
   const edits = needing.filter(isApplyClause).flatMap((clause) => metaOf(clause).edits);
   for (const def of new Set(needing.filter((clause) => !isApplyClause(clause)).map(({ def }) => def))) {
-    const hasSpec = textOf(file, machine.range).includes(`@spec ${def.name}(`);
     const isTaken = machine.functions.some(({ name, arity }) => name === def.name && arity === def.arity + 1);
-    if (!areAllCallsKnown(file, def) || def.minArity < def.arity || hasSpec || isTaken) return undefined;
+    if (!areAllCallsKnown(file, def) || def.minArity < def.arity || hasSpec(file, def) || isTaken) return undefined;
     for (const clause of def.clauses) {
       const name = needing.includes(clause) ? nameIn(clause) : '_meta';
       edits.push(appendArgumentEdit(file, clause.nameRange.end, clause.clause.patterns.at(-1), name));

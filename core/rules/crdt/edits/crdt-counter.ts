@@ -3,6 +3,7 @@
 import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
+import { asOperand } from '../../../analysis/values/templates';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
@@ -12,7 +13,6 @@ import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { isOneOf } from '../../../text/one-of';
 
 /** Rewrites `put(crdt, key, get(crdt, key) + amount)`, and makes the module's other reads sum the per-replica keys. */
 export function counterSuggestions(file: FileFacts, read: Call, write: Call): readonly Suggestion[] {
@@ -41,7 +41,7 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
       .map((arg) => codeOf(file, arg.range))
       .join(', ');
   const amount = codeOf(file, value.right.range);
-  const signed = value.operator === '+' ? amount : isOneOf(value.right.kind, 'binary', 'unary') ? `-(${amount})` : `-${amount}`;
+  const signed = value.operator === '+' ? amount : `-${asOperand(amount)}`;
   const edits = [
     replaceCode(file, write.range, `${add}(${argumentsOf(write)}, ${signed})`),
     ...others.map((call) => replace(withDefault(file, call).range, `${sum}(${argumentsOf(call)})`)),

@@ -2,7 +2,7 @@
 
 import { compositionOf, entrySetBy, mergeCompositions, type ValueComposition } from '../../../analysis/calls/value-composition';
 import { collect, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
-import { isAtom } from '../../../elixir/ir';
+import { containsLabel, isAtom } from '../../../elixir/ir';
 import { addressOptions, listeners, poolerNames, poolerPorts } from '../../../libraries/postgres';
 import { compositionInProject } from '../../../project/child-arguments';
 import { isInProduction } from '../../../project/environment';
@@ -17,14 +17,12 @@ export function poolerOf(project: ProjectFacts, repo: string | undefined): (Conf
   const settings = project.config.filter((entry) => entry.keys.length === 2 && entry.keys[0] === repo && isInProduction(entry));
   const unnamed = settings.find(({ keys, value }) => keys[1] === 'prepare' && isAtom(value, 'unnamed'));
   if (!unnamed || repo === undefined) return undefined;
-  const isNamed = settings.some((entry) => isPoolerAddress(project, entry));
+  const isNamed = settings.some(isPoolerAddress);
   return isNamed || !listensAtRepoAddress(project, repo) ? { ...unnamed, isNamed } : undefined;
 }
 
-function isPoolerAddress(project: ProjectFacts, { keys, path, value }: ConfigEntry): boolean {
-  const written = addressOptions.includes(keys[1] ?? '') ? (project.textOf(path)?.slice(value.range.start, value.range.end) ?? '') : '';
-  return poolerNames.test(written) || poolerPorts.test(written);
-}
+const isPoolerAddress = ({ keys, value }: ConfigEntry): boolean =>
+  addressOptions.includes(keys[1] ?? '') && (containsLabel(value, poolerNames) || containsLabel(value, poolerPorts));
 
 /** Whether a connection for `LISTEN` is opened with the settings of the repo, and no address of its own. */
 function listensAtRepoAddress(project: ProjectFacts, repo: string): boolean {

@@ -1,7 +1,7 @@
 /** Suggests re-enabling the migration lock: Ecto's default lock, or a Postgres advisory lock if an index may be built concurrently. */
 
 import type { FileFacts } from '../../../elixir/facts';
-import { isAlias, isAtom, keywordValue } from '../../../elixir/ir';
+import { isAlias, isAtom, keywordValue, labelOf } from '../../../elixir/ir';
 import { suggestFix } from '../../../lint/edits/code';
 import { addConfigAfter, addSettingAfter, editIn, removeLines } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
@@ -25,7 +25,7 @@ const disabledLocksIn = ({ path, exprs }: FileFacts): readonly Place[] =>
 export function migrationLockSuggestions(project: ProjectFacts): readonly Suggestion[] {
   const disabled = project.code.gather(['@disable_migration_lock'], disabledLocksIn);
   const removals = disabled.map(({ path, range }) => editIn(project, path, (text) => removeLines(text, range)));
-  if (!disabled.some(({ path }) => /concurrent/i.test(project.textOf(path) ?? '')))
+  if (!disabled.some(({ path }) => project.code.factsAt(path)?.exprs.some((e) => /concurrent/i.test(labelOf(e)))))
     return suggestFix({ title: 'Remove @disable_migration_lock', caveat: 'Check that no index is built concurrently.' }, ...removals);
   const repos = project.code.gather(['Ecto.Repo'], writableReposIn);
   // The advisory lock setting would also apply to any other databases migrated through a dynamic repo.

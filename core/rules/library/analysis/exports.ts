@@ -1,8 +1,8 @@
 /** Loads the exports of known library modules per version, and finds calls to functions that they do not export. */
 
 import { codeAround } from '../../../analysis/summaries/project-code';
-import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor, textOf } from '../../../elixir/facts';
-import type { Call, Capture } from '../../../elixir/ir';
+import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
+import { type Call, type Capture, containsAtom, containsLabel } from '../../../elixir/ir';
 import table from '../../../libraries/exports.tsv';
 import { packageOf, splitName } from '../../../libraries/functions';
 import { libraries } from '../../../libraries/index';
@@ -149,9 +149,9 @@ function expectsMissingFunction(file: FileFacts, at: Call | Capture): boolean {
   const patterns = [...ancestorsOf(file, at)]
     .flatMap((e) => (e.kind === 'try' ? [...e.rescue, ...e.catch] : []))
     .flatMap((clause) => clause.patterns);
-  if (patterns.some(({ range }) => /UndefinedFunctionError|\bundef\b/.test(textOf(file, range)))) return true;
+  if (patterns.some((pattern) => containsLabel(pattern, /^(?:UndefinedFunctionError|undef)$/))) return true;
   const compile = moduleOf(file, at)?.attributes.get('compile') ?? [];
-  return compile.some((value) => textOf(file, value.range).includes('no_warn_undefined'));
+  return compile.some((value) => containsAtom(value, 'no_warn_undefined'));
 }
 
 /** The exported function whose name was probably meant: a few letters differ, or a part of the name is missing. */

@@ -3,8 +3,17 @@
 import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { withBlankComments } from '../../../elixir/tokens';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { argumentCodeOf, codeOf, modulePrefixOf, replaceCode, suggestFix, writtenModuleOf } from '../../../lint/edits/code';
+import {
+  argumentCodeOf,
+  codeOf,
+  modulePrefixOf,
+  removeWithSpaceAfter,
+  replaceCode,
+  suggestFix,
+  writtenModuleOf,
+} from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { Range, TextEdit } from '../../../text/positions';
 
@@ -21,10 +30,13 @@ export function mapTypeSuggestions(file: FileFacts, type: Range): readonly Sugge
 }
 
 /** Removes the `alias` line for `name` if the code being replaced is its only use. */
-function removeAlias({ text }: FileFacts, name: string): readonly TextEdit[] {
-  if (!/^\w+$/.test(name) || text.split(new RegExp(`\\b${name}\\b`)).length !== 3) return [];
-  const line = new RegExp(String.raw`alias DeltaCrdt\.${name}\r?\n\s*`).exec(text);
-  return line ? [replace({ start: line.index, end: line.index + line[0].length }, '')] : [];
+function removeAlias(file: FileFacts, name: string): readonly TextEdit[] {
+  const alias = file.declarations.find(({ keyword, subject }) => keyword === 'alias' && subject === `DeltaCrdt.${name}`);
+  // Type specs can use the alias too, and have no expressions.
+  const mentions = withBlankComments(file.text)
+    .split(/\W+/)
+    .filter((word) => word === name);
+  return alias && mentions.length === 2 ? [removeWithSpaceAfter(file, alias.range)] : [];
 }
 
 export function addTypeSuggestions(options: Expr): readonly Suggestion[] {

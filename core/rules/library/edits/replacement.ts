@@ -1,6 +1,7 @@
 /** Edits that replace a call to a function that its library does not export. */
 
 import { type FileFacts, textOf } from '../../../elixir/facts';
+import { containsLabel, isAtom } from '../../../elixir/ir';
 import { libraries } from '../../../libraries/index';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, renameCall, replaceCode, spliceArguments, suggestFix } from '../../../lint/edits/code';
@@ -26,7 +27,7 @@ export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction
     return [{ class: note ? 'template' : 'fix', title, caveat: note, edits: [replaceCode(file, at.range, code)] }];
   }
   const last = at.args.at(-1);
-  const isTimeout = last && (last.kind === 'integer' || /timeout|^:infinity$/.test(textOf(file, last.range)));
+  const isTimeout = last && (last.kind === 'integer' || isAtom(last, 'infinity') || containsLabel(last, /timeout/));
   const edit =
     isTimeout && exports.get(name)?.includes(arity - 1) && !leavesUnusedVariable(file, last) && spliceArguments(file, at, arity - 1, 1, []);
   return edit ? [{ class: 'fix', title: 'Remove the last argument', edits: [edit] }] : [];

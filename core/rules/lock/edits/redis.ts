@@ -1,8 +1,8 @@
 /** Suggestions for a Redis lock: acquire it atomically, add a TTL, and check the holder's token on release. */
 
 import { statementOf, usesOfValue } from '../../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { descendants, type Expr, isUnderscored, isVariable } from '../../../elixir/ir';
+import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { descendants, type Expr, isUnderscored, isVariable, tagOf } from '../../../elixir/ir';
 import { appendItem, isSigil, replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
@@ -36,7 +36,7 @@ export function expirySuggestions(file: FileFacts, lock: RedisCommand, project: 
     return by.kind === 'binary' && /^[=!]==?$/.test(by.operator) ? [by.left === use.at ? by.right : by.left] : [undefined];
   });
   const replies = tests.flatMap((test) => {
-    const reply = test?.kind === 'tuple' ? (textOf(file, test.range).startsWith('{:ok,') ? test.items[1] : null) : test;
+    const reply = test?.kind === 'tuple' ? (tagOf(test) === 'ok' ? test.items[1] : null) : test;
     if (reply === null || isUnderscored(reply)) return [];
     return [reply?.kind === 'integer' ? replace(reply.range, reply.value === 1 ? '"OK"' : 'nil') : undefined];
   });

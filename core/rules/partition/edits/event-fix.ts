@@ -1,7 +1,7 @@
 /** Makes the clauses of a process fit the node events that it subscribes to. */
 
 import { type FileFacts, type FunctionClause, type ModuleDef, textOf } from '../../../elixir/facts';
-import { children, isUnderscored } from '../../../elixir/ir';
+import { children, type Expr, isAtom, isUnderscored, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
@@ -57,10 +57,12 @@ export function suggestSubscriptionOptions(
   const wanted = kinds.has('map') ? 'map' : 'list';
   // A clause that binds the third element to a variable is assumed to rely on its current format.
   if (!on || kinds.has('none') || wanted === info || (kinds.size > 1 && (info !== undefined || wanted === 'map'))) return [];
-  const written = options && info ? children(options).map((option) => textOf(file, option.range)) : [':nodedown_reason'];
-  const entries = written.map((option) =>
-    option.replace(/^:nodedown_reason$/, 'nodedown_reason: true').replace(/^\{:(\w+), (.*)\}$/, '$1: $2'),
-  );
+  const entryOf = (option: Expr): string => {
+    if (isAtom(option, 'nodedown_reason')) return 'nodedown_reason: true';
+    const [key, value] = option.kind === 'pair' ? children(option) : tupleItems(option, 2);
+    return key?.kind === 'atom' && value ? `${key.value}: ${textOf(file, value.range)}` : textOf(file, option.range);
+  };
+  const entries = options && info ? children(options).map(entryOf) : ['nodedown_reason: true'];
   const isReason = (entry: string): boolean => entry === 'nodedown_reason: true';
   const list = [...entries.filter(isReason).map(() => ':nodedown_reason'), ...entries.filter((entry) => !isReason(entry))];
   const code = wanted === 'map' ? `%{${entries.join(', ')}}` : `[${list.join(', ')}]`;

@@ -13,6 +13,8 @@ const knownStoreWritePattern = new RegExp(
 );
 
 const modulesWithoutStore = [...nonStoreModules, 'Repo', 'Multi', 'Conn', 'Changeset'].filter((name) => /^\w+$/.test(name));
+/** Matches an infix `+` or `-`, with or without spaces. */
+const sumPattern = /[-+](?<=[\w)\]?!] ?.)(?![-+>])/;
 const writeCallSource = String.raw`(?:${writeVerbs})(?:_\w+)?!?\(`;
 
 /**
@@ -20,7 +22,7 @@ const writeCallSource = String.raw`(?:${writeVerbs})(?:_\w+)?!?\(`;
  * with a sum.
  */
 export const storeWritePattern = new RegExp(
-  String.raw`${knownStoreWritePattern.source}|\.(?=${writeCallSource})(?<!\b(?:${modulesWithoutStore.join('|')})\.)|\bdefp? ${writeCallSource}| ${writeCallSource}.{0,200} [-+] `,
+  String.raw`${knownStoreWritePattern.source}|\.(?=${writeCallSource})(?<!\b(?:${modulesWithoutStore.join('|')})\.)|\bdefp? ${writeCallSource}| ${writeCallSource}.{0,200}${sumPattern.source}`,
 );
 
 /** Matches calls and definitions. Captures the last module segment, if any, and the function name. */
@@ -29,7 +31,7 @@ const callPattern = /(?:(\b\w+|\))\.|(?<![\w.]))([a-z_]\w*)!?\(/g;
 /** Whether the text writes to a known store, or calls both a write and a possibly matching read on the same module. */
 export function mayLoseUpdate(text: string): boolean {
   if (knownStoreWritePattern.test(text)) return true;
-  const hasSum = / [-+] |\.(?:[-+]|add|sub)/.test(text);
+  const hasSum = sumPattern.test(text) || /\.(?:[-+]|add|sub)/.test(text);
   const found = [...text.matchAll(callPattern)].map(([, module = '', name = '']) => ({ module, name }));
   return [...groupBy(found, ({ module }) => module)].some(([module, each]) => {
     if (modulesWithoutStore.includes(module)) return false;

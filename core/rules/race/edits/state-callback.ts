@@ -4,6 +4,7 @@ import { statementConsistsOf, statementOf } from '../../../analysis/values/resul
 import { asOperand, fillTemplate, slot, slotsIn } from '../../../analysis/values/templates';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { calledName, children, containsKind, descendants, type Expr, isAtom, onlyClauseOf, statementsOf } from '../../../elixir/ir';
+import { withBlankComments } from '../../../elixir/tokens';
 import { replace } from '../../../lint/edits/basic';
 import { assignmentCode, codeOf, codeRangeOf, commentLinesIn, replaceCode } from '../../../lint/edits/code';
 import type { DeferredTail } from '../../../lint/edits/deferred';
@@ -75,7 +76,7 @@ export const replyTupleCode = (kind: StateAccess['kind'], reply: string, state: 
   kind === 'Agent' ? `{${reply}, ${state}}` : `{:reply, ${reply}, ${state}}`;
 
 export const mentionsVariable = (code: string, word: string): boolean =>
-  new RegExp(String.raw`(?<![\w.:@])${word.replace('?', '\\?')}(?![\w?!:(])`).test(code);
+  new RegExp(String.raw`(?<![\w.:@])${word.replace('?', '\\?')}(?![\w?!:(])`).test(withBlankComments(code));
 
 interface MovedSection {
   readonly file: FileFacts;
@@ -147,8 +148,8 @@ export function callbackBodyOf(moving: MovedSection, all: readonly Expr[], write
     const isPortable =
       request.front === request.home || ![request.result, ...(request.args ?? [])].some((each) => /@|(?<![\w.])[a-z_]\w*\(/.test(each));
     const done = isPortable && handlerCodeOf(request, render, scope);
-    const reply =
-      done && fillRequestTemplate(request, request.result, render, request.result.includes(' ') ? asOperand(done.reply) : done.reply);
+    const isBare = slotsIn(request.result).some((name) => slot(name) === request.result);
+    const reply = done && fillRequestTemplate(request, request.result, render, isBare ? done.reply : asOperand(done.reply));
     return done && reply ? { ...done, reply } : { before: [], reply: untranslatableMarker, state: untranslatableMarker };
   }
   /** Returns the edits that inline the requests in `e`, without turning it into a callback result. */

@@ -15,6 +15,7 @@ import {
   functionClauseOf,
   groupBy,
   type ModuleDef,
+  onceFor,
 } from '../../../elixir/facts';
 import {
   atomOrTagOf,
@@ -27,6 +28,7 @@ import {
   isAtom,
   onlyClauseOf,
   statementsOf,
+  stringValue,
   tupleItems,
 } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -160,7 +162,7 @@ function slotsOf(file: FileFacts, clause: Clause, outer: SlotNamer): SlotNamer {
       return isOwn ? `=${binding.name}` : outer(variable);
     }
     const path = 'path' in binding.source ? binding.source.path : [];
-    const isNamed = path.every((step) => step.step === 'key' && !file.text.includes(`"${step.key}" =>`));
+    const isNamed = path.every((step) => step.step === 'key' && !stringKeysIn(file).has(step.key));
     return isNamed ? ['state', ...path.map((step) => (step.step === 'key' ? step.key : ''))].join('.') : 'unknown';
   };
 }
@@ -245,3 +247,5 @@ function delegatingHandlerTemplate(clauses: readonly FunctionClause[]): HandlerT
   if (def.name === 'handle_cast') return { before: [`{:noreply, ${state}} = handle_cast(${message}, ${state})`], reply: ':ok', stateName };
   return { before: [`{:reply, ${reply}, ${state}} = handle_call(${message}, ${slot('from')}, ${state})`], reply, stateName };
 }
+
+const stringKeysIn = onceFor((file: FileFacts) => new Set(file.exprs.map((e) => e.kind === 'pair' && stringValue(e.key))));

@@ -3,8 +3,8 @@
 import { alreadyStartedResult } from '../../../analysis/solver/outcomes';
 import { perModule } from '../../../analysis/summaries/descriptions';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
-import { ancestorsOf, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { ancestorsOf, type FileFacts, type ModuleDef, parentOf } from '../../../elixir/facts';
+import { type Call, type Clause, calledName, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -63,7 +63,9 @@ function alreadyStartedEdits(file: FileFacts, start: Call, result: Expr, codeFor
   if (pid.kind !== 'variable') return [undefined];
   // Remove `Process.link` calls: `start_link` runs in the supervisor, which would be linked to the other process.
   const statements = clause.body.kind === 'block' ? clause.body.body : [];
-  const links = statements.filter((e) => e !== result && /^(?:true = )?Process\.link\(/.test(textOf(file, e.range)));
+  const links = statements.filter(
+    (e) => e !== result && calledName(e.kind === 'match' && isAtom(e.pattern, 'true') ? e.value : e) === 'Process.link',
+  );
   const name = pid.name.startsWith('_') ? freshName(file, start, 'owner') : pid.name;
   const renamed = name === pid.name ? [] : [replace(pid.range, name)];
   // `{:error, …} = error -> error` would leave its variable unused.

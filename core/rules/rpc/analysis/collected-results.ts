@@ -5,7 +5,7 @@
 import { type TracedUse, traceForward, type ValueHolder } from '../../../analysis/values/flow/forward';
 import { type ValuePart as Held, type Selectors, withPath } from '../../../analysis/values/flow/parts';
 import { ancestorsOf, type CodeUnit, exprsIn, type FileFacts, functionClauseOf, onceFor, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, calledName, type Expr, isAtom, isEnumeration } from '../../../elixir/ir';
+import { type Call, calledName, type Expr, isAtom, isEnumeration, onlyClauseOf } from '../../../elixir/ir';
 
 export interface Misuse {
   readonly effect: 'raises' | 'is truthy' | 'is the largest';
@@ -56,7 +56,7 @@ function failureEffectInCall(file: FileFacts, call: Call, path: Selectors): Misu
   }
   if (path[0] === 'item' && fun?.kind === 'capture' && calledName(fun) === 'Task.await') return [[call, path]];
   if (path.join() !== 'item') return undefined;
-  const combines = fun && /^&\(?(?:\w+\.)?(?:[-+*]|\+\+|merge|union|length)\/[12]\)?$/.test(textOf(file, fun.range));
+  const combines = fun && /^(?:[-+*]|\+\+|merge|union|length)$/.test(capturedNameOf(file, fun));
   if (combines || aggregateCallPattern.test(name)) return 'raises';
   if (call.args.length > 1) return undefined;
   return name === 'Enum.max' ? 'is the largest' : /^Enum\.(?:all|any)\?$/.test(name) ? 'is truthy' : undefined;
@@ -69,4 +69,11 @@ function lastCollectionCall(file: FileFacts, use: TracedUse): Misuse['over'] {
     if (isLoop && at.path[0] === 'item' && !/^(?:all|any)\?$/.test(call.name)) return { call, layers: at.path.slice(1) };
   }
   return undefined;
+}
+
+/** Returns the function's name in `&Map.merge/2`, or the operator in `&+/2`, which is lowered as a division of unknown code. */
+function capturedNameOf(file: FileFacts, fun: Expr): string {
+  if (fun.kind === 'capture') return fun.name;
+  const body = onlyClauseOf(fun)?.body;
+  return body?.kind === 'binary' && body.left.kind === 'unknown' ? textOf(file, body.left.range) : '';
 }

@@ -4,8 +4,19 @@ import { enclosingRunnersOf } from '../../../analysis/calls/call-graph';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { clauseMatches, mayMatch } from '../../../analysis/values/pattern-matching';
 import { isLastStatement, statementOf, statementsAfter, usesOfValue } from '../../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Case, calledName, containsKind, type Expr, tupleItems } from '../../../elixir/ir';
+import { type FileFacts, findFunction, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import {
+  atomOrTagOf,
+  type Call,
+  type Case,
+  calledName,
+  containsAtom,
+  containsKind,
+  type Expr,
+  isAtom,
+  tagOf,
+  tupleItems,
+} from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
@@ -122,9 +133,9 @@ const needsBoolean = (file: FileFacts, call: Call): boolean =>
 
 /** Passes the result through a function that logs a failure and returns `fallback` for it. */
 export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil' | 'false' | '[]'): readonly Suggestion[] {
-  const isThere = textOf(file, moduleOf(file, call)?.range ?? call.range).includes(
-    `defp result_or(${failureClauseHead(call, 'reason').split(' when')[0]}`,
-  );
+  const module = moduleOf(file, call);
+  const first = module && findFunction(module, 'result_or', 2)?.clauses[0]?.clause;
+  const isThere = call.module === ':rpc' ? tagOf(first?.patterns[0]) === 'badrpc' : first?.guard && containsAtom(first.guard, 'badtcp');
   const name = isThere ? 'result_or' : freshName(file, call, 'result_or');
   const [pattern, guard] = failureClauseHead(call, 'reason').split(/(?= when )/);
   const helper = elixir`
@@ -174,7 +185,7 @@ export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): rea
   const reason = tupleItems(pattern)[1];
   const kept = clauses.map((clause) => clause.range);
   if (!dead || others.length === 0 || losesComment(file, range, kept)) return switched;
-  if (others.some(({ patterns: [other] }) => other && textOf(file, other.range).includes(':badrpc'))) return switched;
+  if (others.some(({ patterns: [other] }) => other && containsAtom(other, 'badrpc'))) return switched;
   const remaining = others.map((clause) => codeOf(file, clause.range).trimEnd()).join('\n');
   if (isCaught) {
     const code = elixir`
@@ -183,8 +194,8 @@ export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): rea
       end`;
     return suggestFix('Remove the dead clause', replaceCode(file, range, code));
   }
-  if (!reason || dead.guard || (reason.kind !== 'variable' && !/^:(?:nodedown|timeout)$/.test(textOf(file, reason.range)))) return switched;
-  const head = `:error, {:erpc, ${textOf(file, reason.range).replace(':nodedown', ':noconnection')}}`;
+  if (!reason || dead.guard || (reason.kind !== 'variable' && !isAtom(reason, 'nodedown') && !isAtom(reason, 'timeout'))) return switched;
+  const head = `:error, {:erpc, ${isAtom(reason, 'nodedown') ? ':noconnection' : textOf(file, reason.range)}}`;
   const code = elixir`
     try do
       ${codeOf(file, call.range)}

@@ -5,6 +5,7 @@ import { resultsOf } from '../../../analysis/values/data-flow';
 import { isStatement, statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, children, descendants, type Expr, isAtom, type Try, tagOf, tupleItems } from '../../../elixir/ir';
+import { withBlankComments } from '../../../elixir/tokens';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import {
   clauseCode,
@@ -88,7 +89,7 @@ export function missingExitSuggestions(
 
 /** Turns the `rescue` between the body and its first pattern into `catch`. */
 function rescueAsCatch(file: FileFacts, body: Expr, pattern: Expr): TextEdit | undefined {
-  const at = textOf(file, { start: body.range.end, end: pattern.range.start }).lastIndexOf('rescue');
+  const at = withBlankComments(textOf(file, { start: body.range.end, end: pattern.range.start })).lastIndexOf('rescue');
   return at < 0 ? undefined : replace({ start: body.range.end + at, end: body.range.end + at + 'rescue'.length }, 'catch');
 }
 

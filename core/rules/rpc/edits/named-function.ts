@@ -3,6 +3,7 @@
 import { bindingsUsedIn, isOnlyUse } from '../../../analysis/values/bindings';
 import { calledFunction, definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { declarationsIn, isRequired } from '../../../elixir/declarations';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Capture, children, descendants, type Expr, type Fn, soleStatementOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -76,7 +77,7 @@ function toNamedFunction(file: FileFacts, sent: Expr): NamedFunction | undefined
 const sendByNameTitle = 'Send module, function and arguments';
 
 function fromCapture(file: FileFacts, fn: Capture): NamedFunction | undefined {
-  const written = /^&\s*([\w.:]+)\.[^.]+$/.exec(textOf(file, fn.range))?.[1];
+  const written = fn.qualifier && textOf(file, fn.qualifier);
   if (written) return { title: sendByNameTitle, module: written, name: fn.name, args: [], edits: [] };
   const module = moduleOf(file, fn);
   return fromLocalFunction(file, module && findFunction(module, fn.name, fn.arity), []);
@@ -108,7 +109,7 @@ function fromForwardingClosure(file: FileFacts, { clauses, range }: Fn): NamedFu
   if (body.local) return fromLocalFunction(file, calledFunction(file, body), args);
   const module = writtenModuleOf(file, body);
   // A macro cannot be called by name.
-  const mayBeMacro = /^(?:Kernel|Logger)$/.test(module) || file.text.includes(`require ${body.module}`);
+  const mayBeMacro = /^(?:Kernel|Logger)$/.test(module) || isRequired(file, body.module);
   return mayBeMacro || (body.receiver && !isData(body.receiver))
     ? undefined
     : { title: sendByNameTitle, module, name: body.name, args, edits: [] };
@@ -137,7 +138,7 @@ const isData = (e: Expr): boolean =>
 /** Extracts the closure's body into a new public function that takes the captured variables as parameters. */
 function extractClosure(file: FileFacts, fn: Fn): NamedFunction | undefined {
   const [[clause, other], own] = [fn.clauses, functionClauseOf(file, fn)];
-  if (!clause || other || clause.guard || !own || /^[ \t]*(?:import|alias|require) /m.test(textOf(file, own.clause.range)))
+  if (!clause || other || clause.guard || !own || declarationsIn(file, own.clause.range, 'import', 'alias', 'require').length > 0)
     return undefined;
   const variables = [...descendants(fn)].filter((e) => e.kind === 'variable');
   const args = [...new Set(bindingsUsedIn(file, fn).flatMap(({ at, name }) => (contains(fn.range, at.range) ? [] : name)))];

@@ -2,8 +2,8 @@
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
-import { type FileFacts, findFunction, functionClauseOf, moduleOf, textOf } from '../../../elixir/facts';
-import { type Call, type Capture, calledName } from '../../../elixir/ir';
+import { callsTo, type FileFacts, findFunction, functionClauseOf, isInCapture, moduleOf } from '../../../elixir/facts';
+import { type Call, type Capture, calledName, isAtom } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -38,8 +38,8 @@ export function runOnPidNodeSuggestions(
   const remote = `${callStart} ${timeout.code})`;
   const module = moduleOf(file, use);
   const existing = module && findFunction(module, wanted, arity);
-  const isThere =
-    existing?.clauses.some(({ clause }) => withoutSpaces(textOf(file, clause.range)).includes(withoutSpaces(callStart))) ?? false;
+  const isForwarded = ({ args: [node, , fun] }: Call): boolean => !!node && calledName(node) === 'Kernel.node' && isAtom(fun, use.name);
+  const isThere = existing?.clauses.some((clause) => callsTo(file, [':erpc.call/5', ':rpc.call/5'], clause).some(isForwarded));
   const name = isThere ? wanted : freshName(file, use, wanted);
   const renamed = uses.map((each) => (each.kind === 'call' ? replace(each.callee, name) : replace(each.range, `&${name}/${arity}`)));
   const title = "Run the call on the process's node";
@@ -74,8 +74,6 @@ export function runOnPidNodeSuggestions(
   return suggestTemplate({ title, caveat: timeout.request }, ...renamed, addFunction(file, use, unregistered + helper));
 }
 
-const withoutSpaces = (code: string): string => code.replace(/\s/g, '');
-
 const arityOf = (use: Call | Capture): number => (use.kind === 'call' ? use.args.length : use.arity);
 
 function suggestTerminateOnPidNode(file: FileFacts, call: Call): readonly Suggestion[] {
@@ -86,7 +84,7 @@ function suggestTerminateOnPidNode(file: FileFacts, call: Call): readonly Sugges
   const name = isPlain ? codeOf(file, pid.range) : freshName(file, call, 'pid');
   const addressed = replace(supervisor.range, `{${codeOf(file, supervisor.range)}, node(${name})}`);
   if (isPlain) return suggestFix(title, addressed);
-  if (statementOf(file, call) !== call || textOf(file, pid.range).includes('&')) return [];
+  if (statementOf(file, call) !== call || isInCapture(file, call)) return [];
   const code = `${name} = ${codeOf(file, pid.range)}\n${codeOf(file, call.range, [addressed, replace(pid.range, name)])}`;
   return suggestFix(title, replaceCode(file, call.range, code));
 }

@@ -1,0 +1,46 @@
+/** Reads Elixir that has no IR: files that are not parsed, the contents of `quote`, and code that an edit is building. */
+
+import { applyEdits, type Range } from '../text/positions';
+import { matchDelimiters } from './delimiters';
+
+/** Returns the ranges of comments and documentation, in order. Everything after a mismatched delimiter counts as code. */
+export function proseRangesIn(text: string): readonly Range[] {
+  const ranges: Range[] = [];
+  matchDelimiters(text, (kind, start, end) => {
+    const isDoc = kind === 'literal' && /@(?:module|type|short)?doc[ (]$/.test(text.slice(Math.max(0, start - 11), start));
+    if ((kind === 'comment' || isDoc) && start >= (ranges.at(-1)?.end ?? 0)) ranges.push({ start, end });
+  });
+  return ranges;
+}
+
+/** Replaces the ranges with spaces, so that offsets stay valid. */
+export function withBlanks(text: string, ranges: readonly Range[]): string {
+  const pieces = ranges.map(({ start, end }, at) => text.slice(ranges[at - 1]?.end ?? 0, start) + ' '.repeat(end - start));
+  return pieces.join('') + text.slice(ranges.at(-1)?.end ?? 0);
+}
+
+export const withBlankProse = (text: string): string => withBlanks(text, proseRangesIn(text));
+
+/** Keeps documentation, which can interpolate an attribute or an alias. */
+export const withBlankComments = (text: string): string =>
+  withBlanks(
+    text,
+    proseRangesIn(text).filter(({ start }) => text[start] === '#'),
+  );
+
+/** A name, number or group, followed by any fields, calls and lookups. `()` stands for a string or a pair of brackets. */
+const termPattern = /^\^?(?:&\d+|[@:%]?(?:\w+[?!]?|\(\)))(?:\.\w+[?!]?|\.?\(\))*$/;
+
+/** Whether the code is certainly one term, which no operator next to it can split. */
+export function isSingleTerm(code: string): boolean {
+  const groups: Range[] = [];
+  matchDelimiters(code, (kind, start, end, depth) => {
+    if (depth === 0 && kind !== 'comment') groups.push({ start, end });
+  });
+  return termPattern.test(
+    applyEdits(
+      code,
+      groups.map((range) => ({ range, newText: '()' })),
+    ),
+  );
+}
