@@ -91,21 +91,28 @@ test('a non-boolean `cluster` setting is reported with its position', async (t) 
   assert.match(stderr, /\.netsplit\.json:1:14.*`cluster` must be `true` or `false`, not a string/);
 });
 
-test('--apply-suggestion writes the chosen suggestion, with the line ends of the file', async (t) => {
+test('--apply-suggestion writes the suggestion, with the line ends of the file', async (t) => {
   const election = fixture('four-bugs/lib/depot/election.ex').replaceAll('\n', '\r\n');
-  for (const [flags, condition] of [
-    [[], 'may_lead?()'],
-    [['--choice', '2'], 'quorum?()'],
-  ] as const) {
-    const cwd = directory(t, { ...application, 'lib/election.ex': election });
-    const { status, stdout, stderr } = await netsplit(['check', '--apply-suggestion', 'lib/election.ex:3', ...flags], { cwd });
+  const cwd = directory(t, { ...application, 'lib/election.ex': election });
+  const { status, stdout, stderr } = await netsplit(['check', '--apply-suggestion', 'lib/election.ex:3'], { cwd });
+  assert.equal(status, 0, stderr);
+  assert.ok(stdout.includes('+    if leader_dead?() and may_lead?() do\n'), stdout);
+  assert.match(stderr, /set `CLUSTER_SIZE` on every node.*\n.*applied: Require a majority/);
+  const text = readFileSync(path.join(cwd, 'lib/election.ex'), 'utf8');
+  assert.ok(text.includes('    if leader_dead?() and may_lead?() do\r\n'), text);
+  assert.doesNotMatch(text, /[^\r]\n|[\uFDD0-\uFDD2]/);
+});
+
+test('--choice picks among the suggestions', async (t) => {
+  const clock = 'defmodule Clock do\n  def expiry, do: System.system_time() + 60\nend\n';
+  const diffs = [];
+  for (const choice of ['1', '2']) {
+    const cwd = directory(t, { ...application, 'lib/clock.ex': clock });
+    const { status, stdout, stderr } = await netsplit(['check', '--apply-suggestion', 'lib/clock.ex:2', '--choice', choice], { cwd });
     assert.equal(status, 0, stderr);
-    assert.ok(stdout.includes(`+    if leader_dead?() and ${condition} do\n`), stdout);
-    assert.match(stderr, /set `CLUSTER_SIZE` on every node.*\n.*applied: Require a majority/);
-    const text = readFileSync(path.join(cwd, 'lib/election.ex'), 'utf8');
-    assert.ok(text.includes(`    if leader_dead?() and ${condition} do\r\n`), text);
-    assert.doesNotMatch(text, /[^\r]\n|[\uFDD0-\uFDD2]/);
+    diffs.push(/^\+.*system_time\(:(\w+)\)/m.exec(stdout)?.[1]);
   }
+  assert.deepEqual(diffs.sort(), ['millisecond', 'second']);
 });
 
 test('--apply-suggestion writes nothing for an invalid location, choice or flag combination', async (t) => {

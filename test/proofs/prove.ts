@@ -80,7 +80,7 @@ export async function prove(t: TestContext, batch: Batch, root: string, env: Env
 
 const namesOf = (proofs: readonly Proof[]): readonly string[] => proofs.map(({ name }) => name);
 
-async function run({ command }: Batch, root: string, env: Env): Promise<Run> {
+export async function run({ command }: Batch, root: string, env: Env): Promise<Run> {
   const [report, history] = ['report', 'history'].map((name) => path.join(temporaryDirectory(), `${name}.json`)) as [string, string];
   const args = [command, '--format', 'pretty', '--output-file', `json:${report}`, ...(command === 'drill' ? ['--history', history] : [])];
   const { status, stdout, stderr } = await lab(root, [...args, '--no-progress'], { env });
@@ -97,7 +97,7 @@ function failureOf(proof: Proof, { command }: Batch, { results }: Run): string |
   return texts.find((text) => proof.failure.every((part) => text.includes(part)));
 }
 
-async function check(cwd: string): Promise<readonly Finding[]> {
+export async function check(cwd: string): Promise<readonly Finding[]> {
   return JSON.parse((await netsplit(['check', '--format', 'json', '--no-cache'], { cwd })).stdout).findings;
 }
 
@@ -108,7 +108,7 @@ const belongsToProof = (proof: Proof, { rule, path }: Finding): boolean =>
  * Applies the first quick fix of each proof's finding and of any follow-up findings, until nothing is reported. Other rules' findings that
  * exist from the start get no edit, so a pass is due to the proof's own rule.
  */
-async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly Finding[]): Promise<void> {
+export async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly Finding[]): Promise<void> {
   const keyOf = (finding: Finding) => `${finding.path}: ${finding.rule}`;
   const foreign = new Set(first.filter((finding) => !proofs.some((proof) => belongsToProof(proof, finding))).map(keyOf));
   const counts = new Map<string, number>();

@@ -329,7 +329,7 @@ const spellings = {
 
 for (const [id, cases] of Object.entries(spellings)) {
   for (const [what, code] of Object.entries(cases)) {
-    test(`${id}: reported, and cleared by its edit, for ${what}`, () => {
+    test(`${id}: reported, and cleared by any edit, for ${what}`, () => {
       const text = moduleOf(code, '$1');
       const findings = findingsIn(text);
       assert.deepEqual(
@@ -341,7 +341,9 @@ for (const [id, cases] of Object.entries(spellings)) {
       const results = finding.fix
         ? [applyEdits(text, finding.fix.edits)]
         : resultsOfSuggestions(finding, {}, text).map(({ files }) => files[path] ?? '');
-      assert.ok(results.length > 0 && results.every(Boolean), 'it has an edit');
+      // These handlers are in no `GenServer`, so an edit could not make them step down.
+      const isHandler = id === 'election-without-quorum' && /def handle_|receive do|:next_state/.test(code) && !code.includes(':global.');
+      assert.equal(results.length > 0 && results.every(Boolean), !isHandler, 'whether it has an edit');
       for (const fixed of [...results, moduleOf(code, '$2')]) {
         assert.deepEqual(
           // The samples have no step-down code, so ignore that rule.
@@ -391,20 +393,22 @@ test('the quorum for a `:global` name counts the nodes that agree on its holder,
   assert.deepEqual(suggestionFor('state.name'), { asksFor: undefined, warns: true });
 });
 
-test('for a standby, the lowest-node tie-break is the first suggestion', () => {
+test('for a standby, the lowest-node tie-break is the only suggestion', () => {
   const [first, second] = titlesFor(`
     defmodule Depot.Standby do
       def check(primary), do: if(Node.ping(primary) == :pang, do: promote_to_primary())
     end`);
-  assert.match(first ?? '', /only its lowest node/);
-  assert.match(second ?? '', /for a single standby/);
+  assert.match(first ?? '', /only its lowest node.*cut-off leader still leads/);
+  assert.equal(second, undefined);
 });
 
 test('the suggestion for an election inside a call warns that callers must wait for a leader', () => {
   const [title] = titlesFor(`
     defmodule Depot.Nodes do
-      def handle_call(:elect, _from, state), do: {:reply, elect(state.nodes), state}
-      defp elect(nodes), do: if(Enum.all?(nodes, &(&1 <= node())), do: become_leader())
+      use GenServer
+      def init(first), do: {:ok, %{leader: first}}
+      def handle_call(:elect, _from, state), do: {:reply, :ok, elect(state)}
+      defp elect(state), do: if(Node.ping(state.leader) == :pang, do: %{state | leader: node()}, else: state)
     end`);
   assert.match(title ?? '', /Callers must wait for a leader/);
 });
@@ -477,11 +481,6 @@ test('the election suggestion guards every takeover in the module', () => {
   assert.equal(text.match(/if elected_node\(\) == node\(\) do/g)?.length, 2, text);
 });
 
-test('if a takeover starts work, leader-never-steps-down remains after the suggestion', () => {
-  const { left } = applyFirstSuggestion('%{role: :follower}', onLoss('s', 'Jobs.start()\n{:noreply, %{s | role: :leader}}'));
-  assert.deepEqual(left, ['leader-never-steps-down']);
-});
-
 const beat = 'def handle_info(:beat, s) do\nProcess.send_after(self(), :beat, 100)\n{:noreply, s}\nend';
 const startsBeating = 'Logger.warning("taking over")\nsend(self(), :beat)\n{:noreply, %{s | role: :leader}}';
 
@@ -505,10 +504,8 @@ for (const [what, clauses] of [
   ['a module that also takes a lock', `${takesOver}\ndef work(fun), do: :global.trans({:work, self()}, fun)`],
   ['one server for each shard', `${takesOver}\ndef start_link(shard), do: GenServer.start_link(__MODULE__, nil, name: via(shard))`],
 ] as const) {
-  test(`${what} gets only the quorum guard`, () => {
-    const { text, left } = applyFirstSuggestion('%{role: :follower, term: 0}', clauses);
-    assert.match(text, /if quorum\?\(\) do/);
-    assert.deepEqual(left, ['leader-never-steps-down']);
+  test(`no edit is suggested for ${what}`, () => {
+    assert.deepEqual(titlesFor(moduleOf(`use GenServer\ndef init(_), do: {:ok, %{role: :follower, term: 0}}\n${clauses}`, '')), []);
   });
 }
 
@@ -533,3 +530,67 @@ test('a role updated only by node events gets a periodic check, unless that woul
   assert.deepEqual(left, []);
   assert.deepEqual(titlesFor(moduleOf(`use GenServer\ndef init(s), do: {:ok, s}\n${onEvent('Jobs.rebalance()')}`, '')), []);
 });
+
+const lowest = 'node() == Enum.min([node() | Node.list()])';
+const onNodeEvent = 'def handle_info({event, _}, s) when event in [:nodeup, :nodedown], do:';
+const electing = (body: string, handlers = `${onNodeEvent} {:noreply, elect(s)}`) => `${handlers}\ndefp elect(s) do\n${body}\nend`;
+const flag = `%{s | on?: ${lowest}}`;
+const ticking = (ms: number) => `def handle_info(:tick, s) do\nProcess.send_after(self(), :tick, ${ms})\n{:noreply, elect(s)}\nend`;
+
+for (const [what, clauses] of Object.entries({
+  'a flag of any name': electing(flag),
+  'an atom': electing(`mode = if ${lowest}, do: :busy, else: :idle\nMap.put(s, :mode, mode)`),
+  'two branches': electing(`if ${lowest}, do: %{s | on?: true}, else: %{s | on?: false}`),
+  'two branches that name the leader': electing(`if ${lowest}, do: %{s | role: :leader}, else: %{s | role: :follower}`),
+  'two clauses': `${electing(`put(s, ${lowest})`)}\ndefp put(s, true), do: %{s | mode: :busy}\ndefp put(s, false), do: %{s | mode: :idle}`,
+  'the whole state': `${onNodeEvent} {:noreply, ${lowest}}`,
+  'a tuple': electing(`{${lowest}, elem(s, 1)}`),
+  'a persistent term': electing(`:persistent_term.put(:on?, ${lowest})\ns`),
+  'a flag from a comparison with each peer': electing('%{s | on?: Enum.all?(Node.list(), &(node() < &1))}'),
+  'a flag with an effect on a change': electing(`on? = ${lowest}\nif on? != s.on?, do: Jobs.switch(on?)\n%{s | on?: on?}`),
+  'a flag with an effect on a promotion': electing(`on? = ${lowest}\nif on? and not s.on?, do: Logger.info("on")\n%{s | on?: on?}`),
+  'a flag set in a continuation': electing(
+    flag,
+    `${onNodeEvent} {:noreply, s, {:continue, :elect}}\ndef handle_continue(:elect, s), do: {:noreply, elect(s)}`,
+  ),
+  'a flag with a slow timer': electing(flag, ticking(60_000)),
+})) {
+  test(`a role stored as ${what} is checked again on a timer`, () => {
+    const { text, left } = applyFirstSuggestion('first', clauses);
+    assert.match(text, /:check_leader, 500\)\s+\{:noreply, (?:elect\(s\)|node\(\) == .* and quorum\?\(\))\}/);
+    assert.deepEqual(left, []);
+  });
+}
+
+test('a stored role with a fast timer gets no second one', () => {
+  assert.doesNotMatch(applyFirstSuggestion('first', electing(flag, ticking(500))).text, /check_leader/);
+});
+
+for (const [what, body] of Object.entries({
+  'is never cleared': `if ${lowest}, do: %{s | on?: true}, else: s`,
+  'is only the work that runs': `if ${lowest}, do: Jobs.start(), else: Jobs.stop()\ns`,
+  'starts work at each election': `on? = ${lowest}\nif on?, do: Jobs.start()\n%{s | on?: on?}`,
+  'starts work that nothing stops': `on? = ${lowest}\nif on? and not s.on?, do: Jobs.start()\n%{s | on?: on?}`,
+})) {
+  test(`no edit is suggested for a role that ${what}`, () => {
+    const [finding] = findingsIn(moduleOf(`use GenServer\ndef init(s), do: {:ok, s}\n${electing(body)}`, ''));
+    assert.deepEqual(finding?.suggestions?.(), []);
+  });
+}
+
+for (const code of [
+  'Enum.all?(Node.list(), &(node() < &1))«¦ and quorum?()»',
+  'not Enum.any?(Node.list(), &(&1 < node()))«¦ and quorum?()»',
+  'Enum.filter(Node.list(), &(&1 < node())) == []«¦ and quorum?()»',
+  'Enum.count(Node.list(), &(&1 < node())) != 0«¦ or not quorum?()»',
+  'on? and «¦(»Enum.any?(Node.list(), &(&1 < node()))«¦ or not quorum?())»',
+  'on? and (node() != Enum.min([node() | Node.list()])«¦ or not quorum?()»)',
+  'not (node() == Enum.min([node() | Node.list()]))«¦ or not quorum?()»',
+]) {
+  test(`a node without a majority counts as a follower in ${code}`, () => {
+    const [before = '', after = ''] = ['$1', '$2'].map((side) => code.replace(/«([^¦]*)¦([^»]*)»/g, side));
+    const { text, left } = applyFirstSuggestion('first', `def elect(on?) do\n  ${before}\nend`);
+    assert.ok(text.includes(`  ${after}\n`), text);
+    assert.deepEqual(left, []);
+  });
+}

@@ -1,7 +1,8 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
-import { resultsOf } from '../../analysis/values/data-flow';
+import { calledFunction, definitionOf, dependenciesInFileOf, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
+import { nameInPattern } from '../../analysis/values/pattern-matching';
 import { atomsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { type Call, calledName, callsBelow, type Expr, isVariable, tupleItems } from '../../elixir/ir';
+import { type Call, calledName, isVariable, tagOf, tupleItems } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
 import { raftFunctions } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
@@ -26,8 +27,9 @@ export default {
       if (unhandledEventsOf(file, module)?.events.includes('nodedown')) continue;
       yield {
         range: subscription.call.range,
-        message:
-          'Missing `:nodedown` handler: state added on `:nodeup` stays after the node goes down. Add a `:nodedown` clause that removes it.',
+        message: up.every((p) => keepsState(file, p))
+          ? 'Missing `:nodedown` handler: the process acts on `:nodeup` only. If that leaves anything behind, add a `:nodedown` clause that removes it.'
+          : 'Missing `:nodedown` handler: state added on `:nodeup` stays after the node goes down. Add a `:nodedown` clause that removes it.',
         related: up.slice(0, 1).map((p) => ({ message: '`:nodeup` is handled here.', range: p.tuple.range })),
         suggestions: () => nodedownSuggestions(file, module, subscription),
       };
@@ -35,21 +37,30 @@ export default {
   },
 } satisfies Rule;
 
+function keepsState(file: FileFacts, { tuple, clause }: EventPattern): boolean {
+  const names = functionClauseOf(file, tuple)?.clause.patterns.slice(1).map(nameInPattern) ?? [];
+  return resultsOf(clause.body).every((e) => names.some((name) => isVariable(tupleItems(e)[1], name)));
+}
+
 /**
- * Whether the clause leaves the state unchanged, and only logs, queries the database, calls `Process` or messages the new node. Nothing is
- * then assumed to need cleanup on `:nodedown`.
+ * Whether the clause leaves the state unchanged, and it and its helpers only log, query the database, call `Process`, or build and send a
+ * message to another node. Nothing is then assumed to need cleanup on `:nodedown`.
  */
-function storesNoNodeState(file: FileFacts, { tuple, clause }: EventPattern): boolean {
-  const states = functionClauseOf(file, tuple)?.clause.patterns.slice(1) ?? [];
-  const node = tuple.items[1];
-  if (node?.kind !== 'variable') return false;
-  const isState = (e: Expr | undefined): boolean => e?.kind === 'variable' && states.some((state) => isVariable(state, e.name));
-  const isUnchanged = resultsOf(clause.body).every((e) => isState(tupleItems(e, 2)[1]));
-  const greets = ({ name, args: [to] }: Call): boolean => /^(?:send|cast)$/.test(name) && isVariable(tupleItems(to)[1], node.name);
-  return (
-    isUnchanged &&
-    callsBelow(clause.body).every((e) => statelessCallPattern.test(calledName(e)) || hasAnyEffect(e, 'reads rows') || greets(e))
-  );
+function storesNoNodeState(file: FileFacts, pattern: EventPattern): boolean {
+  if (pattern.tuple.items[1]?.kind !== 'variable' || !keepsState(file, pattern)) return false;
+  const calls = exprsRunBy(file, [pattern.clause.body]).filter((e) => e.kind === 'call');
+  const greetings = calls.filter((call) => sendsToNode(file, call));
+  const contents = new Set(greetings.flatMap((call) => dependenciesInFileOf(file, call)));
+  const isStateless = (e: Call): boolean =>
+    statelessCallPattern.test(calledName(e)) || hasAnyEffect(e, 'reads rows') || (e.module === 'Enum' && e.args.at(-1)?.kind === 'fn');
+  return calls.every((e) => contents.has(e) || calledFunction(file, e) || isStateless(e));
+}
+
+function sendsToNode(file: FileFacts, call: Call): boolean {
+  const [target] = call.args;
+  if (call.name === 'abcast' || hasAnyEffect(call, 'runs on other nodes')) return true;
+  const address = target && /^(?:send|cast|call)$/.test(call.name) ? definitionOf(file, target) : undefined;
+  return tupleItems(address, 2)[1]?.kind === 'variable' && tagOf(address) !== 'global';
 }
 
 /** Matches calls that are assumed to leave no state behind. */

@@ -11,17 +11,7 @@ import { traceForward } from '../../../analysis/values/flow/forward';
 import { storageWritesOf } from '../../../analysis/values/flow/places';
 import { hasWord, splitIntoWords, wordsOfExprs } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
-import {
-  atomsIn,
-  type FileFacts,
-  functionClauseOf,
-  isProcess,
-  type ModuleDef,
-  moduleOf,
-  onceFor,
-  parentOf,
-  textOf,
-} from '../../../elixir/facts';
+import { atomsIn, type FileFacts, functionClauseOf, isProcess, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, isVariable, tagOf } from '../../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf, serviceClientModules } from '../../../libraries/functions';
 import { type Field, fieldsSetBy, stateVariableNamesOf, storeWriteOf, type Write, writesIn } from './state-writes';
@@ -144,7 +134,8 @@ function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
   const { key, value } = storeWriteOf(e) ?? {};
   const def = value && isThisNode(file, value) ? functionClauseOf(file, e)?.def : undefined;
   if (!key || !def) return undefined;
-  const isUnspecific = /^(?:__MODULE__|[:@]?(?:current|key|name|node|agent|pid|server))$/.test(textOf(file, key.range));
+  const name = key.kind === 'atom' ? key.value : key.kind === 'variable' || key.kind === 'attribute' ? key.name : '';
+  const isUnspecific = key.kind === 'alias' ? key.name === def.module.name : /^(?:current|key|name|node|agent|pid|server)$/.test(name);
   const isForLeader = isLeaderName(def.module.name) || hasWord(def.name, leaderRolePattern);
   return isLeaderName([...wordsOfExprs(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
 }

@@ -5,7 +5,7 @@ import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { calledFunction, dependenciesInFileOf, dependenciesOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOfExprs } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { arrowValuesOf, type Call, calledName, containsKind, type Expr, keywordValue, onlyClauseOf } from '../../../elixir/ir';
+import { arrowValuesOf, type Call, calledName, containsKind, type Expr, keywordValue, onlyClauseOf, stringValue } from '../../../elixir/ir';
 import { clusterStorePattern, hasAnyEffect, libraryFunctionOf } from '../../../libraries/functions';
 import { redisModules } from '../../../libraries/redis';
 import type { RelatedPlace } from '../../../lint/rule';
@@ -101,8 +101,9 @@ function conditionalChildrenIn(file: FileFacts): readonly { readonly child: stri
     const spec = parent?.kind === 'tuple' && parent.items[0] === e ? parent : e;
     const conditions = e.kind === 'alias' && parentOf(file, spec)?.kind === 'list' ? conditionsOf(file, e) : [];
     if (e.kind !== 'alias' || conditions.length === 0) return [];
-    const tested = conditions.flatMap(([condition]) => dependenciesInFileOf(file, condition)).map(({ range }) => textOf(file, range));
-    return { child: e.name, condition: tested.some((code) => hasWord(code, /^(?:roles?|node|service|mode)$/)) ? 'by role' : 'other' };
+    const tested = conditions.flatMap(([condition]) => dependenciesInFileOf(file, condition));
+    const names = [...wordsOfExprs(...tested), ...tested.flatMap((part) => stringValue(part) ?? [])];
+    return { child: e.name, condition: names.some((name) => hasWord(name, /^(?:roles?|node|service|mode)$/)) ? 'by role' : 'other' };
   });
 }
 

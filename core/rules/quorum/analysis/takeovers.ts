@@ -1,6 +1,6 @@
 /** Finds takeovers: leadership claims made because the leader seems to be gone, or because no higher-ranked node is visible. */
 
-import { callPathsTo } from '../../../analysis/solver/call-paths';
+import { callPathsTo, someCallPath } from '../../../analysis/solver/call-paths';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathInPatternOf } from '../../../analysis/values/bindings';
 import { enclosingConjunctsOf } from '../../../analysis/values/control-dependence';
@@ -35,6 +35,7 @@ import {
   type Call,
   type Clause,
   callsBelow,
+  containsKind,
   descendants,
   type Expr,
   isAtom,
@@ -126,6 +127,24 @@ const callersAndSendersOfClause = onceFor((clause: FunctionClause, file: FileFac
     return parent && isSent ? parent : [];
   });
 });
+
+/** Whether a callback, a state function or a process loop of this file runs `e`. */
+export function runsInServer(file: FileFacts, e: Expr): boolean {
+  const isHandler = (own: FunctionClause | undefined): boolean =>
+    own !== undefined &&
+    (own.def.callback !== undefined ||
+      /^(?:init|handle_(?:info|cast|call|continue|event))$/.test(own.def.name) ||
+      resultsOf(own.clause.body).some((result) => isOneOf(tagOf(result), 'next_state', 'keep_state', 'noreply')) ||
+      isProcessLoop(file, own));
+  const stopAt = (site: Expr) => isHandler(functionClauseOf(file, site)) || undefined;
+  return someCallPath(e, { callers: (site) => callersAndSendersOf(file, site), stopAt }).answer === 'yes';
+}
+
+/** Whether the clause receives messages, or sleeps and calls itself. */
+export const isProcessLoop = (file: FileFacts, { def, clause }: FunctionClause): boolean =>
+  containsKind(clause, 'receive') ||
+  (callsBelow(clause).some(({ name }) => name === 'sleep') &&
+    localCallsOf(file, def).some((call) => functionClauseOf(file, call)?.def === def));
 
 /** Returns the condition or pattern that makes `site` run when the leader seems to be gone or no higher-ranked node is visible. */
 export function takeoverReasonOf(file: FileFacts, site: Expr): Expr | undefined {

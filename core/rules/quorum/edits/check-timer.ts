@@ -13,7 +13,6 @@ import {
   functionClauseOf,
   type ModuleDef,
   parentOf,
-  textOf,
 } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { codeOf, elixir, insertAfter, replaceCode } from '../../../lint/edits/code';
@@ -22,22 +21,28 @@ import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
 import { isKey } from '../analysis/step-downs';
 import { bodyAround } from '../analysis/takeovers';
-import type { RoleSlot } from './role';
+import { isLeadingValue, type RoleSlot } from './role';
 
 export const checkMessageOf = (file: FileFacts, module: ModuleDef): string =>
   atomsIn(module, file).has('check_leader') ? ':check_leadership' : ':check_leader';
 
 export const scheduleCheckCode = (message: string): string => `Process.send_after(self(), ${message}, 500)`;
 
-/** Adds a `handle_info/2` clause that runs `check` on `message`, and sends that message from `init/1`. */
-export function periodicCheckEdits(file: FileFacts, module: ModuleDef, message: string, check: string): readonly TextEdit[] | undefined {
+/** Adds a `handle_info/2` clause that runs `check` on `message`, and sends that message from `init/1`. `state` names its parameter. */
+export function periodicCheckEdits(
+  file: FileFacts,
+  module: ModuleDef,
+  message: string,
+  check: string,
+  state = 'state',
+): readonly TextEdit[] | undefined {
   const init = module.behaviours.includes('GenServer') ? findFunction(module, 'init', 1) : undefined;
   if (!init) return undefined;
   const firsts = init.clauses.map(({ clause }) => statementsOf(clause.body)[0]?.range ?? clause.body.range);
   const starts = firsts.map((range) => replaceCode(file, range, `send(self(), ${message})\n${codeOf(file, range)}`));
   const clause = elixir`
     # Steps down without a majority, and elects again after a boot or a partition.
-    def handle_info(${message}, ${/\bstate\b/.test(check) ? 'state' : '_state'}) do
+    def handle_info(${message}, ${state}) do
       ${check}
     end`;
   return [...starts, ...addCallbackClause(file, module, 'handle_info', message.slice(1), clause)];
@@ -114,7 +119,7 @@ export function leftoverTimerEdits(
     e === value ||
     (place.kind === 'field'
       ? e.kind === 'field' && e.name === place.key
-      : textOf(file, e.range) === slot.leading && isOneOf(parentOf(file, e)?.kind, 'binary', 'clause')) ||
+      : isLeadingValue(file, slot, e) && isOneOf(parentOf(file, e)?.kind, 'binary', 'clause')) ||
     (e.kind === 'case' && e.subject.kind === 'variable');
   const edits = [...new Set(sends.map(({ message }) => message))].flatMap((message): readonly (TextEdit | undefined)[] => {
     const [handler, ...others] = handlersOf(module, message);

@@ -14,9 +14,8 @@ import {
   fullNameOf,
   functionClauseOf,
   moduleOf,
-  textOf,
 } from '../../../elixir/facts';
-import { calledName, callsBelow, containsKind, descendants, type Expr, isAtom } from '../../../elixir/ir';
+import { calledName, callsBelow, containsKind, descendants, type Expr, isAtom, stringValue } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { codeOf, elixir, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
@@ -27,7 +26,9 @@ import { configIn } from '../../../project/config';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 import type { Label } from '../../../text/labels';
+import { isOneOf } from '../../../text/one-of';
 import { overlaps, type TextEdit } from '../../../text/positions';
+import { isThisNode } from '../analysis/claims';
 import { electsAmongSubset } from '../analysis/electorate';
 
 export interface ClusterSize {
@@ -101,8 +102,10 @@ export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts
   return { code: tabStop(sizeFromEnvCode), isLocal: false, needsVariable: true, request };
 }
 
-const isOneNode = (file: FileFacts, e: Expr | undefined): boolean =>
-  e !== undefined && /^(?:[01]|"[01]?"|\[(?:node\(\)|Node\.self\(\))?\])$/.test(textOf(file, e.range));
+function isOneNode(file: FileFacts, e: Expr | undefined): boolean {
+  if (e?.kind === 'list') return !e.tail && e.items.every((item) => isThisNode(file, item));
+  return e?.kind === 'integer' ? e.value <= 1 : isOneOf(stringValue(e), '', '0', '1');
+}
 
 /** Matches a default such as `get_env(:shop, :nodes, [])` or `opts[:size] || 1`, with which each node would be its own majority. */
 const defaultsToOneNode = (file: FileFacts, e: Expr): boolean =>
@@ -235,7 +238,10 @@ export function generateQuorumCheck(file: FileFacts, near: Expr, { code, isLocal
   const { takesNodes, hasReplies, mayExist, globalName } = options;
   const module = moduleOf(file, near);
   const existing = mayExist && !takesNodes && module ? findFunction(module, 'quorum?', 0)?.clauses[0]?.clause : undefined;
-  const isDefined = !isLocal && existing !== undefined && codeOf(file, existing.range).includes('length(reachable_nodes()) >= div(');
+  const isDefined =
+    !isLocal &&
+    existing !== undefined &&
+    ['length', 'reachable_nodes', 'div'].every((called) => callsBelow(existing).some((e) => e.name === called));
   const name = isDefined || freshName(file, near, 'quorum?') === 'quorum?' ? 'quorum?' : freshName(file, near, 'majority?');
   const list = (nodes: string, size: string): string => [...(takesNodes ? [nodes] : []), ...(isLocal ? [size] : [])].join(', ');
   const head = takesNodes || isLocal ? `${name}(${list('nodes', 'cluster_size')})` : name;

@@ -2,8 +2,8 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { dependenciesInFileOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
-import { bothOrders, calledName, containsKind, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf } from '../../../elixir/facts';
+import { bothOrders, calledName, containsKind, type Expr, isAtom, tagOf, valueOfPair } from '../../../elixir/ir';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
@@ -15,7 +15,7 @@ import type { NameRace } from '../analysis/name-races';
 import { readsPlace, writesIn } from '../analysis/state-writes';
 import { electorateSizeAt, generateQuorumCheck, labelWithCaveats, probeDelayCaveat, suggestWithClusterSize } from './cluster-size';
 import { promotionStatementsAt, startsWork } from './promotion';
-import { holdsLeaderName, type RoleSlot, slotsWrittenBy } from './role';
+import { holdsLeaderName, isLeadingValue, type RoleSlot, slotsWrittenBy } from './role';
 
 /**
  * Suggests adding a majority check to every read of the role. The name still selects one process per side of a partition, but the one in
@@ -28,17 +28,17 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   const slots = slotsWrittenBy(file, module, run);
   const effects = new Set([...run].filter((e) => !calledName(e).startsWith(':global.')));
   const exprs = exprsIn(file, module);
-  const isMatched = ({ leading, write: { place } }: RoleSlot): boolean =>
-    place.kind === 'store' ||
-    exprs.some((e) => {
-      const parent = patternIds(file).has(e.id) && textOf(file, e.range) === leading ? parentOf(file, e) : undefined;
-      if (!parent || place.kind !== 'field') return parent !== undefined && parentOf(file, parent)?.kind !== 'case';
-      return (
-        parent.kind === 'pair' &&
-        parent.value === e &&
-        textOf(file, parent.key.range).replace(/(?<!\W)\W+$|^:/g, '') === place.key.replace(/(?<!\W)\W+$/, '')
-      );
-    });
+  const isMatched = (slot: RoleSlot): boolean => {
+    const { place } = slot.write;
+    return (
+      place.kind === 'store' ||
+      exprs.some((e) => {
+        const parent = patternIds(file).has(e.id) && isLeadingValue(file, slot, e) ? parentOf(file, e) : undefined;
+        if (!parent || place.kind !== 'field') return parent !== undefined && parentOf(file, parent)?.kind !== 'case';
+        return valueOfPair(parent, place.key) === e;
+      })
+    );
+  };
   if ((claim && slots.length === 0) || startsWork(file, module, effects) || slots.some(isMatched)) return [];
   // Copying the role into the next state does not count as a read.
   const isPassedOn = (e: Expr): boolean => writesIn(module, file).some(({ value, written }) => value === e || written === e);
@@ -64,7 +64,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   const edits = reads.map(({ read, slot }) => {
     const parent = parentOf(file, read);
     if (slot.leading === 'true' && parent?.kind !== 'call') return gated(read);
-    if (parent?.kind === 'binary' && parent.operator === '==' && textOf(file, parent.right.range) === slot.leading) return gated(parent);
+    if (parent?.kind === 'binary' && parent.operator === '==' && isLeadingValue(file, slot, parent.right)) return gated(parent);
     const otherwise = holdsLeaderName(slot) || slot.following === 'nil' ? '' : `, else: ${slot.following}`;
     // Falling back to `nil` is safe only in a comparison, or in a reply that is already `nil` while there is no leader.
     const mayBeNil = writesIn(module, file).some(({ place, value }) => place.id === slot.write.place.id && isAtom(value, 'nil'));

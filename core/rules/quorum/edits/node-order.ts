@@ -4,14 +4,15 @@ import { shrinkageOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { precedes } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
-import { enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
-import type { Case, Expr } from '../../../elixir/ir';
+import { enclosing, type FileFacts, functionClauseOf, isInGuard, moduleOf, parentOf } from '../../../elixir/facts';
+import { type Case, calledName, type Expr } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import { codeOf, indented, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
+import { isOneOf } from '../../../text/one-of';
 import type { TextEdit } from '../../../text/positions';
 import { claimsRunBy, isThisNode } from '../analysis/claims';
 import { type NodePick, usesConnectedNodesVariable } from '../analysis/election';
@@ -19,15 +20,12 @@ import { losesMembers } from '../analysis/shrinking-members';
 import { mayRunOnLeader, stepsDownIn } from '../analysis/step-downs';
 import { siteLeadingToClaim, type Takeover, takeoverReasonOf, takeoversIn } from '../analysis/takeovers';
 import { electorateSizeAt, generateQuorumCheck, labelWithCaveats, probeDelayCaveat, suggestWithClusterSize } from './cluster-size';
-import { isRecomputedOnNodeChange, recheckEdits, roleWritesDependingOn } from './stored-leader';
+import { isStoredElsewhere, isWrittenAsRole, recheckEdits, storedRoleWritesOf } from './stored-leader';
 import { takeoverSuggestions } from './takeover';
 
 type Project = ProjectFacts | undefined;
 
-/**
- * Suggests adding a quorum check through `edit`. Not offered if the server stores the result and does not recompute it when the nodes
- * change.
- */
+/** Suggests adding a quorum check through `edit`. Not offered if the result is stored and no timer can check it again. */
 function suggestQuorumCheck(file: FileFacts, at: Expr, pick: NodePick, project: Project, edit: (check: string) => TextEdit | undefined) {
   const size = electorateSizeAt(file, at, project);
   const isKeptByModule = losesMembers(file, pick.collection);
@@ -42,32 +40,42 @@ function suggestQuorumCheck(file: FileFacts, at: Expr, pick: NodePick, project: 
   const checks = [quorum.call(members && codeOf(file, members.range)), ...(isKeptByModule ? [quorum.call()] : [])];
   const gate = edit(checks.join(' and '));
   const helpers = quorum.isDefined ? [] : [addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`)];
-  const stored = roleWritesDependingOn(file, at, pick.at);
+  const stored = storedRoleWritesOf(file, at);
   // A check that runs only at boot would always fail, because a node starts without its peers.
   if (stored.length === 0 && !mayRunOnLeader(file, at) && !takeoverReasonOf(file, at)) return [];
   const again = isKeptByModule && 'Elect again whenever a node joins, or there is no leader after a partition.';
-  const recheck = gate && recheckEdits(file, at, gate, stored.length > 0);
-  if (!recheck || !stored.every((write) => isRecomputedOnNodeChange(file, write))) return [];
-  const title = labelWithCaveats('Lead only while a majority replies', again, !hasReplies && probeDelayCaveat);
+  const recheck = gate && recheckEdits(file, at, gate, stored);
+  if (!recheck || isStoredElsewhere(file, at, project)) return [];
+  const overlap = stored.length > 0 ? 'Two leaders can overlap until the next check.' : 'Check the role before each job.';
+  const title = labelWithCaveats('Lead only while a majority replies', overlap, again, !hasReplies && probeDelayCaveat);
   return suggestWithClusterSize(size, title, gate, ...recheck, ...helpers);
 }
 
-/** Suggests a quorum check for `node() == hd(nodes)` or an equivalent `case`. */
+/** Suggests a quorum check for `node() == hd(nodes)`, `Enum.all?(nodes, &(&1 > node()))` or an equivalent `case`. */
 export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: NodePick, project: Project): readonly Suggestion[] {
   // If the test leads to a takeover, the edit must also add a step-down.
   const takeover = takeoverDecidedBy(file, e);
   if (takeover) return takeoverSuggestions(file, takeover, project);
-  return suggestQuorumCheck(file, e, pick, project, (check) => {
-    if (e.kind === 'case') return guardedCase(file, e, check);
-    const parent = parentOf(file, e);
-    if (e.kind !== 'binary' || e === pick.at || (parent?.kind === 'clause' && parent.guard === e)) return undefined;
-    const isNegated = e.operator.startsWith('!');
-    const negation = check.includes(' and ') ? `not (${check})` : `not ${check}`;
-    // Put the comparison first, so that it short-circuits and only the picked node probes the others.
-    const code = `${codeOf(file, e.range)} ${isNegated ? `or ${negation}` : `and ${check}`}`;
-    const needsParentheses = parent?.kind === 'binary' && isNegated && !/[(]\s*$/.test(file.text.slice(parent.range.start, e.range.start));
-    return replaceCode(file, e.range, needsParentheses ? `(${code})` : code);
-  });
+  const isNegated = e.kind === 'binary' ? e.operator.startsWith('!') : calledName(e) === 'Enum.any?';
+  return suggestQuorumCheck(file, e, pick, project, (check) =>
+    e.kind === 'case' ? guardedCase(file, e, check) : guardedTest(file, e, isNegated, check),
+  );
+}
+
+/** Adds the quorum check to a test that is true on the leader, or on the other nodes if `isNegated`. */
+function guardedTest(file: FileFacts, e: Expr, isNegated: boolean, check: string): TextEdit | undefined {
+  const parent = parentOf(file, e);
+  if (parent?.kind === 'unary' && isOneOf(parent.operator, 'not', '!')) return guardedTest(file, parent, !isNegated, check);
+  const isPipedOn = parent?.kind === 'call' && parent.piped && parent.args[0] === e;
+  if (isInGuard(file, e) || (e.kind === 'call' && (!e.parens || isPipedOn))) return undefined;
+  const [operator, operand] = isNegated ? ['or', check.includes(' and ') ? `not (${check})` : `not ${check}`] : ['and', check];
+  const test = codeOf(file, e.range);
+  // The test comes first, so that only the picked node probes the others. A pipeline of several lines is readable only at the end.
+  const isPipeline = e.kind === 'call' && e.piped && test.includes('\n');
+  const code = isPipeline ? `${operand} ${operator}${indented(`\n${test}`, '  ')}` : `${test} ${operator} ${operand}`;
+  // An operand in parentheses ends before its parent does.
+  const isBare = parent?.kind === 'binary' && (parent.range.start === e.range.start || parent.range.end === e.range.end);
+  return replaceCode(file, e.range, isBare && parent.operator !== operator ? `(${code})` : code);
 }
 
 /**
@@ -101,5 +109,5 @@ function takeoverDecidedBy(file: FileFacts, e: Expr): Takeover | undefined {
   const [claim] = claims;
   if (known || !branch || !claim || !moduleOf(file, e)?.behaviours.includes('GenServer')) return known;
   const site = siteLeadingToClaim(file, branch, claim);
-  return site && roleWritesDependingOn(file, e).length === 0 && !stepsDownIn(file, branch, claim) ? { claim, site, reason: e } : undefined;
+  return site && !isWrittenAsRole(file, e) && !stepsDownIn(file, branch, claim) ? { claim, site, reason: e } : undefined;
 }

@@ -28,7 +28,7 @@ export function promotionStatementsAt(file: FileFacts, site: Expr): readonly Exp
   return statementsOf(bodyAround(file, site).body).filter((e) => !isRestart(e));
 }
 
-const startVerbPattern = /^(?:start|resume|enable|activate)/;
+export const startVerbPattern = /^(?:start|resume|enable|activate)/;
 
 /** Whether the code, or a message that it sends to the server, may start something that a step-down would have to stop. */
 export function startsWork(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): boolean {

@@ -25,6 +25,13 @@ export const holdsLeaderName = ({ following }: RoleSlot): boolean => /\bleader\b
 
 export const holdsPid = ({ leading }: RoleSlot): boolean => leading === 'self()';
 
+/** Whether `e` is the value that the slot holds on the leader. */
+export function isLeadingValue(file: FileFacts, { write: { value } }: RoleSlot, e: Expr): boolean {
+  return value.kind === 'atom'
+    ? isAtom(e, value.value)
+    : e.kind === 'call' && isOwnIdentity(file, e) && isThisNode(file, e) === isThisNode(file, value);
+}
+
 /** Returns the slots that the code writes, the best indicator of leadership first. Empty if a role slot cannot be read or reset. */
 export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): readonly RoleSlot[] {
   const slots = new Map<string, RoleSlot>();

@@ -5,7 +5,7 @@ import { directDefinitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } fr
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, callsBelow, containsKind, descendants, type Expr, isAtom, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
+import { atomOrTagOf, containsKind, descendants, type Expr, isAtom, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
@@ -13,7 +13,7 @@ import { isOneOf } from '../../../text/one-of';
 import type { TextEdit } from '../../../text/positions';
 import { contains } from '../../../text/positions';
 import { isOwnIdentity } from '../analysis/claims';
-import { lossMessageOf, takeoverReasonOf, timersFor } from '../analysis/takeovers';
+import { isProcessLoop, lossMessageOf, takeoverReasonOf, timersFor } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
 
 /** Binds `state` in the callback's head if the fallback code needs it. */
@@ -49,7 +49,6 @@ export function fallbackOf(
 
   const isReturned = resultsOf(clause.clause.body).includes(result);
   const shape = tagOf(resolveResultExpr(file, result));
-  if (shape === 'next_state') return repeatedStateTimeout(file, clause);
   if (shape === 'noreply' || (isReturned && /^handle_(?:info|cast|continue)$/.test(clause.def.name))) {
     return next && lines(before, `{:noreply, ${[next, ...serverTimeoutCode(file, clause, isReturned)].join(', ')}}`);
   }
@@ -57,13 +56,7 @@ export function fallbackOf(
     const reply = failureResultCode(resolveResultExpr(file, tupleItems(resolveResultExpr(file, result))[1] ?? result));
     return reply ? next && `{:reply, ${reply}, ${next}}` : refusalPlaceholder;
   }
-  const loop = callsBelow(clause.clause.body).some((e) => e.local && e.name === clause.def.name);
-  const parameters = clause.clause.patterns.map(nameInPattern);
-  if (isReturned && (loop || branch?.kind === 'receive')) {
-    const waits =
-      branch?.kind === 'receive' || exprsIn(file, clause).some((e) => e.kind === 'receive' || (e.kind === 'call' && e.name === 'sleep'));
-    if (waits) return parameters.every(Boolean) ? `${clause.def.name}(${parameters.join(', ')})` : undefined;
-  }
+  if (isProcessLoop(file, clause)) return undefined;
   if (state && returnsState(file, result, state)) return lines(before, next);
   const outcome = resolveResultExpr(file, result);
   if (shape === 'ok' || isAtom(outcome, 'true') || isAtom(outcome, 'false')) return lines(before, failureResultCode(outcome));
@@ -82,7 +75,7 @@ export function fallbackOf(
 }
 
 /** The fallback when the code does not show which failure value callers accept. */
-export const refusalPlaceholder = tabStop('raise "no majority of the nodes is visible"');
+const refusalPlaceholder = tabStop('raise "no majority of the nodes is visible"');
 
 function failureResultCode(outcome: Expr): string | undefined {
   if (atomOrTagOf(outcome) === 'ok') return tabStop('{:error, :not_elected}');
@@ -131,14 +124,6 @@ function returnsState(file: FileFacts, result: Expr, state: string): boolean {
 function serverTimeoutCode(file: FileFacts, { def, clause }: FunctionClause, isReturned: boolean): readonly string[] {
   const timeout = isReturned && atomOrTagOf(clause.patterns[0]) === 'timeout' && serverTimeoutOf(file, def.module);
   return timeout ? [hasNoVariables(timeout) ? codeOf(file, timeout.range) : tabStop(codeOf(file, timeout.range))] : [];
-}
-
-function repeatedStateTimeout(file: FileFacts, { def, clause }: FunctionClause): string {
-  const type = atomOrTagOf(clause.patterns[0]);
-  const action = exprsIn(file, def.module).find(
-    (e) => e.kind === 'tuple' && e.items.length === 3 && tagOf(e) === type && hasNoVariables(e),
-  );
-  return action ? `{:keep_state_and_data, [${codeOf(file, action.range)}]}` : ':keep_state_and_data';
 }
 
 /**

@@ -3,10 +3,11 @@
  * majority.
  */
 
+import { conditionsOf, enclosingConjunctsOf } from '../../../analysis/values/control-dependence';
 import { callingClausesOf, dependenciesInFileOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOfExprs } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { bothOrders, children, containsKind, descendants, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import { codeOf, elixir, endOfLastLine, indented, replaceCode } from '../../../lint/edits/code';
@@ -18,8 +19,15 @@ import { contains, indentationAt, type TextEdit } from '../../../text/positions'
 import { isThisNode, leadershipClaimsIn } from '../analysis/claims';
 import { electsAmongSubset, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
 import type { QuorumGuardedClaim } from '../analysis/step-downs';
-import { bodyAround, isOrderComparisonWithSelf, siteLeadingToClaim, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
-import { bootElectionRetryOf } from './boot-election';
+import {
+  bodyAround,
+  isOrderComparisonWithSelf,
+  runsInServer,
+  siteLeadingToClaim,
+  type Takeover,
+  takeoversIn,
+  timersFor,
+} from '../analysis/takeovers';
 import { isPeriodic, timerMessageOf } from './check-timer';
 import {
   type ClusterSize,
@@ -32,14 +40,14 @@ import {
 import { generateElection } from './elected-node';
 import { lastDecisionSite, promotionStatementsAt } from './promotion';
 import { stepDownOf } from './step-down';
-import { bindStateEdits, fallbackOf, refusalPlaceholder } from './takeover-fallback';
+import { bindStateEdits, fallbackOf, resolveResultExpr } from './takeover-fallback';
 
 type Project = ProjectFacts | undefined;
 type Takeovers = readonly [Takeover, ...Takeover[]];
 
 /**
- * Returns the suggestion with both a quorum check and a step-down first, if it can be generated. The others add only the quorum check, and
- * leave a `leader-never-steps-down` finding.
+ * Returns the suggestion that elects one node and steps down. A plain function, which has no place for a step-down, gets a guard instead.
+ * A majority alone is never offered: after a crash, every survivor has one.
  */
 export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: Project): readonly Suggestion[] {
   const clause = functionClauseOf(file, takeover.site);
@@ -55,11 +63,10 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
     inner.site === takeover.site || size.isLocal ? [] : electionSuggestions(file, clause, [inner, ...apart], project),
     electionSuggestions(file, clause, takeovers, project),
   ].filter(({ length }) => length > 0);
-  const { module } = clause.def;
-  const mayBreakTie = whole.length === 0 && !ranksNodes(file, takeovers) && mayElectByNodeName(file, module, project);
-  // In a process, list the "lowest node takes over" variant last: if that node misses the failure, no node takes over.
-  const tieBreaks = !mayBreakTie ? [false] : isProcess(module) ? [false, true] : [true, false];
-  return [...whole, ...tieBreaks.flatMap((breaksTie) => quorumGuardSuggestions(file, clause, takeovers, size, breaksTie))];
+  if (whole.length > 0 || takeovers.some(({ site }) => runsInServer(file, site))) return whole;
+  if (takeovers.every(({ site }) => isDecidedByRank(file, site))) return quorumGuardSuggestions(file, clause, takeovers, size, false);
+  const mayBreakTie = !ranksNodes(file, takeovers) && mayElectByNodeName(file, clause.def.module, project);
+  return mayBreakTie ? quorumGuardSuggestions(file, clause, takeovers, size, true) : [];
 }
 
 /** Whether a branch beside a takeover also makes this node the leader, and would do so without a majority. */
@@ -101,11 +108,18 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly QuorumGuar
 /** Whether a function with a takeover already singles out this node: by order, or by comparing it with a chosen one. */
 function ranksNodes(file: FileFacts, takeovers: Takeovers): boolean {
   const clauses = takeovers.flatMap(({ site }) => functionClauseOf(file, site)?.clause ?? []);
-  return exprsRunBy(file, clauses).some((e) => {
-    if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return isOrderComparisonWithSelf(file, e);
-    return bothOrders(e).some(([own, other]) => isThisNode(file, own) && !wordsOfExprs(other).has('leader'));
-  });
+  return exprsRunBy(file, clauses).some((e) => singlesOutThisNode(file, e));
 }
+
+function singlesOutThisNode(file: FileFacts, e: Expr): boolean {
+  if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return isOrderComparisonWithSelf(file, e);
+  return bothOrders(e).some(([own, other]) => isThisNode(file, own) && !wordsOfExprs(other).has('leader'));
+}
+
+/** Whether the conditions of `site` let only one of the connected nodes through. An equality counts only where it is known to hold. */
+const isDecidedByRank = (file: FileFacts, site: Expr): boolean =>
+  enclosingConjunctsOf(file, site).some((e) => singlesOutThisNode(file, resolveResultExpr(file, e))) ||
+  conditionsOf(file, site).some(([condition]) => dependenciesInFileOf(file, condition).some((e) => isOrderComparisonWithSelf(file, e)));
 
 /** Returns the module's own candidate list: `nodes` in `Enum.filter(nodes, &(&1 > node()))`. Other connected nodes have no vote. */
 function ownCandidateListOf(file: FileFacts, clause: FunctionClause, site: Expr): Expr | undefined {
@@ -136,7 +150,7 @@ function hasLeaderTimeout(file: FileFacts, { reason }: Takeover): boolean {
   return waits || words.some((word) => /^(?:timeout|heartbeats?|beat|hb|seen|heard|contact|missed|misses|time)$/.test(word));
 }
 
-/** Suggests a quorum check around the takeover, without a step-down. */
+/** Suggests a quorum check around the takeover, without a step-down. `breaksTie` also picks the node, where the code does not. */
 function quorumGuardSuggestions(
   file: FileFacts,
   clause: FunctionClause,
@@ -145,8 +159,6 @@ function quorumGuardSuggestions(
   breaksTie: boolean,
 ): readonly Suggestion[] {
   const [{ site }] = takeovers;
-  const retries = takeovers.map((each) => bootElectionRetryOf(file, each.site));
-  if (retries.includes(undefined)) return [];
   const list = breaksTie || takeovers.length > 1 ? undefined : ownCandidateListOf(file, clause, site);
   const needsNodes = breaksTie || list !== undefined;
   const quorum = generateQuorumCheck(file, site, size, { takesNodes: needsNodes });
@@ -164,12 +176,11 @@ function quorumGuardSuggestions(
     size,
     labelWithCaveats(
       breaksTie ? 'Require a majority and let only its lowest node take over' : 'Require a majority to take over',
-      'Needs three nodes or more. The leader still has to step down when it loses the majority (`leader-never-steps-down`).',
+      'A cut-off leader still leads beside its successor: make it step down without a majority (`leader-never-steps-down`).',
+      'Needs three nodes or more. Call this repeatedly on every node: a refused takeover is not retried.',
       probeDelayCaveat,
-      ...caveatsFor(file, clause, breaksTie),
     ),
-    ...takeovers.flatMap((each, index) => guardTakeoverEdits(file, each.site, call, { retry: retries[index]?.statement })),
-    ...(retries.find((retry) => retry?.edits.length)?.edits ?? []),
+    ...takeovers.flatMap((each) => guardTakeoverEdits(file, each.site, call)),
     addFunction(file, site, `${comment}\n${needsNodes ? `${decision}\n\n` : ''}${quorum.definition}`),
   );
 }
@@ -200,39 +211,23 @@ function electionSuggestions(
     labelWithCaveats(
       existing ? 'Step down without a majority, and elect again' : 'Require a majority, and step down without one',
       'Needs OTP 23, and three nodes or more. A new leader waits three seconds.',
-      ...caveatsFor(file, clause, true),
+      'Run this on every node. A leader that is blocked, as by a send on a full link, steps down late.',
+      runsInHandleCall(file, clause) && 'Callers must wait for a leader, also at boot.',
     ),
-    ...guardTakeoverEdits(file, takeover.site, condition, { change: stepDown.promotion }),
-    ...others.flatMap(({ site }) => guardTakeoverEdits(file, site, condition, {})),
+    ...guardTakeoverEdits(file, takeover.site, condition, stepDown.promotion),
+    ...others.flatMap(({ site }) => guardTakeoverEdits(file, site, condition)),
     ...stepDown.edits,
     addFunction(file, takeover.site, election.definitions),
   );
 }
 
-const caveatsFor = (file: FileFacts, clause: FunctionClause, breaksTie: boolean): readonly (string | false)[] => [
-  /Standby|Backup|Secondary/.test(clause.def.module.name) && (breaksTie ? 'Run this on every node.' : 'This is for a single standby.'),
-  runsInHandleCall(file, clause) && 'Callers must wait for a leader, also at boot.',
-];
-
-interface TakeoverGuardOptions {
-  /** An edit to the takeover's statements. */
-  readonly change?: TextEdit | undefined;
-  /** A statement to run when the takeover is refused. */
-  readonly retry?: string | undefined;
-}
-
-/** The edits that let the takeover run only if `condition` holds. */
-function guardTakeoverEdits(
-  file: FileFacts,
-  site: Expr,
-  condition: string,
-  { change, retry }: TakeoverGuardOptions,
-): readonly (TextEdit | undefined)[] {
+/** The edits that let the takeover run only if `condition` holds. `change` is an edit to the takeover's statements. */
+function guardTakeoverEdits(file: FileFacts, site: Expr, condition: string, change?: TextEdit): readonly (TextEdit | undefined)[] {
   const clause = functionClauseOf(file, site);
   const { branch, body } = bodyAround(file, site);
   if (!clause) return [undefined];
   // A timer that fires once has to be started again.
-  const waitsAgain = retry !== undefined || handlesOneShotTimer(file, clause, site);
+  const waitsAgain = handlesOneShotTimer(file, clause, site);
   if (branch?.kind === 'if' && !branch.unless && body === branch.consequent && isNoOpBranch(branch.alternative) && !waitsAgain) {
     return [appendCondition(file, branch.condition, condition), ...(change ? [replaceCode(file, change.range, change.newText)] : [])];
   }
@@ -245,13 +240,10 @@ function guardTakeoverEdits(
   const [first, last] = [statements[0], statements.at(-1)];
   const fallback = first && fallbackOf(file, clause, statements, branch, all);
   if (!first || !last || fallback === undefined) return [undefined];
-  // A fallback that raises would crash at every boot, since a node starts without a majority.
-  if (retry && fallback.includes(refusalPlaceholder)) return [undefined];
   const isOnOwnLine =
     file.text.slice(first.range.start - indentationAt(file.text, first.range.start).length, first.range.start).trim() === '';
   const range = { start: first.range.start, end: isOnOwnLine ? endOfLastLine(file, last.range) : last.range.end };
-  const refusal = [retry, fallback].filter(Boolean).join('\n');
-  const otherwise = refusal && `else\n  ${indented(refusal, '  ')}`;
+  const otherwise = fallback && `else\n  ${indented(fallback, '  ')}`;
   const guarded = elixir`
     if ${condition} do
       ${change?.newText ?? codeOf(file, range)}`;
