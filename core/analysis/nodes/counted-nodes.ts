@@ -1,9 +1,9 @@
 /** Heuristics, mostly on names, for whether a comparison with half of a total is a quorum of nodes, and what it counts. */
 
-import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import { type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { hasAnyEffect } from '../../libraries/functions';
-import { definitionOf, dependenciesInFileOf, sameValue } from '../values/data-flow';
+import { definitionOf, dependenciesInFileOf, resultsOf, sameValue } from '../values/data-flow';
 import { functionWords, hasWord, wordsOfExprs } from '../values/name-words';
 import type { QuorumComparison } from './quorum-comparison';
 import { shrinkingSourceOf } from './visible-nodes';
@@ -65,8 +65,8 @@ function choosesLabel(file: FileFacts, { expr, count, right }: QuorumComparison)
 function isMinOrMax(file: FileFacts, { expr, left, right }: QuorumComparison): boolean {
   const parent = parentOf(file, expr);
   if (parent?.kind !== 'if' || parent.condition !== expr) return false;
-  const picked = [parent.consequent, parent.alternative].flatMap((branch) => (branch ? [textOf(file, branch.range)] : []));
-  return [left, right].every((side) => picked.includes(textOf(file, side.range)));
+  const picked = [parent.consequent, parent.alternative].flatMap((branch) => (branch ? resultsOf(branch) : []));
+  return [left, right].every((side) => picked.some((result) => sameValue(file, result, side)));
 }
 
 /** Returns the expression that a variable was bound to, so that its names count as evidence too. */
@@ -84,6 +84,6 @@ const absenceWord =
   /^(?:refus.*|reject.*|den(?:y|ied|ials?)|fail.*|lost|down|dead|nacks?|nays?|errors?|missing|missed|unreach.*|absent|against|suspect.*|timeouts?|bad|unavailable|offline|no)$/;
 
 /** Whether the count is of missing or refusing members. Exactly half of them is enough to block a majority. */
-export function countsAbsent(comparison: QuorumComparison): boolean {
+export function countsAbsent(comparison: Pick<QuorumComparison, 'count'>): boolean {
   return someWordMatches(wordsOfExprs(comparison.count), absenceWord);
 }

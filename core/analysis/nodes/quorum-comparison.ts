@@ -19,6 +19,8 @@ export interface HalfThreshold {
   readonly bound: Expr;
   /** The names that were followed, outermost first. */
   readonly through: readonly Expr[];
+  /** The outermost operand from which the formula subtracts one: `majority` in `majority - 1`. */
+  readonly decremented: Expr | undefined;
 }
 
 /** The parts of `a >= b`, or of `a |> Kernel.>=(b)`. */

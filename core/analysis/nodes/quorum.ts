@@ -53,6 +53,7 @@ interface CompileState {
   offset: number;
   scaled: boolean;
   bound?: Expr;
+  decremented?: Expr | undefined;
 }
 
 /** Every comparison of a count with a half of a total, or with a majority of it, in the order of the text. */
@@ -76,7 +77,7 @@ export function isMajorityAfter(file: FileFacts, comparison: QuorumComparison, c
 }
 
 /** Returns the operator with the opposite strictness: swaps `>=` with `>`, and `<=` with `<`. */
-export function operatorWithOppositeStrictness({ operator }: QuorumComparison): string | undefined {
+export function operatorWithOppositeStrictness({ operator }: Pick<ComparisonParts, 'operator'>): string | undefined {
   return { '>=': '>', '>': '>=', '<=': '<', '<': '<=' }[operator];
 }
 
@@ -101,12 +102,21 @@ export function quorumComparisonOf(file: FileFacts, e: Expr, change: ComparisonC
     if (!result) continue;
     const halves = (totalling.scaled ? totalling : counting).bound ?? totalSide;
     const through = [...totalling.through, ...counting.through.filter((name) => name !== leaves[0])];
-    return { ...sides, expr: e, count: leaves[0] as Expr, total: leaves[1] as Expr, bound: halves, through, ...result };
+    return {
+      ...sides,
+      expr: e,
+      count: leaves[0] as Expr,
+      total: leaves[1] as Expr,
+      bound: halves,
+      through,
+      decremented: totalling.decremented,
+      ...result,
+    };
   }
   return undefined;
 }
 
-function comparisonPartsOf(e: Expr): ComparisonParts | undefined {
+export function comparisonPartsOf(e: Expr): ComparisonParts | undefined {
   if (e.kind === 'binary') {
     const { operator, operatorRange, left, right } = e;
     return comparisonOperators.has(operator) ? { operator, operatorRange, left, right } : undefined;
@@ -122,14 +132,15 @@ function factorOf(file: FileFacts, e: Expr): number | undefined {
   return isNumber(value) && (value === e || value.kind === 'float') ? value.value : undefined;
 }
 
-/** Interprets `e` as the threshold in `count >= e`. Undefined unless it is about half of some total. */
-export function halfThresholdOf(file: FileFacts, e: Expr): HalfThreshold | undefined {
+/** Interprets `e` as the threshold in `count >= e` or `count > e`. Undefined unless it is about half of some total. */
+export function halfThresholdOf(file: FileFacts, e: Expr, operator: '>=' | '>' = '>='): HalfThreshold | undefined {
   const state = newCompileState(file, [], false);
   const value = compile(state, e);
   const total = state.leaves[0];
   if (!total || state.leaves.length !== 1 || !state.scaled) return undefined;
-  const result = requirementsOf(file, total, state.offset, ([count, n]) => (count as number) >= value([n as number]));
-  return result && !result.refuses ? { total, needs: result.needs, bound: state.bound ?? e, through: state.through } : undefined;
+  const result = requirementsOf(file, total, state.offset, ([count, n]) => compare(operator, count as number, value([n as number]), true));
+  const { bound = e, through, decremented } = state;
+  return result && !result.refuses ? { total, needs: result.needs, bound, through, decremented } : undefined;
 }
 
 function newCompileState(file: FileFacts, leaves: Expr[], sumsAreCounts: boolean, shifted?: CompileState['shifted']): CompileState {
@@ -206,6 +217,8 @@ function compileOperation(state: CompileState, e: Expr): CompiledFormula {
   const parts = arithmeticPartsOf(e);
   if (parts) {
     if (isSumOneUnknown(state, parts)) return compileUnknown(state, e);
+    const [first, second] = parts.operands;
+    if (parts.name === '-' && second?.kind === 'integer' && second.value === 1) state.decremented ??= first;
     if (!parts.sum) {
       state.scaled = true;
       state.bound ??= outermostArithmetic(state, e);

@@ -1,7 +1,7 @@
 /** Lost updates through stores that no library describes: a write whose value is computed from a read of the same module and arguments. */
 
 import { collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isVariable, onlyClauseOf, tagOf } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isVariable, onlyClauseOf, tagOf, tupleItems } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
 import type { Code } from '../summaries/project-code';
@@ -75,7 +75,16 @@ function writtenValue(file: FileFacts, given: Expr): Expr | undefined {
 }
 
 const isSameStore = (file: FileFacts, a: StoreOperation, b: StoreOperation): boolean =>
-  a.via === b.via && a.module === b.module && sameOrAbsent(file, a.target, b.target);
+  a.via === b.via &&
+  a.module === b.module &&
+  (sameOrAbsent(file, a.target, b.target) || (a.via === 'raft' && isSameRaftCluster(file, a, b)));
+
+/** Whether the command goes to the leader that the query returned, or to a server of the same name on any node. */
+function isSameRaftCluster(file: FileFacts, query: StoreOperation, command: StoreOperation): boolean {
+  if (command.target && dependsOn(file, command.target, query.call)) return true;
+  const [read, written] = [query, command].map(({ target }) => tupleItems(target && definitionOf(file, target), 2)[0]);
+  return read !== undefined && sameOrAbsent(file, read, written);
+}
 
 /**
  * Whether the read has the write's store and key. A default or options may follow the key, and a record saved whole contains its own key.
@@ -102,6 +111,8 @@ function isAccessorPair(reading: StoreOperation, writing: StoreOperation, isSum:
   const [read, written] = [nounOfRead(reading.name), nounOfWrite(writing.name)];
   if (nounOfWrite(reading.name) !== undefined || (writing.name.startsWith('update') && !isSum)) return false;
   if (/(?:^|_)(?:if|new|unless|cas|version)(?:_|$)/.test(written ?? '')) return false;
+  const namesWritten = (e: Expr): boolean => (e.kind === 'atom' ? e.value : e.kind === 'field' && e.name) === written;
+  if (reading.via === 'raft' && reading.call.args.slice(1).some((query) => [...descendants(query)].some(namesWritten))) return true;
   return (read ?? reading.name) === written || (isSum && (read === '' || written === ''));
 }
 

@@ -4,6 +4,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
 import { callsInProject, initialMembersIn, isScriptOrTestPath, serverStartFunctions } from './analysis/ra';
+import { findStartWithoutRestart, joinedSoloClustersIn } from './analysis/ra-boot';
 import { dataDirSuggestions } from './edits/ra-startup';
 
 /** Functions that start or recover Raft members on this node. */
@@ -11,7 +12,7 @@ const memberStartFunctions = [':ra_system.start_default', ...serverStartFunction
 
 export default {
   id: 'ra-config-durability',
-  summary: 'A `:ra` cluster can lose its log, or takes its members from the currently connected nodes.',
+  summary: 'A `:ra` cluster can lose its log, is not recovered after a restart, or is formed separately on each node.',
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
@@ -29,8 +30,9 @@ export default {
         ...(seen.range.start < members.range.start && { related: [{ message: 'The connected nodes are read here.', range: seen.range }] }),
       };
     }
-    if (project && !isScriptOrTestPath(file.path) && !callsInProject(project, memberStartFunctions).some(({ path }) => path < file.path))
-      yield* checkMissingDataDir(file, project);
+    if (!project || isScriptOrTestPath(file.path)) return;
+    yield* checkBoot(file, project);
+    if (!callsInProject(project, memberStartFunctions).some(({ path }) => path < file.path)) yield* checkMissingDataDir(file, project);
   },
 
   *checkProject(project) {
@@ -46,6 +48,23 @@ export default {
     };
   },
 } satisfies Rule;
+
+function* checkBoot(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
+  for (const { start, join } of joinedSoloClustersIn(file, project)) {
+    yield {
+      range: start.range,
+      message:
+        'One `:ra` cluster per node: each elects itself, and `:ra.add_member` cannot merge their logs. Form one cluster with all members, or add only empty servers.',
+      related: [{ message: 'A member is added here.', ...join }],
+    };
+  }
+  const start = findStartWithoutRestart(file, project);
+  if (!start) return;
+  yield {
+    range: start.callee,
+    message: `\`:ra\` server is never restarted: after a reboot, \`${start.name}\` fails or starts with an empty log. Call \`:ra.restart_server/2\` first.`,
+  };
+}
 
 function usesRa({ dependencies }: ProjectFacts): boolean {
   const dependency = dependencies.get('ra');

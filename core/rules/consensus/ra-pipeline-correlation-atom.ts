@@ -1,7 +1,8 @@
 import { patternIds } from '../../analysis/summaries/field-writes';
 import { bindingOf, boundTo, usesOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
+import { isSameCode } from '../../analysis/values/same-code';
+import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
@@ -49,9 +50,7 @@ function* suggestionsFor(file: FileFacts, call: Call, correlation: Expr): Iterab
     return use === correlation || (parent?.kind === 'call' && /^Map(?:Set)?$/.test(parent.module ?? '') && parent.args[1] === use);
   };
   // A pattern that waits for the old value would never match the reference.
-  const isRepeated = file.exprs.some(
-    (e) => e !== value && e.kind === value.kind && patternIds(file).has(e.id) && textOf(file, e.range) === textOf(file, value.range),
-  );
+  const isRepeated = file.exprs.some((e) => e !== value && e.kind === value.kind && patternIds(file).has(e.id) && isSameCode(e, value));
   if (!isRepeated && (!binding || usesOf(file, binding).every(isKey)) && !leavesUnusedVariable(file, value))
     yield* suggestFix({ title: 'Pass a reference', caveat: 'Keep it to match the `:ra_event`.' }, replace(value.range, 'make_ref()'));
 }

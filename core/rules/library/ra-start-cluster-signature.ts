@@ -7,11 +7,12 @@ import type { Context, Finding, Rule } from '../../lint/rule';
 import { isDependencyOlderThan, isUnreleased } from '../../project/project';
 import { contains } from '../../text/positions';
 import { callsWithoutSystem, isMachineConfig } from './analysis/known-mistakes';
-import { systemArgumentSuggestions } from './edits/ra-system';
+import { bareMembersIn } from './analysis/ra-members';
+import { serverIdsFix, systemArgumentSuggestions } from './edits/ra-system';
 
 export default {
   id: 'ra-start-cluster-signature',
-  summary: 'A `:ra` call lacks the system argument, or its result is matched against a tuple of the wrong size.',
+  summary: 'A `:ra` call lacks the system argument, has node names as members, or has its result matched against the wrong tuple.',
   category: 'correctness',
   severity: 'error',
   fixable: 'safe',
@@ -34,6 +35,12 @@ export default {
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
   if (isDependencyOlderThan(context.project, 'ra', '2') || isUnreleased(context.project, 'ra')) return;
   for (const { call, since } of callsWithoutSystem(file, context)) yield missingSystemFinding(file, call, since);
+  for (const bare of bareMembersIn(file, context.project)) {
+    const fix = serverIdsFix(file, bare);
+    const message =
+      'Node names as members: `:ra` takes them for names of local processes, so nothing is replicated. Pass `{name, node}` server ids.';
+    yield { range: bare.members.range, message, ...(fix && { fix }) };
+  }
   for (const call of callsTo(file, [':ra.start_cluster/4', ':ra.start_or_restart_cluster/4', ':ra.start_or_restart_cluster/5'])) {
     if (!isMachineConfig(file, call.args[1])) yield* checkResultTupleSize(file, call);
   }

@@ -1,17 +1,19 @@
-import { countsAbsent, isNodeQuorum } from '../../analysis/nodes/counted-nodes';
+import { isNodeQuorum } from '../../analysis/nodes/counted-nodes';
 import {
   alwaysRequires,
   describeForMessage,
   halfPattern,
   isOperatorExpr,
+  type NamedQuorum,
   namedQuorumsIn,
   quorumComparisonsIn,
   quorumWordParts,
 } from '../../analysis/nodes/quorum';
 import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
-import { callingClausesOf, resultsOf } from '../../analysis/values/data-flow';
+import { isNamedAsOthers, quorumCountOf } from '../../analysis/nodes/quorum-count';
+import { callingClausesOf } from '../../analysis/values/data-flow';
 import { wordsOfExprs } from '../../analysis/values/name-words';
-import { originsOf } from '../../analysis/values/origins';
+import { isSameCode } from '../../analysis/values/same-code';
 import {
   ancestorPairsOf,
   callsTo,
@@ -19,13 +21,14 @@ import {
   type FunctionDef,
   fullNameOf,
   functionClauseOf,
+  groupBy,
   parentOf,
-  textOf,
 } from '../../elixir/facts';
-import { type Expr, isAtom } from '../../elixir/ir';
-import type { Context, Rule } from '../../lint/rule';
-import { majorityFix, majoritySuggestions } from './edits/majority';
-import { usesOfNumber } from './edits/number-uses';
+import type { Expr } from '../../elixir/ir';
+import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
+import { isEnough, isMajorityMinusOne, type JudgedUse, judgeCount, judgeUses, whyHalfIsEnough } from './analysis/half-verdicts';
+import { isUseAt } from './analysis/number-uses';
+import { majorityFix, majoritySuggestions, strictComparisonSuggestions } from './edits/majority';
 
 export default {
   id: 'quorum-half-is-not-majority',
@@ -37,79 +40,105 @@ export default {
   triggers: { parts: quorumWordParts, pattern: halfPattern },
 
   *check(file, context) {
-    const compared = new Set<number>();
-    for (const comparison of quorumComparisonsIn(file)) {
-      compared.add(comparison.bound.id);
-      const { expr, operator, total, bound, through } = comparison;
-      if (operator === '==' || !alwaysRequires(comparison, 'half')) continue;
-      const excuse = whyHalfIsEnough(file, comparison);
-      const namesOthers = [...wordsOfExprs(comparison.count, ...through)].some((word) => otherNodesWordPattern.test(word));
-      if (excuse || namesOthers || commentExcludesSelf(file, expr)) {
-        const silencedBy = excuse ? { message: excuse, range: expr.range } : undefined;
-        yield { range: expr.range, message: mayExcludeSelfMessage, severity: 'info', strict: namesOthers, silencedBy };
-        continue;
-      }
-      const fix = majorityFix(file, comparison, context.project);
-      yield {
-        range: expr.range,
-        message: quorumTooSmallMessage(describeForMessage(file, total, 'members')),
-        ...(through.length > 0 && { related: [{ message: 'Half is computed here.', range: bound.range }] }),
-        ...(!fix
-          ? { suggestions: () => majoritySuggestions(file, comparison, context.project) }
-          : mayDependOnTie(file, comparison, context)
-            ? { suggestions: () => [{ ...fix, class: 'fix' as const, caveat: 'Check the code that handles a tie.' }] }
-            : { fix }),
-      };
-    }
+    const comparisons = groupBy(quorumComparisonsIn(file), ({ bound }) => bound);
+    for (const comparison of quorumComparisonsIn(file))
+      if (comparison.operator !== '==' && alwaysRequires(comparison, 'half')) yield findingAtComparison(file, comparison, context);
     for (const quorum of namedQuorumsIn(file)) {
-      const { bound, total, name, value } = quorum;
-      if (
-        compared.has(bound.id) ||
-        isNamedAsQuorum(total) ||
-        otherNodesWordPattern.test(name.split('_').at(-1) ?? '') ||
-        !alwaysRequires(quorum, 'half')
-      )
-        continue;
+      const { bound, total, name } = quorum;
+      if (isNamedAsQuorum(total) || isNamedAsOthers(name.split('_').slice(-1)) || !alwaysRequires(quorum, 'half')) continue;
+      if (comparisons.get(bound)?.some((comparison) => alwaysRequires(comparison, 'half'))) continue;
+      const uses = judgeUses(file, quorum, quorum.value, context.project);
       // As an operand the half may be used correctly, as in `count > half`.
-      if (quorum.uses().some((use) => isOperatorExpr(parentOf(file, use)))) continue;
-      const message = quorumTooSmallMessage(describeForMessage(file, total, 'members'));
-      const uses = usesOfNumber(file, bound, context.project);
-      const isIndex = uses.includes('index') && !uses.includes('reached');
-      const silencedBy = isIndex ? { message: 'The half is used as an index, and not as a count.', range: bound.range } : undefined;
-      yield { range: value.range, message, silencedBy, suggestions: () => majoritySuggestions(file, quorum, context.project) };
+      const isOperand = comparisons.has(bound) || quorum.uses().some((use) => isOperatorExpr(parentOf(file, use)));
+      if (!isOperand || uses.some(acceptsHalf)) yield findingAtFormula(file, quorum, uses, context);
     }
   },
 } satisfies Rule;
 
+const acceptsHalf = ({ verdict }: JudgedUse): boolean => verdict === 'too few';
+
+function findingAtComparison(file: FileFacts, comparison: QuorumComparison, context: Context): Finding {
+  const { expr, total, bound, through } = comparison;
+  const { range } = expr;
+  const doubt = { range, message: mayExcludeSelfMessage, severity: 'info' } as const;
+  const excuse = whyNoMajorityIsMeant(file, comparison);
+  if (excuse) return { ...doubt, silencedBy: { message: excuse, range } };
+  const verdict = judgeCount(file, comparison, quorumCountOf(file, comparison));
+  if (isEnough(verdict)) return { ...doubt, silencedBy: { message: whyHalfIsEnough[verdict], range } };
+  if (verdict === 'presumed' || commentExcludesSelf(file, expr)) return { ...doubt, strict: verdict === 'presumed' };
+
+  const others = judgeUses(file, comparison, bound, context.project).filter((use) => !isUseAt(file, use, expr));
+  const differing = others.filter((use) => !acceptsHalf(use) && (use.comparison || use.verdict === 'more than half'));
+  const related = [
+    ...(through.length > 0 ? [{ message: 'Half is computed here.', range: bound.range }] : []),
+    ...placesOf(file, differing),
+  ];
+  const fix = majorityFix(file, comparison, context.project);
+  return {
+    range,
+    message: quorumTooSmallMessage(describeForMessage(file, total, 'members')),
+    ...(differing.length > 0 && { severity: 'warning', message: differingUsesMessage }),
+    ...(related.length > 0 && { related }),
+    ...(!fix
+      ? { suggestions: () => majoritySuggestions(file, comparison, context.project) }
+      : mayDependOnTie(file, comparison, context)
+        ? { suggestions: () => [{ ...fix, class: 'fix' as const, caveat: 'Check the code that handles a tie.' }] }
+        : { fix }),
+  };
+}
+
+/** Reports a formula whose comparisons, if it has any, are too far away to be read as one expression with it. */
+function findingAtFormula(file: FileFacts, quorum: NamedQuorum, uses: readonly JudgedUse[], { project }: Context): Finding {
+  const { range } = quorum.value;
+  const related = placesOf(file, uses);
+  const finding = { range, message: mayExcludeSelfMessage, ...(related.length > 0 && { related }) };
+  if (!uses.some(acceptsHalf)) {
+    for (const { verdict, at } of uses)
+      if (isEnough(verdict)) return { ...finding, silencedBy: { message: whyHalfIsEnough[verdict], range, ...at } };
+    if (isMajorityMinusOne(file, quorum) || uses.some(({ verdict }) => verdict === 'presumed'))
+      return { ...finding, severity: 'info', strict: true };
+  }
+  if (uses.every(acceptsHalf)) {
+    const message = quorumTooSmallMessage(describeForMessage(file, quorum.total, 'members'));
+    return { ...finding, message, suggestions: () => majoritySuggestions(file, quorum, project) };
+  }
+  const message = uses.some(({ verdict }) => verdict === 'unclear') ? unclearUseMessage : differingUsesMessage;
+  return { ...finding, severity: 'warning', message, suggestions: () => strictComparisonSuggestions(file, quorum.value, uses) };
+}
+
+const useMessages = {
+  ...whyHalfIsEnough,
+  'too few': 'This comparison accepts half.',
+  presumed: 'This count may leave out this node.',
+  unclear: 'This use could not be judged.',
+};
+
+const placesOf = (file: FileFacts, uses: readonly JudgedUse[]): readonly RelatedPlace[] =>
+  uses
+    .slice(0, 4)
+    .flatMap(({ verdict, at }) =>
+      at ? { message: useMessages[verdict], range: at.range, ...(at.path !== file.path && { path: at.path }) } : [],
+    );
+
+const differingUsesMessage =
+  'Quorum of half used in two ways: one comparison accepts half, which both sides of a partition can reach. If it needs a majority, change only that comparison.';
+const unclearUseMessage =
+  'Quorum of half: this is a majority only if the count must exceed it, or excludes this node. Check each place where it is compared.';
 const mayExcludeSelfMessage = 'Quorum of half: this is a majority only if the count excludes this node. Otherwise require `div(n, 2) + 1`.';
 
 function quorumTooSmallMessage(total: string): string {
   return `Quorum too small: half of ${total} is not a majority, so both sides of a partition can reach it. Require \`div(n, 2) + 1\`.`;
 }
 
-function whyHalfIsEnough(file: FileFacts, comparison: QuorumComparison): string | undefined {
+function whyNoMajorityIsMeant(file: FileFacts, comparison: QuorumComparison): string | undefined {
   const { count, total } = comparison;
   const isTime = count.kind === 'call' && /^(?:DateTime|NaiveDateTime|Time|Date|System)$/.test(count.module ?? '');
   if (isTime || isNamedAsQuorum(total) || !isNodeQuorum(file, comparison)) return 'Nothing shows that this is half of the members.';
-  if (countsAbsent(comparison) || halfLeadsToError(file, comparison)) return 'Reaching half only blocks the step.';
-  if (originsOf(file, count).some((origin) => origin.kind === 'nodes' && !origin.self)) return 'The count leaves out this node.';
   return decidesTies(file, comparison) ? 'The same function also checks for more than half.' : undefined;
 }
 
 /** Whether the total is named as a quorum. Half of a quorum, `div(quorum_size(n), 2)`, is not meant to be a majority. */
 const isNamedAsQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((word) => wordsOfExprs(total).has(word));
-
-/** Whether reaching half only leads to an error. Requiring more would then let both sides of a tie proceed. */
-function halfLeadsToError(file: FileFacts, { expr, refuses }: QuorumComparison): boolean {
-  const parent = parentOf(file, expr);
-  if (parent?.kind === 'if' && parent.condition === expr) return alwaysFails(refuses ? parent.alternative : parent.consequent);
-  return parent?.kind === 'clause' && !refuses && alwaysFails(parent.body);
-}
-
-function alwaysFails(branch: Expr | undefined): boolean {
-  const ends = branch ? resultsOf(branch).map((end) => (end.kind === 'tuple' ? end.items[0] : end)) : [undefined];
-  return ends.every((end) => isAtom(end, 'error') || (end?.kind === 'call' && end.name === 'raise'));
-}
 
 /**
  * Whether other code may depend on the result for exactly half: it runs another test on the votes, or uses the result in a `case` or
@@ -120,7 +149,7 @@ function mayDependOnTie(file: FileFacts, comparison: QuorumComparison, { project
   for (const other of quorumComparisonsIn(file)) {
     if (other.operator === '==') return true;
     const isAlike = other.refuses === refuses && alwaysRequires(other, 'half');
-    if (!isAlike && (countsTheSame(file, other, comparison) || areUsedBySameFunction(file, other, comparison))) return true;
+    if (!isAlike && (countsTheSame(other, comparison) || areUsedBySameFunction(file, other, comparison))) return true;
   }
   const def = functionClauseOf(file, expr)?.def;
   const name = def ? fullNameOf(def) : '';
@@ -148,12 +177,6 @@ function isTestedByCaseOrCond(file: FileFacts, answer: Expr): boolean {
   return false;
 }
 
-/**
- * Matches words that suggest a count without this node, for which half is enough. Such a comparison is reported only in strict mode, and a
- * quorum with such a name is skipped.
- */
-const otherNodesWordPattern = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;
-
 /** Whether a comment on this line or the one above states that the count excludes this node. */
 function commentExcludesSelf(file: FileFacts, e: Expr): boolean {
   const lineStart = file.text.lastIndexOf('\n', e.range.start - 1);
@@ -171,15 +194,13 @@ function commentExcludesSelf(file: FileFacts, e: Expr): boolean {
 /** Whether a function that uses this comparison also tests the same count for a majority, and so handles ties on purpose. */
 function decidesTies(file: FileFacts, comparison: QuorumComparison): boolean {
   return quorumComparisonsIn(file).some(
-    (other) =>
-      alwaysRequires(other, 'majority') && countsTheSame(file, other, comparison) && areUsedBySameFunction(file, other, comparison),
+    (other) => alwaysRequires(other, 'majority') && countsTheSame(other, comparison) && areUsedBySameFunction(file, other, comparison),
   );
 }
 
 /** Whether two comparisons are written with the same count and total. */
-function countsTheSame(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
-  const written = ({ count, total }: QuorumComparison): string => `${textOf(file, count.range)} ${textOf(file, total.range)}`;
-  return written(one) === written(other);
+function countsTheSame(one: QuorumComparison, other: QuorumComparison): boolean {
+  return isSameCode(one.count, other.count) && isSameCode(one.total, other.total);
 }
 
 /** Whether one function uses both comparisons, directly or through a call. */

@@ -11,6 +11,7 @@ import { isClockReading } from './clocks';
 import { purposeOf } from './purposes';
 import type { TimeCheck } from './time-checks';
 import { isOwnWallReading } from './time-flow';
+import { limitsWait } from './wait-limits';
 
 /** Matches words for credentials and accounts, whose expiry an external party sets in wall-clock time. */
 const externalExpiryWords = /^(?:jwks|tokens?|sessions?|users?)$/;
@@ -60,6 +61,10 @@ export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
   if (!hasLeaseName(file, expr, time) || hasExternalExpiryName(file, time)) return false;
   const names = accessNamesOf(file, time);
   if (names.some((name) => /^(?:inserted|updated)_at$/.test(name)) && !isOwnWallReading(trace)) return false;
+  const isNamedAsHeld = names.some((name) => hasWord(name, /^(?:lease|renew.*|acquired|granted|obtained|held|locked|valid)$/));
+  const isStoredExpiry = trace.isStored && names.some((name) => name.includes('expir'));
+  if (!isNamedAsHeld && (names.some((name) => hasWord(name, /^wait(?:ers?|ing)?$/)) || (!isStoredExpiry && limitsWait(file, check))))
+    return false;
   if (names.some(isLeaseName))
     return isOwnWallReading(trace) || affectsBehaviour(file, check) || names.some((name) => expiryOrGrantWords.test(name));
   if (!names.some((name) => expiryOrGrantWords.test(name)) && throttlesOutput(file, expr, names)) return false;

@@ -62,7 +62,7 @@ export function switchWritersAndReaders(file: FileFacts, start: TimeOperation, p
   const comments = new Map<number, TextEdit>();
   for (const zero of traces.flatMap(({ defaults }) => [...defaults])) {
     const unit = integerUnitOf(file, first, zero);
-    if (textOf(file, zero.range) !== '0' || unit === undefined || hasZeroPattern(file, module)) return undefined;
+    if (zero.kind !== 'integer' || zero.value !== 0 || unit === undefined || hasZeroPattern(file, module)) return undefined;
     rewrite.set(zero, functionClauseOf(file, zero) ? `-System.time_offset(${unit})` : longAgo);
     const comment = commentAbove(file, zero, 'Monotonic time is usually negative, so 0 cannot stand for "long ago".');
     comments.set(comment.range.start, comment);

@@ -1,13 +1,15 @@
-/** Suggestions for a `:ra` call that lacks the system argument. */
+/** Edits for a `:ra` call that lacks the system argument or server ids. */
 
 import { unfilteredNodeListBehind } from '../../../analysis/nodes/visible-nodes';
 import { definitionOf } from '../../../analysis/values/data-flow';
-import { type FileFacts, textOf } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import { type FileFacts, functionClauseOf, isInCapture, textOf } from '../../../elixir/facts';
+import { type Call, type Expr, stringValue } from '../../../elixir/ir';
+import { insertAt } from '../../../lint/edits/basic';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
-import type { Suggestion } from '../../../lint/rule';
+import type { Fix, Suggestion } from '../../../lint/rule';
 import { isOneOf } from '../../../text/one-of';
+import type { BareMembers } from '../analysis/ra-members';
 
 export function* systemArgumentSuggestions(file: FileFacts, call: Call, timed: boolean, hasFix: boolean): Iterable<Suggestion> {
   if (call.applied || (timed && leavesUnusedVariable(file, call.args[3] as Expr))) return;
@@ -27,4 +29,17 @@ function areNodeNames(file: FileFacts, members: Expr): boolean {
   if (unfilteredNodeListBehind(file, value) === value) return true;
   if (value.kind === 'list') return value.items.length > 0 && value.items.every((item) => item.kind === 'atom' && item.value.includes('@'));
   return value.kind === 'variable' && value.name.endsWith('nodes');
+}
+
+/** Unsafe, because the rest of the project must address the servers by the same name. */
+export function serverIdsFix(file: FileFacts, { members, name }: BareMembers): Fix | undefined {
+  if (!name || isInCapture(file, members)) return undefined;
+  if (name.kind === 'variable' && functionClauseOf(file, name) !== functionClauseOf(file, members)) return undefined;
+  // A cluster's name may be a string, but a server's must be an atom.
+  const value = definitionOf(file, name);
+  const word = /^[a-z_]\w*$/.exec(stringValue(value) ?? '')?.[0];
+  const code = word ? `:${word}` : isOneOf(value.kind, 'atom', 'alias', 'variable') && textOf(file, name.range);
+  if (!code) return undefined;
+  const edits = [insertAt(members.range.start, 'Enum.map('), insertAt(members.range.end, `, &{${code}, &1})`)];
+  return { title: 'Pass {name, node} server ids', safety: 'unsafe', edits };
 }

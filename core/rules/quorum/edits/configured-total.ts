@@ -1,13 +1,14 @@
-/** Replaces the number of visible nodes in a quorum with the configured size. */
+/** Replaces the number of visible nodes in a quorum with the configured size, and that of the replies with the number asked. */
 
 import { halfThresholdOf } from '../../../analysis/nodes/quorum';
-import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
-import { bindingOf, isOnlyUse, parameterBehind, usesOf } from '../../../analysis/values/bindings';
+import { askedNodesOf } from '../../../analysis/nodes/quorum-replies';
+import { shrinkageOf, shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { bindingCreatedBy, bindingOf, bindingsUsedIn, isOnlyUse, parameterBehind, usesOf } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, calledFunction, definitionOf, onlyCallOf } from '../../../analysis/values/data-flow';
 import { arithmeticOperationOf } from '../../../analysis/values/evaluation/functions';
-import { type FileFacts, isInGuard, parentOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
-import { replaceCode } from '../../../lint/edits/code';
+import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf } from '../../../elixir/facts';
+import { containsKind, type Expr } from '../../../elixir/ir';
+import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { removeUnusedCode } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
@@ -33,6 +34,25 @@ export function configuredTotalSuggestions(file: FileFacts, total: Expr, project
     ...counts.map((count, index) => replaceCode(file, withParentheses(file, count), codes[index] ?? '')),
     ...removeUnusedCode(file, counts).filter(({ newText }) => newText === '' || !sizes.some(({ isLocal }) => isLocal)),
     ...(reader ? [reader] : []),
+  );
+}
+
+/** Counts the nodes that the multicall `replies` is given, if they are a fixed list that is in scope at `total`. */
+export function askedTotalSuggestions(
+  file: FileFacts,
+  total: Expr,
+  replies: Expr,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  const [nodes, clause] = [askedNodesOf(replies), functionClauseOf(file, total)];
+  if (!nodes || !clause || clause !== functionClauseOf(file, replies) || containsKind(nodes, 'call')) return [];
+  const names = bindingsUsedIn(file, nodes).map(({ name }) => name);
+  const isRebound = exprsIn(file, clause).filter((e) => names.includes(bindingCreatedBy(file, e)?.name ?? '')).length > names.length;
+  if (isRebound || shrinkageOf(file, nodes, project?.code)) return [];
+  const count = isOnlyUse(file, total) ? definitionOf(file, total, 1) : total;
+  return suggestFix(
+    { title: 'Compute the quorum from the nodes that were asked', caveat: 'That list must include the members that are down.' },
+    replaceCode(file, count.range, `length(${codeOf(file, nodes.range)})`),
   );
 }
 

@@ -21,7 +21,8 @@ import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
-import { usesOfNumber } from './number-uses';
+import { type JudgedUse, judgeUses } from '../analysis/half-verdicts';
+import { isUseAt, usesOfNumber } from '../analysis/number-uses';
 
 const majorityTitle = 'Require a majority: more than half';
 
@@ -35,8 +36,8 @@ export function majoritySuggestions(file: FileFacts, half: HalfThreshold | Quoru
   const { bound, total } = half;
   if (!contains(bound.range, total.range)) return [];
   const isExceeded = 'expr' in half && mustExceed(half);
-  const uses = usesOfNumber(file, bound, project, 'expr' in half ? half.expr : undefined);
-  if (uses.some((use) => use !== (isExceeded ? 'exceeded' : 'reached'))) return [];
+  const uses = judgeUses(file, half, bound, project).filter((use) => !('expr' in half && isUseAt(file, use, half.expr)));
+  if (uses.some(({ kind, verdict }) => verdict !== 'too few' || kind !== (isExceeded ? 'exceeded' : 'reached'))) return [];
   const roundsDown =
     bound.kind === 'call' ? /^(?:div|floor_div|bsr)$/.test(bound.name) : bound.kind === 'binary' && bound.operator === '>>>';
   const code = codeOf(file, bound.range);
@@ -49,6 +50,17 @@ export function majoritySuggestions(file: FileFacts, half: HalfThreshold | Quoru
   const addsThisNode = half.needs.length > 1 && [...wordsOfExprs(total)].some((word) => /^(?:peers?|others?|followers?)$/.test(word));
   const size = `${codeOf(file, total.range)}${addsThisNode || countsNodesWithoutSelf(file, total) ? ' + 1' : ''}`;
   return suggestReplacement(file, bound, `div(${size}, 2)${isExceeded ? '' : ' + 1'}`);
+}
+
+/** Makes the comparisons that accept half strict, for a formula that its other uses need as it is. */
+export function strictComparisonSuggestions(file: FileFacts, formula: Expr, uses: readonly JudgedUse[]): readonly Suggestion[] {
+  const exceeded = halfThresholdOf(file, formula, '>');
+  if (!exceeded || !alwaysRequires(exceeded, 'majority') || uses.some(({ verdict }) => verdict === 'unclear')) return [];
+  const edits = uses.flatMap(({ verdict, comparison, at }) => {
+    const operator = verdict === 'too few' && comparison && operatorWithOppositeStrictness(comparison);
+    return operator && at ? { ...replace(comparison.operatorRange, operator), ...(at.path !== file.path && { path: at.path }) } : [];
+  });
+  return edits.length > 0 ? suggestFix('Require more than half in the comparison', ...edits) : [];
 }
 
 /** Whether the count has to exceed the threshold, rather than reach it. */

@@ -10,8 +10,8 @@ import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
+import { usesOfNumber } from '../analysis/number-uses';
 import { pipedIncrement } from './majority';
-import { usesOfNumber } from './number-uses';
 
 const countThisNodeTitle = 'Count this node too';
 

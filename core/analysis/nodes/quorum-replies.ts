@@ -1,0 +1,67 @@
+/** Recognises a total that counts only the nodes that replied to a request. */
+
+import { type FileFacts, findFunction, findModule, parentOf } from '../../elixir/facts';
+import { arrowValuesOf, calledName, children, type Expr, isEmptyList, tupleItems } from '../../elixir/ir';
+import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
+import { isOneOf } from '../../text/one-of';
+import { defineFlow } from '../solver/flow';
+import type { Code } from '../summaries/project-code';
+import { conditionsOf } from '../values/control-dependence';
+import { clausesOf, definitionOf, dependenciesOf, dependsOn, exprsRunBy, reachedFrom } from '../values/data-flow';
+import { selectorsOverlap } from '../values/flow/parts';
+import { directPatternsMatching } from '../values/result-branches';
+import { shrinkageSpec } from './visible-nodes';
+
+const repliesFlow = defineFlow('nodes that replied', {
+  through: shrinkageSpec.through,
+  from(file, e, [part, ...rest]) {
+    if (part === undefined) return dropsFailedRequests(file, e);
+    if (e.kind !== 'call' || libraryFunctionOf(e)?.failures !== 'pair' || rest.length > 0 || !selectorsOverlap(part, '0/2')) return false;
+    return !directPatternsMatching(file, e).some((pattern) => isEmptyList(tupleItems(pattern, 2)[1]));
+  },
+});
+
+/** Returns the multicall or the filter that leaves the unreachable nodes out of `total`. */
+export const repliesBehind = (file: FileFacts, total: Expr, code: Code | undefined) => repliesFlow.into(file, total, code).sources[0];
+
+/** Whether `quorum` only applies after, or together with, another test of the replies, such as that no node failed. */
+export function hasOtherTestOfReplies(file: FileFacts, quorum: Expr, replies: Expr): boolean {
+  const parent = parentOf(file, quorum);
+  const beside = parent?.kind === 'binary' && isOneOf(parent.operator, 'and', '&&') ? children(parent) : [];
+  return [...conditionsOf(file, quorum).map(([test]) => test), ...beside].some(
+    (test) => test !== replies && dependsOn(file, test, replies) && !dependenciesOf(file, test).has(quorum),
+  );
+}
+
+/** Returns the list of nodes that a multicall is given. */
+export function askedNodesOf(replies: Expr): Expr | undefined {
+  return replies.kind === 'call' && replies.args.length >= (replies.name === 'multi_call' ? 3 : 5) ? replies.args[0] : undefined;
+}
+
+/** Whether `e` filters the results of one request per node by their success. */
+function dropsFailedRequests(file: FileFacts, e: Expr): boolean {
+  const isFilter = /^(?:Enum|Stream)\.(?:filter|reject|flat_map|count)$/.test(calledName(e));
+  const tests =
+    e.kind === 'for' ? e.steps.map((step) => (step.kind === 'arrow' ? step.pattern : step)) : isFilter ? children(e).slice(1) : [];
+  if (!exprsRunWith(file, tests).some((part) => part.kind === 'atom' && isOneOf(part.value, 'ok', 'error', 'badrpc', 'exit'))) return false;
+  const stages = reachedFrom([e], (stage) => collectionsOf(stage).map((input) => definitionOf(file, input)));
+  return [...stages].some((stage) => {
+    if (stage.kind === 'call' && libraryFunctionOf(stage)?.failures === 'list') return true;
+    return collectionsOf(stage).length > 0 && exprsRunWith(file, children(stage).slice(1)).some(isRequestToNode);
+  });
+}
+
+/** Like `exprsRunBy`, but also enters the functions that are passed as `&name/1`. */
+function exprsRunWith(file: FileFacts, args: readonly Expr[]): readonly Expr[] {
+  const captured = args.flatMap((arg) => {
+    const module = arg.kind === 'capture' && findModule(file, arg.module);
+    return module ? clausesOf(findFunction(module, arg.name, arg.arity)) : [];
+  });
+  return exprsRunBy(file, [...args, ...captured]);
+}
+
+const collectionsOf = (e: Expr): readonly Expr[] =>
+  e.kind === 'for' ? arrowValuesOf(e) : e.kind === 'call' && isOneOf(e.module, 'Enum', 'Stream', 'Task') ? e.args.slice(0, 1) : [];
+
+const isRequestToNode = (e: Expr): boolean =>
+  e.kind === 'call' && (calledName(e) === 'GenServer.call' ? tupleItems(e.args[0], 2).length > 0 : hasAnyEffect(e, 'runs on other nodes'));
