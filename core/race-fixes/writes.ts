@@ -3,9 +3,9 @@
 import { schemaOf } from '../analysis/stores/queries';
 import { definitionOf } from '../analysis/values/data-flow';
 import { callsTo } from '../elixir/facts';
-import type { Call, Expr } from '../elixir/ir';
+import { type Call, type Expr, keywordPair } from '../elixir/ir';
 import { appendArgument, appendItem } from '../lint/edits/basic';
-import { codeOf, spliceArguments } from '../lint/edits/code';
+import { spliceArguments } from '../lint/edits/code';
 import { isRepoCall } from '../rules/race/analysis/commits';
 import type { TextEdit } from '../text/positions';
 import type { ObservedStep } from '../text/race-evidence';
@@ -40,6 +40,6 @@ export function withOptions({ link: { file }, call, index }: ChangesetWrite, opt
   const given = call.args[index + 1];
   const text = options.join(', ');
   if (!given) return appendArgument(file, call, text, '')?.edits[0] ?? spliceArguments(file, call, index + 1, 0, [text]);
-  const isTaken = options.some((option) => codeOf(file, given.range).includes(option.slice(0, option.indexOf(':') + 1)));
+  const isTaken = options.some((option) => keywordPair(given, option.slice(0, option.indexOf(':'))));
   return given.kind === 'list' && !isTaken ? appendItem(file, given, text) : undefined;
 }

@@ -3,8 +3,9 @@
 import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
+import { isSameCode } from '../../../analysis/values/same-code';
 import { asOperand } from '../../../analysis/values/templates';
-import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { callsTo, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
 import { replace } from '../../../lint/edits/basic';
@@ -30,7 +31,7 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
   const others = callsTo(file, crdtAccessFunctions, moduleOf(file, write)).filter(
     (call) => call !== read && call !== write && !isOtherKey(call.args[1]),
   );
-  const isSameCrdt = (call: Call): boolean => !!call.args[0] && textOf(file, call.args[0].range) === textOf(file, crdt.range);
+  const isSameCrdt = (call: Call): boolean => !!call.args[0] && isSameCode(call.args[0], crdt);
   if (others.some((call) => call.name !== 'get' || call.args.length !== 2 || !isSameCrdt(call))) return [];
 
   const [add, sum] = [freshName(file, write, 'add_to_counter'), freshName(file, write, 'counter_value')];

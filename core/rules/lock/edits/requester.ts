@@ -5,6 +5,7 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { mayHaveDistinctRequester } from '../../../analysis/values/lock-arguments';
 import { type Shape, shapesOverlap } from '../../../analysis/values/pattern-matching';
+import { isSameCode } from '../../../analysis/values/same-code';
 import { callsTo, enclosing, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, type Tuple, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -26,7 +27,7 @@ export function requesterFix(file: FileFacts, pair: Tuple, project: ProjectFacts
   for (const { name, args } of callsTo(file, globalLockFunctions)) {
     const [id] = args;
     const other = id && definitionOf(file, id);
-    if (other?.kind !== 'tuple' || textOf(file, other.range) !== written) {
+    if (other?.kind !== 'tuple' || !isSameCode(other, pair)) {
       if (shapesOverlap(resourceOf(file, other), resource)) return undefined;
       continue;
     }

@@ -7,6 +7,7 @@ import {
   statementOf,
   statementsAfter,
 } from '../../../analysis/values/result-branches';
+import { isSameCode } from '../../../analysis/values/same-code';
 import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, containsKind, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -35,7 +36,7 @@ function setsUpProcess(file: FileFacts, { lookup, start }: Race, following: read
   const whenFound = branchesMatchingResultOf(file, lookup).flatMap(({ body }) =>
     contains(body.range, start.range) ? [] : callsBelow(body),
   );
-  const isShared = (call: Call): boolean => whenFound.some((other) => textOf(file, other.range) === textOf(file, call.range));
+  const isShared = (call: Call): boolean => whenFound.some((other) => isSameCode(other, call));
   return following.some((e) => !calledName(e).startsWith('Logger.') && !callsBelow(e).every(isShared));
 }
 
