@@ -1,11 +1,13 @@
 /** Writes the advice on how to fix a race. */
 
+import { lockModeOf } from '../rules/race/analysis/repos';
 import type { Evidence } from '../text/race-evidence';
 import { joinWithAnd, lowercaseFirst } from '../text/words';
 import type { CandidateKind } from './candidate';
 import {
   advisoryLockTarget,
   allStaleReads,
+  deletesFrom,
   duplicateInsertsOf,
   insertsChildBeforeRead,
   isWrite,
@@ -44,7 +46,10 @@ export function raceAdviceOf(evidence: Evidence | undefined, ruledOut: readonly 
     const lock = parent ? `a lock on the \`${parent}\` row if the check stays within one, or else ${advisory}` : advisory;
     return `Run the check of \`${table}\` and the write in one transaction${where}, under ${lock}.`;
   }
-  const mode = evidence.calls.some((call) => insertsChildBeforeRead(call, target, evidence)) ? 'FOR NO KEY UPDATE' : 'FOR UPDATE';
+  const mode = lockModeOf(
+    'Postgres',
+    evidence.calls.some((call) => deletesFrom(call, target) && !insertsChildBeforeRead(call, target, evidence)),
+  );
   if (target !== table)
     return `Lock the \`${target}\` row with \`${mode}\` before reading \`${table}\`, in one transaction with the write${where}.`;
   return `Read the \`${table}\` row with \`${mode}\` in one transaction with the write, and decide on what that returns${where}.`;

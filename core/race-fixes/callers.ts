@@ -6,8 +6,9 @@ import { lastPart } from '../analysis/sources/project-sources';
 import type { FileFacts, FunctionDef } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { type ExprInFile, referencesTo } from '../rules/race/analysis/row-history';
-import { isTransactionHelper } from './effects';
-import { fileAt, type RaceProject } from './scene';
+import { isTransactionHelper } from '../rules/race/edits/locking/effects';
+import { fileAt } from '../rules/race/edits/locking/scope';
+import type { RaceProject } from './scene';
 
 /** Returns the calls and captures of a function, each with its file as returned by `fileAt`. */
 export const callSitesOfFunction = (scene: RaceProject, home: FileFacts, def: FunctionDef): readonly ExprInFile[] =>

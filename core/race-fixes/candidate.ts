@@ -19,8 +19,6 @@ export interface Candidate {
   /** How the edit can break a call even without a race, as a lower-case sentence. If set, the edit is shown but never applied. */
   readonly harm?: string | undefined;
   readonly files: readonly CandidateFile[];
-  /** The same edit with a weaker lock, to try if this one deadlocks. */
-  readonly afterDeadlock?: Candidate;
 }
 
 export interface CandidatesAndAdvice {

@@ -1,6 +1,8 @@
 /** Builds candidate edits from the evidence of a race's failures. This is the entry point of the folder. */
 import type { Refusal } from '../lint/gate/change';
 import { prepareSuggestion, type SuggestionContext } from '../lint/suggestion';
+import { reloadCaveat } from '../rules/race/edits/locking/reload';
+import { databaseErrorCaveat } from '../rules/race/edits/locking/transaction';
 import { overlaps } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { lowercaseFirst } from '../text/words';
@@ -8,7 +10,7 @@ import type { Candidate } from './candidate';
 import { conditionalUpdateDrafts } from './conditional-update';
 import { type Draft, distinctBy, draftCosts, type FileEdit } from './draft';
 import { singleTransactionDrafts } from './one-transaction';
-import { reloadCaveat, rowLockDrafts } from './row-lock';
+import { rowLockDrafts } from './row-lock';
 import type { RaceProject } from './scene';
 import { editedFilesOf } from './suggested';
 import { uniqueIndexDrafts } from './unique-index';
@@ -47,7 +49,8 @@ function draftsFor(scene: RaceProject, races: readonly Evidence[]): readonly Dra
     locks
       .filter(
         ({ tables = [], caveats }) =>
-          caveats.every((each) => each === reloadCaveat) && tables.every((table) => !first.tables?.includes(table)),
+          caveats.every((each) => each === reloadCaveat || each === databaseErrorCaveat) &&
+          tables.every((table) => !first.tables?.includes(table)),
       )
       .filter(({ tables = [] }) => tables.every((table) => races.some((race) => Object.keys(race.tables[table]?.changed ?? {}).length > 0)))
       .slice(0, 1)
@@ -79,16 +82,12 @@ function withOneImport(edits: Draft['edits']): Draft['edits'] {
     );
 }
 
-function candidateOf(
-  { kind, title, caveats, harm, created, afterDeadlock, ...draft }: Draft,
-  context: SuggestionContext,
-): Candidate | Refusal {
+function candidateOf({ kind, title, caveats, harm, created, ...draft }: Draft, context: SuggestionContext): Candidate | Refusal {
   const edits = withOneImport(distinctEdits(draft.edits));
   if (edits.some((edit) => edits.some((other) => other !== edit && other.path === edit.path && overlaps(other.range, edit.range))))
     return { title, reason: 'changes one place twice' };
   const prepared = prepareSuggestion({ title, class: 'lab', edits }, context);
   if ('reason' in prepared) return prepared;
   const files = [...editedFilesOf(prepared, context), ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])];
-  const weaker = afterDeadlock && candidateOf(afterDeadlock, context);
-  return { kind, title, caveats, harm, files, ...(weaker && !('reason' in weaker) && { afterDeadlock: weaker }) };
+  return { kind, title, caveats, harm, files };
 }

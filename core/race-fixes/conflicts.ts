@@ -77,7 +77,10 @@ function filteredParentTablesOf(read: ObservedStep, evidence: Evidence): readonl
   return (nearest.length > 0 ? nearest : parents).sort((x, y) => Number(x.isList) - Number(y.isList)).map(({ table }) => table);
 }
 
-const insertsChild = ({ does, tables: [child = ''] }: ObservedStep, table: string, { tables }: Evidence): boolean =>
+export const deletesFrom = ({ steps }: ObservedCall, table: string): boolean =>
+  steps.some((step) => step.does === 'delete' && writesTo(step, table));
+
+export const insertsChild = ({ does, tables: [child = ''] }: ObservedStep, table: string, { tables }: Evidence): boolean =>
   does === 'insert' && Object.values(tables[child]?.references ?? {}).includes(table);
 
 /** Whether the call inserts a child row in a transaction before it reads `table`. Two such calls would deadlock on `FOR UPDATE`. */
@@ -93,7 +96,7 @@ export function insertsChildBeforeRead(call: ObservedCall, table: string, eviden
 export const waitsByForeignKey = (call: ObservedCall, table: string, evidence: Evidence): boolean =>
   call.steps.some((step) => insertsChild(step, table, evidence)) &&
   !call.steps.some((step) => writesTo(step, table)) &&
-  otherCallOf(call, evidence).steps.some((step) => step.does === 'delete' && writesTo(step, table));
+  deletesFrom(otherCallOf(call, evidence), table);
 
 export interface DuplicateInsert {
   readonly call: ObservedCall;

@@ -4,11 +4,11 @@ import { bindingOf, usesOf } from '../analysis/values/bindings';
 import { ancestorPairsOf, type FileFacts, functionClauseOf, parentOf } from '../elixir/facts';
 import type { Call } from '../elixir/ir';
 import { rowWriteSearch } from '../rules/race/analysis/commits';
+import { transactionAround } from '../rules/race/edits/locking/effects';
 import { contains } from '../text/positions';
 import type { Evidence, ObservedCall } from '../text/race-evidence';
 import { callSitesOfFunction, mayRunInTransaction } from './callers';
 import { allStaleReads } from './conflicts';
-import { transactionAround } from './effects';
 import { type CallPathLink, callPathToStep, entryFunctionOf } from './paths';
 import type { RaceProject } from './scene';
 

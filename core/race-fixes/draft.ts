@@ -1,9 +1,4 @@
-/** A draft is a candidate that has not yet been formatted or checked by the gate. This file also has helpers for building drafts. */
-import { type FileFacts, moduleOf, textOf } from '../elixir/facts';
-import type { Expr } from '../elixir/ir';
-import { addFunction } from '../lint/edits/definitions';
-import { freshName } from '../lint/edits/names';
-import type { Callable } from '../rules/race/edits/ecto-query';
+import type { FileFacts } from '../elixir/facts';
 import type { TextEdit } from '../text/positions';
 import type { Candidate } from './candidate';
 
@@ -11,8 +6,7 @@ export interface FileEdit extends TextEdit {
   readonly path: string;
 }
 
-export interface Draft extends Omit<Candidate, 'files' | 'afterDeadlock'> {
-  readonly afterDeadlock?: Draft | undefined;
+export interface Draft extends Omit<Candidate, 'files'> {
   readonly edits: readonly FileEdit[];
   /** The tables whose rows the draft locks or updates conditionally. */
   readonly tables?: readonly string[];
@@ -50,14 +44,4 @@ export const toFileEdits = ({ path }: FileFacts, edits: readonly TextEdit[]): re
 /** Removes duplicates by key. Keeps the last item of each key, at the position of the first. */
 export function distinctBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] {
   return [...new Map(items.map((item) => [keyOf(item), item])).values()];
-}
-
-/** Returns the name of the private function that `define` generates, and the edit that adds it unless the module already has it. */
-export function ensurePrivateFunction(file: FileFacts, near: Expr, wanted: string, define: (name: string) => string): Callable {
-  const compact = (code: string) => code.replace(/^[ \t]*#.*/gm, '').replace(/\s/g, '');
-  const module = moduleOf(file, near);
-  if (module && compact(textOf(file, module.range)).includes(compact(define(wanted)))) return { name: wanted, edits: [] };
-  const name = freshName(file, near, wanted);
-  const added = addFunction(file, near, define(name));
-  return { name, edits: added ? [added] : [] };
 }

@@ -1,16 +1,20 @@
 /** Detects locks that earlier fixes have added. The evidence was recorded before those fixes, so only the source shows them. */
 import { callsIn, exprsIn } from '../elixir/facts';
-import { descendants, type Expr, isAtom } from '../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr, isAtom } from '../elixir/ir';
+import { reloadFunctionOf } from '../rules/race/edits/locking/reload';
 import type { ObservedStep } from '../text/race-evidence';
-import { opensTransaction } from './effects';
-import { isPreload, reloadFunctionOf, type Trace, type TraceFrame, tableOfValue } from './rows';
+import { opensTransaction } from './observed-transactions';
+import { isPreload, type Trace, type TraceFrame, tableOfValue } from './rows';
 import { schemaNamed } from './scene';
 
-/** Whether a frame's function reloads a row of the table with a lock. */
-export function locksAlready(frame: TraceFrame, table: string): boolean {
-  const reloads = callsIn(frame.file, frame.clause).filter(({ local, name }) => local && name === reloadFunctionOf(frame.trace.scene));
-  return reloads.some(({ args }) => tableOfValue(frame, args[0]) === table);
-}
+/** The calls with which a frame's function reloads a row of the table under a lock. */
+export const earlierReloadsIn = (frame: TraceFrame, table: string): readonly Call[] =>
+  callsIn(frame.file, frame.clause).filter(
+    ({ local, name, args }) => local && name === reloadFunctionOf(frame.trace.scene) && tableOfValue(frame, args[0]) === table,
+  );
+
+export const listedFields = (list: Expr): readonly string[] =>
+  list.kind === 'list' ? list.items.flatMap((item) => atomOrTagOf(item) ?? []) : [];
 
 /**
  * Whether `read` runs in a transaction, and the source locks a row of `table` in or before it. The transaction may have been observed in

@@ -6,19 +6,22 @@ import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorsOf, exprsIn, type FileFacts, firstFound, parentOf, textOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, isEnumeration, statementsOf } from '../elixir/ir';
 import { isRepoCall } from '../rules/race/analysis/commits';
-import { argumentsOf, type ExprInFile, reloadMayLoseChanges } from '../rules/race/analysis/row-history';
-import { forbidsRowLock } from '../rules/race/edits/row-lock';
+import { argumentsOf, type ExprInFile, maySetFieldInMemory } from '../rules/race/analysis/row-history';
+import { transactionAround } from '../rules/race/edits/locking/effects';
+import { forbidsRowLock } from '../rules/race/edits/locking/query';
+import { definitionCalled } from '../rules/race/edits/locking/scope';
 import { isOneOf } from '../text/one-of';
 import { contains } from '../text/positions';
 import type { ObservedStep } from '../text/race-evidence';
 import { hasOnlyUpdatingCallers } from './callers';
 import { advisoryLockTarget, isByKey, isRead, isWrite, keyConditionsOf, parentTableOf, stepsAfter, writesTo } from './conflicts';
 import { distinctBy } from './draft';
-import { locksAlready, readsUnderLock } from './earlier-locks';
-import { firstInMulti, opensTransaction, transactionAround } from './effects';
+import { earlierReloadsIn, listedFields, readsUnderLock } from './earlier-locks';
+import { firstInMulti, opensTransaction } from './observed-transactions';
 import { type CallPathLink, lastSharedIndex } from './paths';
 import {
   callsLeadingTo,
+  changedFieldsOf,
   columnAccessesOf,
   comparedKeyOf,
   comparesOnlyRanges,
@@ -32,12 +35,14 @@ import {
   tableOfParameter,
   tableOfValue,
 } from './rows';
-import { definitionCalled, isOnReplica, schemaNamed, schemaOfTable } from './scene';
+import { isOnReplica } from './scene';
 
 export type LockStrategy =
   /** Clause heads match on the parameters at `indexes`, so those rows are reloaded with a lock before the clauses run. */
   | { readonly by: 'heads'; readonly indexes: readonly number[] }
   | { readonly by: 'reload'; readonly rows: readonly Binding[] }
+  /** An earlier fix reloads the row, but its `lists` lack fields of this race. */
+  | { readonly by: 'earlier reload'; readonly lists: readonly Expr[] }
   /** The query that reads the row takes the lock. The query may be in a callee. */
   | { readonly by: 'read'; readonly file: FileFacts; readonly read: Call }
   /** A new query locks the row by key, before the reads that it protects. `narrowing` are further foreign keys that the call filters on. */
@@ -104,7 +109,13 @@ function unprotectedWrites(trace: Trace, table: string): readonly ObservedStep[]
 function guardsForWrite(trace: Trace, table: string, write: ObservedStep, isWide: boolean): LockGuard | readonly LockGuard[] | undefined {
   const { call, staleReads: stale, pathTo } = trace;
   const path = pathTo(write);
-  if (path.some((frame) => locksAlready(frame, table))) return [];
+  const locking = path.find((frame) => earlierReloadsIn(frame, table).length > 0);
+  if (locking) {
+    const lacksField = (list: Expr) => changedFieldsOf(locking, table).some((field) => !listedFields(list).includes(field));
+    const lists = earlierReloadsIn(locking, table).flatMap(({ args: [, list] }) => (list?.kind === 'list' && lacksField(list) ? list : []));
+    const lock = { by: 'earlier reload', lists } as const;
+    return lists.length > 0 ? { ...locking, table, lock, operations: [], isInTransaction: true, spansLoop: false, reads: [] } : [];
+  }
   const before = stale.filter((read) => !read.argument && stepsAfter(read, call).includes(write));
   // Deleting a row that was passed in, with no stale read before it, needs no lock.
   if (before.length === 0 && write.does === 'delete') return [];
@@ -221,16 +232,16 @@ function buildGuardAtSite(site: LockSite, isInTransaction: boolean, given?: Lock
   return { ...site, lock: found.lock, operations, isInTransaction, spansLoop: spansLoop && !isTransacted, reads: tables };
 }
 
-/** Whether the lock reloads a struct in which this function or one of its callers has changed a column. */
-function reloadDropsChange({ trace: { scene }, table, file, clause }: LockSite, lock: LockStrategy): boolean {
+/** Whether the lock reloads a field that this function or one of its callers has changed in the struct. */
+function reloadDropsChange(site: LockSite, lock: LockStrategy): boolean {
+  const { trace, table, file, clause } = site;
   if (lock.by !== 'heads' && lock.by !== 'reload') return false;
-  const { code } = scene.project;
+  const { code } = trace.scene.project;
   const rows =
     lock.by === 'heads'
       ? lock.indexes.flatMap((index) => argumentsOf(code, file, clause.def, index))
       : lock.rows.flatMap((row) => usesOf(file, row).slice(0, 1)).map((use): ExprInFile => [use, file]);
-  const schema = schemaOfTable(scene, table.replace(/^.*\./, ''), file);
-  return reloadMayLoseChanges(code, rows, schemaNamed(scene, schema)?.unloaded);
+  return maySetFieldInMemory(code, rows, (field) => changedFieldsOf(site, table).includes(field));
 }
 
 type LockPlan = Pick<LockGuard, 'lock' | 'operations'>;

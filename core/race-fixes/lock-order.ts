@@ -7,10 +7,11 @@ import { argumentPassedBy } from '../analysis/values/data-flow';
 import { statementOf } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, textOf } from '../elixir/facts';
 import { type Expr, isEnumeration } from '../elixir/ir';
+import { transactionAround } from '../rules/race/edits/locking/effects';
 import { contains } from '../text/positions';
 import { isByKey, keyConditionsOf } from './conflicts';
-import { opensTransaction, transactionAround } from './effects';
 import type { LockGuard } from './guards';
+import { opensTransaction } from './observed-transactions';
 import { comparedKeyOf, isPreload, keyInCaller, type RowKey, type TraceFrame } from './rows';
 
 /** The statement that contains the loop, and Elixir code that lists the primary keys of all its iterations. */
@@ -26,7 +27,7 @@ export interface LoopKeys {
  */
 export function loopKeysOf(guard: LockGuard): LoopKeys | 'unknown' | undefined {
   const { path, at, lock, operations } = guard;
-  if (lock.by === 'callee' || lock.by === 'name') return undefined;
+  if (lock.by === 'callee' || lock.by === 'name' || lock.by === 'earlier reload') return undefined;
   const loops = path.slice(0, at + 1).flatMap((link, index) => {
     const isHeld = (loop: Expr) => transactionAround(link.file, loop) || opensTransaction(path.slice(0, index));
     const hasLock = (loop: Expr) => index < at || (lock.by !== 'heads' && operations.every((e) => isInLoopBody(link.file, e, loop)));

@@ -8,11 +8,11 @@ import { ancestorsOf, type FileFacts, type FunctionDef, parentOf, textOf } from 
 import { type Call, type Clause, callsBelow, descendants, type Expr } from '../elixir/ir';
 import { isRepoCall } from '../rules/race/analysis/commits';
 import type { ExprInFile } from '../rules/race/analysis/row-history';
-import { isTransaction } from '../rules/race/edits/row-lock';
+import { isTransaction, isTransactionHelper, transactionAround } from '../rules/race/edits/locking/effects';
+import { definitionCalled, definitionNamed } from '../rules/race/edits/locking/scope';
 import { isOneOf } from '../text/one-of';
 import { callSitesOfFunction } from './callers';
-import { isTransactionHelper, transactionAround } from './effects';
-import { definitionCalled, definitionNamed, type RaceProject } from './scene';
+import type { RaceProject } from './scene';
 
 const changesetShape: Shape = { kind: 'map', name: 'Changeset' };
 const multiErrorShape: Shape = ['error', undefined, changesetShape, undefined];

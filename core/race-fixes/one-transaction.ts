@@ -1,12 +1,12 @@
-/** Builds the candidate for a crash between writes: it wraps those writes in one transaction. */
+import { wrapInTransaction } from '../rules/race/edits/locking/transaction';
 import type { Evidence } from '../text/race-evidence';
 import { isWrite } from './conflicts';
 import { type Draft, toFileEdits } from './draft';
+import { transactionContextOf } from './observed-transactions';
 import { lastSharedIndex } from './paths';
 import { functionLabelOf, movedEffectCaveat } from './row-lock';
 import { callsLeadingTo, traceOf } from './rows';
 import type { RaceProject } from './scene';
-import { transactionContextOf, wrapInTransaction } from './transaction';
 
 export function singleTransactionDrafts(scene: RaceProject, evidence: Evidence): readonly Draft[] {
   const [call] = evidence.calls;
@@ -19,6 +19,7 @@ export function singleTransactionDrafts(scene: RaceProject, evidence: Evidence):
   if (!setting) return [];
   const enclosed = wrapInTransaction({
     ...setting,
+    isAtomic: true,
     operations: callsLeadingTo(link, writes),
     prelude: [],
     edits: [],

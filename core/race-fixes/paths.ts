@@ -1,11 +1,16 @@
 /** Maps the stack trace of a step to the calls in the source, and restores the frames that tail calls have removed. */
+import { lastPart } from '../analysis/sources/project-sources';
+import type { Step } from '../analysis/summaries/summary';
 import { resultsOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
 import { type Call, type Capture, descendants, type Expr } from '../elixir/ir';
+import { libraryModuleOf } from '../libraries/functions';
 import { isRepoCall } from '../rules/race/analysis/commits';
+import { reposOf } from '../rules/race/analysis/repos';
+import { type Definition, definitionCalled, definitionNamed, fileAt } from '../rules/race/edits/locking/scope';
 import { lineAt, lineStarts } from '../text/positions';
 import type { ObservedCall, ObservedFrame, ObservedStep } from '../text/race-evidence';
-import { type Definition, definitionCalled, definitionNamed, fileAt, type RaceProject } from './scene';
+import type { RaceProject } from './scene';
 
 /** One function on the call path to a step, and the call in it that leads to the next. */
 export interface CallPathLink {
@@ -26,7 +31,11 @@ export function entryFunctionOf(scene: RaceProject, { name }: ObservedCall): Def
 
 /** Returns the call path to a step. It is empty for a step that loads an argument. */
 export function callPathToStep(scene: RaceProject, call: ObservedCall, step: ObservedStep): CallPath {
-  const frames = step.argument ? [] : [...step.stack].reverse().flatMap((frame) => callsAt(scene, frame));
+  if (step.argument) return [];
+  const frames = [...step.stack]
+    .reverse()
+    .flatMap((frame) => callsAt(scene, frame))
+    .filter(({ clause: { def } }) => !forwardsToRepo(scene, def.module.name, def.name));
   const entry = entryFunctionOf(scene, call);
   const [first] = frames;
   const path = [...((entry && first && tailCallPathBetween(scene, entry, first.clause.def, maxTailCalls)) ?? [])];
@@ -42,8 +51,32 @@ export function callPathToStep(scene: RaceProject, call: ObservedCall, step: Obs
     if (earlier >= 0) path.length = earlier;
     path.push(...(onward ?? [{ file, clause, call: own }]));
   }
-  return path;
+  // The lab keeps the frame of a tail call to a Repo, but not of one to a module that forwards to it.
+  const runsStep = (e: Expr) =>
+    e.kind === 'call' && repoFunctionsByStep[step.does]?.test(e.name) === true && forwardsToRepo(scene, e.module, e.name);
+  const last = frames.at(-1);
+  if (!last) return (entry && tailCallPathBetween(scene, entry, runsStep, maxTailCalls)) ?? path;
+  const rest = shortestCallPath(scene, last.file, last.calls.flatMap(tailExprsOf), runsStep, maxTailCalls);
+  return rest ? [...path.slice(0, -1), ...rest] : path;
 }
+
+const repoFunctionsByStep: Partial<Record<ObservedStep['does'], RegExp>> = {
+  read: /^(?:get|one|all|reload|preload|exists|aggregate)/,
+  lock: /^(?:get|one|all)/,
+  insert: /^insert/,
+  update: /update/,
+  delete: /^delete/,
+};
+
+/** Whether a module that is only named like a Repo passes the function's arguments on. A generated function is assumed to. */
+function forwardsToRepo({ project: { code } }: RaceProject, module: string | undefined, name: string): boolean {
+  if (libraryModuleOf(module) !== 'Ecto.Repo' || reposOf(code).some((repo) => repo.name === module)) return false;
+  const forwards = ({ calls, args }: Step) => lastPart(calls) === name && args.every(({ parameter }) => parameter !== undefined);
+  return name.startsWith('unquote') || code.functionsNamed(`${module}.${name}`).every(({ steps }) => steps.some(forwards));
+}
+
+/** Where a path ends: at a call of a function, or at a call that passes a test. */
+type PathEnd = FunctionDef | ((call: Expr) => boolean);
 
 /**
  * Returns a call path for each `Ecto.Multi` step that tail-calls `to`. All steps have the transaction's stack trace, so only their order
@@ -79,17 +112,20 @@ function callsAt(
   return clause ? [{ file, clause, calls }] : [];
 }
 
-/** Returns the shortest path of tail calls from one of the expressions to the function `to`. */
-function shortestCallPath(scene: RaceProject, file: FileFacts, from: readonly Expr[], to: FunctionDef, most: number): CallPath | undefined {
+/** Returns the shortest path of tail calls from one of the expressions to `to`. */
+function shortestCallPath(scene: RaceProject, file: FileFacts, from: readonly Expr[], to: PathEnd, most: number): CallPath | undefined {
   const ways = from.flatMap((call) => {
     const callee = call.kind === 'call' || call.kind === 'capture' ? definitionCalled(scene, call) : undefined;
-    const [clause, rest] = [functionClauseOf(file, call), callee && tailCallPathBetween(scene, callee, to, most - 1)];
+    const [clause, rest] = [
+      functionClauseOf(file, call),
+      typeof to === 'function' && to(call) ? [] : callee && tailCallPathBetween(scene, callee, to, most - 1),
+    ];
     return clause && rest ? [[{ file, clause, call: call as Call | Capture }, ...rest]] : [];
   });
   return ways.sort((x, y) => x.length - y.length)[0];
 }
 
-function tailCallPathBetween(scene: RaceProject, { file, def }: Definition, to: FunctionDef, most: number): CallPath | undefined {
+function tailCallPathBetween(scene: RaceProject, { file, def }: Definition, to: PathEnd, most: number): CallPath | undefined {
   if (def === to) return [];
   return most <= 0 ? undefined : firstFound(def.clauses, ({ clause }) => shortestCallPath(scene, file, tailExprsOf(clause.body), to, most));
 }

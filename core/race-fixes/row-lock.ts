@@ -1,4 +1,4 @@
-/** Builds row-lock candidates: both calls lock the same row with `FOR UPDATE`, in one transaction with their reads and writes. */
+/** Builds row-lock candidates: both calls lock the same row, in one transaction with their reads and writes. */
 
 import { lastPart } from '../analysis/sources/project-sources';
 import { type Binding, bindingOf, usesOf } from '../analysis/values/bindings';
@@ -7,22 +7,36 @@ import { statementOf } from '../analysis/values/result-branches';
 import { ancestorPairsOf, type FileFacts, groupBy, parentOf, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
-import { codeOf, elixir, indented, insertAbove } from '../lint/edits/code';
+import { codeOf, indented, insertAbove, replaceCode } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
+import { type LockMode, lockModeOf } from '../rules/race/analysis/repos';
 import { type Callable, queryMacro } from '../rules/race/edits/ecto-query';
-import { harmOfReload, reloadCode, usesQueryPrefixes } from '../rules/race/edits/reload';
-import { addLockToQuery } from '../rules/race/edits/row-lock';
+import { slowCallIn } from '../rules/race/edits/locking/hazards';
+import { addLockToQuery } from '../rules/race/edits/locking/query';
+import { fieldListCode, harmOfReload, reloadCaveat, reloadFunction } from '../rules/race/edits/locking/reload';
+import { aliasedModuleName } from '../rules/race/edits/locking/scope';
+import { statementsAround, type TransactionContext, wrapInTransaction } from '../rules/race/edits/locking/transaction';
+import { isOneOf } from '../text/one-of';
 import { contains, type TextEdit } from '../text/positions';
-import type { Evidence } from '../text/race-evidence';
+import type { Evidence, ObservedStep } from '../text/race-evidence';
 import { joinWithAnd } from '../text/words';
-import { advisoryLockTarget, insertsChildBeforeRead, lockTargetsOf, waitsByForeignKey, writesTo } from './conflicts';
-import { type Draft, draftCosts, ensurePrivateFunction, type FileEdit, toFileEdits } from './draft';
+import {
+  advisoryLockTarget,
+  deletesFrom,
+  insertsChild,
+  insertsChildBeforeRead,
+  lockTargetsOf,
+  waitsByForeignKey,
+  writesTo,
+} from './conflicts';
+import { type Draft, draftCosts, type FileEdit, toFileEdits } from './draft';
+import { earlierReloadsIn, listedFields, readsUnderLock } from './earlier-locks';
 import { keyCode, type LockGuard, planGuardsForCall } from './guards';
 import { type LoopKeys, loopKeysOf } from './lock-order';
+import { transactionContextOf } from './observed-transactions';
 import type { CallPathLink } from './paths';
-import { type RowKey, reloadFunctionOf, structOf, traceOf } from './rows';
-import { aliasedModuleName, type RaceProject, schemaOfTable } from './scene';
-import { statementsAround, type TransactionContext, transactionContextOf, wrapInTransaction } from './transaction';
+import { changedFieldsOf, type RowKey, structOf, traceOf } from './rows';
+import { type RaceProject, schemaOfTable } from './scene';
 import { wrapClauses } from './wrapper';
 
 const maxLockTargets = 4;
@@ -31,11 +45,6 @@ interface GuardWithChildren extends LockGuard {
   /** Child tables whose rows are locked too, if they refer to the locked row. */
   readonly children: readonly string[];
 }
-
-/**
- * Inserting a child row takes a `FOR KEY SHARE` lock on its parent. `FOR UPDATE` conflicts with that lock; `FOR NO KEY UPDATE` does not.
- */
-type LockMode = 'FOR UPDATE' | 'FOR NO KEY UPDATE';
 
 interface LockOption {
   readonly table: string;
@@ -54,12 +63,31 @@ export function rowLockDrafts(scene: RaceProject, failures: readonly Evidence[])
     });
     const guards = [option, ...more].flatMap((each) => each?.guards ?? []);
     if (more.includes(undefined)) return [];
-    const hasWeaker = !scene.isSqlite && guards.some(({ table }) => table !== advisoryLockTarget);
-    const weaker = hasWeaker ? draftOf(scene, guards, option.cost, 'FOR NO KEY UPDATE') : undefined;
-    if (weaker && guards.some(({ trace, table }) => insertsChildBeforeRead(trace.call, table, trace.evidence))) return weaker;
-    const draft = draftOf(scene, guards, option.cost, 'FOR UPDATE');
-    return draft ? { ...draft, afterDeadlock: weaker } : [];
+    return (
+      draftOf(
+        scene,
+        guards,
+        option.cost,
+        lockModeOf(
+          'Postgres',
+          guards.some((guard) => mustExcludeChildren(guard, guards)),
+        ),
+      ) ?? []
+    );
   });
+}
+
+/** Whether the lock has to stop new child rows: the call deletes the row, or reads children that the other call inserts without a lock. */
+function mustExcludeChildren({ trace: { scene, call, other, evidence }, table, reads }: LockGuard, guards: readonly LockGuard[]): boolean {
+  if (insertsChildBeforeRead(call, table, evidence)) return false;
+  if (deletesFrom(call, table)) return true;
+  const rival = traceOf(scene, evidence, other);
+  const takesLock = (step: ObservedStep) =>
+    (step.does === 'lock' && step.tables[0] === table) ||
+    readsUnderLock(rival, step, table) ||
+    rival.pathTo(step).some((frame) => earlierReloadsIn(frame, table).length > 0);
+  if (guards.some(({ trace }) => trace.call === other) || other.steps.some(takesLock)) return false;
+  return other.steps.some((step) => insertsChild(step, table, evidence) && reads.includes(step.tables[0] ?? ''));
 }
 
 function lockOptionsFor(scene: RaceProject, evidence: Evidence): readonly LockOption[] {
@@ -114,21 +142,29 @@ function draftOf(scene: RaceProject, guards: readonly GuardWithChildren[], cost:
     return rounds ? { guard, edits: rounds === 'unknown' ? [] : lockBeforeLoop(scene, guard, rounds, mode) } : [];
   });
   const unordered = new Set(ordered.flatMap(({ guard, edits }) => (edits.length === 0 ? guard.table : [])));
-  const reloading = guards.filter(({ lock }) => lock.by === 'heads' || lock.by === 'reload');
+  const reloading = guards.filter(({ lock }) => isOneOf(lock.by, 'heads', 'reload', 'earlier reload'));
   const onRows = `${reloading.length > 0 ? 'Reload' : 'Lock'} ${rows} with ${mode}`;
   const how = tables.length > 0 ? onRows : 'Check and write under an advisory lock';
-  const harmAt = ({ file, call, table }: LockGuard) =>
-    harmOfReload(scene.project.code, file, call, schemaOfTable(scene, table.replace(/^.*\./, ''), file));
+  const harmAt = (guard: LockGuard) =>
+    harmOfReload(
+      scene.project.code,
+      guard.file,
+      guard.call,
+      schemaOfTable(scene, guard.table.replace(/^.*\./, ''), guard.file),
+      changedFieldsOf(guard, guard.table),
+    );
+  const slow = built.find((each) => each?.slow)?.slow;
   return {
     kind: 'row-lock',
     title: `${scene.isSqlite ? 'Check and write in one immediate transaction,' : how} ${where}`,
     tables: guards.map(({ table }) => table),
-    harm: reloading.map(harmAt).find(Boolean),
+    harm: slow ? `it would hold the lock and a connection during \`${slow}\`, which is slow.` : reloading.map(harmAt).find(Boolean),
     caveats: [
       ...moved.map(movedEffectCaveat),
       ...(isKeyless ? [keylessLockCaveat] : []),
       ...[...unordered].map(loopOrderCaveat),
       ...(reloading.length > 0 ? [reloadCaveat] : []),
+      ...new Set(built.flatMap((each) => each?.caveats ?? [])),
     ],
     edits: [...built, ...ordered].flatMap((each) => each?.edits ?? []),
     cost: cost + (moved.length > 0 ? draftCosts.movesEffect : 0),
@@ -152,8 +188,6 @@ function lockBeforeLoop(scene: RaceProject, guard: LockGuard, { link, statement,
 const loopOrderCaveat = (table: string): string =>
   `A loop locks \`${table}\` rows one by one in one transaction. Sort it by their key, or two calls can deadlock.`;
 
-export const reloadCaveat = 'The stored columns replace those of the struct, and a deleted row raises `Ecto.NoResultsError`.';
-
 const keylessLockCaveat = 'The check compares ranges across the whole table, so all these calls wait for one lock.';
 
 export const movedEffectCaveat = (name: string): string =>
@@ -167,11 +201,21 @@ function addLocksToFunction(guards: readonly GuardWithChildren[], mode: LockMode
   if (!setting) return undefined;
   const { file } = setting;
   const needed: FileEdit[] = [];
-  const writer = (guard: GuardWithChildren) => lockCodeGenerator(setting, guard, mode, needed);
+  const fieldsOf = (table: string) => [...new Set(guards.flatMap((each) => (each.table === table ? changedFieldsOf(each, table) : [])))];
+  const writer = (guard: GuardWithChildren) => lockCodeGenerator(setting, guard, mode, needed, fieldsOf(guard.table));
+  for (const { lock, table } of guards) {
+    const lists = lock.by === 'earlier reload' ? lock.lists : [];
+    needed.push(
+      ...toFileEdits(
+        file,
+        lists.map((list) => replaceCode(file, list.range, fieldListCode([...new Set([...listedFields(list), ...fieldsOf(table)])]))),
+      ),
+    );
+  }
 
   const heads = guards.find(({ lock }) => lock.by === 'heads');
   const wrapped = heads?.lock.by === 'heads' ? [wrapClauses(setting, first.clause.def, heads.lock.indexes, writer(heads).reloads)] : [];
-  const others = guards.filter(({ table }) => table !== heads?.table);
+  const others = guards.filter(({ table, lock }) => table !== heads?.table && lock.by !== 'earlier reload');
   const inBodies = groupBy(others, (guard) => guard.clause);
   const enclosed = [...inBodies.values()].map((all) => {
     const operations = all.flatMap((guard) => guard.operations);
@@ -193,7 +237,17 @@ function addLocksToFunction(guards: readonly GuardWithChildren[], mode: LockMode
   const parts = [...wrapped, ...enclosed];
   if (parts.includes(undefined)) return undefined;
   const edits = [...parts.flatMap((part) => toFileEdits(file, part?.edits ?? [])), ...needed];
-  return { name: functionLabelOf(first), edits, movesEffect: parts.some((part) => part?.movesEffect) };
+  return {
+    name: functionLabelOf(first),
+    edits,
+    slow: slowCallIn(
+      setting.scene,
+      file,
+      parts.flatMap((part) => part?.held ?? []),
+    ),
+    caveats: parts.flatMap((part) => part?.caveat ?? []),
+    movesEffect: parts.some((part) => part?.movesEffect),
+  };
 }
 
 interface LockPlacement {
@@ -202,7 +256,14 @@ interface LockPlacement {
 }
 
 /** Generates the statements that take a guard's lock. Appends edits for the imports and helper functions that they use to `needed`. */
-function lockCodeGenerator({ scene, repo }: TransactionContext, guard: GuardWithChildren, mode: LockMode, needed: FileEdit[]) {
+function lockCodeGenerator(
+  setting: TransactionContext,
+  guard: GuardWithChildren,
+  mode: LockMode,
+  needed: FileEdit[],
+  fields: readonly string[] = [],
+) {
+  const [{ repo }, { scene }] = [setting, guard.trace];
   const { file, call: near, lock } = guard;
   const use = ({ name, edits }: Callable): string => {
     needed.push(...toFileEdits(file, edits));
@@ -212,18 +273,9 @@ function lockCodeGenerator({ scene, repo }: TransactionContext, guard: GuardWith
   const key = guard.trace.evidence.tables[guard.table]?.key ?? 'id';
   const module = schemaOfTable(scene, guard.table.replace(/^.*\./, ''), file);
   const schema = module && aliasedModuleName(file, near, module);
-  const { get, merge } = reloadCode('row', key, guard.table.includes('.') || usesQueryPrefixes(scene.project.code));
-  const locking = (source: string) => (scene.isSqlite ? source : `${macro('lock')}(${source}, "${mode}")`);
-
-  const reload = (name: string) => elixir`
-    # ${scene.isSqlite ? 'Reloads the columns of the row' : 'Locks the row until the transaction ends, and reloads its columns'}. Preloads are kept.
-    defp ${name}(%schema{} = row) do
-      current = ${repo}.${get(locking('schema'))}
-      ${merge('current', 'schema')}
-    end`;
   const all = (source: string, table: string, clauses: (row: string) => string) => {
     const row = freshName(file, near, table.replace(/^.*[._]/, '').charAt(0));
-    return `${repo}.all(${macro('from')}(${row} in ${source}, ${clauses(row)}, lock: "${mode}"))`;
+    return `${repo('all', 1)}(${macro('from')}(${row} in ${source}, ${clauses(row)}, lock: "${mode}"))`;
   };
   /** Returns queries that lock the child rows. `filter` is the test on their foreign key, such as `== ^id`. */
   const children = (filter: string): readonly string[] =>
@@ -236,7 +288,7 @@ function lockCodeGenerator({ scene, repo }: TransactionContext, guard: GuardWith
   const byKeys = (column: string, value: string, isList: boolean, more: readonly string[] = []): readonly string[] => {
     if (scene.isSqlite || !schema) return [];
     const filter = `${isList ? 'in' : '=='} ^${value}`;
-    if (column === key && !isList) return [`${repo}.get(${locking(schema)}, ${value})`, ...children(filter)];
+    if (column === key && !isList) return [`${repo('get', 2)}(${macro('lock')}(${schema}, "${mode}"), ${value})`, ...children(filter)];
     const tests = (row: string) => [`${column} ${filter}`, ...more].map((test) => `${row}.${test}`).join(' and ');
     const where = (row: string) => `where: ${tests(row)}${isList ? `, order_by: ${row}.${key}` : ''}`;
     if (guard.children.length === 0) return [all(schema, guard.table, where)];
@@ -249,13 +301,13 @@ function lockCodeGenerator({ scene, repo }: TransactionContext, guard: GuardWith
       : []),
     ...names.map(
       (name) =>
-        `${name} = ${mayBeNil ? `${name} && ` : ''}${use(ensurePrivateFunction(file, near, reloadFunctionOf(scene), reload))}(${name})`,
+        `${name} = ${mayBeNil ? `${name} && ` : ''}${use(reloadFunction(setting, near, key, mode))}(${name}, ${fieldListCode(fields)})`,
     ),
     ...(mayBeNil ? [] : names.flatMap((name) => children(`== ^${name}.${key}`))),
   ];
 
   function within(statements: readonly Expr[]): LockPlacement | undefined {
-    if (lock.by === 'heads') return undefined;
+    if (lock.by === 'heads' || lock.by === 'earlier reload') return undefined;
     if (lock.by === 'callee' || (scene.isSqlite && (lock.by === 'read' || lock.by === 'name'))) return { prelude: [], edits: [] };
     if (lock.by === 'read') {
       const { edit, directives } = addLockToQuery(lock.file, lock.read, mode);
@@ -270,7 +322,7 @@ function lockCodeGenerator({ scene, repo }: TransactionContext, guard: GuardWith
     }
     if (lock.by === 'name') {
       const name = lock.key ? `${lock.table}:#{${keyCode(guard, lock.key)}}` : lock.table;
-      const statement = `${repo}.query!("SELECT pg_advisory_xact_lock(hashtext($1))", ["${name}"])`;
+      const statement = `${repo('query!', 2)}("SELECT pg_advisory_xact_lock(hashtext($1))", ["${name}"])`;
       const roots = [bindingOf(file, lock.key?.root) ?? []].flat();
       return placeLock(file, statements, roots, [lockWaitComment, `${statement}\n`], [`_locked = ${statement}`]);
     }

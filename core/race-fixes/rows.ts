@@ -5,11 +5,12 @@ import { wholeValueVariables } from '../analysis/values/pattern-matching';
 import { ancestorPairsOf, ancestorsOf, exprsIn, type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import { type Alias, bothOrders, descendants, type Expr, isAtom, type Variable } from '../elixir/ir';
 import { isRepoCall } from '../rules/race/analysis/commits';
+import { reloadFunctionOf } from '../rules/race/edits/locking/reload';
 import { contains } from '../text/positions';
 import type { Evidence, ObservedCall, ObservedStep } from '../text/race-evidence';
 import { isByKey, isRead, type KeyCondition, keyConditionsOf, otherCallOf, staleReadsOf } from './conflicts';
 import { type CallPathLink, callPathToStep, entryFunctionOf } from './paths';
-import { type RaceProject, schemaNamed } from './scene';
+import { type RaceProject, schemaNamed, schemaOfTable } from './scene';
 
 /** One call of a failing run, with the call path to each of its steps. */
 export interface Trace {
@@ -52,9 +53,6 @@ export function isPreload({ call, pathTo }: Trace, read: ObservedStep): boolean 
   if (query?.kind === 'call' && isRepoCall(query) && query.name === 'preload') return true;
   return call.steps.find((step) => pathTo(step).at(-1)?.call === query)?.tables[0] !== read.tables[0];
 }
-
-/** Returns the name of the private helper that an edit adds to reload a row. */
-export const reloadFunctionOf = (scene: RaceProject): string => (scene.isSqlite ? 'reload_row!' : 'lock_row!');
 
 export function structOf(pattern: Expr | undefined): Alias | undefined {
   if (pattern?.kind === 'match') return structOf(pattern.pattern) ?? structOf(pattern.value);
@@ -212,3 +210,13 @@ export const isLiteral = (e: Expr): boolean =>
   e.kind === 'list'
     ? e.items.length > 0 && e.items.every(isLiteral)
     : e.kind === 'atom' || e.kind === 'integer' || (e.kind === 'string' && e.parts.every((part) => typeof part === 'string'));
+
+/** The fields of the columns that the racing calls changed. Every update sets `updated_at`, so it counts only if it is alone or is read. */
+export function changedFieldsOf({ trace: { scene, evidence }, file, path }: TraceFrame, table: string): readonly string[] {
+  const schema = schemaNamed(scene, schemaOfTable(scene, table.replace(/^.*\./, ''), file));
+  const columns = Object.keys(evidence.tables[table]?.changed ?? {});
+  const isUsed = (field: string) => path.some((link) => columnAccessesOf(link, (name) => name === field).length > 0);
+  return columns
+    .map((column) => schema?.renamed.find((each) => each.column === column)?.field ?? column)
+    .filter((field) => !schema?.unloaded.includes(field) && (field !== 'updated_at' || columns.length === 1 || isUsed(field)));
+}

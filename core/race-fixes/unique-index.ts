@@ -12,6 +12,7 @@ import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { wrapArgumentInCall, wrapInCall } from '../lint/edits/pipes';
 import { isRepoCall } from '../rules/race/analysis/commits';
+import { aliasedModuleName, definitionCalled, fileAt } from '../rules/race/edits/locking/scope';
 import { atomListCode, upsertOptions } from '../rules/race/edits/upsert';
 import { elixirString } from '../text/elixir';
 import { contains } from '../text/positions';
@@ -24,7 +25,7 @@ import { callersHandleChangesetError } from './new-answer';
 import { type CallPathLink, lastSharedIndex } from './paths';
 import { functionLabelOf } from './row-lock';
 import { comparedLiteralOf, isLiteral, isPreload, type Trace, traceOf } from './rows';
-import { aliasedModuleName, definitionCalled, fileAt, isEcto2, type RaceProject, repoOf, schemaNamed, schemaOfTable } from './scene';
+import { isEcto2, type RaceProject, repoOf, schemaNamed, schemaOfTable } from './scene';
 import { type ChangesetWrite, withOptions, writeOf } from './writes';
 
 interface UniqueIndexPlan {

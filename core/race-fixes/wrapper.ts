@@ -10,10 +10,10 @@ import type { Expr } from '../elixir/ir';
 import { insertAt, replace } from '../lint/edits/basic';
 import { assignmentCode, codeOf, codeRangeOf, indented, insertAbove, replaceCode } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
+import { resultKindsOf } from '../rules/race/edits/locking/results';
+import { allExprsOf, type TransactionContext, type TransactionEdits, transactionCode } from '../rules/race/edits/locking/transaction';
 import { indentationAt, type TextEdit } from '../text/positions';
-import { resultKindsOf } from './results';
 import { structOf } from './rows';
-import { type TransactionContext, type TransactionEdits, transactionCode } from './transaction';
 
 /**
  * Returns the edits that add the wrapper. `preludeFor` gets the names of the parameters at `indexes`, and returns the statements that
@@ -38,6 +38,7 @@ export function wrapClauses(
   const results = bodies.flatMap((body) => resultKindsOf(scene, file, body));
   const locked = [...preludeFor(indexes.map((index) => names[index] ?? '')), call].join('\n');
   const transaction = transactionCode(setting, bodies, locked, results);
+  if (!transaction) return undefined;
   const body = transaction.wrapsResult ? `${assignmentCode('{:ok, result}', transaction.code)}\n\nresult` : transaction.code;
 
   const patternsAt = (index: number) => def.clauses.map(({ clause }) => clause.patterns[index] as Expr);
@@ -62,6 +63,8 @@ export function wrapClauses(
   return {
     edits: [added, ...def.clauses.flatMap((clause) => makeClausePrivate(file, clause, inner)), ...transaction.edits],
     movesEffect: bodies.some(acts),
+    held: allExprsOf(bodies),
+    caveat: transaction.caveat,
   };
 }
 

@@ -1,6 +1,6 @@
 /** `netsplit race --diff` and `--fix` on the real Ecto. test/lab/race-fix.test.ts has the edits that must be rejected. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
@@ -21,7 +21,7 @@ test('--diff prints a patch with a lock and an index, after which the races pass
   const { status, stdout, stderr } = await race(root, '--diff', '--output-file', 'json:_build/report.json');
   assert.equal(status, 1, stderr);
   assert.deepEqual(changesOf(before, snapshotTree(root)), ['_build/report.json']);
-  assert.match(stdout, /FOR UPDATE/, stderr);
+  assert.match(stdout, /FOR NO KEY UPDATE/, stderr);
   assert.match(stdout, /^--- \/dev\/null\n\+\+\+ b\/priv\/repo\/migrations\/\d+_\w+\.exs\n[\s\S]*unique_index\(:carts/m, stderr);
   assert.match(stderr, /duplicates/);
   const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
@@ -79,9 +79,9 @@ test('a transaction edit around a branch that no race ran is shown but not appli
   );
   assert.equal(status, 1, stderr);
   assert.deepEqual(changesOf(before, snapshotTree(root)), ['_build/report.json']);
-  assert.match(stdout, /Not applied: [\s\S]*\+.*FOR UPDATE[\s\S]*Not proven: .*`Task.await` at lib\/audit.ex:6/);
+  assert.match(stdout, /Not applied: [\s\S]*\+.*FOR NO KEY UPDATE[\s\S]*Not proven: .*`Task.await` at lib\/audit.ex:6/);
   const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
-  assert.match(answer, /lib\/audit.ex:6[\s\S]*^Not proven, so ask the user[\s\S]*^\+.*FOR UPDATE/m);
+  assert.match(answer, /lib\/audit.ex:6[\s\S]*^Not proven, so ask the user[\s\S]*^\+.*FOR NO KEY UPDATE/m);
 });
 
 test('an edit is dropped if a later one also fixes its race', async () => {
@@ -111,4 +111,18 @@ test('an edit is dropped if a later one also fixes its race', async () => {
     ],
   );
   assert.deepEqual(mergeEditedFiles(fixes), [{ path: file, before: original, after: locked(original, codes.sell) }]);
+});
+
+test("the editor's locks do not deadlock a checkout, undo a write or reload other columns", async () => {
+  const root = project('items', 'lock-edits');
+  for (const at of [0, 1, 2]) {
+    const lines = readFileSync(path.join(root, 'lib/bins.ex'), 'utf8').split('\n');
+    const line = lines.flatMap((text, index) => (text.includes('stock: bin.stock') ? index + 1 : []))[at];
+    const { stdout, stderr } = await netsplit(root, ['check', '--apply-suggestion', `lib/bins.ex:${line}`], { env });
+    assert.match(stdout, /^\+.*FOR NO KEY UPDATE/m, stderr);
+  }
+  const mix = (...args: string[]) => spawnSync('mix', args, { cwd: root, env: { ...labEnv, ...env, MIX_ENV: 'test' }, encoding: 'utf8' });
+  const { stdout, stderr } = mix('do', 'ecto.create', '+', 'ecto.migrate', '+', 'test', 'test/bins_test.exs');
+  mix('ecto.drop');
+  assert.match(stdout, /4 tests, 0 failures/, stdout + stderr);
 });

@@ -53,7 +53,7 @@ test("a failure's advice omits candidates that the lab rejected", () => {
   const remedies = [0, 1, 2].map((count) => {
     const failure = { rule: 'race-not-serializable', evidence: buildRaceFixture(race).failures[0] } as unknown as RaceFailure;
     reviseAdvice([failure], built, { status: 'unproven', tried: built.slice(0, count).map(({ title }) => ({ title, reason: '' })) });
-    return adviceForFailure(failure)?.match(/unique index|FOR UPDATE/g);
+    return adviceForFailure(failure)?.match(/unique index|FOR NO KEY UPDATE/g);
   });
-  assert.deepEqual(remedies, [['unique index', 'FOR UPDATE'], ['FOR UPDATE'], null]);
+  assert.deepEqual(remedies, [['unique index', 'FOR NO KEY UPDATE'], ['FOR NO KEY UPDATE'], null]);
 });

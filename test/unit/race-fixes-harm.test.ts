@@ -12,10 +12,9 @@ function reloadCandidate(write: string, files: Race['files'] = {}) {
 const update = 'Repo.update(changeset)';
 const repoWith = (code: string) => ({ 'lib/shop/repo.ex': `defmodule Shop.Repo do\nuse Ecto.Repo, otp_app: :shop\n${code}\nend` });
 
-test("a reload passes the struct's schema prefix if the project uses prefixes", () => {
-  const textWith = (code: string) => reloadCandidate(update, repoWith(code)).files[0]?.after ?? '';
-  assert.match(textWith('def default_options(_), do: [prefix: Process.get(:tenant)]'), /row\.id, prefix: row\.__meta__\.prefix/);
-  assert.doesNotMatch(textWith('def options, do: [event_prefix: :shop]'), /prefix/);
+test('a reload names the field of a renamed column', () => {
+  const schema = 'defmodule Shop.Order do\nuse Ecto.Schema\nschema "orders" do\nfield :sum, :integer, source: :total\nend\nend';
+  assert.match(functionsOf(reloadCandidate(update, { 'lib/shop/order.ex': schema })), /lock_row!\(order, \[:sum\]\)/);
 });
 
 test('a reload is marked harmful with `prepare_query`, a possibly unsaved struct, or stale-entry handling', () => {
@@ -27,7 +26,7 @@ test('a reload is marked harmful with `prepare_query`, a possibly unsaved struct
     assert.match(reloadCandidate(write).harm ?? '', /outdated/, write);
 });
 
-test('embeds make a reload harmful only if they have a virtual field, at any depth', () => {
+test('embeds make a reload harmful only if they are reloaded and have a virtual field, at any depth', () => {
   const harmWith = (own: string, inner = '') => {
     const schema = (name: string, head: string, body: string) =>
       `defmodule Shop.${name} do\nuse Ecto.Schema\n${head} do\n${body}\nend\ndef changeset(x, _), do: x\nend\n`;
@@ -35,9 +34,10 @@ test('embeds make a reload harmful only if they have a virtual field, at any dep
     return reloadCandidate(update, { 'lib/shop/order.ex': schema('Order', 'schema "orders"', own) + embeds }).harm ?? '';
   };
   const virtual = 'field :x, :integer, virtual: true';
-  assert.match(harmWith('embeds_one :a, Shop.A', virtual), /embed/);
-  assert.match(harmWith(`embeds_one :c, C do\n${virtual}\nend`), /embed/);
-  assert.equal(harmWith(`embeds_one :a, Shop.A\n${virtual}`), '');
+  assert.equal(harmWith('embeds_one :other, Shop.A', virtual), '');
+  assert.match(harmWith('embeds_one :total, Shop.A', virtual), /embed/);
+  assert.match(harmWith(`embeds_one :total, C do\n${virtual}\nend`), /embed/);
+  assert.equal(harmWith(`embeds_one :total, Shop.A\n${virtual}`), '');
 });
 
 const exists = 'Repo.exists?(where(Order, user_id: ^id))';

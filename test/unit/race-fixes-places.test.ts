@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { adviceForCaller } from '../../core/race-fixes/advice';
-import { reloadCaveat } from '../../core/race-fixes/row-lock';
+import { reloadCaveat } from '../../core/rules/race/edits/locking/reload';
 import { buildRaceFixture, candidatesIn, functionsOf, type Race, type StepSpec } from '../support/race-fixes';
 
 const bestCandidate = (race: Race) => candidatesIn(race)[0] ?? assert.fail('no candidate');
@@ -27,7 +27,7 @@ test('the rows that the steps of an Ecto.Multi read are locked in its first step
   const fixed = functionsOf(bestCandidate({ code, calls, orders: { changed: { total: 'number' } } }));
   assert.match(
     fixed,
-    /:from, fn _, _ ->\n {6}#.*\n {6}Repo\.all\(.*o\.id in \^\[a, b\], order_by: o\.id, lock.*\n\n {6}get\(a\)\n {4}end\)/,
+    /:from, fn _, _ ->\n {6}#.*\n {6}Repo\.all\(\n.*o\.id in \^\[a, b\], order_by: o\.id, lock.*\n {6}\)\n\n {6}get\(a\)\n {4}end\)/,
   );
   assert.deepEqual(fixed.match(/transact|atomically/g), ['transact']);
 });
@@ -57,7 +57,7 @@ const overlapValidationRace = (filter: string, where: string): Race => ({
 test('if only a validation knows the key, it takes the lock and its caller opens the transaction', () => {
   const fixed = functionsOf(bestCandidate(overlapValidationRace('o.user_id == ^new.user_id and ', '(t."user_id" = $3) AND ')));
   assert.match(fixed, /^def book\(attrs\) do\n {2}Repo\.transact\(fn ->\n {4}%Order/);
-  assert.match(fixed, /\n {2}if new\.user_id, do: Repo\.get\(lock\(Shop\.User, "FOR UPDATE"\), new\.user_id\)\n\n {2}taken\? =/);
+  assert.match(fixed, /\n {2}if new\.user_id, do: Repo\.get\(lock\(Shop\.User, "FOR NO KEY UPDATE"\), new\.user_id\)\n\n {2}taken\? =/);
 });
 
 test('only a table-wide overlap check gets a single advisory lock, with a caveat', () => {
@@ -118,7 +118,7 @@ test('rows that a loop updates in one transaction are locked before the loop, in
   ] as const) {
     const candidate = chargedInLoop('orders', user);
     const wanted = `    ids = for ${pattern} <- orders, do: id
-    Repo.all(from(u in User, where: u.id in ^ids, order_by: u.id, lock: "FOR UPDATE"))
+    Repo.all(from(u in User, where: u.id in ^ids, order_by: u.id, lock: "FOR NO KEY UPDATE"))
 
     Enum.each(`;
     assert.ok(functionsOf(candidate).includes(wanted), functionsOf(candidate));
@@ -154,7 +154,10 @@ test('a row found by two foreign keys is locked by a query on both', () => {
 });
 
 test('a query that already locks its row in a transaction is not locked again', () => {
-  for (const query of ['Repo.get!(lock(Order, "FOR UPDATE"), id)', 'Repo.one!(from(o in Order, where: o.id == ^id, lock: "FOR UPDATE"))']) {
+  for (const query of [
+    'Repo.get!(lock(Order, "FOR NO KEY UPDATE"), id)',
+    'Repo.one!(from(o in Order, where: o.id == ^id, lock: "FOR NO KEY UPDATE"))',
+  ]) {
     const code = `
       def add(id) do
         Repo.transact(fn ->
@@ -177,7 +180,7 @@ test('a query that already locks its row in a transaction is not locked again', 
     const calls = [call('Shop.add/1', query, '+ 1'), call('Shop.take/1', 'row = ', '- 1')];
     assert.equal(
       bestCandidate({ code, calls, orders: { changed: { total: 'number' } } }).title,
-      'Lock the `orders` row with FOR UPDATE in `Shop.take/1`',
+      'Lock the `orders` row with FOR NO KEY UPDATE in `Shop.take/1`',
     );
   }
 });

@@ -122,11 +122,7 @@ test('only the get-or-create caller gets `on_conflict`, and the changesets get a
   assert.match(functionsOf(bestCandidate(getOrCreateRace('defp'))), /defp create\(attrs\).*Repo\.insert\(\s*on_conflict/s);
 });
 
-test('FOR NO KEY UPDATE is the fallback after a deadlock, and the first choice if the call has inserted a child row', () => {
-  const plain = bestCandidate(addAmountRace(update));
-  assert.match(functionsOf(plain), /"FOR UPDATE"/);
-  assert.match(functionsOf(plain.afterDeadlock ?? assert.fail()), /"FOR NO KEY UPDATE"/);
-
+test('a call that has inserted a child row gets a lock that does not conflict with its foreign key', () => {
   const code = `
       def charge(id, amount) do
         Repo.transaction(fn ->
@@ -183,8 +179,8 @@ test('the first candidate adds no lock to a call that only inserts a child, whos
   assert.deepEqual(
     candidatesIn({ code, calls })
       .slice(0, 2)
-      .map(({ title }) => title.replace(/.* in /, '')),
-    ['`Shop.remove/1`', '`Shop.place/1` and `Shop.remove/1`'],
+      .map(({ title }) => title.replace(/.* with /, '')),
+    ['FOR UPDATE in `Shop.remove/1`', 'FOR UPDATE in `Shop.place/1` and `Shop.remove/1`'],
   );
 });
 
@@ -207,8 +203,8 @@ test('a shared query gets the lock if only writers use it, but not if a reader d
     const steps: StepSpec[] = [read('t."id" = $1', 'Repo.get!', '= fetch!'), { does: 'update', at: ['Repo.update'] }];
     return functionsOf(bestCandidate({ code, calls: [{ name: 'Shop.add/2', steps }], orders: total })).match(/\w.*lock.*/g);
   };
-  assert.deepEqual(fixedWith(''), ['def fetch!(id), do: Repo.get!(lock(Order, "FOR UPDATE"), id)']);
-  assert.deepEqual(fixedWith('def total(id), do: fetch!(id).total'), ['order = lock_row!(order)']);
+  assert.deepEqual(fixedWith(''), ['def fetch!(id), do: Repo.get!(lock(Order, "FOR NO KEY UPDATE"), id)']);
+  assert.deepEqual(fixedWith('def total(id), do: fetch!(id).total'), ['order = lock_row!(order, [:total])']);
 });
 
 test('the lock goes on the preloaded row, not on the row it was preloaded from', () => {
@@ -227,7 +223,7 @@ test('the lock goes on the preloaded row, not on the row it was preloaded from',
     { does: 'update', table: 'users', at: ['Repo.update'] },
   ];
   const fixed = functionsOf(bestCandidate({ code, calls: [{ name: 'Shop.charge/1', steps }], users: total }));
-  assert.deepEqual(fixed.match(/\w.*lock.*/g), ['user = lock_row!(user)']);
+  assert.deepEqual(fixed.match(/\w.*lock.*/g), ['user = lock_row!(user, [:total])']);
 });
 
 test('a call that already takes the lock does not get it again', () => {
@@ -241,7 +237,7 @@ test('a call that already takes the lock does not get it again', () => {
       end
 
       def count(id) do
-        Repo.get(lock(User, "FOR UPDATE"), id)
+        Repo.get(lock(User, "FOR NO KEY UPDATE"), id)
         Repo.aggregate(where(Order, user_id: ^id), :count)
       end`;
   const counted: StepSpec = { ...read('t."user_id" = $1', 'Repo.aggregate', 'Repo.insert!'), isInTransaction: true };
@@ -249,10 +245,10 @@ test('a call that already takes the lock does not get it again', () => {
     { name: 'Shop.place/1', steps: [counted, { does: 'insert', at: ['Repo.insert!'], isInTransaction: true }] },
     { name: 'Shop.first/1', steps: [read('t."user_id" = $1', 'Repo.exists?'), { does: 'insert', at: ['Repo.insert('] }] },
   ];
-  assert.equal(bestCandidate({ code, calls }).title, 'Lock the `users` row with FOR UPDATE in `Shop.first/1`');
+  assert.equal(bestCandidate({ code, calls }).title, 'Lock the `users` row with FOR NO KEY UPDATE in `Shop.first/1`');
 });
 
-test('a row is not reloaded if a caller has modified one of its columns in memory', () => {
+test('a row is not reloaded if a caller has modified a column in conflict in memory', () => {
   const steps: StepSpec[] = [
     { does: 'read', argument: { index: 0, fields: ['total'] }, isBlamed: true },
     { does: 'update', at: ['Repo.update'] },
@@ -266,8 +262,77 @@ test('a row is not reloaded if a caller has modified one of its columns in memor
           ${update}
         end`;
       const candidates = candidatesIn({ code, calls: [{ name: 'Shop.add/2', steps }], orders: total });
-      return candidates.some(({ files }) => files[0]?.after.includes('__schema__(:query_fields)'));
+      return candidates.some(({ files }) => files[0]?.after.includes('lock_row!(order, [:total])'));
     };
-    assert.deepEqual(['order', '%{order | total: 0}'].map(reloads), [true, false], head);
+    assert.deepEqual(['order', '%{order | fee: 0}', '%{order | total: 0}'].map(reloads), [true, true, false], head);
   }
+});
+
+test('a lock keeps a write if anything after it can raise or refuse', () => {
+  const helper = 'def check(order), do: Repo.get!(User, order.user_id)';
+  for (const body of [
+    `{:ok, check(${update})}`,
+    `with {:ok, new} <- ${update}, do: check(new)`,
+    `with {:ok, new} <- ${update}, do: 1 / new.total`,
+    `with {:ok, _} <- ${update}, do: {:error, :wrong}`,
+    `Repo.insert!(%User{})\n        ${update}`,
+  ]) {
+    const lock = bestCandidate(addAmountRace(body, helper));
+    assert.match(functionsOf(lock), /holding_locks\(fn/, body);
+    assert.match(lock.caveats.join(), /a database error still rolls/);
+  }
+});
+
+test('no lock is offered around a write and a later transaction, whose rollback would undo it', () => {
+  assert.deepEqual(
+    candidatesIn(addAmountRace(`with {:ok, _} <- ${update}, do: pay()`, 'def pay, do: Repo.transaction(fn -> Repo.rollback(:no) end)')),
+    [],
+  );
+});
+
+test('a lock across slow work is not applied', () => {
+  for (const slow of ['Bcrypt.verify_pass(x, x)', ':crypto.pbkdf2_hmac(:sha256, x, x, 9, 9)', 'Req.get!(x)', 'Process.sleep(x)'])
+    assert.match(bestCandidate(addAmountRace(`if ok?(order), do: ${update}`, `def ok?(x), do: ${slow}`)).harm ?? '', /is slow/, slow);
+});
+
+test('a second race on a reloaded row adds its field to the reload', () => {
+  const code = `
+      def add(%Order{} = order, amount) do
+        Repo.transaction(fn ->
+          order = lock_row!(order, [:status])
+          ${update}
+        end)
+      end
+
+      defp lock_row!(row, fields) do
+        current = Repo.get!(lock(Order, "FOR NO KEY UPDATE"), row.id)
+        Map.merge(row, Map.take(current, fields))
+      end`;
+  const steps: StepSpec[] = [
+    { does: 'read', argument: { index: 0, fields: ['total'] } },
+    { does: 'update', at: ['Repo.update'] },
+  ];
+  const fixed = functionsOf(bestCandidate({ code, calls: [{ name: 'Shop.add/2', steps }], orders: total }));
+  assert.deepEqual(fixed.match(/= lock_row.*/g), ['= lock_row!(order, [:status, :total])']);
+});
+
+test('a tail call to a module that forwards to the Repo is found, although it leaves no frame', () => {
+  const forwarded = ['get!(query, id)', 'update(changeset)'].map((head) => `defdelegate ${head}, to: Shop.Primary`).join('\n');
+  const files = {
+    'lib/shop/repo.ex': `defmodule Shop.Repo do\n${forwarded}\nend\ndefmodule Shop.Primary do\nuse Ecto.Repo, otp_app: :shop\nend`,
+  };
+  const calls: Race['calls'] = [{ name: 'Shop.add/2', steps: [read('t."id" = $1', 'Repo.get!'), { does: 'update' }] }];
+  assert.match(
+    functionsOf(bestCandidate({ ...addAmountRace(update), calls, files })),
+    /Shop\.Primary\.transact\(fn ->\s+order = Repo\.get!\(lock/,
+  );
+});
+
+test('the subject of a `case` loses its alignment when it moves into the transaction', () => {
+  const body = `case order
+             |> Order.changeset(%{total: order.total + amount})
+             |> Repo.update() do
+          result -> Phoenix.PubSub.broadcast(Shop.PubSub, "orders", result)
+        end`;
+  assert.match(functionsOf(bestCandidate(addAmountRace(body))), /\n( +)order\n\1\|> Order/);
 });

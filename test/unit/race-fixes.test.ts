@@ -32,7 +32,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
       @doc "Pays."
       def pay(%Order{} = order, note \\\\ nil) do
         Repo.transact(fn ->
-          order = lock_row!(order)
+          order = lock_row!(order, [:status])
           do_pay(order, note)
         end)
       end
@@ -66,7 +66,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
 
       def pay(%Order{} = order, note) do
         atomically(fn ->
-          order = lock_row!(order)
+          order = lock_row!(order, [:status])
           do_pay(order, note)
         end)
       end
@@ -99,7 +99,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
       def add(%Order{} = order, amount) do
         result =
           Repo.transact(fn ->
-            order = lock_row!(order)
+            order = lock_row!(order, [:total])
 
             with :ok <- check(order),
                  {:ok, order} <- Repo.update(Order.changeset(order, %{total: order.total + amount})) do
@@ -132,7 +132,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
     fixed: `
       def add(order, amount) do
         atomically(fn ->
-          order = lock_row!(order)
+          order = lock_row!(order, [:total])
 
           order
           |> Order.changeset(%{total: order.total + amount})
@@ -175,7 +175,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
 
       def add(%Order{} = order, amount) do
         Repo.transaction(fn ->
-          order = lock_row!(order)
+          order = lock_row!(order, [:total])
           # In cents.
           total = order.total + amount
 
@@ -210,7 +210,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
       def unlock(id, pin) do
         {:ok, result} =
           Repo.transaction(fn ->
-            order = Repo.get!(lock(Order, "FOR UPDATE"), id)
+            order = Repo.get!(lock(Order, "FOR NO KEY UPDATE"), id)
 
             if order.pin == pin do
               :ok
@@ -251,7 +251,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
       def add(id, amount) do
         atomically(fn ->
           with {:ok, order} <- fetch(id),
-               order = reload_row!(order),
+               order = reload_row!(order, [:total]),
                true <- order.total < 9 do
             Repo.update(Order.changeset(order, %{total: order.total + amount}))
           end
@@ -288,7 +288,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
       def place(scope, attrs) do
         Repo.transact(fn ->
           # Concurrent calls wait for this lock, and then see what this one has written.
-          Repo.get(lock(User, "FOR UPDATE"), scope.user.id)
+          Repo.get(lock(User, "FOR NO KEY UPDATE"), scope.user.id)
 
           if open_orders(scope.user) >= 3,
             do: {:error, :too_many},
@@ -348,14 +348,18 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
     kinds: ['row-lock'],
     fixed: `
       def move(%Order{} = from, %Order{} = to, amount) do
-        Repo.transaction(fn ->
+        holding_locks(fn ->
           # All calls lock these rows in the same order, or they would deadlock.
           Repo.all(
-            from(o in Order, where: o.id in ^[from.id, to.id], order_by: o.id, lock: "FOR UPDATE")
+            from(o in Order,
+              where: o.id in ^[from.id, to.id],
+              order_by: o.id,
+              lock: "FOR NO KEY UPDATE"
+            )
           )
 
-          from = lock_row!(from)
-          to = lock_row!(to)
+          from = lock_row!(from, [:total])
+          to = lock_row!(to, [:total])
           Repo.update!(Order.changeset(from, %{total: from.total - amount}))
           Repo.update!(Order.changeset(to, %{total: to.total + amount}))
         end)
@@ -386,7 +390,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
     fixed: `
       def spend(%{user: user}, amount) do
         Repo.transact(fn ->
-          user = lock_row!(user)
+          user = lock_row!(user, [:total])
 
           if user.total >= amount do
             user |> User.changeset(%{total: user.total - amount}) |> Repo.update()
@@ -446,7 +450,9 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
     fixed: `
       def add(id, amount) do
         Ecto.Multi.new()
-        |> Ecto.Multi.run(:order, fn repo, _ -> {:ok, repo.get!(lock(Order, "FOR UPDATE"), id)} end)
+        |> Ecto.Multi.run(:order, fn repo, _ ->
+          {:ok, repo.get!(lock(Order, "FOR NO KEY UPDATE"), id)}
+        end)
         |> Ecto.Multi.update(:added, &Order.changeset(&1.order, %{total: &1.order.total + amount}))
         |> Repo.transaction()
       end`,
@@ -506,7 +512,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
       def add(%Order{} = order, amount) do
         result =
           Repo.transact(fn ->
-            order = lock_row!(order)
+            order = lock_row!(order, [:total])
             changeset = Order.changeset(order, %{total: order.total + amount})
 
             Repo.update(changeset)
@@ -576,7 +582,8 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
         end
       end
 
-      defp find(code), do: Repo.get_by(lock(Order, "FOR UPDATE"), hash: :crypto.hash(:sha256, code))`,
+      defp find(code),
+        do: Repo.get_by(lock(Order, "FOR NO KEY UPDATE"), hash: :crypto.hash(:sha256, code))`,
   },
   'a last pipeline stage that passes errors through moves from its branch to after the transaction': {
     code: `
@@ -611,7 +618,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly Candidate
       def join(%User{} = user, attrs) do
         Repo.transact(fn ->
           # Concurrent calls wait for this lock, and then see what this one has written.
-          Repo.get(lock(User, "FOR UPDATE"), user.id)
+          Repo.get(lock(User, "FOR NO KEY UPDATE"), user.id)
 
           if Repo.aggregate(where(Order, user_id: ^user.id), :count) >= 3 do
             {:error, :full}
@@ -786,7 +793,7 @@ test('a race on a preloaded row is not fixed by locking the query or key of the 
     users: status,
   });
   assert.notEqual(candidates.length, 0);
-  for (const candidate of candidates) assert.doesNotMatch(functionsOf(candidate), /lock\([\w.]+, "FOR UPDATE"\), id\)/);
+  for (const candidate of candidates) assert.doesNotMatch(functionsOf(candidate), /lock\([\w.]+, "FOR NO KEY UPDATE"\), id\)/);
 });
 
 test('fixes for Ecto 2 use no Ecto 3 features', () => {

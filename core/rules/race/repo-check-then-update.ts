@@ -7,6 +7,7 @@ import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '
 import { type Call, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { observableEffectsIn, raceOf, worstRepeatedEffect } from './analysis/repeated-steps';
+import { databaseOf, immediateTransactionOf, lockAdviceFor } from './analysis/repos';
 import { claimBefore } from './analysis/row-claims';
 import { transitionsIn } from './analysis/row-transitions';
 import { possibleRowSourcesOf, repoUpdatePattern } from './analysis/row-updates';
@@ -36,24 +37,28 @@ export default {
       const claim = claimBefore(file, transition, twice?.at ?? update);
       const isProtectedBy = harmless ? undefined : lockProtectionTest(code, file, row);
       const race = { ...raceOf(file, project, transition, twice), checked: possibleRowSourcesOf(file, row), isProtectedBy };
+      const database = databaseOf(file, project, read ?? update);
+      const isSqlite = database === 'SQLite3';
       const finding = rankRaceFinding(file, project, race, {
         range: update.callee,
         silencedBy:
           harmless ??
+          immediateTransactionOf(file, update, read) ??
           (claim && guardAt(file, claim, 'Only the request whose conditional update has changed the row gets past this.')) ??
           (staysInOneServer(file, project, update) ? ownProcessGuardOf(file, update) : optimisticLockOf(code, file, update, row)),
         about: String(test.range.start),
         ...((twice ? twice.isMild : isTaken && mayHaveOneWriter(code, file, update)) && { severity: 'info' as const }),
         message: twice
-          ? `Check-then-update race: two requests can both read the old \`${field}\`, so ${twice.what}. Lock the row, or use a conditional update.`
-          : 'Check-then-update race: two requests can both claim this row. Read it with `lock: "FOR UPDATE SKIP LOCKED"`, in the same transaction as the update.',
+          ? `Check-then-update race: two requests can both read the old \`${field}\`, so ${twice.what}. ${isSqlite ? 'Use an immediate transaction, or' : 'Lock the row, or use'} a conditional update.`
+          : `Check-then-update race: two requests can both claim this row. ${lockAdviceFor(database, true)}`,
         suggestions: () =>
           rowLockSuggestions(file, project, {
             row,
             update,
             read,
             guarded: twice ? [test, twice.at] : [test],
-            lock: twice ? 'FOR UPDATE' : 'FOR UPDATE SKIP LOCKED',
+            field,
+            skipsLocked: !twice,
           }),
         related: [
           { message: 'The old state is checked here.', range: test.range },

@@ -1,17 +1,17 @@
-import { isInOwnProcess } from '../../analysis/processes/entry-points';
-import { downgradeIfOneOff, rankRaceFinding } from '../../analysis/ranking';
+import { downgradeIfOneOff, ownProcessGuardOf, rankRaceFinding } from '../../analysis/ranking';
 import { optimisticLockOf } from '../../analysis/stores/guards';
 import { stakeOfField, valuableKindIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
+import { type Database, databaseOf, hasRepoFunction, immediateTransactionOf, lockAdviceFor } from './analysis/repos';
 import { fieldChecksBefore, unguardedIncrements } from './analysis/row-checks';
 import { isCheckedByCaller, reloadMayLoseChanges } from './analysis/row-history';
 import { fieldUpdates, isSpendable, possibleRowSourcesOf, spendableWords } from './analysis/row-updates';
 import { lockProtectionTest } from './analysis/schemas';
 import { schemaOfRow } from './edits/ecto-query';
-import { harmOfReload, usesQueryPrefixes } from './edits/reload';
+import { harmOfReload, usesQueryPrefixes } from './edits/locking/reload';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -45,15 +45,20 @@ export default {
       const race = { write: update, checked, field, stake, isProtectedBy: lockProtectionTest(code, file, row) };
       const finding = rankRaceFinding(file, project, race, {
         range: value?.range ?? update.callee,
-        silencedBy: optimisticLockOf(code, file, update, row),
+        silencedBy: optimisticLockOf(code, file, update, row) ?? immediateTransactionOf(file, update, read),
         // One lock on the read covers every update that is computed from it.
         ...(read && { about: `${field} ${read.id}` }),
-        ...([first, ...others].some(isSpendable) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
-        message: `Lost update: a concurrent change to ${formatFieldList([field, ...others.map((other) => other.field)])} can be overwritten. ${adviceFor(increments.length > 0, checks.length > 0)}`,
+        ...([first, ...others].some(isSpendable) && !ownProcessGuardOf(file, update) && { severity: 'warning' as const }),
+        message: `Lost update: a concurrent change to ${formatFieldList([field, ...others.map((other) => other.field)])} can be overwritten. ${adviceFor(databaseOf(file, project, read ?? update), increments.length > 0, checks.length > 0)}`,
         suggestions: () => {
           const schema = schemaOfRow(code, file, row);
-          const safe = usesQueryPrefixes(code) || harmOfReload(code, file, update, schema.module) ? [] : increments;
-          const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, guarded: checks }) : [];
+          const safe =
+            usesQueryPrefixes(code) ||
+            harmOfReload(code, file, update, schema.module, [field]) ||
+            !hasRepoFunction(code, file, update.module ?? '', 'update_all', 2)
+              ? []
+              : increments;
+          const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, field, guarded: checks }) : [];
           // An increment uses the stored value, so like a reload it would discard changes made in memory.
           if (reloadMayLoseChanges(code, [[row, file]], schema.unloaded)) return locks;
           const isWhole = checks.length > 0 || !isCheckedByCaller(code, [row, file], field);
@@ -73,7 +78,7 @@ export default {
       };
       const finding = rankRaceFinding(file, project, race, {
         range: update.callee,
-        ...(isSpendable({ field, isMoney: false }) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
+        ...(isSpendable({ field, isMoney: false }) && !ownProcessGuardOf(file, update) && { severity: 'warning' as const }),
         message: `Check-then-update race: two requests can both pass the check of \`${field}\`, and both change it. Put the check into the \`where\`, and handle 0 updated rows.`,
         suggestions: () => guardedIncrementSuggestions(code, file, found),
         related: [{ message: 'The old value is checked here.', range: test.range }],
@@ -83,11 +88,11 @@ export default {
   },
 } satisfies Rule;
 
-function adviceFor(canIncrement: boolean, isChecked: boolean): string {
-  if (!canIncrement) return `Read the row with \`FOR UPDATE\`${isChecked ? ' before the check' : ''}, in one transaction with the update.`;
+function adviceFor(database: Database, canIncrement: boolean, isChecked: boolean): string {
+  if (!canIncrement) return lockAdviceFor(database);
   return isChecked
     ? 'Use `update_all` with `inc:` and the check in its `where`, and handle 0 updated rows.'
-    : 'Use `Repo.update_all` with `inc:`, or lock the row.';
+    : `Use \`Repo.update_all\` with \`inc:\`, or ${database === 'SQLite3' ? 'an immediate transaction' : 'lock the row'}.`;
 }
 
 function formatFieldList(fields: readonly string[]): string {

@@ -16,8 +16,6 @@ export interface Edit {
   /** How the edit can break a call even without concurrency, as a sentence in lower case. Such an edit is shown but never applied. */
   readonly harm?: string | undefined;
   readonly files: readonly EditedFile[];
-  /** A fallback to try next if this edit makes the calls deadlock. */
-  readonly afterDeadlock?: Edit;
 }
 
 export interface RejectedEdit {

@@ -16,7 +16,7 @@ export interface ScenarioObservations {
 export const refusesOnlyWhenInterleaved = ({ refused }: Pick<ScenarioObservations, 'refused'>): boolean =>
   refused.has('overlapping') && !refused.has('in turn');
 
-export const deadlockText = 'the calls deadlock';
+const deadlockText = 'the calls deadlock';
 const hangText = 'a call never returns';
 
 export const isDeadlockOrHang = (mishap: string): boolean => mishap === deadlockText || mishap === hangText;

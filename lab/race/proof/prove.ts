@@ -7,7 +7,6 @@ import { OutOfTime, type Stop, stopOf } from '../../stop';
 import { timeoutCaveats, withholdReasonOf } from './doubts';
 import type { Edit, Fix, RejectedEdit, TransactionScope, WithheldEdit } from './edit';
 import { type ProofRound, withFewestEdits } from './fewest';
-import { deadlockText } from './observations';
 import { oneLineError, Rejection } from './rejection';
 import { combineEdits } from './second-cause';
 import { type EditReach, EditTestRunner } from './tests';
@@ -107,7 +106,7 @@ async function hasNeedlessEdit<Target extends ProofTarget>(
       }
       if (index === order.at(-1)) break;
       const edits = await judge.editsFor(target, new Map(all.files.map(({ path, after }) => [path, after])));
-      const same = edits.flatMap((edit) => [edit, edit.afterDeadlock]).find((edit) => edit?.title === fix.edit.title) ?? edits[0];
+      const same = edits.find((edit) => edit.title === fix.edit.title) ?? edits[0];
       if (same) all = combineEdits(all, same);
     }
     return false;
@@ -186,13 +185,12 @@ async function tryCandidates<Target extends ProofTarget>(entry: TargetProgress<T
   const { target, tried } = entry;
   const edits = [...(await judge.editsFor(target, bench.texts))];
   let completions: readonly Edit[] = [];
-  for (const [at, { afterDeadlock, ...edit }] of edits.entries()) {
+  for (const edit of edits) {
     if (performance.now() > deadline) throw new OutOfTime();
     progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
     const result = await applyAndCheckCandidate(target, edit, withheld.get(target)?.because === 'not-run', round);
     if (result instanceof LabError) {
       tried.push({ title: edit.title, reason: oneLineError(result.message) });
-      edits.splice(at + 1, 0, ...deadlockFallback(result, afterDeadlock));
       // If the edit uncovered a second race, queue edits that fix both. Do so once per finding, and at the end, since a single sufficient
       // edit is better.
       if (completions.length === 0) {
@@ -209,10 +207,6 @@ async function tryCandidates<Target extends ProofTarget>(entry: TargetProgress<T
     }
   }
 }
-
-/** Returns a candidate's alternative if the candidate was rejected for a deadlock. */
-const deadlockFallback = (rejection: LabError, alternative: Edit | undefined): readonly Edit[] =>
-  alternative && rejection.message.includes(deadlockText) ? [alternative] : [];
 
 function keepBestWithheld<Target>(target: Target, result: WithheldEdit, { withheld }: RoundState<Target>): void {
   // Prefer to show an edit whose only flaw is an untested branch (`not-run`) to one with a known problem, such as a failing test.

@@ -24,6 +24,5 @@ export function combineEdits(first: Edit, second: Edit): Edit {
     caveats: [...new Set([...first.caveats, ...second.caveats])],
     ...((first.harm ?? second.harm) && { harm: first.harm ?? second.harm }),
     files: [...files.values()],
-    ...(second.afterDeadlock && { afterDeadlock: combineEdits(first, second.afterDeadlock) }),
   };
 }

@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto';
 import { diffLines } from 'diff';
 import { groupBy, textOf } from '../../../../core/elixir/facts';
-import { type EnclosedRisks, type ExprSite, enclosedRisksOf } from '../../../../core/race-fixes/enclosed';
+import { enclosedRisksOf } from '../../../../core/race-fixes/enclosed';
+import type { EnclosedRisks, ExprSite } from '../../../../core/rules/race/edits/locking/hazards';
 import { lineAt, lineStarts } from '../../../../core/text/positions';
 import type { Edit, NamedPlace, TransactionScope } from '../../../../lab/race/proof/edit';
 import { openEditedProject } from '../candidates';

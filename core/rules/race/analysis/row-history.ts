@@ -3,6 +3,7 @@
 import { callersOfFunction } from '../../../analysis/calls/call-graph';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
+import { callBehind } from '../../../analysis/values/bindings';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { capturesOf, dependenciesInFileOf, inputsOf } from '../../../analysis/values/data-flow';
 import { parameterAt, parameterPatternsAt } from '../../../analysis/values/flow/backward';
@@ -20,7 +21,14 @@ export const reloadMayLoseChanges = (code: Code, rows: readonly ExprInFile[], ke
   maySetFieldInMemory(code, rows, (field) => !kept.includes(field));
 
 export const maySetFieldInMemory = (code: Code, rows: readonly ExprInFile[], isWanted: (field: string) => boolean): boolean =>
-  mayBeInHistory(code, rows, ([e]) => fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
+  mayBeInHistory(code, rows, ([e, file]) => !isReload(file, e) && fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
+
+/** Matches `Map.merge(row, Map.take(current, fields))`, where `current` comes from the database. */
+function isReload(file: FileFacts, e: Expr): boolean {
+  const taken = e.kind === 'call' && calledName(e) === 'Map.merge' ? e.args[1] : undefined;
+  const read = taken?.kind === 'call' && calledName(taken) === 'Map.take' ? callBehind(file, taken.args[0]) : undefined;
+  return read !== undefined && isRepoCall(read);
+}
 
 /** Whether a caller may test the field before it passes the row on. A lock in the callee leaves that check stale. */
 export function isCheckedByCaller(code: Code, row: ExprInFile, field: string): boolean {

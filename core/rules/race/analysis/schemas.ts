@@ -51,6 +51,11 @@ export const schemasDefinedIn = (file: FileFacts) =>
       parents: parts.flatMap(({ name, args: [, parent] }) => (name === 'belongs_to' && parent?.kind === 'alias' ? parent.name : [])),
       isKeyless: isAtom(module.attributes.get('primary_key')?.[0], 'false'),
       hasUpdatedAt: stamps !== undefined && !options.some((each) => keywordValue(each, 'updated_at')),
+      /** The fields whose column has another name. */
+      renamed: parts.flatMap(({ args }) => {
+        const [field, column] = [args[0], keywordValue(args.at(-1), 'source')];
+        return field?.kind === 'atom' && column?.kind === 'atom' ? { field: field.value, column: column.value } : [];
+      }),
       /** The fields that a query does not load: associations, virtual fields, and those with `load_in_query: false`. */
       unloaded: parts.filter(isUnloaded).flatMap(({ args: [first] }) => (first?.kind === 'atom' ? first.value : [])),
     };

@@ -1,20 +1,20 @@
 /**
  * Splits the statements that move into a transaction from their trailing side effects (mail, broadcasts), which must run after the commit.
  */
-import { usesVariableBoundIn } from '../analysis/values/bindings';
-import { clausesOf, resultsOf } from '../analysis/values/data-flow';
-import { patternHasTag, wholeValueVariables } from '../analysis/values/pattern-matching';
-import { type FileFacts, parentOf, textOf } from '../elixir/facts';
-import { type Call, type Expr, soleStatementOf } from '../elixir/ir';
-import { replace } from '../lint/edits/basic';
-import { assignmentCode, codeOf, spanOf } from '../lint/edits/code';
-import { deferEffects, isCallDisjointFrom } from '../lint/edits/deferred';
-import { contains, type TextEdit } from '../text/positions';
+import { usesVariableBoundIn } from '../../../../analysis/values/bindings';
+import { clausesOf, resultsOf } from '../../../../analysis/values/data-flow';
+import { patternHasTag, wholeValueVariables } from '../../../../analysis/values/pattern-matching';
+import { type FileFacts, parentOf, textOf } from '../../../../elixir/facts';
+import { type Call, type Expr, soleStatementOf } from '../../../../elixir/ir';
+import { replace } from '../../../../lint/edits/basic';
+import { assignmentCode, codeOf, spanOf } from '../../../../lint/edits/code';
+import { deferEffects, isCallDisjointFrom } from '../../../../lint/edits/deferred';
+import { contains, type TextEdit } from '../../../../text/positions';
 import { isError, type ResultKind, resultKindsOf } from './results';
-import { definitionCalled, type RaceProject } from './scene';
+import { definitionCalled, type EditScope } from './scope';
 
 interface MovedStatements {
-  readonly scene: RaceProject;
+  readonly scene: EditScope;
   readonly file: FileFacts;
   readonly statements: readonly Expr[];
   /** The expressions that must stay in the transaction. `write` is the last of them. */

@@ -1,16 +1,15 @@
 /** Classifies the values that code can return, to decide when a transaction around it commits or rolls back. */
 
-import { defineCallSearch, findInExpr } from '../analysis/calls/call-graph';
-import { bindingOf } from '../analysis/values/bindings';
-import { bodiesOf, branchesOf, exprsRunBy } from '../analysis/values/data-flow';
-import { type FileFacts, parentOf } from '../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, tagOf, tupleItems } from '../elixir/ir';
-import { hasAnyEffect } from '../libraries/functions';
-import { isRepoCall, rowWriteSearch } from '../rules/race/analysis/commits';
-import { isRaiseThrowOrExit } from '../rules/race/edits/row-lock';
-import { isOneOf } from '../text/one-of';
-import { transactionAround } from './effects';
-import { definitionCalled, type RaceProject } from './scene';
+import { defineCallSearch, findInExpr } from '../../../../analysis/calls/call-graph';
+import { bindingOf } from '../../../../analysis/values/bindings';
+import { bodiesOf, branchesOf, exprsRunBy } from '../../../../analysis/values/data-flow';
+import { type FileFacts, parentOf } from '../../../../elixir/facts';
+import { atomOrTagOf, type Call, descendants, type Expr, tagOf, tupleItems } from '../../../../elixir/ir';
+import { hasAnyEffect } from '../../../../libraries/functions';
+import { isOneOf } from '../../../../text/one-of';
+import { isRepoCall, rowWriteSearch } from '../../analysis/commits';
+import { isRaiseThrowOrExit, transactionAround } from './effects';
+import { definitionCalled, type EditScope } from './scope';
 
 /**
  * `ok` is `{:ok, _}` and `error` is `{:error, _}`. `failure` is any other error, such as that of an `Ecto.Multi`. `:ok` is the bare atom.
@@ -23,7 +22,7 @@ const maxCallDepth = 6;
 
 /** Returns the kinds of value that `e` can evaluate to, ignoring the branch `without`. */
 export function resultKindsOf(
-  scene: RaceProject,
+  scene: EditScope,
   file: FileFacts,
   e: Expr | undefined,
   without?: Expr,
@@ -81,13 +80,13 @@ function kindOfLiteral(e: Expr): ResultKind {
 }
 
 /** Returns the result kinds that fail to match a `with` step. Without an `else`, the `with` returns them. */
-function kindsUnmatchedByStep(scene: RaceProject, file: FileFacts, step: Expr, hops: number): readonly ResultKind[] {
+function kindsUnmatchedByStep(scene: EditScope, file: FileFacts, step: Expr, hops: number): readonly ResultKind[] {
   if (step.kind !== 'arrow') return [];
   const matched = step.guard ? undefined : kindOfLiteral(step.pattern);
   return resultKindsOf(scene, file, step.value, undefined, hops).filter((kind) => kind !== matched || (kind !== 'ok' && kind !== ':ok'));
 }
 
-function resultKindsOfCall(scene: RaceProject, call: Call, hops: number): readonly ResultKind[] {
+function resultKindsOfCall(scene: EditScope, call: Call, hops: number): readonly ResultKind[] {
   const { module, name, args } = call;
   if (isRaiseThrowOrExit(call)) return [];
   if (name === 'insert' && hasAnyEffect(call, 'inserts job')) return ['ok', 'error'];
@@ -103,7 +102,7 @@ function resultKindsOfCall(scene: RaceProject, call: Call, hops: number): readon
 }
 
 /** Whether a branch writes and then returns an error, as one that counts failed attempts does. A rollback would undo that. */
-export const writesAndFails = ({ project }: RaceProject, file: FileFacts, code: readonly Expr[]): boolean =>
+export const writesAndFails = ({ project }: EditScope, file: FileFacts, code: readonly Expr[]): boolean =>
   exprsRunBy(file, code).some(
     (e) =>
       e.kind === 'block' &&
@@ -116,14 +115,14 @@ const fallibleWriteSearch = defineCallSearch(/[Rr]epo/, (_, { calls }) =>
 );
 
 /** Whether the code may return an error after which the transaction around it can only roll back. */
-export const mayAbort = ({ project }: RaceProject, file: FileFacts, code: readonly Expr[]): boolean =>
+export const mayAbort = ({ project }: EditScope, file: FileFacts, code: readonly Expr[]): boolean =>
   code.some((e) => findInExpr(fallibleWriteSearch, project.code, file, e, maxCallDepth));
 
 /**
  * Whether the code ignores the result of a write that may fail, such as an audit entry. In a transaction, that failure would roll back
  * everything else.
  */
-export const ignoresFailure = (scene: RaceProject, file: FileFacts, code: readonly Expr[], isExempt: (e: Expr) => boolean): boolean =>
+export const ignoresFailure = (scene: EditScope, file: FileFacts, code: readonly Expr[], isExempt: (e: Expr) => boolean): boolean =>
   [...code.slice(0, -1), ...code.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'block' ? e.body.slice(0, -1) : []))]
     .map((e) => (e.kind === 'match' && e.pattern.kind === 'variable' && e.pattern.name.startsWith('_') ? e.value : e))
     .filter((e) => e.kind === 'call' && !isExempt(e) && !transactionAround(file, e))
