@@ -29,16 +29,21 @@ export function quorumCountOf(
   file: FileFacts,
   { expr, count, refuses }: { readonly expr: Expr; readonly count: Expr; readonly refuses: boolean },
 ): QuorumCount {
+  const described = describeCount(count, file);
+  return { ...described, blocks: described.blocks || reachingFails(file, expr, refuses) };
+}
+
+const describeCount = onceFor((count: Expr, file: FileFacts): QuorumCount => {
   const parts = countedPartsOf(count, file);
   const listsOthers = (e: Expr) => originsOf(file, e).some((origin) => origin.kind === 'nodes' && !origin.self);
   return {
-    blocks: countsAbsent({ count }) || reachingFails(file, expr, refuses),
+    blocks: countsAbsent({ count }),
     addsOwnVote: parts.some((e) => isOwnVote(file, e)),
     asksOtherNodes: listsOthers(count) || parts.some((e) => calledName(e) === 'Node.list' && listsOthers(e)),
     sources: parts.flatMap((e) => nameOf(e) ?? []),
     words: [...wordsOfExprs(count)],
   };
-}
+});
 
 /** Whether the count includes this node's vote. Undefined if the code does not show it. `file` has the formula. */
 export function includesOwnVote(file: FileFacts, half: HalfThreshold, count: QuorumCount): boolean | undefined {

@@ -1,7 +1,7 @@
 /** Recognises a total that counts only the nodes that replied to a request. */
 
-import { type FileFacts, findFunction, findModule, parentOf } from '../../elixir/facts';
-import { arrowValuesOf, calledName, children, type Expr, isEmptyList, tupleItems } from '../../elixir/ir';
+import { type FileFacts, type FunctionDef, findFunction, findModule, onceFor, parentOf } from '../../elixir/facts';
+import { arrowValuesOf, calledName, children, type Expr, hasPart, isEmptyList, tupleItems } from '../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
 import { defineFlow } from '../solver/flow';
@@ -43,21 +43,24 @@ function dropsFailedRequests(file: FileFacts, e: Expr): boolean {
   const isFilter = /^(?:Enum|Stream)\.(?:filter|reject|flat_map|count)$/.test(calledName(e));
   const tests =
     e.kind === 'for' ? e.steps.map((step) => (step.kind === 'arrow' ? step.pattern : step)) : isFilter ? children(e).slice(1) : [];
-  if (!exprsRunWith(file, tests).some((part) => part.kind === 'atom' && isOneOf(part.value, 'ok', 'error', 'badrpc', 'exit'))) return false;
+  if (!testsSuccess(file, tests)) return false;
   const stages = reachedFrom([e], (stage) => collectionsOf(stage).map((input) => definitionOf(file, input)));
   return [...stages].some((stage) => {
     if (stage.kind === 'call' && libraryFunctionOf(stage)?.failures === 'list') return true;
-    return collectionsOf(stage).length > 0 && exprsRunWith(file, children(stage).slice(1)).some(isRequestToNode);
+    return collectionsOf(stage).length > 0 && sendsRequest(file, children(stage).slice(1));
   });
 }
 
-/** Like `exprsRunBy`, but also enters the functions that are passed as `&name/1`. */
-function exprsRunWith(file: FileFacts, args: readonly Expr[]): readonly Expr[] {
-  const captured = args.flatMap((arg) => {
-    const module = arg.kind === 'capture' && findModule(file, arg.module);
-    return module ? clausesOf(findFunction(module, arg.name, arg.arity)) : [];
-  });
-  return exprsRunBy(file, [...args, ...captured]);
+/** Creates a search of some code and of the file's functions that it calls or captures. Each function is searched once. */
+function searchFor(test: (e: Expr) => boolean): (file: FileFacts, code: readonly Expr[]) => boolean {
+  const isInFunction = onceFor((def: FunctionDef, file: FileFacts) => exprsRunBy(file, clausesOf(def)).some(test));
+  const leadsToMatch = (file: FileFacts, e: Expr): boolean => {
+    if (e.kind !== 'call' && e.kind !== 'capture') return false;
+    const module = findModule(file, e.module);
+    const def = module && findFunction(module, e.name, e.kind === 'call' ? e.args.length : e.arity);
+    return def !== undefined && isInFunction(def, file);
+  };
+  return (file, code) => code.some((root) => hasPart(root, (e) => test(e) || leadsToMatch(file, e)));
 }
 
 const collectionsOf = (e: Expr): readonly Expr[] =>
@@ -65,3 +68,6 @@ const collectionsOf = (e: Expr): readonly Expr[] =>
 
 const isRequestToNode = (e: Expr): boolean =>
   e.kind === 'call' && (calledName(e) === 'GenServer.call' ? tupleItems(e.args[0], 2).length > 0 : hasAnyEffect(e, 'runs on other nodes'));
+
+const sendsRequest = searchFor(isRequestToNode);
+const testsSuccess = searchFor((e) => e.kind === 'atom' && isOneOf(e.value, 'ok', 'error', 'badrpc', 'exit'));

@@ -1,11 +1,10 @@
-import { children, type Expr, labelOf } from '../../elixir/ir';
-import { countSteps } from '../../elixir/step-budget';
+import { onceFor } from '../../elixir/facts';
+import { children, descendants, type Expr, labelOf } from '../../elixir/ir';
 import { comparisonLabelOf } from './data-flow';
 
-/** Whether two expressions differ only in layout and comments. Unlike `sameValue`, compares variables by name. */
-export function isSameCode(a: Expr, b: Expr): boolean {
-  countSteps();
-  if (a.kind !== b.kind || labelOf(a) !== labelOf(b) || comparisonLabelOf(a) !== comparisonLabelOf(b)) return false;
-  const [mine, theirs] = [children(a), children(b)];
-  return mine.length === theirs.length && mine.every((child, index) => isSameCode(child, theirs[index] as Expr));
-}
+/** Returns a key that is equal for code that differs only in layout and comments. Unlike `sameValue`, compares variables by name. */
+export const codeKeyOf = onceFor((e: Expr): string =>
+  JSON.stringify([...descendants(e)].map((part) => [part.kind, labelOf(part), comparisonLabelOf(part), children(part).length])),
+);
+
+export const isSameCode = (a: Expr, b: Expr): boolean => a.kind === b.kind && codeKeyOf(a) === codeKeyOf(b);

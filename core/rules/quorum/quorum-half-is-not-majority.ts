@@ -13,8 +13,9 @@ import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
 import { isNamedAsOthers, quorumCountOf } from '../../analysis/nodes/quorum-count';
 import { callingClausesOf } from '../../analysis/values/data-flow';
 import { wordsOfExprs } from '../../analysis/values/name-words';
-import { isSameCode } from '../../analysis/values/same-code';
+import { codeKeyOf } from '../../analysis/values/same-code';
 import {
+  addToGroup,
   ancestorPairsOf,
   callsTo,
   type FileFacts,
@@ -22,6 +23,7 @@ import {
   fullNameOf,
   functionClauseOf,
   groupBy,
+  onceFor,
   parentOf,
 } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -146,11 +148,10 @@ const isNamedAsQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((w
  */
 function mayDependOnTie(file: FileFacts, comparison: QuorumComparison, { project }: Context): boolean {
   const { expr, refuses } = comparison;
-  for (const other of quorumComparisonsIn(file)) {
-    if (other.operator === '==') return true;
-    const isAlike = other.refuses === refuses && alwaysRequires(other, 'half');
-    if (!isAlike && (countsTheSame(other, comparison) || areUsedBySameFunction(file, other, comparison))) return true;
-  }
+  const { testsEquality, byCount, byFunction } = comparisonIndexOf(file);
+  const neighbours = [byCount.get(countKeyOf(comparison)), ...[...functionAndCallersOf(file, expr)].map((def) => byFunction.get(def))];
+  const differs = (other: QuorumComparison): boolean => other.refuses !== refuses || !alwaysRequires(other, 'half');
+  if (testsEquality || neighbours.some((group) => group?.some(differs))) return true;
   const def = functionClauseOf(file, expr)?.def;
   const name = def ? fullNameOf(def) : '';
   if ([expr, ...callsTo(file, [name])].some((answer) => isTestedByCaseOrCond(file, answer))) return true;
@@ -193,21 +194,20 @@ function commentExcludesSelf(file: FileFacts, e: Expr): boolean {
 
 /** Whether a function that uses this comparison also tests the same count for a majority, and so handles ties on purpose. */
 function decidesTies(file: FileFacts, comparison: QuorumComparison): boolean {
-  return quorumComparisonsIn(file).some(
-    (other) => alwaysRequires(other, 'majority') && countsTheSame(other, comparison) && areUsedBySameFunction(file, other, comparison),
-  );
+  const isMajority = (other: QuorumComparison) => alwaysRequires(other, 'majority') && countKeyOf(other) === countKeyOf(comparison);
+  return [...functionAndCallersOf(file, comparison.expr)].some((def) => comparisonIndexOf(file).byFunction.get(def)?.some(isMajority));
 }
 
-/** Whether two comparisons are written with the same count and total. */
-function countsTheSame(one: QuorumComparison, other: QuorumComparison): boolean {
-  return isSameCode(one.count, other.count) && isSameCode(one.total, other.total);
-}
+/** Equal for comparisons that are written with the same count and total. */
+const countKeyOf = onceFor(({ count, total }: QuorumComparison): string => codeKeyOf(count) + codeKeyOf(total));
 
-/** Whether one function uses both comparisons, directly or through a call. */
-function areUsedBySameFunction(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
-  const asking = functionAndCallersOf(file, one.expr);
-  return [...functionAndCallersOf(file, other.expr)].some((def) => asking.has(def));
-}
+/** Groups the comparisons by what they count, and by the functions that use them directly or through a call. */
+const comparisonIndexOf = onceFor((file: FileFacts) => {
+  const all = quorumComparisonsIn(file);
+  const byFunction = new Map<FunctionDef | undefined, QuorumComparison[]>();
+  for (const comparison of all) for (const def of functionAndCallersOf(file, comparison.expr)) addToGroup(byFunction, def, comparison);
+  return { testsEquality: all.some(({ operator }) => operator === '=='), byCount: groupBy(all, countKeyOf), byFunction };
+});
 
 /** Returns the function that contains `e`, and its callers. */
 function functionAndCallersOf(file: FileFacts, e: Expr): ReadonlySet<FunctionDef | undefined> {

@@ -43,6 +43,8 @@ type Exit =
 type Step = TracedNumberUse | Exit;
 
 const maxExits = 20;
+/** Bounds the work for each comparison, which is judged together with all other uses of its threshold. */
+const maxUses = 24;
 const lostTrace: TracedNumberUse = { kind: 'other' };
 
 /** Returns the number's uses, including those in other files. Logs and error values are ignored. */
@@ -105,7 +107,7 @@ function entriesOf(file: FileFacts, exit: Exit): readonly Expr[] {
 const stepsOfEntries = onceFor((entries: readonly Expr[], file: FileFacts): readonly Step[] => {
   const parts = entries.flatMap((e): readonly ValuePart[] => (e.kind === 'pair' ? patternVariableUses(file, e.value) : [[e, []]]));
   const { sinks, isCut } = traceForward(file, numberFlow, parts);
-  return isCut ? [lostTrace] : sinks.map(({ found }) => found);
+  return isCut || sinks.length > maxUses ? [lostTrace] : sinks.map(({ found }) => found);
 });
 
 /** Memoized, because all comparisons with one named quorum need the same trace. */
