@@ -1,15 +1,5 @@
 /** Applies changes to several files as one undo step, unless one of the files has changed since they were computed. */
-import {
-  type Disposable,
-  Range,
-  type SnippetTextEdit,
-  type TextDocument,
-  TextDocumentChangeReason,
-  TextEdit,
-  type Uri,
-  WorkspaceEdit,
-  workspace,
-} from 'vscode';
+import { Range, type SnippetTextEdit, type TextDocument, TextEdit, type Uri, WorkspaceEdit, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
 import { lineEnding, minimalEditBetween } from '../../../core/text/positions';
 import { exists } from '../folders';
@@ -45,7 +35,7 @@ export function readFileStates(changes: readonly FileChange[]): Promise<readonly
 /** Ignores a byte order mark and the kind of line ending, which VS Code changes when it opens a file. */
 const normalized = (text: string | undefined): string | undefined => text?.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
 
-const isSameText = (a: string | undefined, b: string | undefined): boolean => normalized(a) === normalized(b);
+export const isSameText = (a: string | undefined, b: string | undefined): boolean => normalized(a) === normalized(b);
 
 /** Returns the files that someone else has changed. The disk is compared with `earlier` too, because a document follows it with a delay. */
 export function staleFiles(files: readonly FileState[], earlier = files): readonly FileState[] {
@@ -68,20 +58,6 @@ function editTo(document: TextDocument, text: string): TextEdit {
   const now = document.getText();
   const { range, newText } = minimalEditBetween(now, text.replace(/\r?\n/g, lineEnding(now)));
   return new TextEdit(new Range(document.positionAt(range.start), document.positionAt(range.end)), newText);
-}
-
-export async function saveChanges(files: readonly FileState[]): Promise<void> {
-  await Promise.all(files.map(({ document }) => document?.save()));
-  const unsaved = files.filter(({ document }) => document?.isDirty);
-  if (unsaved.length > 0) throw new Error(`Applied the changes, but could not save ${namesOf(unsaved)}.`);
-}
-
-/** Saves a file again when its change is undone or redone. Undo deletes the new files at once, and the saved ones would still use them. */
-export function saveOnUndo(files: readonly FileChange[]): Disposable {
-  return workspace.onDidChangeTextDocument(({ document, reason }) => {
-    const file = reason && files.find(({ uri }) => `${uri}` === `${document.uri}`);
-    if (file && isSameText(document.getText(), reason === TextDocumentChangeReason.Undo ? file.before : file.text)) void document.save();
-  });
 }
 
 export const namesOf = (files: readonly FileChange[]): string => files.map(({ uri }) => workspace.asRelativePath(uri)).join(', ');

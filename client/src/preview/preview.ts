@@ -3,7 +3,8 @@ import { commands, Disposable, ThemeColor, ViewColumn, type WebviewPanel, window
 import { type PreviewText, previewPage, previewTitle } from '../../webview/preview/page';
 import { showOutcome } from '../design/outcome';
 import type { Outcome } from '../knowledge-base';
-import { applyChanges, type FileChange, type FileState, namesOf, readFileStates, saveChanges, saveOnUndo, staleFiles } from './changes';
+import { applyChanges, type FileChange, type FileState, namesOf, readFileStates, staleFiles } from './changes';
+import { saveChanges, saveOnUndo } from './save';
 
 export interface Proposal extends PreviewText {
   /** The first file gets the focus after *Apply*, so that its tab stops and *Undo* work. */

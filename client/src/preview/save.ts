@@ -1,0 +1,59 @@
+/** Saves applied changes as they were previewed. A formatter's edit would be an undo step of its own, and *Undo* would then revert only one file. */
+import {
+  commands,
+  type Disposable,
+  type TextDocument,
+  TextDocumentChangeReason,
+  type TextEditor,
+  ViewColumn,
+  window,
+  workspace,
+} from 'vscode';
+import { type FileChange, type FileState, isSameText, namesOf } from './changes';
+
+export async function saveChanges(files: readonly FileState[]): Promise<void> {
+  await saveUnformatted(
+    files.flatMap(({ document }) => document ?? []),
+    window.activeTextEditor,
+  );
+  const unsaved = files.filter(({ document }) => document?.isDirty);
+  if (unsaved.length > 0) throw new Error(`Applied the changes, but could not save ${namesOf(unsaved)}.`);
+}
+
+/** Saves a file again when its change is undone or redone. Undo deletes the new files at once, and the saved ones would still use them. */
+export function saveOnUndo(files: readonly FileChange[]): Disposable {
+  const changeOf = (document: TextDocument) => files.find(({ uri }) => `${uri}` === `${document.uri}`);
+  let saving = Promise.resolve();
+  return workspace.onDidChangeTextDocument(({ document, reason }) => {
+    const file = reason && changeOf(document);
+    if (!file || !isSameText(document.getText(), reason === TextDocumentChangeReason.Undo ? file.before : file.text)) return;
+    const save = () => {
+      const editor = window.activeTextEditor;
+      const shown = editor && changeOf(editor.document);
+      const isNewFile = shown && shown.before === undefined;
+      return saveUnformatted([document], isNewFile ? undefined : editor);
+    };
+    saving = saving.then(save, save);
+  });
+}
+
+const editingSettings = ['editor.formatOnSave', 'files.trimTrailingWhitespace', 'files.insertFinalNewline', 'files.trimFinalNewlines'];
+
+function isEditedOnSave(document: TextDocument): boolean {
+  const settings = workspace.getConfiguration(undefined, document);
+  return (
+    editingSettings.some((name) => settings.get(name)) || Object.keys(settings.get<object>('editor.codeActionsOnSave') ?? {}).length > 0
+  );
+}
+
+/** VS Code can skip formatting only in the active editor. So this visits each document that needs it, and then returns to `origin`. */
+async function saveUnformatted(documents: readonly TextDocument[], origin: TextEditor | undefined): Promise<void> {
+  const viewColumn = origin?.viewColumn ?? ViewColumn.Active;
+  const show = (document: TextDocument) => window.showTextDocument(document, { viewColumn, preview: false });
+  for (const document of documents) {
+    if (isEditedOnSave(document) && (await show(document)) === window.activeTextEditor)
+      await commands.executeCommand('workbench.action.files.saveWithoutFormatting');
+    else await document.save();
+  }
+  if (origin && documents.some(isEditedOnSave)) await show(origin.document);
+}
