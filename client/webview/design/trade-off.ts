@@ -20,8 +20,12 @@ export function tradeOffFigure(page: DecidedPage): TemplateResult {
       ({ option }) => option,
       (one) => optionRow(page, one),
     );
+  const others =
+    offAxis.length > 0 ? html`<div class="off-axis"><p class="note" aria-hidden="true">Off the axis:</p>${rows(offAxis)}</div>` : nothing;
+  const leadsOffAxis = offAxis.some(({ option }) => option === page.recommended.option);
   return html`<div class="trade-off" role="radiogroup" aria-labelledby="trade-off-title">
     <h2 id="trade-off-title">Shortlist <span class="quiet">by fit score; pick one to see it</span></h2>
+    ${leadsOffAxis ? others : nothing}
     ${
       onAxis.length > 0
         ? html`<div class="axis" aria-hidden="true"><span>Consistency <strong>CP</strong></span><span><strong>AP</strong> Availability</span></div>
@@ -29,7 +33,7 @@ export function tradeOffFigure(page: DecidedPage): TemplateResult {
         : nothing
     }
     ${onAxis.some((one) => one.guarantee.cap === 'neither') ? html`<p class="note" aria-hidden="true">A square marker: in a partition, that option is neither fully consistent nor fully available.</p>` : nothing}
-    ${offAxis.length > 0 ? html`<div class="off-axis"><p class="note" aria-hidden="true">Off the axis:</p>${rows(offAxis)}</div>` : nothing}
+    ${leadsOffAxis ? nothing : others}
   </div>`;
 }
 
