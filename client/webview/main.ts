@@ -21,11 +21,12 @@ import { startRacePage } from './race/page';
 import raceStyle from './race/race.css';
 import { startSimulatorPage } from './simulator/page';
 import simulatorStyle from './simulator/simulator.css';
+import tokensStyle from './tokens.css';
 
 /** Each page loads the shared styles and its own, never another page's. */
 const pages: Readonly<Record<PageKind, { readonly style: string; run(root: HTMLElement): void }>> = {
   simulator: { style: simulatorStyle, run: startSimulatorPage },
-  design: { style: designStyle + questionsStyle + figuresStyle + evaluationStyle, run: startDesignPage },
+  design: { style: designStyle + questionsStyle + figuresStyle + evaluationStyle + tokensStyle, run: startDesignPage },
   diagnosis: { style: diagnosisStyle, run: startDiagnosisPage },
   race: { style: raceStyle, run: startRacePage },
   drill: { style: pictureStyle, run: startDrillPage },

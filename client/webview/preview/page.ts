@@ -3,6 +3,8 @@ import { structuredPatch } from 'diff';
 import { pageDocument, proseToHtml, sharedPageCss } from '../../../core/picture/look';
 import { escapeXml } from '../../../core/text/svg';
 import { countWithNoun } from '../../../core/text/words';
+import { tokensOf } from '../tokens';
+import tokensStyle from '../tokens.css';
 import style from './preview.css';
 
 export const previewTitle = 'Proposed Changes';
@@ -42,7 +44,7 @@ export function previewPage({ title, caveats, saves }: PreviewText, files: reado
   return pageDocument({
     title: previewTitle,
     allowed: `style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'`,
-    head: `<style nonce="${nonce}">${sharedPageCss}${style}</style>`,
+    head: `<style nonce="${nonce}">${sharedPageCss}${tokensStyle}${style}</style>`,
     body: `<h1>${proseToHtml(title)}</h1><header>
 ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</div>`}
 <div class="actions"><button id="apply">Apply <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
@@ -56,16 +58,29 @@ function fileSection({ path, before, text }: PreviewFile): string {
   const { hunks } = structuredPatch(path, path, old, now, undefined, undefined, { context: 3 });
   const count = (sign: string) => hunks.flatMap(({ lines }) => lines).filter((line) => line.startsWith(sign)).length;
   const size = before === undefined ? `new file, ${countWithNoun(count('+'), 'line')}` : `+${count('+')} −${count('-')}`;
-  const blocks = hunks.map(({ newStart, lines }) => {
-    let number = newStart;
+  const [oldLines, newLines] = [colouredLines(path, old), colouredLines(path, now)];
+  const blocks = hunks.map(({ oldStart, newStart, lines }) => {
+    let [oldNumber, number] = [oldStart, newStart];
     const rows = lines
       .filter((line) => !line.startsWith('\\'))
       .map((line) => {
         const tag = line.startsWith('+') ? 'ins' : line.startsWith('-') ? 'del' : 'div';
-        return `<${tag} data-line="${tag === 'del' ? '' : number++}"><code>${escapeXml(line.slice(1))}</code></${tag}>`;
+        const code = tag === 'del' ? oldLines[oldNumber - 1] : newLines[number - 1];
+        if (tag !== 'ins') oldNumber++;
+        return `<${tag} data-line="${tag === 'del' ? '' : number++}"><code>${code}</code></${tag}>`;
       });
     return `<div class="hunk">${rows.join('')}</div>`;
   });
   const summary = `<summary><strong>${escapeXml(path)}</strong> <span class="quiet">${size}</span></summary>`;
   return `<details open class="${before === undefined ? 'created' : 'edited'}">${summary}${blocks.join('')}</details>`;
+}
+
+/** The HTML of each line. The whole file is read, because a hunk can start inside a heredoc. */
+function colouredLines(path: string, code: string): readonly string[] {
+  return tokensOf(path, code)
+    .map(({ kind, text }) =>
+      text.replace(/[^\n]+/g, (part) => (kind ? `<span class="token ${kind}">${escapeXml(part)}</span>` : escapeXml(part))),
+    )
+    .join('')
+    .split('\n');
 }

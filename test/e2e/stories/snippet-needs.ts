@@ -1,7 +1,7 @@
 /** From two snippets in a new Mix project to the files of a cluster, which test/hex runs on three nodes. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Files, withClusterSnippets } from '../../support/snippet-needs';
@@ -13,12 +13,14 @@ const projectFiles = (): Files =>
 let fresh: Files;
 
 const step = story('snippet-needs', {
-  settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off' },
+  settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off', 'files.trimFinalNewlines': true },
   viewport: { width: 1280, height: 800 },
   empty: true,
   prepare() {
     execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder });
     for (const name of ['consensus', 'flags']) writeFileSync(path.join(folder, `lib/shop/${name}.ex`), '');
+    // An ordinary save would trim these lines, as a formatter does, and so split the undo step.
+    appendFileSync(path.join(folder, 'mix.exs'), '\n\n');
     fresh = projectFiles();
   },
 });
@@ -62,7 +64,7 @@ step('the offer after ra-cluster leaves the focus, the tab stops and the other f
 
 step('accepting it sets up the renamed module, which is not saved yet', async () => {
   await button('ra-cluster').click();
-  await workbench.preview.locator('ins').first().waitFor();
+  await workbench.preview.locator('ins .token.module', { hasText: 'Raft' }).first().waitFor();
   await workbench.picture('snippet-needs preview');
   await previewButton('Apply').click();
   await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
@@ -73,6 +75,7 @@ step('one undo restores the changed files on disk and deletes the new one', asyn
   for (const [name, text] of Object.entries(fresh)) assert.equal(await waitForFileText(name, text), text);
   const signal = AbortSignal.timeout(60_000);
   while (existsSync(path.join(folder, 'config/runtime.exs'))) await delay(50, undefined, { signal });
+  await workbench.page.locator('.tab.dirty').nth(1).waitFor({ state: 'hidden' });
   await workbench.run('Notifications: Clear All Notifications');
   await save('consensus.ex');
   await button('ra-cluster').click();
