@@ -55,5 +55,7 @@ async function saveUnformatted(documents: readonly TextDocument[], origin: TextE
       await commands.executeCommand('workbench.action.files.saveWithoutFormatting');
     else await document.save();
   }
-  if (origin && documents.some(isEditedOnSave)) await show(origin.document);
+  // The user may have opened another file or the palette meanwhile.
+  if (origin && documents.some((document) => isEditedOnSave(document) && document === window.activeTextEditor?.document))
+    await window.showTextDocument(origin.document, { viewColumn, preserveFocus: true });
 }

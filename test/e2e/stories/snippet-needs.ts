@@ -66,7 +66,7 @@ step('accepting it sets up the renamed module, which is not saved yet', async ()
   await button('ra-cluster').click();
   await workbench.preview.locator('ins .token.module', { hasText: 'Raft' }).first().waitFor();
   await workbench.picture('snippet-needs preview');
-  await previewButton('Apply').click();
+  await workbench.endPreview('Apply');
   await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
 });
 
@@ -91,7 +91,7 @@ step('libcluster-topology gets the rest from the light bulb', async () => {
   await complete('libcluster-topology');
   await button('libcluster-topology').waitFor();
   await workbench.quickFix('Add what libcluster-topology needs');
-  await previewButton('Apply').click();
+  await workbench.endPreview('Apply');
   await waitForFileText('mix.exs', ':libcluster');
   await save('runtime.exs');
   for (const [name, text] of Object.entries(await withClusterSnippets(fresh)))
