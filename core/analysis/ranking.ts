@@ -6,7 +6,7 @@ import { knownBehaviours } from '../libraries/functions';
 import type { Range } from '../text/positions';
 import { type CallSite, callSiteOf, placeOf } from './calls/call-graph';
 import type { Condition } from './conditions';
-import { isInOwnProcess, isOneOff, type ProcessEntryPoint } from './processes/entry-points';
+import { isInOwnProcess, isOneOff, isRunByMany, type ProcessEntryPoint } from './processes/entry-points';
 import { type CriticalSection, type Guard, guardAt, lockLikeCallAround, lockProtecting, type ProjectContext } from './stores/guards';
 import { dependsOnThisNode, isSumOf, isWrittenByEveryNode } from './stores/lost-updates';
 import { mayCheckLeadership, productionEntryPointsOf, writerOnEveryNode } from './stores/single-writer';
@@ -88,13 +88,16 @@ export function rankRaceFinding<const Finding extends RankableFinding>(
 function guardOf(file: FileFacts, project: ProjectContext | undefined, race: RaceToRank): Guard | undefined {
   const { read, write, key, checked = read ? [read] : [] } = race;
   if (key && mayComeFrom(file, key, 'self')) return guardAt(file, key, 'Each process writes under its own pid.');
-  if (read && isInOwnProcess(file, write) && !isWrittenByEveryNode(codeAround(file, undefined), file, write))
-    return ownProcessGuardOf(file, write);
+  const own = read && ownProcessGuardOf(file, write);
+  if (own && !isWrittenByEveryNode(codeAround(file, undefined), file, write)) return own;
   return lockProtecting(file, project, { ...race, reads: checked });
 }
 
+/** A channel or a LiveView has a process for each client, so its callbacks guard nothing. */
 export const ownProcessGuardOf = (file: FileFacts, write: Call): Guard | undefined =>
-  isInOwnProcess(file, write) ? guardAt(file, write, 'Only the callbacks of one process run this, one at a time.') : undefined;
+  isInOwnProcess(file, write) && !isRunByMany(codeAround(file, undefined), file, write)
+    ? guardAt(file, write, 'Only the callbacks of one process run this, one at a time.')
+    : undefined;
 
 /**
  * Suppresses a finding in a Mix task, which is run manually. If the module or function name suggests a data migration, only lowers the

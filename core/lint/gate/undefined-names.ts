@@ -1,5 +1,6 @@
 /** Variables, attributes, functions and settings that an edit uses, and that do not exist. */
 
+import { mayGenerateFunction } from '../../analysis/summaries/generated-functions';
 import { bindingCreatedBy, bindingOf } from '../../analysis/values/bindings';
 import { calledFunction } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
@@ -85,7 +86,7 @@ function undefinedCallsToOtherFiles(change: Change): readonly EditFault[] {
     if (!module || !usesOnlyOtp(module)) return [];
     const { length } = call.args;
     const exists = code?.functionsNamed(calledName(call)).some((fn) => !fn.isPrivate && fn.minArity <= length && length <= fn.arity);
-    return exists ? [] : undefinedCall(call);
+    return exists || (code && mayGenerateFunction(code, change.after, module.name, call.name)) ? [] : undefinedCall(call);
   });
 }
 
