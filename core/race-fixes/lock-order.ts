@@ -6,7 +6,7 @@ import { bindingOf, boundTo, usesOfPattern } from '../analysis/values/bindings';
 import { argumentPassedBy } from '../analysis/values/data-flow';
 import { statementOf } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, textOf } from '../elixir/facts';
-import { type Expr, isEnumeration } from '../elixir/ir';
+import { type Expr, hasPart, isEnumeration } from '../elixir/ir';
 import { transactionAround } from '../rules/race/edits/locking/effects';
 import { contains } from '../text/positions';
 import { isByKey, keyConditionsOf } from './conflicts';
@@ -97,7 +97,7 @@ function keyListCode(file: FileFacts, statement: Expr, { root, fields }: RowKey)
   const rootOf = (e: Expr): Expr => (e.kind === 'field' ? rootOf(e.subject) : e);
   const collection = bindingOf(file, rootOf(source.expr));
   const names = [...source.path.map((step) => (step.step === 'key' ? step.key : '')), ...fields];
-  const hasStringKey = source.path.length > 0 && textOf(file, statement.range).includes('=>');
+  const hasStringKey = source.path.length > 0 && hasPart(statement, (e) => e.kind === 'pair' && e.key.kind !== 'atom');
   if (!collection || contains(statement.range, collection.at.range) || names.includes('') || hasStringKey) return undefined;
   return `for ${names.reduceRight((inner, name) => `%{${name}: ${inner}}`, 'id')} <- ${textOf(file, source.expr.range)}, do: id`;
 }

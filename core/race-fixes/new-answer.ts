@@ -4,8 +4,8 @@ import { usesOfPattern } from '../analysis/values/bindings';
 import { clausesOf } from '../analysis/values/data-flow';
 import { isTuple, mayMatch, type Shape, variableShapesOf } from '../analysis/values/pattern-matching';
 import { isStatement } from '../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, type FunctionDef, parentOf, textOf } from '../elixir/facts';
-import { type Call, type Clause, callsBelow, descendants, type Expr } from '../elixir/ir';
+import { ancestorsOf, type FileFacts, type FunctionDef, parentOf } from '../elixir/facts';
+import { type Call, type Clause, callsBelow, containsLabel, descendants, type Expr } from '../elixir/ir';
 import { isRepoCall } from '../rules/race/analysis/commits';
 import type { ExprInFile } from '../rules/race/analysis/row-history';
 import { isTransaction, isTransactionHelper, transactionAround } from '../rules/race/edits/locking/effects';
@@ -90,7 +90,8 @@ export function callersHandleChangesetError(scene: RaceProject, [write, home]: E
   function byCallers(file: FileFacts, def: FunctionDef, shape: Shape): boolean {
     const calls = callSitesOfFunction(scene, file, def);
     if (calls.length > 0) return calls.every(([call, caller]) => isTaken(caller, call, shape));
-    if (!def.module.uses.some(({ range }) => /controller/i.test(textOf(file, range)))) return !def.name.startsWith('handle_');
+    if (!def.module.uses.some(({ module, options }) => module.includes('Controller') || (options && containsLabel(options, /controller/i))))
+      return !def.name.startsWith('handle_');
     // Phoenix passes the result of an action to the controller's fallback, and raises without one.
     const [plug] = def.module.body.flatMap(callsBelow).find(({ name }) => name === 'action_fallback')?.args ?? [];
     const fallback = plug?.kind === 'alias' ? definitionNamed(scene, plug.name, 'call', 2) : undefined;

@@ -5,9 +5,9 @@ import { type Binding, bindingOf, usesOf } from '../analysis/values/bindings';
 import { conditionsOf } from '../analysis/values/control-dependence';
 import { statementOf } from '../analysis/values/result-branches';
 import { ancestorPairsOf, type FileFacts, groupBy, parentOf, textOf } from '../elixir/facts';
-import type { Expr } from '../elixir/ir';
+import { calledName, type Expr, hasPart } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
-import { codeOf, indented, insertAbove, replaceCode } from '../lint/edits/code';
+import { indented, insertAbove, replaceCode } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { type LockMode, lockModeOf } from '../rules/race/analysis/repos';
 import { type Callable, queryMacro } from '../rules/race/edits/ecto-query';
@@ -408,7 +408,8 @@ function needsNilTest(guard: LockGuard, key: RowKey, statements: readonly Expr[]
 /** Whether the key comes from an unchecked lookup such as `params["id"]`, and so may be `nil`. */
 function isFromUncheckedLookup(file: FileFacts, { root, fields }: RowKey): boolean {
   const source = bindingOf(file, root)?.source;
-  if (fields.length > 0 || source?.from !== 'value' || !/\[|\.get\(/.test(codeOf(file, source.expr.range))) return false;
+  if (fields.length > 0 || source?.from !== 'value' || !hasPart(source.expr, (e) => e.kind === 'access' || calledName(e).endsWith('.get')))
+    return false;
   const isKey = (test?: Expr) => test && [root, source.expr].some(({ range }) => textOf(file, range) === textOf(file, test.range));
   return ![...ancestorPairsOf(file, source.expr)].some(([above, below]) =>
     above.kind === 'if'

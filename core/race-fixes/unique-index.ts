@@ -5,8 +5,20 @@ import { bindingOf } from '../analysis/values/bindings';
 import { conditionsAt } from '../analysis/values/control-dependence';
 import { bodiesOf, definitionOf, dependenciesInFileOf, onlyCallOf } from '../analysis/values/data-flow';
 import { type ResultUse, usesOfValue } from '../analysis/values/result-branches';
-import { ancestorPairsOf, callsTo, exprsIn, type FileFacts, findFunction, findModule, moduleOf, textOf } from '../elixir/facts';
-import { calledName, descendants, type Expr, isEmptyList, isUnderscored, keywordValue, statementsOf, stringValue } from '../elixir/ir';
+import { isSameCode } from '../analysis/values/same-code';
+import { ancestorPairsOf, callsTo, exprsIn, type FileFacts, findFunction, findModule, moduleOf } from '../elixir/facts';
+import {
+  calledName,
+  descendants,
+  type Expr,
+  isAtom,
+  isEmptyList,
+  isUnderscored,
+  keywordValue,
+  statementsOf,
+  stringValue,
+} from '../elixir/ir';
+import { withBlankProse } from '../elixir/tokens';
 import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
@@ -152,8 +164,7 @@ function allowsDuplicate(check: readonly CallPathLink[], insert: CallPathLink | 
     const [asked, own] = [dependenciesInFileOf(file, call), clause === insert?.clause ? insert.call : undefined];
     const inserts = (e: Expr) => own !== undefined && contains(e.range, own.range);
     const isAnswer = (e: Expr) => dependenciesInFileOf(file, e).includes(call);
-    const subjectOf = (e: Expr) => textOf(file, e.range).replace(/^not |is_nil|[!=]= nil|[!() ]/g, '');
-    const isKey = (e: Expr) => subjectOf(e).endsWith('.valid?') || asked.some((part) => subjectOf(part) === subjectOf(e));
+    const isKey = (e: Expr) => isValidity(subjectOf(e)) || asked.some((part) => isSameCode(subjectOf(part), subjectOf(e)));
     const operands = (e: Expr) => (e.kind === 'binary' && /^(?:and|or|&&|\|\|)$/.test(e.operator) ? [e.left, e.right] : []);
     const joined = exprsIn(file, clause).map((e) => (e.kind === 'case' && e.subject.kind === 'tuple' ? e.subject.items : operands(e)));
     const above = [...ancestorPairsOf(file, call)].flatMap(([e, below]) => (inserts(e) || e.kind === 'with' ? [] : conditionsAt(e, below)));
@@ -309,7 +320,7 @@ function constraintFunctionAt(file: FileFacts, near: Expr): string {
 function migrationOf({ project, paths, now }: RaceProject, { table, columns, where, name }: UniqueIndexPlan): Draft['created'] {
   const migrations = paths.flatMap((path) => {
     const [, folder, version] = /^(.*migrations\/)(\d+)_[^/]+\.exs$/.exec(path) ?? [];
-    return folder && version ? [{ folder, version: BigInt(version), text: project.textOf(path) ?? '' }] : [];
+    return folder && version ? [{ folder, version: BigInt(version), text: withBlankProse(project.textOf(path) ?? '') }] : [];
   });
   const home = migrations.find(({ text }) => text.includes(`table(:${table}`) || text.includes(`table("${table}"`)) ?? migrations[0];
   if (!home) return undefined;
@@ -331,3 +342,12 @@ function migrationOf({ project, paths, now }: RaceProject, { table, columns, whe
     end`;
   return { path: `${home.folder}${version}_add_${name}.exs`, text: `${text}\n` };
 }
+
+/** Returns what a condition tests, without its negations and comparisons with `nil`. */
+function subjectOf(e: Expr): Expr {
+  if (e.kind === 'unary' && (e.operator === 'not' || e.operator === '!')) return subjectOf(e.operand);
+  if (e.kind === 'binary' && /^[!=]==?$/.test(e.operator) && isAtom(e.right, 'nil')) return subjectOf(e.left);
+  return e.kind === 'call' && e.name === 'is_nil' && e.args[0] ? subjectOf(e.args[0]) : e;
+}
+
+const isValidity = (e: Expr): boolean => e.kind === 'field' && e.name === 'valid?';

@@ -5,6 +5,7 @@
 import { lastPart } from '../analysis/sources/project-sources';
 import { snakeCaseOf } from '../analysis/values/name-words';
 import { wholeValueVariables } from '../analysis/values/pattern-matching';
+import { declarationsIn } from '../elixir/declarations';
 import { type FileFacts, type FunctionClause, type FunctionDef, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { insertAt, replace } from '../lint/edits/basic';
@@ -29,8 +30,8 @@ export function wrapClauses(
   const heads = [...new Set(file.owners.values())].filter((each) => each.def === def);
   const [first, last] = [heads[0], heads.at(-1)] as [FunctionClause, FunctionClause];
   // Give up on callbacks, and on attributes between the clauses: both must stay with the public function.
-  if (def.callback || /^[ \t]*@(?:impl|doc|spec)\b/m.test(file.text.slice(first.clause.range.end, last.clause.range.start)))
-    return undefined;
+  const between = { start: first.clause.range.end, end: last.clause.range.start };
+  if (def.callback || declarationsIn(file, between, '@impl', '@doc', '@spec').length > 0) return undefined;
   const inner = freshName(file, first.clause, `do_${def.name}`);
   const names = parameterNames(heads);
   const bodies = def.clauses.map(({ clause }) => clause.body);
