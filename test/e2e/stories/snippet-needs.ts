@@ -1,19 +1,19 @@
 /** From two snippets in a new Mix project to the files of a cluster, which test/hex runs on three nodes. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Files, withClusterSnippets } from '../../support/snippet-needs';
 import { previewButton, waitForFileText } from '../design-window';
-import { folder, story, workbench } from '../window';
+import { folder, setFolderSettings, story, workbench } from '../window';
 
 const projectFiles = (): Files =>
   Object.fromEntries(['mix.exs', 'lib/shop/application.ex'].map((name) => [name, readFileSync(path.join(folder, name), 'utf8')]));
 let fresh: Files;
 
 const step = story('snippet-needs', {
-  settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off', 'files.trimFinalNewlines': true },
+  settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off' },
   viewport: { width: 1280, height: 800 },
   empty: true,
   prepare() {
@@ -21,6 +21,8 @@ const step = story('snippet-needs', {
     for (const name of ['consensus', 'flags']) writeFileSync(path.join(folder, `lib/shop/${name}.ex`), '');
     // An ordinary save would trim these lines, as a formatter does, and so split the undo step.
     appendFileSync(path.join(folder, 'mix.exs'), '\n\n');
+    mkdirSync(path.join(folder, '.vscode'));
+    writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
     fresh = projectFiles();
   },
 });
@@ -45,6 +47,7 @@ step('the offer after ra-cluster leaves the focus, the tab stops and the other f
   await workbench.open('shop.ex');
   // Keywords have a colour once Netsplit is running.
   await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
+  await setFolderSettings('with edits on save', { 'files.trimFinalNewlines': true });
   await workbench.open('consensus.ex');
   await complete('ra-cluster');
   await lens('ra-cluster').waitFor();
