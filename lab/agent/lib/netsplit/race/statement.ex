@@ -34,7 +34,7 @@ defmodule Netsplit.Race.Statement do
       cond do
         writes != [] -> {:write, Tuple.to_list(hd(writes))}
         Enum.any?(tokens, &advisory_lock_function?/1) -> {:lock, [verb, "advisory lock"]}
-        locks_rows?(tokens) -> {:lock, [verb] ++ source ++ ["FOR UPDATE"]}
+        lock = row_lock(tokens) -> {:lock, [verb] ++ source ++ [lock]}
         verb in ~w(SELECT WITH SHOW VALUES TABLE) -> {:read, [verb | source]}
         true -> {:message, [verb]}
       end
@@ -145,8 +145,8 @@ defmodule Netsplit.Race.Statement do
 
   defp advisory_lock_function?(token), do: token =~ ~r/^(pg_catalog\.)?pg_(try_)?advisory_/
 
-  defp locks_rows?(["for", "update" | _]), do: true
-  defp locks_rows?(["for", "no", "key", "update" | _]), do: true
-  defp locks_rows?([_ | rest]), do: locks_rows?(rest)
-  defp locks_rows?([]), do: false
+  defp row_lock(["for", "update" | _]), do: "FOR UPDATE"
+  defp row_lock(["for", "no", "key", "update" | _]), do: "FOR NO KEY UPDATE"
+  defp row_lock([_ | rest]), do: row_lock(rest)
+  defp row_lock([]), do: nil
 end
