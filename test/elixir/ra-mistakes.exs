@@ -25,6 +25,15 @@ defmodule RaMistakesTest do
     assert is_pid(Process.whereis(:"a@127.0.0.1"))
   end
 
+  test "a node name does not address the server on that node" do
+    id = form(:addressed, 1)
+    assert :ra.members(node()) == {:error, :noproc}
+    assert :ra.process_command(node(), {:add, 1}) == {:error, :noproc}
+    assert :ra.remove_member(id, node(), @timeout) == {:error, :not_member}
+    assert :ra.add_member(id, id, @timeout) == {:error, :already_member}
+    assert {:ok, _index, ^id} = :ra.add_member(id, node(), @timeout)
+  end
+
   test "a query that is written back loses an update" do
     id = form(:stock, 10)
     for count <- [query(id), query(id)], do: command(id, {:put, count - 1})

@@ -8,5 +8,5 @@ import { raEnv, withRa } from '../support/ra';
 test('the real :ra fails as the rules say', withRa, () => {
   const script = path.resolve('test/elixir/ra-mistakes.exs');
   const run = spawnSync('elixir', [script], { cwd: temporaryDirectory(), env: { ...process.env, ...raEnv }, encoding: 'utf8' });
-  assert.match(run.stdout, /\b5 tests, 0 failures/, run.stdout + run.stderr);
+  assert.match(run.stdout, /\b6 tests, 0 failures/, run.stdout + run.stderr);
 });

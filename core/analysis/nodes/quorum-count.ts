@@ -19,6 +19,8 @@ export interface QuorumCount {
   readonly addsOwnVote: boolean;
   /** Whether the votes come from `Node.list/0`. */
   readonly asksOtherNodes: boolean;
+  /** Whether the voters are a list from which this node was removed. */
+  readonly removesThisNode: boolean;
   /** The variables, attributes and fields that hold the votes or the voters. */
   readonly sources: readonly string[];
   readonly words: readonly string[];
@@ -40,6 +42,7 @@ const describeCount = onceFor((count: Expr, file: FileFacts): QuorumCount => {
     blocks: countsAbsent({ count }),
     addsOwnVote: parts.some((e) => isOwnVote(file, e)),
     asksOtherNodes: listsOthers(count) || parts.some((e) => calledName(e) === 'Node.list' && listsOthers(e)),
+    removesThisNode: leavesOutThisNode(file, count),
     sources: parts.flatMap((e) => nameOf(e) ?? []),
     words: [...wordsOfExprs(count)],
   };
@@ -49,6 +52,9 @@ const describeCount = onceFor((count: Expr, file: FileFacts): QuorumCount => {
 export function includesOwnVote(file: FileFacts, half: HalfThreshold, count: QuorumCount): boolean | undefined {
   const stored = count.sources.flatMap((name) => writesOf(file, half.bound, name));
   if (count.addsOwnVote || stored.some((value) => countedPartsOf(value, file).some((e) => isOwnVote(file, e)))) return true;
+  const asksTheRest = count.removesThisNode || stored.some((value) => leavesOutThisNode(file, value));
+  // Half of the other members plus this node is no majority in a cluster of even size.
+  if (asksTheRest && !leavesOutThisNode(file, actualTotal(file, half))) return false;
   const others = otherMembersOf(file, half);
   return count.asksOtherNodes || (others !== undefined && count.sources.includes(others)) ? false : undefined;
 }
@@ -98,6 +104,25 @@ const countedPartsOf = onceFor((count: Expr, file: FileFacts): readonly Expr[] =
   }),
 ]);
 
+const leavesOutThisNode = (file: FileFacts, count: Expr): boolean =>
+  countedPartsOf(count, file)
+    .flatMap(itemsRemovedBy)
+    .some(
+      (item) => /^(?:me|self|(?:my|own|self)_(?:id|name|node))$/.test(nameOf(item) ?? '') || mayComeFrom(file, item, 'this-node', 'self'),
+    );
+
+/** Returns `me` for `all -- [me]` and `List.delete(all, me)`, and both operands of a filter such as `member != me`. */
+function itemsRemovedBy(e: Expr): readonly Expr[] {
+  const operandsOf = (tests: readonly Expr[], operator: string) =>
+    tests.flatMap((test) => (test.kind === 'binary' && test.operator.startsWith(operator) ? children(test) : []));
+  if (e.kind === 'for') return operandsOf(e.steps, '!=');
+  const [name, given] = e.kind === 'binary' ? [e.operator, e.right] : e.kind === 'call' && !e.local ? [e.name, e.args[1]] : [];
+  if (name === '--') return given?.kind === 'list' ? given.items : [];
+  if (name === 'delete') return given ? [given] : [];
+  const tests = given?.kind === 'fn' ? given.clauses.flatMap(({ body }) => resultsOf(body)) : [];
+  return name === 'reject' ? operandsOf(tests, '==') : name === 'filter' ? operandsOf(tests, '!=') : [];
+}
+
 /** Returns `peers` for a vote that is stored under the condition `voter in peers`. */
 const admittedVotersAt = (file: FileFacts, write: Expr): readonly Expr[] =>
   testOutcomesAt(file, write).flatMap(([test, holds]) => (holds && test.kind === 'binary' && test.operator === 'in' ? test.right : []));
@@ -105,6 +130,13 @@ const admittedVotersAt = (file: FileFacts, write: Expr): readonly Expr[] =>
 /** Matches `[node() | votes]`, `MapSet.put(votes, node())`, `length(votes) + 1` and the initial `votes: 1` or `votes: [me]`. */
 function isOwnVote(file: FileFacts, e: Expr): boolean {
   if (isSizePlusOne(e) || (isOne(e) && parentOf(file, e)?.kind === 'pair')) return true;
+  if (
+    calledName(e).startsWith('Enum.reduce') &&
+    children(e)
+      .slice(1, 2)
+      .some((initial) => isOne(initial) || isOwnVote(file, initial))
+  )
+    return true;
   if (e.kind === 'list' && e.items.length === 1 && !e.tail) return true;
   const added = e.kind === 'list' ? e.items : /^Map(?:Set)?\.put$/.test(calledName(e)) ? children(e).slice(1, 2) : [];
   return added.some((item) => mayComeFrom(file, item, 'this-node', 'self'));

@@ -6,9 +6,12 @@ import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
 import { defineFlow } from '../solver/flow';
 import type { Code } from '../summaries/project-code';
+import { bindingOf } from '../values/bindings';
 import { conditionsOf } from '../values/control-dependence';
-import { clausesOf, definitionOf, dependenciesOf, dependsOn, exprsRunBy, reachedFrom } from '../values/data-flow';
+import { clausesOf, definitionOf, dependenciesOf, dependsOn, exprsRunBy, reachedFrom, sameValue } from '../values/data-flow';
 import { selectorsOverlap } from '../values/flow/parts';
+import { sizeFunctions } from '../values/known-functions';
+import { wordsOfExprs } from '../values/name-words';
 import { directPatternsMatching } from '../values/result-branches';
 import { shrinkageSpec } from './visible-nodes';
 
@@ -31,6 +34,24 @@ export function hasOtherTestOfReplies(file: FileFacts, quorum: Expr, replies: Ex
   return [...conditionsOf(file, quorum).map(([test]) => test), ...beside].some(
     (test) => test !== replies && dependsOn(file, test, replies) && !dependenciesOf(file, test).has(quorum),
   );
+}
+
+/** Returns the list of votes if `e` compares the sizes of two parts of it, as in `length(yes) > length(no)`. */
+export function votesComparedBy(file: FileFacts, e: Expr): Expr | undefined {
+  if (e.kind !== 'binary' || !isOneOf(e.operator, '>', '>=', '<', '<=')) return undefined;
+  const [left, right] = children(e).map((side) => listPartlyCountedBy(file, definitionOf(file, side)));
+  if (!left || !right || !sameValue(file, left, right)) return undefined;
+  return [...wordsOfExprs(e.left, e.right, left)].some((word) => /^(?:yes|ayes?|votes?|acks?|granted|approvals?)$/.test(word))
+    ? left
+    : undefined;
+}
+
+function listPartlyCountedBy(file: FileFacts, count: Expr): Expr | undefined {
+  const [list, filter] = sizeFunctions.has(calledName(count)) ? children(count) : [];
+  if (!list || filter) return list;
+  const source = bindingOf(file, list)?.source;
+  const part = source?.from === 'value' ? source.expr : list;
+  return part.kind === 'for' || /^Enum\.(?:filter|reject|split_with)$/.test(calledName(part)) ? collectionsOf(part)[0] : undefined;
 }
 
 /** Returns the list of nodes that a multicall is given. */

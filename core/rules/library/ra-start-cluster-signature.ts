@@ -7,7 +7,7 @@ import type { Context, Finding, Rule } from '../../lint/rule';
 import { isDependencyOlderThan, isUnreleased } from '../../project/project';
 import { contains } from '../../text/positions';
 import { callsWithoutSystem, isMachineConfig } from './analysis/known-mistakes';
-import { bareMembersIn } from './analysis/ra-members';
+import { bareMembersIn, callsWithServerId } from './analysis/ra-members';
 import { serverIdsFix, systemArgumentSuggestions } from './edits/ra-system';
 
 export default {
@@ -26,6 +26,7 @@ export default {
       ':ra.stop_server',
       ':ra.force_delete_server',
       ':ra.leave_and_terminate',
+      ...callsWithServerId,
     ],
   },
 
@@ -37,8 +38,9 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
   for (const { call, since } of callsWithoutSystem(file, context)) yield missingSystemFinding(file, call, since);
   for (const bare of bareMembersIn(file, context.project)) {
     const fix = serverIdsFix(file, bare);
-    const message =
-      'Node names as members: `:ra` takes them for names of local processes, so nothing is replicated. Pass `{name, node}` server ids.';
+    const message = bare.isSingle
+      ? 'Node name as a server id: it does not address the `:ra` server on that node. Pass `{name, node}`.'
+      : 'Node names as members: `:ra` takes them for names of local processes, so nothing is replicated. Pass `{name, node}` server ids.';
     yield { range: bare.members.range, message, ...(fix && { fix }) };
   }
   for (const call of callsTo(file, [':ra.start_cluster/4', ':ra.start_or_restart_cluster/4', ':ra.start_or_restart_cluster/5'])) {

@@ -1,7 +1,7 @@
 import { isNodeQuorum } from '../../analysis/nodes/counted-nodes';
 import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumWordParts } from '../../analysis/nodes/quorum';
 import type { HalfThreshold, QuorumComparison } from '../../analysis/nodes/quorum-comparison';
-import { hasOtherTestOfReplies, repliesBehind } from '../../analysis/nodes/quorum-replies';
+import { hasOtherTestOfReplies, repliesBehind, votesComparedBy } from '../../analysis/nodes/quorum-replies';
 import { countsPickedNodes, shrinkageOf } from '../../analysis/nodes/visible-nodes';
 import { dependenciesOf } from '../../analysis/values/data-flow';
 import { isSameCode } from '../../analysis/values/same-code';
@@ -33,7 +33,7 @@ export default {
     ],
     words: ['nodedown'],
     parts: quorumWordParts,
-    pattern: halfPattern,
+    pattern: new RegExp(`${halfPattern.source}|multi_?call`),
   },
 
   *check(file, { project }) {
@@ -44,6 +44,14 @@ export default {
       if (!finding || reported.has(finding.range.start)) continue;
       reported.add(finding.range.start);
       yield finding;
+    }
+    for (const e of file.exprs) {
+      const votes = votesComparedBy(file, e);
+      const source = votes && repliesBehind(file, votes, project?.code);
+      if (!source || hasOtherTestOfReplies(file, e, source.exit)) continue;
+      const message =
+        'Vote decided among the replies: unreachable nodes are left out, so both sides of a partition can win. Require a majority of all members.';
+      yield { range: e.range, severity: 'warning', message };
     }
   },
 } satisfies Rule;

@@ -6,12 +6,13 @@ import {
   isOperatorExpr,
   type NamedQuorum,
   namedQuorumsIn,
+  quorumComparisonOf,
   quorumComparisonsIn,
   quorumWordParts,
 } from '../../analysis/nodes/quorum';
 import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
 import { isNamedAsOthers, quorumCountOf } from '../../analysis/nodes/quorum-count';
-import { callingClausesOf } from '../../analysis/values/data-flow';
+import { callingClausesOf, definitionOf } from '../../analysis/values/data-flow';
 import { wordsOfExprs } from '../../analysis/values/name-words';
 import { codeKeyOf } from '../../analysis/values/same-code';
 import {
@@ -136,7 +137,16 @@ function whyNoMajorityIsMeant(file: FileFacts, comparison: QuorumComparison): st
   const { count, total } = comparison;
   const isTime = count.kind === 'call' && /^(?:DateTime|NaiveDateTime|Time|Date|System)$/.test(count.module ?? '');
   if (isTime || isNamedAsQuorum(total) || !isNodeQuorum(file, comparison)) return 'Nothing shows that this is half of the members.';
+  if (subtractsEnough(file, comparison)) return whyHalfIsEnough['more than half'];
   return decidesTies(file, comparison) ? 'The same function also checks for more than half.' : undefined;
+}
+
+/** Whether a number is subtracted from the count, so that more than half is needed: `length(votes) - 1 >= half`. */
+function subtractsEnough(file: FileFacts, { count, expr, bound }: QuorumComparison): boolean {
+  const value = definitionOf(file, count);
+  if (value.kind !== 'binary' || value.operator !== '-' || value.right.kind !== 'integer') return false;
+  const moved = quorumComparisonOf(file, expr, { add: value.right.value }, bound);
+  return !moved || !alwaysRequires(moved, 'half');
 }
 
 /** Whether the total is named as a quorum. Half of a quorum, `div(quorum_size(n), 2)`, is not meant to be a majority. */

@@ -27,7 +27,7 @@ export default {
     words: ['Repo'],
     parts: spendableWords,
     pattern: new RegExp(
-      String.raw`(?:[Rr]epo|Multi)\.update\b|\binc:|\.${spendableFieldSource}(?: \|\| 0\))?\s[-+]\s|\.(?:add|sub\w*)!?\([\w.]{1,60}\.${spendableFieldSource}`,
+      String.raw`(?:[Rr]epo|Multi)\.update\b|\binc:|\.${spendableFieldSource}(?: ?\|\| ?0\))?\s?[-+](?!>)|\.(?:add|sub\w*)!?\([\w.]{1,60}\.${spendableFieldSource}`,
     ),
   },
 

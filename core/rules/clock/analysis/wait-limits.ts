@@ -23,8 +23,14 @@ function answersWithTimeout(file: FileFacts, check: Expr): boolean {
   const branch = enclosing(file, check, 'if', 'cond', 'case');
   return (branch ? branchesOf(branch) : []).some((body) => {
     const isDecided = conditionsOf(file, body).some(([test]) => dependsOn(file, test, check));
-    return isDecided && statementsOf(body).some((e) => isTimeoutError(e) || children(e).some(isTimeoutError));
+    return isDecided && statementsOf(body).some((e) => isPlainTimeout(e) || isTimeoutError(e) || children(e).some(isTimeoutError));
   });
+}
+
+/** Matches `:timeout`, also as the result of `Enum.reduce_while`. */
+function isPlainTimeout(e: Expr): boolean {
+  const result = tagOf(e) === 'halt' ? tupleItems(e, 2)[1] : e;
+  return result?.kind === 'atom' && /^(?:timeout|timed_out)$/.test(result.value);
 }
 
 function isTimeoutError(e: Expr): boolean {

@@ -3,8 +3,9 @@
 import { callSiteOf } from '../../../analysis/calls/call-graph';
 import { entryPointsOf } from '../../../analysis/processes/entry-points';
 import { callPathsTo, sameFileCallers } from '../../../analysis/solver/call-paths';
+import { parameterBehind } from '../../../analysis/values/bindings';
 import { conditionsAt } from '../../../analysis/values/control-dependence';
-import { definitionOf, precedes } from '../../../analysis/values/data-flow';
+import { argumentPassedBy, calledFunction, definitionOf, precedes, reachedFrom } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { ancestorPairsOf, callsTo, type FileFacts, functionClauseOf } from '../../../elixir/facts';
@@ -61,8 +62,18 @@ function soleLocalMemberNameOf(file: FileFacts, start: Call): Expr | undefined {
   const given = argumentOf(start, 'members') ?? keywordValue(start.args[1] && definitionOf(file, start.args[1]), 'initial_members');
   const members = given && definitionOf(file, given);
   const [only, other] = members?.kind === 'list' && !members.tail ? members.items : [];
-  const [name, node] = tupleItems(only && definitionOf(file, only), 2);
+  const [name, node] = only ? serverIdPartsOf(file, only) : [];
   return !other && node && comesOnlyFrom(file, node, 'this-node') ? name : undefined;
+}
+
+/** Returns the name and the node of a server id, which a helper may build from its arguments. */
+function serverIdPartsOf(file: FileFacts, id: Expr): readonly Expr[] {
+  const calls = [...reachedFrom([id], (e) => [definitionOf(file, e, 1)])].filter((e) => e.kind === 'call');
+  return tupleItems(definitionOf(file, id), 2).map((part) => {
+    const source = parameterBehind(file, part);
+    const call = source && calls.find((each) => calledFunction(file, each) === source.clause.def);
+    return (source && argumentPassedBy(call, source.clause.def, source.index)) ?? part;
+  });
 }
 
 /** Whether some path in the file reaches the call with no condition that could select one node. Results of starting `:ra` are none. */

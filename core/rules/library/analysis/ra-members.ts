@@ -13,9 +13,16 @@ export interface BareMembers {
   readonly members: Expr;
   /** The name of the started server, or else of the cluster. */
   readonly name: Expr | undefined;
+  /** Whether `members` is one node, and not a list. */
+  readonly isSingle?: boolean;
 }
 
 const starts = [':ra.start_cluster/4', ':ra.start_or_restart_cluster/4', ':ra.start_or_restart_cluster/5', ':ra.start_server'];
+
+/** Both of their first two arguments are server ids. */
+const memberChanges = [':ra.add_member', ':ra.remove_member'];
+
+export const callsWithServerId = [...memberChanges, ':ra.process_command', ':ra.members'];
 
 export function* bareMembersIn(file: FileFacts, project: ProjectFacts | undefined): Iterable<BareMembers> {
   for (const call of callsTo(file, starts)) {
@@ -23,9 +30,14 @@ export function* bareMembersIn(file: FileFacts, project: ProjectFacts | undefine
     if (!second || isMachineConfig(file, second)) continue;
     const config = definitionOf(file, second);
     const members = argumentOf(call, 'members') ?? keywordValue(config, 'initial_members');
-    if (!members || !holdsOnlyNodeNames(file, members, project)) continue;
+    if (!members || !holdsOnlyNodeNames(file, members, project, ['item'])) continue;
     const id = third ?? keywordValue(config, 'id');
     yield { members, name: call.name === 'start_server' ? tupleItems(id && definitionOf(file, id), 2)[0] : second };
+  }
+  for (const call of callsTo(file, callsWithServerId)) {
+    const ids = call.args.slice(0, memberChanges.includes(calledName(call)) ? 2 : 1);
+    const [name] = ids.flatMap((id) => tupleItems(definitionOf(file, id), 2));
+    for (const id of ids) if (holdsOnlyNodeNames(file, id, project, [])) yield { members: id, name, isSingle: true };
   }
 }
 
@@ -42,8 +54,8 @@ const memberFlow = defineFlow<'node' | 'server id' | { readonly app: string; rea
   },
 });
 
-function holdsOnlyNodeNames(file: FileFacts, members: Expr, project: ProjectFacts | undefined): boolean {
-  const { sources, ends, isPartial } = memberFlow.into(file, members, project?.code, ['item']);
+function holdsOnlyNodeNames(file: FileFacts, members: Expr, project: ProjectFacts | undefined, path: readonly 'item'[]): boolean {
+  const { sources, ends, isPartial } = memberFlow.into(file, members, project?.code, path);
   if (sources.length === 0 || isPartial || [...ends].some((end) => end !== 'literal')) return false;
   return sources.every(({ found }) => {
     if (typeof found === 'string') return found === 'node';

@@ -32,7 +32,7 @@ function areNodeNames(file: FileFacts, members: Expr): boolean {
 }
 
 /** Unsafe, because the rest of the project must address the servers by the same name. */
-export function serverIdsFix(file: FileFacts, { members, name }: BareMembers): Fix | undefined {
+export function serverIdsFix(file: FileFacts, { members, name, isSingle }: BareMembers): Fix | undefined {
   if (!name || isInCapture(file, members)) return undefined;
   if (name.kind === 'variable' && functionClauseOf(file, name) !== functionClauseOf(file, members)) return undefined;
   // A cluster's name may be a string, but a server's must be an atom.
@@ -40,6 +40,7 @@ export function serverIdsFix(file: FileFacts, { members, name }: BareMembers): F
   const word = /^[a-z_]\w*$/.exec(stringValue(value) ?? '')?.[0];
   const code = word ? `:${word}` : isOneOf(value.kind, 'atom', 'alias', 'variable') && textOf(file, name.range);
   if (!code) return undefined;
-  const edits = [insertAt(members.range.start, 'Enum.map('), insertAt(members.range.end, `, &{${code}, &1})`)];
+  const [before, after] = isSingle ? [`{${code}, `, '}'] : ['Enum.map(', `, &{${code}, &1})`];
+  const edits = [insertAt(members.range.start, before), insertAt(members.range.end, after)];
   return { title: 'Pass {name, node} server ids', safety: 'unsafe', edits };
 }

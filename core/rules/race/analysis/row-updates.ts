@@ -75,7 +75,9 @@ export function loadingCallOf(code: Code, file: FileFacts, row: Expr): Call | un
     return calledName(call) === 'Ecto.Multi.one' || leadsToEffect(code, { calls: calledName(call) }, rowReadEffects, 1);
   };
   const from: Flow<Call>['from'] = (_, e, [part = '']) => e.kind === 'call' && !/^(?:item$|\.)/.test(part) && reads(e) && e;
-  return traceBack(file, { from }, [[row, []]]).sources[0]?.found;
+  const through: Flow<Call>['through'] = (_, e, path) =>
+    e.kind === 'call' && e.name === 'preload' && isRepoCall(e) ? withPath([e.args[0]], path) : undefined;
+  return traceBack(file, { from, through }, [[row, []]]).sources[0]?.found;
 }
 
 /**
