@@ -25,7 +25,7 @@ const schema = `defmodule Pass do
     field :photo, :binary, load_in_query: false
   end
 
-  def discounted(pass), do: %{pass | fare: 1}
+  def topped_up(pass), do: %{pass | balance: 1}
 end`;
 
 const passes = (change: string) => `defmodule Passes do
@@ -37,13 +37,13 @@ end`;
 const callers: Readonly<Record<string, boolean>> = {
   'Passes.ride(pass)': true,
   'Passes.ride(%{pass | photo: nil})': true,
-  'Passes.ride(Repo.reload!(%{pass | fare: 1}))': true,
-  'Passes.ride(%{pass | fare: 1})': false,
-  'pass |> Map.put(:fare, 1) |> Repo.preload(:owner) |> Passes.ride()': false,
+  'Passes.ride(Repo.reload!(%{pass | balance: 1}))': true,
+  'Passes.ride(%{pass | balance: 1})': false,
+  'pass |> Map.put(:balance, 1) |> Repo.preload(:owner) |> Passes.ride()': false,
   'Passes.ride(struct(pass, Fares.today()))': false,
-  'Passes.ride(Pass.discounted(pass))': false,
-  'forward(put_in(pass.fare, 1))': false,
-  'Enum.each([%{pass | fare: 1}], &Passes.ride/1)': false,
+  'Passes.ride(Pass.topped_up(pass))': false,
+  'forward(put_in(pass.balance, 1))': false,
+  'Enum.each([%{pass | balance: 1}], &Passes.ride/1)': false,
   'if pass.balance > 0, do: Passes.ride(pass)': false,
   'if Fares.covers?(pass.balance, 3), do: Passes.ride(pass)': false,
   'if Fares.open?(), do: Passes.ride(pass)': true,
@@ -53,15 +53,21 @@ for (const [caller, isFixed] of Object.entries(callers)) {
   test(`a row update has ${isFixed ? 'a' : 'no'} fix with the caller ${caller}`, () => {
     const gate = `defmodule Gate do\n  def enter(pass) do\n    ${caller}\n  end\n\n  def forward(pass), do: Passes.ride(pass)\nend`;
     const project = { 'lib/pass.ex': schema, 'lib/gate.ex': gate };
-    assert.match(fixesOf(passes('Pass.changeset'), project), isFixed ? /Map\.merge\(pass, .*:query_fields/ : /^$/);
+    assert.match(fixesOf(passes('Pass.changeset'), project), isFixed ? /lock_row!\(pass, \[:balance\]\)/ : /^$/);
     assert.match(fixesOf(passes('Ecto.Changeset.change'), project), isFixed ? /update_all/ : /^$/);
   });
 }
 
+test('a field that the caller changed in memory is not reloaded', () => {
+  const project = { 'lib/pass.ex': schema, 'lib/gate.ex': 'defmodule Gate do\n  def enter(pass), do: Passes.ride(%{pass | fare: 1})\nend' };
+  assert.match(fixesOf(passes('Pass.changeset'), project), /lock_row!\(pass, \[:balance\]\)/);
+});
+
 test('the fix of a row update keeps the schema prefix, and is withheld if the Repo has `prepare_query`', () => {
   for (const change of ['Pass.changeset', 'Ecto.Changeset.change']) {
-    const fixes = (code: string) => fixesOf(passes(change), { 'lib/pass.ex': schema, 'lib/repo.ex': `defmodule Repo do\n${code}\nend` });
-    assert.match(fixes('def pass(id, tenant), do: get!(Pass, id, prefix: tenant)'), /prefix: pass\.__meta__\.prefix/);
+    const fixes = (code: string) =>
+      fixesOf(passes(change), { 'lib/pass.ex': schema, 'lib/repo.ex': `defmodule Repo do\nuse Ecto.Repo\n${code}\nend` });
+    assert.match(fixes('def pass(id, tenant), do: get!(Pass, id, prefix: tenant)'), /prefix: (?:pass|row)\.__meta__\.prefix/);
     assert.equal(fixes('def prepare_query(_, query, opts), do: {visible(query), opts}'), '');
   }
 });
@@ -74,7 +80,7 @@ test("a row lock's transaction does not enclose an external request made through
       `defmodule Passes do\n  def ride(%Pass{} = pass) do\n    if pass.fare do\n${body}\n    end\n  end\n  ${helpers}\n  defp e(x), do: ${last}\nend`,
       { 'lib/pass.ex': schema },
     );
-  const enclosed = /transaction\(fn[\s\S]*\ba\(pass\)[\s\S]*end\)/;
+  const enclosed = /(?:transaction|holding_locks)\(fn(?:(?!end\))[\s\S])*\ba\(pass\)/;
   for (const [body, request] of [
     [`${update}\na(pass)`, 'Texts.post(x)'],
     [`a(pass)\n${update}`, 'Req.post!(x)'],
