@@ -74,9 +74,9 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
   const isRelease = !node.mixStart && (image?.facts.release !== undefined || (container?.isSure === true && script !== undefined));
   // If a peer has long names, this node may be a worker that deliberately stays out of the cluster.
   if (!isRelease || !isIntendedToRun(dialer) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
-  // A `RELEASE_DISTRIBUTION` in a Compose file is irrelevant to a Kubernetes strategy.
-  if (dialer.finder.isForKubernetes && container?.platform === 'compose' && container.variables.has('RELEASE_DISTRIBUTION'))
-    return undefined;
+  // A `RELEASE_DISTRIBUTION` in a Compose file is irrelevant to a Kubernetes strategy, and to an optional discovery on a lone node.
+  const isForOthers = dialer.finder.isForKubernetes || (!isDiscoveryEnabled(dialer) && peers.length === 1 && !hasSeveralReplicas(node));
+  if (isForOthers && container?.platform === 'compose' && container.variables.has('RELEASE_DISTRIBUTION')) return undefined;
   const place = placeOf(dialer.site);
   const built = relatedLocation(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
   if (
@@ -378,7 +378,14 @@ function checkBasenameMatchesDiscovery(subject: CheckContext, name: SymbolicNode
     !isForOwnNodes &&
     wanted.length > own.length &&
     subject.dialers.some((other) => other.basename && isDiscoveryEnabled(other) && targetsOwnBasename(node, other));
-  if (isSibling) return undefined;
+  // If another branch spells out this node's basename, this branch is for another platform.
+  const isOtherBranch =
+    !isOwnGroup &&
+    dialer.condition !== undefined &&
+    subject.dialers.some(
+      (other) => other.basename && other.condition && other.condition !== dialer.condition && targetsOwnBasename(node, other),
+    );
+  if (isSibling || isOtherBranch) return undefined;
   const differs = ({ name: { value } }: Node): boolean => {
     if (!value || !isComparableByDisplayText(value.base) || displayText(value.base) === wanted) return false;
     return isSimilarName(displayText(value.base), wanted) || (isForOwnNodes && literalOf(value.base) !== undefined);
