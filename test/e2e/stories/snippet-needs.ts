@@ -16,6 +16,7 @@ const step = story('snippet-needs', {
   settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off' },
   viewport: { width: 1280, height: 800 },
   empty: true,
+  newWindow: true,
   prepare() {
     execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder });
     for (const name of ['consensus', 'flags']) writeFileSync(path.join(folder, `lib/shop/${name}.ex`), '');
