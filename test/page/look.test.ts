@@ -20,7 +20,7 @@ const sharedComponents: Readonly<Record<string, readonly [properties: readonly s
   'main :not(summary, .trade-off) > h2': [fontProperties, 8],
   'main :is(a, button.link)': [['color', 'font-family', 'text-decoration-line'], 5],
   'main :not(pre) > code': [['font-family', 'color', ...boxProperties], 5],
-  'main .listing': [boxProperties, 4],
+  'main .listing': [boxProperties, 3],
   '.callout.good': [[...boxProperties, 'border-left-color'], 2],
   '.sign.good': [['color', 'font-weight'], 5],
   '.sign.bad': [['color', 'font-weight'], 4],
@@ -28,7 +28,7 @@ const sharedComponents: Readonly<Record<string, readonly [properties: readonly s
   '.fold > summary': [['padding', 'gap'], 5],
   'details:not(.fold) > summary': [['color'], 2],
   'thead th': [fontProperties, 3],
-  'button.small': [[...fontProperties, ...boxProperties], 3],
+  'button.small': [[...fontProperties, ...boxProperties], 2],
   ':focus': [['outline', 'outline-offset'], 8],
 };
 
