@@ -28,9 +28,18 @@ const folder = Uri.from({ scheme: 'tmp', path: '/shop' });
 const file = Uri.joinPath(folder, 'lib/votes.ex');
 const configuration = Uri.joinPath(folder, '.netsplit.json');
 
-const election = `defmodule Shop.Election do
+const election = `defmodule Depot.Standby do
   use GenServer
 
+  def start_link(leader), do: GenServer.start_link(__MODULE__, leader, name: __MODULE__)
+
+  @impl true
+  def init(leader) do
+    :ok = :net_kernel.monitor_nodes(true)
+    {:ok, %{leader: leader}}
+  end
+
+  @impl true
   def handle_info({:nodedown, down}, state) do
     if down == state.leader do
       {:noreply, %{state | leader: node()}}
@@ -38,6 +47,8 @@ const election = `defmodule Shop.Election do
       {:noreply, state}
     end
   end
+
+  def handle_info(_message, state), do: {:noreply, state}
 end
 `;
 
