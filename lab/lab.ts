@@ -85,6 +85,8 @@ export interface MixTestOptions {
   readonly beforeGuard?: (vm: Vm) => Promise<unknown>;
   /** Runs after the code, the configuration and the database guard are loaded, before the application starts. */
   readonly beforeStart?: (vm: Vm) => Promise<unknown>;
+  /** Runs between a test helper and its first test, if `beforeStart` has started `Netsplit.Record.Progress`. */
+  readonly afterHelper?: () => Promise<unknown>;
   /** Runs after the last test, while the VM still answers requests. */
   readonly afterTests?: (vm: Vm) => Promise<unknown>;
   readonly onOutput?: (text: string) => void;
@@ -98,7 +100,7 @@ export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26))
 export const nodeNameOf = (given: readonly string[], index: number, label = labelOf(index)): string =>
   given[index] ?? `${label}@${given[0]?.split('@')[1] ?? '127.0.0.1'}`;
 
-const mixPaused = event<'loaded' | 'tested'>('mix_paused');
+const mixPaused = event<'loaded' | 'seeded' | 'tested'>('mix_paused');
 const setArguments = request<{ arguments: readonly string[] }, null>('Mix.Tasks.Netsplit.Test', 'put_arguments');
 const isolateNodeRequest = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
 
@@ -397,6 +399,7 @@ export class Lab {
     args,
     beforeGuard,
     beforeStart,
+    afterHelper,
     afterTests,
     onOutput,
   }: MixTestOptions): Promise<{ status: number | null; output: string }> {
@@ -419,7 +422,7 @@ export class Lab {
     const status = await new Promise<number | null>((resolve, reject) => {
       vm.on(mixPaused, async (stage) => {
         try {
-          await (stage === 'loaded' ? prepare() : afterTests?.(vm));
+          await (stage === 'loaded' ? prepare() : stage === 'seeded' ? afterHelper?.() : afterTests?.(vm));
           // The VM may exit before it replies.
           vm.call(resume, {}).catch(() => {});
         } catch (error) {

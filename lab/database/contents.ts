@@ -17,7 +17,6 @@ export class ScratchDatabases implements Database {
   /** Call it after the migrations. If given, `initial` is used as the initial state instead of the rows that the migrations wrote. */
   static async open(databases: readonly UnmigratedScratch[], isEmbedded: boolean, initial?: Snapshot): Promise<Database> {
     const opened = new ScratchDatabases(await Promise.all(databases.map((database) => database.open())), isEmbedded);
-    for (const part of opened.parts) opened.#ranges = await part.moveIds('migrated', opened.#ranges);
     opened.initial = initial ?? (await opened.snapshot());
     return opened;
   }
@@ -53,6 +52,7 @@ export class ScratchDatabases implements Database {
       const [wanted, extended] = [snapshot[id] ?? this.initial[id] ?? '{}', this.#extended[id]];
       if (await part.restore(extended === undefined ? wanted : part.withSchemaOf(wanted, extended))) droppedTypes = true;
     }
+    if (this.parts.some(({ scratch }) => !(scratch.id in snapshot))) await this.moveIds();
     return { droppedTypes };
   }
 
@@ -68,6 +68,12 @@ export class ScratchDatabases implements Database {
       migrate(down).catch(() => {
         this.#extended = former;
       });
+  }
+
+  async moveIds(): Promise<void> {
+    let next = 0;
+    for (const part of this.parts) next = await part.moveIds('migrated', next);
+    this.#ranges = next;
   }
 
   async adopt(): Promise<void> {

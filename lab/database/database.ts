@@ -79,6 +79,11 @@ export interface Database {
    * that reverts it by running `down`. If `down` fails, the next `restore` drops the objects.
    */
   extend(up: () => Promise<unknown>, down: () => Promise<unknown>): Promise<() => Promise<void>>;
+  /**
+   * Gives each id sequence of the migrations its own block of `idRange`. Call it after the application and the test helper have started:
+   * their seeds may rely on the ids of a new database.
+   */
+  moveIds(): Promise<void>;
   /** Gives the id sequences created after the migrations their own blocks of `idRange`, so that the lab can recognise their ids. */
   adopt(): Promise<void>;
   /** Returns the columns by `Scratch.id`, then by table name as written in a snapshot. */

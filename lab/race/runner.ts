@@ -373,6 +373,7 @@ export class Runner {
     await lab.stop();
     await lab.database?.restore(lab.database.initial);
     await lab.start(live);
+    await lab.database?.moveIds();
     this.#running = live.length;
     this.#started ??= await lab.database?.snapshot();
     if (snapshot) await this.#restore(snapshot);

@@ -118,6 +118,7 @@ test('scratch databases', async (t) => {
   });
 
   await t.test('rows and keys are read correctly, and each table gets its own id range', async () => {
+    await database.moveIds();
     const rows = await database.rows();
     assert.deepEqual(rows['Shop.Repo:items'], [
       { id: '1', price: '2', t: 'it\'s "é" \\ $$\n', done: null, tags: '["a", null, "b c"]', data: '\\x00ff', Twice: '4', best: null },

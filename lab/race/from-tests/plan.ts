@@ -146,6 +146,7 @@ async function record(
       unrecorded = await vm.call(startRecording, { directory, scratches: database.scratches, maxSnapshotBytes });
       await vm.call(reportTests, {});
     },
+    afterHelper: () => recordableDatabase(lab).moveIds(),
     afterTests: async (vm) => {
       finished = await vm.call(finishRecording, {});
     },

@@ -1,14 +1,22 @@
 defmodule Netsplit.Record.Progress do
   @moduledoc """
-  Reports each passed or failed test to the CLI, whichever formatters the project uses.
+  Reports each passed or failed test to the CLI, whichever formatters the project uses. Waits for
+  the CLI between the test helper and the first test.
   """
 
   @spec start(map) :: :ok
-  def start(_),
-    do: Netsplit.Patch.replace(ExUnit.EventManager, [test_finished: 2], {__MODULE__, :hook})
+  def start(_) do
+    events = [suite_started: 2, test_finished: 2]
+    Netsplit.Patch.replace(ExUnit.EventManager, events, {__MODULE__, :hook})
+  end
 
   @doc false
   @spec hook(atom, list, function) :: term
+  def hook(:suite_started, arguments, original) do
+    Netsplit.Control.pause(:mix_paused, :seeded)
+    apply(original, arguments)
+  end
+
   def hook(:test_finished, [_manager, %{state: state}] = arguments, original) do
     if state == nil or elem(state, 0) == :failed, do: Netsplit.Control.emit(:test_recorded, nil)
     apply(original, arguments)
