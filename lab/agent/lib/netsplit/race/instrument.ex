@@ -21,7 +21,10 @@ defmodule Netsplit.Race.Instrument do
       for module <- own ++ others, {_, _, _} = beam <- [:code.get_object_code(module)], do: beam
 
     # A repo is left alone: its frames say nothing, and the database guard may have wrapped it.
-    {repos, beams} = Enum.split_with(beams, &exports?(&1, {:__adapter__, 0}))
+    # So is a module that only forwards to one.
+    facades = Netsplit.Record.Facades.find(for beam <- beams, do: {elem(beam, 0), exports(beam)})
+    repo? = &(exports?(&1, {:__adapter__, 0}) or is_map_key(facades, elem(&1, 0)))
+    {repos, beams} = Enum.split_with(beams, repo?)
     repos = repos |> Enum.map(&elem(&1, 0)) |> Enum.sort()
     beams = Enum.reject(beams, &exports?(&1, {:__protocol__, 1}))
     Pause.put(:repos, repos)
@@ -67,9 +70,11 @@ defmodule Netsplit.Race.Instrument do
     end
   end
 
-  defp exports?({_, beam, _}, function) do
+  defp exports?(beam, function), do: function in exports(beam)
+
+  defp exports({_, beam, _}) do
     {:ok, {_, [exports: exports]}} = :beam_lib.chunks(beam, [:exports])
-    function in exports
+    exports
   end
 
   defp put_source(module, beam, own?) do

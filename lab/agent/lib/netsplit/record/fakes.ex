@@ -18,7 +18,7 @@ defmodule Netsplit.Record.Fakes do
     {:ok, _} =
       Agent.start(fn -> :ets.new(__MODULE__, [:named_table, :public]) end, name: __MODULE__)
 
-    support = Netsplit.Node.modules() -- Enum.map(own, & &1.module)
+    support = Netsplit.Node.modules() -- (Modules.facades() ++ Enum.map(own, & &1.module))
     for module <- support, do: put({:candidate, module}, {:support, nil})
     for %{module: module} <- own, do: put({:candidate, module}, {:own, nil})
     :persistent_term.put(__MODULE__, own)

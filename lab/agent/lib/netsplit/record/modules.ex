@@ -9,6 +9,7 @@ defmodule Netsplit.Record.Modules do
 
   alias Netsplit.Changes
   alias Netsplit.Race.Operations
+  alias Netsplit.Record.{Facades, Factories}
 
   @type t :: %{module: module, path: String.t(), imports: [mfa], exports: keyword(arity)}
 
@@ -21,9 +22,27 @@ defmodule Netsplit.Record.Modules do
   @beam_chunks [:imports, :exports, :compile_info, :attributes]
   @web_exports [__live__: 0, __components__: 0, __routes__: 0, __sockets__: 0, __intercepts__: 0]
 
-  @doc "The modules of the applications, without those that are compiled from a test directory."
+  @doc """
+  The modules of the applications, without test support, factories and the facades of Repos. In
+  `imports`, a call of a facade is a call of its Repo.
+  """
   @spec app_modules() :: [t]
   def app_modules do
+    all = outside_test_directories()
+    facades = Facades.find(for info <- all, do: {info.module, info.exports})
+    :persistent_term.put({__MODULE__, :facades}, Enum.sort(Map.keys(facades)))
+    left_out = facades() ++ Factories.find(all, facades())
+
+    for info <- all, info.module not in left_out do
+      %{info | imports: for({m, f, n} <- info.imports, do: {Map.get(facades, m, m), f, n})}
+    end
+  end
+
+  @doc "The facades that `app_modules/0` has left out."
+  @spec facades() :: [module]
+  def facades, do: :persistent_term.get({__MODULE__, :facades}, [])
+
+  defp outside_test_directories do
     for module <- Netsplit.Node.modules(),
         {_, beam, _} <- [:code.get_object_code(module)],
         {:ok, {_, chunks}} <- [:beam_lib.chunks(beam, @beam_chunks)],
@@ -148,6 +167,7 @@ defmodule Netsplit.Record.Modules do
   @spec functions(t, [module]) :: [map]
   def functions(%{module: module, path: path} = info, repos) do
     {_, beam, _} = :code.get_object_code(module)
+    repos = repos ++ facades()
     key = {:erlang.md5(beam), __MODULE__.module_info(:md5), repos, Changes.volatile_routines()}
 
     found =

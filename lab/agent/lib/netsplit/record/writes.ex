@@ -20,6 +20,7 @@ defmodule Netsplit.Record.Writes do
   @doc "`own` are the modules of the application, without its Repos and test support."
   @spec init([Modules.t()], [Modules.t()], [module]) :: :ok
   def init(own, vendored, repos) do
+    repos = repos ++ Modules.facades()
     support = for module <- Netsplit.Node.modules() -- repos, into: %{}, do: {module, :test}
 
     support = for info <- vendored, into: support, do: {info.module, :vendored}
@@ -41,7 +42,7 @@ defmodule Netsplit.Record.Writes do
   @doc """
   Runs an unrecorded application function, and remembers it in case a tail call removes its frame.
   """
-  @spec within(mfa, boolean, (() -> result)) :: result when result: term
+  @spec within(mfa, boolean, (-> result)) :: result when result: term
   def within(function, web?, body) do
     outer = Process.put(@unrecorded_call_key, {function, if(web?, do: :web, else: :own)})
 
