@@ -23,7 +23,7 @@ const quotedList = (names: readonly string[]): string => joinWithAnd([...new Set
 /** Returns advice on fixing a race, avoiding the kinds of edit in `ruledOut`. Without evidence, the advice is generic. */
 export function raceAdviceOf(evidence: Evidence | undefined, ruledOut: readonly CandidateKind[] = []): string {
   if (ruledOut.includes(evidence?.isCrash ? 'transaction' : 'row-lock'))
-    return 'The usual edit was not proven here. Start from the reason given for it.';
+    return 'The usual edit did not pass here. Start from the reason given for it.';
   if (evidence?.isCrash) return crashAdviceOf(evidence);
   const [stale] = evidence ? allStaleReads(evidence) : [];
   if (!evidence || !stale) return 'Make the read and the write one atomic operation, or run both under one lock that all nodes share.';

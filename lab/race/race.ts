@@ -67,7 +67,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     return { root, results: [], notes: [], checked: coverageOf(empty, [], { results: [], functionsOf: () => [] }) };
   }
   if (options.toFix && mixEnvOf(options.env, 'test') !== 'test')
-    throw new LabError(`a fix is proven with mix test, so it cannot use MIX_ENV=${options.env.MIX_ENV}. Unset MIX_ENV.`);
+    throw new LabError(`an edit is checked with mix test, so it cannot use MIX_ENV=${options.env.MIX_ENV}. Unset MIX_ENV.`);
   const lab = await openLab(options, {
     mixEnv: 'test',
     inGroups: false,
@@ -168,7 +168,7 @@ function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: R
   const before = runsTests
     ? 'Compiling and recording the tests come first and have no limit; trying further pairs adds up to a quarter of the budget.'
     : 'Compiling and starting the nodes come first and have no limit.';
-  return `The time budget covers only the races. ${before}${toFix ? ' Proving edits gets the same time again.' : ''}`;
+  return `The time budget covers only the races. ${before}${toFix ? ' Trying edits gets the same time again.' : ''}`;
 }
 
 /** Adds to `ran` the functions of `modules` that the scenario runs. */

@@ -8,8 +8,10 @@ import { request } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
 import { failedAssertion } from '../oracles/steps/assertions';
 import { differentAnswers } from '../oracles/steps/same-answers';
+import { CallerWatch } from '../race/proof/callers';
 import type { Edit, Fix, RejectedEdit } from '../race/proof/edit';
 import { Rejection } from '../race/proof/rejection';
+import { verdictOf } from '../race/proof/tests';
 import { loadEdited } from '../race/proof/workbench';
 import type { Cause } from './examine';
 import type { TestDrillOptions } from './result';
@@ -38,9 +40,10 @@ export class EditProver {
     for (const edit of edits) {
       this.options.progress?.(`Trying the edit: ${edit.title}`);
       try {
-        const proof = await this.#prove(cause, edit);
+        const callers = new CallerWatch(edit.callers);
+        const proof = await this.#prove(cause, edit, callers);
         for (const { path: file, after } of edit.files) this.texts.set(file, after);
-        return { status: 'proven', edit, proof, turn: this.#turn++, tried };
+        return { status: 'proven', edit: callers.annotate(edit), proof, turn: this.#turn++, tried };
       } catch (error) {
         if (this.lab.signal.aborted) return { status: 'unproven', tried, stopped: 'the run was interrupted.' };
         if (!(error instanceof Rejection || error instanceof LabError)) throw error;
@@ -51,7 +54,7 @@ export class EditProver {
   }
 
   /** Returns a description of the passing test runs, or throws a `Rejection` with the reason why the edit is not a fix. */
-  async #prove({ trial: failed }: Cause, edit: Edit): Promise<string> {
+  async #prove({ trial: failed }: Cause, edit: Edit, callers: CallerWatch): Promise<string> {
     const { lab, before } = this;
     const inMirror = (file: string) => path.resolve(lab.project.compiledIn, file);
     for (const { path: file, before: text } of edit.files) {
@@ -64,17 +67,24 @@ export class EditProver {
     const directory = mkdtempSync(path.join(lab.directory, 'edited-'));
     let modules: readonly string[] | undefined;
     let problem: string | undefined;
+    let testVm: Vm | undefined;
     await lab.haltNodes();
     await lab.database?.restore(lab.database.initial);
     const session = await runSession(lab, this.options, {
-      choose: async () => this.testFiles,
+      choose: async (vm) => {
+        testVm = vm;
+        return this.testFiles;
+      },
       edit: async (vm: Vm) => {
         modules ??= await vm.call(compile, { directory, files });
         await vm.call(loadEdited, { directory, modules, pauses: false });
+        // Every test runs on this node alone first.
+        if (vm === testVm) await callers.start(vm, true);
       },
       afterwards: async (run) => {
         const trial = await run(failed.test, failed.placement);
         problem = trial.spoiled ?? (trial.placement.repeats ? differentAnswers(trial) : failedAssertion(trial))?.text;
+        if (testVm) await callers.collect(testVm);
       },
     });
     if (!session || session.stopped) throw new Rejection(session?.stopped?.message ?? 'no test ran.');
@@ -87,6 +97,7 @@ export class EditProver {
     const left = [...causes.values()].find(({ write }) => causes.size >= known.length - this.#turn || !known.includes(write.store));
     const other = left?.trial.test ?? [...inconclusive.values()].find(({ id }) => !before.inconclusive.has(id));
     if (other) throw new Rejection(`the test at ${other.path}:${other.line} does not pass on two nodes.`);
-    return `The test at ${failed.test.path}:${failed.test.line} passes on two nodes, and ${countWithNoun(passing.size, 'test')} on one as before.`;
+    const verdict = verdictOf('this drill', passing.size, runs.filter(({ failure }) => failure).length);
+    return `${verdict}: the test at ${failed.test.path}:${failed.test.line} passes on two nodes, and ${countWithNoun(passing.size, 'test')} on one as before.`;
   }
 }

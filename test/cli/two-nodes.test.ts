@@ -153,7 +153,7 @@ test('an edit from check is offered, and once proven is printed by --diff or wri
   assert.equal(read(root, 'lib/plans.ex'), files['lib/plans.ex']);
   const { status, stdout } = await report(root, { failures }, '--fix', '--output-file=json:out.json');
   assert.equal(status, 1);
-  assert.match(stdout, /^Fixed lib\/plans\.ex:18.*No proven fix for lib\/codes\.ex:2.*fixed +the ETS table :plans/s);
+  assert.match(stdout, /^Fixed lib\/plans\.ex:18.*No fix for lib\/codes\.ex:2.*fixed +the ETS table :plans/s);
   assert.equal(read(root, 'lib/plans.ex'), edit.files[0]?.after);
   assert.doesNotMatch((await netsplit(['check'], { cwd: root })).stdout, /on-one-node/);
   assert.equal(JSON.parse(read(root, 'out.json')).fixed[0].twoNodes.fix.status, 'proven');

@@ -25,7 +25,7 @@ test('--diff prints a patch with a lock and an index, after which the races pass
   assert.match(stdout, /^--- \/dev\/null\n\+\+\+ b\/priv\/repo\/migrations\/\d+_\w+\.exs\n[\s\S]*unique_index\(:carts/m, stderr);
   assert.match(stderr, /duplicates/);
   const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
-  assert.ok(answer.includes(`No file was changed. The proven edits:\n${stdout}`), answer);
+  assert.ok(answer.includes(`No file was changed. The edits:\n${stdout}`), answer);
 
   execFileSync('git', ['apply'], { cwd: root, input: stdout });
   await fromTests(root, 0);
@@ -56,14 +56,15 @@ test('--fix leaves a suppressed finding alone, and writes nothing if a file chan
   assert.deepEqual(changesOf(before, snapshotTree(root)), ['lib/stock.ex']);
 });
 
-test('a unique index fix is proven on SQLite', async () => {
+test('a unique index fix passes on SQLite', async () => {
   const { text } = await fromTests(project('sqlite', 'carts'), 1, 'test/carts_test.exs', '--diff');
-  assert.match(text, /unique_index\(:carts[\s\S]*Proven: /);
+  assert.match(text, /unique_index\(:carts[\s\S]*passes this race and your tests: /);
 });
 
 test('an edit does not abort the transaction of a caller that ignores its error', async () => {
   const { text } = await fromTests(project('items', 'outer-transaction'), 1, 'test/gifts_test.exs', '--no-crashes', '--diff');
-  assert.match(text, /^\+ {4}within_transaction\(fn ->[\s\S]*Proven: .*2 tests pass/m);
+  assert.match(text, /^\+ {4}within_transaction\(fn ->[\s\S]*passes this race and your tests: .*2 tests pass/m);
+  assert.match(text, /1 caller never ran with the edit: `Shop.Gifts.welcome_all\/1` \(lib\/gifts.ex:21\)\./);
 });
 
 test('a transaction edit around a branch that no race ran is shown but not applied', async () => {
@@ -79,9 +80,9 @@ test('a transaction edit around a branch that no race ran is shown but not appli
   );
   assert.equal(status, 1, stderr);
   assert.deepEqual(changesOf(before, snapshotTree(root)), ['_build/report.json']);
-  assert.match(stdout, /Not applied: [\s\S]*\+.*FOR NO KEY UPDATE[\s\S]*Not proven: .*`Task.await` at lib\/audit.ex:6/);
+  assert.match(stdout, /Not applied: [\s\S]*\+.*FOR NO KEY UPDATE[\s\S]*Not fully run: .*`Task.await` at lib\/audit.ex:6/);
   const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
-  assert.match(answer, /lib\/audit.ex:6[\s\S]*^Not proven, so ask the user[\s\S]*^\+.*FOR NO KEY UPDATE/m);
+  assert.match(answer, /lib\/audit.ex:6[\s\S]*^Not fully run, so ask the user[\s\S]*^\+.*FOR NO KEY UPDATE/m);
 });
 
 test('an edit is dropped if a later one also fixes its race', async () => {

@@ -130,9 +130,13 @@ test('a test is inconclusive if the fence blocks it or the application stops', a
 });
 
 test('--fix applies the edit from check once the test passes with it on two nodes', async () => {
-  const project = writeProject(twoNodesProject);
+  const project = writeProject({
+    ...twoNodesProject,
+    'lib/admin.ex': 'defmodule Shop.Admin do\n  def reset, do: Shop.Plans.rename(1, "")\nend\n',
+  });
   const { stdout, stderr } = await netsplit(project, ['drill', '--from-tests', '--fix', 'test/plans_test.exs']);
   assert.match(stdout, /test\/plans_test\.exs:4 passes on two nodes/, stdout + stderr);
+  assert.match(stdout, /passes this drill and your tests.*\n +1 caller never ran with the edit: `Shop.Admin.reset\/0` \(lib\/admin.ex:2\)/);
   assert.match(readFileSync(`${project}/lib/plans.ex`, 'utf8'), /Node\.list/);
 });
 

@@ -74,6 +74,8 @@ const edit = (title: string, changed: Partial<typeof parts>, before = shop(), ..
   title,
   caveats: [],
   files: [{ path: file, before, after: shop(changed) }, ...more],
+  // Only a test runs `label`. The test of `note` does not reach the edit.
+  callers: ['Shop.take/2', 'Shop.label/1', 'Shop.note/1'].map((name) => ({ name, path: file, line: 1, through: undefined })),
 });
 const index = (column: string) => ({
   path: 'apps/shop/priv/repo/migrations/2_index.exs',
@@ -135,7 +137,7 @@ test('a candidate is proven only if it passes every check on top of earlier fixe
     /^no lock: it still fails: Shop\.sell\/1 races with itself/,
     /^label: the test at apps\/shop\/test\/shop_test\.exs:3 starts to fail\.$/,
     /^restock: in another scenario, Shop\.restock\/1 with itself, a failure begins/,
-    /^proven atomic: The race passes in all \d+ orders; .*; 5 tests pass, and 1 fails as before; the 3 other scenarios through it are no worse\.$/,
+    /^proven atomic: The edit passes this race and your tests that passed before: its scenario passes in all \d+ orders; .*; 5 tests pass, and 1 fails as before; the 3 other scenarios through it are no worse\.$/,
     /^cured by 0$/,
     /^no column: its migration fails: .*missing/,
     /^unhandled: a call raises .*, which did not happen before\.$/,
@@ -155,6 +157,7 @@ test('a candidate is proven only if it passes every check on top of earlier fixe
     actual.map((line, at) => (expected[at]?.test(line) ? expected[at] : line)),
     expected,
   );
+  assert.deepEqual(fixes[0]?.status === 'proven' && fixes[0].edit.callersNotRun, [{ name: 'Shop.note/1', path: file, line: 1 }]);
   assert.equal(stopped, 'interrupted');
   assert.deepEqual(directorySnapshot(root), before);
   assert.deepEqual(scratchDatabases(postgres), []);

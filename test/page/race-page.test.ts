@@ -98,11 +98,8 @@ test('the page shows advice, rejected candidates or a proven fix, and previews o
   assert.equal(await textOf('section'), 'Remedy Reload the row with FOR UPDATE.');
   await tell({ type: 'race', shown: { ...raceWithAdvice, fix: { tried } } });
   await page.getByText('Wrap it in a transaction: the race still fails.').waitFor();
-  assert.deepEqual(
-    [await textOf('section'), await preview.count()],
-    ['Remedy No edit could be proven. Reload the row with FOR UPDATE.', 0],
-  );
-  const withheld = { ...tried[0], verdict: 'Not proven', path: 'lib/audit.ex', line: 4, caveats: [], hunks: '+ <b>locked</b>' };
+  assert.deepEqual([await textOf('section'), await preview.count()], ['Remedy No edit passed. Reload the row with FOR UPDATE.', 0]);
+  const withheld = { ...tried[0], verdict: 'Not fully run', path: 'lib/audit.ex', line: 4, caveats: [], hunks: '+ <b>locked</b>' };
   await tell({ type: 'race', shown: { ...raceWithAdvice, fix: { tried, withheld } } });
   await page.getByText(withheld.hunks).waitFor();
   assert.deepEqual([await page.getByRole('button', { name: 'lib/audit.ex:4' }).count(), await preview.count()], [1, 0]);

@@ -2,7 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { raceAdviceOf } from '../../core/race-fixes/advice';
+import { callersOfEdit } from '../../core/race-fixes/edit-callers';
 import { expectsSeveralRows } from '../../lab/race/conditions';
+import { CallerWatch } from '../../lab/race/proof/callers';
+import { verdictOf } from '../../lab/race/proof/tests';
 import { buildRaceFixture, candidatesIn, functionsOf, type Race, type StepSpec } from '../support/race-fixes';
 
 const kindsIn = (race: Race) => [...new Set(candidatesIn(race).map(({ kind }) => kind))];
@@ -160,4 +163,28 @@ test('a row from a read-only Repo is reloaded from the primary, and a count ther
   assert.match(functionsOf(lock ?? assert.fail()), /ReadRepo\.get!\(Order, id\)\s+Repo\.transact\(fn ->\s+order = lock_row!/);
   for (const repo of ['Shop.ReadRepo', 'Repo.replica()'])
     assert.deepEqual(kindsIn({ ...openOrderRace(`${repo}.aggregate(query, :count) > 9`, { expectsSeveral: true }), files }), [], repo);
+});
+
+test('the nearest callers that never ran are listed, also behind one that ran', () => {
+  const race = payOrderRace('');
+  const { scene } = buildRaceFixture({
+    ...race,
+    files: {
+      ...web('def one(o), do: Shop.pay(o)\ndef all(os), do: Enum.map(os, &one/1)\ndefdelegate pay(o), to: Shop\ndef other, do: 1'),
+      'test/support/paid.ex': 'defmodule Paid do\ndef paid(o), do: Shop.pay(o)\nend',
+    },
+  });
+  const [edit = assert.fail()] = candidatesIn(race);
+  const missed = (...ran: string[]) =>
+    new CallerWatch(callersOfEdit(scene.project, edit.files), new Set(ran))
+      .annotate(edit)
+      .callersNotRun?.map(({ name, line }) => `${name}:${line}`);
+  assert.deepEqual(missed(), ['Web.one/1:2', 'Web.pay/1:4']);
+  assert.deepEqual(missed('Web.one/1'), ['Web.pay/1:4', 'Web.all/1:3']);
+  assert.deepEqual(missed('Web.one/1', 'Web.all/1', 'Web.pay/1'), []);
+});
+
+test('an edit is said to pass the tests only if some passed', () => {
+  assert.match(verdictOf('this race', 1, 0), /passes this race and your tests$/);
+  for (const failed of [0, 2]) assert.doesNotMatch(verdictOf('this race', 0, failed), /your tests/);
 });

@@ -102,7 +102,7 @@ export const toolInputSchemas = {
     save: optionalBoolean('Write each failure to test/netsplit as a race file, which `verify` needs'),
     fromTests: optionalBoolean('Run `mix test`, and race its calls that write through Ecto'),
     since: gitRef('With `fromTests`: only what changed since this git ref, such as `HEAD`'),
-    findFixes: optionalBoolean('Also try edits for each finding, and return the proven ones as a patch; applies none'),
+    findFixes: optionalBoolean('Also try edits for each finding, and return those that pass as a patch; applies none'),
     nodes: z.int().min(1).max(2).optional().describe('Default: on one node and on two'),
     ...raceSettings,
     timeBudget: secondsSchema.default(120).describe('Seconds for the scenarios, after compiling and `mix test`'),

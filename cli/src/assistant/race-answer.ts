@@ -75,11 +75,9 @@ export function raceAnswer(report: JsonRace, notes: string): string {
 
 export function describeFixResult({ path, line }: Place, { title, proof, caveats = [], curedBy, tried, stopped, remedy }: JsonFix): string {
   if (curedBy) return `${path}:${line}: the fix for ${curedBy.path}:${curedBy.line} also covers this.`;
-  if (title) return [`${path}:${line}: proven fix: ${title}.`, proof, ...caveats].join(' ');
+  if (title) return [`${path}:${line}: fix: ${title}.`, proof, ...caveats].join(' ');
   const rejected = tried.map((each) => `Tried "${each.title}": ${each.reason}`);
-  return [`${path}:${line}: no proven fix${stopped ? `: ${stopped}` : '.'}`, ...rejected, ...(remedy ? [`By hand: ${remedy}`] : [])].join(
-    ' ',
-  );
+  return [`${path}:${line}: no fix${stopped ? `: ${stopped}` : '.'}`, ...rejected, ...(remedy ? [`By hand: ${remedy}`] : [])].join(' ');
 }
 
 function withheldFixLines({ withheld }: JsonFix): readonly string[] {
@@ -92,7 +90,7 @@ export function patchLines({ edits = [] }: JsonEdits): readonly string[] {
   const patches = edits.map(({ path, before, after }) =>
     unifiedDiff({ target: { file: path, shown: path }, before: before ?? undefined, after, encoding: undefined }),
   );
-  return patches.length > 0 ? ['No file was changed. The proven edits:', patches.join('').replaceAll('\r\n', '\n').replace(/\n$/, '')] : [];
+  return patches.length > 0 ? ['No file was changed. The edits:', patches.join('').replaceAll('\r\n', '\n').replace(/\n$/, '')] : [];
 }
 
 function unracedWritesLine({ statements, because, detail, name, path, line, tables }: JsonUnracedWrites): string {

@@ -30,7 +30,7 @@ const fromTestsFlags: Flags = {
     help: 'with --from-tests: only the tests that can reach what has changed\nsince the merge base with REF',
   },
   fix: {
-    help: 'with --from-tests: try the edits that `netsplit check` has for each finding,\napply those that are proven, and report what remains',
+    help: 'with --from-tests: try the edits that `netsplit check` has for each finding,\napply those that pass the drill and your tests, and report what remains',
   },
   diff: { help: 'with --from-tests: print the edits that --fix would apply, and change nothing' },
   finding: { value: 'PATH:LINE', help: 'with --fix or --diff: only the findings with their write, read, store or test at this line' },

@@ -8,7 +8,7 @@ export function nextStep({ race, report, results }: RaceSummary, ending: NextSte
   const has = (wanted: RaceSummary['results'][number]['status']) => results.some(({ status }) => status === wanted);
   const hasFile = race.results.some(({ scenario }) => scenario.place?.path.endsWith('.race.exs'));
   if (has('failed'))
-    return `${!race.fixes && findFixesAdvice(report).length > 0 ? 'Add `--fix` to try an edit and prove it. ' : ''}${verifyAdvice(ending, hasFile)}`;
+    return `${!race.fixes && findFixesAdvice(report).length > 0 ? 'Add `--fix` to try an edit against the race and your tests. ' : ''}${verifyAdvice(ending, hasFile)}`;
   if (has('fixed')) return 'Review the edits, and commit them.';
   if (race.stopped === 'time-budget') return 'Raise `--time-budget` to run the rest.';
   if (race.stopped) return 'Run it again for the rest.';

@@ -14,7 +14,7 @@ export async function saveOpenFiles(root: Uri): Promise<boolean> {
   const maySave =
     workspace.getConfiguration('testing').get('saveBeforeTest', true) ||
     (await window.showWarningMessage(
-      'A fix is proven for the saved files.',
+      'Edits are tried on the saved files.',
       { modal: true, detail: `Unsaved: ${names}` },
       'Save and Continue',
     ));

@@ -59,7 +59,7 @@ export function registerFixes(parts: FixDependencies): Disposable {
     const paths = fix.files.map(({ path }) => path).join(', ');
     const folder = Uri.parse(root, true);
     await showPreview({
-      title: `Proven fix for ${failure.path}`,
+      title: `Fix for ${failure.path}`,
       caveats: fix.caveats ?? [],
       files: fix.files.map(({ path, before, after }) => ({ uri: Uri.joinPath(folder, path), before: before ?? undefined, text: after })),
       saves: true,

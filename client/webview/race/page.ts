@@ -117,12 +117,11 @@ function fixView(page: Page, failure: Failure): TemplateResult | typeof nothing 
     bullets(others.map((edit) => `${edit.title}: ${edit.reason}`)),
   );
   if (!files) {
-    const why =
-      stopped || tried.length > 0 ? `No edit could be proven${stopped ? `: ${stopped}` : '.'}` : 'Netsplit has no edit for this code.';
+    const why = stopped || tried.length > 0 ? `No edit passed${stopped ? `: ${stopped}` : '.'}` : 'Netsplit has no edit for this code.';
     return html`${section('Remedy', html`<div class="callout caution" role="status"><p><strong>${prose(why)}</strong></p>${inWords}</div>`)}${unprovenCandidateView(page)}${rejected}`;
   }
   return html`${section(
-    applied ? 'Applied fix' : 'Proven fix',
+    applied ? 'Applied fix' : 'Proposed fix',
     html`<div class="race-fix"><div class="callout good" role="status"><p><strong>${prose(name)}</strong></p><p>${prose(proof)}</p></div>
       ${caveats.map((caveat) => html`<p class="callout caution">${toneIcon('caution')} ${prose(caveat)}</p>`)}
       <ul>${files.map(({ path, before }) => html`<li><samp>${path}</samp>${before === null ? ' (new)' : ''}</li>`)}</ul>

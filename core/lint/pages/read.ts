@@ -11,7 +11,7 @@ export const pageMarker =
   '<!-- `npm run generate` writes what is above this line, and the sections “Defaults” and “Turn it off” or “on”. -->';
 
 /** The first words of `Page.proof`, by which it is recognized. */
-export const proofOpening = 'The fix is proven on real nodes:';
+export const proofOpening = 'The fix is tested on real nodes:';
 
 /** Fixed sentences that configure a test case when they appear as a paragraph in it. */
 export const caseSentences = { noSuggestion: 'No edit is suggested.', emptyProject: 'In a project without other files.' };

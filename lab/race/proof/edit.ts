@@ -1,4 +1,6 @@
 /** Types for candidate edits and for the results of trying them. */
+
+import type { Caller } from '../../../core/race-fixes/edit-callers';
 import type { Place } from '../../history/place';
 
 export interface EditedFile {
@@ -16,6 +18,10 @@ export interface Edit {
   /** How the edit can break a call even without concurrency, as a sentence in lower case. Such an edit is shown but never applied. */
   readonly harm?: string | undefined;
   readonly files: readonly EditedFile[];
+  /** The functions that lead to the edited ones. */
+  readonly callers?: readonly Caller[];
+  /** The nearest of `callers` that no test or scenario ran with the edit. Set once it has been checked. */
+  readonly callersNotRun?: readonly NamedPlace[];
 }
 
 export interface RejectedEdit {

@@ -204,7 +204,7 @@ export class RaceJudge implements Judge<RaceTarget> {
   #describe(target: RaceTarget, known: ReadonlyMap<Scenario, ObservedResult>): readonly string[] {
     const results = scenarioResultsOf(target).flatMap(({ scenario }) => known.get(scenario)?.result ?? []);
     const sum = (amountOf: (result: ScenarioResult) => number) => results.reduce((total, result) => total + amountOf(result), 0);
-    const subject = results.length === 1 ? 'the race passes' : `its ${results.length} scenarios pass`;
+    const subject = results.length === 1 ? 'its scenario passes' : `its ${results.length} scenarios pass`;
     const points = sum(({ crashes = 0 }) => crashes);
     const crashing = points > 0 ? `the call survives ${countWithNoun(points, 'crash point')}` : 'the call can no longer die halfway';
     return [

@@ -66,11 +66,11 @@ export function prove<Target extends ProofTarget>(
   judge: Judge<Target>,
   options: ProofOptions,
 ): Promise<Pick<ProofRound, 'fixes' | 'stop'>> {
-  const tests = new EditTestRunner(bench, options);
+  const tools = { bench, judge, tests: new EditTestRunner(bench, options), baseline: { isRecorded: false } };
   return withFewestEdits(
     [...targets.keys()],
-    (order) => proveInOrder(targets, order, { bench, judge, tests }, options),
-    (order, first) => hasNeedlessEdit(targets, order, first, { bench, judge, tests }, options),
+    (order) => proveInOrder(targets, order, tools, options),
+    (order, first) => hasNeedlessEdit(targets, order, first, tools, options),
   );
 }
 
@@ -78,6 +78,8 @@ interface ProofTools<Target> {
   readonly bench: Workbench;
   readonly judge: Judge<Target>;
   readonly tests: EditTestRunner;
+  /** The unedited code is recorded before the first edit, so a run without edits never pays for it. */
+  readonly baseline: { isRecorded: boolean };
 }
 
 /**
@@ -145,7 +147,8 @@ async function proveInOrder<Target extends ProofTarget>(
 
   let stop: Stop | undefined;
   try {
-    await prepareRound(targets, round);
+    tools.bench.lab.signal.throwIfAborted();
+    if (tools.baseline.isRecorded) await undoEarlierRound(round);
     for (const entry of [...entries].sort((one, other) => order.indexOf(one.index) - order.indexOf(other.index))) {
       if (!entry.fix) await tryCandidates(entry, round);
       entry.isDone = true;
@@ -165,18 +168,18 @@ async function proveInOrder<Target extends ProofTarget>(
   return { fixes, overtaken, ...(stop && { stop }) };
 }
 
-async function prepareRound<Target>(targets: readonly Target[], { bench, judge, tests, progress }: RoundState<Target>): Promise<void> {
-  bench.lab.signal.throwIfAborted();
-  if (bench.isUnused) {
-    progress?.('Running the calls alone, to compare the edits with');
-    // Prefetch the call graph. A Mix error surfaces later, when an edit needs the graph.
-    const reading = tests.readCode().catch(() => {});
-    await judge.prepare(targets).finally(() => reading);
-  } else {
-    progress?.('Proving the edits again in an order that needs fewer');
-    await bench.reset();
-    judge.reset();
-  }
+async function recordBaseline<Target>({ entries, judge, tests, baseline, progress }: RoundState<Target>): Promise<void> {
+  progress?.('Running the calls alone, to compare the edits with');
+  // Prefetch the call graph. A Mix error surfaces later, when an edit needs the graph.
+  const reading = tests.readCode().catch(() => {});
+  await judge.prepare(entries.map(({ target }) => target)).finally(() => reading);
+  baseline.isRecorded = true;
+}
+
+async function undoEarlierRound<Target>({ bench, judge, progress }: RoundState<Target>): Promise<void> {
+  progress?.('Trying the edits again in an order that needs fewer');
+  await bench.reset();
+  judge.reset();
 }
 
 /** Tries a target's candidates until one is proven. A rejection may queue further candidates. */
@@ -187,6 +190,7 @@ async function tryCandidates<Target extends ProofTarget>(entry: TargetProgress<T
   let completions: readonly Edit[] = [];
   for (const edit of edits) {
     if (performance.now() > deadline) throw new OutOfTime();
+    if (!round.baseline.isRecorded) await recordBaseline(round);
     progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
     const result = await applyAndCheckCandidate(target, edit, withheld.get(target)?.because === 'not-run', round);
     if (result instanceof LabError) {
@@ -235,25 +239,28 @@ async function applyAndCheckCandidate<Target extends ProofTarget>(
     const enclosure = (await target.enclosureOf?.(edit, bench.texts).catch(rejectAsUnanalysable)) ?? emptyTransactionScope;
     const apply = () => bench.apply(edit, enclosure.texts);
     const warnings = await apply();
+    const callers = await bench.watchCallers(edit);
     const own = await judge.verifyFix(target);
     const reach = await tests.reachOf(edit, (affected) => judge.testsThrough(affected));
     progress?.('Racing the other scenarios through the edit');
     const others = await judge.verifyNoRegressions(reach);
+    await bench.onNodes((vm) => callers.collect(vm));
     const uncovered = withholdReasonOf(enclosure, await bench.covered(enclosure));
     if (uncovered && hasFallback) throw new Rejection(uncovered.reason);
-    const { ran, failing } = await tests.compare(reach.tests, apply);
+    const { verdict, ran, failing } = await tests.compare(reach.tests, apply, callers);
     if (uncovered && failing) throw new Rejection(failing.reason);
     const caveats = [...edit.caveats, ...timeoutCaveats(enclosure), ...warnings.map((text) => `The compiler warns: ${oneLineError(text)}`)];
+    const checked = callers.annotate({ ...edit, caveats });
     const doubt = uncovered ?? failing;
     if (doubt) {
       await bench.revert();
-      return { ...doubt, edit: { ...edit, caveats } };
+      return { ...doubt, edit: checked };
     }
     bench.accept(edit);
     tests.accept();
     judge.accept();
     reaches.push(reach);
-    return { edit: { ...edit, caveats }, proof: joinAsSentence([...own, ran, ...others]), turn: reaches.length - 1 };
+    return { edit: checked, proof: `${verdict}: ${[...own, ran, ...others].join('; ')}.`, turn: reaches.length - 1 };
   } catch (error) {
     if (!(error instanceof LabError) || bench.lab.signal.aborted) throw error;
     await bench.revert();

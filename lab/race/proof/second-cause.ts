@@ -23,6 +23,7 @@ export function combineEdits(first: Edit, second: Edit): Edit {
     title: `${first.title}; for the race that this uncovers, ${lowercaseFirst(second.title)}`,
     caveats: [...new Set([...first.caveats, ...second.caveats])],
     ...((first.harm ?? second.harm) && { harm: first.harm ?? second.harm }),
+    ...(first.callers && { callers: [...first.callers, ...(second.callers ?? [])] }),
     files: [...files.values()],
   };
 }

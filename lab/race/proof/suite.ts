@@ -4,6 +4,7 @@ import type { Lab } from '../../lab';
 import { event } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
 import { OutOfTime } from '../../stop';
+import type { CallerWatch } from './callers';
 import { Rejection } from './rejection';
 
 export interface TestResult extends Place {
@@ -16,6 +17,7 @@ interface SuiteOptions {
   readonly args: readonly string[];
   /** A `performance.now()` timestamp. */
   readonly deadline: number;
+  readonly callers?: CallerWatch | undefined;
   beforeGuard(vm: Vm): Promise<unknown>;
 }
 
@@ -28,7 +30,7 @@ const maxTimeoutMs = 2 ** 31 - 1;
  * Runs `mix test` and returns the results, without skipped or excluded tests. Throws `OutOfTime` at the deadline, and a `Rejection` if the
  * suite aborts.
  */
-export async function runSuite(lab: Lab, { args, deadline, beforeGuard }: SuiteOptions): Promise<readonly TestResult[]> {
+export async function runSuite(lab: Lab, { args, deadline, callers, beforeGuard }: SuiteOptions): Promise<readonly TestResult[]> {
   const results: TestResult[] = [];
   let isFinished = false;
   let isLate = false;
@@ -39,6 +41,7 @@ export async function runSuite(lab: Lab, { args, deadline, beforeGuard }: SuiteO
       args: [...options, ...args],
       beforeGuard,
       beforeStart: async (vm) => {
+        await callers?.start(vm);
         vm.on(testFinished, (result) => results.push(result));
         const stop = () => {
           isLate = true;
@@ -46,7 +49,8 @@ export async function runSuite(lab: Lab, { args, deadline, beforeGuard }: SuiteO
         };
         timer = setTimeout(stop, Math.min(Math.max(deadline - performance.now(), 0), maxTimeoutMs));
       },
-      afterTests: async () => {
+      afterTests: async (vm) => {
+        await callers?.collect(vm);
         isFinished = true;
       },
     })

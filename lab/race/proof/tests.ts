@@ -5,6 +5,7 @@ import type { Vm } from '../../nodes/vm';
 import type { ProjectCode, SourceFile } from '../from-tests/changed/code';
 import { Impact } from '../from-tests/changed/impact';
 import { describeProjectCode, projectDirectoriesOf } from '../from-tests/changed/selection';
+import type { CallerWatch } from './callers';
 import type { Edit, EditedFile, WithholdReason } from './edit';
 import { Rejection } from './rejection';
 import { runSuite, suiteAbortedError, type TestResult } from './suite';
@@ -76,8 +77,9 @@ export class EditTestRunner {
   async compare(
     files: readonly string[],
     applyAgain: () => Promise<unknown>,
-  ): Promise<{ readonly ran: string; readonly failing?: WithholdReason }> {
-    const results = await this.#resultsOf(files, 'with');
+    callers: CallerWatch,
+  ): Promise<{ readonly verdict: string; readonly ran: string; readonly failing?: WithholdReason }> {
+    const results = await this.#resultsOf(files, 'with', callers);
     const failed = results.filter(({ passed }) => !passed);
     const unknown = failed.filter(({ id }) => !this.#known.has(id));
     const needsBaseline = unknown.length > 0 && failed.filter(({ id }) => this.#known.get(id)).length < 2;
@@ -87,16 +89,17 @@ export class EditTestRunner {
         this.#known.set(id, passed);
     }
     const ran = describeTests(results.length - failed.length, failed.length);
+    const verdict = verdictOf('this race', results.length - failed.length, failed.length);
     const [first, ...others] = failed.filter(({ id }) => this.#known.get(id) ?? needsBaseline);
     if (first) {
       const { path, line } = first;
       const fails = `the test at ${path}:${line} starts to fail`;
       if (others.length > 0) throw new Rejection(`${fails}, and ${others.length} more.`);
-      return { ran, failing: { because: 'test', path, line, reason: `${fails}.` } };
+      return { verdict, ran, failing: { because: 'test', path, line, reason: `${fails}.` } };
     }
     if (needsBaseline) await applyAgain();
     this.#latest = results;
-    return { ran };
+    return { verdict, ran };
   }
 
   /** Stores the last edit's test results, to compare later edits with. */
@@ -115,22 +118,28 @@ export class EditTestRunner {
     return { ...code, files: code.files.map((file) => present.find(({ path }) => path === file.path) ?? file), former };
   }
 
-  async #resultsOf(files: readonly string[], edit: 'with' | 'without'): Promise<readonly TestResult[]> {
+  async #resultsOf(files: readonly string[], edit: 'with' | 'without', callers?: CallerWatch): Promise<readonly TestResult[]> {
     const key = JSON.stringify([this.bench.digest, files]);
     const known = files.length === 0 ? [] : this.#results.get(key);
     if (known) return known;
     this.options.progress?.(`Running ${countWithNoun(files.length, 'test file')} ${edit} the edit`);
-    const results = await this.#run(files);
+    const results = await this.#run(files, callers);
     this.#results.set(key, results);
     return results;
   }
 
-  async #run(files: readonly string[]): Promise<readonly TestResult[]> {
+  async #run(files: readonly string[], callers?: CallerWatch): Promise<readonly TestResult[]> {
     const { lab } = this.bench;
     await this.bench.stop();
     await lab.database?.restore(lab.database.initial);
-    return runSuite(lab, { args: files, deadline: this.options.deadline, beforeGuard: (vm) => this.bench.loadInto(vm) });
+    return runSuite(lab, { args: files, callers, deadline: this.options.deadline, beforeGuard: (vm) => this.bench.loadInto(vm) });
   }
+}
+
+/** Claims no more for an edit than was seen. The `failed` tests also fail without it. */
+export function verdictOf(check: string, passed: number, failed: number): string {
+  if (passed === 0) return `The edit passes ${check}, but no test checks it`;
+  return `The edit passes ${check} and your tests${failed > 0 ? ' that passed before' : ''}`;
 }
 
 function describeTests(passed: number, failed: number): string {

@@ -8,6 +8,7 @@ import { entriesOf, remove } from '../../nodes/directories';
 import type { LabNode } from '../../nodes/node';
 import { request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
+import { CallerWatch } from './callers';
 import type { Edit, EditedFile, TransactionScope } from './edit';
 import { Rejection } from './rejection';
 
@@ -53,17 +54,14 @@ export class Workbench {
   /** Caches compilation by path and text. */
   readonly #compiled = new Map<string, CompiledFile>();
   #pending: readonly EditedFile[] = [];
+  /** The callers that have run, by `digest`, since a check whose result is cached does not run them again. */
+  readonly #called = new Map<string, Set<string>>();
 
   constructor(private readonly sites: readonly [EditTargetNodes, ...EditTargetNodes[]]) {
     this.lab = sites[0].lab;
     this.node = sites[0].nodes[0];
     this.#directory = path.join(this.lab.directory, 'edited');
     mkdirSync(this.#directory, { recursive: true });
-  }
-
-  /** Whether no edited module has been compiled yet. */
-  get isUnused(): boolean {
-    return this.#compiled.size === 0;
   }
 
   /** A hash of the accepted and pending edits, used as the cache key for check results. */
@@ -106,6 +104,19 @@ export class Workbench {
       for (const { lab } of this.sites)
         this.#reverts.push(await lab.addMigration(file, after).catch((error) => Promise.reject(migrationError(error))));
     return warnings;
+  }
+
+  /** Starts to watch the callers of the edit that has just been applied. */
+  async watchCallers({ callers }: Edit): Promise<CallerWatch> {
+    const ran = this.#called.get(this.digest) ?? new Set();
+    this.#called.set(this.digest, ran);
+    const watch = new CallerWatch(callers, ran);
+    await this.onNodes((vm) => watch.start(vm));
+    return watch;
+  }
+
+  async onNodes(action: (vm: Vm) => Promise<void>): Promise<void> {
+    await Promise.all(this.sites.flatMap(({ nodes }) => nodes.map(({ vm }) => action(vm))));
   }
 
   /** Returns the ids of the coverage probes that have run on any node. */

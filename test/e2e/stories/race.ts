@@ -233,7 +233,7 @@ step('Find a fix previews a proven edit, which is refused for a changed file and
   await workbench.line('stock = 0').getByText('query').click();
   await workbench.quickFix('Find a fix');
   await message('Finding a fix').getByRole('button', { name: 'Cancel' }).waitFor();
-  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(labTimeout);
+  await shown().getByRole('heading', { name: 'Proposed fix' }).waitFor(labTimeout);
   await workbench.preview.locator('ins').first().waitFor();
   await workbench.page.getByRole('button', { name: 'Apply the fix' }).waitFor();
   await workbench.picture('race-fix');

@@ -41,7 +41,7 @@ step('a failing run adds a diagnostic and opens a page with the steps of each no
 
 step('Find a fix proves an edit on two nodes, and applies it', async () => {
   await shown().getByRole('button', { name: 'Find a fix' }).click();
-  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(labTimeout);
+  await shown().getByRole('heading', { name: 'Proposed fix' }).waitFor(labTimeout);
   await workbench.preview.locator('ins').first().waitFor();
   await workbench.picture('two-nodes-fix');
   await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();

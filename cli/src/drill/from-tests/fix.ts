@@ -7,6 +7,7 @@ import type { Edit, Fix } from '../../../../lab/race/proof/edit';
 import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Report } from '../../output/report';
 import { openEditedProject } from '../../race/candidates';
+import { withCallers } from '../../race/fix/callers';
 import { findingsAtLine } from '../../race/fix/choice';
 import type { FixOptions } from '../../race/fix/flags';
 import type { FixAttempt } from '../../race/fix/text';
@@ -42,10 +43,11 @@ export async function editsFor(
       const lines = places.flatMap(({ path, line }) => (path === file ? opened.scene.lineNow(path, line) : []));
       edits.push(...lintCandidatesAt(linted, lines, context, ({ id }) => explaining.includes(id)));
     }
+    return await withCallers(edits, root, texts);
   } catch (error) {
     note(oneLine(`could not build an edit for ${store.name}: ${error instanceof Error ? error.message : error}`));
+    return [];
   }
-  return edits;
 }
 
 /** Returns the report's errors and warnings, limited to the line of `--finding` if that flag is given. */

@@ -12,7 +12,7 @@ export function nextStep(report: Report, run: TestDrillReport, { rolling, netspl
   const editable = failures.find(({ hasEdit }) => hasEdit);
   const rerun = again(...(files.length > 3 ? [] : files));
   if (editable)
-    return `${again('--fix')} tries an edit for ${editable.store.name}, and applies it if it is proven. After your own fix, run ${rerun}.`;
+    return `${again('--fix')} tries an edit for ${editable.store.name}, and applies it if your tests then pass. After your own fix, run ${rerun}.`;
   if (failures.length > 0) return `After your fix, run ${rerun}.`;
   if (stopped || tests.ran === 0) return `${again()} runs all tests.`;
   if (tests.failing.length === tests.ran) return `See that \`mix test\` passes, then run ${again()}.`;

@@ -11,6 +11,7 @@ import { oneLine } from '../../terminal/text';
 import { candidatesFor } from '../candidates';
 import { reviseAdvice } from '../failure-advice';
 import { type RaceFinding, raceFindingsOf } from '../findings';
+import { withCallers } from './callers';
 import { transactionScopeOf } from './enclosure';
 import type { FixOptions } from './flags';
 
@@ -73,7 +74,7 @@ export function chooseFindingsToFix(
             const { candidates, remedy: advice } = await candidatesFor(failures, root, texts, undefined, areSeenEdited);
             if (!areSeenEdited) chosen.remedy = advice;
             built.push(...candidates);
-            return candidates;
+            return await withCallers(candidates, root, texts);
           } catch (error) {
             // Carry on: the findings and the other proofs are valid without this edit.
             note(oneLine(`could not build an edit for ${chosen.name}: ${error instanceof Error ? error.message : error}`));

@@ -76,7 +76,7 @@ function namedPlaceOf({ file, e }: ExprSite, saved: string): NamedPlace {
  * Maps `line` of `edited` back to its line in `saved`. A changed line maps to the first line that contains `name`, from the start of the
  * change.
  */
-function lineBeforeEdits(saved: string, edited: string, line: number, name: string): number {
+export function lineBeforeEdits(saved: string, edited: string, line: number, name: string): number {
   let [old, now, changeStart] = [1, 1, 1];
   for (const { added, removed, count } of diffLines(saved, edited, { ignoreWhitespace: true })) {
     if (!removed && line < now + count) {

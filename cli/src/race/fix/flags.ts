@@ -6,7 +6,7 @@ import { relativePath } from '../../files/shown-paths';
 import { type Flags, type ParsedArguments, rejectConflictingFlags, requireCompanionFlag } from '../../options/arguments';
 
 export const fixFlags: Flags = {
-  fix: { help: 'try edits for each finding in the lab, apply those that are proven, and report what remains' },
+  fix: { help: 'try edits for each finding in the lab,\napply those that pass the race and your tests, and report what remains' },
   diff: { help: 'print the edits that --fix would apply, and change nothing' },
   finding: { value: 'PATH:LINE', help: 'with --fix or --diff: only the finding at this line, or with a step there' },
 };

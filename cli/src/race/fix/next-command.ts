@@ -11,7 +11,7 @@ const mayHaveEdit = ({ severity, failure: { rule, steps, remedy } }: RaceFinding
 
 export const findFixesAdvice = (report: Report): readonly string[] =>
   raceFindingsOf(report).some(({ finding }) => mayHaveEdit(finding))
-    ? ['Run it again with --diff to look for a proven fix, or with --fix to apply one.']
+    ? ['Run it again with --diff to look for a fix, or with --fix to apply one.']
     : [];
 
 /** `size` is a phrase such as `2 findings in 1 file`. */

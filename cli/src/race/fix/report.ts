@@ -100,7 +100,7 @@ export async function reportFixes(
     host.note(oneLine(`no error or warning at ${fixing.only.path}:${fixing.only.line}, so no edit was tried.`));
   if (obstacle) host.note(oneLine(`${shown(obstacle.path)}: ${obstacle.reason}, so no file was changed. Run again.`));
   else if (fixing.writes && !isApplied)
-    host.note(`${files.length > 0 ? 'the run was interrupted' : 'no proven fix to apply'}, so no file was changed.`);
+    host.note(`${files.length > 0 ? 'the run was interrupted' : 'no fix to apply'}, so no file was changed.`);
   return { report, status: obstacle ? 2 : status };
 }
 

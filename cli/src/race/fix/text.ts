@@ -1,6 +1,6 @@
 /** Renders the tried edits and their proofs as text or JSON. */
 import { structuredPatch } from 'diff';
-import type { EditedFile, Fix, WithheldEdit } from '../../../../lab/race/proof/edit';
+import type { EditedFile, Fix, NamedPlace, WithheldEdit } from '../../../../lab/race/proof/edit';
 import type { PathFormatter } from '../../files/shown-paths';
 import { type Colours, noColours, oneLine, printable } from '../../terminal/text';
 import type { FixTarget } from './choice';
@@ -37,7 +37,7 @@ export function provenFixParagraphs(
     const lines = [
       oneLine(chosen.finding.message),
       ...(hunks.length > 0 ? ['', ...hunks, ''] : []),
-      oneLine(`Proven: ${fix.proof.replace(/^./, (letter) => letter.toLowerCase())}`),
+      oneLine(fix.proof),
       ...(alsoFixed.length > 0 ? [oneLine(`${isFirst ? 'It' : 'With the edits above, it'} also fixes ${alsoFixed.join(', ')}.`)] : []),
       ...fix.edit.caveats.map((caveat) => colours.yellow(oneLine(caveat))),
     ];
@@ -68,7 +68,7 @@ export function unprovenFixParagraphs(
     ];
     return [
       [
-        colours.bold(oneLine(`No proven fix for ${chosen.name}: ${why}`)),
+        colours.bold(oneLine(`No fix for ${chosen.name}: ${why}`)),
         ...[...edit, ...lines.map(oneLine)].map((line) => line && `  ${line}`),
       ].join('\n'),
     ];
@@ -95,9 +95,9 @@ function withheldEditLines(
   ];
 }
 
-const withheldEditLabel = (because: WithheldEdit['because']): string => (because === 'not-run' ? 'Not proven' : 'Not recommended');
+const withheldEditLabel = (because: WithheldEdit['because']): string => (because === 'not-run' ? 'Not fully run' : 'Not recommended');
 
-function jsonWithheld({ edit: { title, caveats, files }, ...doubt }: WithheldEdit, shown: PathFormatter): object {
+function jsonWithheld({ edit: { title, caveats, files, callersNotRun }, ...doubt }: WithheldEdit, shown: PathFormatter): object {
   const hunks = files.flatMap((file) => hunkLines(file, shown, noColours)).join('\n');
   return {
     ...doubt,
@@ -105,10 +105,14 @@ function jsonWithheld({ edit: { title, caveats, files }, ...doubt }: WithheldEdi
     verdict: withheldEditLabel(doubt.because),
     title,
     caveats,
+    callersNotRun: jsonCallers(callersNotRun, shown),
     files: jsonFiles(files, shown),
     hunks,
   };
 }
+
+const jsonCallers = (callers: readonly NamedPlace[] | undefined, shown: PathFormatter) =>
+  (callers ?? []).map((caller) => ({ ...caller, path: shown(caller.path) }));
 
 export const jsonFiles = (files: readonly EditedFile[], shown: PathFormatter) =>
   files.map(({ path, before, after }) => ({ path: shown(path), before: before ?? null, after }));
@@ -121,6 +125,14 @@ export function jsonFix({ chosen, fix }: FixAttempt, attempts: readonly FixAttem
     const by = attempts[fix.by]?.chosen;
     return { status, proof: fix.proof, curedBy: { path: by?.path, line: by?.line }, tried };
   }
-  const { title, caveats, files } = fix.edit;
-  return { status, title, caveats, proof: fix.proof, files: jsonFiles(files, shown), tried };
+  const { title, caveats, files, callersNotRun } = fix.edit;
+  return {
+    status,
+    title,
+    caveats,
+    callersNotRun: jsonCallers(callersNotRun, shown),
+    proof: fix.proof,
+    files: jsonFiles(files, shown),
+    tried,
+  };
 }

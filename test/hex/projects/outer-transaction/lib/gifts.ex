@@ -17,4 +17,6 @@ defmodule Shop.Gifts do
       :welcome
     end)
   end
+
+  def welcome_all(ids), do: Enum.map(ids, &welcome/1)
 end

@@ -1,0 +1,44 @@
+/** Lists the functions that lead to those which an edit changes. */
+import { callersOfFunction, placeOf } from '../analysis/calls/call-graph';
+import type { Summary } from '../analysis/summaries/summary';
+import { type FileFacts, type FunctionDef, fullNameOf, functionsIn, textOf } from '../elixir/facts';
+import type { ProjectFacts } from '../project/project';
+import { lineAt, lineStarts } from '../text/positions';
+import type { CandidateFile } from './candidate';
+
+/** A function such as `Shop.Cart.add/2`, with the place of its call. */
+export interface Caller {
+  readonly name: string;
+  readonly path: string;
+  readonly line: number;
+  /** The caller that it calls. Undefined if it calls an edited function. */
+  readonly through: string | undefined;
+}
+
+const nameOf = ({ module, name, arity }: Summary): string => `${module}.${name}/${arity}`;
+
+/** Returns the direct and indirect callers outside of tests, nearest first. `project` is the one before the edit. */
+export function callersOfEdit(project: ProjectFacts, files: readonly CandidateFile[]): readonly Caller[] {
+  const edited = new Map(files.flatMap((file) => editedFunctionsIn(project, file)).map((fn) => [nameOf(fn), fn]));
+  const reached = new Map(edited);
+  const callers: Caller[] = [];
+  for (const [callee, fn] of reached)
+    for (const site of callersOfFunction(project.code, fn)) {
+      const [name, { path, range }] = [nameOf(site.function), placeOf(site)];
+      if (name === callee || name.includes('unquote')) continue;
+      const line = lineAt(lineStarts(project.sources.at(path)?.text ?? ''), range.start) + 1;
+      callers.push({ name, path, line, through: edited.has(callee) ? undefined : callee });
+      reached.set(name, site.function);
+    }
+  return callers;
+}
+
+function editedFunctionsIn({ sources, code }: ProjectFacts, { path, before, after }: CandidateFile): readonly Summary[] {
+  if (before === undefined) return [];
+  const codeOf = (file: FileFacts, def: FunctionDef) => def.module.name + def.clauses.map(({ clause }) => textOf(file, clause.range));
+  const [former, now] = [sources.of(path, before).facts(), sources.of(path, after).facts()];
+  const kept = new Set(functionsIn(now).map((def) => codeOf(now, def)));
+  return functionsIn(former)
+    .filter((def) => !kept.has(codeOf(former, def)))
+    .flatMap((def) => code.functionsNamed(fullNameOf(def)).filter(({ arity }) => arity === def.arity));
+}
