@@ -12,7 +12,7 @@ import { createSecretMasker, maskSource, secretPlaceholder } from '../oracles/ra
 import { causeOf } from './culprit';
 import { raceFileFields, shownStep } from './failure';
 import type { RaceFailure, ShownStep } from './reported';
-import type { Scenario } from './scenario';
+import type { Call, Scenario } from './scenario';
 import { isOperation } from './search';
 
 type RedactSecrets = (text: string) => string;
@@ -23,7 +23,7 @@ export function describeCrash(damaged: RetryFailure, harm: RatedDamage, scenario
   const { damage, severity, weight } = harm;
   const hide = createSecretMasker([run, whole]);
   const calls = { a: maskSource(name), b: maskSource(name) };
-  const blame = blameOf(damaged, damage);
+  const blame = blameOf(damaged, damage, scenario.a);
   const fallback = scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 };
   const place = placeOf(blame.frame) ?? fallback;
   const write = placeOf(blame.durable?.step.stack.find(({ own }) => own)) ?? place;
@@ -64,7 +64,7 @@ interface Blame {
   readonly frame: Frame | undefined;
 }
 
-function blameOf({ run, whole }: RetryFailure, { fault, table }: Damage): Blame {
+function blameOf({ run, whole }: RetryFailure, { fault, table }: Damage, call: Call): Blame {
   const isAtTable = ({ writes }: DurableStep) => table !== undefined && writes.some((step) => involvesTable(step, table));
   const done = durableSteps(run.steps.slice(0, run.diedAfter).filter(({ side }) => side === 'a'));
   const rest = run.diedAfter === undefined ? [] : durableSteps(whole.steps).slice(done.length);
@@ -76,7 +76,7 @@ function blameOf({ run, whole }: RetryFailure, { fault, table }: Damage): Blame 
   const step = (missed ? undefined : durable.writes.find((one) => table !== undefined && involvesTable(one, table))) ?? durable.step;
   const sequel: Step = missed?.step ?? { ...step, stack: [] };
   const isInTransaction = step !== durable.step;
-  const frame = isInTransaction ? step.stack.find(({ own }) => own) : causeOf({ read: step, write: sequel, sequel }, [])?.frame;
+  const frame = isInTransaction ? step.stack.find(({ own }) => own) : causeOf({ read: step, write: sequel, sequel }, [], call)?.frame;
   return { durable, missed, frame };
 }
 

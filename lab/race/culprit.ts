@@ -3,6 +3,8 @@ import type { Frame, Step, Store } from '../history/race';
 import type { Change } from '../oracles/race/changes';
 import { involvesTable } from '../oracles/race/durable';
 import { isAshAction } from './own-code';
+import { actionFrameOf, operationFrames } from './plumbing';
+import type { Call } from './scenario';
 
 const nodeLocalStores: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term', 'environment', 'cache'];
 
@@ -95,6 +97,20 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
   return read && { read, write: writeAfter(read), sequel: writeAfter(read) ?? ownLater(read).at(-1) ?? read };
 }
 
+/**
+ * Pairs a read in a plug with the action's write, rather than with one that a plug makes on the way, such as a key's last use. The plug's
+ * write stays if it is the one that went wrong. `differing` are the tables that differ from a serial order.
+ */
+export function withWriteOfAction(stale: StaleRead, steps: readonly Step[], call: Call, differing: readonly string[]): StaleRead {
+  const { read, sequel } = stale;
+  const isAtFault = differing.length > 0 ? differing.some((table) => involvesTable(sequel, table)) : touchSameState(read, sequel);
+  if (isAtFault || actionFrameOf([...read.stack, ...sequel.stack], call)) return stale;
+  const write = steps
+    .slice(steps.indexOf(read))
+    .find((step) => step.side === read.side && isWrite(step) && actionFrameOf(step.stack, call));
+  return write ? { read, write, sequel: write } : stale;
+}
+
 export function isTransactionCallSite({ path, line }: Frame, steps: readonly Step[]): boolean {
   return steps.some((step) => endsTransaction(step) && step.stack[0]?.path === path && step.stack[0].line === line);
 }
@@ -109,10 +125,12 @@ export interface StaleReadCause {
   readonly frame: Frame;
   /** Set if the read loads an argument that `frame` uses. `field` is the field used, if it is known and has changed. */
   readonly argument?: { readonly field: string | undefined };
+  /** Set if a shared plug made the read: its line. `frame` is then the line of the action that writes. */
+  readonly plug?: Frame;
 }
 
 /** Finds the stack frame to blame for a stale read. `written` are the row changes that the calls made. */
-export function causeOf({ read, sequel }: StaleRead, written: readonly Change[]): StaleReadCause | undefined {
+export function causeOf({ read, sequel }: StaleRead, written: readonly Change[], call?: Call): StaleReadCause | undefined {
   const isChanged = (field: string | null) =>
     written.some(
       ({ table, column }) => column === field && read.tables?.some((name) => name.split('.').at(-1) === table.split('.').at(-1)),
@@ -120,7 +138,10 @@ export function causeOf({ read, sequel }: StaleRead, written: readonly Change[])
   const use = read.uses?.find(({ field }) => isChanged(field)) ?? read.uses?.find(({ field }) => field === null);
   // If the function only passes the record to an Ash action, blame the action.
   const action = use?.field === null ? sequel.stack.filter((frame) => isAshAction(frame.function)).at(-1) : undefined;
-  const frame = action ?? decidingFrame(use?.stack ?? read.stack, sequel.stack);
+  const stack = use?.stack ?? read.stack;
+  const frame = action ?? decidingFrame(stack, sequel.stack, call);
+  const writer = actionFrameOf(stack, call) ? undefined : actionFrameOf(sequel.stack, call);
+  if (frame && writer && frame.path !== writer.path) return { frame: writer, plug: frame };
   return frame && { frame, ...(use && { argument: { field: use.field ?? undefined } }) };
 }
 
@@ -129,16 +150,18 @@ export function causeOf({ read, sequel }: StaleRead, written: readonly Change[])
  * is on both stacks at different lines. A tail call to the write removes that function from the write's stack, so the fallback is the
  * outermost frame that only the read has.
  */
-function decidingFrame(read: readonly Frame[], write: readonly Frame[]): Frame | undefined {
-  const own = read.filter((frame) => frame.own);
+function decidingFrame(read: readonly Frame[], write: readonly Frame[], call: Call | undefined): Frame | undefined {
+  const own = operationFrames(read, call);
   const linesInWrite = (frame: Frame) => write.filter((other) => other.function === frame.function).map(({ line }) => line);
-  const parting = own.find((frame) => linesInWrite(frame).length > 0 && !linesInWrite(frame).includes(frame.line));
+  const parting = read.find((frame) => frame.own && linesInWrite(frame).length > 0 && !linesInWrite(frame).includes(frame.line));
   const outermost = own.filter((frame) => !linesInWrite(frame).includes(frame.line)).at(-1);
   // In `save(get(id))` the caller has the same line on both stacks, so `outermost` is the getter. Recognise getters by name, and blame
   // their caller.
   const caller = outermost && getterNamePattern.test(outermost.function) ? own[own.lastIndexOf(outermost) + 1] : undefined;
   // An Ash action that both reads and writes is blamed rather than its caller.
-  return parting ?? caller ?? outermost ?? own.find((frame) => isAshAction(frame.function)) ?? own.at(-1) ?? read[0];
+  return (
+    parting ?? caller ?? outermost ?? own.find((frame) => isAshAction(frame.function)) ?? own.at(-1) ?? read.find((frame) => !frame.own)
+  );
 }
 
 const getterNamePattern = /\.(?:(?:get|fetch|find|list|load|reload|lookup|read|count|next)(?!\w*_(?:or|and)_)(?:_\w+)?!?|\w+\?)(?:\/\d+)?$/;

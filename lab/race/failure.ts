@@ -3,6 +3,7 @@
 import { truncateLine } from '../../core/text/words';
 import type { Place } from '../history/place';
 import type { Frame, Run, Side, Step } from '../history/race';
+import { involvesTable } from '../oracles/race/durable';
 import { hasWrongAmount, type OrderingTie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
 import { createSecretMasker, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
@@ -18,12 +19,15 @@ import {
   type StaleRead,
   type StaleReadCause,
   staleReadOf,
+  withWriteOfAction,
 } from './culprit';
 import { isAshAction } from './own-code';
+import { actionFrameOf, onlyAppends, operationFrames } from './plumbing';
 import { type AcceptedFailures, raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './reported';
 import type { Scenario } from './scenario';
 import { isOperation } from './search';
+import { isNamedForSpending } from './two-successes';
 
 type CallNames = Readonly<Record<Side, string>>;
 type Oracle = 'nodes' | 'schedule';
@@ -56,9 +60,20 @@ export function describeFailure(
   };
   if (failed.excuse && isHarmlessFailure(scenario, failed))
     return downgradeToInfo({ ...failure, message }, harmlessReasonTexts[failed.excuse]);
+  if (differsOnlyInLog(failed, scenario))
+    return { ...failure, message: `${message} Only a log of the step differs.${cause}`, rank: logRank, isOnlyLog: true };
   return failed.isOnlySubject
     ? downgradeToInfo({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.')
     : failure;
+}
+
+/** After every other failure, but before information. */
+const logRank = -0.25;
+
+/** A second success that spends something, such as a voucher or a balance, is harm in itself, whichever rows show it. */
+function differsOnlyInLog({ isOnlyLog, bothSucceed }: FailedVerdict, { a, b }: Scenario): boolean {
+  const calls = [a, b].map((call) => ({ function: call.kind === 'recorded' ? call.function : call.text }));
+  return isOnlyLog === true && !(bothSucceed && (bothSucceed.takesAmount || isNamedForSpending(calls, bothSucceed)));
 }
 
 const harmlessReasonTexts: Readonly<Record<HarmlessReason, string>> = {
@@ -141,17 +156,23 @@ export function describeUnclearDoubleSuccess(failed: FailedVerdict, scenario: Sc
   };
 }
 
-function commonFailureFields(oracle: Oracle, { run, kind, written, lostIn }: FailedVerdict, scenario: Scenario, names: CallNames) {
+function commonFailureFields(
+  oracle: Oracle,
+  { run, kind, written, lostIn, differing = [] }: FailedVerdict,
+  scenario: Scenario,
+  names: CallNames,
+) {
   const steps = run.steps.filter(isOperation);
   const isRecorded = scenario.a.kind === 'recorded';
-  const frames = (oracle === 'nodes' ? localWritesFirst(steps) : rankStepsByBlame(steps, isRecorded && run.nodes === 2)).flatMap(
-    ({ stack }) => stack,
-  );
+  const ranked = oracle === 'nodes' ? localWritesFirst(steps) : rankStepsByBlame(steps, isRecorded && run.nodes === 2);
+  const frames = ranked.flatMap(({ stack }) => stack);
   const frame = frames.find(({ own }) => own) ?? frames[0];
   const write = frame ? placeOf(frame) : (scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 });
-  const stale = oracle === 'schedule' && kind !== 'hangs' ? staleReadOf(steps, lostIn) : undefined;
-  const cause = stale && causeOf(stale, written);
-  const place = cause ? placeOf(cause.frame) : write;
+  const found = oracle === 'schedule' && kind !== 'hangs' ? staleReadOf(steps, lostIn) : undefined;
+  const stale = found && withWriteOfAction(found, steps, scenario[found.read.side], differing);
+  const cause = stale && causeOf(stale, written, scenario[stale.read.side]);
+  const blamed = cause?.frame ?? (oracle === 'schedule' ? frameOfOwnWrite(ranked, scenario, differing) : frame);
+  const place = blamed ? placeOf(blamed) : ((isRecorded ? scenario.a.place : undefined) ?? write);
   return {
     kind,
     place,
@@ -160,12 +181,28 @@ function commonFailureFields(oracle: Oracle, { run, kind, written, lostIn }: Fai
     nodes: run.nodes,
     calls: { a: maskSource(names.a), b: maskSource(names.b) },
     steps: steps.map(shownStep),
-    conflicts: conflictsOf(run, stale, written),
+    conflicts: { ...conflictsOf(run, stale, written), ...(cause?.plug && { plug: placeOf(cause.plug) }) },
   };
 }
 
-function causeText({ read, write }: StaleRead, { frame, argument }: StaleReadCause, steps: readonly Step[], isRecorded: boolean): string {
+/** The line to report if no read went stale: that of the likeliest write, other than an entry in a log or a plug's bookkeeping. */
+function frameOfOwnWrite(ranked: readonly Step[], scenario: Scenario, differing: readonly string[]): Frame | undefined {
+  const isInAction = ({ stack, side }: Step) => actionFrameOf(stack, scenario[side]) !== undefined;
+  const hasAction = ranked.some(isInAction);
+  const isIncidental = (step: Step) =>
+    onlyAppends(step, ranked) || (hasAction && !isInAction(step) && !differing.some((table) => involvesTable(step, table)));
+  const instead = ranked[0] && isIncidental(ranked[0]) ? ranked.filter((step) => step.effect === 'write' && !isIncidental(step)) : [];
+  return [...instead, ...ranked].flatMap(({ stack, side }) => operationFrames(stack, scenario[side]))[0];
+}
+
+function causeText(
+  { read, write }: StaleRead,
+  { frame, argument, plug }: StaleReadCause,
+  steps: readonly Step[],
+  isRecorded: boolean,
+): string {
   const when = write ? `by the time of \`${write.label}\`` : 'before the call returns';
+  if (plug) return `The \`${read.label}\` that runs before this action, at ${plug.path}:${plug.line}, is stale ${when}.`;
   if (!argument && read.effect !== 'read') {
     const next = write ? `\`${write.label}\`` : 'step';
     return `The other call runs after the \`${read.label}\` here, and before this call's next ${next}.`;

@@ -26,6 +26,8 @@ export interface Conflicts {
    * arguments.
    */
   readonly staleRead?: { readonly label: string; readonly place: Place | undefined; readonly isArgument: boolean };
+  /** The line of the shared plug that made the stale read, if the failure is reported at the action instead. */
+  readonly plug?: Place;
   /** Set if both calls pass a check that rejects one of them in every serial order. */
   readonly bothSucceed?: true;
   /** Set if the call updates the table of its stale read: the update's location, and the columns that the calls change in that table. */
@@ -53,6 +55,8 @@ export interface RaceFailure {
   readonly differences: readonly string[];
   /** A stored number is wrong. Such failures are most often real, so reports list them first. */
   readonly differsInAmount?: true;
+  /** Both calls succeed, and only a log of the step differs. Reports list such failures last. */
+  readonly isOnlyLog?: true;
   /** Advice on what to do. Set for a leaked lock or a read before a commit, where the advice needs no analysis of the source. */
   readonly remedy?: string;
   /** Of two failures at one line, the one with the lower rank is shown. */

@@ -102,7 +102,7 @@ const spendableTablePattern = wholeWordPattern('vouchers?|coupons?|codes?|otps?'
  * Whether function, error, column or table names suggest using something up. Redeeming a voucher by id and publishing a post change rows in
  * the same way, so only names tell them apart. A match raises the harm; no match does not lower it.
  */
-function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals }: DoubleSuccess): boolean {
+export function isNamedForSpending(calls: readonly Pick<RecordedCall, 'function'>[], { touched, refusals }: DoubleSuccess): boolean {
   const reasons = refusals.flatMap(
     (answer) => /^(?:\{:ok, )?(?:\{:error, )?(?:%Ash[\w.]+\{errors: \[)?(:\w+|"[^"]*")/.exec(answer)?.[1] ?? [],
   );

@@ -431,3 +431,60 @@ test('the message tells two steps with the same label apart', () => {
   const { message } = describeFailure('schedule', { ...failed, run: { ...failed.run, steps } }, scenario, { a: 'put', b: 'put' });
   assert.match(message, /runs after the `GenServer\.call` here, and before this call's next `GenServer\.call`\.$/);
 });
+
+/** A step of a request. Each module has its own file. */
+function webStep(text: string, ...frames: string[]): Step {
+  const { stack, ...rest } = step(text, ...frames, 'Router.call/2:4', 'Web."call (overridable 3)"/2:1', 'Web.call/2:1');
+  return { ...rest, stack: stack.map((frame) => ({ ...frame, path: frame.function.split('.')[0] ?? '' })) };
+}
+
+test('a finding points at the action or the context, and at a plug only if the race is its own', () => {
+  const action = 'KeyController.delete/2:20';
+  const requests = [
+    { ...recorded('delete'), module: 'KeyController', parameters: '%{}' },
+    { kind: 'source', text: 'Netsplit.Request.run(Web, :delete, "/keys/1")' },
+  ];
+  for (const request of requests) {
+    const placeOf = (wrong: string, first: Step, ...rest: Step[]) => {
+      const failed = failureOf({ serial: table(wrong, { n: '2' }), actual: table(wrong, { n: '1' }) });
+      const steps = [first, ...[first, ...rest].map((each): Step => ({ ...each, side: 'b' })), ...rest];
+      const { place } = describeFailure('schedule', { ...failed, run: { ...failed.run, steps } }, scenarioOf(request), { a: 'x', b: 'x' });
+      return `${place.path}:${place.line}`;
+    };
+    const write = webStep('a UPDATE keys', 'Keys.revoke/1:9', action);
+    const inPlug = [webStep('a SELECT users', 'Users.get/1:3', 'Auth.call/2:7'), webStep('a UPDATE users', 'Auth.call/2:8')] as const;
+    assert.equal(placeOf('keys', webStep('a SELECT keys', 'Keys.revoke/1:9', action), write), 'KeyController:20');
+    assert.equal(placeOf('keys', webStep('a SELECT keys', 'Keys.revoke/1:9'), webStep('a UPDATE keys', 'Keys.revoke/1:9')), 'Keys:9');
+    assert.equal(placeOf('keys', webStep('a SELECT keys', 'Keys.revoke/1:8', action), write), 'Keys:8');
+    assert.equal(placeOf('keys', webStep('a SELECT sessions'), write), 'Keys:9');
+    assert.equal(placeOf('keys', write, webStep('a INSERT trail', 'Audit.log/1:5', action)), 'Keys:9');
+    assert.equal(placeOf('keys', ...inPlug, write), 'KeyController:20');
+    assert.equal(placeOf('users', ...inPlug, write), 'Auth:7');
+  }
+});
+
+test('a doubled log entry ranks last and stays an error, and a doubled row of value keeps its rank', () => {
+  const failureWith = (name: string, row: Values, call = 'revoke', ...more: string[]) => {
+    const rows = (count: number) => ({
+      keys: [],
+      [name]: Array.from({ length: count }, (_, at) => ({ id: `${710_000_001 + at}`, ...row })),
+    });
+    const before = { ...rows(0), ...table('keys', { name: 'ci' }) };
+    const [history, run] = historyOf({ before, serial: rows(1), actual: rows(2), second: error(':not_found') });
+    const steps = ['a DELETE keys', `a INSERT ${name}`, ...more].map((text) => step(text, `Shop.${call}/1:5`));
+    const failed = serializable({ ...history, runs: history.runs.map((each) => ({ ...each, steps })) }, run) as FailedVerdict;
+    return describeFailure('schedule', failed, scenarioOf(recorded(call)), { a: call, b: call });
+  };
+  const action = 'key.remove';
+  const logs = [failureWith('trail', { action, user_id: '1', params: '{"id": 12}' }), failureWith('payments', { what: 'revoked' })];
+  const others = [
+    failureWith('audit_logs', { action, delta: '5' }),
+    failureWith('audit_logs', { action, data: '{"cents": 5}' }),
+    failureWith('audit_logs', { action, price: '(USD,5)' }),
+    failureWith('audit_logs', { action }, 'redeem'),
+    failureWith('audit_logs', { action }, 'revoke', 'a SELECT audit_logs'),
+    failureWith('grants', { key_id: '700000001', status: 'revoked' }),
+  ];
+  for (const log of logs) assert.deepEqual([log.severity, log.isOnlyLog], ['error', true]);
+  for (const other of others) assert.ok(!other.isOnlyLog && logs.every(({ rank }) => other.rank < rank), other.differences.join());
+});

@@ -32,7 +32,7 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
   // For `check`, keep the end of the report, which has the most severe findings.
   const details = truncateReport(report('pretty'), name === 'check' ? 'end' : 'start');
   return [
-    `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : verdictsByStatus[status]}`,
+    `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : json.unfinished ? 'stopped at the time budget' : verdictsByStatus[status]}`,
     '',
     ...(scope.length > 0 ? [scope.join(' '), ''] : []),
     ...(problem ? fencedCodeLines('text', problem) : []),

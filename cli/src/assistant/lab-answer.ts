@@ -12,13 +12,14 @@ export interface JsonLabReport<Finding> {
   readonly verdict?: string;
   readonly inconclusive?: boolean;
   readonly conclusion?: string;
+  readonly unfinished?: { readonly coverage: string };
 }
 
-export const answerLimits = { findings: 15, withSteps: 3, steps: 16, lines: 8 };
+export const answerLimits = { findings: 15, errors: 50, withSteps: 3, steps: 16, lines: 8 };
 
 /** Formats the findings, errors first, and a summary. `notes` is the command's stderr, which explains an inconclusive run. */
 export function findingsAndSummary<Finding>(
-  { findings, summary, verdict, inconclusive, conclusion }: JsonLabReport<Finding>,
+  { findings, summary, verdict, inconclusive, conclusion, unfinished }: JsonLabReport<Finding>,
   notes: string,
   failureOf: (finding: Finding) => Place & { readonly message: string; readonly details: readonly string[] },
 ): readonly string[] {
@@ -30,10 +31,12 @@ export function findingsAndSummary<Finding>(
   });
   const found = findings.length > 0 ? countWithNoun(findings.length, 'finding') : 'No findings';
   const suppressed = summary.suppressed > 0 ? ` (${summary.suppressed} suppressed)` : '';
+  const errors = findings.filter(({ severity }) => severity === 'error').length;
   return [
-    ...limitLineCount(texts, answerLimits.findings),
+    ...(unfinished ? [`${unfinished.coverage} For the rest, call again with a larger \`timeBudget\`; it starts over.`] : []),
+    ...limitLineCount(texts, Math.max(answerLimits.findings, Math.min(errors, answerLimits.errors))),
     (inconclusive ? conclusion : verdict) ??
-      `${found}${suppressed}. Scenarios: ${describeStatusCounts(summary.scenarios ?? {}) || 'none'}.`,
+      `${found}${unfinished ? ' in the part that ran' : ''}${suppressed}. Scenarios: ${describeStatusCounts(summary.scenarios ?? {}) || 'none'}.`,
     ...(notes === '' ? [] : limitLineCount(notes.split('\n'), answerLimits.lines)),
   ];
 }

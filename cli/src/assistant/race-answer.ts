@@ -43,7 +43,9 @@ export interface JsonEdits {
   readonly edits?: readonly { readonly path: string; readonly before: string | null; readonly after: string }[];
 }
 
-interface JsonRace extends JsonLabReport<{ readonly race: JsonRaceFailure & { readonly fix?: JsonFix } }>, JsonEdits {
+interface JsonRace
+  extends JsonLabReport<{ readonly race: JsonRaceFailure & { readonly fix?: JsonFix; readonly order?: number } }>,
+    JsonEdits {
   readonly scenarios?: readonly (Pick<ScenarioResult, 'status' | 'returned'> & { readonly name: string })[];
   readonly unexercised: readonly { readonly name: string }[];
   readonly coverage: readonly string[];
@@ -58,9 +60,10 @@ export function raceAnswer(report: JsonRace, notes: string): string {
   );
   // Drop the "Left out" lines: the complete list is appended below.
   const coverage = report.coverage.filter((line) => !line.startsWith('Left out ('));
+  const findings = [...report.findings].sort((a, b) => (a.race.order ?? 0) - (b.race.order ?? 0));
   return printableLines(
     [
-      ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: raceDetails(race) })),
+      ...findingsAndSummary({ ...report, findings }, notes, ({ race }) => ({ ...race, details: raceDetails(race) })),
       ...report.findings.flatMap(({ race }) =>
         race.fix ? [oneLine(describeFixResult(race, race.fix)), ...withheldFixLines(race.fix)] : [],
       ),

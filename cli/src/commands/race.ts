@@ -1,7 +1,7 @@
 /** `netsplit race`: interleaves and crashes calls of the application, and reports outcomes that no serial execution produces. */
 
 import type { RaceReport } from '../../../lab/race/result';
-import { createPathFormatter } from '../files/shown-paths';
+import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { type LabCommandContext, type LabOutcome, labCommand, type ReportWording } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
 import { type NextStepContext, printNextStep } from '../lab/next-command';
@@ -16,14 +16,17 @@ import { chooseFindingsToFix } from '../race/fix/choice';
 import { readFixOptions } from '../race/fix/flags';
 import { type FixRun, reportFixes } from '../race/fix/report';
 import { createFindingMerger } from '../race/fold';
+import { keepFullReport } from '../race/full-report';
 import { jsonRace } from '../race/json';
 import { nextStep } from '../race/next-command';
 import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
 import { raceProgressFormatter } from '../race/progress';
 import { coverageGapsOf, formatSummary, summarise, verdictOf, whyInconclusive } from '../race/summary';
 import { coverageLines, describeScenarioTotals, formatRace } from '../race/text';
+import { unfinishedOf } from '../race/unfinished';
 import { openLintWarnings } from '../race/warnings';
 import type { ExitStatus, Host } from '../terminal/host';
+import { noColours } from '../terminal/text';
 
 const help = `Run two calls of your application in many interleavings, on real nodes, and report outcomes that no serial order has.
 Also kill each call halfway, run it again, and report work that stays half done or is done twice.
@@ -75,11 +78,18 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
       coverage: (shown) => coverageLines(result, shown),
       pretty: (found, shown, colours) => formatRace(found, result, shown, colours, width),
     };
+    // A report that goes to a file may be read on another machine, so it stays whole.
+    const keep = (found: Report, shown: PathFormatter) =>
+      parsed.values('output-file').some((value) => value.startsWith('pretty:'))
+        ? undefined
+        : keepFullReport(long.pretty(found, shown, noColours), host.env);
+    const ending: NextStepContext = { kind: 'race', parsed, host, root: result.root, saved: [] };
     const short: ReportWording = {
       ran: (found) => verdictOf(summarise(result, found, tried?.found)),
       coverage: (shown) => coverageGapsOf(result, shown),
-      pretty: (found, shown, colours) => formatSummary(summarise(result, found, tried?.found), shown, colours, width),
-      next: (found) => nextStep(summarise(result, found, tried?.found), { kind: 'race', parsed, host, root: result.root, saved: [] }),
+      pretty: (found, shown, colours) =>
+        formatSummary(summarise(result, found, tried?.found), shown, colours, width, () => keep(found, shown)),
+      next: (found) => nextStep(summarise(result, found, tried?.found), ending),
     };
     return {
       root: result.root,
@@ -87,6 +97,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
       fold: await createFindingMerger(result, warnings, host.cwd),
       problems,
       whyInconclusive: (found) => whyInconclusive(summarise(result, found, tried?.found), problems),
+      unfinished: unfinishedOf(result, ending),
       hasStopped: result.stopped !== undefined,
       ...(parsed.has('verbose') ? long : short),
       json: (found, shown) => jsonRace(found, result, shown),

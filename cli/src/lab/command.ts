@@ -25,6 +25,8 @@ export interface Problem {
 export interface LabOutcome extends RunOccurrences {
   readonly problems: readonly Problem[];
   readonly hasStopped: boolean;
+  /** Set if the time budget ended the run. `coverage` then opens the conclusion, and `next` says how to run the rest. */
+  readonly unfinished?: { readonly coverage: string; readonly next: string } | undefined;
   /** Merges findings that share a cause. Runs after suppression comments and the baseline have been applied. */
   readonly fold?: (findings: Findings) => Findings;
   /** A sentence on the fixes that were applied, printed before the number of remaining findings. */
@@ -89,15 +91,15 @@ export function labCommand({ name, run, ...definition }: LabCommand): Command {
   });
 }
 
-function conclusionOf({ ran, done, problems, whyInconclusive }: LabOutcome, report: Report): string {
+function conclusionOf({ ran, done, problems, whyInconclusive, unfinished }: LabOutcome, report: Report): string {
   const why = whyInconclusive?.(report);
   const sentences = (...rest: readonly (string | undefined)[]) =>
-    [why !== undefined && `Inconclusive: ${why}.`, done, ...rest].filter(Boolean).join(' ');
+    [why !== undefined && `Inconclusive: ${why}.`, unfinished?.coverage, done, ...rest].filter(Boolean).join(' ');
   if (typeof ran !== 'string') return sentences(ran(report));
   const found = describeFindings(report.summary);
   if (done) return sentences(found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&'), ran);
-  // Omit "No findings." from an inconclusive run, because it would read like a pass.
-  return (why !== undefined || problems.length > 0) && found === 'No findings.' ? sentences(ran) : sentences(found, ran);
+  // Omit "No findings." from an inconclusive or unfinished run, because it would read like a pass.
+  return (why !== undefined || problems.length > 0 || unfinished) && found === 'No findings.' ? sentences(ran) : sentences(found, ran);
 }
 
 async function openLabReporter(
@@ -130,6 +132,7 @@ async function openLabReporter(
     );
     const json = (report: Report) => ({
       ...outcome.json(report, shown),
+      ...(outcome.unfinished && { unfinished: outcome.unfinished }),
       ...(outcome.whyInconclusive && { inconclusive: report.isInconclusive, conclusion: report.conclusion }),
     });
     const written = write(
@@ -138,6 +141,7 @@ async function openLabReporter(
         problems,
         statesProblems: outcome.statesProblems,
         hasStopped: outcome.hasStopped,
+        howToGoOn: outcome.unfinished?.next,
         fold: outcome.fold,
         conclusion: (_, counted) => conclusionOf(outcome, counted),
         isInconclusive: (counted) => outcome.whyInconclusive?.(counted) !== undefined,

@@ -26,6 +26,7 @@ export interface CommandOutcome {
   readonly statesProblems?: boolean | undefined;
   /** Whether the run ended early. Its findings are then incomplete, and must not be saved as a baseline. */
   readonly hasStopped?: boolean;
+  readonly howToGoOn?: string | undefined;
   /** Merges findings that share a cause. Runs after the baseline has been applied. */
   readonly fold?: ((findings: Findings) => Findings) | undefined;
   /** The summary line. */
@@ -78,6 +79,7 @@ export function openReporter(
         problems = [],
         statesProblems,
         hasStopped,
+        howToGoOn,
         fold,
         conclusion,
         isInconclusive,
@@ -90,13 +92,19 @@ export function openReporter(
     ) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
       const counted = preview({ findings, baselineOf, fold, problems });
-      const report = { ...counted, conclusion: conclusion(counted.summary, counted), isInconclusive: isInconclusive?.(counted) ?? false };
+      const report = {
+        ...counted,
+        howToGoOn,
+        conclusion: conclusion(counted.summary, counted),
+        isInconclusive: isInconclusive?.(counted) ?? false,
+      };
       const textOf = (name: FormatName, colours: Colours) => ({ ...formats, pretty, json })[name](report, colours);
 
       for (const { path: file, position, message } of statesProblems ? [] : problems)
         host.note(position ? `${file}:${position.line}: ${message}` : message);
       if (format !== undefined) host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
-      if (format !== undefined && format !== 'pretty') host.note([report.conclusion, ...remarks(report)].join('\n'));
+      if (format !== undefined && format !== 'pretty')
+        host.note([report.conclusion, ...remarks(report), ...(howToGoOn ? [howToGoOn] : [])].join('\n'));
       writeOutputs(reporting, host, (name) => textOf(name, noColours) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
       // A failing finding gives status 1, even if other parts of the run could not finish.
       return { report, status: exitStatusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };

@@ -20,6 +20,8 @@ export interface ReportedFinding extends LintFinding {
   readonly designSubject?: DesignSubject;
   /** Whether `findingsOf` and SARIF list the finding before those without this flag, whatever its path. */
   readonly isListedFirst?: boolean;
+  /** For a command that ranks its findings: the position, from 0 for the most serious. */
+  readonly order?: number;
 }
 
 export interface ReportedRule extends Rule {
@@ -96,6 +98,8 @@ export interface Report {
   readonly conclusion?: string;
   /** Whether a race or a drill could not tell, whatever its exit status. `conclusion` says why. */
   readonly isInconclusive?: boolean;
+  /** Set if the time budget ended the run: how to run the rest. `conclusion` says how far it got. */
+  readonly howToGoOn?: string | undefined;
   /** Whether `pretty` shows each `info` and `hint` finding of this file as one line. */
   readonly isAbridged?: (path: string) => boolean;
 }

@@ -4,7 +4,7 @@ import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Problem } from '../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
-import type { Report } from '../output/report';
+import { byPriority, type Report, severities } from '../output/report';
 
 export interface RaceFinding extends LabFinding<RaceFailure, ScenarioResult> {
   /** The findings of `check` that this failure confirms. */
@@ -15,18 +15,33 @@ export interface RaceFinding extends LabFinding<RaceFailure, ScenarioResult> {
 
 export const raceFindingsOf: (report: Report) => readonly { readonly path: string; readonly finding: RaceFinding }[] = labFindingsOf;
 
+export const bySeriousness = (a: RaceFinding, b: RaceFinding): number =>
+  bySeverity(a, b) || byPriority(a, b) || a.failure.rank - b.failure.rank;
+
+const bySeverity = (a: Pick<RaceFailure, 'severity'>, b: Pick<RaceFailure, 'severity'>) =>
+  severities.indexOf(a.severity) - severities.indexOf(b.severity);
+
+export const mostSeriousFirst = (report: Report) => [...raceFindingsOf(report)].sort((a, b) => bySeriousness(a.finding, b.finding));
+
 export function occurrencesOf({ results }: RaceReport): readonly Occurrence<RaceFailure, ScenarioResult>[] {
   return results
     .flatMap((source) =>
-      source.failures.map((failure) => ({ failure, source, related: relatedLocationsOf(failure), formerPlace: failure.write })),
+      source.failures.map((failure) => ({
+        failure,
+        source,
+        related: relatedLocationsOf(failure),
+        formerPlace: failure.write,
+        declared: failure.conflicts?.plug,
+      })),
     )
-    .sort((a, b) => a.failure.rank - b.failure.rank || a.failure.steps.length - b.failure.steps.length);
+    .sort((a, b) => bySeverity(a.failure, b.failure) || a.failure.rank - b.failure.rank || a.failure.steps.length - b.failure.steps.length);
 }
 
-function relatedLocationsOf({ steps, nodes, write, isRetry }: RaceFailure): Occurrence['related'] {
+function relatedLocationsOf({ steps, nodes, write, isRetry, conflicts }: RaceFailure): Occurrence['related'] {
   const related = steps.flatMap(({ side, node, label, place }, index) =>
     place ? [{ message: `Step ${index + 1}, ${callName(side, isRetry)}${nodes === 2 ? ` on node ${node}` : ''}: ${label}`, place }] : [],
   );
+  if (conflicts?.plug) related.push({ message: 'The read before the action', place: conflicts.plug });
   const isStep = related.some(({ place }) => place.path === write?.path && place.line === write.line);
   return write && !isStep ? [...related, { message: 'The write', place: write }] : related;
 }

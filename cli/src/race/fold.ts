@@ -11,7 +11,7 @@ import type { RaceFailure, RaceReport } from '../../../lab/race/result';
 import { createPathFormatter, type PathFormatter } from '../files/shown-paths';
 import { openWorkspace } from '../lint/open-workspace';
 import { type Findings, findingsOf, lineRange, severities } from '../output/report';
-import type { RaceFinding } from './findings';
+import { bySeriousness, type RaceFinding } from './findings';
 import { confirmsWarning, type LintWarning, type LintWarningSource } from './warnings';
 
 /**
@@ -93,7 +93,8 @@ function mergeByCause(all: Findings, causes: Causes, warnings: readonly LintWarn
     };
   }
 
-  const heads = new Map([...groups.values()].flatMap(([head, ...others]) => (head ? [[head, joined(head, others)] as const] : [])));
+  const merged = [...groups.values()].flatMap(([head, ...others]) => (head ? [[head, joined(head, others)] as const] : []));
+  const heads = new Map(merged.sort(([a], [b]) => bySeriousness(a, b)).map(([head, finding], order) => [head, { ...finding, order }]));
   const results = all.results
     .map((result) => ({ ...result, findings: result.findings.flatMap((finding) => heads.get(finding as RaceFinding) ?? []) }))
     .filter(({ findings: kept, suppressed }) => kept.length + suppressed.length > 0);

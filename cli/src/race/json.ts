@@ -13,9 +13,10 @@ import { coverageLines, raceStatuses } from './text';
 
 export function jsonRace(report: Report, race: RaceReport, shown: PathFormatter) {
   const { findings, summary, ...rest } = jsonReport(report);
-  const details = raceFindingsOf(report).map(({ finding: { failure, occurrences, confirmed = [], samePlaces = [] } }) => ({
+  const details = raceFindingsOf(report).map(({ finding: { failure, occurrences, order, confirmed = [], samePlaces = [] } }) => ({
     race: {
       ...jsonFailure(failure, shown),
+      order,
       scenarios: occurrences.map(({ source }) => source.scenario.id),
       ...(confirmed.length > 0 && { confirms: confirmed.map(({ rule, place }) => ({ rule, ...jsonPlace(place, shown) })) }),
       ...(samePlaces.length > 0 && { sameCause: samePlaces.map((place) => jsonPlace(place, shown)) }),

@@ -10,7 +10,7 @@ export function nextStep({ race, report, results }: RaceSummary, ending: NextSte
   if (has('failed'))
     return `${!race.fixes && findFixesAdvice(report).length > 0 ? 'Add `--fix` to try an edit against the race and your tests. ' : ''}${verifyAdvice(ending, hasFile)}`;
   if (has('fixed')) return 'Review the edits, and commit them.';
-  if (race.stopped === 'time-budget') return 'Raise `--time-budget` to run the rest.';
+  if (race.stopped === 'time-budget') return report.howToGoOn ?? 'Raise `--time-budget` to run the rest.';
   if (race.stopped) return 'Run it again for the rest.';
   if (unchecked) return 'Name calls of your application with `--call`.';
   if (has('inconclusive')) return `Remove what made it inconclusive. ${rerunAdvice(ending)}`;

@@ -12,8 +12,10 @@ import { type Colours, oneLine } from '../terminal/text';
 import { describeChangedSinceScope } from './change';
 import { describeLeftOutReason } from './checked';
 import { isInterleaved } from './covered';
-import { raceFindingsOf } from './findings';
+import { mostSeriousFirst, raceFindingsOf } from './findings';
+import { overviewLines } from './overview';
 import { acceptedFailureLines, findingTexts, notComparedPrefix } from './text';
+import { describeBudgetCoverage } from './unfinished';
 
 /** `known` means that the scenario failed, but a baseline, a comment or the configuration hides its finding. */
 const statusOrder = ['failed', 'inconclusive', 'fixed', 'known', 'passed', 'not-run', 'skipped'] as const;
@@ -27,6 +29,9 @@ export interface RaceSummary {
 }
 
 const maxRowsInFull = 10;
+/** If the findings take more lines than this, only the first `findingsInFull` are printed with their steps. */
+const maxLinesInFull = 200;
+const findingsInFull = 3;
 
 /**
  * Sorts the scenarios by status, and marks failed ones as `fixed` or `known` if `report` no longer has their finding. `unfixed` is the
@@ -47,31 +52,59 @@ export function summarise(race: RaceReport, report: Report, unfixed: Report = re
   return { race, report, results: results.sort((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status)) };
 }
 
-export function formatSummary(summary: RaceSummary, shown: PathFormatter, colours: Colours, width: number): string {
-  const { race, report } = summary;
+/** `keepFullReport` saves the whole report and returns its path. Findings lose their steps only if that succeeds. */
+export function formatSummary(
+  summary: RaceSummary,
+  shown: PathFormatter,
+  colours: Colours,
+  width: number,
+  keepFullReport?: () => string | undefined,
+): string {
+  const { race, report, results } = summary;
+  const findings = mostSeriousFirst(report);
+  const texts = findingTexts(report, shown, colours, width);
+  const file = texts.length > findingsInFull && texts.join('\n').split('\n').length > maxLinesInFull ? keepFullReport?.() : undefined;
+  const rows = rowLines(rowsOf(summary), colours);
+  const gaps = coverageGapsOf(race, shown).map(oneLine);
+  const verdict = colours.bold(oneLine(report.conclusion ?? ''));
+  const coverage = describeBudgetCoverage(race);
+  // After a failure, the last line is about that failure. Otherwise it says how to go on.
+  const hasFailure = results.some(({ status }) => status === 'failed' || status === 'fixed');
+  const goOn = hasFailure && report.howToGoOn ? [oneLine(report.howToGoOn)] : [];
+  if (coverage && findings.length === 0) return joinParagraphs([[verdict], rows, [...gaps, ...goOn]]);
+
+  const opening = [
+    coverage ? [colours.bold(coverage)] : [],
+    ...(file ? texts.slice(0, findingsInFull) : texts).map((text) => [text]),
+    rows,
+  ];
+  const listed = findings.filter(({ finding }) => file || finding.severity !== 'info' || finding.failure.severity !== 'info');
+  if (listed.length < (results.length > maxRowsInFull ? 1 : 2)) return joinParagraphs([...opening, [...gaps, verdict, ...goOn]]);
+  const errors = listed.filter(({ finding }) => finding.severity === 'error');
   return joinParagraphs([
-    ...findingTexts(report, shown, colours, width).map((text) => [text]),
-    rowLines(rowsOf(summary), colours),
-    [...coverageGapsOf(race, shown).map(oneLine), colours.bold(oneLine(report.conclusion ?? ''))],
+    ...opening,
+    [...gaps, ...(file ? [oneLine(`The steps of all ${findings.length} findings, and the full coverage, are in ${file}`)] : [])],
+    overviewLines(listed.slice(errors.length), colours),
+    [...(errors.length > 1 ? [colours.bold(`${errors.length} errors, the most serious first:`)] : []), ...overviewLines(errors, colours)],
+    [verdict, ...goOn],
   ]);
 }
 
 /**
- * Returns a row per scenario, merging identical rows. A long list omits passes, known failures and optional scenarios that did not run, or
- * every row if no application code was checked.
+ * Returns a row per scenario, merging identical rows. A long list has only the scenarios that should have a result and lack one, with a row
+ * for each reason. It is empty if no application code was checked.
  */
 function rowsOf({ race, results }: RaceSummary): readonly SummaryRow[] {
-  const isMinor = ({ status, scenario }: ReportedScenario) =>
-    status === 'passed' ||
-    status === 'known' ||
-    race.checked.unchecked ||
-    (scenario.optional && (status === 'skipped' || status === 'not-run'));
+  const isLong = results.length > maxRowsInFull;
+  const lacksResult = ({ status, scenario }: ReportedScenario) =>
+    status === 'inconclusive' || (!scenario.optional && (status === 'skipped' || status === 'not-run'));
   const rows = results
-    .filter((result) => results.length <= maxRowsInFull || !isMinor(result))
+    .filter((result) => !isLong || (lacksResult(result) && !race.checked.unchecked))
     .map((result) => ({ status: result.status, name: truncateLine(result.scenario.name, 120), remark: remarkOn(result, race) }));
-  return [...groupBy(rows, (row) => JSON.stringify(row)).values()].flatMap((same) =>
-    same.slice(0, 1).map((row) => (same.length > 1 ? { ...row, name: `${row.name} (${same.length} races)` } : row)),
-  );
+  return [...groupBy(rows, ({ status, name, remark }) => JSON.stringify([status, isLong || name, remark])).values()].flatMap((same) => {
+    const others = isLong ? `and ${same.length - 1} more` : `(${same.length} races)`;
+    return same.slice(0, 1).map((row) => (same.length > 1 ? { ...row, name: `${row.name} ${others}` } : row));
+  });
 }
 
 function remarkOn(
@@ -178,7 +211,7 @@ function describeFunctionCoverage(race: RaceReport): string {
     writes,
     writers: { raced, total },
   } = race.checked;
-  if (!writes || raced === 0 || !race.results.some(isInterleaved)) return '';
+  if (!writes || raced === 0 || describeBudgetCoverage(race) || !race.results.some(isInterleaved)) return '';
   if (raced === total && describeUnracedFunctions(race, String).length > 0) return '';
   const which = total === 1 ? 'the one function that writes' : `${raced === total ? 'all' : `${raced} of`} ${total} functions that write`;
   return ` ${capitalize(which)} ${raced === 1 ? 'was' : 'were'} raced, two calls at a time, with your tests' data.`;

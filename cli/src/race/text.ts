@@ -4,21 +4,19 @@ import { countWithNoun } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
 import type { PathFormatter } from '../files/shown-paths';
 import { countByStatus, describeStatusCounts } from '../lab/text';
-import { byPriority, type Report } from '../output/report';
+import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { changedSinceLines, describeChangedSinceScope } from './change';
 import { describeUnracedWrites, functionCoverageLines } from './checked';
 import { crashPointsIn, isInterleaved, scheduleAndCrashCoverageLines } from './covered';
 import { findingText } from './failure';
-import { raceFindingsOf } from './findings';
+import { mostSeriousFirst } from './findings';
 import { findFixesAdvice } from './fix/next-command';
 
 const maxListed = 10;
 
 export function findingTexts(report: Report, shown: PathFormatter, colours: Colours, width: number): readonly string[] {
-  return [...raceFindingsOf(report)]
-    .sort((a, b) => byPriority(a.finding, b.finding) || a.finding.failure.rank - b.finding.failure.rank)
-    .map(({ path, finding }) => findingText(report, path, finding, shown, colours, width));
+  return mostSeriousFirst(report).map(({ path, finding }) => findingText(report, path, finding, shown, colours, width));
 }
 
 export function formatRace(report: Report, race: RaceReport, shown: PathFormatter, colours: Colours, width: number): string {
@@ -29,7 +27,7 @@ export function formatRace(report: Report, race: RaceReport, shown: PathFormatte
   );
   if (!race.fixes) texts.push(...findFixesAdvice(report).map((line) => `${line}\n\n`));
   if (texts.length > 0 && passed.length > 0) texts.push(`${truncateList(passed).join('\n')}\n\n`);
-  return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...coverageLines(race, shown).map(oneLine)].join('\n')}\n`;
+  return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...[...coverageLines(race, shown), ...(report.howToGoOn ? [report.howToGoOn] : [])].map(oneLine)].join('\n')}\n`;
 }
 
 export const raceStatuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];

@@ -40,6 +40,8 @@ export interface Finding {
 export interface Report {
   readonly findings: readonly Finding[];
   readonly stopped?: string;
+  /** Set if the time budget ended the run: how far it got, and how to run the rest. */
+  readonly unfinished?: { readonly coverage: string; readonly next: string };
   /** The reasons why the run is inconclusive. */
   readonly problems?: readonly string[];
 }

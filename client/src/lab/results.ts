@@ -157,14 +157,17 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
       for (const shown of all) squiggles.add({ ...finding, related }, shown, presenter.confirmedBy?.(finding));
       if (finding.severity !== 'info' || cause.failure.severity !== 'info') outcome.findings.push(...all.slice(0, 1));
     }
-    const summary = presenter.summaryOf(whole);
+    const lead = whole.unfinished ? [whole.unfinished.coverage, whole.unfinished.next] : [];
+    const summary = [...lead, ...presenter.summaryOf(whole)];
     if (summary.length > 0) write(summary.join('\n'));
     const [reason] = [...results.values()].flatMap((result) => (result.status === 'not-run' ? (presenter.reasonOf(result) ?? []) : []));
     if (whole.stopped === 'error' && reason !== undefined) outcome.error = reason;
     withdrawPasses(presenter.uncheckedIn?.(whole));
     markInconclusive(whole.problems ?? []);
     updatePage(whole);
-    outcome.summary = [...statusCountLines([...results.values()]), ...(whole.problems ?? []), ...presenter.summaryOf(whole)].join('\n');
+    outcome.summary = [...lead, ...statusCountLines([...results.values()]), ...(whole.problems ?? []), ...presenter.summaryOf(whole)].join(
+      '\n',
+    );
   }
 
   /** Given a `reason`, downgrades passed scenarios to "survived". VS Code allows changing a passed test to skipped within a run. */

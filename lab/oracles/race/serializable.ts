@@ -63,6 +63,8 @@ export function serializable(history: History, run: Run): Verdict {
     const harmful = nearest.weighed.filter(({ excuse }) => !excuse);
     const [worst] = nearest.weighed;
     const isMail = isOnlyMail(nearest.changes) && observesSame;
+    const isLog =
+      observesSame && sides.every(succeeds) && nearest.weighed.some((each) => each.isLog) && harmful.every((each) => each.isLog);
     const isSubject = isMail && kind === 'state' && !bothSucceed && nearest.changes.every(({ column }) => column === 'subject');
     return {
       status: 'fail',
@@ -70,6 +72,8 @@ export function serializable(history: History, run: Run): Verdict {
       run,
       differences: differenceLines(nearest, 'in a serial order'),
       harm: nearest.harm,
+      differing: [...new Set(nearest.changes.map(({ table }) => table))],
+      ...(isLog && { isOnlyLog: true as const }),
       ...(isMail && { isOnlyMail: true as const }),
       ...(isSubject && { isOnlySubject: true as const }),
       ...(kind === 'state' && {

@@ -23,6 +23,10 @@ export interface FailedVerdict {
   readonly excuse?: HarmlessReason;
   /** Set if the rows are correct and only the mail differs. */
   readonly isOnlyMail?: true;
+  /** Set if both calls succeed, and the only harm to the state is a surplus of rows that log the step. */
+  readonly isOnlyLog?: true;
+  /** The tables that differ from the closest serial order. */
+  readonly differing?: readonly string[];
   /** Set if only a mail's subject differs. */
   readonly isOnlySubject?: true;
   /** The calls' changes to the rows, in this run and in the last two serial runs. Empty for a difference between one node and two. */

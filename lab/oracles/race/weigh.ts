@@ -13,6 +13,7 @@ import {
 } from './changes';
 import { involvesTable } from './durable';
 import { harmWeights, isOrderingColumn } from './harm';
+import { holdsValue, labelsAnotherWrite } from './log';
 import { haveSameResultTags, type Outcome, outcomeNormalizerOf, type Row, rowText, sides, type Tables } from './outcome';
 
 /**
@@ -29,6 +30,8 @@ export interface WeightedChange {
   readonly change: Change;
   readonly weight: number;
   readonly excuse?: HarmlessReason;
+  /** Set for surplus rows that log a step. Unlike an excuse, this lowers only a failure's rank, not its severity. */
+  readonly isLog?: true;
 }
 
 /** The outcome of an interleaving, with the serial runs to compare it to. */
@@ -63,6 +66,7 @@ export function createChangeWeigher(history: History, run: Run): (changes: reado
     changes
       .map((change): WeightedChange => {
         const excuse = harmlessReasonFor(change, scene);
+        if (isSurplusLog(change, excuse, scene)) return { change, weight: harmWeights.cosmetic, isLog: true, ...(excuse && { excuse }) };
         return excuse ? { change, weight: harmWeights.cosmetic, excuse } : { change, weight: weightOf(change, scene) };
       })
       .sort((x, y) => y.weight - x.weight || readAt(x) - readAt(y) || tieBreakScore(y.change, scene) - tieBreakScore(x.change, scene));
@@ -172,6 +176,14 @@ function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContex
   const added = rowsAddedTo(table, actual);
   // Require only one entry to describe the change: the earlier call's entry may log a value that has since been overwritten.
   return added.some(describes) && added.every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene));
+}
+
+function isSurplusLog(change: Change, excuse: HarmlessReason | undefined, scene: WeighingContext): boolean {
+  const { table } = change;
+  if (isValueChange(change) || effectKindOf(table) || change.got < change.wanted) return false;
+  const added = rowsAddedTo(table, scene.actual);
+  if (added.some((row) => holdsValue(row) || isReferredTo(table, row, scene))) return false;
+  return excuse === 'record' || labelsAnotherWrite(table, added, scene.serialRuns);
 }
 
 const lettersOf = (text: string): string => text.replace(/<[^>]*>|[\W_]/g, '').toLowerCase();

@@ -1,0 +1,21 @@
+/** Keeps the whole text of a report that the terminal shows in part, so that reading the rest needs no second run. */
+import { mkdirSync } from 'node:fs';
+import path from 'node:path';
+import { checksum } from '../../../core/text/checksum';
+import { removeOldest, userCacheFolder } from '../cache/user-folder';
+import { writeFile } from '../files/atomic-write';
+import type { Host } from '../terminal/host';
+
+/** Returns the file's path, or undefined if it cannot be written. Only the user can read it, since it has values of rows. */
+export function keepFullReport(text: string, env: Host['env']): string | undefined {
+  const folder = path.join(userCacheFolder(env), 'reports');
+  const file = path.join(folder, `race-${checksum(text)}.txt`);
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    writeFile(file, text, 'anything', folder, 0o600);
+    removeOldest(folder, /^race-.*\.txt$/);
+    return file;
+  } catch {
+    return undefined;
+  }
+}
