@@ -14,6 +14,7 @@ import { fixRaces, type RaceTarget } from './proof/fix';
 import type { FinishedRun } from './proof/judge';
 import { ObservationLog } from './proof/observations';
 import type { RaceReport, ScenarioResult } from './result';
+import { inRounds } from './rounds';
 import { type RunOptions, runScenarios } from './run-scenarios';
 import { Runner, type Stage } from './runner';
 import { withSharedCauses } from './same-cause';
@@ -102,7 +103,10 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       throw new LabError('a SQLite database belongs to one node. Remove --nodes 2, or `nodes 2` from the race.');
     if (isOneNode) scenarios = scenarios.map((scenario) => ({ ...scenario, nodes: [1] }));
     const hasDerived = scenarios.some(({ derived }) => derived);
-    if (!hasDerived) options.onEvent?.({ type: 'planned', root, scenarios });
+    if (!hasDerived) {
+      scenarios = inRounds(scenarios);
+      options.onEvent?.({ type: 'planned', root, scenarios });
+    }
     const ran = new Map(scenarios.map(({ id, functions }) => [id, new Set(functions)]));
     const functionsOf = (id: string) => [...(ran.get(id) ?? [])];
     if (scenarios.length === 0) {
@@ -126,7 +130,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     if (hasDerived) {
       options.progress?.('Trying pairs that no test makes');
       const screened = await screenDerivedPairs(scenarios, lanes, options);
-      scenarios = screened.scenarios;
+      scenarios = inRounds(screened.scenarios);
       notes.push(...screened.notes);
       options.onEvent?.({ type: 'planned', root, scenarios });
     }

@@ -143,6 +143,8 @@ export interface Scenario {
   readonly revealsRaceFile?: boolean;
   /** For recorded calls: the public functions that were running when a row changed in the test, plus the function of `b`. */
   readonly functions?: readonly string[];
+  /** For recorded calls: the functions or routes that `a` and `b` call. */
+  readonly subjects?: readonly string[];
 }
 
 /** The application's own code, without its tests and Repos. */

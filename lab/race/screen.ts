@@ -10,6 +10,7 @@ import { changesOf, isValueChange, rowChangesIn } from '../oracles/race/changes'
 import { outcomeNormalizerOf, sides } from '../oracles/race/outcome';
 import { defaultLimits } from './examine';
 import type { Lanes } from './lanes';
+import { inRounds } from './rounds';
 import type { RunOptions } from './run-scenarios';
 import { type Runner, ScenarioError } from './runner';
 import type { Scenario } from './scenario';
@@ -31,7 +32,7 @@ export async function screenDerivedPairs(
   { signal, budgetMs = Number.POSITIVE_INFINITY, status }: RunOptions & Pick<LabOptions, 'status'>,
 ): Promise<ScreeningResult> {
   const start = performance.now();
-  const derived = all.filter((scenario) => scenario.derived);
+  const derived = inRounds(all.filter((scenario) => scenario.derived));
   const verdicts = await lanes.map(derived, async (scenario, runner) => {
     if (signal?.aborted || performance.now() - start > budgetMs * shareOfBudget) return undefined;
     status?.(`Trying pairs that no test makes: ${derived.indexOf(scenario) + 1} of ${derived.length}`);

@@ -15,7 +15,7 @@ export interface PriorityInputs {
 }
 
 /** Each weight exceeds the sum of the smaller ones. */
-const weights = { warned: 4, changesAmount: 2, insertsAmount: 1 };
+const weights = { canBeError: 32, isNovel: 16, warned: 8, succeeds: 4, changesAmount: 2, insertsAmount: 1 };
 
 const fractionalTypePattern = /^(?:numeric|decimal|money|real|double|float)/;
 const integerTypePattern = /^(?:smallint|integer|bigint)$/;
@@ -43,13 +43,24 @@ export async function sortByPriority(
   const isWarned = (call: CallEvent) => [functionOf(call), ...call.writers].some((name) => warned.has(name));
 
   const byKey = new Map(pairs.map((pair) => [pair.key, [pair.a, pair.b]]));
-  const weightOf = ({ id, crashes }: Scenario): number => {
+  const weightOf = ({ id, crashes, unlikely }: Scenario): number => {
     const calls = byKey.get(id) ?? [];
     // Lint warnings concern overlapping calls, so they do not boost crash-only scenarios.
-    return (crashes !== 'only' && calls.some(isWarned) ? weights.warned : 0) + Math.max(0, ...calls.map(amountWeightOf));
+    const ofWarning = crashes !== 'only' && calls.some(isWarned) ? weights.warned : 0;
+    const ofSuccess = calls[0]?.refusal || calls.some(({ isRoutine }) => isRoutine) ? 0 : weights.succeeds;
+    return (unlikely ? 0 : weights.canBeError) + ofWarning + ofSuccess + Math.max(0, ...calls.map(amountWeightOf));
+  };
+
+  // Calls that run exactly the statements of an earlier scenario, such as aliases of one function, are likely to repeat its result.
+  const seen = new Set<string>();
+  const noveltyOf = ({ id, crashes, derived }: Scenario): number => {
+    const key = JSON.stringify([crashes, derived, byKey.get(id)?.map((call) => call.statements.map((statement) => statement.id))]);
+    return !seen.has(key) && seen.add(key) ? weights.isNovel : 0;
   };
   return scenarios
     .map((scenario) => ({ scenario, weight: weightOf(scenario) }))
+    .sort((x, y) => y.weight - x.weight)
+    .map(({ scenario, weight }) => ({ scenario, weight: weight + noveltyOf(scenario) }))
     .sort((x, y) => y.weight - x.weight)
     .map(({ scenario }) => scenario);
 }

@@ -154,7 +154,7 @@ export async function selectPairs(
       if (isRefused(event) && !hasCommittedWrites(event)) continue;
       if (event.request?.ownWrites !== 0) counts.writingCalls++;
       addSelf(event);
-      if (!isRefused(event)) rememberLast(lastWrites, event);
+      if (!isRefused(event) && !event.isRoutine) rememberLast(lastWrites, event);
     }
   }
 

@@ -19,6 +19,7 @@ import { sortByPriority } from './order';
 import { selectPairs } from './pairs';
 import { type CallEvent, Recording } from './recording';
 import { chooseRequests } from './requests';
+import { withoutRoutineWrites } from './routine-writes';
 import { planOf, type RecordingReport } from './scenarios';
 import { isStoredAsText, setupSource } from './setup-source';
 
@@ -62,7 +63,7 @@ export function planFromTests(
     if ('code' in recorded) return narrowed?.withoutTests(recorded.code) ?? { scenarios: [] };
     const { output, columns, began, ...found } = recorded;
     const database = recordableDatabase(lab);
-    const chosen = await chooseRequests(() => recording.events(), Object.values(columns).flatMap(Object.keys));
+    const chosen = await chooseRequests(await withoutRoutineWrites(() => recording.events()), Object.values(columns).flatMap(Object.keys));
     const events = () => narrowed?.noting(chosen.all()) ?? chosen.all();
     const writers = found.functions.flatMap(({ name, writes }) => (writes ? [name] : []));
     const selection = await selectPairs(events(), (name) => recording.read(name), writers);

@@ -74,6 +74,8 @@ export interface CallEvent {
   /** The total number of statements that changed rows. `tables` lists the changed tables. */
   readonly writes: number;
   readonly tables: readonly string[];
+  /** Set by `routine-writes.ts` if the call makes only writes that nearly every request makes. */
+  readonly isRoutine?: boolean;
   /** The public functions that were running when a row changed: `Shop.buy`. */
   readonly writers: readonly string[];
   /** Why the call cannot be replayed. If set, some of the fields below are missing. */

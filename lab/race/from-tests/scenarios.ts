@@ -90,6 +90,7 @@ export function planOf(selection: PairSelection, context: PlanInputs): Plan {
     setup: setupOf(a, b),
     a: callOf(a, a),
     b: callOf(b, a),
+    subjects: [a, b].map(displayTitleOf),
     limits,
     optional: true,
     hasEffects: true,
