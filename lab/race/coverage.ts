@@ -49,7 +49,11 @@ function writeCoverageOf(groups: readonly WriteGroup[], results: readonly Scenar
     if (own.length < scenarios.length) return [{ ...group, reason: 'other-shard' }];
     return [{ ...group, reason: 'skipped', detail: own[0]?.reason?.split('\n')[0] ?? '' }];
   });
-  const all = mergeWriteGroups(rest);
+  // A LiveView whose events are listed by name needs no entry for `handle_event/3` as a whole.
+  const views = new Set(rest.flatMap(({ name, event }) => (event === undefined ? [] : [name])));
+  const all = mergeWriteGroups(
+    rest.filter(({ reason, name, event }) => reason !== 'live-event' || event !== undefined || !views.has(name)),
+  );
   return {
     total: countStatements(groups),
     raced: countStatements(groups) - countStatements(all),
@@ -62,7 +66,16 @@ function writeCoverageOf(groups: readonly WriteGroup[], results: readonly Scenar
 function mergeWriteGroups(groups: readonly WriteGroup[]): readonly WriteGroup[] {
   const byKey = new Map<string, WriteGroup>();
   for (const group of groups) {
-    const key = JSON.stringify([group.reason, group.library, group.detail, group.name, group.place, group.isOwnTable, group.caller]);
+    const key = JSON.stringify([
+      group.reason,
+      group.library,
+      group.detail,
+      group.name,
+      group.place,
+      group.isOwnTable,
+      group.caller,
+      group.event,
+    ]);
     const { statements = 0, tables = [] } = byKey.get(key) ?? {};
     byKey.set(key, { ...group, statements: statements + group.statements, tables: [...new Set([...tables, ...group.tables])].sort() });
   }

@@ -118,11 +118,11 @@ export function isNamedForSpending(calls: readonly Pick<RecordedCall, 'function'
 
 /**
  * Whether the calls' arguments differ as source text, ignoring a trailing keyword list of options such as a request id. False if a call has
- * no source, or contains `%{row | field: …}`, since two structs of the same row may differ in just a preload or a virtual field.
+ * no source, or has a preload or `%{row | field: …}`, since two structs of the same row may differ in just that.
  */
 function differInArguments(a: RecordedCall, b: RecordedCall): boolean {
   const [x, y] = [a, b]
     .map((call) => call.parameters ?? call.text)
-    .map((text) => (text?.includes(') | ') ? undefined : text?.replace(/, \[(?:\w+: [^[\]]*)?\]\)$/, ')')));
+    .map((text) => (/\) \| |\.preload\(/.test(text ?? '') ? undefined : text?.replace(/, \[(?:\w+: [^[\]]*)?\]\)$/, ')')));
   return x !== undefined && y !== undefined && x !== y;
 }

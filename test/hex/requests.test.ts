@@ -31,3 +31,27 @@ test('raced requests expose a stale check in a controller or plug, also when sav
   assert.match(again.text, /POST \/api\/trial races with itself: both calls succeed/);
   assert.match(again.text, /\{:ok, :found, "\/"\}; in a serial order: \{:error, :found, "\/"\}/);
 });
+
+test('preloads are repeated as they were made, plumbing is not raced, and stale pages are named', async () => {
+  const root = project('requests', 'preloads');
+  const found = await fromTests(root, 1, 'test/clubs_test.exs', '--save');
+  const races = (name: string) => found.findings.some(({ message }) => new RegExp(`Clubs\\.${name}/\\d races with`).test(message));
+  for (const name of ['plain', 'by_query', 'by_join', 'by_hand', 'nested', 'pay', 'admit'])
+    assert.ok(races(name), `${name}\n${found.text}`);
+  assert.equal(statusOf(found, 'GamePlug.call/2 with itself'), 'failed');
+  for (const name of ['filtered', 'filtered_join', 'filtered_by_function', 'ordered', 'returned', 'locked']) {
+    assert.equal(statusOf(found, `Clubs.${name}/1 with itself`), 'passed', name);
+    assert.doesNotMatch(found.text, new RegExp(`Clubs\\.${name}/1 (races )?with itself`));
+  }
+  assert.doesNotMatch(JSON.stringify(found), /Shop\.(Store|Samples)/);
+  assert.deepEqual(
+    /^Not raced, because a LiveView event .*/m
+      .exec(found.text)?.[0]
+      .match(/\w+(?=\.handle_event)/g)
+      ?.sort(),
+    ['ClubLive', 'GameButton'],
+  );
+
+  const again = await run(root, ['race', ...found.saved], 1);
+  assert.deepEqual(new Set(statuses(again)), new Set(['failed']), again.text);
+});

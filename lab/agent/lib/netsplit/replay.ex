@@ -4,9 +4,9 @@ defmodule Netsplit.Replay do
   defmodule Row do
     @moduledoc """
     An argument that the call loads from the database, through Ash if `ash` has options for that.
-    `kept` overrides its fields.
+    It gets its `preloads`, and then `kept` overrides its fields.
     """
-    defstruct [:repo, :schema, :key, :ash, options: [], kept: []]
+    defstruct [:repo, :schema, :key, :ash, options: [], preloads: [], kept: []]
   end
 
   defmodule Built do
@@ -85,10 +85,15 @@ defmodule Netsplit.Replay do
         do: Netsplit.Actions.Records.get(row.schema, row.key, row.ash),
         else: row.repo.get_by(row.schema, row.key, row.options)
 
-    Map.merge(stored || throw({__MODULE__, :not_found}), Map.new(row.kept))
+    (stored || throw({__MODULE__, :not_found}))
+    |> preload(row)
+    |> Map.merge(Map.new(map_structs(row.kept, &load_row/1)))
   end
 
   defp load_row(struct), do: struct
+
+  defp preload(stored, %Row{preloads: []}), do: stored
+  defp preload(stored, row), do: row.repo.preload(stored, row.preloads, in_parallel: false)
 
   @doc "Maps the outermost Ecto structs and rows in a term, such as the user in a scope."
   @spec map_structs(term, (struct -> term)) :: term

@@ -2,7 +2,7 @@ defmodule Netsplit.Record.Arguments do
   @moduledoc "Prepares the arguments of a recorded call for another node, and for a race file."
 
   alias Netsplit.Actions.{Records, Source}
-  alias Netsplit.Record.Actions
+  alias Netsplit.Record.{Actions, Preloads}
   alias Netsplit.Replay
   alias Netsplit.Replay.{Built, Row}
 
@@ -13,7 +13,7 @@ defmodule Netsplit.Record.Arguments do
 
   @doc """
   Replaces each loaded Ecto struct by a reference to its row, so that the replayed call loads it
-  as its real caller would. Fields that a query does not load, such as virtual ones and preloads,
+  as its real caller would. Virtual fields, and the associations that `Preloads` cannot load again,
   keep their recorded values. Columns do not: a test's struct is often stale, and its old value
   would hide the other call's write in a serial order.
   """
@@ -37,7 +37,8 @@ defmodule Netsplit.Record.Arguments do
       %{} = stored ->
         kept = Enum.reject(Map.to_list(struct), fn {k, v} -> Map.get(stored, k) == v end)
         kept = Keyword.drop(kept, [:__meta__ | schema.__schema__(:query_fields)])
-        %{row | kept: kept}
+        row = Preloads.plan(%{row | kept: kept}, struct)
+        %{row | kept: Enum.map(kept, &parent_reference(&1, row))}
 
       _ ->
         struct
@@ -49,6 +50,15 @@ defmodule Netsplit.Record.Arguments do
 
   defp row_reference(struct, _repo), do: struct
 
+  # A parent that cannot be preloaded, as when it has a virtual field set, is loaded by its key.
+  defp parent_reference({field, %{__meta__: _} = value}, row) do
+    planned? = Enum.any?(row.preloads, &match?({{^field, _}, _}, &1))
+    parent? = is_struct(row.schema.__schema__(:association, field), Ecto.Association.BelongsTo)
+    {field, if(parent? and not planned?, do: row_reference(value, row.repo), else: value)}
+  end
+
+  defp parent_reference(pair, _row), do: pair
+
   @doc """
   Returns the call's arity, or nil for an Ash action, which is recorded as one `Built` argument.
   """
@@ -58,8 +68,12 @@ defmodule Netsplit.Record.Arguments do
 
   @doc "The tables from which detached arguments are loaded."
   @spec referenced_tables(term) :: [String.t()]
-  def referenced_tables(%Row{schema: schema, options: options}) do
-    [Enum.join(List.wrap(options[:prefix]) ++ [schema.__schema__(:source)], ".")]
+  def referenced_tables(%Row{schema: schema, options: options} = row) do
+    own =
+      for table <- [schema.__schema__(:source) | Preloads.tables(schema, row.preloads)],
+          do: Enum.join(List.wrap(options[:prefix]) ++ [table], ".")
+
+    Enum.uniq(own ++ referenced_tables(row.kept))
   rescue
     # The schema is not Ecto's.
     _ -> []
@@ -175,6 +189,12 @@ defmodule Netsplit.Record.Arguments do
 
   defp to_source(_), do: throw(:no_source)
 
+  defp load_source(%Row{preloads: [_ | _]} = row) do
+    stored = load_source(%{row | preloads: []})
+
+    "#{inspect(row.repo)}.preload(#{stored}, #{preloads_source(row.preloads)}, in_parallel: false)"
+  end
+
   defp load_source(%Row{ash: nil} = row) do
     options = if row.options == [], do: "", else: ", " <> pairs_source(row.options)
     "#{inspect(row.repo)}.get_by!(#{inspect(row.schema)}, #{to_source(row.key)}#{options})"
@@ -183,6 +203,17 @@ defmodule Netsplit.Record.Arguments do
   defp load_source(%Row{} = row) do
     id = with [{_, value}] <- row.key, do: value
     "Ash.get!(#{inspect(row.schema)}, #{to_source(id)}, #{pairs_source(row.ash)})"
+  end
+
+  defp preloads_source({query, nested}),
+    do: "{#{Preloads.query_source(query)}, #{preloads_source(nested)}}"
+
+  defp preloads_source(preloads) do
+    pairs =
+      for {field, how} <- preloads,
+          do: "#{Macro.inspect_atom(:key, field)} #{preloads_source(how)}"
+
+    "[#{Enum.join(pairs, ", ")}]"
   end
 
   defp items_source(list), do: Enum.map_join(list, ", ", &to_source/1)

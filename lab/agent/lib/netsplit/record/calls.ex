@@ -20,6 +20,7 @@ defmodule Netsplit.Record.Calls do
     Log,
     Modules,
     Outside,
+    Preloads,
     Requests,
     State,
     Writes
@@ -198,18 +199,38 @@ defmodule Netsplit.Record.Calls do
 
   @doc "Wraps the functions of a Repo. Takes the snapshot lazily, before the call's first write."
   @spec repo(atom, list, function) :: term
+  def repo(:preload, args, body), do: note_preloads(:preload, args, body)
+
   def repo(name, args, body) do
     with %{state: nil} = call <- Process.get(@current_call_key) do
       call = %{call | repo: module_of(body)}
 
       Process.put(
         @current_call_key,
-        if(Modules.may_write?(name) or writing_query?(args), do: ensure_snapshot(call), else: call)
+        if(Modules.may_write?(name) or writing_query?(args),
+          do: ensure_snapshot(call),
+          else: call
+        )
       )
     end
 
     before_query(module_of(body), fn -> Modules.may_write?(name) or writing_query?(args) end)
-    apply(body, args)
+
+    if match?(
+         [%{preloads: preloads, assocs: assocs} | _] when preloads != [] or assocs != [],
+         args
+       ),
+       do: note_preloads(name, args, body),
+       else: apply(body, args)
+  end
+
+  defp note_preloads(name, args, body) do
+    result = apply(body, args)
+
+    if Process.get(@current_call_key) != :suspended,
+      do: Preloads.Origins.note(module_of(body), name, args, result)
+
+    result
   end
 
   defp before_query(repo, writes?) do
@@ -326,7 +347,7 @@ defmodule Netsplit.Record.Calls do
   @doc """
   Records an inline Oban job as an insert, as in production. The job's work is a separate call.
   """
-  @spec inline_job(module, (() -> result)) :: result when result: term
+  @spec inline_job(module, (-> result)) :: result when result: term
   def inline_job(repo, run) do
     case Process.get(@current_call_key) do
       %{} = call ->
@@ -378,11 +399,11 @@ defmodule Netsplit.Record.Calls do
   end
 
   @doc "Runs `body` without starting new recorded calls. A call in progress is still recorded."
-  @spec without_new_calls((() -> result)) :: result when result: term
+  @spec without_new_calls((-> result)) :: result when result: term
   def without_new_calls(body), do: if(idle?(), do: without_recording(body), else: body.())
 
   @doc "Runs `body` so that its statements belong to no call and no request."
-  @spec without_recording((() -> result)) :: result when result: term
+  @spec without_recording((-> result)) :: result when result: term
   def without_recording(body) do
     call = Process.put(@current_call_key, :suspended)
 
@@ -464,7 +485,8 @@ defmodule Netsplit.Record.Calls do
   end
 
   defp argument_fields(args, %{check: check} = call) do
-    args = Fakes.without_pids(args)
+    args = Fakes.without_pids(Preloads.settle(args))
+    check = check && %{check | args: Preloads.settle(check.args)}
     all = [args, check[:args]]
     dictionary = call.dictionary |> Enum.map(&Fakes.without_pids/1) |> Dictionary.keep_portable()
 

@@ -1,7 +1,7 @@
 defmodule Netsplit.Record.Definitions do
   @moduledoc "Reads a module's functions from its debug info, with their macros expanded."
 
-  @type clause :: %{name: atom, parameters: [Macro.t()], body: Macro.t()}
+  @type clause :: %{name: atom, line: integer | nil, parameters: [Macro.t()], body: Macro.t()}
 
   @doc "Returns no clauses for a module without Elixir's debug info."
   @spec clauses(module) :: [clause]
@@ -10,8 +10,8 @@ defmodule Netsplit.Record.Definitions do
          {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} <-
            :beam_lib.chunks(beam, [:debug_info]) do
       for {{name, _}, kind, _, clauses} when kind in [:def, :defp] <- all,
-          {_, parameters, _, body} <- clauses,
-          do: %{name: name, parameters: parameters, body: body}
+          {meta, parameters, _, body} <- clauses,
+          do: %{name: name, line: meta[:line], parameters: parameters, body: body}
     else
       _ -> []
     end

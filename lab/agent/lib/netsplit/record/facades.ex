@@ -41,6 +41,7 @@ defmodule Netsplit.Record.Facades do
     if found == %{}, do: known, else: resolve(candidates, Map.merge(known, found))
   end
 
+  defp read_or_transaction?(:preload), do: false
   defp read_or_transaction?(name), do: Modules.query?(name) and not write?(name)
   defp write?(name), do: Modules.may_write?(name) and name not in @transactions
 

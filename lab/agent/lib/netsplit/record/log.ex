@@ -64,6 +64,12 @@ defmodule Netsplit.Record.Log do
     end)
   end
 
+  @spec put(term, term) :: true
+  def put(key, value), do: :ets.insert(__MODULE__, {{:value, key}, value})
+
+  @spec get(term) :: term
+  def get(key), do: Enum.find_value(:ets.lookup(__MODULE__, {:value, key}), &elem(&1, 1))
+
   @doc "Computes a value once for each key."
   @spec memoize(term, function) :: term
   def memoize(key, compute) do

@@ -18,7 +18,7 @@ defmodule Netsplit.Record.Modules do
   @raw_sql_functions ~w(query query! query_many query_many!)a
   @possibly_writing_functions @repo_write_functions ++
                                 @raw_sql_functions ++ ~w(transaction transact checkout)a
-  @repo_read_functions ~w(all all_by one one! get get! get_by get_by! exists? aggregate reload reload!)a
+  @repo_read_functions ~w(all all_by one one! get get! get_by get_by! exists? aggregate reload reload! preload)a
   @beam_chunks [:imports, :exports, :compile_info, :attributes]
   @web_exports [__live__: 0, __components__: 0, __routes__: 0, __sockets__: 0, __intercepts__: 0]
 

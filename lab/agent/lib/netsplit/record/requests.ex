@@ -15,6 +15,8 @@ defmodule Netsplit.Record.Requests do
     Fakes,
     Log,
     Modules,
+    Pages,
+    Preloads,
     State,
     Writes
   }
@@ -34,20 +36,26 @@ defmodule Netsplit.Record.Requests do
             moment <- [:start, :stop],
             do: [:phoenix, kind, :handle_event, moment]
 
+      events = [[:phoenix, :live_view, :mount, :start] | events]
       :telemetry.attach_many(__MODULE__, events, &__MODULE__.event/4, nil)
     end
   end
 
   @doc false
   @spec event([atom], map, map, nil) :: term
-  def event([_, _, _, :start], _measurements, _metadata, _config),
-    do:
-      if(test = Calls.test_process(), do: begin_request(test, %{state: %{skipped: "live-event"}}))
+  def event([_, _, :mount, :start], _measurements, metadata, _config),
+    do: if(metadata.socket.transport_pid, do: Pages.open())
+
+  def event([_, _, _, :start], _measurements, _metadata, _config) do
+    Pages.begin_event()
+    if test = Calls.test_process(), do: begin_request(test, %{state: %{skipped: "live-event"}})
+  end
 
   def event([_, _, _, :stop], _measurements, metadata, _config) do
-    with %{calls: [_ | _]} = event <- Process.delete(@current_request_key) do
-      view = metadata[:component] || metadata.socket.view
+    view = metadata[:component] || metadata.socket.view
+    Pages.end_event(view, metadata.event, Process.get(@current_request_key)[:writers] || [])
 
+    with %{calls: [_ | _]} = event <- Process.delete(@current_request_key) do
       # Any branch counts, because it may test assigns that an earlier callback loaded.
       conditional? =
         Enum.any?(
@@ -65,7 +73,7 @@ defmodule Netsplit.Record.Requests do
     do: track_request({Function.info(body)[:module], name}, args, fn -> apply(body, args) end)
 
   @doc "Runs `body`. Records it as a request if this is the outermost plug that a test calls."
-  @spec track_request({module, atom}, list, (() -> result)) :: result when result: term
+  @spec track_request({module, atom}, list, (-> result)) :: result when result: term
   def track_request(
         {module, name},
         [%{adapter: {Plug.Adapters.Test.Conn, _}} = conn, argument],
@@ -123,7 +131,7 @@ defmodule Netsplit.Record.Requests do
   @doc """
   Takes the snapshot before the request's first write. Reuses `state`, the current call's, if set.
   """
-  @spec before_query(module, map | nil, (() -> boolean)) :: term
+  @spec before_query(module, map | nil, (-> boolean)) :: term
   def before_query(repo, state, writes?) do
     with %{state: nil} = request <- Process.get(@current_request_key) do
       request = %{request | repo: repo}
@@ -152,6 +160,8 @@ defmodule Netsplit.Record.Requests do
   """
   @spec record_statement(String.t(), [String.t()] | nil, map | nil) :: term
   def record_statement(sql, tables, call) do
+    Pages.note_statement(sql, tables)
+
     update_current_request(fn request ->
       statement = %{
         id: Log.statement_id(sql),
@@ -197,7 +207,7 @@ defmodule Netsplit.Record.Requests do
   end
 
   @doc "Runs `body` without recording it as part of the current request."
-  @spec outside_request((() -> result)) :: result when result: term
+  @spec outside_request((-> result)) :: result when result: term
   def outside_request(body) do
     request = Process.delete(@current_request_key)
 
@@ -242,7 +252,7 @@ defmodule Netsplit.Record.Requests do
   defp controller_action(_conn), do: nil
 
   defp argument_fields(request, response) do
-    [_, _, _, options] = args = Fakes.without_pids(request.args)
+    [_, _, _, options] = args = Fakes.without_pids(Preloads.settle(request.args))
 
     dictionary =
       request.dictionary |> Enum.map(&Fakes.without_pids/1) |> Dictionary.keep_portable()

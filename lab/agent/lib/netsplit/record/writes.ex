@@ -84,6 +84,17 @@ defmodule Netsplit.Record.Writes do
     tap(Map.put(write, :tables, tables), &Log.count(&1, 1))
   end
 
+  @doc "Lists a LiveView event as not raced. Its statements are counted with the calls in it."
+  @spec note_unraced_event(module, String.t(), pos_integer | nil, [String.t()]) :: term
+  def note_unraced_event(view, event, line, tables) do
+    with :web <- :persistent_term.get(__MODULE__).kinds[view] do
+      source = Log.memoize({:source, view}, fn -> source_path(view) end)
+      place = line && %{path: Modules.relative_path(source), line: line}
+      about = %{name: "#{inspect(view)}.handle_event/3", event: event, place: place}
+      Log.count(Map.merge(about, %{reason: :"live-event", tables: tables, statements: 0}), 1)
+    end
+  end
+
   defp action_reason(:test), do: library_reason({:library, "Ash"})
   defp action_reason(process), do: %{reason: process}
 
@@ -124,7 +135,9 @@ defmodule Netsplit.Record.Writes do
 
   defp library_reason({:library, name}), do: %{reason: :library, library: name}
 
-  defp stack do
+  @doc "The stack of this process, as deep as the VM gives it."
+  @spec stack() :: Exception.stacktrace()
+  def stack do
     :erlang.system_flag(:backtrace_depth, @backtrace_depth)
     elem(Process.info(self(), :current_stacktrace), 1)
   end
@@ -210,5 +223,5 @@ defmodule Netsplit.Record.Writes do
 
   @doc "Returns the distinct writes outside logged calls, each with a `statements` count."
   @spec all() :: [map]
-  def all, do: for({write, n} <- Log.counts(), do: Map.put(write, :statements, n))
+  def all, do: for({write, n} <- Log.counts(), do: Map.put_new(write, :statements, n))
 end
