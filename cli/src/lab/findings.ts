@@ -43,7 +43,7 @@ export interface Occurrence<F extends LabFailure = LabFailure, S = unknown> {
   readonly related: readonly { readonly message: string; readonly place: Place }[];
   /** The location where earlier releases reported this failure. Suppression comments and baselines apply there too. */
   readonly formerPlace?: Place | undefined;
-  /** The declaration of the failed store, or the plug with the stale read. It is also in `related`. Suppression comments apply there too. */
+  /** The declaration of the failed store, or the write of a race. It is also in `related`. Suppression comments apply there too. */
   readonly declared?: Place | undefined;
   readonly designKind?: DesignKind;
 }

@@ -30,8 +30,8 @@ export function occurrencesOf({ results }: RaceReport): readonly Occurrence<Race
         failure,
         source,
         related: relatedLocationsOf(failure),
-        formerPlace: failure.write,
-        declared: failure.conflicts?.plug,
+        formerPlace: failure.conflicts?.plug ?? failure.write,
+        declared: failure.write,
       })),
     )
     .sort((a, b) => bySeverity(a.failure, b.failure) || a.failure.rank - b.failure.rank || a.failure.steps.length - b.failure.steps.length);

@@ -151,6 +151,12 @@ function describeUnracedFunctions({ unexercised = [], checked }: RaceReport, sho
   );
 }
 
+/** Joins the reasons if they are short. Otherwise each gets a line. */
+function notRacedLines(reasons: readonly string[]): readonly string[] {
+  const joined = reasons.join('; ');
+  return (joined.length > 240 ? reasons : [joined]).filter(Boolean).map((text) => `Not raced: ${text}.`);
+}
+
 /** Returns the coverage gaps of this run that the user can act on. */
 export function coverageGapsOf(race: RaceReport, shown: PathFormatter): readonly string[] {
   const missed = describeUnracedFunctions(race, shown);
@@ -165,7 +171,7 @@ export function coverageGapsOf(race: RaceReport, shown: PathFormatter): readonly
           )}.`,
         ]
       : []),
-    ...(missed.length > 0 ? [`Not raced: ${missed.slice(0, 4).join('; ')}${missed.length > 4 ? '; and others' : ''}.`] : []),
+    ...notRacedLines(missed),
     ...acceptedFailureLines(race.results),
     ...race.notes.filter((note) => !statisticsNotePattern.test(note)),
   ];
