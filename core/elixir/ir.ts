@@ -129,6 +129,8 @@ export interface Call extends ExprBase {
    * for that module's own functions. Undefined if unknown: the receiver is dynamic, or the name may come from a `use` or `import`.
    */
   readonly module?: string | undefined;
+  /** The module that is really called, if `module` is `Ecto.Repo` in place of a Repo or facade with another kind of name. */
+  readonly repo?: string | undefined;
   readonly name: string;
   /** The arguments, starting with the left side of `|>` in a piped call. A keyword list without brackets is one argument. */
   readonly args: readonly Expr[];
@@ -476,3 +478,6 @@ export function tagOf(e: Expr | undefined): string | undefined {
 
 /** Like `tagOf`, but also accepts a bare atom: `error` for both `:error` and `{:error, reason}`. */
 export const atomOrTagOf = (e: Expr | undefined): string | undefined => (e?.kind === 'atom' ? e.value : tagOf(e));
+
+/** The module whose function runs. Use it to name a call's Repo, or to tell two apart. */
+export const calledModuleOf = (e: Call | Capture): string | undefined => (e.kind === 'call' && e.repo) || e.module;

@@ -32,6 +32,8 @@ export interface UseExpansion {
 /** Gives lowering the information that it needs to expand the project's `use` macros. */
 export interface MacroContext {
   broughtBy?(module: string, which: string | undefined): UseExpansion | undefined;
+  /** Whether a call in `text` runs a function of `Ecto.Repo`, although the module's name does not say so. */
+  isRepoFunction?(module: string, name: string, text: string): boolean;
   /** The `quote`s that begin at these offsets are read as code of the module `user`. */
   readonly quotes?: ReadonlySet<number>;
   readonly user?: string;

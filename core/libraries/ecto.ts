@@ -25,6 +25,13 @@ export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];
 
 export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };
 
+/** The functions that `use Ecto.Repo` defines for queries and transactions. */
+export const repoFunctions: readonly string[] = [
+  ...'get get_by one reload insert update insert_or_update delete query'.split(' ').flatMap((name) => [name, `${name}!`]),
+  ...'all all_by stream preload aggregate exists? insert_all update_all delete_all'.split(' '),
+  ...'transaction transact rollback in_transaction? checkout'.split(' '),
+];
+
 export const parts: readonly PartKind[] = [
   {
     ...postgres,

@@ -4,16 +4,8 @@ import type { Summary } from '../analysis/summaries/summary';
 import { type FileFacts, type FunctionDef, fullNameOf, functionsIn, textOf } from '../elixir/facts';
 import type { ProjectFacts } from '../project/project';
 import { lineAt, lineStarts } from '../text/positions';
+import type { Caller } from '../text/race-evidence';
 import type { CandidateFile } from './candidate';
-
-/** A function such as `Shop.Cart.add/2`, with the place of its call. */
-export interface Caller {
-  readonly name: string;
-  readonly path: string;
-  readonly line: number;
-  /** The caller that it calls. Undefined if it calls an edited function. */
-  readonly through: string | undefined;
-}
 
 const nameOf = ({ module, name, arity }: Summary): string => `${module}.${name}/${arity}`;
 

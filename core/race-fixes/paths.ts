@@ -3,7 +3,7 @@ import { lastPart } from '../analysis/sources/project-sources';
 import type { Step } from '../analysis/summaries/summary';
 import { resultsOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
-import { type Call, type Capture, descendants, type Expr } from '../elixir/ir';
+import { type Call, type Capture, calledModuleOf, descendants, type Expr } from '../elixir/ir';
 import { libraryModuleOf } from '../libraries/functions';
 import { isRepoCall } from '../rules/race/analysis/commits';
 import { reposOf } from '../rules/race/analysis/repos';
@@ -53,7 +53,7 @@ export function callPathToStep(scene: RaceProject, call: ObservedCall, step: Obs
   }
   // The lab keeps the frame of a tail call to a Repo, but not of one to a module that forwards to it.
   const runsStep = (e: Expr) =>
-    e.kind === 'call' && repoFunctionsByStep[step.does]?.test(e.name) === true && forwardsToRepo(scene, e.module, e.name);
+    e.kind === 'call' && repoFunctionsByStep[step.does]?.test(e.name) === true && forwardsToRepo(scene, calledModuleOf(e), e.name);
   const last = frames.at(-1);
   if (!last) return (entry && tailCallPathBetween(scene, entry, runsStep, maxTailCalls)) ?? path;
   const rest = shortestCallPath(scene, last.file, last.calls.flatMap(tailExprsOf), runsStep, maxTailCalls);
@@ -68,9 +68,11 @@ const repoFunctionsByStep: Partial<Record<ObservedStep['does'], RegExp>> = {
   delete: /^delete/,
 };
 
-/** Whether a module that is only named like a Repo passes the function's arguments on. A generated function is assumed to. */
-function forwardsToRepo({ project: { code } }: RaceProject, module: string | undefined, name: string): boolean {
-  if (libraryModuleOf(module) !== 'Ecto.Repo' || reposOf(code).some((repo) => repo.name === module)) return false;
+/** Whether a facade passes the function's arguments on to the Repo. A generated function is assumed to. */
+function forwardsToRepo({ project: { code, sources } }: RaceProject, module: string | undefined, name: string): boolean {
+  if (module === undefined || reposOf(code).some((repo) => repo.name === module)) return false;
+  if (libraryModuleOf(module) !== 'Ecto.Repo')
+    return sources.macros.repos.functionsOf(module).some((each) => each === name || name === 'unquote');
   const forwards = ({ calls, args }: Step) => lastPart(calls) === name && args.every(({ parameter }) => parameter !== undefined);
   return name.startsWith('unquote') || code.functionsNamed(`${module}.${name}`).every(({ steps }) => steps.some(forwards));
 }

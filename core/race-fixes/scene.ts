@@ -2,7 +2,7 @@
 
 import { lastPart } from '../analysis/sources/project-sources';
 import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
-import type { Call, Capture, Expr } from '../elixir/ir';
+import { type Call, type Capture, calledModuleOf, type Expr } from '../elixir/ir';
 import { isDependencyOlderThan, type ProjectFacts } from '../project/project';
 import { isRepoCall } from '../rules/race/analysis/commits';
 import { reposOf } from '../rules/race/analysis/repos';
@@ -33,7 +33,7 @@ export function schemaOfTable(scene: RaceProject, table: string, { text }: FileF
 /** Returns the writable Repo that the call names. Falls back to the file's only writable Repo, and then to the project's. */
 export function repoOf(scene: RaceProject, file: FileFacts, call: Expr): string | undefined {
   const named = (all: readonly Expr[]) =>
-    all.flatMap((e) => (e.kind === 'call' && isRepoCall(e) && !isReadOnly(scene, e) && e.module) || []);
+    all.flatMap((e) => (e.kind === 'call' && isRepoCall(e) && !isReadOnly(scene, e) && calledModuleOf(e)) || []);
   const sole = (names: readonly string[]) => (new Set(names).size === 1 ? names[0] : undefined);
   return (
     named([call])[0] ??

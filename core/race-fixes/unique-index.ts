@@ -115,8 +115,11 @@ function breaksOtherWriter(scene: RaceProject, raced: readonly ChangesetWrite[],
   const repo = raced[0] && repoOf(scene, raced[0].link.file, raced[0].call);
   // Whether an updated row falls under a partial index depends on runtime values, so such updates are only mentioned in the caveat.
   const verbs = ['insert', 'insert_or_update', ...(index.where ? [] : ['update'])];
-  const names = verbs.flatMap((name) => [`${repo}.${name}`, `${repo}.${name}!`]);
-  const files = names.flatMap((name) => scene.project.code.callsTo(name).flatMap(({ path }) => fileAt(scene, path) ?? []));
+  const { code, sources } = scene.project;
+  const isRenamed = repo !== undefined && sources.macros.repos.functionsOf(repo).length > 0;
+  const names = verbs.flatMap((verb) => [verb, `${verb}!`]).map((name) => `${isRenamed ? 'Ecto.Repo' : repo}.${name}`);
+  const places = isRenamed ? code.filesNaming(repo) : names.flatMap((name) => code.callsTo(name));
+  const files = places.flatMap(({ path }) => fileAt(scene, path) ?? []);
   return [...new Set(files)].some((file) =>
     callsTo(file, names).some((call) => {
       if (raced.some((write) => write.call === call) || keywordValue(call.args[1], 'on_conflict')) return false;

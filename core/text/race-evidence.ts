@@ -69,3 +69,12 @@ export interface ObservedTable {
    */
   readonly twins?: { readonly columns: readonly string[]; readonly earlier: readonly (readonly string[])[] };
 }
+
+/** A function that leads to an edited one, such as `Shop.Cart.add/2`, with the place of its call. */
+export interface Caller {
+  readonly name: string;
+  readonly path: string;
+  readonly line: number;
+  /** The caller that it calls. Undefined if it calls an edited function. */
+  readonly through: string | undefined;
+}

@@ -28,11 +28,10 @@ export const definesMacro = (source: SourceFile | undefined): boolean =>
 export function changesSince(stored: StoredCache, { sources, files, digests, manifests }: Snapshot): Changes {
   const paths = new Set([...digests.keys(), ...stored.files.keys()].filter((path) => digests.get(path) !== stored.files.get(path)?.digest));
   const isMacro = (path: string): boolean => stored.files.get(path)?.hasMacro || definesMacro(files.get(path));
-  if (
+  const expandsDifferently =
     stored.uses.length > 0 &&
     [...paths].some(isMacro) &&
-    stored.uses.some(([use, brought]) => useExpansionJson(sources.macros, use) !== brought)
-  )
-    return { stored: emptyStoredCache, paths: new Set(digests.keys()) };
+    stored.uses.some(([use, brought]) => useExpansionJson(sources.macros, use) !== brought);
+  if (expandsDifferently || stored.repos !== sources.macros.repos.key) return { stored: emptyStoredCache, paths: new Set(digests.keys()) };
   return { stored: stored.manifests === manifests ? stored : { ...stored, results: new Map() }, paths };
 }

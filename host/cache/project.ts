@@ -204,6 +204,7 @@ export function createProjectCache(before: StoredCache): ProjectCache {
         files: new Map([...files].map(([path, source]) => [path, currentFile(path, source)])),
         manifests,
         uses: [...new Map([...stored.uses, ...asked].map((each) => [each[0].join(' '), each])).values()],
+        repos: sources?.macros.repos.key ?? '',
         results: all,
         graph: graph.finish(),
       };

@@ -11,6 +11,8 @@ export interface StoredCache {
   readonly manifests: string;
   /** The expansion of each `use`, as JSON. All analysis of a file depends on these. */
   readonly uses: readonly (readonly [use: UseArguments, brought: string])[];
+  /** `RepoModules.key`, on which all analysis depends too. */
+  readonly repos: string;
   /** The cached results, by file path and then by kind. */
   readonly results: ReadonlyMap<string, ReadonlyMap<string, CachedResult>>;
   readonly graph: Graph;
@@ -30,4 +32,11 @@ export interface CachedResult<Read = ReadId> {
   readonly read: Read | undefined;
 }
 
-export const emptyStoredCache: StoredCache = { files: new Map(), manifests: '', uses: [], results: new Map(), graph: emptyGraph };
+export const emptyStoredCache: StoredCache = {
+  files: new Map(),
+  manifests: '',
+  uses: [],
+  repos: '',
+  results: new Map(),
+  graph: emptyGraph,
+};

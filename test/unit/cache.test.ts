@@ -124,3 +124,14 @@ test('a run over more projects than the cache limit evicts none of them', async 
   assert.ok((await check(run)).linted.includes('lib/a.ex'));
   assert.deepEqual((await check(run)).linted, []);
 });
+
+test('the callers of a module are linted again when it becomes a facade of the Repo, or ceases to be one', async (t) => {
+  const facade = (target: string) => ({
+    'lib/db.ex': `defmodule DB do\n  for name <- [:one, :update, :update!, :transaction], do: def(unquote(name)(x), do: ${target}.unquote(name)(x))\nend\n`,
+  });
+  const updates = inTransaction.replace(/[\w.]*Repo\./g, 'DB.');
+  const after = await cachedProjectEditor(t, { 'lib/prices.ex': cacheClearingSource, 'lib/updates.ex': updates, ...facade('Other') });
+  assert.deepEqual(await after(facade('Shop.Repo')), [true, true]);
+  assert.deepEqual(await after({}), [false, true]);
+  assert.deepEqual(await after(facade('Other')), [true, false]);
+});

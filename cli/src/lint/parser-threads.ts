@@ -103,6 +103,8 @@ export function createParserThreads(program: string, jobs: number | undefined): 
       receive();
       const made = summaries.get(text);
       summaries.delete(text);
+      // A thread does not know the project's Repos.
+      if (macros.repos.isNamedIn(text)) return undefined;
       // Comparing the expansions also records each `use` for the cache, as lowering the file would.
       return made?.uses.every(([use, brought]) => useExpansionJson(macros, use) === brought) ? decode(made.summary) : undefined;
     },

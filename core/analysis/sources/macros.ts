@@ -5,8 +5,12 @@ import { type FileFacts, type FunctionClause, type ModuleDef, textOf } from '../
 import { statementsOf } from '../../elixir/ir';
 import type { UseExpansion } from '../../elixir/scope';
 import { withBlankProse } from '../../elixir/tokens';
+import { type RepoModules, repoModulesOf } from './repo-modules';
 
 export interface Macros {
+  /** Lowering depends on these as it does on a `use`. */
+  readonly repos: RepoModules;
+  readonly isRepoFunction: RepoModules['has'];
   /** Whether the file defines `__using__`, or did in an earlier version. */
   definesMacro(path: string): boolean;
   /** Every `use` that `broughtBy` has been asked about. */
@@ -19,8 +23,8 @@ export interface Macros {
    */
   expansionOf<Data>(module: string, which: string | undefined, user: string, derive: (file: FileFacts) => Data): Data | undefined;
   /**
-   * Applies changed texts. Returns the same object if no `broughtBy` result so far changes, in which case no file needs to be lowered
-   * again. A file that does not parse keeps its last text.
+   * Applies changed texts. Returns the same object if `repos` and all `broughtBy` results so far stay the same, so that no file needs to
+   * be lowered again. A file that does not parse keeps its last text.
    */
   with(changes: ReadonlyMap<string, string | undefined>): Macros;
 }
@@ -29,8 +33,8 @@ export type UseArguments = Parameters<Macros['broughtBy']>;
 
 export const hasUsingMacro = (text: string): boolean => text.includes('defmacro __using__');
 
-export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): Macros {
-  let texts = given;
+export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract, repos = repoModulesOf(extract)): Macros {
+  let [texts, latestRepos] = [given, repos];
 
   let last: FileFacts | undefined;
   const plainFacts = (path: string, text: string): FileFacts => (last?.text === text ? last : (last = extract(path, text)));
@@ -43,7 +47,7 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
       if (!text.includes(`defmodule ${module} do`) || (which !== undefined && text.split('quote do').length > maxQuotesPerFile)) continue;
       const quotes = quotesOf(plainFacts(path, text), module, which);
       if (quotes.size === 0) continue;
-      const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtAt(use, depth + 1) });
+      const file = extract(path, text, { quotes, user, isRepoFunction: repos.has, broughtBy: (...use) => broughtAt(use, depth + 1) });
       // Some facts are getters, so they are inherited, not copied.
       return Object.create(file, { modules: { value: file.modules.filter(({ range }) => quotes.has(range.start)) } });
     }
@@ -60,6 +64,8 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
   const known = new Map<string, { readonly use: UseArguments; readonly brought: UseExpansion | undefined }>();
   const expansions = new Map<string, unknown>();
   const macros: Macros = {
+    repos,
+    isRepoFunction: repos.has,
     definesMacro: (path) => texts.has(path),
     uses: () => [...known.values()].map(({ use }) => use),
     broughtBy(...use) {
@@ -75,9 +81,13 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
     },
     with(changes) {
       const changed = [...changes].filter(([path, text = '']) => (texts.has(path) ? !extract(path, text).broken : hasUsingMacro(text)));
-      if (changed.length === 0) return macros;
+      const nextRepos = latestRepos.with(changes);
+      const hasSameRepos = nextRepos.key === repos.key;
+      if (hasSameRepos) latestRepos = nextRepos;
+      if (changed.length === 0 && hasSameRepos) return macros;
       const next = new Map([...texts, ...changed.map(([path, text = '']) => [path, hasUsingMacro(text) ? text : ''] as const)]);
-      const other = macrosIn(next, extract);
+      const other = macrosIn(next, extract, nextRepos);
+      if (!hasSameRepos) return other;
       if ([...known.values()].some(({ use, brought }) => JSON.stringify(brought) !== JSON.stringify(other.broughtBy(...use)))) return other;
       texts = next;
       expansions.clear();

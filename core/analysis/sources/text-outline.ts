@@ -60,7 +60,7 @@ let nextOutlineId = 0;
 
 const outlineOf = onceFor((source: SourceFile): Outline => {
   const pieces = new Map<string, OutlinedFunction>();
-  const { text } = source;
+  const text = source.searchText();
   const starts = [...text.matchAll(functionHeadPattern)];
   for (const [at, { 1: name = '', index }] of starts.entries()) {
     const piece = pieces.get(name) ?? { source, name, texts: [] };

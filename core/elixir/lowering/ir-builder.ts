@@ -110,9 +110,10 @@ export class IrBuilder {
 
   addCall(range: Range, part: Omit<Call, 'kind' | 'range' | 'id'>): Call {
     const { module, name, args, callee, receiver, piped, local, parens, applied, blocks } = part;
+    const isRepo = module !== undefined && module !== this.module?.name && this.expanding.isRepoFunction?.(module, name, this.text);
     const call: Call = {
       kind: 'call',
-      module,
+      module: isRepo ? 'Ecto.Repo' : module,
       name,
       args,
       callee,
@@ -125,6 +126,7 @@ export class IrBuilder {
       range,
       id: this.exprs.length,
     };
+    if (isRepo) Object.assign(call, { repo: module });
     addToIndex(this.calls, call);
     return this.add(call);
   }

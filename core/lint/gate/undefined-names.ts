@@ -1,12 +1,12 @@
 /** Variables, attributes, functions and settings that an edit uses, and that do not exist. */
 
-import { mayGenerateFunction } from '../../analysis/summaries/generated-functions';
+import { generatesFunction } from '../../analysis/summaries/generated-functions';
 import { bindingCreatedBy, bindingOf } from '../../analysis/values/bindings';
 import { calledFunction } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { isRequired } from '../../elixir/declarations';
 import { ancestorsOf, callsTo, type FileFacts, findModule, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
-import { type Call, calledName, type Expr } from '../../elixir/ir';
+import { type Call, calledModuleOf, calledName, type Expr } from '../../elixir/ir';
 import { queryModules } from '../../libraries/ecto';
 import type { ProjectFacts } from '../../project/project';
 import { contains } from '../../text/positions';
@@ -54,7 +54,8 @@ const builtInFunctionPattern =
 const usesOnlyOtp = ({ uses }: { readonly uses: readonly { readonly module: string }[] }): boolean =>
   uses.every(({ module }) => /^(?:GenServer|Agent|Task|Application|(?:Dynamic)?Supervisor)$/.test(module));
 
-const signatureOf = (call: Call): string => `${call.local ? call.name : calledName(call)}/${call.args.length}`;
+const signatureOf = (call: Call): string =>
+  `${call.local ? call.name : calledName({ ...call, module: calledModuleOf(call) })}/${call.args.length}`;
 const undefinedCall = (call: Call): EditFault => ({ reason: `calls \`${signatureOf(call)}\`, which does not exist`, name: call.name });
 const nonBuiltInCalls = (file: FileFacts): readonly Call[] =>
   [...file.calls.values()].flat().filter(({ name }) => !builtInFunctionPattern.test(name));
@@ -82,11 +83,12 @@ function newCalls({ before, after }: Change, find: (file: FileFacts) => readonly
 function undefinedCallsToOtherFiles(change: Change): readonly EditFault[] {
   const code = change.project?.code;
   return newCalls(change, nonBuiltInCalls, signatureOf).flatMap((call) => {
-    const module = call.module === undefined || findModule(change.after, call.module) ? undefined : code?.moduleNamed(call.module);
+    const name = calledModuleOf(call);
+    const module = name === undefined || findModule(change.after, call.module) ? undefined : code?.moduleNamed(name);
     if (!module || !usesOnlyOtp(module)) return [];
     const { length } = call.args;
-    const exists = code?.functionsNamed(calledName(call)).some((fn) => !fn.isPrivate && fn.minArity <= length && length <= fn.arity);
-    return exists || (code && mayGenerateFunction(code, change.after, module.name, call.name)) ? [] : undefinedCall(call);
+    const exists = code?.functionsNamed(`${name}.${call.name}`).some((fn) => !fn.isPrivate && fn.minArity <= length && length <= fn.arity);
+    return exists || (code && generatesFunction(code, change.after, module.name, call.name, length) !== 'no') ? [] : undefinedCall(call);
   });
 }
 

@@ -4,6 +4,7 @@ import { stakeOfField, valuableKindIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
+import { calledModuleOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { type Database, databaseOf, hasRepoFunction, immediateTransactionOf, lockAdviceFor } from './analysis/repos';
 import { fieldChecksBefore, unguardedIncrements } from './analysis/row-checks';
@@ -55,7 +56,7 @@ export default {
           const safe =
             usesQueryPrefixes(code) ||
             harmOfReload(code, file, update, schema.module, [field]) ||
-            !hasRepoFunction(code, file, update.module ?? '', 'update_all', 2)
+            !hasRepoFunction(code, file, calledModuleOf(update) ?? '', 'update_all', 2)
               ? []
               : increments;
           const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, field, guarded: checks }) : [];

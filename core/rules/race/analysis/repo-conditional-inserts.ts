@@ -9,7 +9,7 @@ import { calledFunction, definitionOf, resultsOfFunction } from '../../../analys
 import { optionsIn } from '../../../analysis/values/evaluation/evaluate';
 import { notFoundBranches } from '../../../analysis/values/not-found-branches';
 import { callsIn, collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, callsBelow, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
+import { type Call, calledModuleOf, callsBelow, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
 import { bareFunctionNames, functionsWhere } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepoCall, readsOneRow } from './commits';
@@ -108,7 +108,7 @@ function rowLookupOf(file: FileFacts, call: Call, code?: Code): RowLookup | unde
   const { schema, columns: tested } = queryOf(file, queryable, code);
   const given = call.name === 'get' ? ['id'] : keys.length > 0 ? [...optionsIn(file, by).keys()] : undefined;
   const [isByQuery, isNarrowed] = [!call.name.startsWith('get'), !queryable || definitionOf(file, queryable).kind !== 'alias'];
-  return schema ? { repo: call.module, schema, columns: isByQuery ? tested : given, absent, isNarrowed, isByQuery } : undefined;
+  return schema ? { repo: calledModuleOf(call), schema, columns: isByQuery ? tested : given, absent, isNarrowed, isByQuery } : undefined;
 }
 
 function insertOf(file: FileFacts, call: Call, code?: Code) {

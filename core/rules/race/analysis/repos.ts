@@ -1,11 +1,9 @@
 /** The project's Ecto Repos, the modules that forward to them, and the row locks that their databases have. */
-import { stepsIn } from '../../../analysis/calls/call-graph';
 import { guardAt } from '../../../analysis/stores/guards';
-import { mayGenerateFunction } from '../../../analysis/summaries/generated-functions';
+import { generatesFunction } from '../../../analysis/summaries/generated-functions';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
-import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, isAlias, isAtom, keywordValue } from '../../../elixir/ir';
-import { splitName } from '../../../libraries/functions';
+import { ancestorsOf, exprsIn, type FileFacts } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, calledModuleOf, type Expr, isAlias, isAtom, keywordValue } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
 import { contains } from '../../../text/positions';
@@ -35,7 +33,7 @@ export const reposOf = (code: Code) => code.gather(['Ecto.Repo'], reposIn);
 export function databaseOf(file: FileFacts, project: ProjectFacts | undefined, call: Call): Database {
   const repos = reposOf(codeAround(file, project));
   return (
-    repos.find(({ name }) => name === call.module)?.database ??
+    repos.find(({ name }) => name === calledModuleOf(call))?.database ??
     databases.find((each) => repos.some(({ database }) => database === each)) ??
     databases.find((each) => project?.dependencies.has(drivers[each])) ??
     (project?.dependencies.has('exqlite') ? 'SQLite3' : 'Postgres')
@@ -69,16 +67,27 @@ export function immediateTransactionOf(file: FileFacts, update: Call, read: Call
 
 /** Whether `repo` has a function of `Ecto.Repo`. A module that forwards to the real Repo may have only some. */
 export function hasRepoFunction(code: Code, file: FileFacts, repo: string, name: string, arity: number): boolean {
-  if (code.moduleNamed(repo)?.uses.length !== 0) return true;
+  const isFacade =
+    code.moduleNamed(repo)?.uses.length === 0 || (reposOf(code).every((each) => each.name !== repo) && reposNamedBy(code, repo).length > 0);
+  if (!isFacade) return true;
   const defined = code.functionsNamed(`${repo}.${name}`);
   if (defined.length > 0) return defined.some((fn) => !fn.isPrivate && fn.minArity <= arity && arity <= fn.arity);
-  return mayGenerateFunction(code, file, repo, name);
+  return generatesFunction(code, file, repo, name, arity) === 'yes';
 }
+
+const reposNamedBy = (code: Code, module: string) =>
+  reposOf(code).filter(({ name, isReadOnly }) => !isReadOnly && code.gatherAt(module, aliasesIn).includes(`${module} ${name}`));
+
+const aliasesIn = (file: FileFacts) => [
+  ...new Set(
+    file.modules.flatMap((module) => exprsIn(file, module).flatMap((e) => (e.kind === 'alias' ? `${module.name} ${e.name}` : []))),
+  ),
+];
 
 /** The writable Repo to which a module forwards, if only one is possible. */
 export function repoBehind(code: Code, facade: string): string | undefined {
   const writable = reposOf(code).filter(({ isReadOnly }) => !isReadOnly);
-  const called = writable.filter(({ name }) => stepsIn(code, facade).some(({ calls }) => splitName(calls).module === name));
+  const called = reposNamedBy(code, facade);
   const [only, other] = called.length > 0 ? called : writable;
   return other ? undefined : only?.name;
 }

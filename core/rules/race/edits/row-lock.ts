@@ -17,6 +17,7 @@ import {
 import { type FileFacts, type FunctionDef, functionClauseOf, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import {
   type Call,
+  calledModuleOf,
   calledName,
   callsBelow,
   containsKind,
@@ -81,7 +82,9 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   if (!source || !clause || !operations || (database !== 'Postgres' && database !== 'MyXQL')) return [];
   const { read, repo } = source;
   const scene = scopeAround(file, project);
-  const [module] = repo.module ? [repo.module] : file.exprs.flatMap((e) => (e.kind === 'call' && isRepoCall(e) && e.module) || []);
+  const [module] = repo.module
+    ? [calledModuleOf(repo)]
+    : file.exprs.flatMap((e) => (e.kind === 'call' && isRepoCall(e) && calledModuleOf(e)) || []);
   const setting: TransactionContext = {
     scene,
     file,
@@ -131,7 +134,7 @@ function lockableSourceOf(file: FileFacts, use: RowUse): RowSource | undefined {
   if (!repo || (read && dependenciesInFileOf(file, read).some(forbidsRowLock))) return undefined;
   if (!read && (!binding || isTakenApart)) return undefined;
   // A read through a different repo may go to a replica, which takes no lock.
-  if (read?.module && update.module && isRepoCall(update) && read.module !== update.module) return undefined;
+  if (read?.module && update.module && isRepoCall(update) && calledModuleOf(read) !== calledModuleOf(update)) return undefined;
   return { binding, read, repo };
 }
 
