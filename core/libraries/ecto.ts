@@ -23,6 +23,8 @@ export const queryModules = ['Ecto.Query', 'Ash.Query'];
 
 export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];
 
+export const repoModule = 'Ecto.Repo';
+
 export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };
 
 /** The functions that `use Ecto.Repo` defines for queries and transactions. */

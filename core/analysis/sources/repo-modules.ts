@@ -7,7 +7,7 @@ import type { Extract } from '../../elixir/extract';
 import { callsIn, exprsIn, type FileFacts, type FunctionDef, type ModuleDef, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom, isVariable, keywordValue } from '../../elixir/ir';
 import { withBlankProse } from '../../elixir/tokens';
-import { repoFunctions, usualNames } from '../../libraries/ecto';
+import { repoFunctions, repoModule, usualNames } from '../../libraries/ecto';
 import { roleOf } from './file-role';
 
 export interface RepoModules {
@@ -35,7 +35,7 @@ interface ModuleOutline {
   readonly mentions: readonly string[];
 }
 
-const hasUsualName = (module: string): boolean => usualNames['Ecto.Repo'].test(module);
+const hasUsualName = (module: string): boolean => usualNames[repoModule].test(module);
 const lastSegmentOf = (module: string): string => module.slice(module.lastIndexOf('.') + 1);
 
 const readSource = '(?:get|get_by|one|all)!?';
@@ -44,7 +44,7 @@ const forwardingGeneratorPattern = /\.unquote\(\w+\)\(|\bdefdelegate[ (]unquote\
 /** Every file is tested when a project opens, and those that match are parsed. */
 const candidatePattern = new RegExp(
   [
-    String.raw`use[ (]Ecto\.Repo\b`,
+    String.raw`use[ (]${repoModule}\b`,
     String.raw`def(?:delegate)?[ (]unquote\(`,
     String.raw`def\w{2,20}[ (]${readSource}\(`,
     String.raw`def (${readSource})\((\w+)[^]{0,300}?(?:\.\1\(\2\b|\b\2\s{1,40}\|> [\w.@()]{1,80}\.\1)`,
@@ -53,7 +53,7 @@ const candidatePattern = new RegExp(
 
 const isCandidate = (path: string, text: string): boolean =>
   candidatePattern.test(text) &&
-  (/Ecto\.Repo|\b(?:insert|update)/.test(text) || forwardingGeneratorPattern.test(text)) &&
+  (text.includes(repoModule) || /\b(?:insert|update)/.test(text) || forwardingGeneratorPattern.test(text)) &&
   /defmodule[ (][\w.]+(?<!Repo)[\s,]/.test(text) &&
   roleOf(path) === 'production';
 
@@ -126,7 +126,7 @@ function outlineOf(file: FileFacts, module: ModuleDef): ModuleOutline {
   const forwarders = module.functions.filter(({ name, kind }) => kind !== 'defp' && repoFunctions.includes(name));
   return {
     name: module.name,
-    isRepo: module.uses.some((use) => use.module === 'Ecto.Repo' && !isAtom(keywordValue(use.options, 'read_only'), 'true')),
+    isRepo: module.uses.some((use) => use.module === repoModule && !isAtom(keywordValue(use.options, 'read_only'), 'true')),
     written: forwarders.map((def) => [def.name, targetsOf(file, def, mentions)]),
     generated: repoFunctions.filter((name) => words.includes(name) || words.includes('__info__')),
     // Quoted code has no IR.

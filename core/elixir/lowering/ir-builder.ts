@@ -1,5 +1,6 @@
 /** The mutable state shared by all lowering functions while they build the IR of one file. */
 
+import { repoModule } from '../../libraries/ecto';
 import type { Range } from '../../text/positions';
 import type { Declaration, FunctionClause, FunctionDef, ModuleDef } from '../facts';
 import { type Call, type Capture, depthLimit, type Expr } from '../ir';
@@ -113,7 +114,7 @@ export class IrBuilder {
     const isRepo = module !== undefined && module !== this.module?.name && this.expanding.isRepoFunction?.(module, name, this.text);
     const call: Call = {
       kind: 'call',
-      module: isRepo ? 'Ecto.Repo' : module,
+      module: isRepo ? repoModule : module,
       name,
       args,
       callee,
