@@ -13,6 +13,9 @@ import { abbreviateSteps } from './kept-steps';
 const maxStepsShown = 40;
 const maxOtherScenariosShown = 3;
 
+/** A difference may quote a whole struct. Its subject is at the start, and the compared values are at the end. */
+const withoutLongMiddle = (text: string): string => (text.length > 500 ? `${text.slice(0, 200)} … ${text.slice(-100)}` : text);
+
 export function findingText(
   report: Report,
   path: string,
@@ -36,7 +39,7 @@ export function findingText(
     '',
     ...stepLines(failure, shown, colours, width),
     '',
-    ...failure.differences.map((text) => `  ${oneLine(text)}`),
+    ...failure.differences.map((text) => `  ${withoutLongMiddle(oneLine(text))}`),
     ...(advice ? [`  remedy: ${oneLine(advice)}`] : []),
     colours.dim(
       `  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more ${finding.samePlaces?.length ? 'with this cause' : 'at this line'}` : ''}`,

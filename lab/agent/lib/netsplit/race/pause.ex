@@ -9,13 +9,14 @@ defmodule Netsplit.Race.Pause do
 
   @table __MODULE__
   @frames 12
+  @backtrace_depth 64
 
   @type side :: :a | :b | :setup | :observe
 
   @doc "Creates the state of this node. The caller owns it."
   @spec init() :: :ok
   def init do
-    :erlang.system_flag(:backtrace_depth, 64)
+    :erlang.system_flag(:backtrace_depth, @backtrace_depth)
     :ets.new(@table, [:named_table, :public])
     :ets.new(__MODULE__.Run, [:named_table, :public])
     :ok
@@ -148,6 +149,9 @@ defmodule Netsplit.Race.Pause do
   @doc "The innermost frames in the project's code, or in a dependency that is rewritten."
   @spec stack() :: [map]
   def stack do
+    # Phoenix lowers the depth to its `:stacktrace_depth` when it starts, which cuts off the action.
+    :erlang.system_flag(:backtrace_depth, @backtrace_depth)
+
     # A library's Task, such as a parallel preload, stands where its caller waits for it.
     Enum.find_value([self() | Process.get(:"$callers", [])], [], fn pid ->
       with true <- is_pid(pid) and node(pid) == node(),
