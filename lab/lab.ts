@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { limits } from '../core/text/limits';
 import type { Database, Snapshot } from './database/database';
 import { type ConnectionUsage, type DatabaseCopy, type DatabaseTemplate, type Isolation, isolateDatabases } from './database/isolation';
+import { planSeeds, type SeedPlan } from './database/migrations';
 import { LabError } from './error';
 import { NodeGroup } from './group';
 import type { Environment } from './nodes/child';
@@ -101,7 +102,10 @@ export const nodeNameOf = (given: readonly string[], index: number, label = labe
   given[index] ?? `${label}@${given[0]?.split('@')[1] ?? '127.0.0.1'}`;
 
 const mixPaused = event<'loaded' | 'seeded' | 'tested'>('mix_paused');
-const setArguments = request<{ arguments: readonly string[] }, null>('Mix.Tasks.Netsplit.Test', 'put_arguments');
+const setArguments = request<{ arguments: readonly string[]; seeds: readonly SeedPlan[] }, null>(
+  'Mix.Tasks.Netsplit.Test',
+  'put_arguments',
+);
 const isolateNodeRequest = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
 
 /** Compiles the project and creates its scratch databases. Call `close` in a `finally`. */
@@ -389,7 +393,7 @@ export class Lab {
     await Promise.all(this.#nodes.map((node) => node.stop()));
   }
 
-  /** Runs `mix test` without its aliases, in the `Mirror` of the project, against the scratch databases. */
+  /** Runs `mix test` with only the seeds of its alias, in the `Mirror` of the project, against the scratch databases. */
   mixTest(options: MixTestOptions): Promise<{ status: number | null; output: string }> {
     // If the database setup failed, throw its error instead: it explains why Mix failed.
     return this.project.exclusively(() => this.#mixTest(options)).finally(() => this.isolated);
@@ -417,7 +421,7 @@ export class Lab {
       await beforeStart?.(vm);
       await this.#copying;
       const chosen = typeof args === 'function' ? args() : args;
-      await (chosen ? vm.call(setArguments, { arguments: chosen }) : vm.stop());
+      await (chosen ? vm.call(setArguments, { arguments: chosen, seeds: planSeeds(project.aliases) }) : vm.stop());
     };
     const status = await new Promise<number | null>((resolve, reject) => {
       vm.on(mixPaused, async (stage) => {

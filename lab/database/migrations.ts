@@ -1,4 +1,4 @@
-/** Plans how to migrate a Repo, following the project's Mix aliases. */
+/** Plans how to migrate and seed a Repo, following the project's Mix aliases. */
 import path from 'node:path';
 import type { Aliases } from '../nodes/aliases';
 import type { Repo } from './plan';
@@ -58,6 +58,33 @@ function flagValues(words: CommandWords, ...flags: readonly string[]): readonly 
   return words.flatMap((word, index) => {
     const flag = flags.find((name) => word.startsWith(`${name}=`));
     return flag ? [word.slice(flag.length + 1)] : flags.includes(word) ? words.slice(index + 1, index + 2) : [];
+  });
+}
+
+/** What the `test` alias of a project does before the tests, apart from building the code and the database. */
+export interface SeedPlan {
+  readonly application: string | null;
+  /** `mix run` and the project's own tasks. They run in the VM of the tests, whose connections are guarded. */
+  readonly tasks: readonly CommandWords[];
+  /** The other steps, for a message. */
+  readonly omitted: readonly string[];
+}
+
+export function planSeeds({ projects, ownTasks = [] }: Aliases): readonly SeedPlan[] {
+  const isSeed = ([name = '', ...args]: CommandWords) => (name === 'run' ? !args.includes('--no-halt') : ownTasks.includes(name));
+  const isBuild = ([name = '']: CommandWords) => /^(?:ecto\.(?:create|drop|load|migrate)|ash\.setup|compile|app\.\w+)$/.test(name);
+  return projects.map(({ application, aliases }) => {
+    // A program may run in another directory or Mix environment, so do not take `cmd` apart.
+    const opaque = Object.entries(aliases).map(([name, tasks]) => [
+      name,
+      tasks.map((words) => (words[0] === 'cmd' ? ['a program'] : words)),
+    ]);
+    const all = expandAlias(Object.fromEntries(opaque), ['test']);
+    const end = all.findIndex(([name]) => name === 'test');
+    // Without a `test` step, the last one runs the tests itself.
+    const steps = all.slice(0, end).filter((words) => !isBuild(words));
+    const omitted = [...steps.filter((words) => !isSeed(words)), ...(end < 0 ? all.slice(-1) : [])];
+    return { application, tasks: steps.filter(isSeed), omitted: omitted.map(([name = '']) => name) };
   });
 }
 

@@ -7,7 +7,11 @@ export interface Aliases {
   readonly projects: readonly {
     readonly application: string | null;
     readonly aliases: Readonly<Record<string, readonly (readonly string[])[]>>;
+    /** The direct dependencies. `isTooling` marks those that are only for `dev` or `test`. */
+    readonly dependencies?: readonly { readonly name: string; readonly isTooling: boolean }[];
   }[];
+  /** The names of the Mix tasks that the project defines. */
+  readonly ownTasks?: readonly string[];
   /** The source directory of each umbrella child and dependency: relative to the project root, or absolute if outside it. */
   readonly directories: Readonly<Record<string, string>>;
 }

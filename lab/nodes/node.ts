@@ -20,6 +20,7 @@ interface LoadArguments {
   readonly root: string;
   readonly config: string;
   readonly projectFile: Project['projectFile'];
+  readonly declared: NonNullable<Project['aliases']['projects'][number]['dependencies']>;
   readonly cache: string;
 }
 
@@ -108,6 +109,7 @@ export async function prepareVm(
     root: project.compiledIn,
     config: inCopy(project.config),
     projectFile: project.projectFile,
+    declared: project.aliases.projects.flatMap(({ dependencies = [] }) => dependencies),
     cache: project.cache,
   };
   /** Loads the code and the configuration, and starts no application. */

@@ -262,6 +262,8 @@ export class Runner {
       const { nodes: count, order, prefix = [], isRetry = false, crashAfter = null, lingerMs } = asked;
       const nodes = this.nodes.slice(0, count).map(({ name }) => name);
       await prepare(asked);
+      // A saved race sets the sequences as they were recorded.
+      if (scenario.setup?.kind === 'source' || scenario.setup?.hasSmallIds) await this.lab.database?.moveIds();
       assertWithinRowLimit(await tables.afterSetup(), limits);
 
       const calls = [...(order ?? 'ab')];

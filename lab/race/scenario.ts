@@ -45,6 +45,8 @@ export interface RecordedState {
   readonly kind: 'recorded';
   /** Absolute path of a JSON file with a snapshot of the database, in the format of `lab/database`. */
   readonly snapshotFile?: string;
+  /** Whether the snapshot's sequences are still below `idRange`. */
+  readonly hasSmallIds?: boolean;
   /** Absolute path of a file with `[{application, [{key, value}]}]` in the external term format, for `Netsplit.Replay.put_environment/1`. */
   readonly environmentFile?: string;
   /** Absolute path of a directory with the .beam files of test modules, which closures and stubs among the arguments need. */

@@ -10,6 +10,7 @@ import { resume } from '../nodes/project';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import { AgentError, type Vm } from '../nodes/vm';
 import { StoreUsage } from '../oracles/steps/usage';
+import { explainFailures, runControl } from '../race/control-suite';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import type { TestDrillOptions } from './result';
 import { StoreSurvey } from './survey';
@@ -29,6 +30,8 @@ const testRan = event<TestRun>('test_ran');
 
 /** A safety net, since a project may disable ExUnit's per-test timeout. Far longer than that timeout's default. */
 const trialTimeoutMs = 300_000;
+
+const differences = 'intercepts the calls to stores, and runs one test at a time after it has loaded them all';
 
 export interface SessionPlan {
   /** Returns the arguments of `mix test`, or `undefined` to run none. */
@@ -117,8 +120,12 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
   if (session?.stopped) return session;
   const { output } = await testing;
   if (!files) return undefined;
-  if (!session)
-    throw new LabError(`mix test stopped before the end of the tests. Fix it so that \`mix test\` runs them.${excerpt(output)}`);
+  if (!session) {
+    // With an edit, the same tests have already run to their end without it.
+    const control = plan.edit ? undefined : await runControl(lab, files, options.progress);
+    const cause = control ? ` ${explainFailures(Number.POSITIVE_INFINITY, control, differences)}` : '';
+    throw new LabError(`mix test stopped before the end of the tests.${cause}${excerpt(output)}`);
+  }
   if (runs.length === 0 && !options.changes)
     throw new LabError(`mix test ran no tests. Check the arguments and the tags.${excerpt(output)}`);
   return session;

@@ -9,8 +9,8 @@ import { event } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
 import { Rejection } from '../race/proof/rejection';
 import { runSuite } from '../race/proof/suite';
+import { encloseSuite, fenceArguments } from '../race/test-fence';
 import type { SuiteResult } from './result';
-import { encloseSuite, fenceArguments } from './test-fence';
 
 const testSkipped = event<string>('test_skipped');
 

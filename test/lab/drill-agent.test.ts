@@ -17,7 +17,8 @@ const files = {
     application: 'mod: {Shop.Application, []}',
   }).replace('[:logger]', '[:logger, :mnesia]'),
   'config/config.exs': 'import Config\nconfig :logger, level: :none, handle_sasl_reports: false',
-  'deps/test_kit/mix.exs': mixExs('test_kit'),
+  'deps/test_kit/mix.exs': mixExs('test_kit', { project: 'deps: [{:spy, path: "../spy"}, {:lease, path: "../lease"}]' }),
+  'deps/spy/mix.exs': mixExs('spy'),
   'lib/own.ex': 'defmodule TestKit.Own do\nend',
   'lib/attributes.ex': 'defmodule Shop.Attributes do\n  def rest, do: %{type: :global}\nend',
   'deps/lease/mix.exs': mixExs('lease'),
@@ -244,10 +245,10 @@ describe('the agent of a drill', { concurrency: true }, () => {
 
       await t.test("a library's process counts as the project's if project code starts or names it", async () => {
         await a.eval(
-          'Lease.inside(TestKit.Server); Lease.inside(TestKit.Own); Lease.inside(Lease); Lease.inside({Lease, Shop.Billing}); Lease.mailbox("started")',
+          'Lease.inside(Mox.Server); Lease.inside({Spy, 1}); Lease.inside(TestKit.Server); Lease.inside(TestKit.Own); Lease.inside(Lease); Lease.inside({Lease, Shop.Billing}); Lease.mailbox("started")',
         );
         const { names, processes, tooling } = await look(a);
-        assert.deepEqual(tooling, ['TestKit.Server']);
+        assert.deepEqual(tooling, ['Mox.Server', 'TestKit.Server', '{Spy, 1}']);
         assert.deepEqual(
           names.map(({ name, pid }) => [name, processes[pid]?.own]),
           [

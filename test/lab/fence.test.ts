@@ -10,7 +10,7 @@ import path from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { type Child, startChild } from '../../lab/nodes/child';
 import { event } from '../../lab/nodes/protocol';
-import { encloseSuite, fenceArguments } from '../../lab/verify/test-fence';
+import { encloseSuite, fenceArguments } from '../../lab/race/test-fence';
 import { shop } from '../support/drill-projects';
 import { directorySnapshot, labEnv, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { stableNames } from '../../lab/database/generated-names';
-import { planMigrations } from '../../lab/database/migrations';
+import { planMigrations, planSeeds } from '../../lab/database/migrations';
 import { planDatabases, type Repo } from '../../lab/database/plan';
 import { dropStatements, isScratchName, newScratchName } from '../../lab/database/postgres/ownership';
 
@@ -112,4 +112,15 @@ test('randomly named database schemas get stable names across runs', () => {
     'globex.items',
     'oauth2',
   ]);
+});
+
+test('the seeds of the test alias are its scripts and own tasks before the tests, and never a program', () => {
+  const seeds = (...steps: string[]) => {
+    const aliases = { test: steps.map((step) => step.split(' ')), prepare: [['ecto.migrate'], ['run', 'seeds.exs']] };
+    const [plan] = planSeeds({ projects: [{ application: 'shop', aliases }], directories: {}, ownTasks: ['shop.seed'] });
+    return [plan?.tasks.map((words) => words.join(' ')), plan?.omitted];
+  };
+  assert.deepEqual(seeds('prepare', 'do compile + shop.seed 1', 'test', 'run after.exs'), [['run seeds.exs', 'shop.seed 1'], []]);
+  assert.deepEqual(seeds('cmd MIX_ENV=dev mix run seeds.exs', 'run --no-halt', 'esbuild', 'test'), [[], ['a program', 'run', 'esbuild']]);
+  assert.deepEqual(seeds('prepare', 'shop.seed'), [['run seeds.exs'], ['shop.seed']]);
 });

@@ -11,13 +11,14 @@ import { watchChanges } from '../changes';
 import { listModulesAndWriters } from '../own-code';
 import type { Planner } from '../race';
 import type { ApplicationCode, RecordedState } from '../scenario';
+import { recordWithFallback } from './attempts';
 import type { Changes } from './changed/code';
 import { ChangeSelection, planForDocsOnlyChange } from './changed/selection';
 import { selectCrashes } from './crashes';
 import { derivePairs } from './derived/derive';
 import { sortByPriority } from './order';
 import { selectPairs } from './pairs';
-import { type CallEvent, Recording } from './recording';
+import type { CallEvent, Recording } from './recording';
 import { chooseRequests } from './requests';
 import { withoutRoutineWrites } from './routine-writes';
 import { planOf, type RecordingReport } from './scenarios';
@@ -48,18 +49,20 @@ export function planFromTests(
   const plan: Planner = async ({ lab, warmUp, progress, status }) => {
     const { root, mixEnv } = lab.project;
     if (mixEnv !== 'test') throw new LabError(`--from-tests runs mix test, so it cannot use MIX_ENV=${mixEnv}. Unset MIX_ENV.`);
-    const recording = new Recording(path.join(lab.directory, 'recording'));
     const args = files.map((file) => path.relative(root, file) || '.');
     let narrowed: ChangeSelection | undefined;
     const warned = findWarned();
-    const recorded = await record(lab, recording, progress, async (vm) => {
+    const choose = async (vm: Vm, chosen?: readonly string[]) => {
       let tests = 0;
       vm.on(testRecorded, () => status?.(`Recording the calls of mix test: ${countWithNoun(++tests, 'test')} so far`));
+      if (chosen) return chosen;
       narrowed = changes && (await ChangeSelection.of(vm, changes, lab.project, args));
       if (narrowed?.args.length === 0) return undefined;
       warmUp();
       return narrowed?.args ?? args;
-    });
+    };
+    const attempt = await recordWithFallback(lab, progress, (into, chosen) => record(lab, into, progress, (vm) => choose(vm, chosen)));
+    const { recording, result: recorded } = attempt;
     if ('code' in recorded) return narrowed?.withoutTests(recorded.code) ?? { scenarios: [] };
     const { output, columns, began, ...found } = recorded;
     const database = recordableDatabase(lab);
@@ -74,7 +77,7 @@ export function planFromTests(
     );
     if (selection.writingCalls === 0 && selection.failedTests > 0 && found.writes.every(({ reason }) => reason === 'fixture'))
       throw new LabError(
-        `no test calls a function of the application that changes rows, and ${selection.failedTests} failed. Fix them, or choose other tests.${excerpt(output)}`,
+        `no test calls a function of the application that changes rows, and ${selection.failedTests} failed. ${await attempt.explain()}${excerpt(output)}`,
       );
     status?.('Choosing the calls to race');
     const stateOf = (call: CallEvent, rows = snapshotOf(call, recording)) =>
@@ -119,7 +122,7 @@ function recordableDatabase({ database }: Lab): Database {
  */
 async function record(
   lab: Lab,
-  { directory }: Recording,
+  { directory, hasSmallIds }: Recording,
   progress: (message: string) => void,
   choose: (vm: Vm) => Promise<readonly string[] | undefined>,
 ) {
@@ -147,15 +150,13 @@ async function record(
       unrecorded = await vm.call(startRecording, { directory, scratches: database.scratches, maxSnapshotBytes });
       await vm.call(reportTests, {});
     },
-    afterHelper: () => recordableDatabase(lab).moveIds(),
+    afterHelper: async () => hasSmallIds || recordableDatabase(lab).moveIds(),
     afterTests: async (vm) => {
       finished = await vm.call(finishRecording, {});
     },
   });
-  if (code) return { code };
-  if (!finished)
-    throw new LabError(`mix test stopped before the end of the tests. Fix it so that \`mix test\` runs them.${excerpt(output)}`);
-  return { output, columns, began, unrecorded, ...finished };
+  const recorded = finished && { output, columns, began, unrecorded, ...finished };
+  return { files, output, result: code ? { code } : recorded };
 }
 
 const snapshotOf = (call: CallEvent, recording: Recording): Snapshot =>
@@ -174,6 +175,7 @@ function recordedState(
   return {
     kind: 'recorded',
     snapshotFile,
+    ...(recording.hasSmallIds && { hasSmallIds: true }),
     environmentFile: recording.file(call.environment),
     codeDirectory: recording.codeDirectory,
     ...(typeof environmentText === 'string' && { source: lazySetupSource(snapshotFile, initial, columns, environmentText) }),

@@ -117,7 +117,11 @@ export type RecordedEvent =
 export class Recording {
   readonly #pack: Pack;
 
-  constructor(readonly directory: string) {
+  /** `hasSmallIds` means that the tests run with the ids of a new database, not those of `idRange`. */
+  constructor(
+    readonly directory: string,
+    readonly hasSmallIds = false,
+  ) {
     this.#pack = new Pack(path.join(directory, 'data.pack'));
   }
 

@@ -17,8 +17,8 @@ defmodule Shop do
     )
   end
 
-  def issue(user), do: :ets.insert(:codes, {user, "7"}) # the ETS table :codes
-  def redeem(user), do: :ets.take(:codes, user)
+  def issue(user), do: apply(Application.get_env(:shop, :tables, :ets), :insert, [:codes, {user, "7"}]) # the ETS table :codes
+  def redeem(user), do: hd(Enum.zip_with([:codes], [user], &:ets.take/2))
 
   def price(id), do: cached(:prices, id)
   def rate(id), do: cached(:rates, id)
@@ -47,7 +47,7 @@ defmodule Shop do
   def synced?(key), do: :ets.member(:synced, key)
 
   def within_quota?, do: :ets.update_counter(:quota, :all, 1, {:all, 0}) <= 100
-  def reserve(seat), do: :ets.insert(:seats, {seat})
+  def reserve(seat, tables \\ :ets), do: Enum.zip_with([:seats], [{seat}], &tables.insert/2)
 
   def allow? do
     :counters.add(:persistent_term.get(Shop.Hits), 1, 1) # the :counters array of shop.ex
@@ -69,8 +69,8 @@ defmodule Shop do
 
   def download(path), do: File.read(path)
 
-  def save(draft), do: Stash.put(:drafts, "mine", draft) # the Stash store :drafts
-  def draft, do: Stash.get(:drafts, "mine")
+  def save(draft), do: Application.get_env(:shop, :stash, Stash).put(:drafts, "mine", draft) # the Stash store :drafts
+  def draft, do: Task.await(Task.async(Stash, :get, [:drafts, "mine"]))
 
   def add(item) do
     Agent.start(fn -> [] end, name: {:global, :cart})

@@ -67,7 +67,7 @@ defmodule Mix.Tasks.Netsplit.Build do
 end
 
 defmodule Mix.Tasks.Netsplit.Test do
-  @moduledoc "Runs `mix test` without its alias, and waits for the CLI before and after."
+  @moduledoc "Runs `mix test` with the seeds of its alias, and waits for the CLI before and after."
   use Mix.Task
 
   @impl true
@@ -76,15 +76,36 @@ defmodule Mix.Tasks.Netsplit.Test do
     Process.register(self(), __MODULE__)
     Mix.Task.run("app.config", [])
     Netsplit.Control.pause(:mix_paused, :loaded)
-    Mix.Task.run("netsplit.test_application", :persistent_term.get(__MODULE__))
+    if Mix.Project.umbrella?(), do: seed()
+    Mix.Task.run("netsplit.test_application", :persistent_term.get(__MODULE__).arguments)
     Netsplit.Control.pause(:mix_paused, :tested)
   end
 
   @doc "Sets the arguments of `mix test`, during the first pause."
-  @spec put_arguments(%{arguments: [String.t()]}) :: nil
-  def put_arguments(%{arguments: arguments}) do
-    :persistent_term.put(__MODULE__, arguments)
+  @spec put_arguments(%{arguments: [String.t()], seeds: [map]}) :: nil
+  def put_arguments(plan) do
+    :persistent_term.put(__MODULE__, plan)
     nil
+  end
+
+  @doc "Runs the tasks that `planSeeds` of `lab/database/migrations.ts` chose for this project."
+  @spec seed() :: :ok
+  def seed do
+    for %{application: name, tasks: tasks} <- :persistent_term.get(__MODULE__).seeds,
+        to_string(name) == to_string(Mix.Project.config()[:app]),
+        [task | arguments] <- tasks do
+      Netsplit.Patch.verify()
+      # `Mix.Task.run/2` would expand an alias of the same name once more.
+      module = Mix.Task.get!(task)
+
+      for requirement <- Mix.Task.requirements(module),
+          [needed | options] = OptionParser.split(requirement),
+          do: Mix.Task.run(needed, options)
+
+      module.run(arguments)
+    end
+
+    :ok
   end
 end
 
@@ -97,6 +118,7 @@ defmodule Mix.Tasks.Netsplit.TestApplication do
   @impl true
   @spec run([String.t()]) :: term
   def run(arguments) do
+    Mix.Tasks.Netsplit.Test.seed()
     Netsplit.Patch.verify()
     Mix.Tasks.Test.run(arguments)
   end

@@ -23,6 +23,7 @@ defmodule Netsplit.Node do
     prepend_paths(paths)
     Mix.start()
     Netsplit.ProjectFile.load(project.projectFile)
+    Netsplit.Drill.Tooling.put_declared(project.declared)
     configure(config)
     {:ok, _} = Application.ensure_all_started(:logger)
     isolate(project)
@@ -78,7 +79,9 @@ defmodule Netsplit.Node do
   @spec permanent(map) :: [atom]
   def permanent(_), do: Enum.reduce(project().applications, [], &with_dependencies/2)
 
-  defp with_dependencies(application, found) do
+  @doc "Adds an application and those that it needs to `found`."
+  @spec with_dependencies(atom, [atom]) :: [atom]
+  def with_dependencies(application, found) do
     if application in found do
       found
     else

@@ -73,7 +73,9 @@ defmodule Netsplit.Patch do
     Base.encode16(:erlang.md5([beam, versions, :erlang.term_to_binary({functions, hook})]))
   end
 
-  defp compile(module, beam, functions, hook, options \\ []) do
+  @doc "Returns the code that `wrap/4` would load."
+  @spec compile(module, binary, [{atom, arity}], {module, atom}, list) :: binary
+  def compile(module, beam, functions, hook, options \\ []) do
     with {:ok, forms} <- Rewrite.forms(beam),
          changed when changed != forms <- Enum.map(forms, &wrap_form(&1, functions, hook)),
          {:ok, _, code} <- :compile.forms(changed, [:return_errors, :no_ssa_opt | options]) do

@@ -5,8 +5,9 @@ defmodule Netsplit.Rewrite do
   @type form :: tuple
   @typedoc """
   Which uses to replace, and a function that builds the new form from arguments and location.
+  `:dynamic` is for `:erlang.apply`, and also replaces calls and captures through a variable.
   """
-  @type replacement :: {:calls | :calls_and_captures, ([form], term -> form)} | nil
+  @type replacement :: {:calls | :calls_and_captures | :dynamic, ([form], term -> form)} | nil
 
   @doc "The remote calls of a module. This is much faster than reading its debug info."
   @spec imports(binary) :: [mfa]
@@ -32,10 +33,16 @@ defmodule Netsplit.Rewrite do
               do: header.(name) <> name
             )
 
+    String.contains?(literals(beam), tags)
+  end
+
+  @doc "The table of a module's literals, each in the external term format."
+  @spec literals(binary) :: binary
+  def literals(beam) do
     case :beam_lib.chunks(beam, [~c"LitT"]) do
-      {:ok, {_, [{_, <<0::32, literals::binary>>}]}} -> String.contains?(literals, tags)
-      {:ok, {_, [{_, <<_::32, zip::binary>>}]}} -> String.contains?(:zlib.uncompress(zip), tags)
-      _none -> false
+      {:ok, {_, [{_, <<0::32, literals::binary>>}]}} -> literals
+      {:ok, {_, [{_, <<_::32, zip::binary>>}]}} -> :zlib.uncompress(zip)
+      _none -> ""
     end
   end
 
@@ -143,6 +150,25 @@ defmodule Netsplit.Rewrite do
     end
   end
 
+  defp replace_in_form({:call, at, {:remote, remote_at, m, f}, arguments}, replace) do
+    [m, f | arguments] = replace_in_form([m, f | arguments], replace)
+
+    case replace.(:erlang, :apply) do
+      {:dynamic, build} -> build.([m, f, list(arguments, at)], at)
+      _ -> {:call, at, {:remote, remote_at, m, f}, arguments}
+    end
+  end
+
+  defp replace_in_form(
+         {:fun, at, {:function, {:var, _, _} = m, f, {:integer, _, n}}} = fun,
+         replace
+       ) do
+    case replace.(:erlang, :apply) do
+      {:dynamic, build} -> closure(n, at, &build.([m, f, list(&1, at)], at))
+      _ -> fun
+    end
+  end
+
   defp replace_in_form({:op, at, :!, to, message}, replace),
     do: replace_in_form(remote_call(:erlang, :send, [to, message], at), replace)
 
@@ -151,12 +177,8 @@ defmodule Netsplit.Rewrite do
          replace
        ) do
     case replace.(m, f) do
-      {:calls_and_captures, build} ->
-        variables = for index <- 1..n//1, do: {:var, at, :"Netsplit@#{index}"}
-        {:fun, at, {:clauses, [{:clause, at, variables, [], [build.(variables, at)]}]}}
-
-      _ ->
-        fun
+      {:calls_and_captures, build} -> closure(n, at, &build.(&1, at))
+      _ -> fun
     end
   end
 
@@ -167,4 +189,9 @@ defmodule Netsplit.Rewrite do
     do: Enum.map(forms, &replace_in_form(&1, replace))
 
   defp replace_in_form(leaf, _replace), do: leaf
+
+  defp closure(arity, at, body) do
+    variables = for index <- 1..arity//1, do: {:var, at, :"Netsplit@#{index}"}
+    {:fun, at, {:clauses, [{:clause, at, variables, [], [body.(variables)]}]}}
+  end
 end

@@ -4,10 +4,10 @@ defmodule Netsplit.Database.Aliases do
   inside a Mix task.
   """
 
-  @type project :: %{application: atom, aliases: %{atom => [[String.t()]]}}
+  @type project :: %{application: atom, aliases: %{atom => [[String.t()]]}, dependencies: [map]}
 
   @doc "The aliases of the project and its children, and the directory of each application."
-  @spec read() :: %{projects: [project], directories: %{atom => Path.t()}}
+  @spec read() :: %{projects: [project], directories: %{atom => Path.t()}, ownTasks: [String.t()]}
   def read do
     children =
       for {name, path} <- Mix.Project.apps_paths() || [],
@@ -15,7 +15,14 @@ defmodule Netsplit.Database.Aliases do
 
     paths = Map.merge(Mix.Project.deps_paths(), Mix.Project.apps_paths() || %{})
     directories = Map.new(paths, fn {name, path} -> {name, Path.relative_to_cwd(path)} end)
-    %{projects: [current_project() | children], directories: directories}
+    projects = [current_project() | children]
+    %{projects: projects, directories: directories, ownTasks: Enum.flat_map(projects, &tasks/1)}
+  end
+
+  defp tasks(%{application: name}) do
+    for {:ok, files} <- [File.ls(Path.join(Mix.Project.build_path(), "lib/#{name}/ebin"))],
+        "Elixir.Mix.Tasks." <> _ = file <- files,
+        do: Mix.Task.task_name(String.to_atom(Path.rootname(file)))
   end
 
   defp current_project do
@@ -23,11 +30,17 @@ defmodule Netsplit.Database.Aliases do
 
     aliases =
       for {name, tasks} <- config[:aliases] || [], into: %{} do
-        {name, for(task <- List.wrap(tasks), is_binary(task), do: split_arguments(task))}
+        {name, for(task <- List.wrap(tasks), do: split_arguments(task))}
       end
 
-    %{application: config[:app], aliases: aliases}
+    %{
+      application: config[:app],
+      aliases: aliases,
+      dependencies: Netsplit.Drill.Tooling.declared()
+    }
   end
+
+  defp split_arguments(task) when not is_binary(task), do: ["a function"]
 
   # Tolerate an unclosed quote: Mix itself reports it only when the alias runs.
   defp split_arguments(task) do

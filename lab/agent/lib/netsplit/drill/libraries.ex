@@ -58,27 +58,11 @@ defmodule Netsplit.Drill.Libraries do
 
   defp global_names do
     for name <- :global.registered_names(), pid <- [:global.whereis_name(name)], is_pid(pid) do
-      if Netsplit.Drill.Places.user_module?(name) or not dev_dependency_name?(name),
-        do: {:name, :global, Text.name(name), pid},
-        else: {:tooling, Text.name(name)}
+      if Netsplit.Drill.Tooling.name?(name),
+        do: {:tooling, Text.name(name)},
+        else: {:name, :global, Text.name(name), pid}
     end
   end
-
-  # Whether the name's first segment matches a dev-only or test-only dependency, as in
-  # `Mox.Server`.
-  defp dev_dependency_name?(name) when is_atom(name) do
-    [namespace | _] = String.split(inspect(name), ".")
-
-    Enum.any?(Mix.Project.config()[:deps] || [], fn dependency ->
-      options = elem(dependency, tuple_size(dependency) - 1)
-      only = if is_list(options), do: List.wrap(options[:only]), else: []
-
-      only != [] and only -- [:dev, :test] == [] and
-        Macro.camelize(Atom.to_string(elem(dependency, 0))) == namespace
-    end)
-  end
-
-  defp dev_dependency_name?(_name), do: false
 
   # Skip keys owned by non-members, as `Horde.Registry.lookup/2` does.
   defp horde_registry_facts(registry) do

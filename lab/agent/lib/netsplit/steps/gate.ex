@@ -2,7 +2,7 @@ defmodule Netsplit.Steps.Gate do
   @moduledoc "Intercepts calls to stores, and records whether each one read or wrote."
 
   alias Netsplit.Steps.{Declarations, Disk, Journal, Libraries, Program, Restart, Sandbox}
-  alias Netsplit.Steps.{Sharing, State, Stores}
+  alias Netsplit.Steps.{Indirect, Sharing, State, Stores}
 
   @miss_results [[], nil, false, :error, :miss, :not_found, :undefined, {:ok, nil}, {:ok, false}]
   @state_timeout 100
@@ -75,7 +75,7 @@ defmodule Netsplit.Steps.Gate do
     result
   end
 
-  defp intercept(family, call), do: access_store(family, call)
+  defp intercept(family, call), do: Indirect.seen(family, fn -> access_store(family, call) end)
 
   defp access_store(family, {module, function, arguments} = call) do
     store = Stores.for_call(family, module, function, arguments)

@@ -54,6 +54,9 @@ defmodule Netsplit.Steps.Libraries do
   @spec stateful_dependency(module) :: atom
   def stateful_dependency(module), do: State.get({:program, {:library, module}})
 
+  @spec stateful_modules() :: [module]
+  def stateful_modules, do: Enum.concat(:ets.match(State, {{:program, {:library, :"$1"}}, :_}))
+
   @spec write?(mfa) :: boolean
   def write?({module, function, _}),
     do: module in [:ets, :dets, :atomics, :counters] and Stores.write?(function)

@@ -15,6 +15,7 @@ defmodule Netsplit.Steps.Program do
     Calls,
     Disk,
     Gate,
+    Indirect,
     Libraries,
     Links,
     Remote,
@@ -24,6 +25,7 @@ defmodule Netsplit.Steps.Program do
   alias Netsplit.Steps.{Sandbox, Sockets, State, Stores}
 
   @call_site_key {__MODULE__, :site}
+  @apply {:erlang, :apply}
 
   @doc "Instruments the code. Returns whether there is a web layer, and the modules that failed."
   @spec install() :: %{hasWeb: boolean, unfollowed: [String.t()]}
@@ -39,7 +41,11 @@ defmodule Netsplit.Steps.Program do
       for {m, f, _} <- imports, do: State.put({:called, m, f}, true)
     end
 
-    relink(Libraries.install(), Libraries, &Libraries.write?/1)
+    writers = Libraries.install()
+    entries = Indirect.entry_points(Enum.map(own, & &1.module))
+    for {module, code} <- entries, do: Links.load(module, code)
+    Links.relink(Map.to_list(Map.take(entries, writers)), Libraries, &Libraries.write?/1)
+    relink(writers -- Map.keys(entries), Libraries, &Libraries.write?/1)
     relink(Disk.file_calling_modules(), Disk, &Disk.operation?/1)
     relink(Sockets.test_client_modules(), Sockets, &Sockets.start_child_call?/1)
     relink([Oban.Config, ProcessTree], Remote, &(&1 == {Process, :info, 2}))
@@ -65,7 +71,11 @@ defmodule Netsplit.Steps.Program do
   # `Endpoint.local_broadcast/3`, is reported at its caller's line.
   defp intercept_store_calls(own) do
     calls = fn info, wanted -> for {m, f, _} <- info.imports, wanted.(m, f), do: {m, f} end
-    direct = for info <- own, do: {info.module, calls.(info, &Stores.intercepted?/2)}
+
+    direct =
+      for info <- own,
+          do: {info.module, calls.(info, &Stores.intercepted?/2) ++ indirect_calls(info.module)}
+
     first = rewrite_all(direct)
     generated = for {module, {_, names}} <- first, name <- names, do: {module, name}
 
@@ -78,6 +88,14 @@ defmodule Netsplit.Steps.Program do
     for {module, {{:ok, code}, _}} <- results, do: Links.load(module, code)
     for {module, {{:error, why}, _}} <- results, do: "#{inspect(module)}: #{why}"
   end
+
+  defp indirect_calls(module),
+    do:
+      for(
+        {m, f} = call <- Indirect.calls(module),
+        call == @apply or Stores.intercepted?(m, f),
+        do: call
+      )
 
   defp rewrite_all(modules) do
     for({_, [_ | _]} = entry <- modules, do: entry)
@@ -98,10 +116,10 @@ defmodule Netsplit.Steps.Program do
 
     result =
       Rewrite.replace_calls_in(beam, fn function, m, f ->
-        if {m, f} in calls do
+        if {m, f} in calls and not ({m, f} == @apply and function in generated) do
           if function in generated, do: send(self(), {:generated, elem(function, 0)})
 
-          {:calls_and_captures,
+          {if({m, f} == @apply, do: :dynamic, else: :calls_and_captures),
            &intercepted_call_form(m, f, &1, &2, function not in generated && module)}
         end
       end)
@@ -128,6 +146,14 @@ defmodule Netsplit.Steps.Program do
 
   @doc false
   @spec at_site(module, atom, list, {module, pos_integer} | nil) :: term
+  def at_site(:erlang, :apply, [module, function, arguments], site) do
+    if is_atom(module) and Stores.intercepted?(module, function),
+      do: at_site(module, function, arguments, site),
+      else: apply(module, function, arguments)
+  end
+
+  def at_site(:erlang, :apply, [function, arguments], _site), do: apply(function, arguments)
+
   def at_site(module, function, arguments, site) do
     outer = Process.put(@call_site_key, site || Process.get(@call_site_key))
 

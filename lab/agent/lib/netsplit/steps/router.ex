@@ -2,7 +2,7 @@ defmodule Netsplit.Steps.Router do
   @moduledoc "Runs each step of a test on node a or b, as the CLI's `placement` specifies."
 
   alias Netsplit.Steps.{Calls, Disk, Gate, Journal, Remote, Repeats, Restart, Settings, Sharing}
-  alias Netsplit.Steps.{Sockets, Starts, State, Stores}
+  alias Netsplit.Steps.{Indirect, Sockets, Starts, State, Stores}
 
   # Calls beyond this limit are not treated as steps. A property test can make far more.
   @max_steps 1000
@@ -36,7 +36,8 @@ defmodule Netsplit.Steps.Router do
       is_atom(target) or family == :term or (is_reference(target) and node(target) != node())
 
     if family, do: Journal.record_access(nil, :read)
-    Sharing.apply_on_node(if(family && named?, do: State.home(), else: node()), call)
+    node = if family && named?, do: State.home(), else: node()
+    Indirect.seen(family, fn -> Sharing.apply_on_node(node, call) end)
   end
 
   # Exclude tests that patch modules: node b would run the real code, with its real effects.

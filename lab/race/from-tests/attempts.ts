@@ -1,0 +1,63 @@
+/** Decides what follows a recording in which the tests fail: a second one with the ids of a new database, or an error. */
+import path from 'node:path';
+import { countWithNoun } from '../../../core/text/words';
+import { excerpt, LabError } from '../../error';
+import { idRange } from '../../history/ids';
+import type { Lab } from '../../lab';
+import { explainFailures, runControl } from '../control-suite';
+import { Recording } from './recording';
+
+/** One run of `mix test` with recording. */
+interface Attempt<Result> {
+  /** `undefined` if no test was to run. */
+  readonly files: readonly string[] | undefined;
+  readonly output: string;
+  /** `undefined` if `mix test` stopped early. */
+  readonly result: Result | undefined;
+}
+
+/** A few failures are not worth two more runs of a large suite. */
+const toleratedFailures = (tests: number) => (tests > 100 ? tests / 10 : 0);
+
+const differences = `wraps the application's functions, reads the tables before each call, and starts the ids of a test's rows above ${idRange.first.toLocaleString('en-US')}`;
+
+/** Returns the better recording. `explain` says why its tests failed, and may run them again to find out. */
+export async function recordWithFallback<Result>(
+  lab: Lab,
+  progress: (message: string) => void,
+  record: (recording: Recording, files?: readonly string[]) => Promise<Attempt<Result>>,
+): Promise<{ recording: Recording; result: Result; explain(): Promise<string> }> {
+  const attempt = async (hasSmallIds: boolean, files?: readonly string[]) => {
+    const recording = new Recording(path.join(lab.directory, hasSmallIds ? 'second-recording' : 'recording'), hasSmallIds);
+    const ran = await record(recording, files);
+    const counts = ran.result ? await countEvents(recording) : { tests: 0, failures: Number.POSITIVE_INFINITY, writingCalls: -1 };
+    return { ...ran, ...counts, recording };
+  };
+  let best = await attempt(false);
+  const { files = [], failures, tests } = best;
+  const control = failures > toleratedFailures(tests) ? await runControl(lab, files, progress) : undefined;
+  if (control && (control.failures < failures || control.blocked.length > 0)) {
+    progress('The tests may rely on the ids of a new database. Trying with those');
+    await lab.database?.restore(lab.database.initial);
+    const second = await attempt(true, files);
+    // Small ids cannot be told from other numbers, so they yield fewer derived pairs.
+    if (second.writingCalls > best.writingCalls) best = second;
+  }
+  const { recording, result, output } = best;
+  const explain = async () => explainFailures(best.failures, control ?? (await runControl(lab, files, progress)), differences);
+  if (!result) throw new LabError(`mix test stopped before the end of the tests. ${await explain()}${excerpt(output)}`);
+  if (best.failures > (control?.failures ?? 0))
+    progress(`${countWithNoun(best.failures, 'test')} failed while recording. Unlike mix test, the lab ${differences}.`);
+  return { recording, result, explain };
+}
+
+async function countEvents(recording: Recording) {
+  const counts = { tests: 0, failures: 0, writingCalls: 0 };
+  for await (const event of recording.events()) {
+    if (event.type === 'call' && event.writes > 0) counts.writingCalls++;
+    if (event.type !== 'suite') continue;
+    counts.tests += event.total - event.excluded - event.skipped;
+    counts.failures += event.failures;
+  }
+  return counts;
+}

@@ -1,0 +1,1 @@
+if Code.get_compiler_option(:tracers) != [], do: raise("broken by a tracer")
