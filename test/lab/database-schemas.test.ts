@@ -56,6 +56,7 @@ const races = {
   'an atomic update under a random name': 'setup table = Shop.tenant(Shop.random())\na Shop.increment(table)',
   'a table that the calls create': 'a Shop.log("ann")\nb Shop.log("bob")',
   'a padded number': 'a Shop.sql("INSERT INTO invoices DEFAULT VALUES")',
+  'a view without data': 'a Shop.sql("SELECT count(*) FROM totals") && Shop.increment("boot")',
   'an ignored view': 'a Shop.increment("boot") && Shop.sql("REFRESH MATERIALIZED VIEW totals")\nignore ["totals"]',
   'a materialized view': 'a Shop.increment("boot") && Shop.sql("REFRESH MATERIALIZED VIEW totals")',
 };
@@ -92,7 +93,7 @@ const root = writeProject({
     'ALTER TABLE oban_jobs ADD CONSTRAINT small CHECK (priority < 9) NOT VALID',
     'REVOKE UPDATE, DELETE ON ledger FROM CURRENT_USER',
     'GRANT UPDATE (note) ON ledger TO CURRENT_USER',
-    'CREATE MATERIALIZED VIEW totals AS SELECT count(*) FROM shops',
+    'CREATE MATERIALIZED VIEW totals AS SELECT count(*) FROM shops WITH NO DATA',
   ),
   'test/netsplit/shop.race.exs': Object.entries(races)
     .map(([name, body], index) => `race "${index < 3 ? 'bug: ' : ''}${name}" do\n${body}\nend\n`)

@@ -5,7 +5,7 @@ import { sortByPriority } from '../../lab/race/from-tests/order';
 import { displayTitleOf, selectPairs } from '../../lab/race/from-tests/pairs';
 import type { CallEvent, RecordedEvent } from '../../lab/race/from-tests/recording';
 import { chooseRequests } from '../../lab/race/from-tests/requests';
-import { withoutRoutineWrites } from '../../lab/race/from-tests/routine-writes';
+import { routineTablesOf, withoutRoutineWrites } from '../../lab/race/from-tests/routine-writes';
 import { inRounds } from '../../lab/race/rounds';
 import type { Scenario } from '../../lab/race/scenario';
 
@@ -69,4 +69,11 @@ test('a routine call between a success and a refusal does not separate them', as
   const one = { test: 'one' };
   const calls = [call('x', 'codes codes!', one), call('k', 'keys keys!', one), call('y', 'codes', { ...one, ...refused })];
   assert.match((await plan(...pages, ...calls)).order, /^xy /);
+});
+
+test('a table with only routine writes is compared only where those are raced', async () => {
+  const view = await withoutRoutineWrites(() => [...pages, request('z', 'post', 'keys keys! codes codes!')]);
+  const ignored = [];
+  for await (const event of view()) if (event.type === 'call') ignored.push(`${event.function}: ${routineTablesOf(event, event)}`);
+  assert.deepEqual(ignored, ['a: ', 'z: keys']);
 });

@@ -117,11 +117,21 @@ export function idRangesStatement(sequences: readonly string[], first: number): 
 }
 
 /**
+ * Fills the materialized views that a structure dump created without data, since reading one is an error. A test helper does that only in
+ * the database that recorded the tests.
+ */
+const populateViewsSql = `DECLARE unfilled regclass; BEGIN
+  FOR unfilled IN SELECT oid FROM pg_class WHERE relkind = 'm' AND NOT relispopulated ORDER BY oid LOOP
+    BEGIN EXECUTE format('REFRESH MATERIALIZED VIEW %s', unfilled); EXCEPTION WHEN OTHERS THEN NULL; END;
+  END LOOP;
+END`;
+
+/**
  * Returns the statements that restore a snapshot. One deletes from all tables and one inserts into all, because foreign keys are checked at
  * the end of a statement. This handles cycles and, unlike `session_replication_role`, needs no superuser.
  */
 export function restoreStatements(
-  { tables, sequences, obstacles }: Catalog,
+  { tables, sequences, obstacles, uncompared }: Catalog,
   { versions }: MigratedState,
   contents: PostgresSnapshot,
 ): readonly string[] {
@@ -142,6 +152,7 @@ export function restoreStatements(
     // Run deferred constraint checks now: the next statements alter tables, which PostgreSQL refuses while checks are pending.
     'SET CONSTRAINTS ALL IMMEDIATE',
     ...obstacles.map(({ on }) => on),
+    ...(uncompared.some(({ kind }) => kind === 'materialized view') ? [populateViewsSql] : []),
     // Delete the migration versions that the snapshot lacks: their tables were dropped, so they must be able to run again.
     ...Object.entries(versions).map(
       ([sql, known]) => `DELETE FROM ${sql} WHERE ${versionNotInSql([...known, ...(contents.versions?.[sql] ?? [])])}`,

@@ -4,7 +4,7 @@
  */
 import type { History, Run, Side } from '../../history/race';
 import { isFailure, reportsRejection } from '../../history/result';
-import { changesOf, rowChangesIn } from './changes';
+import { changesOf, isValueChange, rowChangesIn } from './changes';
 import { type Comparison, differenceLines, observedText } from './differences';
 import { describeWorstDifference } from './effect';
 import { harmOf, harmWeights } from './harm';
@@ -63,8 +63,15 @@ export function serializable(history: History, run: Run): Verdict {
     const harmful = nearest.weighed.filter(({ excuse }) => !excuse);
     const [worst] = nearest.weighed;
     const isMail = isOnlyMail(nearest.changes) && observesSame;
+    // A fresh value that both calls store, such as a password hash, is masked. One of them is still lost.
+    const storesFreshValue = () =>
+      rowChangesIn(run, history).some((change) => isValueChange(change) && outcomes.masked.includes(`${change.table}.${change.column}`));
     const isLog =
-      observesSame && sides.every(succeeds) && nearest.weighed.some((each) => each.isLog) && harmful.every((each) => each.isLog);
+      observesSame &&
+      sides.every(succeeds) &&
+      nearest.weighed.some((each) => each.isLog) &&
+      harmful.every((each) => each.isLog) &&
+      !storesFreshValue();
     const isSubject = isMail && kind === 'state' && !bothSucceed && nearest.changes.every(({ column }) => column === 'subject');
     return {
       status: 'fail',

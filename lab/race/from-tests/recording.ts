@@ -76,6 +76,8 @@ export interface CallEvent {
   readonly tables: readonly string[];
   /** Set by `routine-writes.ts` if the call makes only writes that nearly every request makes. */
   readonly isRoutine?: boolean;
+  /** The tables that `routine-writes.ts` removed from `tables`. */
+  readonly routineTables?: readonly string[];
   /** The public functions that were running when a row changed: `Shop.buy`. */
   readonly writers: readonly string[];
   /** Why the call cannot be replayed. If set, some of the fields below are missing. */

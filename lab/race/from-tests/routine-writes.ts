@@ -67,9 +67,19 @@ function without(removed: CallEvent['statements'], event: CallEvent): CallEvent 
     statements,
     writes,
     tables: event.tables.filter((table) => !isOnlyRoutine(table)),
+    routineTables: event.tables.filter(isOnlyRoutine),
     timeline: (event.timeline ?? []).map((moment) => ({ ...moment, after: keptOf(event.statements.slice(0, moment.after)).length })),
     refusal: event.refusal ?? (writes === 0 ? 'no write' : null),
   };
+}
+
+/**
+ * The tables that a scenario need not compare, because its calls make only routine writes there. Otherwise a request that a unique index
+ * refuses would seem to leave a trace, such as its session.
+ */
+export function routineTablesOf(a: CallEvent, b: CallEvent): readonly string[] {
+  const tables = new Set([a, b].flatMap(({ routineTables = [] }) => routineTables));
+  return [...tables].filter((table) => !a.tables.includes(table) && !b.tables.includes(table));
 }
 
 async function routineUsages(events: Events): Promise<readonly Usage[]> {

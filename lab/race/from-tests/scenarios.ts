@@ -8,6 +8,7 @@ import { type CrashSelection, crashScenario } from './crashes';
 import type { DerivedPairs } from './derived/derive';
 import { displayTitleOf, functionOf, nameWithArityOf, type Pair, type PairSelection } from './pairs';
 import type { CallEvent } from './recording';
+import { routineTablesOf } from './routine-writes';
 import { type FakeFunction, readMockResponses, stubsSource } from './stubs';
 import { hasTimes, nowBindingSource, relativeTimes } from './times';
 
@@ -90,6 +91,7 @@ export function planOf(selection: PairSelection, context: PlanInputs): Plan {
     setup: setupOf(a, b),
     a: callOf(a, a),
     b: callOf(b, a),
+    ignore: routineTablesOf(a, b),
     subjects: [a, b].map(displayTitleOf),
     limits,
     optional: true,

@@ -55,6 +55,7 @@ defmodule Netsplit.Outside do
 
   defp address({_name, address}), do: address(address)
   defp address(%{email: address}), do: address(address)
+  defp address(%schema{id: id}) when id != nil, do: "#{inspect(schema)} #{address(id)}"
 
   defp address(address),
     do: if(is_binary(address) and String.valid?(address), do: address, else: inspect(address))

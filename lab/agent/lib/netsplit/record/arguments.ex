@@ -137,6 +137,9 @@ defmodule Netsplit.Record.Arguments do
     _, _ -> nil
   end
 
+  # Printing a large upload would take minutes and gigabytes.
+  defp to_source(data) when byte_size(data) > @max_source_bytes, do: throw(:no_source)
+
   defp to_source(%Row{} = row) do
     if row.kept == [],
       do: load_source(row),
