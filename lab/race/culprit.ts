@@ -135,7 +135,10 @@ export function causeOf({ read, sequel }: StaleRead, written: readonly Change[],
     written.some(
       ({ table, column }) => column === field && read.tables?.some((name) => name.split('.').at(-1) === table.split('.').at(-1)),
     );
-  const use = read.uses?.find(({ field }) => isChanged(field)) ?? read.uses?.find(({ field }) => field === null);
+  const use =
+    read.uses?.find(({ field }) => isChanged(field)) ??
+    read.uses?.find(({ field }) => field !== null && read.tables?.includes(field)) ??
+    read.uses?.find(({ field }) => field === null);
   // If the function only passes the record to an Ash action, blame the action.
   const action = use?.field === null ? sequel.stack.filter((frame) => isAshAction(frame.function)).at(-1) : undefined;
   const stack = use?.stack ?? read.stack;

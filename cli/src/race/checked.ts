@@ -11,7 +11,7 @@ const maxPlacesListed = 3;
 const leftOutReasonTexts: Readonly<Record<LeftOutReason, string>> = {
   library: 'they go through a library',
   web: 'the web layer uses the Repo directly',
-  'live-event': 'a LiveView event checks and then writes; move both into one function',
+  'live-event': 'a LiveView event writes on what it or its page read; check in the function that writes',
   process: 'they run in a GenServer, a Task or a job',
   startup: 'they run when the application starts',
   unrecorded: 'their function is not recorded, as when its Repo is in a variable',
