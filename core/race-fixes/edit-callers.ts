@@ -7,6 +7,8 @@ import { lineAt, lineStarts } from '../text/positions';
 import type { Caller } from '../text/race-evidence';
 import type { CandidateFile } from './candidate';
 
+const plainNamePattern = /^[A-Z][\w.]*\.(?!unquote)[\p{L}_][\p{L}\w]*[?!]?\/\d+$/u;
+
 const nameOf = ({ module, name, arity }: Summary): string => `${module}.${name}/${arity}`;
 
 /** Returns the direct and indirect callers outside of tests, nearest first. `project` is the one before the edit. */
@@ -17,7 +19,8 @@ export function callersOfEdit(project: ProjectFacts, files: readonly CandidateFi
   for (const [callee, fn] of reached)
     for (const site of callersOfFunction(project.code, fn)) {
       const [name, { path, range }] = [nameOf(site.function), placeOf(site)];
-      if (name === callee || name.includes('unquote')) continue;
+      // Skip code without a name of its own, such as the body of a `test` or a function that a macro defines.
+      if (name === callee || !plainNamePattern.test(name)) continue;
       const line = lineAt(lineStarts(project.sources.at(path)?.text ?? ''), range.start) + 1;
       callers.push({ name, path, line, through: edited.has(callee) ? undefined : callee });
       reached.set(name, site.function);

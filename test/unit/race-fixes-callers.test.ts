@@ -172,6 +172,7 @@ test('the nearest callers that never ran are listed, also behind one that ran', 
     files: {
       ...web('def one(o), do: Shop.pay(o)\ndef all(os), do: Enum.map(os, &one/1)\ndefdelegate pay(o), to: Shop\ndef other, do: 1'),
       'test/support/paid.ex': 'defmodule Paid do\ndef paid(o), do: Shop.pay(o)\nend',
+      'checks.exs': 'defmodule Checks do\nuse ExUnit.Case\ntest "pays" do\nShop.pay(1)\nend\nend\nShop.pay(2)',
     },
   });
   const [edit = assert.fail()] = candidatesIn(race);
