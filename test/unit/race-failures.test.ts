@@ -488,3 +488,15 @@ test('a doubled log entry ranks last and stays an error, and a doubled row of va
   for (const log of logs) assert.deepEqual([log.severity, log.isOnlyLog], ['error', true]);
   for (const other of others) assert.ok(!other.isOnlyLog && logs.every(({ rank }) => other.rank < rank), other.differences.join());
 });
+
+test('a log entry that holds a stale copy of a row is only a log', () => {
+  const rows = (...states: string[]) => ({
+    ...table('keys', { name: 'new' }),
+    trail: states.map((was, at) => ({ id: `${710_000_001 + at}`, action: 'key.rename', was })),
+  });
+  const before = { ...rows(), ...table('keys', { name: 'old' }) };
+  const [history, run] = historyOf({ before, serial: rows('old', 'new'), actual: rows('old', 'old') });
+  const steps = ['a UPDATE keys', 'a INSERT trail'].map((text) => step(text, 'Shop.rename/1:5'));
+  const failed = serializable({ ...history, runs: history.runs.map((each) => ({ ...each, steps })) }, run) as FailedVerdict;
+  assert.equal(failed.isOnlyLog, true);
+});

@@ -30,7 +30,7 @@ export interface WeightedChange {
   readonly change: Change;
   readonly weight: number;
   readonly excuse?: HarmlessReason;
-  /** Set for surplus rows that log a step. Unlike an excuse, this lowers only a failure's rank, not its severity. */
+  /** Set for surplus or differing rows that log a step. Unlike an excuse, this lowers only a failure's rank, not its severity. */
   readonly isLog?: true;
 }
 
@@ -66,7 +66,7 @@ export function createChangeWeigher(history: History, run: Run): (changes: reado
     changes
       .map((change): WeightedChange => {
         const excuse = harmlessReasonFor(change, scene);
-        if (isSurplusLog(change, excuse, scene)) return { change, weight: harmWeights.cosmetic, isLog: true, ...(excuse && { excuse }) };
+        if (isLogEntry(change, excuse, scene)) return { change, weight: harmWeights.cosmetic, isLog: true, ...(excuse && { excuse }) };
         return excuse ? { change, weight: harmWeights.cosmetic, excuse } : { change, weight: weightOf(change, scene) };
       })
       .sort((x, y) => y.weight - x.weight || readAt(x) - readAt(y) || tieBreakScore(y.change, scene) - tieBreakScore(x.change, scene));
@@ -178,9 +178,9 @@ function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContex
   return added.some(describes) && added.every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene));
 }
 
-function isSurplusLog(change: Change, excuse: HarmlessReason | undefined, scene: WeighingContext): boolean {
+function isLogEntry(change: Change, excuse: HarmlessReason | undefined, scene: WeighingContext): boolean {
   const { table } = change;
-  if (isValueChange(change) || effectKindOf(table) || change.got < change.wanted) return false;
+  if (effectKindOf(table) || (isValueChange(change) ? !isInNewRow(change, scene) : change.got < change.wanted)) return false;
   const added = rowsAddedTo(table, scene.actual);
   if (added.some((row) => holdsValue(row) || isReferredTo(table, row, scene))) return false;
   return excuse === 'record' || labelsAnotherWrite(table, added, scene.serialRuns);
