@@ -500,3 +500,11 @@ test('a log entry that holds a stale copy of a row is only a log', () => {
   const failed = serializable({ ...history, runs: history.runs.map((each) => ({ ...each, steps })) }, run) as FailedVerdict;
   assert.equal(failed.isOnlyLog, true);
 });
+
+test('a time that is missing is described by the number of rows without it', () => {
+  const time = '2026-01-01T00:00:00';
+  const rows = (...times: (string | null)[]) => table('tokens', ...times.map((revoked_at, at) => ({ name: `t${at}`, revoked_at })));
+  const [history, run] = historyOf({ before: rows(null), serial: rows(time, time, null), actual: rows(time, null, null) });
+  const { effect } = serializable(history, run) as FailedVerdict;
+  assert.equal(effect, 'two `tokens` rows without `revoked_at` where any serial order leaves one');
+});

@@ -68,6 +68,12 @@ function describeValueChange(
   const name = `\`${table}.${column}\``;
   const earlier = valueIn(actual.before, row);
 
+  // Times are not compared, so say how many rows have none: that is how many tokens are not revoked.
+  const unsetIn = ({ tables }: Outcome) => (tables[table] ?? []).filter((other) => other[column] === 'NULL').length;
+  const [unset, usuallyUnset] = [unsetIn(actual), unsetIn(expected)];
+  if ([change.got, change.wanted].includes('<time>') && unset !== usuallyUnset && Math.max(unset, usuallyUnset) > 1)
+    return `${rowCountText(unset, table)} without \`${column}\` where ${serial} leaves ${numeral(usuallyUnset)}`;
+
   const givenIt = ({ tables, before }: Outcome) =>
     (tables[table] ?? []).filter((other) => other[column] === change.got && valueIn(before, other) !== change.got).length;
   const [holders, usual] = [givenIt(actual), givenIt(expected)];
