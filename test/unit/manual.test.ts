@@ -66,6 +66,26 @@ test('the README and the guides have at most 13,000 words', () => {
   assert.ok(words <= 13_000, `It has ${words}.`);
 });
 
+test('the extension’s page has at most 600 words', () => {
+  const words = wordsIn(['client/extension-page.md']);
+  assert.ok(words <= 600, `It has ${words}.`);
+});
+
+test('the README has the figures of the quality page', () => {
+  const rows = proseOf('docs/rules/quality.md').split('\n');
+  const countsIn = (label: string) => (rows.find((row) => row.startsWith(`| ${label} |`))?.match(/(?<= )\d+/g) ?? []).map(Number);
+  const [found, incidents] = countsIn('Reported incidents');
+  const [warnings, right, minor, wrong] = countsIn('Errors and warnings');
+  const [fixes, good, needless = 0, incomplete = 0, harmful] = countsIn('Fixes');
+  const readme = proseOf('README.md').replace(/\s+/g, ' ');
+  for (const figures of [
+    `${found} of ${incidents} reported incidents`,
+    `Of ${warnings} errors and warnings, ${right} were worth fixing, ${minor} minor and ${wrong} wrong`,
+    `Of ${fixes}, ${good} were good, ${needless + incomplete} needless or incomplete, and ${harmful} harmful`,
+  ])
+    assert.ok(readme.includes(figures), figures);
+});
+
 test('the changelog has at most 400 words', () => {
   const words = wordsIn(['CHANGELOG.md']);
   assert.ok(words <= 400, `It has ${words}.`);
