@@ -1,11 +1,11 @@
 /** The entry point of `dist/lab.js`. Lab commands load this bundle on demand: see `cli/src/lab/load.ts`. */
 
 export { drill, drillMixEnv } from './drill/drill';
-export { drillFileOf } from './drill/drill-file';
-export { parseHistoryFile } from './drill/history-file';
-export { judge } from './drill/judge';
+export { judge } from './drill/judge/judge';
 export { htmlOf } from './drill/picture/document';
 export { pictureOf } from './drill/picture/picture';
+export { drillFileOf } from './drill/saved/drill-file';
+export { parseHistoryFile } from './drill/saved/history-file';
 export { drillFilesIn, findDrillFiles, planDrillFiles, planExpressions } from './drill/written';
 export { LabError } from './error';
 export { openLab } from './lab';

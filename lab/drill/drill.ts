@@ -6,18 +6,18 @@ import { checkRef, type Lab, type LabOptions, openLab } from '../lab';
 import { configurationOf } from '../nodes/shared-stores';
 import { isInShard, type Shard } from '../shard';
 import { interrupted, OutOfTime, stopOf } from '../stop';
-import { withOldAndNewPlaces } from './both-places';
-import { capacityOf } from './capacity';
-import { recordScenarioTime, type Timetable, timeLeft, timeLeftTogether, timetableOf } from './estimate';
-import { type ExploredCalls, type ExploreOptions, explore } from './explore';
-import type { NodePool } from './node-pool';
-import { chainsOf, clusterSizeOf, nodeNamesOf, outlineOf, withOverrides } from './outline';
+import { type ExploredCalls, type ExploreOptions, explore } from './calls/explore';
+import { countConfiguredNodes, type ProjectTraits, traitsOf } from './cluster/traits';
+import { capacityOf } from './planning/capacity';
+import { recordScenarioTime, type Timetable, timeLeft, timeLeftTogether, timetableOf } from './planning/estimate';
+import type { NodePool } from './planning/node-pool';
+import { chainsOf, clusterSizeOf, nodeNamesOf, outlineOf, withOverrides } from './planning/outline';
 import type { DrillProgress, DrillRun } from './result';
-import { type PlannedDrill, Runner } from './runner';
+import { withOldAndNewPlaces } from './run/both-places';
+import { type PlannedDrill, Runner } from './run/runner';
 import { resolveNodeLabel } from './script/nodes';
 import type { DrillSpec } from './spec';
-import { ExpressionError } from './stage';
-import { countConfiguredNodes, type ProjectTraits, traitsOf } from './traits';
+import { ExpressionError } from './stage/stage';
 
 export type DrillPlanner = (lab: Lab) => Promise<readonly DrillSpec[]>;
 

@@ -1,7 +1,7 @@
 /** Runs drills on one version, and returns a `Check` result for each scenario. */
 import { type DrillOptions, type DrillPlanner, drill } from '../drill/drill';
-import { judge } from '../drill/judge';
-import { withOverrides } from '../drill/outline';
+import { judge } from '../drill/judge/judge';
+import { withOverrides } from '../drill/planning/outline';
 import type { DrillStatus } from '../drill/result';
 import type { DrillSpec } from '../drill/spec';
 import type { DrillHistory } from '../history/drill';

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DrillOptions } from '../drill/drill';
-import { NodePool } from '../drill/node-pool';
+import { NodePool } from '../drill/planning/node-pool';
 import type { DrillProgress } from '../drill/result';
 import type { DrillSpec } from '../drill/spec';
-import { ExpressionError } from '../drill/stage';
+import { ExpressionError } from '../drill/stage/stage';
 import { planDrillFiles } from '../drill/written';
 import { LabError } from '../error';
 import type { Lab, LabOptions } from '../lab';

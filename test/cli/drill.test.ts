@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { drill } from '../../cli/src/commands/drill';
-import { drillFileOf } from '../../lab/drill/drill-file';
+import { drillFileOf } from '../../lab/drill/saved/drill-file';
 import { directory, fixture, fixtures, inProcess, netsplit, read, write } from './netsplit';
 import { validSarif } from './sarif';
 

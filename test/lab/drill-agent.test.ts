@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { describe, test } from 'node:test';
-import * as agent from '../../lab/drill/agent';
+import * as agent from '../../lab/drill/cluster/agent';
 import { findDrillFiles, planDrillFiles } from '../../lab/drill/written';
 import type { Look, NodeReport } from '../../lab/history/drill';
 import type { LabNode } from '../../lab/nodes/node';

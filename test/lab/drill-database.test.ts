@@ -1,7 +1,7 @@
 /** Tests cutting a node off from a real PostgreSQL. test/hex/database-cut.test.ts covers Oban, Unix sockets and the recipes. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { chainsOf } from '../../lab/drill/outline';
+import { chainsOf } from '../../lab/drill/planning/outline';
 import { mixExs, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';

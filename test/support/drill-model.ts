@@ -1,6 +1,6 @@
 /** Simulates a correct application under a drill, to produce histories. A `PlantedBug` makes it misbehave in the last scenario. */
 import fc from 'fast-check';
-import { classOfPrinted } from '../../lab/drill/older-results';
+import { classOfPrinted } from '../../lab/drill/saved/older-results';
 import type {
   DrillEvent,
   DrillHistory,

@@ -1,7 +1,7 @@
 /** Tests what a drill scenario reports after the fence has blocked something. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { discountFenceFailures } from '../../lab/drill/fenced';
+import { discountFenceFailures } from '../../lab/drill/judge/fenced';
 import type { DrillEvent } from '../../lab/history/drill';
 
 const fenceBlockAt = (at: number, blocksCalls = false): DrillEvent[] => [{ type: 'fence', at, node: 'a', target: 'run git', blocksCalls }];

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Row, Span } from '../../core/picture/types';
-import { judge } from '../../lab/drill/judge';
+import { judge } from '../../lab/drill/judge/judge';
 import { pictureOf } from '../../lab/drill/picture/picture';
 import type { DrillHistory } from '../../lab/history/drill';
 import { ruleByProblemKind } from '../../lab/oracles/drill/causes';

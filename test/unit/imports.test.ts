@@ -36,8 +36,7 @@ const syntaxTreeModules = /^core\/elixir\/(?:node|parser|read|highlight|lower|lo
 const forRules =
   /^core\/(?:analysis\/|elixir\/(?:ir|facts|declarations|tokens|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|coverage|rule|suggestion)$)/;
 /** Matches the modules that turn a drill's history into its result or picture. */
-const drillJudgeModules =
-  'lab/drill/(?:judge|measurement|failure|clash|crossing|made-up-calls|fenced|coverage|traffic-coverage|result|spec|script/timeline|picture/.+)$';
+const drillJudgeModules = 'lab/drill/(?:judge/.+|result|spec|script/timeline|picture/.+)$';
 
 const importBoundaries: readonly ImportBoundary[] = [
   {
@@ -194,16 +193,16 @@ const importBoundaries: readonly ImportBoundary[] = [
     name: 'the result and the picture of a drill come from its history alone',
     files: new RegExp(`^${drillJudgeModules}`),
     allows: only(new RegExp(`^(?:core/|lab/history/|lab/oracles/drill/|${drillJudgeModules})`)),
-    refuses: [['lab/drill/judge', 'lab/drill/cluster']],
+    refuses: [['lab/drill/judge/judge', 'lab/drill/cluster/cluster']],
   },
   {
     name: 'a scenario acts only through its stage, a partition or the session of a script',
     files: /^lab\/drill\/scenarios\//,
     allows: ({ from, isType }) =>
       /^(?:lab\/drill\/scenarios|lab\/history|core\/text)\//.test(from) ||
-      from === 'lab/drill/partition' ||
+      from === 'lab/drill/stage/partition' ||
       from === 'lab/drill/script/session' ||
-      (isType && /^lab\/drill\/(?:stage|traits)$/.test(from)),
+      (isType && /^lab\/drill\/(?:stage\/stage|cluster\/traits)$/.test(from)),
     refuses: [['lab/drill/scenarios/cut', 'lab/nodes/relay']],
   },
   {

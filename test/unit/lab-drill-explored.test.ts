@@ -1,7 +1,7 @@
 /** What a drill concludes from the calls that `--explore` made. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { judge } from '../../lab/drill/judge';
+import { judge } from '../../lab/drill/judge/judge';
 import type { DrillHistory } from '../../lab/history/drill';
 import type { CallOutline } from '../../lab/history/traffic';
 import { defaultModelConfig, failureCases, withLeaders } from '../support/drill-headlines';

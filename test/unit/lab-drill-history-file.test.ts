@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { parseHistoryFile } from '../../lab/drill/history-file';
-import { judge } from '../../lab/drill/judge';
+import { judge } from '../../lab/drill/judge/judge';
 import { htmlOf } from '../../lab/drill/picture/document';
 import { pictureOf } from '../../lab/drill/picture/picture';
+import { parseHistoryFile } from '../../lab/drill/saved/history-file';
 import { LabError } from '../../lab/error';
 import { historyOf } from '../support/drill-model';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { labRules } from '../../core/lint/lab-rules';
-import { judge } from '../../lab/drill/judge';
+import { judge } from '../../lab/drill/judge/judge';
 import type { DrillEvent, DrillHistory, Holder, Look, Process } from '../../lab/history/drill';
 import { isDamaged } from '../../lab/oracles/drill/index';
 import { replay, stateOf } from '../../lab/oracles/drill/state';

@@ -1,8 +1,8 @@
 /** Tests how a cut is judged: the window before the leader notices it, the larger side's availability, and runs with too few samples. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judge } from '../../lab/drill/judge';
-import { releaseTickMs } from '../../lab/drill/tick-time';
+import { releaseTickMs } from '../../lab/drill/cluster/tick-time';
+import { judge } from '../../lab/drill/judge/judge';
 import type { DrillEvent, DrillHistory, Look } from '../../lab/history/drill';
 import { largerSidesOf } from '../../lab/oracles/drill/larger-side';
 import { writeProject } from '../support/lab';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { drillDetails } from '../../cli/src/assistant/drill-answer';
-import { judge } from '../../lab/drill/judge';
+import { judge } from '../../lab/drill/judge/judge';
 import { scriptResultChanges } from '../../lab/drill/picture/script';
 import type { DrillResult } from '../../lab/drill/result';
 import { timelineRowsOf } from '../../lab/drill/script/timeline';

@@ -1,7 +1,7 @@
 /** Tests which source location a drill reports for lost state. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { judge } from '../../lab/drill/judge';
+import { judge } from '../../lab/drill/judge/judge';
 import type { Look } from '../../lab/history/drill';
 import { historyOf, type ModelConfig, placeOf } from '../support/drill-model';
 

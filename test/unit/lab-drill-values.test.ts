@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { ObservationDiffer } from '../../lab/drill/comparison';
-import { consoleNameOf } from '../../lab/drill/console-name';
-import { parseHistoryFile } from '../../lab/drill/history-file';
-import { judge } from '../../lab/drill/judge';
-import { SecretMasker } from '../../lab/drill/secrets';
+import { ObservationDiffer } from '../../lab/drill/cluster/comparison';
+import { consoleNameOf } from '../../lab/drill/cluster/console-name';
+import { judge } from '../../lab/drill/judge/judge';
+import { parseHistoryFile } from '../../lab/drill/saved/history-file';
+import { SecretMasker } from '../../lab/drill/saved/secrets';
 import type { Look, ObservedValue } from '../../lab/history/drill';
 import { historyOf, type ModelConfig, placeOf } from '../support/drill-model';
 

@@ -1,8 +1,8 @@
 /** Tests borderline drill verdicts: the user's code versus libraries, outages, dead nodes, short-lived names, and the cause of an exit. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { judge } from '../../lab/drill/judge';
-import { classOfPrinted } from '../../lab/drill/older-results';
+import { judge } from '../../lab/drill/judge/judge';
+import { classOfPrinted } from '../../lab/drill/saved/older-results';
 import type { DrillEvent, DrillHistory, Look, MembershipView, ObservedValue, Process } from '../../lab/history/drill';
 import { isDamaged } from '../../lab/oracles/drill/index';
 import { type Cluster, historyOf, listsEveryNode, type ModelConfig, type PlantedBug, placeOf, processOf } from '../support/drill-model';

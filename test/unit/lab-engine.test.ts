@@ -1,10 +1,10 @@
 /** Tests drill planning: the cluster size, the chains of scenarios that share a cluster, and how many clusters run at once. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { capacityOf } from '../../lab/drill/capacity';
-import { chainsOf, clusterSizeOf, withOverrides } from '../../lab/drill/outline';
+import { countConfiguredNodes } from '../../lab/drill/cluster/traits';
+import { capacityOf } from '../../lab/drill/planning/capacity';
+import { chainsOf, clusterSizeOf, withOverrides } from '../../lab/drill/planning/outline';
 import { scenarioNames } from '../../lab/drill/scenarios/index';
-import { countConfiguredNodes } from '../../lab/drill/traits';
 import { missingNodesError } from '../../lab/nodes/explain';
 import { isInShard } from '../../lab/shard';
 

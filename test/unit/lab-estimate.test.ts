@@ -1,7 +1,7 @@
 /** Tests the remaining-time estimates of drills and races, on simulated runs. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { recordScenarioTime, type Timetable, timeLeft, timetableOf } from '../../lab/drill/estimate';
+import { recordScenarioTime, type Timetable, timeLeft, timetableOf } from '../../lab/drill/planning/estimate';
 import { defaultChains } from '../../lab/drill/scenarios/index';
 import type { ScenarioName } from '../../lab/history/drill';
 import { timeLeft as raceTimeLeft } from '../../lab/race/estimate';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { NodePool } from '../../lab/drill/node-pool';
+import { NodePool } from '../../lab/drill/planning/node-pool';
 import { cgroupLimits } from '../../lab/nodes/machine';
 import { writeProject } from '../support/lab';
 

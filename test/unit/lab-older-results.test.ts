@@ -1,7 +1,7 @@
 /** A history that has results only as text is judged as it was when it was written. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { parseHistoryFile } from '../../lab/drill/history-file';
+import { parseHistoryFile } from '../../lab/drill/saved/history-file';
 import { noReplyAnswer } from '../../lab/history/drill';
 import { historyOf } from '../support/drill-model';
 

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import { limits } from '../../../core/text/limits';
-import type { ExploreOptions } from '../../../lab/drill/explore';
+import type { ExploreOptions } from '../../../lab/drill/calls/explore';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
 import type { FileArgument } from '../../../lab/written';

@@ -1,6 +1,6 @@
 /** The nodes start one after another. */
 import type { Label } from '../../history/drill';
-import type { Stage } from '../stage';
+import type { Stage } from '../stage/stage';
 import type { Scenario } from './scenario';
 
 /** Boots the nodes sequentially. A node that waits for a quorum does not block the next one. */

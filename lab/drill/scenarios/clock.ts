@@ -1,6 +1,6 @@
 /** Jumps one node's wall clock, as NTP can. A lease breaks if a contender's clock is ahead or the holder's is behind. */
 import type { Label } from '../../history/drill';
-import type { Stage } from '../stage';
+import type { Stage } from '../stage/stage';
 import type { Scenario } from './scenario';
 
 /** The size of the jump, chosen to exceed most lease durations. */

@@ -1,8 +1,8 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
 
 import type { Label } from '../../history/drill';
-import { letNodesNoticeCut, provokeRivalLeader, silenceLinks, untilHandedOver, untilHoldersStable } from '../partition';
-import type { Stage } from '../stage';
+import { letNodesNoticeCut, provokeRivalLeader, silenceLinks, untilHandedOver, untilHoldersStable } from '../stage/partition';
+import type { Stage } from '../stage/stage';
 import { type Scenario, silenceMs } from './scenario';
 
 /** Puts the node with the most important roles or names on the smallest side, and waits for a takeover. Returns the largest side. */

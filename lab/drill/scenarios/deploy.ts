@@ -1,6 +1,6 @@
 /** A rolling deploy of another version, and its rollback. The migrations run first, and are not rolled back. */
 import type { Version } from '../../history/versions';
-import type { Stage } from '../stage';
+import type { Stage } from '../stage/stage';
 import { bootOneByOne } from './boot';
 import type { Scenario } from './scenario';
 

@@ -1,5 +1,5 @@
 /** Simulates a paused VM or a suspended machine: the node resumes with stale state. */
-import { untilHoldersStable } from '../partition';
+import { untilHoldersStable } from '../stage/partition';
 import { type Scenario, silenceMs } from './scenario';
 
 export const freeze: Scenario = {

@@ -1,5 +1,5 @@
 /** Two faults at once: during a partition, the most important node of the largest side is killed. */
-import { untilHoldersStable } from '../partition';
+import { untilHoldersStable } from '../stage/partition';
 import { heal, partition } from './cut';
 import { restart } from './kill';
 import type { Scenario } from './scenario';

@@ -1,6 +1,6 @@
 /** Kills the node with the most important roles, names and processes, without warning. */
 import type { Label } from '../../history/drill';
-import type { Stage } from '../stage';
+import type { Stage } from '../stage/stage';
 import type { Scenario } from './scenario';
 
 /** Restarts a node. Call `settle` first, since the boot would restart a lost singleton and hide the loss. */

@@ -1,7 +1,7 @@
 /** The scenario interface, and constants that scenarios share. */
 import type { Label } from '../../history/drill';
-import type { Stage } from '../stage';
-import type { ProjectTraits } from '../traits';
+import type { ProjectTraits } from '../cluster/traits';
+import type { Stage } from '../stage/stage';
 
 export interface Scenario {
   /** The scenario's typical duration, used to estimate the remaining time. */

@@ -1,8 +1,8 @@
 /** Fills silent links for `traffic: true`. The data waits in the sender and the kernel, since the relay does not read a silent link. */
 import type { Label } from '../../history/drill';
 import { request } from '../../nodes/protocol';
-import type { Cluster } from '../cluster';
-import { ignoreNodeExit } from '../member';
+import type { Cluster } from '../cluster/cluster';
+import { ignoreNodeExit } from '../cluster/member';
 import { StepError } from './nodes';
 
 const fill = request<{ peers: readonly string[] }, readonly string[]>('Netsplit.Drill.Backlog', 'fill');

@@ -2,11 +2,11 @@
 import type { Label } from '../../history/drill';
 import { hasMajority } from '../../oracles/drill/script';
 import { stateOf } from '../../oracles/drill/state';
-import { shiftClock } from '../agent';
-import { isAlive } from '../member';
-import { untilHoldersStable } from '../partition';
+import { shiftClock } from '../cluster/agent';
+import { isAlive } from '../cluster/member';
 import { silenceMs } from '../scenarios/scenario';
-import type { Stage } from '../stage';
+import { untilHoldersStable } from '../stage/partition';
+import type { Stage } from '../stage/stage';
 import { Network } from './network';
 import { resolveNodeLabel, StepError } from './nodes';
 import type { Fault } from './protocol';

@@ -5,7 +5,7 @@ import type { DrillOutline, Label } from '../../history/drill';
 import type { LabNode } from '../../nodes/node';
 import { AgentError, TimeoutError } from '../../nodes/vm';
 import { outcomeText } from '../../oracles/drill/script';
-import type { Stage } from '../stage';
+import type { Stage } from '../stage/stage';
 import { FaultInjector } from './faults';
 import { resolveNodeLabel, StepError } from './nodes';
 import {

@@ -1,6 +1,6 @@
 defmodule Netsplit.Drill do
   @moduledoc """
-  Handles the CLI's requests during `netsplit drill`. They are documented in `lab/drill/agent.ts`.
+  Handles the CLI's requests during `netsplit drill`. They are documented in `lab/drill/cluster/agent.ts`.
   """
 
   alias Netsplit.Drill.{Calls, Look, Places, Program, Reports, Swallowed, Text}

@@ -1,7 +1,7 @@
 defmodule Netsplit.Explore do
   @moduledoc """
   Handles the CLI's requests during `netsplit drill --explore`. They are documented in
-  `lab/drill/explore.ts`.
+  `lab/drill/calls/explore.ts`.
   """
 
   alias Netsplit.Explore.{Candidates, Rehearsal}

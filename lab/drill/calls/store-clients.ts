@@ -1,0 +1,146 @@
+/** A writer and a reader on every node that is up, which call `put` and `get` on a few keys. */
+import { LabError } from '../../error';
+import { type DrillOutline, type Label, noReplyAnswer, type Timeline } from '../../history/drill';
+import { disagreementIn } from '../../oracles/drill/consistency/agreement';
+import type { StoreCall } from '../../oracles/drill/consistency/calls';
+import { stateOf } from '../../oracles/drill/state';
+import { callStore, type StoreAnswer } from '../cluster/agent';
+import type { Cluster } from '../cluster/cluster';
+
+type Kind = StoreCall['kind'];
+
+/** Longer than the 5 s default of a call, so that the application's own timeouts fire first. */
+const callTimeoutMs = 6000;
+const replyTimeoutMs = 60_000;
+/** A client makes its next call beside one that has hung this long. A silent side would otherwise give too few samples. */
+const overtakeMs = 1000;
+
+/** Whether the expression has the variable `key`. An atom, a field or a string of that name does not count. */
+export const usesKey = (expression: { readonly text: string } | undefined): boolean =>
+  /(?<![:."\w])key(?!:\s|["\w])/.test(expression?.text ?? '');
+
+export interface StoreClientOptions {
+  readonly drill: DrillOutline;
+  readonly intervalMs: number;
+  nextValue(): number;
+  onInvalidAnswer(error: LabError): void;
+}
+
+export class StoreClients {
+  readonly #keys: readonly number[];
+  /** These are not written from the end of a fault until the nodes are compared: a write would repair a copy that the store itself never repairs. */
+  readonly #restingKeys: readonly number[];
+  /** A key is read only after a write to it, so that what the store held before does not matter. */
+  readonly #written = new Set<number>();
+  /** When the last successful call began, by kind and node. */
+  readonly #served = new Map<string, number>();
+  readonly #clients = new Map<string, { readonly turn: number; busyUntil: number }>();
+  readonly #pending = new Set<Promise<unknown>>();
+  #nextId = 1;
+  #isPaused = true;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly timeline: Timeline,
+    private readonly options: StoreClientOptions,
+  ) {
+    const { expressions, consistency } = options.drill;
+    const hasKeys = usesKey(expressions.put);
+    this.#keys = hasKeys ? [1, 2, 3, 4] : [1];
+    this.#restingKeys = hasKeys ? [3, 4] : consistency === 'eventual' ? [1] : [];
+  }
+
+  /** Rejects when the cluster stops. */
+  async run(): Promise<never> {
+    for (;;) {
+      for (const node of this.#isPaused ? [] : this.cluster.up) {
+        this.#takeTurn('put', node, this.#writableKeys());
+        this.#takeTurn('get', node, [...this.#written]);
+      }
+      await this.cluster.sleep(this.options.intervalMs);
+    }
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+  }
+
+  get isWhole(): boolean {
+    return this.cluster.up.length >= this.options.drill.nodes;
+  }
+
+  hasServed(kind: Kind, nodes: readonly Label[], since: number): boolean {
+    return nodes.some((node) => (this.#served.get(`${kind} ${node}`) ?? -1) >= since);
+  }
+
+  /** Whether a read has succeeded since then, and a write too unless all keys rest. */
+  isWorking(since: number): boolean {
+    const { up } = this.cluster;
+    return this.hasServed('get', up, since) && (this.#writableKeys().length === 0 || this.hasServed('put', up, since));
+  }
+
+  /** Pauses the clients, and reads each key on each node until they agree or `limitMs` has passed. Returns whether they agreed. */
+  async compare(wholeSince: number, limitMs: number): Promise<boolean> {
+    const { cluster, timeline } = this;
+    this.#isPaused = true;
+    await cluster.race(Promise.all(this.#pending));
+    const since = cluster.now();
+    for (;;) {
+      const isLast = cluster.now() - since >= limitMs;
+      const calls = cluster.up.flatMap((node) => [...this.#written].map((key) => this.#call('get', node, key)));
+      const reads = await cluster.race(Promise.all(calls));
+      const hasAgreed = !disagreementIn(timeline, reads);
+      if (hasAgreed || isLast) {
+        cluster.record({ type: 'store-compared', since, reads, ...(!this.isWorking(wholeSince) && { writesFail: true }) });
+        return hasAgreed;
+      }
+      await cluster.sleep(2 * this.options.intervalMs);
+    }
+  }
+
+  #writableKeys(): readonly number[] {
+    const { links, clocks, nodes, fault, judgedAt } = stateOf(this.timeline);
+    const running = [...nodes.values()].filter((state) => state === 'up' || state === 'booting').length;
+    const isInFault = links.state !== 'open' || clocks.size > 0 || running < this.options.drill.nodes;
+    const isRecovering = !isInFault && fault !== undefined && fault.at > (judgedAt.at(-1) ?? 0);
+    return this.#keys.filter((key) => !(isRecovering && this.#restingKeys.includes(key) && this.#written.has(key)));
+  }
+
+  #takeTurn(kind: Kind, node: Label, keys: readonly number[]): void {
+    const now = this.cluster.now();
+    const { turn = this.cluster.up.indexOf(node), busyUntil = 0 } = this.#clients.get(`${kind} ${node}`) ?? {};
+    // A reader stays on a key for three turns, so that it does not keep in step with a writer.
+    const key = keys[(kind === 'put' ? turn : Math.floor(turn / 3)) % keys.length];
+    if (key === undefined || now < busyUntil) return;
+    const client = { turn: turn + 1, busyUntil: now + overtakeMs };
+    this.#clients.set(`${kind} ${node}`, client);
+    const call = this.#call(kind, node, key).then(() => {
+      client.busyUntil = 0;
+      this.#pending.delete(call);
+    });
+    this.#pending.add(call);
+  }
+
+  /** Returns the call's id. */
+  async #call(kind: Kind, node: Label, key: number): Promise<number> {
+    const { cluster, options } = this;
+    const [id, since] = [this.#nextId++, cluster.now()];
+    const call = { key, ...(kind === 'put' && { value: options.nextValue() }) };
+    cluster.record({ type: 'store-call', id, node, ...call });
+    const { invalid, ...outcome } = await cluster
+      .member(node)
+      .node.call(callStore, { ...call, timeoutMs: callTimeoutMs }, replyTimeoutMs)
+      .catch((): StoreAnswer => ({ failure: noReplyAnswer }));
+    cluster.record({ type: 'store-reply', id, ...outcome });
+    if (invalid) {
+      const { place } = options.drill;
+      const advice = 'Make it return the integer, nil, or either in {:ok, _}, and {:error, _} if the read fails.';
+      const where = place ? `${place.path}:${place.line}: ` : '';
+      options.onInvalidAnswer(new LabError(`${where}\`get\` returned ${outcome.failure} on node ${node}. ${advice}`));
+    }
+    if (outcome.failure !== undefined) return id;
+    this.#served.set(`${kind} ${node}`, Math.max(since, this.#served.get(`${kind} ${node}`) ?? 0));
+    if (kind === 'put') this.#written.add(key);
+    return id;
+  }
+}

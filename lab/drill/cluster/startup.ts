@@ -1,0 +1,60 @@
+/** Monitors the application's start on a node: detects a stalled boot, and explains a failed one. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { consoleLabel, type Label } from '../../history/drill';
+import { isPortTaken, missingNodesError, missingVariableAdvice, startError, startTimeoutError } from '../../nodes/explain';
+import { listUnknownNodes, startTimeoutMs } from '../../nodes/node';
+import { type NoArgument, request } from '../../nodes/protocol';
+import { AgentError, TimeoutError } from '../../nodes/vm';
+import { look } from './agent';
+import { bootingTimeoutMs, type ExitCause, type Member } from './member';
+
+const loadedModules = request<NoArgument, number>('Netsplit.Node', 'loaded_modules');
+
+/** A boot that has loaded no module for this long is assumed to be waiting, e.g. for a quorum. */
+const stallMs = 2500;
+const pollIntervalMs = 250;
+
+/** Resolves when the boot has finished or stalled. */
+export async function untilBootEndsOrStalls(member: Member, signal: AbortSignal): Promise<void> {
+  let [modules, unchanged] = [0, 0];
+  while (member.state === 'booting' && unchanged < stallMs / pollIntervalMs) {
+    await Promise.race([member.booted, delay(pollIntervalMs)]);
+    signal.throwIfAborted();
+    const now = await member.node.call(loadedModules, {}, bootingTimeoutMs).catch(() => modules);
+    [modules, unchanged] = [now, now === modules ? unchanged + 1 : 0];
+  }
+}
+
+/** Throws if the application on one of these nodes has tried to reach a node that is not among `names`. */
+export async function checkNoUnknownNodes(members: readonly Member[], names: ReadonlyMap<Label, string>): Promise<void> {
+  const missing = (await Promise.all(members.map(({ node }) => node.call(listUnknownNodes, {}, bootingTimeoutMs).catch(() => [])))).flat();
+  const own = [...names].flatMap(([label, name]) => (label === consoleLabel ? [] : [name]));
+  if (missing.length > 0) throw missingNodesError([...new Set(missing)].sort(), own);
+}
+
+/**
+ * Classifies a failed boot, and sets `member.bootError`. Throws if the cause is a taken port, a missing environment variable or an unknown
+ * node, since those are not findings.
+ */
+export async function explainFailedBoot(
+  member: Member,
+  failure: Error,
+  { names, mixEnv }: { readonly names: ReadonlyMap<Label, string>; readonly mixEnv: string },
+): Promise<{ readonly state: 'boot-hung' | 'boot-failed'; readonly cause: ExitCause }> {
+  const { node } = member;
+  const log = node.vm.output();
+  const isHung = failure instanceof TimeoutError;
+  await checkNoUnknownNodes([member], names);
+  const isInput = isPortTaken(failure.message) || missingVariableAdvice(failure.message) !== undefined;
+  member.bootError = isHung
+    ? startTimeoutError(log, node.label, startTimeoutMs)
+    : startError(failure.message, log, node.label, !isInput, mixEnv);
+  if (isInput) throw member.bootError;
+  if (!isHung)
+    return { state: 'boot-failed', cause: member.exit ?? { reason: failure instanceof AgentError ? failure.message : 'its VM ended' } };
+  const seen = await node.call(look, { observe: false }, bootingTimeoutMs).catch(() => undefined);
+  const place = Object.values(seen?.processes ?? {})
+    .reverse()
+    .find(({ waits }) => waits?.place)?.waits?.place;
+  return { state: 'boot-hung', cause: { reason: `it did not start within ${startTimeoutMs / 1000} s`, ...(place && { place }) } };
+}
