@@ -1,7 +1,7 @@
 /** The extension's entry point under Node: on the desktop, or in a remote extension host. */
 import { type ExtensionContext, Uri } from 'vscode';
 import { LanguageClient, TransportKind } from 'vscode-languageclient/node';
-import { registerMcpProvider } from './assistants';
+import { registerMcpProvider } from './chat/assistants';
 import { streamFile } from './diagnosis/file.node';
 import * as extension from './extension';
 import { createLabCli } from './lab/cli.node';

@@ -15,7 +15,7 @@ import {
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { explainCommand, type FileParams, type ProjectReview, reviewOfProject } from '../../core/workspace/protocol';
 import { reviewPage } from '../webview/review/page';
-import { chooseFolder } from './folders';
+import { chooseFolder } from './workspace/folders';
 
 /** The command behind the page's source links. Opens a file at a one-based line. */
 const openCommand = 'netsplit.openPlace';

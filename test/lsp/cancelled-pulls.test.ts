@@ -4,7 +4,7 @@ import test from 'node:test';
 import type { Uri } from 'vscode';
 import type { vsdiag } from 'vscode-languageclient';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
-import { discardCancelledPulls } from '../../client/src/cancelled-pulls';
+import { discardCancelledPulls } from '../../client/src/server/cancelled-pulls';
 
 const uri = {} as Uri;
 

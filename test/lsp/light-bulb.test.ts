@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { CodeAction } from 'vscode-languageserver/node';
-import { chooseActionCommand, lightBulbEntries } from '../../client/src/light-bulb';
+import { chooseActionCommand, lightBulbEntries } from '../../client/src/findings/light-bulb';
 import { rules } from '../../core/rules';
 import {
   configureCommand,

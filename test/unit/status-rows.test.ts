@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { configurationRow, findingsRow, incompleteOrSlowRow, slowLintMs } from '../../client/src/status-rows';
+import { configurationRow, findingsRow, incompleteOrSlowRow, slowLintMs } from '../../client/src/server/status-rows';
 
 const none = { error: 0, warning: 0, info: 0, hint: 0 };
 const name = (uri: string) => uri.replace('file:///shop/', '');

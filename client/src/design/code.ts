@@ -10,9 +10,9 @@ import { manualEditLines } from '../../../design/show/code';
 import { section } from '../../../design/show/evaluation';
 import { reportOf } from '../../../design/show/report';
 import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-state';
-import { chooseFolder } from '../folders';
-import type { Outcome } from '../knowledge-base';
 import { showPreview } from '../preview/preview';
+import { chooseFolder } from '../workspace/folders';
+import type { Outcome } from '../workspace/knowledge-base';
 import { showNextSteps } from './next-steps';
 import { hasDecodingErrors, mixFolder, projectOf, textOf } from './project';
 

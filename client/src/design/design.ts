@@ -10,11 +10,11 @@ import type { SavedChoice } from '../../../design/show/choice';
 import { reopen } from '../../../design/show/reopen';
 import { titleOf } from '../../../design/show/report';
 import { savedDecisions } from '../../../design/show/saved';
-import { openDesignPage } from '../design-page';
-import { exists } from '../folders';
-import { knowledgeBaseOf, knowledgeBaseText } from '../knowledge-base';
+import { askBySearch, type PickItem, separator } from '../ui/quick-input';
+import { exists } from '../workspace/folders';
+import { knowledgeBaseOf, knowledgeBaseText } from '../workspace/knowledge-base';
+import { openDesignPage } from './design-page';
 import { parseProjectUri, projectOf } from './project';
-import { askBySearch, type PickItem, separator } from './quick-input';
 
 /** An item of the wizard's opening quick pick: a use case for a new decision, or the answers of an earlier one. */
 interface WizardStart {

@@ -3,7 +3,7 @@ import { CancellationError, ProgressLocation, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { type Evidence, type EvidenceParams, evidenceRequest } from '../../../core/workspace/protocol';
 import type { FindingFacts, RuleFacts } from '../../../doctor/gotcha';
-import { showOutcome } from './outcome';
+import { showOutcome } from '../ui/outcome';
 
 /** A finding with the file that it is in. */
 export interface FindingInFile {

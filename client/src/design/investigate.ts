@@ -5,8 +5,8 @@ import { symptoms } from '../../../doctor/symptoms';
 import type { DiagnosisPanel } from '../diagnosis/panel';
 import { withProgress } from '../diagnosis/progress';
 import { chooseProject, readProject } from '../diagnosis/project';
+import { askOne } from '../ui/quick-input';
 import { findEvidence } from './evidence';
-import { askOne } from './quick-input';
 
 /** Asks for the symptom, or takes it from `{ symptom }`. */
 export async function investigate(client: BaseLanguageClient, panel: DiagnosisPanel, argument?: unknown): Promise<void> {

@@ -2,11 +2,11 @@
 import { type Diagnostic, type ExtensionContext, languages, type Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { gotchaOfFinding, gotchaOfRule } from '../../../doctor/gotcha';
-import { writeSectionInChosenFolder } from '../knowledge-base';
-import { rulesOf } from '../pages';
+import { rulesOf } from '../help/pages';
+import { showOutcome } from '../ui/outcome';
+import { askOne, type PickItem, separator } from '../ui/quick-input';
+import { writeSectionInChosenFolder } from '../workspace/knowledge-base';
 import { findEvidence } from './evidence';
-import { showOutcome } from './outcome';
-import { askOne, type PickItem, separator } from './quick-input';
 
 /** The command's optional argument, which skips the picker: a rule and, optionally, the location of one of its findings. */
 export interface LearnArgument {

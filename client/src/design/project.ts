@@ -4,7 +4,7 @@ import { Uri, workspace } from 'vscode';
 import { decodeLossy, decodeText } from '../../../core/text/encoding';
 import { projectFacts } from '../../../design/code/project';
 import type { ProjectFacts } from '../../../design/code/types';
-import { exists } from '../folders';
+import { exists } from '../workspace/folders';
 
 /** Reads the facts of the Mix project at `root`, by default the first open folder with a mix.exs. The facts are empty if there is none. */
 export async function projectOf(root?: Uri): Promise<ProjectFacts> {

@@ -4,11 +4,11 @@ import type { Decision } from '../../../design/decide/types';
 import { decisionRecord } from '../../../design/show/document';
 import { reportOf } from '../../../design/show/report';
 import { planSaveOne } from '../../../design/show/saved';
-import { chooseFolder, exists } from '../folders';
-import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../knowledge-base';
+import { askOne } from '../ui/quick-input';
+import { chooseFolder, exists } from '../workspace/folders';
+import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../workspace/knowledge-base';
 import { stateBeforeCodeKey } from './code';
 import { projectOf } from './project';
-import { askOne } from './quick-input';
 
 /** Conventional folders for decision records. The first is the default. */
 const recordFolders = ['docs/decisions', 'docs/adr', 'doc/adr', 'doc/decisions', 'adr', 'decisions'];

@@ -3,8 +3,8 @@ import { type ExtensionContext, env } from 'vscode';
 import { toFile } from '../../../design/simulate/file/format';
 import { parseScenario } from '../../../design/simulate/parse';
 import { scenarioOrPreset } from '../../../design/simulate/scenario-for';
-import { openSimulator } from '../design-page';
-import { showOutcome } from './outcome';
+import { showOutcome } from '../ui/outcome';
+import { openSimulator } from './design-page';
 
 /** The optional argument of `netsplit.simulate`. */
 export interface SimulateArgument {

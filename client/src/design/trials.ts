@@ -2,9 +2,9 @@
 import { type Event, EventEmitter, type Memento, Uri } from 'vscode';
 import { isRunning, type Trial, type TrialDrill, type TrialRun, type TrialSubject } from '../../webview/design/trial-state';
 import { isShownDrill, type ShownDrill } from '../../webview/drill/messages';
-import { exists } from '../folders';
 import type { Lab } from '../lab/lab';
 import type { ResultOrigin } from '../lab/presenter';
+import { exists } from '../workspace/folders';
 
 export interface Trials {
   readonly onDidChange: Event<void>;

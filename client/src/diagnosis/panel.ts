@@ -10,10 +10,10 @@ import {
   type ShownInvestigation,
 } from '../../webview/diagnosis/messages';
 import { rewordForEditor } from '../../webview/wording';
-import { showOutcome } from '../design/outcome';
-import { writeSection, writeSectionInChosenFolder } from '../knowledge-base';
-import { openLine } from '../panels';
-import { createResultPanel } from '../result-panel';
+import { showOutcome } from '../ui/outcome';
+import { openLine } from '../ui/panels';
+import { createResultPanel } from '../ui/result-panel';
+import { writeSection, writeSectionInChosenFolder } from '../workspace/knowledge-base';
 import { copyProbe } from './probe';
 
 export interface DiagnosisPanel {

@@ -2,7 +2,7 @@
 import { commands, env, window } from 'vscode';
 import { probeScript } from '../../../doctor/probe/script';
 import { probeCommands, withProbeScript } from '../../../doctor/probe-commands';
-import { askOne } from '../design/quick-input';
+import { askOne } from '../ui/quick-input';
 
 /** `way` is the label of one of `probeCommands`; any other copies the script alone. Without it, the user is asked. */
 export async function copyProbe(release: string | undefined, way?: string): Promise<void> {

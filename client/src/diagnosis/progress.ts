@@ -1,5 +1,5 @@
 import { type CancellationToken, type Progress, ProgressLocation, window } from 'vscode';
-import { showOutcome } from '../design/outcome';
+import { showOutcome } from '../ui/outcome';
 
 export type ProgressReporter = Progress<{ readonly message?: string; readonly increment?: number }>;
 

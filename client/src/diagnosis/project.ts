@@ -4,7 +4,7 @@ import type { BaseLanguageClient } from 'vscode-languageclient';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
 import { type ClusterFacts, type ClusterFactsParams, clusterFactsRequest } from '../../../core/workspace/protocol';
 import type { InvestigationContext } from '../../../doctor/investigation';
-import { askOne } from '../design/quick-input';
+import { askOne } from '../ui/quick-input';
 
 export interface Project extends Required<InvestigationContext> {
   readonly root: string;

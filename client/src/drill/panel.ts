@@ -4,12 +4,12 @@ import type { BaseLanguageClient } from 'vscode-languageclient';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isDrillRequest, isShownDrill, type ShownDrill } from '../../webview/drill/messages';
 import { subjectsOfDrill } from '../chat/subjects';
-import { chooseFix } from '../fixes';
+import { chooseFix } from '../findings/fixes';
 import { createRunPanel, type RunPanel, verifyCommand } from '../lab/panel';
 import type { RunAgain } from '../lab/presenter';
 import { tools } from '../lab/tools';
 import { builtInItemId } from '../lab/tree';
-import { openLine } from '../panels';
+import { openLine } from '../ui/panels';
 
 export type DrillPanel = RunPanel<ShownDrill>;
 

@@ -2,9 +2,9 @@
  * Shows a file written by `netsplit drill --history` in the drill panel. `--render` runs no project code, so it needs no workspace trust.
  */
 import { ProgressLocation, Uri, window, workspace } from 'vscode';
-import { pathWithin } from '../folders';
 import type { LabCli } from '../lab/cli';
 import { declarationItemId } from '../lab/tree';
+import { pathWithin } from '../workspace/folders';
 import { type DrillPresenter, type DrillReport, type DrillResult, pageOf } from './presenter';
 
 export const openHistoryCommand = 'netsplit.openDrillHistory';

@@ -5,11 +5,11 @@ import { type Command, commands, Disposable, type ExtensionContext, type TestIte
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { drillFindingCommand, type ReproduceArguments, reproduceCommand } from '../../../core/workspace/protocol';
 import type { ShownRace } from '../../webview/race/messages';
-import type { ConfirmedFindingFilter } from '../confirmed';
 import { createExploreConsent } from '../drill/explore-consent';
 import { createDrillPresenter, showDrillCommand } from '../drill/presenter';
 import { openHistory, openHistoryCommand } from '../drill/saved-history';
 import { createTwoNodesPresenter, showTwoNodesCommand } from '../drill/two-nodes';
+import type { ConfirmedFindingFilter } from '../findings/confirmed';
 import { findFixAction, registerFixes } from '../race/fix';
 import { createRacePresenter, showRaceCommand } from '../race/presenter';
 import { registerVerify } from '../verify/verify';

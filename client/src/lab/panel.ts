@@ -1,7 +1,7 @@
 /** The panel of a race or a drill, which opens beside the code. */
 import { type CancellationTokenSource, type ExtensionContext, ViewColumn, window } from 'vscode';
 import type { RunStatus } from '../../webview/messages';
-import { createResultPanel, type OnVerdictRequest, type ResultPage, type ResultPanel } from '../result-panel';
+import { createResultPanel, type OnVerdictRequest, type ResultPage, type ResultPanel } from '../ui/result-panel';
 import type { ToolName } from './tools';
 
 export const verifyCommand = 'netsplit.verify';

@@ -2,8 +2,8 @@
 import { RelativePattern, Uri, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
 import { isInRepository } from '../drill/deploy';
-import { readRegularFile } from '../files';
-import { pathWithin } from '../folders';
+import { readRegularFile } from '../workspace/files';
+import { pathWithin } from '../workspace/folders';
 import { type Obstacles, obstaclesOf } from './obstacles';
 
 export interface MixProject {

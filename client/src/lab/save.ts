@@ -2,7 +2,7 @@
 import { env, Range, Uri, type ViewColumn, window, workspace } from 'vscode';
 import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../../core/text/ignore-filter';
 import type { LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
-import { exists } from '../folders';
+import { exists } from '../workspace/folders';
 import type { ToolName } from './tools';
 
 export interface SavedLabFile {

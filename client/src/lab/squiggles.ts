@@ -20,7 +20,7 @@ import {
 } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import { explainCommand } from '../../../core/workspace/protocol';
-import type { ConfirmedFindingFilter } from '../confirmed';
+import type { ConfirmedFindingFilter } from '../findings/confirmed';
 import type { Finding, Region } from './cli';
 import type { ResultOrigin } from './presenter';
 import type { RunKind } from './tools';

@@ -6,7 +6,7 @@ import { Disposable, Range, type TestController, type TestItem, type TestItemCol
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { type DrillsInFile, drillsInFile, type RacesInFile, racesInFile } from '../../../core/workspace/protocol';
-import { exists, pathWithin } from '../folders';
+import { exists, pathWithin } from '../workspace/folders';
 import type { LabCli, Scenario } from './cli';
 import { excludedFoldersGlob, isManifestOrConfig, type MixProject, projectsAmong } from './projects';
 import { textAt } from './save';

@@ -2,7 +2,7 @@
 import { Range, type SnippetTextEdit, type TextDocument, TextEdit, type Uri, WorkspaceEdit, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
 import { lineEnding, minimalEditBetween } from '../../../core/text/positions';
-import { exists } from '../folders';
+import { exists } from '../workspace/folders';
 
 export interface FileChange {
   readonly uri: Uri;

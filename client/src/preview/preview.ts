@@ -1,8 +1,8 @@
 /** The preview of every edit that needs one: templates, what a snippet needs, the wizard's files and proven fixes. */
 import { commands, Disposable, ThemeColor, ViewColumn, type WebviewPanel, window, workspace } from 'vscode';
 import { type PreviewText, previewPage, previewTitle } from '../../webview/preview/page';
-import { showOutcome } from '../design/outcome';
-import type { Outcome } from '../knowledge-base';
+import { showOutcome } from '../ui/outcome';
+import type { Outcome } from '../workspace/knowledge-base';
 import { applyChanges, type FileChange, type FileState, namesOf, readFileStates, staleFiles } from './changes';
 import { saveChanges, saveOnUndo } from './save';
 

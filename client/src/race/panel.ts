@@ -6,7 +6,7 @@ import { subjectsOfRace } from '../chat/subjects';
 import { createRunPanel, type RunPanel, verifyCommand } from '../lab/panel';
 import { saveLabFile } from '../lab/save';
 import { tools } from '../lab/tools';
-import { openLine } from '../panels';
+import { openLine } from '../ui/panels';
 
 export const findFixCommand = 'netsplit.findRaceFix';
 export const previewFixCommand = 'netsplit.previewRaceFix';

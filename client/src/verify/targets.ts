@@ -3,9 +3,9 @@ import { type ExtensionContext, type TestItem, Uri, ViewColumn, window, workspac
 import { isShownDrill, type ShownDrill } from '../../webview/drill/messages';
 import type { ShownRace } from '../../webview/race/messages';
 import { unsavedDrillFile } from '../drill/presenter';
-import { exists } from '../folders';
 import { labFileUri, saveLabFile } from '../lab/save';
 import { childrenOf, isFileBacked } from '../lab/tree';
+import { exists } from '../workspace/folders';
 
 export type FindTestItem = (id: string) => Promise<TestItem | undefined>;
 

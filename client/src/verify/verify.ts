@@ -23,7 +23,7 @@ import type { RunScheduler } from '../lab/runs';
 import { type ToolName, toolNames, tools } from '../lab/tools';
 import { childrenOf, projectOf, rootOf, type TestTree, toolOf, withDescendants } from '../lab/tree';
 import { saveOpenFiles } from '../lab/unsaved-files';
-import { openLine } from '../panels';
+import { openLine } from '../ui/panels';
 import { type FindTestItem, targetsInProject, targetsOfPage } from './targets';
 import { haveAllFilesPassed, type VerifyReport, verificationOf } from './verdict';
 

@@ -9,7 +9,7 @@ import {
   DocumentDiagnosticRequest,
   Range,
 } from 'vscode-languageclient';
-import type { BaselineParams, FixArguments } from '../../core/workspace/protocol';
+import type { BaselineParams, FixArguments } from '../../../core/workspace/protocol';
 import { asCodeAction, caveatOf, isAction, isFixOf } from './code-actions';
 
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;

@@ -27,14 +27,14 @@ import {
   SnippetTextEdit as SentSnippet,
   TextDocumentEdit,
 } from 'vscode-languageclient';
-import { applyEdits } from '../../core/text/positions';
-import { type BaselineParams, caveatCommand, explainCommand } from '../../core/workspace/protocol';
-import { investigateActions } from './chat/investigate';
-import { ruleOf } from './chat/subjects';
+import { applyEdits } from '../../../core/text/positions';
+import { type BaselineParams, caveatCommand, explainCommand } from '../../../core/workspace/protocol';
+import { investigateActions } from '../chat/investigate';
+import { ruleOf } from '../chat/subjects';
+import type { FileChange } from '../preview/changes';
+import { showPreview } from '../preview/preview';
 import type { ConfirmedFinding, ConfirmedFindingFilter } from './confirmed';
 import { isDisabling, lightBulbEntries } from './light-bulb';
-import type { FileChange } from './preview/changes';
-import { showPreview } from './preview/preview';
 
 export const createCodeActionMiddleware =
   (clientOf: () => BaseLanguageClient, confirmed: ConfirmedFindingFilter): NonNullable<Middleware['provideCodeActions']> =>

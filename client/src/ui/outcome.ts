@@ -1,5 +1,5 @@
 import { window } from 'vscode';
-import type { Outcome } from '../knowledge-base';
+import type { Outcome } from '../workspace/knowledge-base';
 
 /** Shows the outcome, if any, as a notification, with an Open button if it has a file. Does not wait for the user to close it. */
 export async function showOutcome(outcome: Outcome | undefined): Promise<void> {

@@ -1,23 +1,23 @@
 /** Hosts the webviews of the design wizard and the simulator. They compute everything themselves; this module does their file access. */
 import { commands, type ExtensionContext, type Uri, ViewColumn, type WebviewPanel, window } from 'vscode';
-import { decide } from '../../design/decide/decide';
-import { readSituation } from '../../design/decide/situation';
-import type { Situation } from '../../design/decide/types';
-import { titleOf } from '../../design/show/report';
-import { toFile } from '../../design/simulate/file/format';
-import { scenarioOfDecision } from '../../design/simulate/scenario-for';
-import type { Scenario } from '../../design/simulate/types';
-import { createOutbox, isAcknowledgement } from '../webview/delivery';
-import { isRecord, isToExtension, type ToExtension, type ToPage } from '../webview/messages';
-import { previewGeneratedFiles } from './design/code';
-import { showOutcome } from './design/outcome';
-import { mixFolder, parseProjectUri, projectOf } from './design/project';
-import { saveDecision } from './design/save';
-import { createTrials, type Trials } from './design/trials';
-import { showDrillCommand } from './drill/presenter';
-import type { Outcome } from './knowledge-base';
-import type { Lab } from './lab/lab';
-import { copyToClipboard, loadPage } from './panels';
+import { decide } from '../../../design/decide/decide';
+import { readSituation } from '../../../design/decide/situation';
+import type { Situation } from '../../../design/decide/types';
+import { titleOf } from '../../../design/show/report';
+import { toFile } from '../../../design/simulate/file/format';
+import { scenarioOfDecision } from '../../../design/simulate/scenario-for';
+import type { Scenario } from '../../../design/simulate/types';
+import { createOutbox, isAcknowledgement } from '../../webview/delivery';
+import { isRecord, isToExtension, type ToExtension, type ToPage } from '../../webview/messages';
+import { showDrillCommand } from '../drill/presenter';
+import type { Lab } from '../lab/lab';
+import { showOutcome } from '../ui/outcome';
+import { copyToClipboard, loadPage } from '../ui/panels';
+import type { Outcome } from '../workspace/knowledge-base';
+import { previewGeneratedFiles } from './code';
+import { mixFolder, parseProjectUri, projectOf } from './project';
+import { saveDecision } from './save';
+import { createTrials, type Trials } from './trials';
 
 type PageKind = 'design' | 'simulator';
 

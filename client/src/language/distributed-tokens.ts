@@ -1,5 +1,5 @@
 /** Marks distributed calls among semantic tokens. It uses the patterns of the injected grammar, so both mark the same calls. */
-import { semanticTokenTypes } from '../../core/workspace/protocol';
+import { semanticTokenTypes } from '../../../core/workspace/protocol';
 
 export const semanticTokenModifiers = ['distributed'];
 

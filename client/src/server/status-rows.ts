@@ -1,7 +1,7 @@
 /** Computes the language status rows for the active file, as plain data. */
 
-import { countWithNoun } from '../../core/text/words';
-import type { FileStatus } from '../../core/workspace/protocol';
+import { countWithNoun } from '../../../core/text/words';
+import type { FileStatus } from '../../../core/workspace/protocol';
 
 export interface StatusRow {
   readonly text: string;

@@ -12,9 +12,9 @@ import {
   workspace,
 } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { decodeLossy } from '../../core/text/encoding';
-import { parseSnippets } from '../../design/code/snippets';
-import { applyFirstFix } from './fixes';
+import { decodeLossy } from '../../../core/text/encoding';
+import { parseSnippets } from '../../../design/code/snippets';
+import { applyFirstFix } from '../findings/fixes';
 
 const exampleSource = `defmodule MyApp.Quorum do
   # Four nodes split 2 | 2. Who has a quorum?

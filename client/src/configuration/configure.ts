@@ -4,9 +4,9 @@
  */
 import { Range, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
 import { type BaseLanguageClient, DidChangeWatchedFilesNotification, FileChangeType } from 'vscode-languageclient';
-import { configurationEdits } from '../../core/workspace/configuration-edit';
-import type { ConfigurationChange, ConfigureArguments } from '../../core/workspace/protocol';
-import { exists } from './folders';
+import { configurationEdits } from '../../../core/workspace/configuration-edit';
+import type { ConfigurationChange, ConfigureArguments } from '../../../core/workspace/protocol';
+import { exists } from '../workspace/folders';
 
 export async function configure(client: BaseLanguageClient, { uri, change }: ConfigureArguments): Promise<void> {
   const file = client.protocol2CodeConverter.asUri(uri);

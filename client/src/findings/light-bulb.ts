@@ -1,6 +1,6 @@
 /** Keeps a finding to five entries in the light bulb. Its other actions move into two lists, which open from there. */
 import type { CodeAction, Diagnostic } from 'vscode-languageclient';
-import { designCommand, explainCommand } from '../../core/workspace/protocol';
+import { designCommand, explainCommand } from '../../../core/workspace/protocol';
 
 /** Lets the user choose among the actions that are its arguments. */
 export const chooseActionCommand = '_netsplit.chooseAction';

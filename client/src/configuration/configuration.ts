@@ -1,6 +1,6 @@
 /** The command that writes a `.netsplit.json` to start from. */
 import { Uri, window, workspace } from 'vscode';
-import { chooseFolder, exists } from './folders';
+import { chooseFolder, exists } from '../workspace/folders';
 
 const initialConfiguration = `// Netsplit configuration for this folder and its subfolders.
 {

@@ -20,18 +20,18 @@ import {
   window,
   workspace,
 } from 'vscode';
-import { bullets, joinLines, proseMarkdown } from '../../core/text/markdown';
-import { countWithNoun } from '../../core/text/words';
-import { changesFor } from '../../design/code/changes';
-import { type SnippetNeeds, snippetNeeds, snippetsInDocument } from '../../design/code/snippet-needs';
-import type { Snippet } from '../../design/code/snippets';
-import { section } from '../../design/show/evaluation';
-import { showNextSteps } from './design/next-steps';
-import { showOutcome } from './design/outcome';
-import { hasDecodingErrors, textOf } from './design/project';
-import { pathWithin } from './folders';
-import type { Outcome } from './knowledge-base';
-import { showPreview } from './preview/preview';
+import { bullets, joinLines, proseMarkdown } from '../../../core/text/markdown';
+import { countWithNoun } from '../../../core/text/words';
+import { changesFor } from '../../../design/code/changes';
+import { type SnippetNeeds, snippetNeeds, snippetsInDocument } from '../../../design/code/snippet-needs';
+import type { Snippet } from '../../../design/code/snippets';
+import { section } from '../../../design/show/evaluation';
+import { showNextSteps } from '../design/next-steps';
+import { hasDecodingErrors, textOf } from '../design/project';
+import { showPreview } from '../preview/preview';
+import { showOutcome } from '../ui/outcome';
+import { pathWithin } from '../workspace/folders';
+import type { Outcome } from '../workspace/knowledge-base';
 import { mixFolderOf, projectIn } from './snippet-project';
 
 const command = 'netsplit.addSnippetNeeds';

@@ -2,9 +2,9 @@
 
 import { type Disposable, FileType, Uri, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { decodeText } from '../../core/text/encoding';
-import { maxFileSize } from '../../core/workspace/files';
-import { type DirectoryEntry, type FileContent, type FileParams, listDirectory, readFile } from '../../core/workspace/protocol';
+import { decodeText } from '../../../core/text/encoding';
+import { maxFileSize } from '../../../core/workspace/files';
+import { type DirectoryEntry, type FileContent, type FileParams, listDirectory, readFile } from '../../../core/workspace/protocol';
 
 export function answerFileRequests(client: BaseLanguageClient): Disposable {
   const answers = [

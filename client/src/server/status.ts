@@ -14,7 +14,7 @@ import {
   workspace,
 } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
-import { type FileStatus, fileStatus, lintedDocuments } from '../../core/workspace/protocol';
+import { type FileStatus, fileStatus, lintedDocuments } from '../../../core/workspace/protocol';
 import {
   checkingRow,
   configurationRow,

@@ -1,7 +1,7 @@
 /** Opens the rule documentation that ships with the extension. */
 
 import { commands, type ExtensionContext, languages, Uri, window } from 'vscode';
-import { retiredRule } from '../../core/lint/retired';
+import { retiredRule } from '../../../core/lint/retired';
 
 export function ruleDocsFolder(context: ExtensionContext): Uri {
   return Uri.joinPath(context.extensionUri, 'docs', 'rules');

@@ -14,11 +14,11 @@ import {
   Uri,
   workspace,
 } from 'vscode';
-import { decodeLossy } from '../../core/text/encoding';
-import { completionAt } from '../../design/code/snippet-completion';
-import { bodyFor, parseSnippets, refersToModule, type Snippet } from '../../design/code/snippets';
-import type { ProjectFacts } from '../../design/code/types';
-import { pathWithin } from './folders';
+import { decodeLossy } from '../../../core/text/encoding';
+import { completionAt } from '../../../design/code/snippet-completion';
+import { bodyFor, parseSnippets, refersToModule, type Snippet } from '../../../design/code/snippets';
+import type { ProjectFacts } from '../../../design/code/types';
+import { pathWithin } from '../workspace/folders';
 import { offerSnippetNeeds } from './snippet-needs';
 import { mixFolderOf, projectIn, readTextOrUndefined } from './snippet-project';
 

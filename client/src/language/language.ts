@@ -1,10 +1,10 @@
 /** Comments, brackets, quotes and indentation of Elixir, for an editor in which no other extension defines them. */
 import { Disposable, IndentAction, type LanguageConfiguration, languages } from 'vscode';
+import { alignWhileTyping } from '../typing/align';
+import { opensBody } from '../typing/indentation';
+import { leaveQuotesOpenInText } from '../typing/quotes';
+import { indentByTwoSpaces } from '../typing/two-spaces';
 import { unlessContributed } from './other-extensions';
-import { alignWhileTyping } from './typing/align';
-import { opensBody } from './typing/indentation';
-import { leaveQuotesOpenInText } from './typing/quotes';
-import { indentByTwoSpaces } from './typing/two-spaces';
 
 const brackets: [string, string][] = [
   ['{', '}'],

@@ -1,7 +1,7 @@
 /** The command that lints every file of the workspace. */
 import { commands, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { lintWorkspace as request, type WorkspaceSummary } from '../../core/workspace/protocol';
+import { lintWorkspace as request, type WorkspaceSummary } from '../../../core/workspace/protocol';
 
 /** Asks the server to lint every file, and shows a summary. The server reports its own progress in the status bar. */
 export async function lintWorkspace(client: BaseLanguageClient): Promise<WorkspaceSummary | undefined> {

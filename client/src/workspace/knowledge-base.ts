@@ -1,8 +1,8 @@
 /** Writes sections to a folder's knowledge base (a Markdown file), as undoable editor edits. */
 
 import { commands, Range, TextEdit, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
-import { decodeLossy, decodeText, type Encoding, encodeText } from '../../core/text/encoding';
-import { knowledgeBasePaths, type Section, type UpsertResult, upsert } from '../../design/shared/learnings';
+import { decodeLossy, decodeText, type Encoding, encodeText } from '../../../core/text/encoding';
+import { knowledgeBasePaths, type Section, type UpsertResult, upsert } from '../../../design/shared/learnings';
 import { readRegularFile } from './files';
 import { chooseFolder, exists } from './folders';
 

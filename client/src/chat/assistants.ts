@@ -1,6 +1,6 @@
 /** Registers the `netsplit mcp` server with VS Code, which starts it when a chat needs its tools. */
 import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, workspace } from 'vscode';
-import { mcpVariablesName, type Variables, variablesOf } from '../../core/text/lab-variables';
+import { mcpVariablesName, type Variables, variablesOf } from '../../../core/text/lab-variables';
 
 const allowRunSetting = 'netsplit.mcp.allowRun';
 const followedSettings = [allowRunSetting, 'netsplit.lab.offline', 'netsplit.race.env', 'netsplit.drill.env'];

@@ -15,7 +15,7 @@ import {
   workspace,
 } from 'vscode';
 import { type BaseLanguageClient, SemanticTokensRequest, State } from 'vscode-languageclient';
-import { semanticTokenTypes } from '../../core/workspace/protocol';
+import { semanticTokenTypes } from '../../../core/workspace/protocol';
 import { distributedPatternOf, markDistributed, semanticTokenModifiers } from './distributed-tokens';
 import { unlessContributed } from './other-extensions';
 

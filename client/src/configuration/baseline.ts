@@ -1,12 +1,12 @@
 /** *Write a Baseline*: records the findings of the saved files, and names that file in `.netsplit.json`. */
 import { ProgressLocation, Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { baselineIn } from '../../core/workspace/configuration-edit';
+import { baselineIn } from '../../../core/workspace/configuration-edit';
+import { textOf } from '../design/project';
+import type { LabCli } from '../lab/cli';
+import { showOutcome } from '../ui/outcome';
+import { chooseFolder, exists, pathWithin } from '../workspace/folders';
 import { configure } from './configure';
-import { showOutcome } from './design/outcome';
-import { textOf } from './design/project';
-import { chooseFolder, exists, pathWithin } from './folders';
-import type { LabCli } from './lab/cli';
 
 const configurationName = '.netsplit.json';
 

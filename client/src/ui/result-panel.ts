@@ -1,12 +1,12 @@
 /** A singleton webview panel for one kind of result: diagnosis, race or drill. It is restored after a window reload. */
 import { commands, type ExtensionContext, type ViewColumn, type WebviewPanel, window } from 'vscode';
-import { createOutbox, isAcknowledgement, type Outbox } from '../webview/delivery';
-import type { PageKind } from '../webview/html';
-import { isRecord, isToExtension, isVerdictRequest, type ResultType, type RunStatus, type VerdictRequest } from '../webview/messages';
-import { hasChat, onDidChangeChat } from './chat/availability';
-import { openInChat, panelSubjectProviders } from './chat/investigate';
-import type { InvestigationSubject } from './chat/subjects';
-import { showOutcome } from './design/outcome';
+import { createOutbox, isAcknowledgement, type Outbox } from '../../webview/delivery';
+import type { PageKind } from '../../webview/html';
+import { isRecord, isToExtension, isVerdictRequest, type ResultType, type RunStatus, type VerdictRequest } from '../../webview/messages';
+import { hasChat, onDidChangeChat } from '../chat/availability';
+import { openInChat, panelSubjectProviders } from '../chat/investigate';
+import type { InvestigationSubject } from '../chat/subjects';
+import { showOutcome } from './outcome';
 import { columnBeside, copyToClipboard, loadPage } from './panels';
 
 interface Placement {

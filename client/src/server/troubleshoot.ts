@@ -1,6 +1,6 @@
 /** The Troubleshoot command: a quick pick for showing the log, restarting the server or copying debug information. */
 import { commands } from 'vscode';
-import { askOne } from './design/quick-input';
+import { askOne } from '../ui/quick-input';
 
 export async function troubleshoot(): Promise<void> {
   const command = await askOne('Troubleshoot Netsplit', [

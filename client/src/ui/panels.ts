@@ -1,6 +1,6 @@
 /** Helpers shared by the webview panels. */
 import { commands, type ExtensionContext, env, Range, Uri, ViewColumn, type Webview, type WebviewPanel, window } from 'vscode';
-import { documentOf, type PageKind } from '../webview/html';
+import { documentOf, type PageKind } from '../../webview/html';
 
 export function loadPage({ extensionUri }: ExtensionContext, webview: Webview, kind: PageKind): void {
   const dist = Uri.joinPath(extensionUri, 'dist');

@@ -1,11 +1,11 @@
 /** Finds and reads the Mix project of a document, quickly enough to do so while the user types. */
 import { type TextDocument, Uri, workspace } from 'vscode';
-import { decodeLossy } from '../../core/text/encoding';
-import { projectFacts } from '../../design/code/project';
-import type { ProjectFacts } from '../../design/code/types';
-import { mixFolder } from './design/project';
-import { readRegularFile } from './files';
-import { exists } from './folders';
+import { decodeLossy } from '../../../core/text/encoding';
+import { projectFacts } from '../../../design/code/project';
+import type { ProjectFacts } from '../../../design/code/types';
+import { mixFolder } from '../design/project';
+import { readRegularFile } from '../workspace/files';
+import { exists } from '../workspace/folders';
 
 export function mixFolderOf({ isUntitled, uri }: TextDocument): Promise<Uri | undefined> {
   return (isUntitled ? mixFolder() : mixFolderAbove(uri)).catch(() => undefined);
