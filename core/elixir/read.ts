@@ -3,7 +3,7 @@
  *
  * The library's node objects copy four words into and out of that memory on every property access, which costs half as much as parsing.
  * Here a single cursor stays in WebAssembly memory, and only numbers cross. This uses undocumented functions, so the library's version is
- * pinned, and `test/unit/syntax.test.ts` compares the result with its public API.
+ * pinned, and `test/unit/core/elixir/read.test.ts` compares the result with its public API.
  */
 import type { Language, Tree } from 'web-tree-sitter';
 import { type NodeKind, nodeKinds, type SyntaxNode, type SyntaxTree } from './node';

@@ -8,7 +8,7 @@
  * - A text may contain `{{if CONDITION}}…{{else}}…{{end}}`.
  * - A condition combines fact names with `not`, `and` and `or`, in this order of precedence.
  *
- * `test/unit/prose.test.ts` rejects unknown labels and names.
+ * `test/unit/design/shared/prose.test.ts` rejects unknown labels and names.
  */
 
 export interface Section {

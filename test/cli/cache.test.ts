@@ -1,4 +1,4 @@
-/** End-to-end tests that the cache never changes a report. `test/unit/cache.test.ts` covers many more kinds of change. */
+/** End-to-end tests that the cache never changes a report. `test/unit/host/cache/cache.test.ts` covers many more kinds of change. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

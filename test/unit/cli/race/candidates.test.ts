@@ -1,0 +1,59 @@
+/** Tests how the CLI finds candidates for a race in a project on disk, and its advice after they were tried. */
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'node:test';
+import { openEditedProject } from '../../../../cli/src/race/candidates';
+import { adviceForFailure, reviseAdvice } from '../../../../cli/src/race/failure-advice';
+import { lintCandidatesAt } from '../../../../core/race-fixes/suggested';
+import type { RaceFailure } from '../../../../lab/race/result';
+import { buildRaceFixture, candidatesIn, type Race } from '../../../support/race-fixes';
+
+const counter = `defmodule Counts do
+  def start, do: :ets.new(:counts, [:named_table, :public])
+
+  def bump(key) do
+    [{_, count}] = :ets.lookup(:counts, key)
+    :ets.insert(:counts, {key, count + 1})
+    :ok
+  end
+end
+`;
+
+test("a rule's edit becomes a candidate, also in a symlinked file", async (t) => {
+  const root = mkdtempSync(path.join(tmpdir(), 'netsplit-linked-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  for (const folder of ['lib', 'common']) mkdirSync(path.join(root, folder));
+  writeFileSync(path.join(root, 'mix.exs'), 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n');
+  writeFileSync(path.join(root, 'common/counts.ex'), counter);
+  symlinkSync('../common/counts.ex', path.join(root, 'lib/counts.ex'));
+  const opened = (await openEditedProject(root, new Map(), false, ['lib/counts.ex'])) ?? assert.fail('no project');
+  const { linted, context } = await opened.lint('lib/counts.ex');
+  const file = lintCandidatesAt(linted, [5, 6], context)[0]?.files[0];
+  assert.equal(file?.path, 'lib/counts.ex');
+  assert.match(file.after, /update_counter/);
+});
+
+test("a failure's advice omits candidates that the lab rejected", () => {
+  const steps = [
+    { does: 'read', at: ['Repo.get_by'], where: 't."user_id" = $1', isBlamed: true },
+    { does: 'insert', at: ['Repo.insert'] },
+  ] as const;
+  const race: Race = {
+    code: `
+      def cart(id) do
+        Repo.get_by(Order, user_id: id) ||
+          Repo.insert!(%Order{user_id: id})
+      end`,
+    calls: [{ name: 'Shop.cart/1', steps }],
+    orders: { twins: { columns: ['user_id'], earlier: [] } },
+  };
+  const built = candidatesIn(race);
+  const remedies = [0, 1, 2].map((count) => {
+    const failure = { rule: 'race-not-serializable', evidence: buildRaceFixture(race).failures[0] } as unknown as RaceFailure;
+    reviseAdvice([failure], built, { status: 'unproven', tried: built.slice(0, count).map(({ title }) => ({ title, reason: '' })) });
+    return adviceForFailure(failure)?.match(/unique index|FOR NO KEY UPDATE/g);
+  });
+  assert.deepEqual(remedies, [['unique index', 'FOR NO KEY UPDATE'], ['FOR NO KEY UPDATE'], null]);
+});

@@ -1,0 +1,83 @@
+/** The report of a large run that its time budget ended. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import test from 'node:test';
+import { raceAnswer } from '../../../../cli/src/assistant/race-answer';
+import { formatMarkdown } from '../../../../cli/src/format/markdown';
+import { findingsFrom } from '../../../../cli/src/lab/findings';
+import { sharedLabFlags } from '../../../../cli/src/lab/flags';
+import { openWorkspace } from '../../../../cli/src/lint/open-workspace';
+import { parseArguments } from '../../../../cli/src/options/arguments';
+import type { Report } from '../../../../cli/src/output/report';
+import { occurrencesOf } from '../../../../cli/src/race/findings';
+import { createFindingMerger } from '../../../../cli/src/race/fold';
+import { keepFullReport } from '../../../../cli/src/race/full-report';
+import { ownFlags } from '../../../../cli/src/race/options';
+import { formatSummary, summarise } from '../../../../cli/src/race/summary';
+import { formatRace } from '../../../../cli/src/race/text';
+import { unfinishedOf } from '../../../../cli/src/race/unfinished';
+import { openLintWarnings } from '../../../../cli/src/race/warnings';
+import { noColours } from '../../../../cli/src/terminal/text';
+import type { RaceFailure, RaceReport, ScenarioResult } from '../../../../lab/race/result';
+import { mixExs, writeProject } from '../../../support/lab';
+
+const root = writeProject({ 'mix.exs': mixExs('shop') });
+const host = { cwd: root, env: {}, stdout: process.stdout, note: assert.fail };
+const call = { kind: 'source', text: 'Shop.Orders.pay/1' } as const;
+const failureAt = (line: number): RaceFailure => ({
+  ...{ rule: 'race-not-serializable', severity: 'error', kind: 'state', nodes: 2, differences: [], rank: -line },
+  message: `${call.text} races with itself: two \`orders\` rows where any serial order creates one. What is read here is stale.`,
+  place: { path: 'lib/shop.ex', line },
+  calls: { a: call.text, b: call.text },
+  steps: Array(20).fill({ side: 'a', node: 'a', label: 'SELECT orders' }),
+});
+const results = Array.from(
+  { length: 850 },
+  (_, at): ScenarioResult => ({
+    scenario: { id: `${at}`, name: `race ${at}`, a: call, b: call, optional: true },
+    status: at < 55 ? 'failed' : at < 306 ? 'passed' : 'not-run',
+    failures: at < 55 ? [failureAt(1 + (at % 16))] : [],
+    ...{ accepted: [], notes: [], schedules: 6, switches: 1, nodes: [2], durationMs: 1 },
+  }),
+);
+const checked = { functions: [], writers: { raced: 7, total: 69 }, writes: { total: 1, raced: 1, leftOut: [], fixtures: [] } };
+const race: RaceReport = { root, results, notes: [], checked, stopped: 'time-budget' };
+const unfinishedAfter = (args: string, run = race) =>
+  unfinishedOf(run, { kind: 'race', parsed: parseArguments(args.split(' '), { ...ownFlags, ...sharedLabFlags }), host, root, saved: [] });
+
+test('a long report starts with the coverage, ends with a line for each error, and keeps the steps in a file', async () => {
+  const all = await findingsFrom(
+    { root, occurrences: occurrencesOf(race) },
+    await openWorkspace(root, [root]),
+    { levels: new Map() },
+    root,
+  );
+  const fold = await createFindingMerger(race, openLintWarnings(undefined, host), root);
+  const report = { ...fold(all), notes: [], conclusion: 'Verdict.', howToGoOn: 'Go on.' } as unknown as Report;
+  const textWith = (cache: string) =>
+    formatSummary(summarise(race, report), String, noColours, 120, () =>
+      keepFullReport(formatRace(report, race, String, noColours, 120), { XDG_CACHE_HOME: cache }),
+    );
+  const text = textWith(root);
+  assert.match(text, /^Raced 7 of 69 functions before/);
+  assert.doesNotMatch(text, /^ +failed/m);
+  assert.deepEqual(text.replace(/ +/g, ' ').split('\n').slice(-20, -1), [
+    ...Array.from({ length: 16 }, (_, at) => ` error lib/shop.ex:${16 - at} Orders.pay/1 twice: two \`orders\` rows instead of one`),
+    ...['', 'Verdict.', 'Go on.'],
+  ]);
+  const [kept, withoutCache] = [readFileSync(/are in (.+)/.exec(text)?.[1] ?? '', 'utf8'), textWith(`${root}/mix.exs`)];
+  assert.deepEqual(
+    [text, kept, withoutCache].map((each) => each.match(/^error\[/gm)?.length),
+    [3, 16, 16],
+  );
+  assert.match(formatMarkdown(report), /^## Netsplit\n\nVerdict\.\n\n.+\n.+\n.+shop\.ex:16:[\s\S]+\nGo on\.\n$/);
+});
+
+test('an unfinished run names a command without the budget, and is no bare pass for an assistant', () => {
+  const unfinished = unfinishedAfter('--from-tests test/a_test.exs --time-budget=10m --offline --shard 1/2 --format json');
+  assert.match(unfinished?.next ?? '', /544 races .* `netsplit race test\/a_test.exs --from-tests --shard 1\/2 --offline`.* 28 minutes/);
+  assert.match(unfinishedAfter('--call secret')?.next ?? '', /run the same command,/);
+  assert.equal(unfinishedAfter('--from-tests --fix', { ...race, results: results.slice(0, 306) }), undefined);
+  const answer = raceAnswer({ findings: [], summary: {}, unexercised: [], coverage: [], unfinished } as never, '');
+  assert.match(answer, /^Raced 7 of 69 functions .*`timeBudget`.*\nNo findings in the part that ran\./);
+});

@@ -1,0 +1,89 @@
+/** Tests the short summary of `netsplit race`, using synthetic results. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type NextStepContext, rerunAdvice, verifyAdvice } from '../../../../cli/src/lab/next-command';
+import { parseArguments } from '../../../../cli/src/options/arguments';
+import type { Report } from '../../../../cli/src/output/report';
+import { problemsOf } from '../../../../cli/src/race/findings';
+import { nextStep } from '../../../../cli/src/race/next-command';
+import { ownFlags } from '../../../../cli/src/race/options';
+import { formatSummary, summarise, verdictOf, whyInconclusive } from '../../../../cli/src/race/summary';
+import { noColours } from '../../../../cli/src/terminal/text';
+import type { RaceReport, ScenarioResult } from '../../../../lab/race/result';
+
+const call = { kind: 'source', text: 'Shop.pay(1)' } as const;
+const result = (name: string, more: Partial<ScenarioResult> = {}): ScenarioResult => ({
+  scenario: { id: name, name, a: call, b: call },
+  ...{ status: 'passed', failures: [], accepted: [], notes: [], schedules: 6, switches: 1, crashes: 0, nodes: [2], durationMs: 1 },
+  ...more,
+});
+const checked = { functions: ['Shop.pay/1'], writers: { raced: 1, total: 3 } };
+
+function endingOf(args: readonly string[], more: Partial<NextStepContext> = {}, env = {}): NextStepContext {
+  const host = { cwd: '/shop', env, stdout: process.stdout, note: assert.fail };
+  return { kind: 'race', parsed: parseArguments(args, ownFlags), host, root: '/shop', saved: [], ...more };
+}
+
+function textOf(results: readonly ScenarioResult[], more: Partial<RaceReport> = {}): string {
+  const report = { results: [], summary: {} } as unknown as Report;
+  const summary = summarise({ root: '/shop', results, notes: [], checked, ...more }, report);
+  return (
+    formatSummary({ ...summary, report: { ...report, conclusion: verdictOf(summary) } }, String, noColours, 120) +
+    nextStep(summary, endingOf([]))
+  );
+}
+
+test('a passing summary shows the return values, and advises --from-tests only with a database', () => {
+  const pay = result('pay', { returned: { a: ':ok', b: '{:error, _}' } });
+  assert.match(
+    textOf([pay]),
+    /^ {2}passed {2}pay {2}6 orders; the calls returned :ok and \{:error, _\}\n\nThe race passed\.\n`--call` .+$/,
+  );
+  assert.match(textOf([pay], { hasDatabase: true }), /\n`netsplit race --from-tests` .+ other 2 functions/);
+});
+
+test('the summary of a long run lists only scenarios that did not pass, and gaps that the user can close', () => {
+  const group = { statements: 1, tables: [], reason: 'process' } as const;
+  const leftOut = [{ ...group, name: 'Shop.sync/0' }, { ...group, name: 'Shop.seed/0', reason: 'other-shard' } as const];
+  const text = textOf(
+    [...[...'abcdefghij'].map((name) => result(name)), result('ship', { status: 'inconclusive', reason: 'it raises.\nmore' })],
+    {
+      checked: { ...checked, writes: { total: 3, raced: 1, leftOut, fixtures: [] } },
+      unexercised: [{ name: 'Shop.log/1', path: 'lib/shop.ex', line: 1 }],
+      notes: ['Recorded 5 writing calls in 3 tests.', 'Shop.Cache has no pauses.'],
+    },
+  );
+  assert.deepEqual(text.split('\n').slice(0, -1), [
+    '  inconclusive  ship  it raises.',
+    '',
+    'Not raced: Shop.log/1 (no write in any test that ran); Shop.sync/0 (the writes run in a GenServer, a Task or a job).',
+    'Shop.Cache has no pauses.',
+    "10 of 11 races passed; 1 inconclusive. 1 of 3 functions that write was raced, two calls at a time, with your tests' data.",
+  ]);
+});
+
+test('a known failure, an unchecked run and an empty run are not summarised as passed', () => {
+  assert.match(textOf([result('pay', { status: 'failed' })]), /known {2}pay\n\nNo new failure\.\n/);
+  assert.match(textOf([], { checked: { ...checked, unchecked: 'no test writes.' } }), /^The application's code went unchecked/);
+  assert.match(textOf([]), /^No race ran\.\n/);
+});
+
+test('the headline of an inconclusive run has the first reason without its advice, also beside a pass', () => {
+  const whyOf = (...reasons: readonly string[]) => {
+    const results = [result('pay'), ...reasons.map((reason) => result('ship', { status: 'inconclusive', reason }))];
+    const race = { root: '/shop', results, notes: [], checked };
+    return whyInconclusive(summarise(race, { results: [] } as unknown as Report), problemsOf(race, false));
+  };
+  assert.equal(whyOf(), undefined);
+  assert.equal(whyOf('Shop.ship/1 raises. Fix the setup.', 'Shop.ship/1 raises.\n\n** (exit)'), 'Shop.ship/1 raises');
+  assert.equal(whyOf('it takes more than 1.5 s.', 'it raises.'), 'it takes more than 1.5 s (and 1 other reason)');
+});
+
+test('the advised next command keeps --project, --offline and the `mix` prefix, and repeats no --call expression', () => {
+  const saved = endingOf(['--from-tests', '--offline'], { saved: ['a.race.exs'], root: '/shop/app' }, { NETSPLIT_UNDER_MIX: '1' });
+  assert.equal(rerunAdvice(saved), 'After your fix, run `mix netsplit race --offline --project app`.');
+  assert.equal(verifyAdvice(saved, false), 'After your fix, run `mix netsplit verify --offline --project app`.');
+  assert.match(verifyAdvice(endingOf(['a.race.exs', '--nodes', '1', '--fix']), true), /netsplit verify a.race.exs --nodes 1`/);
+  assert.match(verifyAdvice(endingOf(['--from-tests']), false), /^Add `--save`, .*netsplit verify`/);
+  assert.equal(rerunAdvice(endingOf(['--call', 'Shop.login("secret")'])), 'After your fix, run the same command again.');
+});

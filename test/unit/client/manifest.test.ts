@@ -1,0 +1,102 @@
+/** Checks the VS Code extension manifest in package.json. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import test from 'node:test';
+import { declaredSettings, settingGroups } from '../../support/settings';
+
+interface Step {
+  readonly title: string;
+  readonly description: string;
+  readonly media: { readonly image: Readonly<Record<string, string>>; readonly altText: string };
+}
+
+interface Manifest {
+  readonly icon: string;
+  readonly activationEvents: readonly string[];
+  readonly capabilities: { readonly untrustedWorkspaces: { readonly supported: unknown }; readonly virtualWorkspaces: unknown };
+  readonly contributes: {
+    readonly commands: readonly { readonly command: string; readonly title: string }[];
+    readonly menus: Readonly<Record<string, readonly { readonly command: string }[]>>;
+    readonly walkthroughs: readonly { readonly steps: readonly Step[] }[];
+  };
+}
+
+const manifest: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
+
+test('the walkthrough has at most five steps, each with a picture for every kind of theme and with commands that exist', () => {
+  const [{ steps } = assert.fail(), ...others] = manifest.contributes.walkthroughs;
+  assert.equal(others.length, 0);
+  assert.ok(steps.length >= 1 && steps.length <= 5);
+  const own = new Set(manifest.contributes.commands.map(({ command }) => command));
+  for (const { title, description, media } of steps) {
+    assert.deepEqual(Object.keys(media.image), ['light', 'dark', 'hc', 'hcLight']);
+    for (const file of Object.values(media.image)) assert.equal(readFileSync(file).subarray(8, 12).toString(), 'WEBP', file);
+    assert.ok(media.altText.length > 0, title);
+    for (const [, command = ''] of description.matchAll(/\(command:([\w.]+)/g)) {
+      assert.ok(command.startsWith('workbench.') || own.has(command), `${title}: there is no ${command}`);
+    }
+  }
+});
+
+test('the walkthrough and the extension’s page lead through Find, Fix, Design and Prove', () => {
+  const stages = ['Find', 'Fix', 'Design', 'Prove'];
+  const stagesIn = (titles: readonly string[]) => titles.map((title) => title.split(' ')[0] ?? '').filter((word) => stages.includes(word));
+  const steps = stagesIn(manifest.contributes.walkthroughs[0]?.steps.map(({ title }) => title) ?? []);
+  assert.deepEqual(
+    steps.filter((stage, index) => stage !== steps[index - 1]),
+    stages,
+  );
+  assert.deepEqual(stagesIn(readFileSync('client/extension-page.md', 'utf8').match(/(?<=^## ).+/gm) ?? []), stages);
+});
+
+test('the icon is a small PNG of 256 by 256 pixels', () => {
+  const png = readFileSync(manifest.icon);
+  assert.equal(png.subarray(1, 4).toString(), 'PNG');
+  assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [256, 256]);
+  assert.ok(png.length < 20_000);
+  assert.ok(existsSync(manifest.icon.replace(/png$/, 'svg')));
+});
+
+test('the extension activates only for Elixir, notebook, race or drill files and its own webviews, and supports untrusted and virtual workspaces', () => {
+  assert.ok(
+    manifest.activationEvents.every((event) =>
+      /^(onLanguage:elixir|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\*\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(
+        event,
+      ),
+    ),
+  );
+  // In an untrusted workspace, everything works except races and drills.
+  assert.equal(manifest.capabilities.untrustedWorkspaces.supported, 'limited');
+  assert.equal(manifest.capabilities.virtualWorkspaces, true);
+});
+
+test('every setting has a description and the right scope', () => {
+  for (const [id, { markdownDescription, scope }] of Object.entries(declaredSettings)) {
+    assert.match(id, /^netsplit\./);
+    assert.match(markdownDescription ?? '', /\.$/, id);
+    // A workspace must not be able to allow its own code to run.
+    assert.ok(id === 'netsplit.mcp.allowRun' ? scope === 'application' : scope === 'resource' || scope === 'window', id);
+  }
+});
+
+test('the settings are shown in the order of the manifest, with the everyday ones first', () => {
+  assert.deepEqual(Object.keys(declaredSettings).slice(0, 3), ['netsplit.enable', 'netsplit.run', 'netsplit.rules']);
+  // VS Code sorts alphabetically where `order` is missing.
+  for (const list of [settingGroups, ...settingGroups.map(({ properties }) => Object.values(properties))])
+    assert.deepEqual(
+      list.map(({ order }) => order),
+      list.map((_, index) => index + 1),
+    );
+});
+
+test('the palette has at most seventeen entries, and the manual says where each command is', () => {
+  const { commands, menus } = manifest.contributes;
+  const hidden = commands.filter(({ command }) => menus.commandPalette?.some((entry) => entry.command === command));
+  const shown = commands.filter((command) => !hidden.includes(command));
+  assert.ok(shown.length <= 17);
+  assert.ok(shown.some(({ command }) => command === 'netsplit.showLog'));
+  for (const { title } of commands) assert.doesNotMatch(title, /\(/);
+  const manual = readFileSync('docs/editors.md', 'utf8');
+  for (const { title } of shown) assert.ok(manual.includes(`| *${title}* |`), title);
+  for (const { command } of hidden) assert.ok(manual.includes(`\`${command}\``), command);
+});

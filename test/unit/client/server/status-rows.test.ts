@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { configurationRow, findingsRow, incompleteOrSlowRow, slowLintMs } from '../../../../client/src/server/status-rows';
+
+const none = { error: 0, warning: 0, info: 0, hint: 0 };
+const name = (uri: string) => uri.replace('file:///shop/', '');
+
+test('the findings status row shows the server state, or the finding counts once it runs', () => {
+  assert.deepEqual(findingsRow('starting', undefined, none, 0), { text: 'Netsplit is starting', busy: true });
+  const stopped = findingsRow('stopped', undefined, none, 0);
+  assert.deepEqual([stopped.severity, stopped.command?.command], ['error', 'netsplit.restartServer']);
+  const texts = (counts: Partial<typeof none>, elsewhere = 0) => {
+    const { text, detail } = findingsRow('running', {}, { ...none, ...counts }, elsewhere);
+    return [text, detail];
+  };
+  assert.deepEqual(texts({}), ['Netsplit: no findings', undefined]);
+  assert.deepEqual(texts({ error: 1 }), ['Netsplit: 1 finding', '1 error']);
+  assert.deepEqual(texts({ error: 2, warning: 1, info: 3, hint: 2 }, 7), [
+    'Netsplit: 8 findings',
+    '2 errors, 1 warning, 3 info, 2 hints, 7 in other files',
+  ]);
+});
+
+test('a file that is still being checked shows no finding count', () => {
+  assert.deepEqual(findingsRow('running', { pending: true }, none, 0), { text: 'Netsplit is checking this file', busy: true });
+});
+
+test('the status of an unlinted file gives the reason, and links to the setting if there is one', () => {
+  const off = findingsRow('running', { notLinted: 'off' }, none, 3);
+  assert.deepEqual([off.detail, off.command?.arguments], ['netsplit.enable is off', ['netsplit.enable']]);
+  const large = findingsRow('running', { notLinted: 'tooLarge' }, none, 0);
+  assert.deepEqual([large.detail, large.command], ['larger than 2 MiB (YAML: 500 kB)', undefined]);
+});
+
+test('the configuration status row shows the config file, or offers to create one', () => {
+  assert.equal(configurationRow({}, name).command?.command, 'netsplit.createConfig');
+  const good = configurationRow({ configuration: 'file:///shop/lib/.netsplit.json', configurationErrors: 0 }, name);
+  assert.deepEqual(
+    [good.text, good.severity, good.command?.arguments],
+    ['lib/.netsplit.json', undefined, ['file:///shop/lib/.netsplit.json']],
+  );
+  const bad = configurationRow({ configuration: 'file:///shop/.netsplit.json', configurationErrors: 1 }, name);
+  assert.deepEqual([bad.severity, bad.detail], ['error', '1 error; the last valid version applies']);
+});
+
+test('the limit status row appears only for a slow file, an oversized project or unfinished rules', () => {
+  assert.equal(incompleteOrSlowRow({}), undefined);
+  assert.equal(incompleteOrSlowRow({ took: slowLintMs - 1 }), undefined);
+  assert.equal(incompleteOrSlowRow({ unfinished: ['a-rule'] })?.detail, 'did not finish: a-rule');
+  assert.deepEqual(
+    [incompleteOrSlowRow({ took: 2345 })?.detail, incompleteOrSlowRow({ took: 2345 })?.severity],
+    ['linting this file takes 2.3 s', 'warning'],
+  );
+  assert.equal(incompleteOrSlowRow({ took: 2345, projectTooLarge: true })?.command?.arguments?.[0], 'netsplit.maxFiles');
+});

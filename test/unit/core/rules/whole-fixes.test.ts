@@ -1,0 +1,33 @@
+/** Tests that fixes for hash rings and registries are withheld if they would not be right for every use. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { findingsOf, moduleFile } from '../../../support/variations';
+
+test("hash-ring-forgets-self has a fix only if the ring is the node list's only reader", () => {
+  const hasFix = (statement: string): readonly boolean[] => {
+    const code = `def ring do\n  peers = Node.list()\n  ${statement}\n  HashRing.add_nodes(HashRing.new(), peers)\nend`;
+    return findingsOf('hash-ring-forgets-self', moduleFile('Depot.Ring', code)).map(({ fix }) => fix !== undefined);
+  };
+  assert.deepEqual(hasFix(''), [true]);
+  assert.deepEqual(hasFix('GenServer.multi_call(peers, __MODULE__, :joined)'), [false]);
+});
+
+test('accepting :already_started is a fix only if the loser repeats no setup', () => {
+  const classesWith = (started: string, found: string) => {
+    const code = `
+      def open(id) do
+        case Registry.lookup(Depot.Names, id) do
+          [] ->
+            {:ok, pid} = DynamicSupervisor.start_child(Depot.Tills, {Depot.Till, id})
+            ${started}
+          [{pid, _}] -> ${found}
+        end
+      end`;
+    const findings = findingsOf('registry-check-then-act', moduleFile('Depot.Tills', code));
+    return findings.flatMap(({ suggestions }) => suggestions?.() ?? []).map((suggestion) => suggestion.class);
+  };
+  const deposit = 'Depot.Till.deposit(pid, 100)';
+  assert.deepEqual(classesWith('Logger.info(inspect(pid)); pid', 'pid'), ['fix']);
+  assert.deepEqual(classesWith(deposit, deposit), ['fix']);
+  assert.deepEqual(classesWith(`${deposit}; pid`, 'pid'), ['lab']);
+});

@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import test from 'node:test';
+import { snippetsInDocument } from '../../../../design/code/snippet-needs';
+import { applicationModule } from '../../../../design/code/supervision';
+import { type Files, needsOf, withClusterSnippets, withNeeds, withSnippet } from '../../../support/snippet-needs';
+import { expand, filesOf, snippet, snippets } from '../../../support/snippets';
+
+const [application, runtime, raft] = ['lib/shop/application.ex', 'config/runtime.exs', 'lib/shop/raft.ex'];
+const mix = `defmodule Shop.MixProject do
+  def project, do: [app: :shop, deps: deps()]
+  def application, do: [mod: {Shop.Application, []}]
+  defp deps, do: []
+end
+`;
+const fresh: Files = { 'mix.exs': mix, [application]: applicationModule('Shop') };
+const accept = async (prefix: string, path: string, files = fresh) => withNeeds(await withSnippet(files, prefix, path), path);
+const count = (text = '', part: string) => text.split(part).length - 1;
+
+test('every snippet is recognized, gets its packages without a sample name, and then needs nothing', async () => {
+  const faults: string[] = [];
+  for (const one of snippets)
+    for (const { path, text } of filesOf(one, 'shop')) {
+      const found = snippetsInDocument(snippets, { path, text }).map((match) => match.snippet);
+      if (found.length !== 1 || found[0]?.body.join() !== one.body.join())
+        faults.push(`${one.prefix}: taken for ${found.map(({ prefix }) => prefix)}`);
+      const files = await withNeeds({ ...fresh, [path]: text }, path);
+      for (const name of one.setup?.packages ?? [])
+        if (!new RegExp(`\\{:${name}, "(?!>= 0.0.0)`).test(files['mix.exs'] ?? '')) faults.push(`${one.prefix}: lacks ${name}`);
+      // A tab stop that still says `Shop.Thing` names that module.
+      const sampleName = text.includes('Shop.Thing') ? /MyApp|my_app/ : /MyApp|my_app|\.Thing\b/;
+      for (const [other, written] of Object.entries(files))
+        if (other !== path && sampleName.test(other + written)) faults.push(`${one.prefix}: sample name in ${other}`);
+      for (const again of (await needsOf(files, path)).files) faults.push(`${one.prefix}: ${again.path} again`);
+    }
+  assert.deepEqual(faults, []);
+});
+
+test('handwritten modules are not taken for snippets', () => {
+  const paths = readdirSync('examples', { recursive: true, encoding: 'utf8' }).filter((path) => /(?<!application)\.ex$/.test(path));
+  assert.ok(paths.length > 20);
+  const isTaken = (path: string) => snippetsInDocument(snippets, { path, text: readFileSync(`examples/${path}`, 'utf8') }).length > 0;
+  assert.deepEqual(paths.filter(isTaken), []);
+});
+
+test('ra-cluster and libcluster-topology get their packages, settings and children', async () => {
+  const files = await withClusterSnippets(fresh);
+  assert.match(files['mix.exs'] ?? '', /\{:ra, .*\{:libcluster, /s);
+  assert.match(files[runtime] ?? '', /^import Config\n.*config :ra, data_dir.*config :shop, Shop\.Raft,/s);
+  for (const child of ['Shop.Raft', 'Cluster.Supervisor']) assert.equal(count(files[application], child), 1);
+  assert.ok(files['lib/shop/cluster_keeper.ex']);
+});
+
+test('the names in the tab stops are used, also in an edited snippet with CRLF below another module', async () => {
+  for (const [prefix, child] of [
+    ['ra-cluster', 'Bank.Ledger'],
+    ['ra-store', 'Bank.Ledger.Raft'],
+  ] as const) {
+    const code = expand(snippet(prefix), 'lib/bank/ledger.ex', { my_app: 'bank', get: 'lookup' }).replace(/^ *(?:#|@doc "\w).*\n/gm, '');
+    const files = await withNeeds({ ...fresh, [raft]: `defmodule Other do\nend\n\n${code}`.replaceAll('\n', '\r\n') }, raft);
+    assert.ok(files[runtime]?.includes(`config :bank, ${child},`), files[runtime]);
+    assert.match(files[runtime] ?? '', /NETSPLIT_NODES/);
+    assert.equal(count(files[application], `${child}\n`), 1);
+  }
+});
+
+test('a module without a valid name gets only its package', async () => {
+  for (const name of ['', 'Shop.', 'Untitled1']) {
+    const text = expand(snippet('ra-cluster'), raft).replaceAll('Shop.Raft', name);
+    assert.deepEqual(
+      (await needsOf({ ...fresh, [raft]: text }, raft)).files.map(({ path }) => path),
+      ['mix.exs'],
+      name,
+    );
+  }
+});
+
+test('settings and children that the project has are kept', async () => {
+  const own = 'import Config\n\nconfig :ra, data_dir: ~c"/ra"\n';
+  const partly = await accept('ra-cluster', raft, { ...fresh, 'config/config.exs': own });
+  assert.doesNotMatch(partly[runtime] ?? '', /ra_dir/);
+  assert.match(partly[runtime] ?? '', /config :shop, Shop\.Raft,/);
+  const whole = await accept('ra-cluster', raft, { ...fresh, 'config/config.exs': `${own}config :shop, Shop.Raft, nodes: []\n` });
+  assert.equal(whole[runtime], undefined);
+  const started = { ...fresh, [application]: applicationModule('Shop').replace('[]', '[{Cluster.Supervisor, [topologies()]}]') };
+  const { files } = await needsOf(await withSnippet(started, 'libcluster-gossip', runtime), runtime);
+  assert.deepEqual(
+    files.map(({ path }) => path),
+    [runtime, 'mix.exs'],
+  );
+});
+
+test('one action serves all snippets of a file, and imports Config once', async () => {
+  const files = await accept('libcluster-postgres', runtime, await withSnippet(fresh, 'ra-config', runtime));
+  assert.equal(count(files[runtime], 'import Config'), 1);
+  assert.match(files['mix.exs'] ?? '', /:ra, .*:libcluster_postgres, /s);
+});
+
+test('an empty configuration file gets its import, and a project without a supervisor gets one', async () => {
+  const files = await accept('ra-cluster', raft, { 'mix.exs': mix.replace('mod: {Shop.Application, []}', ''), [runtime]: '' });
+  assert.match(files[runtime] ?? '', /^import Config\n/);
+  assert.match(files['mix.exs'] ?? '', /mod: \{Shop\.Application/);
+  assert.match(files[application] ?? '', /Shop\.Raft/);
+});
+
+test('the root of an umbrella gets no package', async () => {
+  const root = { 'mix.exs': mix.replace('app: :shop', 'apps_path: "apps"') };
+  const files = await accept('libcluster-topology', runtime, root);
+  assert.equal(files['mix.exs'], root['mix.exs']);
+  assert.match(files[runtime] ?? '', /^import Config\n/);
+});

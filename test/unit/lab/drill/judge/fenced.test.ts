@@ -1,0 +1,25 @@
+/** Tests what a drill scenario reports after the fence has blocked something. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { discountFenceFailures } from '../../../../../lab/drill/judge/fenced';
+import type { DrillEvent } from '../../../../../lab/history/drill';
+
+const fenceBlockAt = (at: number, blocksCalls = false): DrillEvent[] => [{ type: 'fence', at, node: 'a', target: 'run git', blocksCalls }];
+const passed = { doubt: undefined as string | undefined, failures: [], notes: [] };
+const failed = { ...passed, failures: ['crash'] };
+
+test('a failure after the fence blocked something is dropped, even in a later scenario, but an earlier failure is kept', () => {
+  for (const at of [5, 15]) {
+    const { failures, doubt } = discountFenceFailures(fenceBlockAt(at), 10, 20, failed);
+    assert.deepEqual(failures, []);
+    assert.match(doubt ?? '', /^The application tried to run git, .* may follow from that\./);
+  }
+  assert.deepEqual(discountFenceFailures(fenceBlockAt(25), 10, 20, failed), failed);
+});
+
+test("without a failure, a fence block is only a note, unless it blocks the scenario's own calls", () => {
+  const text = 'The application tried to run git, and the fence stopped it.';
+  assert.deepEqual(discountFenceFailures(fenceBlockAt(15), 10, 20, passed), { ...passed, notes: [text] });
+  assert.ok(discountFenceFailures(fenceBlockAt(15, true), 10, 20, passed).doubt?.startsWith(text));
+  assert.deepEqual(discountFenceFailures(fenceBlockAt(5, true), 10, 20, passed), passed);
+});
