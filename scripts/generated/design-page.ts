@@ -11,20 +11,16 @@ The guide is [Design](design.md).
 
 ## The CAP switch
 
-The switch says what a node does when a partition cuts it off. Until you flip it, it follows the selected design and is
-marked *Assumed*. *Reset* returns to that. Caches, files, ids and the topology have no switch.
+The wizard's CAP switch chooses what a node does when a partition cuts it off. The node either refuses writes to stay consistent (CP), or goes on to stay available (AP).
 
-Each position gives one of three answers:
+Until you flip the switch, it shows what the selected design does, and is marked *Assumed*. *Reset* takes your choice back. The use cases \`cache\`, \`files\`, \`ids\` and \`cluster\` have no switch, because their nodes make no conflicting writes.
 
-- **A design, with what it gives up.** Chat goes on with \`Phoenix.PubSub\`, and gives up its history. Feature flags go on
-  in a CRDT, and return to their defaults if all nodes stop.
-- **A conflict and its usual compromises.** Stock, money, ordinary records, places, stored events and immediate
-  revocations have no sound design in which both sides go on. Neither has a lock or a leader whose duplicate does
-  damage. The wizard draws the conflict and names compromises, such as a share for each node. It neither scores them nor
-  generates their code.
-- **A design with a prerequisite.** For example, refusing edits to a document needs a database. The wizard names the
-  design and the answer to change.
+The wizard answers your choice in one of three ways:
 
-If other answers rule out both positions, the wizard lists the requirements that you could relax.
+- **It names a design, and what that design gives up.** For example, a chat can go on with \`Phoenix.PubSub\`, but then keeps no history. Feature flags can go on in a CRDT, but return to their defaults if all nodes stop.
+- **It explains why no design is safe.** For example, if both sides go on selling stock, both can sell the last item. Money has the same kind of conflict, and so does a lock whose second holder does damage. The wizard draws the conflict and names the usual compromises, such as a share of the stock for each node. It does not score these compromises or generate their code.
+- **It names a design that needs something you lack.** For example, refusing edits to a document needs a database. The wizard says which answer you would have to change.
+
+If your other answers rule out both choices, the wizard lists the requirements that you could relax.
 
 ${[snippetsSection(snippets), recipesSection(), conceptsSections()].join('\n')}`;

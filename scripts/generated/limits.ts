@@ -11,7 +11,7 @@ export const limitsSection = (): string => `## Input limits
 
 Refused input ends the command with exit status 2. The settings in race and drill files are checked after the project is compiled.
 
-| Input | Limit | Past it |
+| Input | Limit | Beyond the limit |
 | --- | --- | --- |
 ${Object.values<Limit>(limits).map(rowOf).join('\n')}
 `;

@@ -7,68 +7,74 @@ export function recipesSection(): string {
   const items = (Object.keys(recipes) as OptionId[]).flatMap(optionListItem);
   return `## Generated code
 
-\`netsplit decide --option ID\` has code for these options. Your use case and answers select the recipe.
+\`netsplit decide --option ID\` has code for these options. An option can have several variants of its code, called *recipes*. Your use case and answers select one.
 
 ${items.join('\n')}
 
 ### Deployment
 
-For \`--kind cluster\`, and with code that needs distributed Erlang, the wizard writes discovery and \`rel/env.sh.eex\`. On
-Kubernetes it adds a headless Service, and a workload if you have none. **No real platform was tried.** The library
-suite boots releases of these files in network namespaces that imitate Kubernetes, Fly.io and fixed hosts.
+Code that uses distributed Erlang needs nodes that find each other. For such code, and for \`--kind cluster\`, the wizard also writes what your project lacks of these:
 
-The answer \`platform\` is \`kubernetes\`, \`fly\` or \`hosts\`, as in \`--set platform=fly\`. Without it, the wizard looks for a
-workload, a \`fly.toml\`, or a Compose file that runs the release. It searches the project's root and folders such as
-\`k8s\` and \`deploy\`.
+- A libcluster topology, which finds the other nodes.
+- The start script \`rel/env.sh.eex\`, which names the node.
+- On Kubernetes, a headless Service, and a Deployment or StatefulSet.
 
-| Platform | Node name and discovery | With \`:ra\`, Khepri or Mnesia |
+**These files have not been tried on a real platform.** The [library suite](#how-the-code-was-tested) boots releases with them in network namespaces that imitate Kubernetes, Fly.io and fixed hosts.
+
+Name your platform with \`--set platform=kubernetes\`, \`fly\` or \`hosts\`. Compose counts as \`hosts\`. Without this answer, the wizard looks for a Kubernetes workload, a \`fly.toml\`, or a Compose file that runs the release. It searches the project's root, and folders such as \`k8s\` and \`deploy\`.
+
+\`:ra\`, Khepri and Mnesia tie their data to the node's name. So they get names and disks that survive a deploy:
+
+| Platform | Usual setup | Setup for \`:ra\`, Khepri or Mnesia |
 | --- | --- | --- |
-| Kubernetes | The pod's address, with \`Kubernetes.DNS\` | A StatefulSet with disks, and \`Kubernetes.DNSSRV\` |
-| Fly.io | The private IPv6 address, with \`DNSPoll\` | \`ID.vm.APP.internal\`, listed in \`CLUSTER_NODES\`, and a volume |
-| Fixed hosts | The host's name, listed in \`CLUSTER_NODES\` | The same, and a directory that you choose |
-| Compose | The services' host names; \`DNSPoll\` for replicas of one service | A service and a volume for each member |
-| Not known | The address, with \`DNSPoll\` on \`CLUSTER_DNS\` | \`Epmd\` with the members' names |
+| Kubernetes | Nodes are named by pod address, and found with \`Kubernetes.DNS\`. | Nodes run in a StatefulSet with disks, and are found with \`Kubernetes.DNSSRV\`. |
+| Fly.io | Nodes are named by private IPv6 address, and found with \`DNSPoll\`. | Each node has the host name \`ID.vm.APP.internal\` and a volume. You list the nodes in \`CLUSTER_NODES\`. |
+| Fixed hosts | Nodes are named by host name. You list them in \`CLUSTER_NODES\`. | The names are the same. You also choose a data directory. |
+| Compose | Nodes are named by their service's host name. Replicas of one service are found with \`DNSPoll\`. | Each member has its own service and volume. |
+| Not known | \`DNSPoll\` looks up the DNS name in \`CLUSTER_DNS\`. | The \`Epmd\` strategy connects to the listed members. |
 
-- If the platform is not known, there is no start script or manifest. Only \`--kind cluster\` then adds libcluster.
-- Your start script, manifests and topology are never changed. The wizard shows the lines to add.
-- A later run may update what the wizard wrote itself, until you edit it. So you can add Raft before or after discovery.
-- \`DNSCluster\` stays, unless the code needs stable names. Then libcluster replaces it.
-- Doctor cannot tell what is dialled while \`CLUSTER_NODES\` is set only outside your files.
-- No cookie is written to a file. Set \`RELEASE_COOKIE\` from a secret.
-- In development, \`CLUSTER_NODES\` lists the nodes for libcluster, and the members for Raft and Mnesia. A comment in
-  \`config/runtime.exs\` has the commands for three nodes. A node without a name runs alone, and needs no epmd.
+If the platform is not known, the wizard writes no start script or manifest. It then adds libcluster only if you ask for it with \`--kind cluster\`.
+
+In a project that already has such files:
+
+- The wizard does not change a start script, manifest or topology that you wrote. It shows the lines for you to add.
+- It may update what it generated earlier, unless you have edited that. For example, if you add Raft later, it switches its topology to stable node names.
+- It keeps \`DNSCluster\`, unless the code needs stable node names. \`DNSCluster\` finds nodes by IP address, so libcluster must then replace it.
+
+The wizard writes no cookie to a file. Set \`RELEASE_COOKIE\` from a secret. If you set \`CLUSTER_NODES\` outside the repository, doctor [cannot tell](doctor-reference.md#cannot-tell) from the files whether the nodes connect.
+
+To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The generated settings for libcluster, Raft and Mnesia read that variable. A comment in \`config/runtime.exs\` has the commands for three nodes. A node that you start without a name runs alone, and needs no epmd.
 
 ### How the code was tested
 
-Beside each recipe, the wizard names the strongest test that runs it:
+Beside each recipe, the wizard names the strongest test that runs it. It uses these terms:
 
-- **Netsplit's CI** runs on every change. Its only real libraries are \`:ra\` 2.17.2 and Khepri 0.17.5, on OTP 27. It compiles every recipe, against
-  stubs where needed. It runs SQL and Redis commands on real servers, through stand-ins for Ecto and Redix.
-- **The library suite** is \`npm run test:hex\`. It runs on current libraries, \`:ra\` 3 included, with real PostgreSQL, Redis and etcd. It also removes
-  lines that provide a guarantee, and checks that a test then fails.
-- **A drill** cuts or stops real nodes. A test without one may say nothing about a partition.
+- **Netsplit's CI** is the test suite that needs no packages from Hex. It compiles the recipes, with stubs for the libraries that it lacks. It has the real \`:ra\` 2.17.2 and Khepri 0.17.5, on OTP 27. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
+- **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. To check its own tests, it removes lines that provide a guarantee, and expects a test to fail.
+- **A drill** runs the code while real nodes are cut apart or stopped. A test without a drill may say nothing about a partition.
 
-### Its drill files
+### Generated drill files
 
-Code that keeps state or roles in the cluster comes with a [drill file](drill.md) that checks what the option promises. The library suite runs
-each of them. There is none where a transaction or another server alone gives the guarantee, where the code promises
-nothing across nodes, or for discovery and Partisan, which a drill cannot test.
+Code that keeps state or roles in the cluster comes with a [drill file](drill.md), which checks what the design promises. The library suite runs these files. There is no drill file in these cases:
 
-Drill the code for \`:ra\`, Khepri and Mnesia in \`dev\` or \`test\`, where it reads its members from \`NETSPLIT_NODES\`. In other environments, a node
-boots only if \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\` is an absolute path.
+- The guarantee comes entirely from a database transaction or another server.
+- The code promises nothing across nodes.
+- The code sets up discovery or Partisan, which a drill cannot test.
+
+Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or \`test\`. There it takes its members from \`NETSPLIT_NODES\`, which the drill sets. In other environments, a node needs the absolute path of its data directory to boot. The variable for that is \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\`.
 
 ### Test it on real nodes
 
 After you apply *Create the files*, the wizard offers *Test it on real nodes* for code that has a drill file. Run
-\`mix deps.get\` first. The button runs the whole file, which takes a few minutes. It uses the Testing view's
-confirmation and settings, so it needs a trusted workspace and cannot run in a browser.
+\`mix deps.get\` first. The button runs all drills in that file, which can take a few minutes. It asks for confirmation and reads your settings like [a run from the Testing view](editors.md#races-and-drills). It needs a trusted workspace, and cannot run in a browser.
 
-The page lists each drill's result; click its name for the timeline. If a drill has \`put\` and \`get\`, the partition
-picture shows what each side of the cut did:
+The wizard then lists each drill's result. Click a drill's name to see its timeline.
 
-- A cell that contradicts the design also shows what was stated. Current reads do not contradict "may be stale".
-- A cell with too few calls says so, and is not compared.
-- Without a measured cut, the picture keeps showing what the design states.
+A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. The wizard's picture of the partition then shows what was measured:
+
+- If a measurement contradicts the design's promise, the picture shows both. Reads that were up to date do not contradict "may be stale".
+- If a side made too few calls to judge, the picture says so.
+- If no partition was measured, the picture keeps showing the design's promise.
 
 The result stays until the next test or a reload of the window. Test again after you edit the code.
 `;

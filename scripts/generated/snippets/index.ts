@@ -53,48 +53,47 @@ export function snippetsSection(snippets: Snippets): string {
 In VS Code, type a prefix such as \`ra-cluster\` in an Elixir file, accept the completion, and press Tab to move through the names and values.
 The completion's details say what the snippet does and which packages it needs.
 
-Ordinary code brings up no snippet. A prefix completes at the start of a line, from its first hyphen on (\`ra-\`). Outside functions, \`ra\` and \`libcluster\` are enough.
-\`presence\`, \`relay\` and \`shards\` complete only outside modules.
+Snippets stay out of the way while you type ordinary code. They appear once you have typed a prefix up to its first hyphen, such as \`oban-\`, at the start of a line. Outside functions, \`ra\` and \`libcluster\` work without the hyphen. The prefixes \`presence\`, \`relay\` and \`shards\` have no hyphen, and complete outside modules.
 
-A snippet includes its helper modules. Completion fills in your project's names; **Snippets: Insert Snippet** lists the same snippets, with names from the file's path.
-Configuration is offered only in \`config/*.exs\`, migrations in \`migrations/\`, and tests in \`test/\`. Other editors get no snippets.
+Some snippets are offered only in the files where they belong: configuration in \`config/*.exs\`, migrations in \`migrations/\`, and tests in \`test/\`.
+
+A snippet includes the helper modules that it calls. Completion fills in your project's names. VS Code's command *Snippets: Insert Snippet* has the same snippets, but guesses the names from the file's path. Other editors get no snippets.
 
 ### What a snippet needs
 
-After you insert a snippet, *Add what … needs* appears above it and in the status bar, if the project lacks something.
-Fill in the tab stops first: the action uses the names that you typed, saved or not.
-It previews its changes, and writes nothing until you choose *Apply*.
+A snippet may need packages or settings that your project lacks. The action *Add what … needs* then appears above the inserted code and in the status bar. Fill in the tab stops first, because the action uses the names that you typed. You need not save the file. The action shows a preview, and writes nothing until you choose *Apply*.
 
-It adds the packages, \`import Config\`, the settings that the code reads, and the children of the supervision tree.
-For a module that the wizard also generates, it adds the migration, the repo and the PubSub too.
-A package that is too old for the snippet gets a newer requirement.
+It adds what is missing of these:
 
-The action stays in the light bulb while most of the snippet's lines are unchanged.
-A process that needs an argument from you is not started.
-At the root of an umbrella, the action adds only \`import Config\`.
+- The packages in \`mix.exs\`. If your version of a package is too old for the snippet, it raises the requirement.
+- The settings that the code reads, and \`import Config\` in their file.
+- The children in your supervision tree. If a process needs an argument that only you know, you must start it yourself.
+- The migration, Repo and PubSub that the code uses, if the snippet is one of the wizard's [generated modules](#generated-code).
+
+You can also run the action later from the light bulb, as long as most of the snippet's lines are unchanged. The root of an umbrella has no application of its own, so there the action adds just \`import Config\`.
 
 ### Start a \`:ra\` cluster
 
-\`:ra\` needs node names that survive a deploy. So connect its nodes with \`libcluster-topology\` and \`CLUSTER_NODES\`, \`libcluster-epmd\` or \`libcluster-kubernetes-dns-srv\`, and not with a snippet that names them by IP address, such as \`libcluster-dns-poll\`.
+\`:ra\` needs node names that survive a deploy. The snippets \`libcluster-epmd\` and \`libcluster-kubernetes-dns-srv\` connect nodes with such names. So does \`libcluster-topology\`, if you set \`CLUSTER_NODES\`. Avoid a snippet that finds nodes by IP address, such as \`libcluster-dns-poll\`.
 
-1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`, and apply what it needs: the package, \`ra-config\` and the child.
-2. List the members in \`CLUSTER_NODES\`, separated by commas. Without it, a node in development or tests runs alone.
+1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Run *Add what ra-cluster needs*, which adds the package, its configuration and the child in your supervision tree.
+2. Set the environment variable \`CLUSTER_NODES\` to the members' node names, separated by commas. Without it, a node in development or tests runs alone.
    In production, also set \`RA_DATA_DIR\` to an absolute path on a persistent disk.
-3. Start the nodes; a comment in \`config/runtime.exs\` has the commands. On one of them, once, call \`MyApp.Raft.form()\`.
+3. Start the nodes. A comment in \`config/runtime.exs\` has the commands.
+4. Call \`MyApp.Raft.form()\` once, on one node. You can then write and read:
 
 \`\`\`elixir
 {:ok, :ok} = MyApp.Raft.command("request-1", {:put, :colour, :green})
 {:ok, :green} = MyApp.Raft.get(:colour)
 \`\`\`
 
-To write the module yourself, insert \`ra-machine\` in \`lib/my_app/machine.ex\`, and \`ra-start-cluster\`, \`ra-restart\`, \`ra-command\` and \`ra-query\` in a module
-of your own. \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` fit into either.
+You can also build the module from smaller snippets. Insert \`ra-machine\` in \`lib/my_app/machine.ex\`. Then insert \`ra-start-cluster\`, \`ra-restart\`, \`ra-command\` and \`ra-query\` in a module of your own. The snippets \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` work both in that module and in the one from \`ra-cluster\`.
 
 ### Connect nodes with libcluster
 
-Insert \`libcluster-topology\` in \`config/runtime.exs\`, and apply what it needs: the package, and a child that starts libcluster. To place that child yourself, insert \`libcluster-supervisor\`. For another discovery strategy, use
-its own \`libcluster-\` snippet in place of \`libcluster-topology\`.
-Until the supervisor is there, Netsplit reports that the topology is unused.
+Insert \`libcluster-topology\` in \`config/runtime.exs\`. For a particular discovery strategy, insert its snippet instead, such as \`libcluster-gossip\`. Then run *Add what … needs*, which adds the package and a child that starts libcluster.
+
+To place that child yourself, insert \`libcluster-supervisor\` in your list of children. Until something starts libcluster, Netsplit reports that the topology is unused.
 
 ### All prefixes
 
