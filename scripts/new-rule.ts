@@ -21,7 +21,7 @@ const isLab = /^(?:race|drill)-/.test(id);
 const nextSteps = isLab ? scaffoldLabRule() : scaffoldRule();
 writeFileSync(path.join(root, page), pageTemplate());
 process.exitCode = spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/generate.ts'], { cwd: root, stdio: 'inherit' }).status ?? 1;
-console.log(`\n${nextSteps}\n\ndocs/contributing/README.md has the remaining steps.`);
+console.log(`\n${nextSteps}\n\ndocs/contributing/rules.md has the remaining steps.`);
 
 /** Writes the rule's source and test cases. Returns instructions for the next steps. */
 function scaffoldRule(): string {

@@ -71,7 +71,7 @@ function read(file: string): string | undefined {
 /** Returns a rule's page with its generated sections refreshed. */
 function pageText(rule: Rule): string {
   if (read(`docs/rules/${rule.id}.md`) !== undefined) return explain(rule, { ...pageOf(rule), proof: proofOf(rule) }, pageMarker);
-  console.error(`Write docs/rules/${rule.id}.md: see docs/contributing/README.md.`);
+  console.error(`Write docs/rules/${rule.id}.md: see docs/contributing/rules.md.`);
   process.exit(1);
 }
 

@@ -1,4 +1,4 @@
-/** Loads and checks the compatibility contract of each release in this folder. docs/contributing/README.md explains how to add one. */
+/** Loads and checks the compatibility contract of each release in this folder. docs/contributing/releases.md explains how to add one. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Types for rule documentation pages and rule test cases. Both are written in Markdown: see docs/contributing/README.md. */
+/** Types for rule documentation pages and rule test cases. Both are written in Markdown: see docs/contributing/rules.md. */
 import type { Range } from '../../text/positions';
 import type { Severity } from '../rule';
 
