@@ -4,5 +4,6 @@ defmodule Netsplit.MixProject do
   # The product compiles lib/ with elixirc. This project is for its tests and static checks.
   def project, do: [app: :netsplit, version: "0.0.0", elixir: "~> 1.14", deps: []]
 
-  def application, do: [extra_applications: [:logger, :mix, :ex_unit, :compiler, :crypto]]
+  def application,
+    do: [extra_applications: [:logger, :mix, :ex_unit, :compiler, :crypto, :public_key]]
 end

@@ -28,6 +28,17 @@ const functionsUnknownToFence = (compiled: string, env = {}) =>
 
 test('the fence accounts for every OTP socket and file function', () => assert.equal(functionsUnknownToFence(build), '[]\n'));
 
+const assertCertificatesLoad = (compiled: string, env = {}) =>
+  assertSucceeds(
+    'elixir',
+    ['-pa', path.join(compiled, 'lib/netsplit/ebin'), path.resolve('test/lab/fence/macos.exs'), temporaryDirectory()],
+    env,
+  );
+
+test("a simulated macOS has the system's certificates behind the fence, and may run no program", () => {
+  assertCertificatesLoad(build);
+});
+
 test('Dialyzer finds nothing', () => {
   assertSucceeds('elixir', [path.resolve('test/lab/dialyze.exs'), path.join(build, 'lib/netsplit/ebin'), path.resolve('out/test/plt')]);
 });
@@ -39,6 +50,7 @@ test('the agent compiles without warnings on a recent Elixir', { skip: skipRecen
     /^1\.19\./m,
   );
   assert.equal(functionsUnknownToFence(env.MIX_BUILD_PATH, env), '[]\n');
+  assertCertificatesLoad(env.MIX_BUILD_PATH, env);
 });
 
 const assertSuitePasses = (env: object) => assert.match(assertSucceeds('mix', ['test'], env), /\b[1-9]\d* tests?, 0 failures/);

@@ -8,7 +8,7 @@ defmodule Netsplit.Fence do
   """
 
   alias Netsplit.Control
-  alias Netsplit.Fence.{Disk, Gates, Network, Suite}
+  alias Netsplit.Fence.{Certificates, Disk, Gates, Network, Suite}
 
   @typedoc "An attempted access, such as `connect to 127.0.0.1:6379` or `run /bin/sh`."
   @type target :: String.t()
@@ -27,6 +27,7 @@ defmodule Netsplit.Fence do
         }) ::
           nil
   def install(%{needs: needs, passed: passed} = options) do
+    Certificates.load()
     :ok = :proc_lib.start(__MODULE__, :own_tables, [options])
     for target <- passed, do: put({:permitted, target}, true)
     put(:needs, needs)
@@ -67,6 +68,7 @@ defmodule Netsplit.Fence do
     if installed?() do
       # Otherwise tzdata's download would be blocked and reported a few seconds after each boot.
       Application.put_env(:tzdata, :autoupdate, :disabled, persistent: true)
+      Certificates.prefer_configured()
       begin_boot()
 
       try do
