@@ -65,6 +65,7 @@ const phoenix = workflows.find(({ page, text }) => page === 'docs/ci.md' && text
 
 test('actionlint accepts each workflow, and refuses a wrong input, output or script', { skip }, () => {
   for (const { page, text } of workflows) assert.equal(lint(text), '', page);
+  assert.equal(lint(readFileSync('.github/workflows/test.yml', 'utf8')), '');
   assert.match(lint(phoenix.replace('race-args:', 'race-flags:')), /input "race-flags" is not defined/);
   assert.match(lint(phoenix.replace('outputs.reports', 'outputs.report')), /property "report" is not defined/);
   assert.match(lint(phoenix.replace('mix deps.get', 'mix deps.get $ONLY')), /SC2086/);

@@ -14,9 +14,12 @@ export type Env = Readonly<Record<string, string | undefined>>;
 const isolation = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];
 const isPossible = () => spawnSync('unshare', [...isolation, 'sh', '-c', 'ip link add lan type bridge && nsenter -V']).status === 0;
 
-/** The options of a test that calls `startNetwork`. */
+/** The options of a test that calls `startNetwork`. With CI=true it is not skipped. */
 export const withNamespaces = {
-  skip: !(process.getuid?.() === 0 && isPossible()) && 'Network namespaces need root on Linux, with unshare, nsenter and ip.',
+  skip:
+    process.env.CI !== 'true' &&
+    !(process.getuid?.() === 0 && isPossible()) &&
+    'Network namespaces need root on Linux, with unshare, nsenter and ip.',
 };
 
 /** The addresses of the hosts, which are numbered from 1. */
