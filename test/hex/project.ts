@@ -42,6 +42,17 @@ export function prepareLibraries(): string {
   return root;
 }
 
+/** Returns a folder with Credo and its dependencies compiled, usable as `ERL_LIBS`. */
+export function prepareCredo(): string {
+  if (process.env.NETSPLIT_CREDO_LIBS) return path.resolve(process.env.NETSPLIT_CREDO_LIBS);
+  const root = path.resolve('out/test/credo');
+  copyLayers(['credo'], root);
+  const advice = 'NETSPLIT_CREDO_LIBS to the _build/ENV/lib of a project that has compiled it.';
+  mix(root, 'deps.get', `Credo cannot be fetched. Install Hex (mix local.hex) and go online, or set ${advice}`);
+  mix(root, 'deps.loadpaths', 'Credo does not compile.');
+  return path.join(root, '_build/test/lib');
+}
+
 /** The project `shop` with these layers over it, compiled for `test`. */
 export function createProject(libraries: string, layers: readonly string[]): string {
   const root = temporaryDirectory();

@@ -7,6 +7,7 @@ defmodule Netsplit.Replay do
     It gets its `preloads`, and then `kept` overrides its fields.
     """
     defstruct [:repo, :schema, :key, :ash, options: [], preloads: [], kept: []]
+    @type t :: %__MODULE__{}
   end
 
   defmodule Built do

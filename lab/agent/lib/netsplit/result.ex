@@ -4,6 +4,8 @@ defmodule Netsplit.Result do
   with the result, as `ResultClass` of `lab/history/result.ts`, which describes its fields.
   """
 
+  alias Netsplit.Actions.Results
+
   @type kind :: :ok | :error | :no | :nothing | :tag | :value | :raised | :unanswered
   @type cause :: :undelivered | :unavailable | :missing | :invalid | :postponed
   @type class :: %{required(:kind) => kind, optional(:cause) => cause, optional(:wrapped) => true}
@@ -98,5 +100,5 @@ defmodule Netsplit.Result do
   defp words([head | tail], depth), do: words(head, depth - 1) ++ words(tail, depth)
   defp words(_other, _depth), do: []
 
-  defp plain(struct), do: Netsplit.Actions.Results.plain(struct)
+  defp plain(struct), do: Results.plain(struct)
 end

@@ -1,6 +1,8 @@
 defmodule Netsplit.LargeValuesTest do
   use ExUnit.Case, async: true
 
+  alias Netsplit.Record.Arguments
+
   defmodule User do
     defstruct [:id, :password]
   end
@@ -8,7 +10,7 @@ defmodule Netsplit.LargeValuesTest do
   test "a large upload among the arguments is not printed" do
     upload = :binary.copy(<<255>>, 5_000_000)
     Process.flag(:max_heap_size, 1_000_000)
-    assert Netsplit.Record.Arguments.source([%{body: upload}]) == nil
+    assert Arguments.source([%{body: upload}]) == nil
   end
 
   test "a mail to a struct names only its row" do

@@ -1,6 +1,8 @@
 defmodule Netsplit.Drill.Tooling do
   @moduledoc "Recognises the names of dependencies that production does not have."
 
+  alias Netsplit.Drill.Places
+
   # These serve only tests, however a project declares them.
   @test_libraries [:mox, :hammox, :mimic, :meck, :bypass]
 
@@ -25,7 +27,7 @@ defmodule Netsplit.Drill.Tooling do
   def name?(name) when is_atom(name) do
     [namespace | _] = String.split(inspect(name), ".")
 
-    not Netsplit.Drill.Places.user_module?(name) and
+    not Places.user_module?(name) and
       Enum.any?(applications(), fn application ->
         name == application or Macro.camelize(Atom.to_string(application)) == namespace or
           name in (Application.spec(application, :modules) || [])

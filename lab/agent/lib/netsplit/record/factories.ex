@@ -89,13 +89,17 @@ defmodule Netsplit.Record.Factories do
     asserted = for {:=, _, [{:ok, _}, call]} <- forms, do: call
 
     for {{:., _, [m, f]}, _, arguments} = call <- forms,
-        m in acting or (not is_atom(m) and arguments != []),
-        not String.ends_with?(Atom.to_string(f), ["preload", "changeset"]) do
+        may_act?(m, f, arguments, acting) do
       cond do
         m in repos and (f != :insert or call in asserted) -> :insert
         call in asserted -> :asserted
         true -> :other
       end
     end
+  end
+
+  defp may_act?(module, function, arguments, acting) do
+    (module in acting or (not is_atom(module) and arguments != [])) and
+      not String.ends_with?(Atom.to_string(function), ["preload", "changeset"])
   end
 end

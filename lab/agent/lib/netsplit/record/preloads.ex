@@ -15,7 +15,7 @@ defmodule Netsplit.Record.Preloads do
   alias Netsplit.Replay.Row
 
   @doc "Adds the preloads of `struct` to its row. `settle/1` must follow when the call has ended."
-  @spec plan(%Row{}, struct) :: %Row{}
+  @spec plan(Row.t(), struct) :: Row.t()
   def plan(row, struct) do
     plans =
       for {field, _} <- Enum.sort(row.kept), plan = try_plan(struct, field, row.repo), do: plan
@@ -71,29 +71,32 @@ defmodule Netsplit.Record.Preloads do
     origins = Enum.map(owners, &Origins.of(&1, field))
     seen? = Enum.all?(origins, fn some -> Enum.any?(some, &(not &1.skipped?)) end)
     origins = Enum.concat(origins)
-
-    loader =
-      if seen?,
-        do:
-          only(
-            for o <- origins, not o.skipped?, do: if(o.repo == repo, do: o.loader, else: :opaque)
-          ),
-        else: assume_plain(owners, field, repo)
-
-    with [_, _ | _] = steps <- path(schema, field),
-         do: ensure(loader == :plain and Enum.all?(steps, &always_plain?(&1.owner, &1.field)))
+    loader = if seen?, do: seen_loader(origins, repo), else: assume_plain(owners, field, repo)
+    ensure_plain_if_through(path(schema, field), loader)
 
     {nested, assumed} =
       cond do
         members != [] -> plan_members(members, repo)
         loader == :plain and computed_fields?(related) -> throw(:doubt)
-        seen? -> {only(for o <- origins, not o.skipped? or o.nested != [], do: o.nested), []}
+        seen? -> {seen_nested(origins), []}
         leads_only_to?(related, schema) -> {[], []}
         true -> throw(:doubt)
       end
 
     {{field, {loader, nested}}, if(seen?, do: assumed, else: [{schema, field} | assumed])}
   end
+
+  defp seen_loader(origins, repo) do
+    only(for o <- origins, not o.skipped?, do: if(o.repo == repo, do: o.loader, else: :opaque))
+  end
+
+  defp seen_nested(origins),
+    do: only(for o <- origins, not o.skipped? or o.nested != [], do: o.nested)
+
+  defp ensure_plain_if_through([_, _ | _] = steps, loader),
+    do: ensure(loader == :plain and Enum.all?(steps, &always_plain?(&1.owner, &1.field)))
+
+  defp ensure_plain_if_through(_steps, _loader), do: nil
 
   defp plan_members([%schema{} | _] = members, repo) do
     plans =

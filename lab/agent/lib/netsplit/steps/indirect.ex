@@ -75,11 +75,13 @@ defmodule Netsplit.Steps.Indirect do
   end
 
   defp cached(module, kind, compute) do
-    with {_, beam, _} <- :code.get_object_code(module) do
-      key = {:erlang.md5(beam), Enum.map([__MODULE__, Patch, Stores], & &1.module_info(:md5))}
-      Cache.fetch("#{module}.#{kind}", key, fn -> compute.(beam) end)
-    else
-      :error -> nil
+    case :code.get_object_code(module) do
+      {_, beam, _} ->
+        key = {:erlang.md5(beam), Enum.map([__MODULE__, Patch, Stores], & &1.module_info(:md5))}
+        Cache.fetch("#{module}.#{kind}", key, fn -> compute.(beam) end)
+
+      :error ->
+        nil
     end
   end
 
@@ -109,7 +111,7 @@ defmodule Netsplit.Steps.Indirect do
   defp in_seen_call?, do: Enum.any?(State.all({:seen_call, :_}), &Process.alive?/1)
 
   @doc "Runs a call of this category. A library does not intercept it again."
-  @spec seen(atom, (-> result)) :: result when result: term
+  @spec seen(atom, (() -> result)) :: result when result: term
   def seen(:library, function) do
     key = {:seen_call, make_ref()}
     State.put(key, self())

@@ -83,9 +83,7 @@ defmodule Netsplit.Drill.Script.Operands do
       Enum.any?(items, &fits?(&1, value)) -> nil
       origin == :node_names and label?(value) -> {:label, value}
       several(right) && meant_for_each?(value, items) -> several(right)
-      is_list(value) and Enum.any?(items, &is_list/1) -> nil
-      label?(value) and Enum.any?(items, &label?/1) -> nil
-      node_name?(value) and Enum.any?(items, &node_name?/1) -> nil
+      same_kind_among?(value, items) -> nil
       true -> Enum.find_value(items, &fault(:equal, left, {&1, nil}))
     end
   end
@@ -96,15 +94,23 @@ defmodule Netsplit.Drill.Script.Operands do
     end)
   end
 
+  defp same_kind_among?(value, items),
+    do: Enum.any?([&is_list/1, &label?/1, &node_name?/1], &(&1.(value) and Enum.any?(items, &1)))
+
   defp mismatch({value, origin} = operand, other) do
     cond do
       label?(value) and node_name?(other) -> {:label, value}
       origin == :node_names -> Enum.find_value(items(other), &(label?(&1) && {:label, &1}))
       !several(operand) or fits?(other, value) -> nil
-      is_list(other) -> origin == :on && one_list_of?(other, value) && {:several, value}
-      true -> (origin != nil or Enum.any?(value, &fits?(other, &1))) && {:several, value}
+      true -> meant_as_one?(other, operand) && {:several, value}
     end
   end
+
+  defp meant_as_one?(other, {answers, origin}) when is_list(other),
+    do: origin == :on and one_list_of?(other, answers)
+
+  defp meant_as_one?(other, {answers, origin}),
+    do: origin != nil or Enum.any?(answers, &fits?(other, &1))
 
   # Each node answered with a list, and `list` can only be meant as one of them.
   defp one_list_of?(list, answers) when length(list) != length(answers),
@@ -122,7 +128,7 @@ defmodule Netsplit.Drill.Script.Operands do
 
   defp several(_operand), do: nil
 
-  defp items(list) when length(list) >= 0, do: list
+  defp items(list) when is_list(list), do: if(List.improper?(list), do: [], else: list)
   defp items(%MapSet{} = set), do: MapSet.to_list(set)
   defp items(%{} = map), do: Map.keys(map)
   defp items(_other), do: []

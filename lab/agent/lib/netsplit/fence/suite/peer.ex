@@ -4,10 +4,11 @@ defmodule Netsplit.Fence.Suite.Peer do
   peer run `enclose/0` before any code of the tests.
   """
 
-  alias Netsplit.{Fence, Files, Patch}
   alias Netsplit.Database.Guard
+  alias Netsplit.Fence
   alias Netsplit.Fence.Suite
   alias Netsplit.Fence.Suite.{Channel, Commands, Distribution, Ports}
+  alias Netsplit.{Files, Patch}
 
   @plain_boots ~w(start start_clean start_sasl no_dot_erlang)
 
@@ -18,8 +19,9 @@ defmodule Netsplit.Fence.Suite.Peer do
     variable = &Map.get(given, &1, System.get_env(&1, ""))
     flags = Enum.flat_map(~w(ERL_AFLAGS ERL_FLAGS ERL_ZFLAGS), &String.split(variable.(&1)))
     pairs = Enum.chunk_every(flags ++ arguments, 2, 1, [""])
+    pair = Enum.find(pairs, &precedes_fence?/1)
 
-    if pair = Enum.find(pairs, &precedes_fence?/1) do
+    if pair do
       Fence.block("start a peer node with #{hd(pair)}")
     else
       for [flag, node] <- pairs, flag in ~w(-name -sname), do: Distribution.expect(node)

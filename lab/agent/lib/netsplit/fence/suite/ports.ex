@@ -97,7 +97,10 @@ defmodule Netsplit.Fence.Suite.Ports do
   end
 
   defp listening?(socket) when is_port(socket) do
-    with {:ok, flags} <- :prim_inet.getstatus(socket), do: :listen in flags, else: (_ -> false)
+    case :prim_inet.getstatus(socket) do
+      {:ok, flags} -> :listen in flags
+      _ -> false
+    end
   end
 
   defp listening?(socket), do: :listening in :prim_socket.info(socket).rstates
