@@ -155,7 +155,9 @@ test('a file with a syntax error is linted as far as it parses', async (t) => {
   assert.ok(outcome.stdout.startsWith(place), outcome.stdout);
 });
 
-test('unreadable files and directories are reported with status 2, and the rest is still linted', async (t) => {
+test('unreadable files and directories are reported with status 2, and the rest is still linted', {
+  skip: process.platform === 'win32' && 'On Windows a mode cannot forbid reading.',
+}, async (t) => {
   const cwd = directory(t, { 'a.ex': elapsedSource, 'locked/b.ex': elapsedSource, 'closed.ex': elapsedSource });
   chmodSync(cwd, 0o755);
   chmodSync(path.join(cwd, 'locked'), 0);

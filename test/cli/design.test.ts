@@ -176,12 +176,13 @@ test('--write updates its own section, and preserves other text and manual edits
   const mine = '# What we learned\r\n\r\nKept  \r\n';
   const cwd = directory(t, { 'docs/a.md': mine, 'a.yaml': readFileSync(inventory) });
   chmodSync(path.join(cwd, 'docs/a.md'), 0o640);
+  const { mode } = statSync(path.join(cwd, 'docs/a.md'));
   const run = (...args: readonly string[]) => netsplit(['decide', '--answers', 'a.yaml', '--write', 'docs/a.md', ...args], { cwd });
   assert.deepEqual(await run(), { status: 0, stdout: '', stderr: 'netsplit: docs/a.md: added “Distributed design: Seat reservations”.\n' });
   const once = read(cwd, 'docs/a.md');
   assert.ok(once.startsWith(mine));
   assert.doesNotMatch(once, /[^\r]\n/);
-  assert.equal(statSync(path.join(cwd, 'docs/a.md')).mode & 0o777, 0o640);
+  assert.equal(statSync(path.join(cwd, 'docs/a.md')).mode, mode);
   assert.match((await run()).stderr, /^netsplit: docs\/a\.md: unchanged, already contains/);
   assert.equal(read(cwd, 'docs/a.md'), once);
 
@@ -212,8 +213,8 @@ test('--write without a path uses the existing knowledge base, or creates projec
     [first.status, first.stderr],
     [0, 'netsplit: project-learnings.md: created with “Distributed design: Seat reservations”.\n'],
   );
-  assert.equal(statSync(path.join(cwd, 'project-learnings.md')).mode & 0o777, 0o666 & ~process.umask());
   write(cwd, { '.claude/project-learnings.md': '# Ours\n' });
+  assert.equal(statSync(path.join(cwd, 'project-learnings.md')).mode, statSync(path.join(cwd, '.claude/project-learnings.md')).mode);
   await netsplit(['decide', '--answers', cart, '--write'], { cwd });
   assert.match(read(cwd, '.claude/project-learnings.md'), /^# Ours\n\n## Distributed design: Shopping cart\n/);
   assert.doesNotMatch(read(cwd, 'project-learnings.md'), /Shopping cart/);

@@ -47,13 +47,14 @@ test('fixes keep the byte order mark, line ends, mode and links', async (t) => {
     'real/a.ex': elapsedSource,
   });
   chmodSync(path.join(cwd, 'run.ex'), 0o750);
+  const { mode } = statSync(path.join(cwd, 'run.ex'));
   symlinkSync('real/a.ex', path.join(cwd, 'link.ex'));
   const { status } = await netsplit(['check', '--fix'], { cwd });
   assert.equal(status, 0);
   assert.equal(read(cwd, 'bom.ex'), `\uFEFF${fixedElapsedSource}`);
   assert.equal(read(cwd, 'crlf.ex'), fixedElapsedSource.replaceAll('\n', '\r\n'));
   assert.equal(read(cwd, 'run.ex'), `#!/usr/bin/env elixir\n${fixedElapsedSource}`);
-  assert.equal(statSync(path.join(cwd, 'run.ex')).mode & 0o777, 0o750);
+  assert.equal(statSync(path.join(cwd, 'run.ex')).mode, mode);
   assert.equal(read(cwd, 'real/a.ex'), fixedElapsedSource);
   write(cwd, { 'real/a.ex': elapsedSource });
   assert.equal((await netsplit(['check', '--fix', 'link.ex'], { cwd })).status, 0);

@@ -104,7 +104,10 @@ test('colours: off in a pipe, enabled by FORCE_COLOR, and overridden by NO_COLOR
   assert.ok(concise.stdout.includes(`${yellow}warning[clock-wall-elapsed]`));
 });
 
-test('on a terminal the report is pretty and coloured', { skip: !existsSync('/usr/bin/script') }, async (t) => {
+// The `script` of macOS takes other flags.
+const hasTerminal = process.platform === 'linux' && existsSync('/usr/bin/script');
+
+test('on a terminal the report is pretty and coloured', { skip: !hasTerminal }, async (t) => {
   const cwd = directory(t, { 'a.ex': elapsedSource });
   const { NO_COLOR: _, FORCE_COLOR: __, ...env } = process.env;
   const command = `'${process.execPath}' '${bundle}' check --fail-on never`;

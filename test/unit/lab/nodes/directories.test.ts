@@ -8,7 +8,9 @@ import { fullDiskIn } from '../../../../lab/nodes/explain';
 import { removeUnusedBuilds } from '../../../../lab/nodes/unused';
 import { directory } from '../../../cli/netsplit';
 
-test('a run directory from another host is removed after a day, and that of a live run is kept', (t) => {
+const onUnix = { skip: process.platform === 'win32' && 'The lab does not run on Windows.' };
+
+test('a run directory from another host is removed after a day, and that of a live run is kept', onUnix, (t) => {
   const parent = path.join(directory(t, {}), 'tmp');
   const live = path.basename(createRunDirectory(parent));
   const [old, recent] = ['netsplit-run-00000000-1-old', 'netsplit-run-00000000-1-recent'];
@@ -19,7 +21,7 @@ test('a run directory from another host is removed after a day, and that of a li
   assert.deepEqual(readdirSync(parent).sort(), [live, next, recent, 'other'].sort());
 });
 
-test('a lock is free if its process id now belongs to another process', (t) => {
+test('a lock is free if its process id now belongs to another process', onUnix, (t) => {
   const root = directory(t, { copied: 'text' });
   const [own, reused, old, young] = ['own', 'reused', 'old', 'young'].map((name) => path.join(root, name)) as [
     string,
@@ -36,7 +38,7 @@ test('a lock is free if its process id now belongs to another process', (t) => {
   assert.equal(tryLock(reused), start !== undefined);
 });
 
-test('a run that waits for a lock reports the holder and the lock path', async (t) => {
+test('a run that waits for a lock reports the holder and the lock path', onUnix, async (t) => {
   const lock = path.join(directory(t, { a: '' }), 'lock');
   tryLock(lock);
   const waiting = new AbortController();
@@ -44,7 +46,7 @@ test('a run that waits for a lock reports the holder and the lock path', async (
   await assert.rejects(work, { message: `process ${process.pid} holds ${lock}` });
 });
 
-test('a cached build is removed after 30 days without use, or once its project is gone', (t) => {
+test('a cached build is removed after 30 days without use, or once its project is gone', onUnix, (t) => {
   const root = directory(t, { 'mix.exs': '' });
   const home = (name: string) => path.join(root, 'builds', name);
   for (const [name, days] of Object.entries({ recent: 29, expired: 31, locked: 31, wanted: 31, orphan: 0 })) {
