@@ -73,7 +73,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     mixEnv: 'test',
     inGroups: false,
     runsTests: planner.runsTests ?? false,
-    notice: budgetNotice(planner, options),
+    notice: [fenceNotice(planner, options), budgetNotice(planner, options)].filter(Boolean).join(' '),
   });
   try {
     let booting: Promise<Runner> | undefined;
@@ -165,6 +165,10 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   } finally {
     await lab.close();
   }
+}
+
+function fenceNotice({ runsTests }: Planner, { offline, toFix }: RaceOptions): string | undefined {
+  return offline && (runsTests || toFix) ? 'Your tests run as under `mix test`: --offline applies only to the races.' : undefined;
 }
 
 function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: RaceOptions): string | undefined {

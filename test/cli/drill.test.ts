@@ -311,3 +311,8 @@ test('a report written with --output-file matches stdout, including the next ste
   assert.match(stdout, /After your fix, run the drill again\.\n$/);
   assert.equal(read(cwd, 'out.txt'), stdout);
 });
+
+test('a saved --always drill is titled by its kind', () => {
+  const { text } = drillFileOf({ invariants: [{ kind: 'always', name: 'up', expression: { text: 'Shop.up?()' } }] });
+  assert.match(text, /drill "Shop\.up\? always holds"/);
+});

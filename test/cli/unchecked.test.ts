@@ -79,3 +79,8 @@ test('files over the size or nesting limits are reported as unchecked, within a 
   assert.match(causes['large.ex'], /2 MiB/);
   assert.equal(summary.files, 2);
 });
+
+test('a finding in the only file, which has a syntax error, is not said to be in 0 files', async (t) => {
+  const cwd = directory(t, { 'a.ex': `${elapsedSource}\ndefmodule B do\n  def b, do: f(1, [2)\nend\n` });
+  assert.match((await netsplit(['check'], { cwd })).stderr, /netsplit: 1 \w+ \(1 file not fully checked\)/);
+});

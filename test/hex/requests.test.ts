@@ -36,8 +36,9 @@ test('preloads are repeated as they were made, plumbing is not raced, and stale 
   const root = project('requests', 'preloads');
   const found = await fromTests(root, 1, 'test/clubs_test.exs', '--save');
   const races = (name: string) => found.findings.some(({ message }) => new RegExp(`Clubs\\.${name}/\\d races with`).test(message));
-  for (const name of ['plain', 'by_query', 'by_join', 'by_hand', 'nested', 'pay', 'admit'])
-    assert.ok(races(name), `${name}\n${found.text}`);
+  for (const name of ['plain', 'nested', 'pay', 'admit']) assert.ok(races(name), `${name}\n${found.text}`);
+  // These call `plain`, so their failures are reported at its check.
+  for (const name of ['by_query', 'by_join', 'by_hand']) assert.equal(statusOf(found, `Clubs.${name}/1 with itself`), 'failed', name);
   assert.equal(statusOf(found, 'GamePlug.call/2 with itself'), 'failed');
   for (const name of ['filtered', 'filtered_join', 'filtered_by_function', 'ordered', 'returned', 'locked']) {
     assert.equal(statusOf(found, `Clubs.${name}/1 with itself`), 'passed', name);

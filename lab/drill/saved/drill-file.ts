@@ -70,6 +70,7 @@ function subjectAndTitleOf({ invariants = [], write, observe, setup, calls = [],
   const subject = call ?? 'cluster';
   if (get) return { subject, title: `${call ?? 'the store'} is ${consistency === 'linearizable' ? consistency : 'eventually consistent'}` };
   if (invariants[0]?.kind === 'eventually') return { subject, title: `${call ?? 'the condition'} holds after each fault` };
+  if (invariants[0]?.kind === 'always') return { subject, title: `${call ?? 'the condition'} always holds` };
   if (invariants.length > 0) return { subject, title: `${call ?? 'the condition'} holds on at most one node` };
   if (write) return { subject, title: `${call ?? 'the cluster'} loses no acknowledged write` };
   return { subject, title: observe && call ? `the result of ${call} survives` : 'the cluster recovers' };
