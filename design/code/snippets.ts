@@ -25,13 +25,14 @@ export interface SnippetSetup {
 
 /**
  * Parses `snippets/elixir.code-snippets`, whose keys are `PREFIX: TITLE`. Its entries have no `prefix` field: VS Code would match that
- * fuzzily, and offer `oban-worker` for `:ok`.
+ * fuzzily, and offer `oban-worker` for `:ok`. The result is sorted by prefix, because packaging reorders the file.
  */
 export function parseSnippets(json: string): readonly Snippet[] {
-  return Object.entries<Omit<Snippet, 'prefix' | 'title'>>(JSON.parse(json)).map(([name, entry]) => {
+  const snippets = Object.entries<Omit<Snippet, 'prefix' | 'title'>>(JSON.parse(json)).map(([name, entry]) => {
     const colon = name.indexOf(': ');
     return { prefix: name.slice(0, colon), title: name.slice(colon + 2), ...entry };
   });
+  return snippets.sort((a, b) => (a.prefix < b.prefix ? -1 : 1));
 }
 
 /** Whether the snippet is a child specification. All others are whole statements. */

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { extensionPage } from '../../client/extension-page';
 import { rewordForEditor } from '../../client/webview/wording';
 import { root } from '../root';
+import { compactSnippets } from './compact-snippets';
 import { copyWithLf, readText } from './text-files';
 
 /** The bundles that the extension runs. */
@@ -26,7 +27,10 @@ export const assets = [
 ];
 
 /** JSON that only VS Code reads, which is shipped without its white space. */
-const minifiedJsonFiles = ['client/netsplit.schema.json', 'snippets/elixir.code-snippets'];
+const jsonMinifiers: Readonly<Record<string, (json: string) => string>> = {
+  'client/netsplit.schema.json': (json) => JSON.stringify(JSON.parse(json)),
+  'snippets/elixir.code-snippets': compactSnippets,
+};
 
 /**
  * The extension's Details page. VS Code loads images and follows links there only over HTTP(S), so the repository's README would not work.
@@ -53,8 +57,8 @@ export async function packageExtension(file: string): Promise<number> {
 /** Writes the manifest and every other file of the extension, except `builtParts`, into the folder `stage`. */
 export function stageAssets(stage: string): void {
   for (const part of assets) copyWithLf(path.join(root, part), path.join(stage, part));
-  for (const part of minifiedJsonFiles)
-    writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
+  for (const [part, minify] of Object.entries(jsonMinifiers))
+    writeFileSync(path.join(stage, part), minify(readFileSync(path.join(root, part), 'utf8')));
   // Strip relative links, which VS Code cannot follow.
   const changes = path.join(stage, 'CHANGELOG.md');
   writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));
