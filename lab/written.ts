@@ -26,8 +26,7 @@ export interface ParsedSource {
 }
 
 export type ParseResult<Block> =
-  | { readonly prelude: ParsedSource; readonly blocks: readonly Block[] }
-  | { readonly error: string; readonly line: number };
+  { readonly prelude: ParsedSource; readonly blocks: readonly Block[] } | { readonly error: string; readonly line: number };
 
 /** Called for a file that may be a misnamed race or drill file, such as an `.exs` file that is not a test. */
 export type OnMisnamed = (file: string) => void;

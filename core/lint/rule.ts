@@ -18,17 +18,7 @@ export type Safety = 'safe' | 'unsafe';
 
 /** A use case of the design wizard, as passed to `netsplit decide --kind`. */
 export type DesignKind =
-  | 'leader'
-  | 'entity'
-  | 'job'
-  | 'lock'
-  | 'session'
-  | 'files'
-  | 'cache'
-  | 'data'
-  | 'rate-limit'
-  | 'configuration'
-  | 'messaging';
+  'leader' | 'entity' | 'job' | 'lock' | 'session' | 'files' | 'cache' | 'data' | 'rate-limit' | 'configuration' | 'messaging';
 
 /** A lint rule. Its rationale and examples are in `docs/rules/ID.md`. */
 export interface Rule {

@@ -46,18 +46,7 @@ export function lintFileTypeOf(path: string, hasProject: boolean): LintFileType 
 
 /** The format of a non-Elixir file. `template` is a Helm helper template. `other` files are only searched for variable names. */
 export type ManifestKind =
-  | 'lock'
-  | 'tools'
-  | 'image'
-  | 'fly'
-  | 'flags'
-  | 'shell'
-  | 'script'
-  | 'yaml'
-  | 'template'
-  | 'ecs'
-  | 'env'
-  | 'other';
+  'lock' | 'tools' | 'image' | 'fly' | 'flags' | 'shell' | 'script' | 'yaml' | 'template' | 'ecs' | 'env' | 'other';
 
 /** Matches paths that suggest that a JSON file is for ECS or Kubernetes. */
 const deploymentJsonPathPattern =

@@ -2,13 +2,7 @@
 import type { Consistency, PartKind } from '../libraries/part';
 
 export type Side =
-  | 'goes on'
-  | 'one of its own'
-  | 'only within itself'
-  | 'refuses'
-  | 'if it reaches the service'
-  | 'up to the adapter'
-  | 'not concerned';
+  'goes on' | 'one of its own' | 'only within itself' | 'refuses' | 'if it reaches the service' | 'up to the adapter' | 'not concerned';
 
 export type Sides = readonly [majority: Side, minority: Side];
 

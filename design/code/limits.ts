@@ -8,8 +8,7 @@ import type { KindId, OptionId } from '../decide/ids';
  * - `none`: why code is never generated, and which alternative to use.
  */
 export type RecipeLimitation =
-  | { readonly note: string; readonly instead?: string; readonly steps?: readonly string[] }
-  | { readonly none: string };
+  { readonly note: string; readonly instead?: string; readonly steps?: readonly string[] } | { readonly none: string };
 
 type LimitationsByOption = Readonly<Partial<Record<OptionId, RecipeLimitation>>>;
 

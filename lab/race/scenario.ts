@@ -158,12 +158,7 @@ export interface ApplicationCode {
 
 /** Why a recorded call cannot be replayed. */
 export type SkipReason =
-  | 'process-argument'
-  | 'closure-argument'
-  | 'too-many-rows'
-  | 'too-many-statements'
-  | 'unreadable-state'
-  | 'live-event';
+  'process-argument' | 'closure-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state' | 'live-event';
 
 /** Why a write was not raced. docs/race-reference.md explains each reason. */
 export type LeftOutReason =

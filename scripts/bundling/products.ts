@@ -4,6 +4,7 @@ import path from 'node:path';
 import { root } from '../root';
 import { bundle } from './bundle';
 import { splitIntoChunks } from './chunks';
+import { recordCommit } from './commit';
 import { type Bundle, linkBundles } from './link';
 import { commonjsOptions } from './options';
 import { buildIfStale } from './stamp';
@@ -29,6 +30,7 @@ const loaders = [
 export async function buildProducts(): Promise<readonly string[]> {
   const outputs = [...[...loaders, ...bundles].map(({ outfile }) => outfile), licensesFile];
   await buildIfStale(outputs, build);
+  recordCommit(root);
   return outputs;
 }
 

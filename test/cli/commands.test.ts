@@ -24,11 +24,6 @@ import {
   write,
 } from './netsplit';
 
-test('--version prints the package version', async (t) => {
-  const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
-  assert.deepEqual(await asProcess(['--version'], { cwd: directory(t, {}) }), { status: 0, stdout: `${version}\n`, stderr: '' });
-});
-
 test('commands behave the same in-process as in a child process', async (t) => {
   const files = { 'mix.exs': mix, 'lib/a.ex': elapsedSource, 'answers.json': '{ "kind": "lock" }' };
   const input = '** Connection attempt from node :"a@b" rejected. Invalid challenge reply. **\n';

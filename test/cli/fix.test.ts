@@ -91,7 +91,7 @@ test('--diff shows what --fix would change, as a patch that applies, and writes 
   const cwd = fixture(t, 'shop');
   write(cwd, {
     'lib/bom.ex': `\uFEFF${elapsedSource}`,
-    'lib/crlf.ex': elapsedSource.replaceAll('\n', '\r\n'),
+    'lib/crlf-ß.ex': elapsedSource.replaceAll('\n', '\r\n'),
     'lib/no end.ex': elapsedSource.trimEnd(),
   });
   const before = contents(cwd);

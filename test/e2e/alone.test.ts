@@ -43,7 +43,7 @@ step('the Details and Changelog tabs have no dead link and no broken image', asy
   await openExtensionPage('Netsplit');
   for (const [tab, heading] of [
     ['Details', 'Try it'],
-    ['Changelog', '0.1.0'],
+    ['Changelog', JSON.parse(readFileSync('package.json', 'utf8')).version],
   ] as const) {
     await workbench.page.locator('.extension-editor .navbar').getByText(tab).click();
     await visibleWebview().getByRole('heading', { name: heading }).waitFor();

@@ -64,12 +64,19 @@ function assertFinding({ status, stdout, stderr }: Outcome): void {
   assert.ok(readFileSync(new URL(finding.help), 'utf8').startsWith('# clock-wall-elapsed\n'));
 }
 
+function assertVersion({ stdout }: Outcome): void {
+  const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: snapshot, encoding: 'utf8' });
+  assert.equal(stdout, `${version}+${commit.slice(0, 8)}\n`);
+}
+
 test('installed from git into a project, netsplit lints with npx', async (t) => {
   const source = repository(t);
   const project = directory(t, { 'package.json': '{}', 'lib/elapsed.ex': elapsedSource });
   await npm(project, 'install', '--save-dev', `git+${pathToFileURL(source)}`);
   rmSync(source, { recursive: true });
   assertFinding(await run('npx', ['--no', 'netsplit', ...check], project));
+  assertVersion(await run('npx', ['--no', '--', 'netsplit', '--version'], project));
 });
 
 test('installed from git globally, netsplit lints when the source is gone, and can be uninstalled', async (t) => {
@@ -80,6 +87,7 @@ test('installed from git globally, netsplit lints when the source is gone, and c
   await npm(project, 'install', '--global', '--prefix', prefix, `git+${pathToFileURL(source)}`);
   rmSync(source, { recursive: true });
   assertFinding(await run(command, check, project));
+  assertVersion(await run(command, ['--version'], project));
 
   await npm(project, 'uninstall', '--global', '--prefix', prefix, 'netsplit');
   assert.equal(lstatSync(command, { throwIfNoEntry: false }), undefined);

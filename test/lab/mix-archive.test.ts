@@ -11,6 +11,7 @@ import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import test, { before, describe } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { readBuildVersion } from '../../cli/src/output/tool-info';
 import { oldestTargetOtp, writeMixArchive } from '../../scripts/bundling/mix';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { assertSucceeds, inTerminal, packageIn, shell, spawnInteractive, toolchains } from '../support/mix-package';
@@ -59,7 +60,8 @@ for (const { name, skip, env } of toolchains)
     test('a Mix alias can run netsplit several times, and stops when there are findings', () => {
       const { status, stdout, stderr } = shell('LC_ALL=C mix precommit', root, env);
       assert.match(stderr, /No findings/);
-      assert.match(stdout, /^\d+\.\d+\.\d+\ncontinued.*quorum-half-is-not-majority/s);
+      assert.equal(stdout.split('\n')[0], readBuildVersion('dist'));
+      assert.match(stdout, /^\S+\ncontinued.*quorum-half-is-not-majority/s);
       assert.doesNotMatch(stdout, /too far/);
       assert.equal(status, 1);
     });

@@ -1,7 +1,7 @@
 /** Runs the command that the first argument names, or reports a missing or unknown command. */
 import { didYouMean } from '../../../core/text/nearest';
 import { Failure } from '../failure';
-import { readToolInfo } from '../output/tool-info';
+import { readBuildVersion } from '../output/tool-info';
 import type { ExitStatus, Host } from '../terminal/host';
 import type { Command } from './command';
 import { commands, help } from './index';
@@ -26,7 +26,7 @@ export async function dispatch(args: readonly string[], host: Host): Promise<Exi
     return 0;
   }
   if (name === '--version') {
-    host.stdout.write(`${readToolInfo(host.bundles).version}\n`);
+    host.stdout.write(`${readBuildVersion(host.bundles)}\n`);
     return 0;
   }
   if (name.startsWith('-')) throw new Failure(`unknown flag \`${name}\` before a command.${didYouMean(name, ['--help', '--version'])}`);

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
-import { type Node, SyntaxKind } from 'typescript/unstable/ast';
-import { API } from 'typescript/unstable/sync';
+import { type Node, SyntaxKind } from 'typescript/ast';
+import { API } from 'typescript/sync';
 import { isLinear as isLinearPattern } from '../../support/linear';
 
 /** Returns each regular expression literal in the folder's TypeScript project, with its file. */
 function expressionsIn(api: API, folder: string): readonly { readonly file: string; readonly text: string }[] {
   const configuration = path.resolve(folder, 'tsconfig.json');
-  const project = api.updateSnapshot({ openProject: configuration }).getProject(configuration);
-  return (project?.rootFiles ?? []).flatMap((file) => {
+  const project = api.createSnapshot({ openProjects: [configuration] }).getConfiguredProject(configuration);
+  return (project?.parsedCommandLine.fileNames ?? []).flatMap((file) => {
     const found: { file: string; text: string }[] = [];
     const visit = (node: Node): void => {
       if (node.kind === SyntaxKind.RegularExpressionLiteral) found.push({ file: path.relative('.', file), text: node.getText() });
