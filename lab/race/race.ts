@@ -168,7 +168,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
 }
 
 function fenceNotice({ runsTests }: Planner, { offline, toFix }: RaceOptions): string | undefined {
-  return offline && (runsTests || toFix) ? 'Your tests run as under `mix test`: --offline applies only to the races.' : undefined;
+  return offline && (runsTests || toFix) ? 'With --offline, only the races are fenced. Your tests run as under `mix test`.' : undefined;
 }
 
 function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: RaceOptions): string | undefined {

@@ -80,9 +80,9 @@ test('a transaction edit around a branch that no race ran is shown but not appli
   );
   assert.equal(status, 1, stderr);
   assert.deepEqual(changesOf(before, snapshotTree(root)), ['_build/report.json']);
-  assert.match(stdout, /Not applied: [\s\S]*\+.*FOR NO KEY UPDATE[\s\S]*Not fully run: .*`Task.await` at lib\/audit.ex:6/);
+  assert.match(stdout, /Not applied: [\s\S]*\+.*FOR NO KEY UPDATE[\s\S]*Not fully run: .*`Task.await` at lib\/audit.ex:4/);
   const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
-  assert.match(answer, /lib\/audit.ex:6[\s\S]*^Not fully run, so ask the user[\s\S]*^\+.*FOR NO KEY UPDATE/m);
+  assert.match(answer, /lib\/audit.ex:4[\s\S]*^Not fully run, so ask the user[\s\S]*^\+.*FOR NO KEY UPDATE/m);
 });
 
 test('an edit is dropped if a later one also fixes its race', async () => {

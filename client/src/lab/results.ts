@@ -157,7 +157,9 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
       for (const shown of all) squiggles.add({ ...finding, related }, shown, presenter.confirmedBy?.(finding));
       if (finding.severity !== 'info' || cause.failure.severity !== 'info') outcome.findings.push(...all.slice(0, 1));
     }
-    const lead = whole.unfinished ? [whole.unfinished.coverage, whole.unfinished.next] : [];
+    const lead = whole.unfinished
+      ? [whole.unfinished.coverage, 'Raise the time budget in the setting `netsplit.race.arguments` to run the rest.']
+      : [];
     const summary = [...lead, ...presenter.summaryOf(whole)];
     if (summary.length > 0) write(summary.join('\n'));
     const [reason] = [...results.values()].flatMap((result) => (result.status === 'not-run' ? (presenter.reasonOf(result) ?? []) : []));

@@ -1,7 +1,5 @@
 defmodule Shop.Audit do
   def check(item, amount) do
-    Enum.each([0], &Process.sleep/1)
-
     if amount > 100 do
       Task.await(Task.async(fn -> Shop.Repo.reload!(item) end))
     end
