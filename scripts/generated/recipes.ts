@@ -7,13 +7,13 @@ export function recipesSection(): string {
   const items = (Object.keys(recipes) as OptionId[]).flatMap(optionListItem);
   return `## Generated code
 
-\`netsplit decide --option ID\` has code for these options. An option can have several variants of its code, called *recipes*. Your use case and answers select one.
+\`netsplit decide --option ID\` has code for these options. An option can have several variants of its code, called *recipes*. Your use case and answers select one. Some combinations have no code.
 
 ${items.join('\n')}
 
 ### Deployment
 
-Code that uses distributed Erlang needs nodes that find each other. For such code, and for \`--kind cluster\`, the wizard also writes what your project lacks of these:
+Code that uses distributed Erlang needs nodes that find each other. For such code, and for the option \`libcluster\`, the wizard also writes what your project lacks of these:
 
 - A libcluster topology, which finds the other nodes.
 - The start script \`rel/env.sh.eex\`, which names the node.
@@ -31,15 +31,15 @@ Name your platform with \`--set platform=kubernetes\`, \`fly\` or \`hosts\`. Com
 | Fly.io | Nodes are named by private IPv6 address, and found with \`DNSPoll\`. | Each node has the host name \`ID.vm.APP.internal\` and a volume. You list the nodes in \`CLUSTER_NODES\`. |
 | Fixed hosts | Nodes are named by host name. You list them in \`CLUSTER_NODES\`. | The names are the same. You also choose a data directory. |
 | Compose | Nodes are named by their service's host name. Replicas of one service are found with \`DNSPoll\`. | Each member has its own service and volume. |
-| Not known | \`DNSPoll\` looks up the DNS name in \`CLUSTER_DNS\`. | The \`Epmd\` strategy connects to the listed members. |
+| Not known | \`DNSPoll\` looks up the DNS name in \`CLUSTER_DNS\`. | You list the members, and the \`Epmd\` strategy can connect them. |
 
-If the platform is not known, the wizard writes no start script or manifest. It then adds libcluster only if you ask for it with \`--kind cluster\`.
+If the platform is not known, the wizard writes no start script or manifest. It then adds libcluster only for the option \`libcluster\`.
 
 In a project that already has such files:
 
 - The wizard does not change a start script, manifest or topology that you wrote. It shows the lines for you to add.
 - It may update what it generated earlier, unless you have edited that. For example, if you add Raft later, it switches its topology to stable node names.
-- It keeps \`DNSCluster\`, unless the code needs stable node names. \`DNSCluster\` finds nodes by IP address, so libcluster must then replace it.
+- It keeps \`DNSCluster\`, which finds nodes by IP address. If your nodes need stable names, libcluster normally has to replace it.
 
 The wizard writes no cookie to a file. Set \`RELEASE_COOKIE\` from a secret. If you set \`CLUSTER_NODES\` outside the repository, doctor [cannot tell](doctor-reference.md#cannot-tell) from the files whether the nodes connect.
 
@@ -49,19 +49,19 @@ To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The genera
 
 Beside each recipe, the wizard names the strongest test that runs it. It uses these terms:
 
-- **Netsplit's CI** is the test suite that needs no packages from Hex. It compiles the recipes, with stubs for the libraries that it lacks. It has the real \`:ra\` 2.17.2 and Khepri 0.17.5, on OTP 27. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
+- **Netsplit's CI** is the test suite that needs no packages from Hex. It compiles the recipes, with stubs for the libraries that it lacks. It has the real \`:ra\` 2 and Khepri. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
 - **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. To check its own tests, it removes lines that provide a guarantee, and expects a test to fail.
 - **A drill** runs the code while real nodes are cut apart or stopped. A test without a drill may say nothing about a partition.
 
 ### Generated drill files
 
-Code that keeps state or roles in the cluster comes with a [drill file](drill.md), which checks what the design promises. The library suite runs these files. There is no drill file in these cases:
+Most code that keeps state or roles in the cluster comes with a [drill file](drill.md), which checks what the design promises. The library suite runs these files. Some recipes have none, for example in these cases:
 
 - The guarantee comes entirely from a database transaction or another server.
 - The code promises nothing across nodes.
 - The code sets up discovery or Partisan, which a drill cannot test.
 
-Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or \`test\`. There it takes its members from \`NETSPLIT_NODES\`, which the drill sets. In other environments, a node needs the absolute path of its data directory to boot. The variable for that is \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\`.
+Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or \`test\`. There the drill's nodes become its members. In other environments, a node needs the absolute path of its data directory to boot. The variable for that is \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\`.
 
 ### Test it on real nodes
 
@@ -70,7 +70,7 @@ After you apply *Create the files*, the wizard offers *Test it on real nodes* fo
 
 The wizard then lists each drill's result. Click a drill's name to see its timeline.
 
-A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. The wizard's picture of the partition then shows what was measured:
+A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. Unless the design relies on a service such as a database, the wizard's picture then shows what was measured:
 
 - If a measurement contradicts the design's promise, the picture shows both. Reads that were up to date do not contradict "may be stale".
 - If a side made too few calls to judge, the picture says so.

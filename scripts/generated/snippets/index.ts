@@ -57,7 +57,7 @@ Snippets stay out of the way while you type ordinary code. They appear once you 
 
 Some snippets are offered only in the files where they belong: configuration in \`config/*.exs\`, migrations in \`migrations/\`, and tests in \`test/\`.
 
-A snippet includes the helper modules that it calls. Completion fills in your project's names. VS Code's command *Snippets: Insert Snippet* has the same snippets, but guesses the names from the file's path. Other editors get no snippets.
+Completion fills in your project's names. VS Code's command *Snippets: Insert Snippet* has the same snippets, but guesses the names from the file's path. Other editors get no snippets.
 
 ### What a snippet needs
 
@@ -65,10 +65,10 @@ A snippet may need packages or settings that your project lacks. The action *Add
 
 It adds what is missing of these:
 
-- The packages in \`mix.exs\`. If your version of a package is too old for the snippet, it raises the requirement.
+- The packages in \`mix.exs\`. If a package is too old, it raises the requirement or asks you to upgrade.
 - The settings that the code reads, and \`import Config\` in their file.
 - The children in your supervision tree. If a process needs an argument that only you know, you must start it yourself.
-- The migration, Repo and PubSub that the code uses, if the snippet is one of the wizard's [generated modules](#generated-code).
+- The migration, Repo and PubSub that the code uses, if the snippet is the main module of a [recipe](#generated-code).
 
 You can also run the action later from the light bulb, as long as most of the snippet's lines are unchanged. The root of an umbrella has no application of its own, so there the action adds just \`import Config\`.
 
@@ -79,7 +79,7 @@ You can also run the action later from the light bulb, as long as most of the sn
 1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Run *Add what ra-cluster needs*, which adds the package, its configuration and the child in your supervision tree.
 2. Set the environment variable \`CLUSTER_NODES\` to the members' node names, separated by commas. Without it, a node in development or tests runs alone.
    In production, also set \`RA_DATA_DIR\` to an absolute path on a persistent disk.
-3. Start the nodes. A comment in \`config/runtime.exs\` has the commands.
+3. Start the nodes. A comment in \`config/runtime.exs\` has the commands for development.
 4. Call \`MyApp.Raft.form()\` once, on one node. You can then write and read:
 
 \`\`\`elixir
