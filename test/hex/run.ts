@@ -48,7 +48,13 @@ export const fromTests = (root: string, status: number, ...args: readonly string
 export type Result = Awaited<ReturnType<typeof run>>;
 
 export const statuses = ({ scenarios }: Result) => scenarios.map(({ status }) => status);
-export const statusOf = ({ scenarios }: Result, call: string) => scenarios.find(({ name }) => name.includes(call))?.status;
+
+/** Prefers the race of `call` with itself, wherever the order of the run has put it. */
+export function statusOf({ scenarios }: Result, call: string) {
+  const own = scenarios.filter(({ name }) => name.includes(call));
+  return (own.find(({ name }) => name.endsWith(' with itself')) ?? own[0])?.status;
+}
+
 export const findingSummaries = ({ findings }: Result) => findings.map(({ severity, rule, path }) => `${severity} ${rule} ${path}`);
 
 export function isBefore(library: string, version: string): boolean {

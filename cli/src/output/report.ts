@@ -164,9 +164,10 @@ export const suggestionsOf = ({ preparedSuggestions = [] }: ReportedFinding): re
 
 /** The summary as a sentence: `2 errors, 1 warning in 10 files.` */
 export function describeSummary({ summary, conclusion }: Report): string {
+  if (conclusion !== undefined) return conclusion;
   // `files` leaves out those with a syntax error, which can still have findings.
   const isCountConfusing = summary.files === 0 && severities.some((severity) => summary[severity] > 0);
-  return conclusion ?? describeFindings(summary, isCountConfusing ? '' : ` in ${countWithNoun(summary.files, 'file')}`);
+  return describeFindings(summary, isCountConfusing ? '' : ` in ${countWithNoun(summary.files, 'file')}`);
 }
 
 /** Formats the counts as `1 error, 2 warnings (1 suppressed).` */
