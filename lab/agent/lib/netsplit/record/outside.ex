@@ -77,7 +77,7 @@ defmodule Netsplit.Record.Outside do
       )
 
   @doc "Runs the external call `ask` and records its result. `plain` converts that to plain data."
-  @spec record_call(Outside.crossing(), (-> answer), (answer -> term)) :: answer
+  @spec record_call(Outside.crossing(), (() -> answer), (answer -> term)) :: answer
         when answer: term
   def record_call(%{meaning: meaning} = crossing, ask, plain) do
     Outside.track_nesting(fn outermost? ->

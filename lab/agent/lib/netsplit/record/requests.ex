@@ -73,7 +73,7 @@ defmodule Netsplit.Record.Requests do
     do: track_request({Function.info(body)[:module], name}, args, fn -> apply(body, args) end)
 
   @doc "Runs `body`. Records it as a request if this is the outermost plug that a test calls."
-  @spec track_request({module, atom}, list, (-> result)) :: result when result: term
+  @spec track_request({module, atom}, list, (() -> result)) :: result when result: term
   def track_request(
         {module, name},
         [%{adapter: {Plug.Adapters.Test.Conn, _}} = conn, argument],
@@ -131,7 +131,7 @@ defmodule Netsplit.Record.Requests do
   @doc """
   Takes the snapshot before the request's first write. Reuses `state`, the current call's, if set.
   """
-  @spec before_query(module, map | nil, (-> boolean)) :: term
+  @spec before_query(module, map | nil, (() -> boolean)) :: term
   def before_query(repo, state, writes?) do
     with %{state: nil} = request <- Process.get(@current_request_key) do
       request = %{request | repo: repo}
@@ -207,7 +207,7 @@ defmodule Netsplit.Record.Requests do
   end
 
   @doc "Runs `body` without recording it as part of the current request."
-  @spec outside_request((-> result)) :: result when result: term
+  @spec outside_request((() -> result)) :: result when result: term
   def outside_request(body) do
     request = Process.delete(@current_request_key)
 

@@ -42,7 +42,7 @@ defmodule Netsplit.Record.Writes do
   @doc """
   Runs an unrecorded application function, and remembers it in case a tail call removes its frame.
   """
-  @spec within(mfa, boolean, (-> result)) :: result when result: term
+  @spec within(mfa, boolean, (() -> result)) :: result when result: term
   def within(function, web?, body) do
     outer = Process.put(@unrecorded_call_key, {function, if(web?, do: :web, else: :own)})
 
