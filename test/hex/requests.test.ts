@@ -37,12 +37,13 @@ test('preloads are repeated as they were made, plumbing is not raced, and stale 
   const found = await fromTests(root, 1, 'test/clubs_test.exs', '--save');
   const races = (name: string) => found.findings.some(({ message }) => new RegExp(`Clubs\\.${name}/\\d races with`).test(message));
   for (const name of ['plain', 'nested', 'pay', 'admit']) assert.ok(races(name), `${name}\n${found.text}`);
-  // These call `plain`, so their failures are reported at its check.
-  for (const name of ['by_query', 'by_join', 'by_hand']) assert.equal(statusOf(found, `Clubs.${name}/1 with itself`), 'failed', name);
+  // These call `plain`, so their failures are reported at its check. Only tests call them, so their status is `passed`.
+  const failuresOf = (call: string) => found.scenarios.find(({ name }) => name === `Shop.Clubs.${call}/1 with itself`)?.failures.length;
+  for (const name of ['by_query', 'by_join', 'by_hand']) assert.equal(failuresOf(name), 1, name);
   assert.equal(statusOf(found, 'GamePlug.call/2 with itself'), 'failed');
   for (const name of ['filtered', 'filtered_join', 'filtered_by_function', 'ordered', 'returned', 'locked']) {
     assert.equal(statusOf(found, `Clubs.${name}/1 with itself`), 'passed', name);
-    assert.doesNotMatch(found.text, new RegExp(`Clubs\\.${name}/1 (races )?with itself`));
+    assert.equal(failuresOf(name), 0, name);
   }
   assert.doesNotMatch(JSON.stringify(found), /Shop\.(Store|Samples)/);
   assert.deepEqual(

@@ -11,7 +11,7 @@ import { changesOf, createProject, hexEnv, prepareLibraries, snapshotTree } from
 
 interface Report {
   readonly findings: readonly { rule: string; severity: string; path: string; message: string; range: { start: { line: number } } }[];
-  readonly scenarios: readonly { name: string; status: string; reason?: string }[];
+  readonly scenarios: readonly { name: string; status: string; reason?: string; failures: readonly unknown[] }[];
   readonly stores: readonly { name: string; status: string }[];
   readonly drills: readonly { status: string; watched: { writes: { acknowledged: number; lost: number } } }[];
 }
