@@ -3,7 +3,7 @@ import { tableName } from './derived/rows';
 import { functionOf, parseSqlAccess, skipReason } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
-type Events = () => AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
+export type Events = () => AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
 
 /**
  * The recorded events, filtered to plain calls, to requests, or to both. The two are paired separately, since a direct call would bypass

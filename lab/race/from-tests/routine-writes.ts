@@ -6,9 +6,8 @@ import { tableName } from './derived/rows';
 import { compareText } from './derived/samples';
 import { hasCommittedWrites } from './durable';
 import { displayTitleOf, parseSqlAccess, skipReason } from './pairs';
-import type { CallEvent, RecordedEvent } from './recording';
-
-export type Events = () => AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
+import type { CallEvent } from './recording';
+import type { Events } from './requests';
 
 /** A statement is routine if this many routes commit it in a request that should change nothing: a GET, or one that was refused. */
 const minIdleRoutes = 4;
