@@ -1,9 +1,9 @@
 /** Runs the CLI on projects with the real libraries. No run may change its project or leave a database. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { after } from 'node:test';
-import { temporaryDirectory } from '../support/lab';
+import { cacheHome, temporaryDirectory } from '../support/lab';
 import { psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { netsplit } from '../support/race';
@@ -19,7 +19,17 @@ interface Report {
 export const libraries = prepareLibraries();
 const postgres = await startPostgres();
 after(() => postgres.stop());
-export const env = { ...hexEnv, ...postgres.env, XDG_CACHE_HOME: temporaryDirectory() };
+export const env = { ...hexEnv, ...postgres.env, XDG_CACHE_HOME: createCache() };
+
+/** Shares only the compiled agent between test files. The projects' builds are large, so they are removed when the file ends. */
+function createCache(): string {
+  const home = temporaryDirectory();
+  const agents = 'netsplit/lab/agents';
+  mkdirSync(path.join(cacheHome, agents), { recursive: true });
+  mkdirSync(path.join(home, path.dirname(agents)), { recursive: true });
+  symlinkSync(path.join(cacheHome, agents), path.join(home, agents));
+  return home;
+}
 
 export const project = (...layers: readonly string[]) => createProject(libraries, layers);
 
