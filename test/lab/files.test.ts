@@ -110,7 +110,13 @@ const repository = {
         def shell(command), do: elem(System.cmd("sh", ["-c", "#{command} #{@data}/program.txt"]), 0)
         def programs do
           :os.cmd(~c"printf x >> $SHOP_FILE")
-          {_, 0} = System.cmd("touch", [String.trim_leading(System.fetch_env!("CHECKOUT"), ":") <> "/data/touched.txt"])
+          data = String.trim_leading(System.fetch_env!("CHECKOUT"), ":") <> "/data"
+          {_, 0} = System.cmd("touch", ["#{data}/touched.txt"])
+          {_, 0} = System.cmd("sh", ["-c", "echo 2 >'#{data}/shell.txt'; echo 1 >>#{data}/shell.txt"])
+          {_, 0} = System.cmd("sort", ["--output=#{data}/long.txt", "data/shell.txt"])
+          {_, 0} = System.cmd("sort", ["-o#{data}/short.txt", "data/long.txt"])
+          others = "http://host#{data} s/a/b/ /usr#{data}"
+          {^others, 0} = System.cmd("printf", ["%s", others])
         end
         def closure, do: fn -> @data end
       end`,
@@ -173,6 +179,7 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
     await a.eval('File.write!(".env", "a"); File.write!("../new.txt", "a"); File.rm!("../VERSION"); File.rm_rf!("deps")');
     await a.eval('Shop.programs()');
     assert.equal(await a.eval('Enum.map(["data/variable.txt", "data/touched.txt"], &File.read!/1)'), '["ax", ""]');
+    assert.equal(await a.eval('String.split(File.read!("data/short.txt"))'), '["1", "2"]');
     await a.eval('{_, 0} = System.cmd("git", ["tag", "v8"])');
     assert.equal(await a.eval('{File.exists?("../VERSION"), File.exists?("deps/plain/mix.exs")}'), '{false, false}');
     assert.equal(

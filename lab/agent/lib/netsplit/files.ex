@@ -31,6 +31,7 @@ defmodule Netsplit.Files do
 
   @layout_env_var "NETSPLIT_FILES"
   @max_links 40
+  @delimiters " \t\n\"'`:;,|&<>()"
 
   @doc "Reads the layout from the environment, and enters the project's directory in the copy."
   @spec install() :: :ok
@@ -95,10 +96,21 @@ defmodule Netsplit.Files do
     # Keep dependency paths in the mirror: an external program cannot trigger copying on demand.
     others = Enum.map_join(lazy, "|", &Regex.escape(&1 <> "/"))
     paths = Regex.compile!("#{Regex.escape(mirror)}(?!#{others})")
-    mirrored = &String.replace(redirect_if_path(&1), mirror_directories(), mirror)
+    redirected = &(&1 |> redirect_if_path() |> redirect_paths_in())
+    mirrored = &String.replace(redirected.(&1), mirror_directories(), mirror)
     own = &if(is_binary(&1), do: Regex.replace(paths, mirrored.(&1), fn _ -> tree end), else: &1)
     options = Enum.map(options, &with({:cd, directory} <- &1, do: {:cd, own.(directory)}))
     original.(own.(command), Enum.map(arguments, own), options)
+  end
+
+  # Redirects the paths inside an argument, as in `--out=PATH`, `-oPATH` or a shell's command.
+  # The guarded directories are spelled out, since their names may contain a delimiter.
+  defp redirect_paths_in(text) do
+    known = Enum.sort_by(layout().guarded, &byte_size/1, :desc)
+    start = Enum.map_join(known, &(Regex.escape(&1) <> "|")) <> "/(?!/)"
+    before = "(?:^|[#{@delimiters}=@])(?:-[a-zA-Z]|file://)?"
+    pattern = Regex.compile!("(#{before})((?:#{start})[^#{@delimiters}]*)")
+    Regex.replace(pattern, text, fn _, prefix, path -> prefix <> redirect_if_path(path) end)
   end
 
   # If the string is the real path of one of the user's files, returns the path of its copy.
