@@ -86,7 +86,7 @@ defmodule Netsplit.Race.Stubs do
 
   def mox(:validate_mock!, [mock], original) do
     if self() == shared_state().setup,
-      do: Enum.each(test_helper_calls(), &replay_helper_call(&1, mock))
+      do: Enum.each(test_helper_calls(mock), &replay_helper_call(&1, mock))
 
     original.(mock)
   end
@@ -113,21 +113,37 @@ defmodule Netsplit.Race.Stubs do
   defp mentions_mock?(_leaf, _mock), do: false
 
   # Returns the `defmock` and `put_env` calls in `test_helper.exs`, which does not run on a node.
-  defp test_helper_calls do
-    with nil <- Pause.get({__MODULE__, :helper}) do
+  defp test_helper_calls(mock) do
+    key = {__MODULE__, :helper, mock}
+
+    with nil <- Pause.get(key) do
       files = Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
-      tap(Enum.flat_map(files, &mock_setup_calls/1), &Pause.put({__MODULE__, :helper}, &1))
+      tap(Enum.flat_map(files, &mock_setup_calls(&1, mock)), &Pause.put(key, &1))
     end
   end
 
-  defp mock_setup_calls(file) do
+  defp mock_setup_calls(file, mock) do
     forms = file |> File.read!() |> Code.string_to_quoted!() |> Netsplit.Source.forms()
     aliases = Enum.filter(forms, &match?({:alias, _, _}, &1))
 
     for {callee, _, arguments} <- forms,
         name = with({:., _, [_, name]} <- callee, do: name),
-        name in [:defmock, :put_env] and Macro.quoted_literal?(arguments),
-        do: {name, elem(Code.eval_quoted({:__block__, [], aliases ++ [arguments]}), 0)}
+        name in [:defmock, :put_env] and is_list(arguments),
+        Enum.any?(Macro.prewalker(arguments), &names?(&1, mock, aliases)),
+        {:ok, values} <- [evaluate(arguments, aliases)],
+        do: {name, values}
+  end
+
+  defp names?({:__aliases__, _, _} = name, mock, aliases),
+    do: evaluate(name, aliases) == {:ok, mock}
+
+  defp names?(other, mock, _aliases), do: other == mock
+
+  # Fails if the code depends on the helper's other lines. The setup must then install the mock.
+  defp evaluate(code, aliases) do
+    {:ok, elem(Code.eval_quoted({:__block__, [], aliases ++ [code]}), 0)}
+  catch
+    _kind, _reason -> :error
   end
 
   @doc """

@@ -1,4 +1,6 @@
 Mox.defmock(Shop.BankMock, for: Shop.Bank)
-Application.put_env(:shop, :bank, [client: Shop.BankMock], persistent: true)
+key = :spare_bank
+Application.put_env(:shop, key, Shop.BankMock)
+Application.put_env(:shop, :bank, Keyword.put([], :client, Shop.BankMock), persistent: true)
 ExUnit.start()
 Ecto.Adapters.SQL.Sandbox.mode(Shop.Repo, :manual)
