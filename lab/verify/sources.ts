@@ -16,8 +16,8 @@ const isAside = (name: string): boolean => /\.(?:live)?md$|[~#]$|(?:^|\/)\.(?!\.
 export const isSource = (name: string, isTrackedInProject: boolean): boolean =>
   !isAside(name) && (isTrackedInProject || isBuildInput(name));
 
-/** Whether the file checks the code, so that changing it fixes nothing. */
-export const isCheck = (name: string): boolean => /(?:\.race|\.drill|_test)\.exs$/.test(name);
+/** Whether the file checks the code or supports a check, so that changing it fixes nothing. */
+export const isCheck = (name: string): boolean => /^(?:apps\/[^/]+\/|\.\.\/[^/]+\/)?test\/|(?:\.race|\.drill|_test)\.exs$/.test(name);
 
 const maxDigestedBytes = 2 ** 20;
 

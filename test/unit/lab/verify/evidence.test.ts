@@ -6,7 +6,7 @@ import test from 'node:test';
 import { describeDefaultScenarios } from '../../../../cli/src/verify/default-scenarios';
 import { rerunNewFailures } from '../../../../lab/verify/reruns';
 import type { Check, Comparison, Failure, SuiteResult } from '../../../../lab/verify/result';
-import { isSource, SourceWatch } from '../../../../lab/verify/sources';
+import { isCheck, isSource, SourceWatch } from '../../../../lab/verify/sources';
 import { verdictOf } from '../../../../lab/verify/verdict';
 import { directory, write } from '../../../cli/netsplit';
 
@@ -102,6 +102,12 @@ test('documents, backups and redirected output are not sources', () => {
     [...sources, ...others].filter((name) => isSource(name, false)),
     sources,
   );
+});
+
+test('a change to a fixture or the test helper is no fix', () => {
+  const checks = ['test/support/fixtures.ex', 'test/test_helper.exs', 'apps/web/test/support/case.ex', 'lib/a_test.exs', 'a.race.exs'];
+  const code = ['lib/shop/test/run.ex', 'config/test.exs', 'apps/test/lib/a.ex', 'priv/repo/migrations/1_index.exs'];
+  assert.deepEqual([...checks, ...code].filter(isCheck), checks);
 });
 
 test('edits during a run are noticed even if undone, but saving the same text is no edit', (t) => {
