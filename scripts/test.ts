@@ -48,6 +48,9 @@ function selectTestFiles(): readonly TestFile[] {
   const stale = longFiles.find((file) => !existsSync(path.join(root, file)));
   if (stale) stop(`${stale} does not exist. Update longFiles in scripts/testing/suites.ts.`);
   const asked = runsHexSuite ? [hexSuite] : suites;
+  const known = asked.flatMap(filesOf);
+  const unmatched = filters.filter((filter) => !known.some((file) => file.includes(filter)));
+  if (unmatched.length > 0) stop(`No test file matches ${unmatched.join(' ')}.`);
   let hasSkipped = false;
   const files = asked.flatMap((suite) => {
     const matching = filesOf(suite).filter((file) => isAskedFor({ file, suite }));
@@ -58,7 +61,7 @@ function selectTestFiles(): readonly TestFile[] {
     return [];
   });
   if (hasSkipped && process.env.CI === 'true') stop('With CI=true every suite has to run.');
-  if (files.length === 0) stop(hasSkipped ? 'Nothing is left to run.' : `No test file matches ${filters.join(' ')}.`);
+  if (files.length === 0) stop('Nothing is left to run.');
   return files;
 }
 
