@@ -84,7 +84,7 @@ const files = {
       observe Shop.value(key)
       at_most_one "leader", Shop.leader?()
       always "healthy" do
-        Shop.value(:sick) == false
+        with sick when is_boolean(sick) <- Shop.value(:sick), do: not sick
       end
       unique_name {:global, Billing}
     end
@@ -334,6 +334,10 @@ describe('the agent of a drill', { concurrency: true }, () => {
           await b.call(agent.bind, { variables: await a.call(agent.setup, {}) });
           const { names, broken } = await look(b);
           assert.deepEqual([names, broken], [[{ registry: 'role', name: 'leader', pid: 'b' }], ['healthy']]);
+          await stubShopValue(b, 'sick', '{:error, :unbalanced}');
+          assert.deepEqual((await look(b)).broken, ['healthy']);
+          await stubShopValue(b, 'sick', ':ok');
+          assert.deepEqual((await look(b)).broken, []);
           await stubShopValue(b, 'leader', '{:error, self()}');
           await stubShopValue(b, 'sick', 'Process.sleep(:infinity)');
           const unread = ['the invariant "healthy": no answer', 'the invariant "leader": it returned {:error, #PID<>}, not true or false'];

@@ -44,7 +44,7 @@ defmodule Netsplit.Result do
   @spec declined?(term) :: boolean
   def declined?(result), do: result == false or error?(result)
 
-  @doc "An error, `false` or `nil`. For `write` and `eventually`, which must confirm something."
+  @doc "An error, `false` or `nil`. For a write or an invariant, which must confirm something."
   @spec unconfirmed?(term) :: boolean
   def unconfirmed?(result), do: result == nil or declined?(result)
 

@@ -305,12 +305,13 @@ defmodule Netsplit.Drill.Program do
         do: {"the invariant #{inspect(name)}", fn -> invariant_facts(kind, name, holds?.()) end}
   end
 
-  defp invariant_facts("always", name, value) when value in [nil, false], do: [{:broken, name}]
+  defp invariant_facts("always", name, value),
+    do: if(Result.unconfirmed?(value), do: [{:broken, name}], else: [])
 
   defp invariant_facts("at-most-one", name, value) when value == true or is_pid(value),
     do: [{:name, :role, name, Text.node_label(node())}]
 
-  defp invariant_facts(kind, _name, value) when kind == "always" or value in [nil, false], do: []
+  defp invariant_facts(_kind, _name, value) when value in [nil, false], do: []
 
   # Reject other values: `{:error, :no_quorum}` and `:follower` are truthy, and would make every
   # node a leader.
