@@ -14,7 +14,7 @@ defmodule Relay do
 
   def open_etcd(name) do
     {relay, port} = start("ETCD_URL")
-    {:ok, _pid} = :eetcd.open(name, [~c"127.0.0.1:#{port}"])
+    {:ok, _pid} = :eetcd.open(name, [~c"127.0.0.1:#{port}"], connect_timeout: 30_000)
     relay
   end
 
