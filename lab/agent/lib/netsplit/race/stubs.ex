@@ -85,8 +85,12 @@ defmodule Netsplit.Race.Stubs do
   end
 
   def mox(:validate_mock!, [mock], original) do
-    if self() == shared_state().setup,
-      do: Enum.each(test_helper_calls(mock), &replay_helper_call(&1, mock))
+    # Once a schedule, and line by line: a line may read what an earlier one has put.
+    if self() == shared_state().setup and Pause.count({:installed, mock}, 1) == 1 do
+      for {name, arguments, aliases} <- test_helper_calls(mock),
+          {:ok, values} <- [evaluate(arguments, aliases)],
+          do: replay_helper_call({name, values}, mock)
+    end
 
     original.(mock)
   end
@@ -130,8 +134,7 @@ defmodule Netsplit.Race.Stubs do
         name = with({:., _, [_, name]} <- callee, do: name),
         name in [:defmock, :put_env] and is_list(arguments),
         Enum.any?(Macro.prewalker(arguments), &names?(&1, mock, aliases)),
-        {:ok, values} <- [evaluate(arguments, aliases)],
-        do: {name, values}
+        do: {name, arguments, aliases}
   end
 
   defp names?({:__aliases__, _, _} = name, mock, aliases),
