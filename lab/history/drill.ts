@@ -113,7 +113,7 @@ export interface Look {
    * are blocked while serving an `:erpc` call.
    */
   readonly processes: Readonly<Record<Pid, Process>>;
-  /** The names of the `always` invariants that returned `false` or `nil`. */
+  /** The names of the `always` invariants that returned `false`, `nil` or an error. */
   readonly broken: readonly string[];
   /** Descriptions of failed reads, such as an invariant that raised or a registry that did not answer. */
   readonly unread: readonly string[];

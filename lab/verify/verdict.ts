@@ -34,7 +34,7 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
     ...problems,
     ...(isCodeUnchanged && fixedPairs.length > 0
       ? [
-          `no code or configuration differs from ${ref}, yet the failure is gone.\nIt depends on timing, on a change to the tests, or on something outside git. \`--no-cache\` runs ${ref} again.`,
+          `no code or configuration differs from ${ref} outside the tests, yet the failure is gone.\nIt depends on timing, on a change to the tests, or on something outside git. \`--no-cache\` runs ${ref} again.`,
         ]
       : []),
     ...missed.map(({ name }) => `${name}: it did not run again.`),
