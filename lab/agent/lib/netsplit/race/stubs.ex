@@ -85,7 +85,7 @@ defmodule Netsplit.Race.Stubs do
   end
 
   def mox(:validate_mock!, [mock], original) do
-    # Once a schedule, and line by line: a line may read what an earlier one has put.
+    # Replay the helper's calls once per schedule, in order: one may read what another has put.
     if self() == shared_state().setup and Pause.count({:installed, mock}, 1) == 1 do
       for {name, arguments, aliases} <- test_helper_calls(mock),
           {:ok, values} <- [evaluate(arguments, aliases)],
