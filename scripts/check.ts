@@ -1,26 +1,39 @@
 // npm run check: types, format, generated files and unit tests; with --no-tests, all but the tests.
 import { spawnSync } from 'node:child_process';
+import path from 'node:path';
+import { isOnPath } from '../test/support/machine/path';
 import { root } from './root';
 
-type Step = readonly [name: string, command: string, args: readonly string[]];
+type Step = readonly [name: string, command: string, args: readonly string[], folder?: string];
+
+const hasElixir = isOnPath('mix');
+const elixirFormat = (folder: string, ...files: string[]): Step => [
+  `Elixir format of ${folder}`,
+  'mix',
+  ['format', '--check-formatted', ...files],
+  folder,
+];
+const elixirSteps = [elixirFormat('lab/agent'), elixirFormat('mix'), elixirFormat('doctor/probe', 'probe.exs')];
 
 const unitTests: Step = ['unit tests', process.execPath, ['scripts/run.mjs', 'scripts/test.ts', 'unit']];
 const steps: readonly Step[] = [
   ['types', 'npx', ['tsc', '-b']],
   ['format and style', 'npx', ['biome', 'ci', `--colors=${process.stdout.isTTY ? 'force' : 'off'}`, '.']],
+  ...(hasElixir ? elixirSteps : []),
   ['generated files', process.execPath, ['scripts/run.mjs', 'scripts/generate.ts', '--check']],
   ...(process.argv.includes('--no-tests') ? [] : [unitTests]),
 ];
 
-const failed = steps.filter(([name, command, args]) => {
+const failed = steps.filter(([name, command, args, folder = '.']) => {
   console.log(`\n== ${name}`);
   const { status, error } = spawnSync(command, args, {
-    cwd: root,
+    cwd: path.join(root, folder),
     stdio: 'inherit',
-    shell: process.platform === 'win32' && command === 'npx',
+    shell: process.platform === 'win32' && command !== process.execPath,
   });
   if (error) console.error(error.message);
   return status !== 0;
 });
+if (!hasElixir) console.log('\nThe format of the Elixir files was not checked: there is no `mix` on the PATH.');
 console.log(failed.length === 0 ? '\nAll is well.' : `\nFailed: ${failed.map(([name]) => name).join(', ')}.`);
 process.exitCode = failed.length === 0 ? 0 : 1;

@@ -2,16 +2,22 @@
 // npm run test:all: every suite; with CI=true none may be skipped. With --rest, only what npm test leaves out.
 // npm test -- FILTER…: the files of any suite whose path holds a filter: `unit`, `e2e/ui`. Options go to node: --test-name-pattern=….
 // npm run test:hex: only test/hex, which all the others leave out.
+// --failed: the files whose last run failed. --since=REF: those that the changes are likely to affect. --verbose: lists every test.
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
+import { readSources } from '../test/support/imports';
 import { buildProducts } from './bundling/products';
 import { buildEditorTests, buildTests, bundleOf } from './bundling/tests';
 import { packageExtension } from './bundling/vsix';
 import { root } from './root';
-import { measureIdling, runInLanes } from './testing/lanes';
-import { nodeTest, type Outcome, v8Flags } from './testing/node-test';
-import { flagsForLongRuns, shareProcesses } from './testing/shared-processes';
+import { affectedBy } from './testing/affected';
+import { changedSince, commitOf } from './testing/changed';
+import { forgetFailure, hasFailed, rememberFailure } from './testing/failed';
+import { runInLanes } from './testing/lanes';
+import { v8Flags } from './testing/node-test';
+import { Results } from './testing/results';
+import { createQueue, flagsForLongRuns } from './testing/shared-processes';
 import { filesOf, hexSuite, longFiles, type Suite, suites } from './testing/suites';
 
 interface TestFile {
@@ -22,7 +28,11 @@ interface TestFile {
 const runsAllSuites = process.argv.includes('--all');
 const skipsQuickTests = process.argv.includes('--rest');
 const runsHexSuite = process.argv.includes('--hex');
-const options = process.argv.slice(2).filter((argument) => argument.startsWith('-') && !['--all', '--rest', '--hex'].includes(argument));
+const rerunsFailed = process.argv.includes('--failed');
+const isVerbose = process.argv.includes('--verbose');
+const since = resolveSince();
+const ownOption = /^--(?:all|rest|hex|failed|verbose|since=.*)$/;
+const options = process.argv.slice(2).filter((argument) => argument.startsWith('-') && !ownOption.test(argument));
 const filters = process.argv
   .slice(2)
   .filter((argument) => !argument.startsWith('-'))
@@ -30,45 +40,76 @@ const filters = process.argv
 
 const cores = availableParallelism();
 
-const selectedFiles = selectTestFiles();
-const env = await build();
-const [nodeOnlyFiles, filesNeedingTools] = [
-  selectedFiles.filter(({ suite }) => !suite.missing),
+const { selectedFiles, leftOut } = selectTestFiles();
+const results = new Results(
+  selectedFiles.map(({ file }) => file),
+  console.log,
+  remember,
+);
+const env = selectedFiles.length > 0 ? await build() : {};
+await runNodeOnly(selectedFiles.filter(({ suite }) => !suite.missing));
+await runInLanes(
   selectedFiles.filter(({ suite }) => suite.missing),
-];
-const outcomes = [...(nodeOnlyFiles.length > 0 ? [await runNodeOnly(nodeOnlyFiles)] : []), ...(await runWithTools(filesNeedingTools))];
-if (outcomes.length > 1) {
-  console.log('\nAll suites together:');
-  for (const name of new Set(outcomes.flatMap(({ totals }) => [...totals.keys()])))
-    console.log(`ℹ ${name} ${outcomes.reduce((sum, { totals }) => sum + (totals.get(name) ?? 0), 0)}`);
-}
-if (outcomes.some(({ hasPassed }) => !hasPassed)) process.exitCode = 1;
+  runAlone,
+);
+if (!results.finish(leftOut)) process.exitCode = 1;
 
-function selectTestFiles(): readonly TestFile[] {
+function resolveSince(): string | undefined {
+  const ref = process.argv.find((argument) => /^--since(?:=|$)/.test(argument))?.slice('--since='.length);
+  if (ref === undefined) return undefined;
+  if (ref === '') stop('--since needs a branch, tag or commit, as in --since=main.');
+  return (
+    commitOf(ref, root) ?? stop(`--since=${ref}: git finds no such commit in ${root}. Name a branch, tag or commit, as in --since=main.`)
+  );
+}
+
+/** Returns the files to run, and a line for each reason why others are left out. */
+function selectTestFiles(): { readonly selectedFiles: readonly TestFile[]; readonly leftOut: readonly string[] } {
   const stale = longFiles.find((file) => !existsSync(path.join(root, file)));
   if (stale) stop(`${stale} does not exist. Update longFiles in scripts/testing/suites.ts.`);
-  const asked = runsHexSuite ? [hexSuite] : suites;
-  const known = asked.flatMap(filesOf);
-  const unmatched = filters.filter((filter) => !known.some((file) => file.includes(filter)));
+  let files = [...suites, hexSuite].flatMap((suite) => filesOf(suite).map((file) => ({ file, suite })));
+  const leftOut: string[] = [];
+  const keep = (isKept: (file: TestFile) => boolean, reason: string): void => {
+    const kept = files.filter(isKept);
+    const count = files.length - kept.length;
+    if (count > 0) leftOut.push(`Left out ${count} ${count === 1 ? 'file' : 'files'}: ${reason}.`);
+    files = kept;
+  };
+
+  keep(({ suite }) => (suite === hexSuite) === runsHexSuite, `run by npm run ${runsHexSuite ? 'test:all' : 'test:hex'}`);
+  const unmatched = filters.filter((filter) => !files.some(({ file }) => file.includes(filter)));
   if (unmatched.length > 0) stop(`No test file matches ${unmatched.join(' ')}.`);
-  let hasSkipped = false;
-  const files = asked.flatMap((suite) => {
-    const matching = filesOf(suite).filter((file) => isAskedFor({ file, suite }));
-    const missing = matching.length > 0 ? suite.missing?.() : undefined;
-    if (!missing) return matching.map((file) => ({ file, suite }));
-    hasSkipped = true;
-    console.log(`The suite test/${suite.name} is skipped: ${missing}.`);
-    return [];
-  });
-  if (hasSkipped && process.env.CI === 'true') stop('With CI=true every suite has to run.');
+  if (filters.length > 0) keep(({ file }) => filters.some((filter) => file.includes(filter)), `no match for ${filters.join(' ')}`);
+  else if (!runsAllSuites && !runsHexSuite && !rerunsFailed) keep(isQuick, 'run by npm run test:all');
+  if (skipsQuickTests) keep((file) => !isQuick(file), 'run by npm test');
   if (files.length === 0) stop('Nothing is left to run.');
-  return files;
+  if (rerunsFailed) keep(({ file }) => hasFailed(file), 'no recorded failure');
+  if (since) {
+    const sources = readSources(['core', 'design', 'doctor', 'host', 'lab', 'server', 'cli', 'client', 'scripts', 'test']);
+    const isAffected = affectedBy(changedSince(since, root), sources);
+    keep(({ file }) => isAffected(file), `not likely to be affected by the changes since ${since.slice(0, 8)}`);
+  }
+
+  const wanted = files.length;
+  for (const suite of new Set(files.map((file) => file.suite))) {
+    const missing = suite.missing?.();
+    if (missing) keep((file) => file.suite !== suite, `test/${suite.name} cannot run, because ${missing}`);
+  }
+  if (files.length < wanted && process.env.CI === 'true') stop([...leftOut, 'With CI=true every suite has to run.'].join('\n'));
+  if (files.length === 0 && wanted > 0) stop([...leftOut, 'Nothing is left to run.'].join('\n'));
+  return { selectedFiles: files, leftOut };
 }
 
-function isAskedFor({ file, suite }: TestFile): boolean {
-  if (filters.length > 0 && !filters.some((filter) => file.includes(filter))) return false;
-  const isQuick = !suite.missing && !longFiles.includes(file);
-  return isQuick ? !skipsQuickTests : runsAllSuites || runsHexSuite || filters.length > 0;
+function isQuick({ file, suite }: TestFile): boolean {
+  return !suite.missing && !longFiles.includes(file);
+}
+
+/** A pass clears a file's failure only if all its tests were selected. */
+function remember(file: string, hasPassed: boolean): void {
+  const selectsCases = /^test\/(?:hex\/)?generated\b/.test(file) && (since || process.env.ONLY || process.env.MUTANTS);
+  const selectsTests = options.some((option) => /^--test-(?:name-pattern|skip-pattern|only)/.test(option));
+  if (!hasPassed) rememberFailure(file);
+  else if (!selectsCases && !selectsTests) forgetFailure(file);
 }
 
 /** Builds what the selected suites need. Returns the environment variables for the tests. */
@@ -78,46 +119,42 @@ async function build(): Promise<NodeJS.ProcessEnv> {
   if (needs.has('extension')) await Promise.all([packageExtension(path.join(root, 'out/netsplit.vsix')), buildEditorTests()]);
   await buildTests(selectedFiles.map(({ file }) => file));
   // Share one bytecode cache: many tests start with an empty cache, and each would otherwise recompile.
-  return { NETSPLIT_BYTECODE_DIR: path.join(root, 'out/bytecode'), ...(filters.length === 0 && { NETSPLIT_TEST_BYTECODE: 'true' }) };
+  return {
+    NETSPLIT_BYTECODE_DIR: path.join(root, 'out/bytecode'),
+    ...(filters.length === 0 && { NETSPLIT_TEST_BYTECODE: 'true' }),
+    NETSPLIT_SINCE: since,
+  };
 }
 
 /** Runs the suites that need only Node. They are CPU-bound, so they get one process per core. */
-async function runNodeOnly(some: readonly TestFile[]): Promise<Outcome> {
-  const names = some.map(({ file }) => file);
-  const longestFirst = new Set([...longFiles.filter((file) => names.includes(file)), ...names]);
-  const files = [...longestFirst].map(bundleOf);
+async function runNodeOnly(some: readonly TestFile[]): Promise<void> {
+  const longestFirst = [...new Set([...longFiles.flatMap((long) => some.filter(({ file }) => file === long)), ...some])];
+  const onEachCore = (run: (core: number) => Promise<void>) => Promise.all(Array.from({ length: cores }, (_, index) => run(index + 1)));
   // Share processes only if there are no options: each file becomes a suite there, so `--test-name-pattern` would also match file names.
-  const shared = options.length === 0 && files.length > cores ? await shareProcesses(files, cores, 10 * 60_000) : undefined;
-  const outcome = await nodeTest({
-    files: shared?.files ?? files,
-    options: [...v8Flags(shared && flagsForLongRuns), `--test-concurrency=${cores}`, ...options],
-    env: { ...env, ...shared?.env },
-    minutes: shared ? 30 : 10,
+  if (options.length > 0 || some.length <= cores) {
+    await onEachCore(async () => {
+      for (let next = longestFirst.shift(); next; next = longestFirst.shift()) await runAlone(next);
+    });
+    return;
+  }
+  const queue = createQueue(
+    longestFirst.map(({ file }) => ({ name: file, bundle: bundleOf(file) })),
+    10 * 60_000,
+  );
+  const run = {
+    bundle: queue.bundle,
+    options: v8Flags(flagsForLongRuns),
+    env: { ...env, ...queue.env },
+    minutes: 30,
     downloads: false,
-    isHeldBack: false,
-  });
-  const unfinished = shared?.finish() ?? [];
-  if (unfinished.length > 0) console.error(`These files did not run to their end: ${unfinished.join(', ')}.`);
-  return { ...outcome, hasPassed: outcome.hasPassed && unfinished.length === 0 };
+    isVerbose,
+  };
+  await onEachCore((core) => results.run(`shared process ${core}`, run));
+  queue.remove();
 }
 
-async function runWithTools(some: readonly TestFile[]): Promise<readonly Outcome[]> {
-  const isHeldBack = some.length > 1;
-  const idling = measureIdling();
-  const ended: (Outcome & { readonly file: string })[] = [];
-  await runInLanes(some, async ({ file, suite }) => {
-    const { minutes = 10, downloads = false } = suite;
-    const start = performance.now();
-    const outcome = await nodeTest({ files: [bundleOf(file)], options: [...v8Flags(), ...options], env, minutes, downloads, isHeldBack });
-    ended.push({ ...outcome, file });
-    if (!isHeldBack) return;
-    console.log(`\n== ${file} (${Math.round((performance.now() - start) / 1000)} s)`);
-    console.log(outcome.output.replace(/^ℹ \w+ [\d.]+\n/gm, '').trimEnd());
-  });
-  if (isHeldBack) console.log(`\nIdle cores during these suites, on average: ${idling().toFixed(2)}`);
-  for (const { file, output } of isHeldBack ? ended.filter(({ hasPassed }) => !hasPassed) : [])
-    console.log(`\n== ${file} failed\n${output.split('✖ failing tests:')[1]?.trim() ?? output}`);
-  return ended;
+function runAlone({ file, suite: { minutes = 10, downloads = false } }: TestFile): Promise<void> {
+  return results.run(file, { bundle: bundleOf(file), options: [...v8Flags(), ...options], env, minutes, downloads, isVerbose });
 }
 
 function stop(message: string): never {

@@ -14,7 +14,7 @@ export async function buildTests(files: string[]): Promise<void> {
   await Promise.all([
     bundle({ ...esmOptions, ...shared, entryPoints: files, outdir: 'out/test', outbase: 'test' }),
     bundle({ ...commonjsOptions, entryPoints: ['test/lsp/start-server.ts'], outfile: 'out/test/lsp/start-server.cjs' }),
-    bundle({ ...esmOptions, entryPoints: ['test/support/totals-reporter.ts'], outfile: 'out/test/totals-reporter.mjs' }),
+    bundle({ ...esmOptions, entryPoints: ['test/support/events-reporter.ts', 'test/support/shared-process.ts'], outdir: 'out/test' }),
   ]);
 }
 

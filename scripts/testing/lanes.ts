@@ -22,7 +22,7 @@ function interleaveSuites<File extends SuiteMember>(files: readonly File[]): Fil
 }
 
 /** Returns a function that tells how many cores were idle on average since this call. */
-export function measureIdling(): () => number {
+function measureIdling(): () => number {
   const idleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0);
   const [idle, start] = [idleMs(), performance.now()];
   return () => (idleMs() - idle) / (performance.now() - start);

@@ -1,35 +1,34 @@
 // One run of `node --test`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Ended, Reported } from '../../test/support/events-reporter';
 import { root } from '../root';
 
 export interface Run {
-  /** Bundled tests. */
-  readonly files: readonly string[];
+  readonly bundle: string;
   /** Options of Node and flags of V8. */
   readonly options: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** The test timeout, after which a hanging test is reported. */
   readonly minutes: number;
   readonly downloads: boolean;
-  /** Captures the output instead of printing it, so that parallel runs do not interleave. */
-  readonly isHeldBack: boolean;
+  /** Also prints Node's own report, which lists every test. */
+  readonly isVerbose: boolean;
 }
 
 export interface Outcome {
-  readonly hasPassed: boolean;
-  /** The counters of the test summary: `tests`, `pass`, `fail`, … */
-  readonly totals: ReadonlyMap<string, number>;
+  /** The exit status, or the signal. */
+  readonly status: number | string;
+  /** What the tests printed, and their diagnostics. */
   readonly output: string;
 }
 
-export async function nodeTest({ files, options, env, minutes, downloads, isHeldBack }: Run): Promise<Outcome> {
-  const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-totals-'));
-  const totals = path.join(folder, 'totals.txt');
-  const reporters = ['spec', 'stdout', './out/test/totals-reporter.mjs', totals].map(
+export async function nodeTest(
+  { bundle, options, env, minutes, downloads, isVerbose }: Run,
+  onEnded: (test: Ended) => void,
+): Promise<Outcome> {
+  const reporters = ['./out/test/events-reporter.mjs', 'stdout', ...(isVerbose ? ['spec', 'stderr'] : [])].map(
     (value, index) => `--test-reporter${index % 2 === 0 ? '' : '-destination'}=${value}`,
   );
   // `--single-threaded`, because V8's helper threads can keep a process alive after its tests have passed:
@@ -41,26 +40,22 @@ export async function nodeTest({ files, options, env, minutes, downloads, isHeld
     ...reporters,
     `--test-timeout=${minutes * 60_000}`,
     ...options,
-    ...files,
+    bundle,
   ];
   const all = { ...process.env, ...env };
   // Only downloads through a proxy need this variable. It makes each Node process parse all certificates, which takes twice as long as
   // startup itself.
   if (!downloads) delete all.NODE_EXTRA_CA_CERTS;
-  const child = spawn(process.execPath, args, { cwd: root, env: all, stdio: isHeldBack ? ['ignore', 'pipe', 'pipe'] : 'inherit' });
-  const chunks: Buffer[] = [];
-  for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => chunks.push(chunk));
-  try {
-    const [status] = await once(child, 'close');
-    const counted = [...readFileSync(totals, { encoding: 'utf8', flag: 'a+' }).matchAll(/^([a-z]+) (\d+)$/gm)];
-    return {
-      hasPassed: status === 0,
-      totals: new Map(counted.map(([, name = '', count]) => [name, Number(count)])),
-      output: Buffer.concat(chunks).toString(),
-    };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const child = spawn(process.execPath, args, { cwd: root, env: all, stdio: ['ignore', 'pipe', 'inherit'] });
+  let output = '';
+  createInterface(child.stdout).on('line', (line) => {
+    // Some options make Node itself print.
+    const reported: Reported = line.startsWith('{"kind":') ? JSON.parse(line) : { kind: 'output', text: `${line}\n` };
+    if (reported.kind === 'ended') onEnded(reported);
+    else output += reported.text;
+  });
+  const [status, signal] = await once(child, 'close');
+  return { status: status ?? signal, output };
 }
 
 /**

@@ -4,17 +4,17 @@
  * `node:test` finds a test's suite through the last awaited promise, so a file's top level must not await a promise created by an earlier
  * file.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
-/**
- * The queue directory, created by scripts/testing/shared-processes.ts. File N is claimed once `N/` exists, and finished once `N/done`
- * exists.
- */
+/** The queue directory, created by scripts/testing/shared-processes.ts. File N is claimed once `N/` exists. */
 const folder = process.env.NETSPLIT_TEST_QUEUE ?? '';
-const { files, timeout }: { files: string[]; timeout: number } = JSON.parse(readFileSync(path.join(folder, 'files.json'), 'utf8'));
+const { files, timeout }: { files: { name: string; bundle: string }[]; timeout: number } = JSON.parse(
+  readFileSync(path.join(folder, 'files.json'), 'utf8'),
+);
 
 function tryClaim(place: string): boolean {
   try {
@@ -26,10 +26,10 @@ function tryClaim(place: string): boolean {
   }
 }
 
-for (const [index, bundle] of files.entries()) {
+for (const [index, { name, bundle }] of files.entries()) {
   const place = path.join(folder, String(index));
   if (!tryClaim(place)) continue;
-  const name = bundle.replace(/^out.(.*)\.mjs$/, '$1.ts');
   await describe(name, { timeout }, async () => void (await import(pathToFileURL(bundle).href)));
-  writeFileSync(path.join(place, 'done'), '');
+  // Let the file's results reach the parent before the next file can crash this process.
+  await setImmediate();
 }

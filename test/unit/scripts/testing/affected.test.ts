@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import test from 'node:test';
+import { affectedBy } from '../../../../scripts/testing/affected';
+import { changedSince, commitOf } from '../../../../scripts/testing/changed';
+import { writeProject } from '../../../support/lab';
+
+test('a change selects the tests that import, run or read the file', () => {
+  const sources = new Map([
+    ['core/a/index', "import { b } from './b';"],
+    ['test/unit/a.test', "import { a } from '../../core/a';"],
+    ['test/lab/a.test', "import { c } from '../support/c';"],
+  ]);
+  const all = ['unit/a', 'unit/b', 'cli/a', 'lab/a', 'hex/generated'];
+  const selected = (...changed: string[]) => all.filter((name) => affectedBy(changed, sources)(`test/${name}.test.ts`));
+  assert.deepEqual(selected(), []);
+  assert.deepEqual(selected('core/a/b.ts'), ['unit/a', 'cli/a']);
+  assert.deepEqual(selected('test/unit/b.test.ts'), ['unit/b']);
+  assert.deepEqual(selected('test/support/c.ts'), ['lab/a']);
+  assert.deepEqual(selected('design/code/a.ts'), ['cli/a', 'hex/generated']);
+  assert.deepEqual(selected('test/rules/a.md'), ['unit/a', 'unit/b', 'cli/a']);
+  assert.deepEqual(selected('package-lock.json'), all);
+});
+
+test('changes include both names of a moved file and untracked files, and only a commit is a ref', () => {
+  const cwd = writeProject({ old: 'a', same: 'b' });
+  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
+  for (const args of ['init', 'add .', 'commit -m first', 'mv old moved'])
+    execFileSync('git', [...identity, ...args.split(' ')], { cwd, stdio: 'pipe' });
+  writeProject({ 'new file': '' }, cwd);
+  assert.deepEqual(changedSince(commitOf('HEAD', cwd) ?? '', cwd), ['moved', 'old', 'new file']);
+  for (const ref of ['absent', 'same', '--all']) assert.equal(commitOf(ref, cwd), undefined);
+});
