@@ -1,6 +1,6 @@
 /**
  * Refactors the cases of all rules, and checks that findings and their edits survive and that correct code stays unreported. Each case gets
- * one variant of each refactoring, in rotation. `REWRITES=all` tries all variants and prints the cases that changed.
+ * one variant of each refactoring, in rotation. `REWRITES=all` tries all variants; `--verbose` prints the cases that changed.
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
