@@ -1,12 +1,12 @@
 // npm run check: types, format, generated files and unit tests; with --no-tests, all but the tests.
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { isOnPath } from '../test/support/machine/path';
 import { root } from './root';
 
 type Step = readonly [name: string, command: string, args: readonly string[], folder?: string];
 
-const hasElixir = isOnPath('mix');
+// The sources have the format of the oldest supported Elixir. Later formatters disagree with it, as on `(() -> result)`.
+const hasElixir = /^Elixir 1\.14\./m.test(spawnSync('elixir --version', { encoding: 'utf8', shell: true }).stdout);
 const elixirFormat = (folder: string, ...files: string[]): Step => [
   `Elixir format of ${folder}`,
   'mix',
@@ -34,6 +34,6 @@ const failed = steps.filter(([name, command, args, folder = '.']) => {
   if (error) console.error(error.message);
   return status !== 0;
 });
-if (!hasElixir) console.log('\nThe format of the Elixir files was not checked: there is no `mix` on the PATH.');
+if (!hasElixir) console.log('\nThe format of the Elixir files was not checked: that needs Elixir 1.14 on the PATH.');
 console.log(failed.length === 0 ? '\nAll is well.' : `\nFailed: ${failed.map(([name]) => name).join(', ')}.`);
 process.exitCode = failed.length === 0 ? 0 : 1;
