@@ -9,6 +9,7 @@ import { type Elixir, findElixir, unicodeFileNames } from './elixir';
 import { fullDiskIn } from './explain';
 import type { Run } from './run';
 import { unusedLifetimeMs } from './unused';
+import { noBusyWaitFlags } from './vm';
 
 export interface Toolchain extends Elixir {
   /** The directory of the agent's compiled modules. */
@@ -67,9 +68,10 @@ async function compileAgent(run: Run, root: string, version: string, compiled: s
     mkdirSync(ebin);
     const { status, output } = await run.execute({
       program: 'elixirc',
-      args: [...unicodeFileNames, '-o', ebin, ...files],
+      args: [...unicodeFileNames, '--erl', noBusyWaitFlags, '--no-docs', '--no-debug-info', '-o', ebin, ...files],
       cwd: root,
-      env: run.env,
+      // Optimising the agent takes longer than it saves.
+      env: { ...run.env, ERL_COMPILER_OPTIONS: '[no_ssa_opt]' },
     });
     if (status !== 0)
       throw (
