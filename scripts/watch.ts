@@ -4,9 +4,8 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import esbuild, { type BuildContext, type BuildFailure } from 'esbuild';
-import { universalOptions } from './bundling/options';
 import { clearPluginCache } from './bundling/plugins';
-import { bundles } from './bundling/products';
+import { buildSnippets, bundles } from './bundling/products';
 import { stampOfSources } from './bundling/stamp';
 import { assets, extensionBundles, stageAssets } from './bundling/vsix';
 import { root } from './root';
@@ -14,17 +13,12 @@ import { root } from './root';
 const stage = path.join(root, 'out/extension');
 rmSync(stage, { recursive: true, force: true });
 
-// These bundles share no chunks, because linking them would lose the source maps.
 const contexts = await Promise.all(
   bundles
     .filter(({ outfile }) => extensionBundles.includes(outfile))
-    .map(({ entry, outfile, browserEntry }) =>
+    .map(({ outfile, ...options }) =>
       esbuild.context({
-        ...universalOptions,
-        format: browserEntry ? 'iife' : 'cjs',
-        external: ['vscode'],
-        supported: { 'dynamic-import': false },
-        entryPoints: [entry],
+        ...options,
         outfile: path.join(stage, outfile),
         sourcemap: 'linked',
         sourcesContent: false,
@@ -58,8 +52,9 @@ async function build(): Promise<void> {
   const errors = new Set((await Promise.all(contexts.map(rebuildBundle))).flat());
   try {
     stageAssets(stage);
+    if (errors.size === 0) buildSnippets(stage);
   } catch (error) {
-    errors.add(`Cannot copy the manifest and the assets: ${error}`);
+    errors.add(`Cannot write the manifest and the assets: ${error}`);
   }
   for (const error of errors) console.log(error);
   console.log(`Build ${errors.size > 0 ? 'failed' : 'finished'}. Watching for changes.`);

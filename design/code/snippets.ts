@@ -24,11 +24,12 @@ export interface SnippetSetup {
 }
 
 /**
- * Parses `snippets/elixir.code-snippets`, whose keys are `PREFIX: TITLE`. Its entries have no `prefix` field: VS Code would match that
- * fuzzily, and offer `oban-worker` for `:ok`. The result is sorted by prefix, because packaging reorders the file.
+ * Parses our `.code-snippets` files, whose keys are `PREFIX: TITLE`. Their entries have no `prefix` field: VS Code would match that
+ * fuzzily, and offer `oban-worker` for `:ok`. The result is sorted by prefix.
  */
-export function parseSnippets(json: string): readonly Snippet[] {
-  const snippets = Object.entries<Omit<Snippet, 'prefix' | 'title'>>(JSON.parse(json)).map(([name, entry]) => {
+export function parseSnippets(...files: readonly string[]): readonly Snippet[] {
+  const entries = files.flatMap((json) => Object.entries<Omit<Snippet, 'prefix' | 'title'>>(JSON.parse(json)));
+  const snippets = entries.map(([name, entry]) => {
     const colon = name.indexOf(': ');
     return { prefix: name.slice(0, colon), title: name.slice(colon + 2), ...entry };
   });

@@ -4,17 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { BuildOptions } from 'esbuild';
 import { root } from '../root';
-import {
-  agentSources,
-  embeddedText,
-  gzipDecoderSources,
-  gzippedWasm,
-  markdownLoader,
-  rulePages,
-  withoutBuffer,
-  withoutSchemaValidator,
-  withoutZod3,
-} from './plugins';
+import { agentSources, embeddedText, gzipDecoderSources, gzippedWasm, markdownLoader, rulePages, withoutBuffer } from './plugins';
 
 const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
@@ -59,7 +49,7 @@ export const browserOptions = {
 export const universalOptions = {
   ...commonjsOptions,
   conditions: ['node', 'browser', 'module'],
-  plugins: [...browserOptions.plugins, withoutSchemaValidator, withoutZod3, withoutBuffer],
+  plugins: [...browserOptions.plugins, withoutBuffer],
   // Use the browser build of `yaml`: its Node build imports Node modules unnecessarily.
   alias: { yaml: path.join(root, 'node_modules/yaml/browser/index.js') },
   banner: {

@@ -1,8 +1,8 @@
-// esbuild plugins that embed assets and strip unused parts of libraries.
+// esbuild plugins that embed assets, and adapt a library to the browser.
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { brotliCompressSync, gzipSync } from 'node:zlib';
-import { type OnLoadResult, type Plugin, transform } from 'esbuild';
+import { gzipSync } from 'node:zlib';
+import type { OnLoadResult, Plugin } from 'esbuild';
 import type { Page } from '../../core/lint/pages/page';
 import { readPage } from '../../core/lint/pages/read';
 import { retiredRule } from '../../core/lint/retired';
@@ -69,12 +69,6 @@ export const embeddedText: Plugin = {
   },
 };
 
-/** Strips docs and full-line comments from Elixir source. Preserves line numbers and other heredocs. */
-function stripDocsAndComments(source: string): string {
-  const pieces = /^ *(?:@(?:module|type)?doc (?:"""[\s\S]*?"""|".*")|#(?: .*)?)$|("""[\s\S]*?""")/gm;
-  return source.replace(pieces, (piece, heredoc?: string) => heredoc ?? piece.replace(/.+/g, ''));
-}
-
 /** `netsplit:agent` is the source of the lab's agent, which is compiled by the user's Elixir. */
 export const agentSources: Plugin = {
   name: 'agent-sources',
@@ -87,37 +81,10 @@ export const agentSources: Plugin = {
         files
           .map((file) => file.replaceAll(path.sep, '/'))
           .sort()
-          .map((file) => [file, stripDocsAndComments(readText(path.join(folder, file)))]),
+          .map((file) => [file, readText(path.join(folder, file))]),
       );
-      if (!build.initialOptions.minify) return { contents: `export default ${JSON.stringify(sources)};` };
-      // Brotli output is a fifth smaller than the VSIX's deflate. Compressing takes a second, so only minified builds do it.
-      const base64 = brotliCompressSync(JSON.stringify(sources)).toString('base64');
-      return {
-        contents: `import { brotliDecompressSync } from 'node:zlib';
-export default JSON.parse(brotliDecompressSync(Buffer.from("${base64}", 'base64')).toString());`,
-      };
+      return { contents: `export default ${JSON.stringify(sources)};` };
     });
-  },
-};
-
-/** Stubs the MCP SDK's JSON Schema validator. Only servers that ask the user to fill in forms need it, and Netsplit's does not. */
-export const withoutSchemaValidator: Plugin = {
-  name: 'without-forms',
-  setup(build) {
-    build.onLoad({ filter: /\bmodelcontextprotocol\b.+\bajv-provider\.js$/ }, () => ({
-      contents: 'export class AjvJsonSchemaValidator {}',
-    }));
-  },
-};
-
-/** Stubs the MCP SDK's support for Zod 3. Netsplit uses only Zod 4. */
-export const withoutZod3: Plugin = {
-  name: 'without-zod-3',
-  setup(build) {
-    build.onResolve({ filter: /^(?:zod\/v3|zod-to-json-schema)$/ }, () => ({ path: 'zod-3', namespace: 'absent' }));
-    build.onLoad({ filter: /^zod-3$/, namespace: 'absent' }, () => ({
-      contents: 'function absent() { throw new Error("Zod 3 is not bundled."); }\nexport { absent as object, absent as zodToJsonSchema };',
-    }));
   },
 };
 
@@ -127,20 +94,6 @@ export const withoutBuffer: Plugin = {
   setup(build) {
     build.onLoad({ filter: /\bdockerfile-ast\b.+\butil\.js$/ }, ({ path: file }) => ({
       contents: readFileSync(file, 'utf8').replace('Buffer.from(char, "UTF-8")', 'new TextEncoder().encode(char)'),
-    }));
-  },
-};
-
-/** Converts these ES modules to CommonJS. The LSP libraries `require` them, which `refuseLiveBindings` would otherwise reject. */
-export const protocolTypesAsCommonjs: Plugin = {
-  name: 'protocol-types-as-commonjs',
-  setup(build) {
-    // Resolving the path in a plugin makes esbuild ignore the package's `"type": "module"`.
-    build.onResolve({ filter: /^vscode-languageserver-(?:types|textdocument)$/ }, async ({ path: name, kind, resolveDir, pluginData }) =>
-      pluginData ? undefined : { path: (await build.resolve(name, { kind, resolveDir, pluginData: true })).path },
-    );
-    build.onLoad({ filter: /\bvscode-languageserver-(?:types|textdocument)\b.+\.js$/ }, async ({ path: file }) => ({
-      contents: (await transform(readText(file), { format: 'cjs' })).code,
     }));
   },
 };

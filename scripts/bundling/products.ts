@@ -1,45 +1,55 @@
 // The bundles that are shipped, in dist/.
+import { execFileSync } from 'node:child_process';
 import { chmodSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { BuildOptions } from 'esbuild';
+import { builtSnippetsFile } from '../../design/code/snippet-files';
 import { root } from '../root';
 import { bundle } from './bundle';
-import { splitIntoChunks } from './chunks';
 import { recordCommit } from './commit';
-import { type Bundle, linkBundles } from './link';
-import { commonjsOptions } from './options';
+import { universalOptions } from './options';
 import { buildIfStale } from './stamp';
 import { readText } from './text-files';
 
-/** The order decides which file holds a shared chunk: see `linkBundles`. */
-export const bundles: readonly Bundle[] = [
-  { entry: 'cli/src/start-for-editors.ts', outfile: 'dist/server.js', browserEntry: 'server/src/main.ts' },
-  { entry: 'client/src/start.ts', outfile: 'dist/client.js', browserEntry: 'client/src/start.ts' },
-  { entry: 'cli/src/check/main.ts', outfile: 'dist/check.js' },
-  { entry: 'cli/src/main.ts', outfile: 'dist/commands.js' },
-  { entry: 'lab/index.ts', outfile: 'dist/lab.js' },
-  { entry: 'cli/src/lint/parser-thread-main.ts', outfile: 'dist/parser-thread.js' },
-];
+const productOptions = {
+  ...universalOptions,
+  // A webview and a web worker load their bundle as a classic script.
+  format: 'iife',
+  external: ['vscode'],
+  // A script that V8 loads from cached bytecode cannot call `import()`.
+  supported: { 'dynamic-import': false },
+} satisfies BuildOptions;
 
-/** These load the bundles, so they share no chunks with them. */
-const loaders = [
-  { entryPoints: ['cli/src/start.ts'], outfile: 'dist/cli.js', banner: { js: '#!/usr/bin/env node' } },
-  { entryPoints: ['cli/src/process/shared-chunks.ts'], outfile: 'dist/shared-chunks.js', banner: {} },
+/** The options of each bundle. A release adds minification, and F5 adds source maps. */
+export const bundles: readonly (BuildOptions & { readonly outfile: string })[] = [
+  { ...productOptions, entryPoints: ['cli/src/start.ts'], outfile: 'dist/cli.js', banner: { js: '#!/usr/bin/env node' } },
+  { ...productOptions, entryPoints: ['cli/src/check/main.ts'], outfile: 'dist/check.js' },
+  { ...productOptions, entryPoints: ['cli/src/main.ts'], outfile: 'dist/commands.js' },
+  { ...productOptions, entryPoints: ['cli/src/lint/parser-thread-main.ts'], outfile: 'dist/parser-thread.js' },
+  { ...productOptions, entryPoints: ['cli/src/start-for-editors.ts'], outfile: 'dist/server.js' },
+  { ...productOptions, entryPoints: ['client/src/start.ts'], outfile: 'dist/client.js' },
+  { ...productOptions, entryPoints: ['lab/index.ts'], outfile: 'dist/lab.js', format: 'cjs' },
 ];
 
 /** Builds `dist/`, unless it is up to date, and returns its files, relative to the repository. */
 export async function buildProducts(): Promise<readonly string[]> {
-  const outputs = [...[...loaders, ...bundles].map(({ outfile }) => outfile), licensesFile];
+  const outputs = [...bundles.map(({ outfile }) => outfile), builtSnippetsFile, licensesFile];
   await buildIfStale(outputs, build);
   recordCommit(root);
   return outputs;
 }
 
 async function build(): Promise<void> {
-  const { chunks, inputs } = await splitIntoChunks(bundles.map(({ entry }) => entry));
-  await Promise.all(loaders.map((loader) => bundle({ ...commonjsOptions, ...loader, minify: true })));
+  const results = await Promise.all(bundles.map((options) => bundle({ ...options, minify: true, metafile: true })));
   chmodSync(path.join(root, 'dist/cli.js'), 0o755);
-  for (const [file, source] of linkBundles(bundles, chunks)) writeFileSync(path.join(root, file), source);
+  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}));
   writeFileSync(path.join(root, licensesFile), licensesOf(inputs));
+  buildSnippets(root);
+}
+
+/** Writes `builtSnippetsFile` below `folder`. It takes a new process, because the generator imports the templates, which F5 watches. */
+export function buildSnippets(folder: string): void {
+  execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build-snippets.ts', folder], { cwd: root, stdio: 'pipe' });
 }
 
 const licensesFile = 'dist/licenses.txt';

@@ -3,15 +3,14 @@ import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } fr
 import path from 'node:path';
 import { extensionPage } from '../../client/extension-page';
 import { rewordForEditor } from '../../client/webview/wording';
+import { builtSnippetsFile, committedSnippetsFile } from '../../design/code/snippet-files';
 import { root } from '../root';
-import { compactSnippets } from './compact-snippets';
 import { copyWithLf, readText } from './text-files';
 
 /** The bundles that the extension runs. */
 export const extensionBundles = ['dist/client.js', 'dist/lab.js', 'dist/server.js'];
 
-/** Includes `check.js` and `commands.js`, because `server.js` loads shared chunks from them. */
-const builtParts = [...extensionBundles, 'dist/check.js', 'dist/commands.js', 'dist/shared-chunks.js', 'dist/licenses.txt'];
+const builtParts = [...extensionBundles, builtSnippetsFile, 'dist/licenses.txt'];
 
 /** Files and folders of the repository that are shipped. */
 export const assets = [
@@ -22,22 +21,16 @@ export const assets = [
   'client/netsplit.schema.json',
   'client/prompts',
   'docs/rules',
-  'snippets/elixir.code-snippets',
+  committedSnippetsFile,
   'syntaxes',
 ];
-
-/** JSON that only VS Code reads, which is shipped without its white space. */
-const jsonMinifiers: Readonly<Record<string, (json: string) => string>> = {
-  'client/netsplit.schema.json': (json) => JSON.stringify(JSON.parse(json)),
-  'snippets/elixir.code-snippets': compactSnippets,
-};
 
 /**
  * The extension's Details page. VS Code loads images and follows links there only over HTTP(S), so the repository's README would not work.
  */
 const detailsPagePath = 'client/extension-page.md';
 
-const maxVsixBytes = 3_100_000;
+const maxVsixBytes = 6_000_000;
 
 /** Packages the already built extension as `file`, and returns its size in bytes. Throws if it exceeds `maxVsixBytes`. */
 export async function packageExtension(file: string): Promise<number> {
@@ -57,8 +50,6 @@ export async function packageExtension(file: string): Promise<number> {
 /** Writes the manifest and every other file of the extension, except `builtParts`, into the folder `stage`. */
 export function stageAssets(stage: string): void {
   for (const part of assets) copyWithLf(path.join(root, part), path.join(stage, part));
-  for (const [part, minify] of Object.entries(jsonMinifiers))
-    writeFileSync(path.join(stage, part), minify(readFileSync(path.join(root, part), 'utf8')));
   // Strip relative links, which VS Code cannot follow.
   const changes = path.join(stage, 'CHANGELOG.md');
   writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));

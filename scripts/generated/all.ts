@@ -9,6 +9,7 @@ import { explainRetired, retiredRules } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 import { promptFiles } from '../../design/assistant/method';
+import { committedSnippetsFile } from '../../design/code/snippet-files';
 import { provingCommands } from '../../test/proofs/list';
 import { root } from '../root';
 import { cliPage } from './cli-page';
@@ -20,7 +21,7 @@ import { indexFiles } from './lists';
 import { qualityPage } from './quality-page';
 import { rulesPage } from './rules-page';
 import { schema, withRulesSetting } from './settings';
-import { readSnippets, snippetsFile } from './snippets/index';
+import { readSnippets, snippetFiles } from './snippets/index';
 import { suitesJson } from './suites';
 import { wrapMarkdown } from './wrap';
 
@@ -44,7 +45,7 @@ const files = new Map<string, string>([
   ...[...pages].map(([file, page]) => [file, wrapMarkdown(page)] as const),
   ['cli/src/options/known-names.json', formatWithBiome('names.json', knownNamesJson())],
   ['cli/src/lab/file-syntax.json', formatWithBiome('syntax.json', fileSyntaxSource())],
-  ['snippets/elixir.code-snippets', formatWithBiome('snippets.json', snippetsFile(snippets))],
+  [committedSnippetsFile, formatWithBiome('snippets.json', snippetFiles(root, snippets).committed)],
   ['design/code/suites.json', formatWithBiome('suites.json', suitesJson())],
   ['package.json', withRulesSetting(read('package.json') ?? '')],
   ['client/netsplit.schema.json', formatWithBiome('client/netsplit.schema.json', schema())],

@@ -1,15 +1,14 @@
 /** Contract: the extension ships code for the libraries and techniques that it recommends. `test/elixir` compiles and runs it. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import test from 'node:test';
-import { expand, snippet } from '../support/snippets';
+import { expand, snippet, snippetTexts } from '../support/snippets';
 import { assertMentions } from './product';
 
 test('the extension offers its snippets in Elixir files', () => {
-  const { snippets } = JSON.parse(readFileSync('package.json', 'utf8')).contributes;
-  const offered = snippets.find(({ language }: { language: string }) => language === 'elixir');
-  assert.equal(path.resolve(offered.path), path.resolve('snippets/elixir.code-snippets'));
+  const offered: { language: string; path: string }[] = JSON.parse(readFileSync('package.json', 'utf8')).contributes.snippets;
+  const texts = offered.filter(({ language }) => language === 'elixir').map(({ path }) => readFileSync(path, 'utf8'));
+  assert.deepEqual(texts, snippetTexts);
 });
 
 const contract: readonly (readonly [purpose: string, prefix: string, ...code: RegExp[]])[] = [

@@ -1,4 +1,4 @@
-/** Tests the V8 bytecode cache that the CLI writes on its first run, and the code chunks that its bundles share. */
+/** Tests the V8 bytecode cache that the CLI writes on its first run. */
 import assert from 'node:assert/strict';
 import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -81,22 +81,18 @@ test('the oldest entries and abandoned temporary files are removed, and other fi
   );
 });
 
-test('the rules and the design engine are each in one bundle', () => {
-  const holdersOf = (text: string) =>
-    readdirSync('dist').filter((name) => name.endsWith('.js') && readFileSync(`dist/${name}`).includes(text));
-  assert.deepEqual([holdersOf('across midnight'), holdersOf('@behaviour :ra_machine\n')], [['server.js'], ['client.js']]);
-});
-
-test('shared chunks load after conversion to CRLF, and a damaged installation is reported', async (t) => {
+test('a bundle loads after conversion to CRLF, and a damaged installation is reported', async (t) => {
   const cwd = directory(t, {});
   cpSync('dist', cwd, { recursive: true });
   const run = () => asProcess(['check', '--no-cache', '--help'], { cwd, bundle: path.join(cwd, 'cli.js') });
-  for (const name of ['check.js', 'server.js']) write(cwd, { [name]: readFileSync(`dist/${name}`, 'utf8').replaceAll('\n', '\r\n') });
+  const source = readFileSync('dist/check.js', 'utf8');
+  write(cwd, { 'check.js': source.replaceAll('\n', '\r\n') });
   assert.match((await run()).stdout, /Usage: netsplit check/);
-  for (const damage of [() => write(cwd, { 'server.js': '' }), () => rmSync(path.join(cwd, 'server.js'))]) {
+  const cutTo = (length: number) => () => write(cwd, { 'check.js': source.slice(0, length) });
+  for (const damage of [cutTo(source.length / 2), cutTo(0), () => rmSync(path.join(cwd, 'check.js'))]) {
     damage();
     const { status, stderr } = await run();
     assert.equal(status, 2);
-    assert.match(stderr, /^netsplit: cannot load its code: .+server\.js.+ Install Netsplit again\.\n$/);
+    assert.match(stderr, /^netsplit: cannot load its code: .+ Install Netsplit again\.\n$/);
   }
 });

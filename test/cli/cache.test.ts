@@ -4,7 +4,6 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statS
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import fc from 'fast-check';
-import { chunkMarker } from '../../cli/src/process/shared-chunks';
 import {
   cacheClearingSource,
   clusteredApplication,
@@ -110,14 +109,7 @@ test("another build's cache is ignored, and obsolete cache folders are removed",
   const other = directory(t, {});
   cpSync(path.dirname(bundle), path.join(other, 'dist'), { recursive: true });
   cpSync('package.json', path.join(other, 'package.json'));
-  // A build names each chunk by a hash of its content, so a changed rule also changes the bundles that share it.
-  const chunks = readFileSync('dist/server.js', 'utf8').split(chunkMarker);
-  const id = chunks.find((chunk) => chunk.includes('across midnight'))!.split('\n', 1)[0]!;
-  for (const file of ['dist/server.js', 'dist/check.js'])
-    writeFileSync(
-      path.join(other, file),
-      readFileSync(file, 'utf8').replaceAll('across midnight', 'across noon').replaceAll(id, 'CHANGED'),
-    );
+  writeFileSync(path.join(other, 'dist/check.js'), readFileSync('dist/check.js', 'utf8').replaceAll('across midnight', 'across noon'));
   const run = { cwd: directory(t, { 'a.ex': elapsedSource }), env: { XDG_CACHE_HOME: home } };
   assert.match((await asProcess(['check'], { ...run, bundle: path.join(other, 'dist/cli.js') })).stdout, /across noon/);
   assert.match((await asProcess(['check'], run)).stdout, /across midnight/);

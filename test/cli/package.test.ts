@@ -45,7 +45,7 @@ test('the npm tarball installs offline, and lints through npx', async (t) => {
     assert.ok(paths.includes(file), file);
   const foreign = paths.filter(
     (file) =>
-      !/^(?:dist\/(?:(?:check|cli|commands|lab|parser-thread|server|client|shared-chunks)\.js|(?:commit|licenses)\.txt)|docs\/.+\.md|LICENSE|README\.md|package\.json)$/.test(
+      !/^(?:dist\/(?:(?:check|cli|commands|lab|parser-thread|server|client)\.js|(?:commit|licenses)\.txt)|docs\/.+\.md|LICENSE|README\.md|package\.json)$/.test(
         file,
       ),
   );

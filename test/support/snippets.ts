@@ -3,10 +3,13 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { SnippetParser } from 'vscode-snippet-parser';
 import { camelCase } from '../../design/code/names';
+import { builtSnippetsFile, committedSnippetsFile } from '../../design/code/snippet-files';
 import { withNamesFromPath } from '../../design/code/snippet-names';
 import { parseSnippets, type Snippet } from '../../design/code/snippets';
 
-export const snippets = parseSnippets(readFileSync('snippets/elixir.code-snippets', 'utf8'));
+export const snippetTexts = [committedSnippetsFile, builtSnippetsFile].map((file) => readFileSync(file, 'utf8'));
+
+export const snippets = parseSnippets(...snippetTexts);
 
 export function snippet(prefix: string): Snippet {
   const found = snippets.find((one) => one.prefix === prefix);

@@ -1,15 +1,17 @@
 /** Runs a bundle from V8 bytecode, which the first run compiles and caches, so that later runs need not compile the bundle. */
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { debuglog } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { openBytecodeEntry } from './bytecode-cache';
-import { linkedSource } from './shared-chunks';
 
 /** Returns a function that runs the bundle, which must not call `import()`. Throws only if the installed files are missing or damaged. */
 export function loadBundle(file: string, writesCache = true): () => void {
-  const source = linkedSource(file);
+  const source = readFileSync(file);
+  // An empty script would exit with 0, as if the check had passed.
+  if (source.length === 0) throw new Error(`${file} is empty`);
   const entry = openBytecodeEntry(source);
   const bytecode = entry?.read();
   const needsBytecode = !bytecode && writesCache && entry?.isWritable();

@@ -6,15 +6,14 @@ import {
   SnippetString,
   type TextDocument,
   type TextEditor,
-  Uri,
+  type Uri,
   ViewColumn,
   window,
   workspace,
 } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { decodeLossy } from '../../../core/text/encoding';
-import { parseSnippets } from '../../../design/code/snippets';
 import { applyFirstFix } from '../findings/fixes';
+import { readShippedSnippets } from '../snippets/shipped';
 
 const exampleSource = `defmodule MyApp.Quorum do
   # Four nodes split 2 | 2. Who has a quorum?
@@ -50,8 +49,7 @@ export function registerWalkthrough({ extensionUri }: ExtensionContext, client: 
 }
 
 async function trySnippet(extensionUri: Uri, prefix: unknown): Promise<void> {
-  const file = Uri.joinPath(extensionUri, 'snippets/elixir.code-snippets');
-  const snippet = parseSnippets(decodeLossy(await workspace.fs.readFile(file))).find((each) => each.prefix === prefix);
+  const snippet = (await readShippedSnippets(extensionUri)).find((each) => each.prefix === prefix);
   if (!snippet) return void window.showErrorMessage(`Netsplit has no snippet named ${prefix}.`);
   const editor = await showBeside(await workspace.openTextDocument({ language: 'elixir' }));
   await editor.insertSnippet(new SnippetString(snippet.body.join('\n')));

@@ -11,14 +11,14 @@ import {
   RelativePattern,
   SnippetString,
   type TextDocument,
-  Uri,
+  type Uri,
   workspace,
 } from 'vscode';
-import { decodeLossy } from '../../../core/text/encoding';
 import { completionAt } from '../../../design/code/snippet-completion';
-import { bodyFor, parseSnippets, refersToModule, type Snippet } from '../../../design/code/snippets';
+import { bodyFor, refersToModule, type Snippet } from '../../../design/code/snippets';
 import type { ProjectFacts } from '../../../design/code/types';
 import { pathWithin } from '../workspace/folders';
+import { readShippedSnippets } from './shipped';
 import { offerSnippetNeeds } from './snippet-needs';
 import { mixFolderOf, projectIn, readTextOrUndefined } from './snippet-project';
 
@@ -28,7 +28,7 @@ const maxSources = 2000;
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
   let parsed: readonly Snippet[] | undefined;
   async function shipped(): Promise<readonly Snippet[]> {
-    parsed ??= parseSnippets(decodeLossy(await workspace.fs.readFile(Uri.joinPath(extensionUri, 'snippets/elixir.code-snippets'))));
+    parsed ??= await readShippedSnippets(extensionUri);
     return parsed;
   }
   /** Caches the project while one prefix is being typed, because VS Code requests completions on every keystroke. */

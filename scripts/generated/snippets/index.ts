@@ -1,4 +1,4 @@
-/** The snippets of VS Code and their section of the manual. `npm run generate` writes both. */
+/** The snippets of VS Code and their section of the manual. */
 
 import { groupBy } from '../../../core/elixir/facts';
 import { packageOf } from '../../../core/libraries/functions';
@@ -40,9 +40,20 @@ function snippetOf({ prefix, title, description, needs: listed, code, folder, se
   return { ...snippet, exclude: ['**/config/*.exs', 'mix.exs'] };
 }
 
-/** Serialises the snippets as a `.code-snippets` file, which `parseSnippets` reads back. */
-export function snippetsFile(snippets: Snippets): string {
-  return JSON.stringify(Object.fromEntries(Object.values(snippets).map(({ prefix, title, ...entry }) => [`${prefix}: ${title}`, entry])));
+const maxCommittedLines = 250;
+
+/** Returns the contents of `committedSnippetsFile` and `builtSnippetsFile`. */
+export function snippetFiles(root: string, snippets: Snippets): { readonly committed: string; readonly built: string } {
+  const sources = new Set(sourceDrafts(root).map(({ prefix }) => prefix));
+  const isCommitted = ({ prefix, body }: Snippet): boolean =>
+    sources.has(prefix) || (/^(?:ra|libcluster|dns)-/.test(prefix) && body.length <= maxCommittedLines);
+  const all = Object.values(snippets);
+  return { committed: serialise(all.filter(isCommitted)), built: serialise(all.filter((snippet) => !isCommitted(snippet))) };
+}
+
+/** Returns a `.code-snippets` file, which `parseSnippets` reads back. */
+function serialise(snippets: readonly Snippet[]): string {
+  return JSON.stringify(Object.fromEntries(snippets.map(({ prefix, title, ...entry }) => [`${prefix}: ${title}`, entry])));
 }
 
 export function snippetsSection(snippets: Snippets): string {

@@ -6,6 +6,7 @@ import { marked } from 'marked';
 import { extensionPage } from '../../../client/extension-page';
 import { rules } from '../../../core/rules/index';
 import { declaredSettings } from '../../support/settings';
+import { snippets } from '../../support/snippets';
 
 const page = readFileSync('client/extension-page.md', 'utf8');
 const { contributes } = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -55,13 +56,12 @@ test('the commands, settings, rules and snippets that the page names exist', () 
   const titles = contributes.commands
     .filter(({ command }: { command: string }) => !hidden.includes(command))
     .map(({ title }: { title: string }) => title);
-  const snippets = readFileSync('snippets/elixir.code-snippets', 'utf8');
   const isRule = (name: string) => rules.some(({ id }) => id === name);
   for (const [names, exists] of [
     [captured(/\*\*Netsplit: ([^*]+)\*\*/g), (title: string) => titles.includes(title)],
     [captured(/`(netsplit\.\w+)`/g), (id: string) => id in declaredSettings],
     [captured(/(?:"|next-line )(\w+(?:-\w+)+)/g), isRule],
-    [captured(/`(\w+(?:-\w+)+)`/g), (prefix: string) => snippets.includes(`"${prefix}: `)],
+    [captured(/`(\w+(?:-\w+)+)`/g), (prefix: string) => snippets.some((snippet) => snippet.prefix === prefix)],
   ] as const) {
     assert.ok(names.length > 0);
     assert.deepEqual(

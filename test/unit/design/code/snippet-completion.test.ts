@@ -4,7 +4,7 @@ import test from 'node:test';
 import { completionAt } from '../../../../design/code/snippet-completion';
 import { bodyFor, type SnippetTarget } from '../../../../design/code/snippets';
 import { contractOf, releases } from '../../../releases/contract';
-import { expand, filesOf, snippet, snippets } from '../../../support/snippets';
+import { expand, filesOf, snippet, snippets, snippetTexts } from '../../../support/snippets';
 
 const offered = (before: string, path = '/src/shop/lib/a.ex') =>
   completionAt(snippets, before, path)?.snippets.map(({ prefix }) => prefix) ?? [];
@@ -12,8 +12,8 @@ const config = '/src/shop/config/runtime.exs';
 const inModule = 'defmodule A do\n  def f(x), do: x\n  def g do\n    fn -> "do" end\n  end\n\n  ';
 const inFunction = `${inModule}def h(x) do\n    `;
 
-test('the snippets file has no prefixes, so VS Code does not offer the snippets by itself', () => {
-  const entries = Object.values<object>(JSON.parse(readFileSync('snippets/elixir.code-snippets', 'utf8')));
+test('the snippet files have no prefixes, so VS Code does not offer the snippets by itself', () => {
+  const entries = snippetTexts.flatMap((text) => Object.values<object>(JSON.parse(text)));
   assert.deepEqual(
     entries.filter((entry) => 'prefix' in entry),
     [],
