@@ -50,7 +50,7 @@ function decode(base64) {
 }`,
 };
 
-/** Embeds WebAssembly gzipped, because it compresses poorly once it is encoded as text. */
+/** Embeds WebAssembly gzipped, because V8 keeps a bundle's text in memory for as long as the process runs. */
 export const gzippedWasm = (decoder: string): Plugin => ({
   name: 'gzipped-wasm',
   setup(build) {
