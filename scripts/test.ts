@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { readSources } from '../test/support/imports';
-import { buildProducts } from './bundling/products';
+import { buildProducts, buildSnippets } from './bundling/products';
 import { buildEditorTests, buildTests, bundleOf } from './bundling/tests';
 import { packageExtension } from './bundling/vsix';
 import { root } from './root';
@@ -116,6 +116,7 @@ function remember(file: string, hasPassed: boolean): void {
 async function build(): Promise<NodeJS.ProcessEnv> {
   const needs = new Set(selectedFiles.map(({ suite }) => suite.needs));
   if (needs.has('product') || needs.has('extension')) await buildProducts();
+  else buildSnippets(root);
   if (needs.has('extension')) await Promise.all([packageExtension(path.join(root, 'out/netsplit.vsix')), buildEditorTests()]);
   await buildTests(selectedFiles.map(({ file }) => file));
   // Share one bytecode cache: many tests start with an empty cache, and each would otherwise recompile.
