@@ -1,7 +1,7 @@
 /** Derives from a snippet's code, and from the wizard's recipe for it, what must be set up around it. All names are sample names. */
 import type { OptionId } from '../decide/ids';
 import { settingsIn } from './config-file';
-import { discoveryChild, discoveryPieces } from './libcluster/discovery';
+import { addKeeper, discoveryChild, keeperModule, needsKeeper } from './libcluster/discovery';
 import { mainModulePath, type Recipe, type RecipeFile } from './recipe';
 import { recipes } from './recipes';
 import { ownModuleOf, sampleOf } from './snippet-match';
@@ -15,10 +15,11 @@ const namesIn = (code: string): readonly string[] => code.match(/\bMyApp(?:\.[A-
 export function recipeAround(snippet: Snippet, snippets: readonly Snippet[], starts: (child: string) => boolean): Recipe {
   const code = maskLiterals(sampleOf(snippet));
   const { packages: needs = [], recipe: [option, key = ''] = [] } = snippet.setup ?? {};
-  if (settingsIn('', code).some(({ app }) => app === 'libcluster')) {
-    const isStarted = starts('Cluster.Supervisor') || starts(discoveryChild);
-    return isStarted ? { needs, pieces: [] } : { needs, pieces: discoveryPieces, children: [discoveryChild] };
-  }
+  if (needsKeeper(code)) return { needs, pieces: [], adapt: (recipe, target) => ({ ...recipe, ...addKeeper(target) }) };
+  if (ownModuleOf(snippet) === keeperModule)
+    return { needs, pieces: [], adapt: (recipe, target) => ({ ...recipe, children: addKeeper(target).children }) };
+  if (settingsIn('', code).some(({ app }) => app === 'libcluster'))
+    return { needs, pieces: [], children: starts(discoveryChild) ? [] : [discoveryChild] };
   // A test or a migration runs code that is set up by its own snippet.
   if (snippet.include && !isConfiguration(snippet)) return { needs, pieces: [] };
   const recipe = option === undefined ? undefined : recipes[option as OptionId][key];

@@ -60,7 +60,7 @@ describe('a cluster in development', withNamespaces, () => {
     const alone = network.start(1, 'iex -S mix', root);
     await alone.until('Shop.Raft.get(:seats) == {:ok, 3}');
     assert.equal(await alone.evaluate(':erl_epmd.names()'), '{:error, :address}');
-    assert.doesNotMatch(output + alone.output, /discovery failed|unable to connect/);
+    assert.doesNotMatch(output + alone.output, /unable to connect/);
   });
 
   test("with the comment's commands, a write on one node survives its death", async (t) => {

@@ -1,7 +1,7 @@
 /** Each discovery snippet forms a cluster from a real release, against stubs of DNS and of the platforms' APIs. No real platform is tried. */
 import assert from 'node:assert/strict';
 import { before, describe, type TestContext, test } from 'node:test';
-import { discoveryChild, discoveryPieces } from '../../design/code/libcluster/discovery';
+import { keeperChild, keeperPiece } from '../../design/code/libcluster/discovery';
 import { temporaryDirectory, writeProject } from '../support/lab';
 import { findPostgres } from '../support/postgres';
 import { expand, snippet, snippets } from '../support/snippets';
@@ -38,11 +38,11 @@ const ifSelected = (prefix: string, code: string) =>
 function projectFiles() {
   const children = [
     ...['libcluster-supervisor', 'dns-cluster'].map((prefix) => ifSelected(prefix, `[${inserted(prefix)}]`)),
-    ifSelected('wizard-child', `[${discoveryChild}]`),
+    ifSelected('keeper', `[${keeperChild}]`),
     ifSelected('ra-config', '[Shop.Raft]'),
   ];
   return {
-    ...Object.fromEntries(discoveryPieces),
+    ...Object.fromEntries([keeperPiece]),
     '.hosts.erlang': hosts.map((host) => `'${ipv4(host)}'.\n`).join(''),
     'config/runtime.exs': ['import Config', ...[...topologies, 'ra-config'].map((one) => ifSelected(one, inserted(one)))].join('\n'),
     'lib/shop/raft.ex': inserted('ra-cluster', 'lib/shop/raft.ex'),
@@ -83,43 +83,53 @@ describe('discovery in a release', { ...withNamespaces, concurrency: 4 }, () => 
     await connected(hosts.map((host) => boot(network, host, `${prefix} libcluster-supervisor`, envOf(host))));
   }
 
-  for (const child of ['libcluster-supervisor', 'wizard-child']) {
-    test(`${child} outlasts a database that is down at boot and later, and discovery resumes`, async (t) => {
-      const network = await startNetwork(t, services);
-      const asOwner = `setpriv --reuid 65534 --regid 65534 --clear-groups ${findPostgres()}`;
-      const onServer = (command: string) => network.start(3, command, '/', { LC_ALL: 'C', PGDATA: '/run/data' });
-      const startDatabase = () => onServer(`${asOwner}/postgres -F -h '*' -k ''`).prints(/ready to accept/);
-      const login = { PGUSER: 'shop', PGDATABASE: 'postgres' };
-      const routes = [{ PGHOST: ipv4(3) }, { PGHOST: 'database.internal', ECTO_IPV6: 'true' }];
-      const nodes = hosts.map((host) => boot(network, host, `libcluster-postgres ${child}`, { ...login, ...routes[host - 1] }));
-      const supervisor = `Process.whereis(${child === 'wizard-child' ? 'MyApp.Cluster' : 'Shop.ClusterSupervisor'})`;
-      const failed = () => Promise.all(nodes.map((node) => node.until(`${supervisor} == nil`)));
+  test('the keeper outlasts a database that is down at boot and later, and discovery resumes', async (t) => {
+    const network = await startNetwork(t, services);
+    const asOwner = `setpriv --reuid 65534 --regid 65534 --clear-groups ${findPostgres()}`;
+    const onServer = (command: string) => network.start(3, command, '/', { LC_ALL: 'C', PGDATA: '/run/data' });
+    const startDatabase = () => onServer(`${asOwner}/postgres -F -h '*' -k ''`).prints(/ready to accept/);
+    const login = { PGUSER: 'shop', PGDATABASE: 'postgres' };
+    const routes = [{ PGHOST: ipv4(3) }, { PGHOST: 'database.internal', ECTO_IPV6: 'true' }];
+    const nodes = hosts.map((host) => boot(network, host, 'libcluster-postgres keeper', { ...login, ...routes[host - 1] }));
+    const supervisor = 'Process.whereis(MyApp.Cluster)';
+    const failed = () => Promise.all(nodes.map((node) => node.until(`${supervisor} == nil`)));
 
-      await onServer(`${asOwner}/initdb -N -A trust -U shop; echo 'host all all samenet trust' >>$PGDATA/pg_hba.conf`).succeeds();
-      await Promise.all(nodes.map((node) => node.prints(/econnrefused/)));
-      await startDatabase();
-      await connected(nodes);
+    await onServer(`${asOwner}/initdb -N -A trust -U shop; echo 'host all all samenet trust' >>$PGDATA/pg_hba.conf`).succeeds();
+    await Promise.all(nodes.map((node) => node.prints(/econnrefused/)));
+    await startDatabase();
+    await connected(nodes);
 
-      // Whether a failed connection leaves the strategy idle depends on a race, so the test puts it in that state.
-      const [first] = nodes as [Terminal];
-      const strategy = `elem(hd(Supervisor.which_children(${supervisor})), 1)`;
-      const idle = 'fn state -> Process.cancel_timer(state.meta.heartbeat_ref); put_in(state.meta.conn, nil) end';
-      const replaced = `ref = Process.monitor(${strategy}); :sys.replace_state(${strategy}, ${idle}); receive do {:DOWN, ^ref, _, _, _} -> :ok end`;
-      assert.equal(await first.evaluate(replaced), ':ok');
+    // Whether a failed connection leaves the strategy idle depends on a race, so the test puts it in that state.
+    const [first] = nodes as [Terminal];
+    const strategy = `elem(hd(Supervisor.which_children(${supervisor})), 1)`;
+    const idle = 'fn state -> Process.cancel_timer(state.meta.heartbeat_ref); put_in(state.meta.conn, nil) end';
+    const replaced = `ref = Process.monitor(${strategy}); :sys.replace_state(${strategy}, ${idle}); receive do {:DOWN, ^ref, _, _, _} -> :ok end`;
+    assert.equal(await first.evaluate(replaced), ':ok');
 
-      await Promise.all([failed(), onServer(`${asOwner}/pg_ctl stop`).succeeds()]);
-      assert.equal(await first.evaluate('Enum.map(Node.list(), &Node.disconnect/1)'), '[true]');
-      await startDatabase();
-      await connected(nodes);
+    await Promise.all([failed(), onServer(`${asOwner}/pg_ctl stop`).succeeds()]);
+    assert.equal(await first.evaluate('Enum.map(Node.list(), &Node.disconnect/1)'), '[true]');
+    await startDatabase();
+    await connected(nodes);
+  });
+
+  test('the keeper reports and retries a strategy that crashes as it starts', async (t) => {
+    const network = await startNetwork(t, { ...services, api: { [endpoints]: '<html>' } });
+    const node = boot(network, 1, 'libcluster-kubernetes keeper');
+    await node.prints(/discovery failed.*Jason.DecodeError.*discovery failed/s);
+    await node.until('List.keymember?(Application.started_applications(), :shop, 0)');
+  });
+
+  for (const [name, error] of Object.entries({
+    kubernetes: /request to kubernetes failed/,
+    'kubernetes-dns': /lookup against .* failed/,
+    consul: /request to Consul failed/,
+  }))
+    test(`the plain supervisor outlasts an outage with libcluster-${name}`, async (t) => {
+      const network = await startNetwork(t, { ...services, dns: {}, api: {} });
+      const node = boot(network, 1, `libcluster-${name} libcluster-supervisor`, { CONSUL_URL: `http://${stubAddress}:1` });
+      await node.prints(error);
+      await node.until('is_map(:sys.get_state(elem(hd(Supervisor.which_children(Shop.ClusterSupervisor)), 1)))');
     });
-
-    test(`${child} reports and retries a strategy that crashes as it starts`, async (t) => {
-      const network = await startNetwork(t, { ...services, api: { [endpoints]: '<html>' } });
-      const node = boot(network, 1, `libcluster-kubernetes ${child}`);
-      await node.prints(/discovery failed.*Jason.DecodeError.*discovery failed/s);
-      await node.until('List.keymember?(Application.started_applications(), :shop, 0)');
-    });
-  }
 
   for (const [prefix, env] of Object.entries({
     'libcluster-epmd': { CLUSTER_NODES: hosts.map((host) => `shop@${ipv4(host)}`).join() },

@@ -6,7 +6,7 @@ import { expand, snippet, snippets } from './snippets';
 
 export type Files = Readonly<Record<string, string>>;
 
-const factsOf = (files: Files) =>
+export const factsOf = (files: Files) =>
   projectFacts({
     now: Date.UTC(2030, 0),
     read: async (path) => files[path],

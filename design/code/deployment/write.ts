@@ -2,9 +2,10 @@
 import { joinWithAnd } from '../../../core/text/words';
 import type { Platform } from '../../decide/questions';
 import { sampleSizeIn, withNamedMembers } from '../cluster-size';
-import { discoveryChild, discoveryPieces } from '../libcluster/discovery';
+import { addKeeper, discoveryChild, needsKeeper } from '../libcluster/discovery';
 import type { Addition, InstallTarget } from '../recipe';
 import type { CodeFile } from '../types';
+import { productionCodeOf } from './existing';
 import { type Cluster, isSet, type Layout } from './layout';
 import type { Plan } from './plan';
 import { keepsName, scriptLines } from './script';
@@ -35,23 +36,23 @@ export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
 
 function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addition {
   const { cluster, settings, earlier, unsuitable, isRequested, target } = plan;
-  const { draft, project, starts } = install;
+  const { draft, project } = install;
   const { kept } = cluster;
   const text = `${settings}\n`;
   const nothing: Addition = { pieces: [], children: [], needs: [], configuration: [] };
   // In an umbrella, the shared settings may be for the supervisor of another application.
   const isElsewhere = cluster.facts.root !== '' && (kept ?? earlier) !== undefined;
-  const isRunning = isElsewhere || starts(discoveryChild);
   const mayAdd = isRequested || target !== undefined;
   const library = {
     ...nothing,
-    ...(mayAdd && { needs: ['libcluster'], pieces: isRunning ? [] : discoveryPieces, children: isElsewhere ? [] : [discoveryChild] }),
+    ...(mayAdd && { needs: ['libcluster'], children: isElsewhere ? [] : [discoveryChild] }),
   };
   if (kept) {
     if (isRequested) draft.notes.push(`The project’s ${kept.library === 'dns_cluster' ? '`DNSCluster`' : 'own discovery'} was kept.`);
     if (cluster.isStable && kept.dials === 'unknown')
       draft.notes.push('Check that your discovery finds the members by their stable names.');
-    return kept.library === 'libcluster' && (isRequested || !project.dependencies.includes('libcluster')) ? library : nothing;
+    if (kept.library !== 'libcluster' || (!isRequested && project.dependencies.includes('libcluster'))) return nothing;
+    return mayAdd && !isElsewhere && needsKeeper(productionCodeOf(project)) ? { ...library, ...addKeeper(install) } : library;
   }
   if (unsuitable) {
     const isTopology = unsuitable.library === 'libcluster';

@@ -2,6 +2,8 @@ defmodule MyApp.ClusterKeeper do
   @moduledoc """
   Runs node discovery, given as `child:`, and restarts it after a pause when it fails.
 
+      {MyApp.ClusterKeeper, child: {Cluster.Supervisor, [topologies]}}
+
   Under a plain supervisor, a strategy that keeps crashing, as in a database outage, stops the
   application. Here the nodes stay up and connected, and discovery resumes after the outage.
   """

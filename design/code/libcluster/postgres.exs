@@ -3,7 +3,7 @@ import Config
 # Finds nodes through Postgres, with `libcluster_postgres` 0.2. It uses LISTEN, so its connection
 # must bypass PgBouncer. Give it the `ssl` and `socket_options` of your Repo. The strategy crashes
 # while the database is down, and libcluster's plain supervisor then stops the application: start
-# it with the snippet `libcluster-supervisor`. In development and tests, only a node with a name
+# it with the snippet `libcluster-keeper`. In development and tests, only a node with a name
 # takes part.
 if config_env() == :prod or Node.alive?() do
   config :libcluster,

@@ -106,6 +106,8 @@ Insert \`libcluster-topology\` in \`config/runtime.exs\`. For a particular disco
 
 To place that child yourself, insert \`libcluster-supervisor\` in your list of children. Until something starts libcluster, Netsplit reports that the topology is unused.
 
+The Postgres strategy crashes while its database is down, which stops the application. So for \`libcluster-postgres\`, the action also adds \`libcluster-keeper\` and puts \`Cluster.Supervisor\` under it, even one that you already have.
+
 ### All prefixes
 
 ${items.join('\n')}

@@ -1,6 +1,7 @@
 /** The templates of design/code as snippets. Each includes the modules that it calls, so that it compiles alone. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { needsKeeper } from '../../../design/code/libcluster/discovery';
 import type { Recipe } from '../../../design/code/recipe';
 import { recipes } from '../../../design/code/recipes';
 import type { SnippetSetup } from '../../../design/code/snippets';
@@ -30,14 +31,15 @@ export function templateDrafts(root: string): readonly Draft[] {
       .map(([other]) => `\`${prefixOf(other)}\``);
     const summary = summaryOf(file, text);
     const isTopology = text.includes('config :libcluster');
-    const companions = isTopology ? ['`libcluster-supervisor`'] : file.endsWith('.ex') ? setup : [];
+    const starters = ['`libcluster-supervisor`', ...(needsKeeper(text) ? ['`libcluster-keeper`'] : [])];
+    const companions = isTopology ? starters : file.endsWith('.ex') ? setup : [];
     const isMigration = /migration\.exs$/.test(file);
     return {
       prefix,
       title: titles[prefix] ?? summary,
       description: companions.length > 0 ? `${summary} Use with ${companions.join(' and ')}.` : summary,
       // A helper that several options share calls none of their packages.
-      needs: (path.dirname(file) in recipes ? recipe?.needs : undefined) ?? (isTopology ? ['libcluster'] : []),
+      needs: (path.dirname(file) in recipes ? recipe?.needs : undefined) ?? (path.dirname(file) === 'libcluster' ? ['libcluster'] : []),
       code: templateCode(root, file),
       setup: templateSetup(root, file),
       ...(file.endsWith('.exs') && !text.startsWith('import Config') && { folder: isMigration ? 'migrations' : 'test' }),

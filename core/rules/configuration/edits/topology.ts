@@ -176,7 +176,7 @@ export function suggestUniqueChildId(file: FileFacts, child: Expr, given: Expr |
 /** Suggests starting `Cluster.Supervisor` in the application that depends on libcluster. */
 export function suggestClusterSupervisor(project: ProjectFacts): readonly Suggestion[] {
   const caveat = project.dependencies.has('libcluster_postgres')
-    ? 'A database outage can then stop the application. The snippet `libcluster-supervisor` outlasts one.'
+    ? 'A database outage can then stop the application. The snippet `libcluster-keeper` outlasts one.'
     : undefined;
   return suggestFix({ title: 'Start Cluster.Supervisor with the application', caveat }, addClusterSupervisor(project));
 }

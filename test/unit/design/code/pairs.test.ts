@@ -298,7 +298,7 @@ const expected: Record<KindId, Record<string, string>> = {
   },
   cluster: {
     'no-cluster': 'none',
-    libcluster: 'libcluster/keeper',
+    libcluster: 'settings',
     partisan: 'partisan/messages',
     'separate-clusters': 'none',
   },

@@ -126,6 +126,6 @@ test('a snippet refers to the module that an earlier snippet defined', () => {
 });
 
 test('a child specification gets a comma only before another child', () => {
-  assert.match(inserted('libcluster-supervisor', { after: '\n  # The database.\n  Shop.Repo\n]' }), /\),$/);
-  for (const after of ['', '\n]', ', Shop.Repo]']) assert.match(inserted('libcluster-supervisor', { after }), /\)$/);
+  assert.match(inserted('libcluster-supervisor', { after: '\n  # The database.\n  Shop.Repo\n]' }), /\},$/);
+  for (const after of ['', '\n]', ', Shop.Repo]']) assert.match(inserted('libcluster-supervisor', { after }), /\}$/);
 });

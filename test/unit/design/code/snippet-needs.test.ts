@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
+import { codeForOption } from '../../../../design/code/code';
 import { snippetsInDocument } from '../../../../design/code/snippet-needs';
 import { applicationModule } from '../../../../design/code/supervision';
-import { type Files, needsOf, withClusterSnippets, withNeeds, withSnippet } from '../../../support/snippet-needs';
+import { type Files, factsOf, needsOf, withClusterSnippets, withNeeds, withSnippet } from '../../../support/snippet-needs';
 import { expand, filesOf, snippet, snippets } from '../../../support/snippets';
 
 const [application, runtime, raft] = ['lib/shop/application.ex', 'config/runtime.exs', 'lib/shop/raft.ex'];
@@ -48,7 +49,65 @@ test('ra-cluster and libcluster-topology get their packages, settings and childr
   assert.match(files['mix.exs'] ?? '', /\{:ra, .*\{:libcluster, /s);
   assert.match(files[runtime] ?? '', /^import Config\n.*config :ra, data_dir.*config :shop, Shop\.Raft,/s);
   for (const child of ['Shop.Raft', 'Cluster.Supervisor']) assert.equal(count(files[application], child), 1);
-  assert.ok(files['lib/shop/cluster_keeper.ex']);
+});
+
+const keeper = 'lib/shop/cluster_keeper.ex';
+const starting = (child: string): Files => ({
+  ...fresh,
+  [application]: applicationModule('Shop').replace('[]', `[\n      ${child}\n    ]`),
+});
+
+test('only the Postgres topology gets the keeper', async () => {
+  for (const { prefix } of snippets.filter(({ body }) => body.join().includes('config :libcluster'))) {
+    const files = await accept(prefix, runtime);
+    const isKept = prefix === 'libcluster-postgres';
+    assert.deepEqual([keeper in files, files[application]?.includes('Keeper')], [isKept, isKept], prefix);
+    assert.equal(count(files[application], '{Cluster.Supervisor,'), 1, prefix);
+  }
+});
+
+test('a plain supervisor moves under the keeper once, with its arguments', async () => {
+  for (const [plain, kept] of [
+    ['{Cluster.Supervisor, [all()]}', '{Shop.ClusterKeeper, child: {Cluster.Supervisor, [all()]}}'],
+    [
+      '{Cluster.Supervisor,\n       # Ours\n       [all()]}',
+      '{Shop.ClusterKeeper,\n       child:\n         {Cluster.Supervisor,\n          # Ours\n          [all()]}}',
+    ],
+  ] as const)
+    for (const [prefix, path] of [
+      ['libcluster-postgres', runtime],
+      ['libcluster-keeper', keeper],
+    ] as const) {
+      const files = await accept(prefix, path, starting(plain));
+      assert.equal(files[application], starting(kept)[application]);
+      assert.match(files[keeper] ?? '', /^defmodule Shop\.ClusterKeeper do/);
+      assert.deepEqual((await needsOf(files, path)).files, []);
+    }
+});
+
+test('a supervisor that is started in another way is not edited', async () => {
+  for (const [child, hasNote] of [
+    ['{Shop.Discovery, child: {Cluster.Supervisor, [all()]}}', false],
+    ['%{id: :cluster, start: {Cluster.Supervisor, :start_link, [[all()]]}}', true],
+  ] as const) {
+    const { files, notes } = await needsOf(await withSnippet(starting(child), 'libcluster-postgres', runtime), runtime);
+    assert.deepEqual(
+      files.map(({ path }) => path),
+      [runtime, 'mix.exs'],
+    );
+    assert.equal(notes.join().includes('libcluster-keeper'), hasNote);
+  }
+});
+
+test('the wizard adds the keeper only to a project with the Postgres topology', async () => {
+  for (const before of [fresh, starting('{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies)]}')])
+    for (const [prefix, expected] of [
+      ['libcluster-postgres', [application, keeper]],
+      ['libcluster-gossip', []],
+    ] as const) {
+      const { files } = codeForOption('libcluster', 'cluster', 'nodes', await factsOf(await withSnippet(before, prefix, runtime)));
+      assert.deepEqual(files.flatMap(({ path, text }) => (text.includes('Shop.ClusterKeeper') ? path : [])).sort(), expected);
+    }
 });
 
 test('the names in the tab stops are used, also in an edited snippet with CRLF below another module', async () => {

@@ -146,8 +146,8 @@ const ruledOut: readonly (readonly [Situation, RegExp])[] = [
   [{ runs: ['store'] }, /\bRepo\b|\bUPDATE\b/],
 ];
 
-/** In code, a call on this node only sets a deadline, `outbox` is a queue in memory, and discovery only allows for Postgres. */
-const localUses = /:erpc\.call\(node\(\)|as in a database outage|outbox|If the Postgres strategy|\[LibclusterPostgres\.Strategy\]/g;
+/** In code, a call on this node only sets a deadline, and `outbox` is a queue in memory. */
+const localUses = /:erpc\.call\(node\(\)|outbox/g;
 
 test('no summary, step or code uses a technology that an answer rules out, for up to three answers', () => {
   const nothingKnown = { dependencies: [], files: new Map<string, string>() };
