@@ -67,6 +67,8 @@ defmodule MyApp.Thing do
   @doc false
   def new, do: %{version: 0, values: %{}}
 
+  # A restart replays the log, and refusing a logged command stops the group. So once deployed, put
+  # a new rule in the calling function, or in a new command if it needs the state.
   @doc false
   def change({:put, key, value}, _now, %{version: version, values: values}) do
     {%{version: version + 1, values: Map.put(values, key, {version + 1, value})}, :ok}

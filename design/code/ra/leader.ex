@@ -43,6 +43,8 @@ defmodule MyApp.Thing do
   @doc false
   def new, do: %{id: nil, until: 0, fence: 0}
 
+  # A restart replays the log, and refusing a logged command stops the group. So once deployed, put
+  # a new rule in the calling function, or in a new command if it needs the state.
   @doc false
   def change({:take, id}, now, %{id: id} = state),
     do: {%{state | until: now + @granted}, {:ok, state.fence}}

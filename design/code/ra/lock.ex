@@ -53,6 +53,8 @@ defmodule MyApp.Thing do
   @doc false
   def new, do: %{fence: 0, held: %{}}
 
+  # A restart replays the log, and refusing a logged command stops the group. So once deployed, put
+  # a new rule in the calling function, or in a new command if it needs the state.
   @doc false
   def change({:take, key, id}, now, %{fence: fence, held: held} = state) do
     case held do

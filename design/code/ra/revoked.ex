@@ -30,6 +30,8 @@ defmodule MyApp.Thing do
   @spec new() :: map
   def new, do: %{}
 
+  # A restart replays the log, and refusing a logged command stops the group. So once deployed, put
+  # a new rule in the calling function, or in a new command if it needs the state.
   @doc false
   @spec change(tuple, integer, map) :: {map, :ok}
   def change({:revoke, id, expires_at}, _now, ids), do: {Map.put_new(ids, id, expires_at), :ok}

@@ -47,6 +47,8 @@ defmodule MyApp.Thing do
   @doc false
   def new, do: %{stock: %{}, reserved: %{}, closed: %{}, closed_earlier: %{}, since: 0}
 
+  # A restart replays the log, and refusing a logged command stops the group. So once deployed, put
+  # a new rule in the calling function, or in a new command if it needs the state.
   @doc false
   def change({:deliver, item, quantity}, _now, state) do
     {update_in(state.stock[item], &((&1 || 0) + quantity)), :ok}

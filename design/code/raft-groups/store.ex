@@ -28,6 +28,8 @@ defmodule MyApp.Thing do
   @doc false
   def new, do: %{}
 
+  # A restart replays the log, and refusing a logged command stops the group. So once deployed, put
+  # a new rule in the calling function, or in a new command if it needs the state.
   @doc false
   def change({:put, key, seen, value}, _now, state) do
     case read(key, state) do

@@ -25,6 +25,12 @@ defmodule Snippets.LocalTest do
     state = Enum.reduce(1..30_001, Shop.Machine.init(%{}), put)
     assert put.(20_002, state) == state
     assert map_size(state.replies) + map_size(state.older_replies) <= 20_000
+    assert map_size(state.hashes) <= 20_000
+
+    for id <- [20_001, 30_001] do
+      assert Shop.Machine.apply(%{index: 0}, {:request, id, {:put, :other, id}}, state) ==
+               {state, {:error, :id_reused}}
+    end
   end
 
   test "mnesia-transaction loses no concurrent update" do

@@ -34,6 +34,9 @@ defmodule Snippets.RaTest do
     %{cluster: %{nodes: [a, b, c]} = cluster} = context
     raft = &call(cluster, &1, Shop.Raft, &2, &3)
     for node <- cluster.nodes, do: supervise(cluster, node, Shop.Raft)
+    assert {:unknown, {:noproc, hint}} = raft.(a, :command, ["1", {:put, :seat, 1}])
+    assert hint =~ "may not be formed"
+    assert {:error, {:noproc, ^hint}} = raft.(a, :get, [:seat])
     assert {:ok, [_, _, _], []} = raft.(a, :form, [])
     assert members(cluster, b, :orders) == [a, b, c]
 

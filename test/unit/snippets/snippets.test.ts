@@ -81,7 +81,7 @@ test('a name typed into a tab stop is replaced throughout the snippet', () => {
   const text = expand(snippet('ra-cluster'), 'lib/shop/orders.ex', { my_app: 'shop', my_cluster: 'orders', get: 'lookup' });
   assert.doesNotMatch(text, /my_|MyApp|def get|:get/);
   assert.match(text, /^defmodule Shop\.Orders\.Machine do$/m);
-  assert.match(text, /\{Machine, :lookup, \[key\]\}[\s\S]*def lookup\(key, state\)/);
+  assert.match(text, /\{Machine, :query, \[:lookup, \[key\]\]\}[\s\S]*def lookup\(key, state\)/);
 });
 
 test('Netsplit finds nothing in any snippet', () => {

@@ -9,10 +9,12 @@ import { dependenciesOf, dependsOn, inputsOf, precedes, reachedFrom, resultsOf }
 import { hasWord } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
+import { argumentOf, distributionModules } from '../../../libraries/functions';
 import { contains } from '../../../text/positions';
 
 export function whyHarmless(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): string | undefined {
   if (isSeqlock(file, update, all)) return 'This is a seqlock, which has one writer by design.';
+  if (isRoutingHint(file, update)) return 'The read only orders the servers to ask, and the write stores a reply: any writer may win.';
   const isFill = (isReadThrough(file, update) || isMemoFill(file, update)) && !isSumOf(file, update.write.value, update.read.call);
   return isFill ? 'The write fills a cache: a lost entry is computed again.' : undefined;
 }
@@ -39,6 +41,19 @@ function isSeqlock(file: FileFacts, { read }: LostUpdate, all: readonly LostUpda
   if (!/^:(?:atomics|counters)$/.test(read.call.module ?? '')) return false;
   const [first, second] = all.filter((each) => each.read.call === read.call).map(({ write }) => write.call);
   return first !== undefined && second !== undefined && precedes(file, first, second);
+}
+
+/** Whether the read reaches the written value only as a sort key, and then only through a server's reply, like a last known leader. */
+function isRoutingHint(file: FileFacts, { read, write }: LostUpdate): boolean {
+  const isRequest = (e: Expr): boolean =>
+    e.kind === 'call' && (distributionModules.has(e.module ?? '') || argumentOf(e, 'process') !== undefined);
+  const withoutRequests = (e: Expr) => (isRequest(e) ? [] : inputsOf(file, e));
+  const withoutSortKeys = (e: Expr) =>
+    e.kind === 'call' && e.module === 'Enum' && e.name === 'sort_by' ? e.args.slice(0, 1) : inputsOf(file, e);
+  return (
+    dependsOn(file, write.value, read.call) &&
+    [withoutSortKeys, withoutRequests].every((inputs) => !reachedFrom([write.value], inputs).has(read.call))
+  );
 }
 
 /**

@@ -25,8 +25,11 @@ defmodule Inventory.StockMachine do
     free = Map.get(state.free, sku, 0)
 
     cond do
-      is_map_key(state.reserved, id) ->
+      match?(%{sku: ^sku, quantity: ^quantity}, state.reserved[id]) ->
         {state, :ok}
+
+      is_map_key(state.reserved, id) ->
+        {state, {:error, :id_reused}}
 
       free < quantity ->
         {state, {:error, :out_of_stock}}

@@ -120,7 +120,7 @@ test('a snippet refers to the module that an earlier snippet defined', () => {
   ];
   assert.match(inserted('ra-config', { project, sources }), /^config :shop, Shop\.Ledger, nodes:/m);
   assert.match(inserted('ra-config', { sources }), /^config :shop, Shop\.Ledger, nodes:/m);
-  assert.match(inserted('ra-query', { project, sources }), /\{Shop\.Ledger\.Machine, :get/);
+  assert.match(inserted('ra-query', { project, sources }), /\{Shop\.Ledger\.Machine, :query, \[:get/);
   assert.match(inserted('ids-config', { project, sources }), /^config :shop, Shop\.Ids, number:/m);
   assert.match(inserted('one-instance-config', { project, sources }), /^config :shop, Shop\.Mailer, run:/m);
 });

@@ -18,7 +18,9 @@ defmodule Shop.Deploy do
   defp source(:edited) do
     clauses = """
     def fetch!(key, state), do: Map.fetch!(state.data, key)
-    defp handle_command({:double, key}, data), do: {Map.update!(data, key, &(&1 * 2)), :ok}
+    def double(data, key), do: {Map.update!(data, key, &(&1 * 2)), :ok}
+    defp handle_command({:double, nil}, _data), do: {:error, :no_key}
+    defp handle_command({:double, key}, data), do: double(data, key)
     defp handle_command(:unlisted, _data), do: {%{}, :ok}
     """
 

@@ -26,6 +26,7 @@ drill "an old log survives two rolling deploys" do
     deploy(:c, :edited)
     wait_until(command(2, {:double, :key}) == :ok)
     assert {:error, {:invalid_command, _reason}} = command(4, {:double, :missing})
+    assert {:error, {:invalid_command, _reason}} = command(5, {:double, nil})
     assert {:query_failed, _reason} = read(:a, :fetch!, :missing)
     for name <- nodes(), do: wait_until(read(name, :get, :key) == 4)
   end
@@ -66,8 +67,11 @@ def command(id, command) do
 end
 
 def read(name, query, key) do
-  result = on(name, :ra.local_query({:my_cluster, node()}, {Raft.Machine, query, [key]}))
-  with {:ok, {_index, value}, _leader} <- result, do: value
+  call = {Raft.Machine, :query, [query, [key]]}
+
+  with {:ok, {_index, result}, _leader} <- on(name, :ra.local_query({:my_cluster, node()}, call)),
+       {:ok, value} <- result,
+       do: value
 end
 
 # A call to the silent member leaves a process that is suspended on the full link. The leader's
