@@ -9,7 +9,7 @@ import { dependenciesOf, dependsOn, inputsOf, precedes, reachedFrom, resultsOf }
 import { hasWord } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
-import { argumentOf, distributionModules } from '../../../libraries/functions';
+import { distributionModules, libraryFunctionOf } from '../../../libraries/functions';
 import { contains } from '../../../text/positions';
 
 export function whyHarmless(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): string | undefined {
@@ -46,7 +46,7 @@ function isSeqlock(file: FileFacts, { read }: LostUpdate, all: readonly LostUpda
 /** Whether the read reaches the written value only as a sort key, and then only through a server's reply, like a last known leader. */
 function isRoutingHint(file: FileFacts, { read, write }: LostUpdate): boolean {
   const isRequest = (e: Expr): boolean =>
-    e.kind === 'call' && (distributionModules.has(e.module ?? '') || argumentOf(e, 'process') !== undefined);
+    e.kind === 'call' && (distributionModules.has(e.module ?? '') || libraryFunctionOf(e)?.callback === 'handle_call');
   const withoutRequests = (e: Expr) => (isRequest(e) ? [] : inputsOf(file, e));
   const withoutSortKeys = (e: Expr) =>
     e.kind === 'call' && e.module === 'Enum' && e.name === 'sort_by' ? e.args.slice(0, 1) : inputsOf(file, e);
