@@ -11,7 +11,12 @@ defmodule MyApp.Thing do
 
   defstruct highest: 0
 
-  @doc "`{:ok, fence}` for the newest holder so far, else `{:error, {:overtaken, highest}}`."
+  @doc """
+  `{:ok, fence}` for the newest holder so far, else `{:error, {:overtaken, highest}}`. Anything but
+  an integer, such as the nil of a node without the lease, returns `{:error, :invalid_token}`.
+  """
+  def admit(%__MODULE__{}, number) when not is_integer(number), do: {:error, :invalid_token}
+
   def admit(%__MODULE__{highest: highest}, number) when number < highest,
     do: {:error, {:overtaken, highest}}
 

@@ -330,5 +330,8 @@ defmodule OtpTest do
     assert {:ok, fence} = LeaseFence.admit(struct(LeaseFence), 7)
     assert {:ok, ^fence} = LeaseFence.admit(fence, 7)
     assert {:error, {:overtaken, 7}} = LeaseFence.admit(fence, 6)
+
+    for token <- [nil, "8", 8.0, {:ok, 8}, {:error, :expired}],
+        do: assert(LeaseFence.admit(fence, token) == {:error, :invalid_token})
   end
 end
