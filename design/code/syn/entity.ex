@@ -6,6 +6,7 @@ defmodule MyApp.Thing do
 
   In a partition each side can start its own. When it heals, the process on the node that sorts
   first survives. The other one stops and its state is lost, so persist important state elsewhere.
+  If it traps exits, its `terminate/2` runs, and must not overwrite what the survivor has saved.
   """
 
   use GenServer, restart: :temporary
@@ -60,11 +61,24 @@ defmodule MyApp.Thing do
   def handle_call(_other, _from, data), do: {:reply, {:error, :unknown_request}, data}
 
   # Runs on both nodes, so it must depend only on its arguments. `:syn` does not stop the losing
-  # process: without the exit it would keep running unregistered.
+  # process: it would keep running unregistered.
   @impl :syn_event_handler
   def resolve_registry_conflict(_scope, _id, {pid_a, _, _}, {pid_b, _, _}) do
     [winner, loser] = Enum.sort_by([pid_a, pid_b], &{node(&1), &1})
-    if node(loser) == node(), do: Process.exit(loser, :shutdown)
+    if node(loser) == node(), do: stop_loser(loser)
     winner
+  end
+
+  # A process that traps exits obeys only its supervisor. `:syn` must not wait for `terminate/2`.
+  defp stop_loser(pid) do
+    spawn(fn ->
+      result = DynamicSupervisor.terminate_child(__MODULE__.Supervisor, pid)
+
+      # The handler also gets the conflicts of other scopes, whose processes are not children.
+      if result == {:error, :not_found} do
+        Process.exit(pid, :shutdown)
+        :timer.kill_after(5_000, pid)
+      end
+    end)
   end
 end

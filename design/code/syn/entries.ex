@@ -4,7 +4,8 @@ defmodule MyApp.Thing do
   the process that registered it, and is removed when that process or its node goes down.
 
   Two nodes can register one name at once, or in a partition. The process on the node that sorts
-  first keeps it, and the other is stopped.
+  first keeps it, and the other is stopped. If that one traps exits, it gets
+  `{:EXIT, _from, :shutdown}`, and is killed unless it stops within five seconds.
   """
 
   @behaviour :syn_event_handler
@@ -37,7 +38,12 @@ defmodule MyApp.Thing do
   @impl true
   def resolve_registry_conflict(_scope, _name, {pid_a, _, _}, {pid_b, _, _}) do
     [winner, loser] = Enum.sort_by([pid_a, pid_b], &{node(&1), &1})
-    if node(loser) == node(), do: Process.exit(loser, :shutdown)
+    if node(loser) == node(), do: stop_loser(loser)
     winner
+  end
+
+  defp stop_loser(pid) do
+    Process.exit(pid, :shutdown)
+    :timer.kill_after(5_000, pid)
   end
 end

@@ -1,12 +1,14 @@
 version(5)
 
-alias Shop.{Device, Room}
+alias Shop.{Device, Entry, Room}
 
 drill "an id has one process after a cut, and calls wait for no other" do
   steps do
+    on(nodes(), :syn.set_event_handler(Room))
     assert on(:a, Room.call(1, {:put, :side, :a})) == :ok
     cut(:a)
     wait_until(on(:b, Room.call(1, {:put, :side, :b})) == :ok)
+    on(:b, :sys.replace_state({:via, :syn, {:room, 1}}, &trap_exits/1))
     heal()
     wait_until(on(:b, Supervisor.count_children(Room.Supervisor).active) == 0)
     wait_until(on(nodes(), :syn.lookup(:room, 1) != :undefined))
@@ -25,4 +27,24 @@ drill "an id has one process after a cut, and calls wait for no other" do
     # A blocked call would have returned only when the link closed.
     assert node_name(:a) in on(:b, Node.list())
   end
+end
+
+drill "a loser that traps exits stops, whichever module handles all scopes" do
+  steps timeout: "2m" do
+    for handler <- [Entry, Room] do
+      on(nodes(), :syn.set_event_handler(handler))
+      cut(:a)
+      {:ok, winner} = on(:a, Agent.start(Entry, :put, [handler, :a]))
+      {:ok, loser} = on(:b, Agent.start(Entry, :put, [handler, :b]))
+      on(:b, Agent.update(loser, &trap_exits/1))
+      heal()
+      wait_until(on(:b, Process.alive?(loser)) == false)
+      wait_until(on(:b, Entry.fetch(handler)) == {:ok, winner, :a})
+    end
+  end
+end
+
+def trap_exits(state) do
+  Process.flag(:trap_exit, true)
+  state
 end
