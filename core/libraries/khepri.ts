@@ -7,7 +7,8 @@ export const khepri: Library = {
   name: 'Khepri',
   partition: {
     majority: 'Stays available.',
-    minority: 'Local reads return stale data. Writes and consistent reads wait until their timeout, which is infinite by default.',
+    minority:
+      'Reads return stale data, on a cut-off leader even after a fence or with `favor: :consistency`. Writes wait until their timeout, which is infinite by default.',
     heal: 'Members catch up. Nothing needs to be merged.',
   },
   needs: ['Three or five members with stable names and durable storage.', 'A data set that fits into the memory of each member.'],

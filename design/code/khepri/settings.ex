@@ -65,14 +65,24 @@ defmodule MyApp.Thing do
     :khepri.get_or([:thing, to_string(key)], nil, options)
   end
 
+  @doc """
+  Like `get/1`, but sees every acknowledged write, and returns an error without a majority. It goes
+  through the log, so it costs as much as a write. `:khepri.fence/1` and `favor: :consistency` do
+  not replace it: they can succeed on a leader that is cut off.
+  """
+  @spec get_latest(String.Chars.t()) :: {:ok, term} | {:error, term}
+  def get_latest(key), do: commit(&:khepri_tx.get_or/2, [[:thing, to_string(key)], nil])
+
   # Khepri sends a write again when it loses the leader, and deduplicates only transactions.
-  defp write(key, value) do
-    args = [[:thing, key], :khepri_payload.data(value)]
+  defp write(key, value),
+    do: commit(&:khepri_tx.put/2, [[:thing, key], :khepri_payload.data(value)])
+
+  defp commit(function, args) do
     options = %{timeout: @timeout}
 
     within(@timeout, fn ->
       with :ok <- if(alone?(), do: :ok, else: joined()),
-           {:ok, result} <- :khepri.transaction(:khepri, &:khepri_tx.put/2, args, :rw, options),
+           {:ok, result} <- :khepri.transaction(:khepri, function, args, :rw, options),
            do: result
     end)
   end

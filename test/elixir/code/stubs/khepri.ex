@@ -9,6 +9,7 @@ end
 
 defmodule :khepri_tx do
   def put([_ | _], _payload), do: :ok
+  def get_or([_ | _], default), do: {:ok, default}
 end
 
 defmodule :khepri_payload do

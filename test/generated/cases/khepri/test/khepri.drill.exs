@@ -30,6 +30,20 @@ drill "members change without a lost write" do
     restart(:c)
     wait_until(on(:c, Thing.get(:key)) == {:ok, 2})
 
+    # A leader that is cut off, with its whole log applied, would pass a fence.
+    until_ok(:a, :put, [:price, 1])
+    {:ok, _members, {:khepri, leading}} = on(:a, :ra.members({:khepri, node()}))
+    {[leader], [writer, reader]} = Enum.split_with(nodes(), &(node_name(&1) == leading))
+    assert on(leader, Thing.get_latest(:absent)) == {:ok, nil}
+    assert on(leader, :khepri.fence(5_000)) == :ok
+    cut(leader)
+    until_ok(writer, :put, [:price, 2])
+    assert on(reader, Thing.get_latest(:price)) == {:ok, 2}
+    assert on(leader, Thing.get(:price)) == {:ok, 1}
+    assert {:error, _no_quorum} = on(leader, Thing.get_latest(:price), timeout: "25s")
+    heal()
+    wait_until(on(leader, Thing.get_latest(:price), timeout: "25s") == {:ok, 2})
+
     kill(:a)
     for _again <- 1..2, do: until_ok(:b, :remove, [a])
     assert on(:b, :khepri_cluster.nodes()) == {:ok, [b, c]}
