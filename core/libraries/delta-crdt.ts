@@ -13,11 +13,17 @@ export const deltaCrdt: Library = {
   needs: [
     '`max_sync_size: :infinite`: with the default of 200, two nodes that differ in more keys delete the rest on both.',
     '`DeltaCrdt.set_neighbours/2` with the complete list on every node. It works one way and replaces the previous list.',
-    'Keys that concurrent writers rarely share. For counters, one key per node, written by one process.',
+    'Neighbours as pids: with names, a restart during a sync can empty the map.',
+    'Keys that only one replica puts or deletes, or the corrected type of the snippet `crdt-map`. Otherwise, 0.6.4 can delete unrelated keys.',
     'A copy on disk if the data must survive a restart of all nodes.',
   ],
   references: ['https://hexdocs.pm/delta_crdt', 'https://arxiv.org/abs/1603.01529', 'https://github.com/derekkraan/delta_crdt_ex/pull/34'],
 };
+
+/** Caveats for edits that leave the code on the bare library. */
+export const sharedKeyCaveat =
+  'Changing a key that another replica wrote can delete unrelated keys, unless the map has the type of the snippet `crdt-map`.';
+export const namedNeighbourCaveat = 'Neighbours must be pids: with names, a restart during a sync can empty the map.';
 
 export const functions: LibraryFunctionTable = [
   ['DeltaCrdt', 'reads store', 'get take to_map read'],
@@ -25,16 +31,23 @@ export const functions: LibraryFunctionTable = [
   ['DeltaCrdt', 'deletes from store', 'delete'],
 ];
 
-export const packages: Packages = { delta_crdt: { cluster: true, version: '0.6.4', exportsSince: '0.6.0', requirement: '~> 0.6.4' } };
+/** Pinned, because the generated map type relies on the library's internals. */
+export const packages: Packages = { delta_crdt: { cluster: true, version: '0.6.4', exportsSince: '0.6.0', requirement: '== 0.6.4' } };
 
 export const hovers: readonly Hover[] = [
-  hoverOf(
-    deltaCrdt,
-    'DeltaCrdt',
-    'child_spec start_link put get take to_map merge drop delete mutate mutate_async read',
-    'crdt-read-modify-write',
-  ),
-  hoverOf(deltaCrdt, 'DeltaCrdt', 'set_neighbours', 'crdt-one-way-neighbours', 'crdt-neighbours-overwrite'),
+  {
+    ...hoverOf(
+      deltaCrdt,
+      'DeltaCrdt',
+      'child_spec start_link put get take to_map merge drop delete mutate mutate_async read',
+      'crdt-read-modify-write',
+    ),
+    heal: `${deltaCrdt.partition.heal} ${sharedKeyCaveat}`,
+  },
+  {
+    ...hoverOf(deltaCrdt, 'DeltaCrdt', 'set_neighbours', 'crdt-one-way-neighbours', 'crdt-neighbours-overwrite'),
+    heal: `${deltaCrdt.partition.heal} ${namedNeighbourCaveat}`,
+  },
 ];
 
 export const parts: readonly PartKind[] = [
@@ -74,6 +87,9 @@ export const mapOperations: ReadonlyMap<string, number> = new Map([
   ['add', 2],
   ['remove', 1],
 ]);
+
+/** The functions that a replica calls on its type. */
+export const mapCallbacks: ReadonlySet<string> = new Set(['new/0', 'compress_dots/1', 'read/1', 'read/2', 'join/3', 'add/4', 'remove/3']);
 
 /**
  * Returns the source of an Elixir function that increments a counter in the map. Entries are keyed by replica pid: a restarted replica

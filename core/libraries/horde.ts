@@ -3,6 +3,9 @@ import { type Hover, hoverOf } from './hover';
 import type { Behaviours, Library, LibraryFunctionTable, Packages, Replacements } from './library';
 import { namePerSidePreset, type PartKind, processPerSidePreset } from './part';
 
+const registryLoss = 'a race for a name or a `put_meta` key, or a registry restart, can unregister unrelated live processes';
+const registryLossAdvice = `Work that is safe to run twice: ${registryLoss}.`;
+
 export const horde: Library = {
   name: 'Horde, uniform distribution',
   partition: {
@@ -14,6 +17,7 @@ export const horde: Library = {
     '`members: :auto` or a list. Otherwise, each node forms a cluster of its own.',
     'A clause for `{:EXIT, _, {:name_conflict, _, _, _}}` in children that trap exits.',
     '`:ignore` instead of `{:error, {:already_started, _}}`.',
+    registryLossAdvice,
   ],
   references: ['https://hexdocs.pm/horde', 'https://github.com/elixir-horde/horde/issues/161'],
 };
@@ -25,7 +29,7 @@ const hordeQuorum: Library = {
     minority: 'Refuses new children and keeps the existing ones running.',
     heal: 'The registry keeps one process per name.',
   },
-  needs: ['A static list of members. With `members: :auto`, each side shrinks its membership and keeps its quorum.'],
+  needs: ['A static list of members. With `members: :auto`, each side shrinks its membership and keeps its quorum.', registryLossAdvice],
   references: ['https://hexdocs.pm/horde', 'https://github.com/elixir-horde/horde/issues/45'],
 };
 
@@ -109,6 +113,7 @@ export const hovers: readonly Hover[] = [
   {
     ...hoverOf(horde, 'Horde.Registry', registryFunctionNames, 'horde-name-conflict-swallowed', 'registry-check-then-act'),
     split: 'Each side registers and looks up names on its own, so one name may have a process on each side.',
+    heal: `${horde.partition.heal} Even without a partition, ${registryLoss}.`,
   },
 ];
 

@@ -17,7 +17,7 @@ export type Packages = Readonly<Record<string, Package>>;
 export interface Package {
   /** Whether depending on the package implies that the project runs as a cluster. */
   readonly cluster?: true;
-  /** `version` is the release that the library file describes. `requirement` is the version range for generated code. */
+  /** `version` is the release that the library file describes. `requirement` is the range for generated code; `==` pins it. */
   readonly version?: string;
   readonly requirement?: string;
   /** `exports.tsv` covers every function of the releases from this one up to `version`. If absent, only the listed versions are known. */

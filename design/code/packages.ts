@@ -7,6 +7,8 @@ import type { Draft } from './draft';
 import { dependenciesEdit, dependencyText, mixDependenciesIn } from './mix-file';
 import type { GeneratedCode, ProjectFacts } from './types';
 
+type Dependency = GeneratedCode['dependencies'][number];
+
 /** Maps a package to another that always pulls it in as a dependency. */
 const parentPackageOf: Readonly<Record<string, string>> = { phoenix_pubsub: 'phoenix', ecto: 'ecto_sql' };
 
@@ -24,7 +26,9 @@ export function addPackages(
     name,
     requirement: requirements[name] ?? packageOf(name)?.requirement ?? '>= 0.0.0',
   }));
-  const missing = wanted.filter(({ name }) => ![name, parentPackageOf[name] ?? name].some((one) => project.dependencies.includes(one)));
+  const missing = wanted
+    .filter(({ name }) => ![name, parentPackageOf[name] ?? name].some((one) => project.dependencies.includes(one)))
+    .map((one) => keepingLockedVersion(one, project.locked?.[one.name]));
   for (const one of wanted) checkVersion(draft, one, project.locked?.[one.name]);
   const mix = draft.read('mix.exs');
   if (mix === undefined || missing.length === 0) return missing;
@@ -35,10 +39,35 @@ export function addPackages(
   return missing;
 }
 
-function checkVersion(draft: Draft, { name, requirement }: GeneratedCode['dependencies'][number], locked: string | undefined): void {
+const pinnedVersionOf = (requirement: string): string | undefined => /^(?:==\s*)?(\d\S*)$/.exec(requirement)?.[1];
+
+/** A pin must not move a package that another dependency has brought in. */
+function keepingLockedVersion(one: Dependency, locked: string | undefined): Dependency {
+  return locked && pinnedVersionOf(one.requirement) ? { ...one, requirement: `== ${locked}` } : one;
+}
+
+/** The step for a project that has or allows another version than the pinned one. `allowed` is its own requirement. */
+function pinNotes(one: Dependency, locked: string | undefined, allowed: string | undefined): readonly string[] {
+  const pinned = pinnedVersionOf(one.requirement);
+  const isPinned = allowed !== undefined && pinnedVersionOf(allowed) === pinned;
+  const [facts, pin] = [`The code is tested only on ${one.name} ${pinned}`, `Pin \`${dependencyText(one)}\` in mix.exs`];
+  if (locked === pinned) return isPinned ? [] : [`${facts}. ${pin}, so that an update cannot break it.`];
+  if (isPinned && locked === undefined) return [];
+  const has = locked || (allowed ? `\`${allowed}\`` : 'an unknown version');
+  return [
+    `${facts}, and the project has ${has}. ${pin} and run \`mix deps.update ${one.name}\`, or test the code on your version with several nodes.`,
+  ];
+}
+
+function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: string | undefined): void {
   const mix = draft.read('mix.exs') ?? '';
   const listed = mixDependenciesIn(mix).find((one) => one.name === name);
   if (listed?.notInProduction) draft.notes.push(`mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);
+  const pinned = pinnedVersionOf(requirement);
+  if (pinned) {
+    if (listed || (locked ?? pinned) !== pinned) draft.notes.push(...pinNotes({ name, requirement }, locked, listed?.requirement?.text));
+    return;
+  }
   const bounds = [...requirement.matchAll(/(?:~>|>=)\s*([\d.]+)/g)].map(([, version = '0']) => version);
   const lowest = bounds.sort(compareVersions).at(-1) ?? '0';
   const allowed = listed?.requirement;

@@ -25,7 +25,7 @@ export default {
       yield rankRaceFinding(file, project, race, {
         range: write.call.range,
         message:
-          'Lost update in a CRDT: when two nodes write this key at once, only one value survives. Use a key per node, such as `{key, node()}`, and combine them on read.',
+          'Lost update in a CRDT: when two nodes write this key at once, only one value survives. Use a key per replica, new at each restart, and combine them on read.',
         related: read.call.range.start < write.call.range.start ? [{ message: 'The value is read here.', range: read.call.range }] : [],
         suggestions: () => counterSuggestions(file, read.call, write.call),
       });

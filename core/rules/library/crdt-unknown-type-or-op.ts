@@ -1,8 +1,8 @@
-import { codeAround } from '../../analysis/summaries/project-code';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, isAtom, keywordValue } from '../../elixir/ir';
-import { crdtModules, mapOperations } from '../../libraries/delta-crdt';
+import { crdtModules, mapCallbacks, mapOperations } from '../../libraries/delta-crdt';
 import { findingsForVersion, unknownNameBasisOf } from '../../lint/coverage';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isDependencyOlderThan } from '../../project/project';
@@ -67,8 +67,19 @@ const basisOfType = (name: string) => unknownNameBasisOf(name, crdtModules, /Cou
 function mayHaveOwnTypes(file: FileFacts, { project }: Context): boolean {
   return startSitesOfModule('DeltaCrdt', { file, project }).some(({ given }) => {
     const type = (given.crdt ?? given[0])?.constants[0];
-    return type === undefined || (!crdtModules.has(type) && codeAround(file, project).moduleNamed(type));
+    return type === undefined || (!crdtModules.has(type) && mayHaveOwnOperations(codeAround(file, project), type));
   });
+}
+
+/** False for a wrapper that exports exactly the callbacks of `AWLWWMap`, as the generated type does. */
+function mayHaveOwnOperations(code: Code, type: string): boolean {
+  const module = code.moduleNamed(type);
+  if (!module) return false;
+  const exported = code.functionsOf(type).filter(({ isPrivate }) => !isPrivate);
+  const isWrapper =
+    exported.length === mapCallbacks.size &&
+    exported.every(({ name, arity, minArity }) => arity === minArity && mapCallbacks.has(`${name}/${arity}`));
+  return !isWrapper || module.uses.length > 0;
 }
 
 function unknownCallFinding(file: FileFacts, call: Call, context: Context): Finding {

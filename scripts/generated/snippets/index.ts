@@ -77,6 +77,7 @@ A snippet may need packages or settings that your project lacks. The action *Add
 It adds what is missing of these:
 
 - The packages in \`mix.exs\`. If a package is too old, it raises the requirement or asks you to upgrade.
+  \`delta_crdt\` is pinned to the tested version. If you have another, it stays, and you are asked to pin or test it.
 - The settings that the code reads, and \`import Config\` in their file.
 - The children in your supervision tree. If a process needs an argument that only you know, you must start it yourself.
 - The migration, Repo and PubSub that the code uses, if the snippet is the main module of a [recipe](#generated-code).

@@ -7,7 +7,7 @@ import { isSameCode } from '../../../analysis/values/same-code';
 import { asOperand } from '../../../analysis/values/templates';
 import { callsTo, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
+import { addToCounter, counterValue, namedNeighbourCaveat } from '../../../libraries/delta-crdt';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -49,7 +49,7 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
     ...(removal ? [removal] : []),
   ];
   return suggestTemplate(
-    { title: 'Count under one key per replica', caveat: `Other modules have to read with \`${sum}/2\`.` },
+    { title: 'Count under one key per replica', caveat: `Other modules have to read with \`${sum}/2\`. ${namedNeighbourCaveat}` },
     ...edits,
     helpers,
   );

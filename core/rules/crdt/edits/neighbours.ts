@@ -4,6 +4,7 @@ import { bindingsUsedIn, usesOf, usesVariableBoundIn } from '../../../analysis/v
 import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { namedNeighbourCaveat } from '../../../libraries/delta-crdt';
 import { appendItem, insertAt, insertLinesAfter, replace } from '../../../lint/edits/basic';
 import { assignmentCode, codeOf, renameCall, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { wholeLines } from '../../../lint/edits/lists';
@@ -18,7 +19,7 @@ export function allNeighboursSuggestions(file: FileFacts, call: Call, only: Expr
   const edits = contains(call.range, only.range)
     ? (moveCallAfterLoop(file, call, only) ?? useAllConnectedNodes(file, call, only))
     : undefined;
-  return suggestFix('Pass all neighbours in one call', ...(edits ?? []));
+  return suggestFix({ title: 'Pass all neighbours in one call', caveat: namedNeighbourCaveat }, ...(edits ?? []));
 }
 
 function setAllNeighboursEdit(file: FileFacts, call: Call, replaced: Expr, list: string): TextEdit {

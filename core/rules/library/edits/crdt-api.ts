@@ -4,6 +4,7 @@ import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/va
 import { type FileFacts, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { withBlankComments } from '../../../elixir/tokens';
+import { sharedKeyCaveat } from '../../../libraries/delta-crdt';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import {
   argumentCodeOf,
@@ -19,13 +20,19 @@ import type { Range, TextEdit } from '../../../text/positions';
 
 const mapType = 'DeltaCrdt.AWLWWMap';
 
+const callLabel = (name: string) => ({
+  title: `Call DeltaCrdt.${name}`,
+  caveat: /^(?:get|to_map)$/.test(name) ? undefined : sharedKeyCaveat,
+});
+
 export function mapTypeSuggestions(file: FileFacts, type: Range): readonly Suggestion[] {
   const name = textOf(file, type);
-  const caveat = /Counter/.test(name)
+  const layout = /Counter/.test(name)
     ? 'A counter is one key per replica.'
     : /Set|SWOT/.test(name)
       ? 'A set is one key per element.'
       : undefined;
+  const caveat = layout ? `${layout} ${sharedKeyCaveat}` : sharedKeyCaveat;
   return [{ class: 'fix', title: `Use ${mapType}`, caveat, edits: [replace(type, mapType), ...removeAlias(file, name)] }];
 }
 
@@ -41,7 +48,16 @@ function removeAlias(file: FileFacts, name: string): readonly TextEdit[] {
 
 export function addTypeSuggestions(options: Expr): readonly Suggestion[] {
   const first = options.kind === 'list' ? options.items[0] : undefined;
-  return first ? [{ class: 'fix', title: `Pass crdt: ${mapType}`, edits: [insertAt(first.range.start, `crdt: ${mapType}, `)] }] : [];
+  return first
+    ? [
+        {
+          class: 'fix',
+          title: `Pass crdt: ${mapType}`,
+          caveat: sharedKeyCaveat,
+          edits: [insertAt(first.range.start, `crdt: ${mapType}, `)],
+        },
+      ]
+    : [];
 }
 
 /** Suggests the `DeltaCrdt` function to use instead of a call on the type module: `DeltaCrdt.put/3` for `DeltaCrdt.AWLWWMap.put/3`. */
@@ -52,11 +68,15 @@ export function typeCallSuggestions(file: FileFacts, call: Call): readonly Sugge
   const args = call.args.map((arg) => codeOf(file, arg.range));
   if (/^(?:start|start_link)$/.test(call.name) && args.length < 2) {
     const start = replaceCode(file, call.range, `DeltaCrdt.start_link(${[isMap ? written : mapType, ...args].join(', ')})`);
-    return suggestFix('Start a replica with DeltaCrdt.start_link/2', start, ...(isMap ? [] : removeAlias(file, written)));
+    return suggestFix(
+      { title: 'Start a replica with DeltaCrdt.start_link/2', caveat: sharedKeyCaveat },
+      start,
+      ...(isMap ? [] : removeAlias(file, written)),
+    );
   }
   const name = `${call.name}/${args.length}` === 'value/1' && isMap ? 'to_map' : call.name;
   if (!['put/3', 'get/2', 'delete/2', 'merge/2', 'to_map/1'].includes(`${name}/${args.length}`)) return [];
-  return suggestFix(`Call DeltaCrdt.${name}`, replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written));
+  return suggestFix(callLabel(name), replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written));
 }
 
 /** Suggests `put`, `delete` or `drop` in place of `mutate(crdt, operation, arguments)` or `mutate(crdt, operation)`. */
@@ -73,9 +93,7 @@ export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggest
     [/^(?:clear|reset)\/0$/, 'drop', [`Map.keys(DeltaCrdt.to_map(${target}))`, ...args]],
   ];
   const [, name, rest = []] = equivalents.find(([operation]) => operation.test(`${tag.value}/${given.length}`)) ?? [];
-  return name
-    ? suggestFix(`Call DeltaCrdt.${name}`, replaceKeepingOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`))
-    : [];
+  return name ? suggestFix(callLabel(name), replaceKeepingOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`)) : [];
 }
 
 /** Replaces a call that is expected to return `:ok` with `code`, which returns the CRDT. Adds an explicit `:ok` where needed. */

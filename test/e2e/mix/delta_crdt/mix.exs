@@ -1,5 +1,5 @@
 defmodule DeltaCrdt.MixProject do
   use Mix.Project
 
-  def project, do: [app: :delta_crdt, version: "0.6.5"]
+  def project, do: [app: :delta_crdt, version: "0.6.4"]
 end

@@ -15,7 +15,7 @@ defmodule Shop.MixProject do
         {:bandit, "~> 1.5"},
         {:cachex, "~> 4.1"},
         {:con_cache, "~> 1.1"},
-        {:delta_crdt, "~> 0.6"},
+        {:delta_crdt, "== 0.6.4"},
         {:dns_cluster, "~> 0.2"},
         {:ecto_sqlite3, "~> 0.21"},
         {:eetcd, "~> 0.6"},

@@ -378,6 +378,28 @@ test('a dependency that is too old gets a note and a higher version requirement'
   }
 });
 
+test('delta_crdt is pinned in a new project; a project that has it keeps its version and gets a step', async () => {
+  for (const [listed, locked, written, step] of [
+    [undefined, undefined, '"== 0.6.4"', undefined],
+    [undefined, '0.6.4', '"== 0.6.4"', undefined],
+    [undefined, '0.6.5', '"== 0.6.5"', /has 0\.6\.5\. Pin .*, or test/],
+    ['"0.6.4"', '0.6.4', '"0.6.4"', undefined],
+    ['"== 0.6.4"', undefined, '"== 0.6.4"', undefined],
+    ['"~> 0.6"', '0.6.4', '"~> 0.6"', /Pin .*, so that an update/],
+    ['"~> 0.6"', '0.6.5', '"~> 0.6"', /has 0\.6\.5\. Pin .*, or test/],
+    ['"~> 0.5"', '0.5.10', '"~> 0.5"', /has 0\.5\.10\. Pin/],
+    ['"~> 0.6"', undefined, '"~> 0.6"', /has `~> 0\.6`\. Pin/],
+    ['path: "../crdt"', undefined, 'path: "../crdt"', /has an unknown version/],
+  ] as const) {
+    const lock = locked && { 'mix.lock': `%{"delta_crdt": {:hex, :delta_crdt, "${locked}", "a"}}` };
+    const files = { ...bareMixProject, 'mix.exs': mix(listed ? `{:delta_crdt, ${listed}}` : ''), ...lock };
+    const { text, notes } = await generate(files, 'delta-crdt', 'cart');
+    assert.deepEqual(text('mix.exs').match(/\{:delta_crdt.*?\}/g), [`{:delta_crdt, ${written}}`]);
+    if (step) assert.match(notes, step);
+    else assert.doesNotMatch(notes, /tested only/);
+  }
+});
+
 test('the root of an umbrella gets no code; an application in it uses the shared configuration', async () => {
   const root = await generate({ 'mix.exs': 'defmodule S.MixProject do\n  def project, do: [apps_path: "apps"]\nend\n' }, 'ra', 'other');
   assert.match(root.code.none ?? '', /root of an umbrella/);

@@ -37,6 +37,22 @@ test('every snippet is recognized, gets its packages without a sample name, and 
   assert.deepEqual(faults, []);
 });
 
+test('crdt-map pins delta_crdt, and leaves another locked version with a step', async () => {
+  const path = 'lib/shop/shared.ex';
+  assert.match((await accept('crdt-map', path))['mix.exs'] ?? '', /\{:delta_crdt, "== 0\.6\.4"\}/);
+  const locked = {
+    ...fresh,
+    'mix.exs': mix.replace('do: []', 'do: [{:delta_crdt, "~> 0.6"}]'),
+    'mix.lock': '%{"delta_crdt": {:hex, :delta_crdt, "0.6.5", "a"}}',
+  };
+  const { files, notes } = await needsOf(await withSnippet(locked, 'crdt-map', path), path);
+  assert.deepEqual(
+    files.map((file) => file.path),
+    [application],
+  );
+  assert.match(notes.join(), /has 0\.6\.5\. Pin .*, or test/);
+});
+
 test('handwritten modules are not taken for snippets', () => {
   const paths = readdirSync('examples', { recursive: true, encoding: 'utf8' }).filter((path) => /(?<!application)\.ex$/.test(path));
   assert.ok(paths.length > 20);

@@ -10,7 +10,7 @@ defmodule DeltaCrdt do
 
   @sync_interval 200
 
-  def start_link(DeltaCrdt.AWLWWMap, options),
+  def start_link(_type, options),
     do: GenServer.start_link(__MODULE__, options, Keyword.take(options, [:name]))
 
   def set_neighbours(crdt, neighbours), do: GenServer.call(crdt, {:neighbours, neighbours})

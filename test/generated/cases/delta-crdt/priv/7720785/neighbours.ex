@@ -1,0 +1,46 @@
+defmodule Shop.Cart.Neighbours do
+  @moduledoc """
+  Syncs a named `DeltaCrdt` with all connected nodes. Syncing is one-way, so run this on each.
+
+  Each neighbour is a local process that forwards to one node. If the CRDT sent there itself, the
+  full connection of a silent node would block it, and with it every write. It still answers a
+  node directly, so one that sends but does not read can block it.
+  """
+
+  use GenServer
+
+  @spec start_link(atom) :: GenServer.on_start()
+  def start_link(crdt), do: GenServer.start_link(__MODULE__, crdt)
+
+  @impl true
+  def init(crdt) do
+    send(self(), :refresh)
+    {:ok, %{crdt: crdt, pid: nil, forwarders: %{}}}
+  end
+
+  # Polling also notices a CRDT that starts late or restarts, here or on another node.
+  @impl true
+  def handle_info(:refresh, %{crdt: crdt} = state) do
+    alive = Map.filter(state.forwarders, fn {_node, pid} -> Process.alive?(pid) end)
+    forwarders = Map.new(Node.list(), &{&1, alive[&1] || start_forwarder({crdt, &1})})
+    next = %{state | pid: Process.whereis(crdt), forwarders: forwarders}
+    if next.pid && next != state, do: DeltaCrdt.set_neighbours(next.pid, Map.values(forwarders))
+    Process.send_after(self(), :refresh, 200)
+    {:noreply, next}
+  end
+
+  def handle_info(_other, state), do: {:noreply, state}
+
+  defp start_forwarder(remote), do: spawn_link(fn -> forward(remote, Process.monitor(remote)) end)
+
+  defp forward(remote, monitor) do
+    receive do
+      {:DOWN, ^monitor, :process, _remote, _reason} ->
+        :ok
+
+      message ->
+        Process.send(remote, message, [:noconnect])
+        forward(remote, monitor)
+    end
+  end
+end
