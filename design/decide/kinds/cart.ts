@@ -15,7 +15,7 @@ export const cart = kindFrom(page, {
     postgres: [10, 'Every node and device sees the same rows, and they survive a deploy.'],
     'delta-crdt': [
       9,
-      'Both sides of a partition accept changes, and the generated map keeps items added on either side.',
+      'Both sides of a partition accept changes, and the corrected map keeps items from either side.',
       ({ offline, twice, partition, shared }) => ({
         steps: [
           deltaCrdt.steps[0],

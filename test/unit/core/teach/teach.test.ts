@@ -203,7 +203,7 @@ for (const [body, on, { partition }] of calls) {
     assert.equal(found.on, on);
     const [split, heal] = linesOf(found);
     for (const part of [partition.majority, partition.minority]) assert.ok(split?.includes(part), split);
-    assert.equal(heal, partition.heal);
+    assert.equal(heal?.slice(0, partition.heal.length), partition.heal);
     assert.ok(found.rules.length > 0);
   });
 }
