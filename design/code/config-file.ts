@@ -3,10 +3,18 @@ import { indentationAt, type Range } from '../../core/text/positions';
 import type { Draft } from './draft';
 import { withLineBreaks } from './line-breaks';
 import { drillVariable } from './names';
+import { runtimeConfigOf } from './release-config';
 import { asList, listAt, maskLiterals, slice, splitTopLevel, statementFrom, withoutAliases } from './source';
+import type { ProjectFacts } from './types';
 
 /** The files of a `config` folder that are read, in the order in which they apply. */
 export const configFiles = ['config.exs', 'dev.exs', 'test.exs', 'prod.exs', 'releases.exs', 'runtime.exs'] as const;
+
+/** The project's config files. Of the runtime files, only the one that the release loads. */
+export function configPathsOf(project: ProjectFacts): readonly string[] {
+  const compiled = configFiles.filter((name) => name !== 'releases.exs' && name !== 'runtime.exs');
+  return [...compiled.map((name) => `${project.configFolder ?? 'config'}/${name}`), runtimeConfigOf(project)];
+}
 
 /** `config :app, Key, …`, or one keyword of `config :app, key: …`. */
 export interface Setting {
@@ -62,15 +70,19 @@ function enclosingLine(code: string, offset: number): Range {
 
 /** The `config` folder of a project. */
 export class Configuration {
+  private readonly folder: string;
+
   constructor(
     private readonly draft: Draft,
-    private readonly folder: string,
-  ) {}
+    private readonly project: ProjectFacts,
+  ) {
+    this.folder = project.configFolder ?? 'config';
+  }
 
-  /** Returns every setting of this application and key in the files listed in `configFiles`. */
+  /** Returns every setting of this application and key in the files of `configPathsOf`. */
   find(app: string, key: string): readonly Setting[] {
-    return configFiles
-      .flatMap((name) => settingsIn(`${this.folder}/${name}`, this.draft.read(`${this.folder}/${name}`) ?? ''))
+    return configPathsOf(this.project)
+      .flatMap((path) => settingsIn(path, this.draft.read(path) ?? ''))
       .filter((setting) => setting.app === app && setting.key === key);
   }
 
@@ -82,7 +94,7 @@ export class Configuration {
     const forTests = name === 'test.exs';
     const main = this.draft.read(`${this.folder}/config.exs`) ?? '';
     const isInline = forTests && !/^[^#\n]*\bimport_config\b.*(?:env\(?\)?\}|"test)\.exs"/m.test(main);
-    const path = `${this.folder}/${isInline ? 'config.exs' : name}`;
+    const path = name === 'runtime.exs' ? runtimeConfigOf(this.project) : `${this.folder}/${isInline ? 'config.exs' : name}`;
     const existing = this.draft.read(path) ?? 'import Config\n';
     const environment = /^use Mix\.Config/m.test(existing) ? 'Mix.env()' : 'config_env()';
     const blocks = template

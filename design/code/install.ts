@@ -3,11 +3,13 @@ import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/
 import { Configuration } from './config-file';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
+import { discoveryChild } from './libcluster/discovery';
 import { migrationPath } from './migrations';
 import { type ApplicationsKey, callbackModuleOf, withApplication, withCallbackModule } from './mix-file';
 import { addPackages } from './packages';
 import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
-import { applicationModule, isStarted, withChildren } from './supervision';
+import { completeRuntimeSettings, runtimeConfigOf } from './release-config';
+import { applicationModule, isStarted, startsServer, withChildren, withChildrenBeforeServer } from './supervision';
 import type { GeneratedCode, ProjectFacts } from './types';
 
 const pubsubChild = '{Phoenix.PubSub, name: MyApp.PubSub}';
@@ -45,7 +47,7 @@ export function install(
   deploy?: (target: InstallTarget) => Addition,
 ): InstallResult {
   const draft = new Draft(project.files);
-  const settings = new Configuration(draft, project.configFolder ?? 'config');
+  const settings = new Configuration(draft, project);
   const paths = project.supervisors ?? [`lib/${app}/application.ex`].filter((path) => project.files.has(path));
   const starts = (child: string) =>
     isStarted(
@@ -64,10 +66,11 @@ export function install(
   if (lacksRepo && project.repo === undefined) draft.create(`lib/${app}/repo.ex`, write(repoModule), 'The repo.');
   const added = deploy?.(target);
   if (added) configuration.push(...added.configuration, ...added.pieces.flatMap((piece) => addRecipeFile(piece, target)));
+  completeRuntimeSettings(configuration, project, draft);
   const needs = [...packagesFor(recipe, services, target), ...(added?.needs ?? [])];
   const children = childrenFor([...(added?.children ?? []), ...(recipe.children ?? [])], services);
   const unstarted = children.filter((child) => !starts(child));
-  if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths[0], target);
+  if (children.length > 0 || ((usesRepo || usesPubSub) && paths.length > 0)) addChildren(children, paths, services, target);
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
   for (const name of recipe.applications ?? []) addApplication('extra_applications', name, draft);
   for (const name of recipe.includedApplications ?? []) addApplication('included_applications', name, draft);
@@ -156,7 +159,7 @@ function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readon
     note(
       `On Elixir 1.19 and later, add \`${testIgnoreFiltersOption}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`,
     );
-  for (const text of recipe.notes ?? []) note(text);
+  for (const text of recipe.notes ?? []) note(text.replace('config/runtime.exs', () => runtimeConfigOf(project)));
 }
 
 /** Whether the project is part of an umbrella, where a sibling application may start the repo and the PubSub. */
@@ -181,15 +184,16 @@ function addRecipeFile(
   return [];
 }
 
-function addChildren(children: readonly string[], found: string | undefined, { app, draft, starts, write }: InstallTarget): void {
+function addChildren(children: readonly string[], paths: readonly string[], services: RepoAndPubSubNeeds, target: InstallTarget): void {
+  const { app, draft, starts, write } = target;
+  const [found] = paths;
   const mix = draft.read('mix.exs');
   if (mix === undefined && found === undefined) return;
   const missing = children.filter((child) => !starts(child)).map(write);
   const hasCallback = mix === undefined || callbackModuleOf(mix) !== undefined;
   const path = found ?? `lib/${app}/application.ex`;
   const text = found === undefined && !hasCallback ? applicationModule(write('MyApp')) : draft.read(path);
-  const after = ['MyApp.Repo', pubsubChild, ...children].map(write);
-  const edited = text === undefined || missing.length === 0 ? text : withChildren(text, missing, after);
+  const edited = text === undefined || missing.length === 0 ? text : withMissingChildren(text, children, paths, services, target);
   if (edited === undefined) {
     const list = missing.map((child) => `\`${child}\``).join(', ');
     return void draft.notes.push(`The list of your application's children was not found. Add ${list} to it.`);
@@ -201,6 +205,29 @@ function addChildren(children: readonly string[], found: string | undefined, { a
   const withModule = withCallbackModule(mix, module);
   if (withModule === undefined) draft.notes.push(`Add \`mod: {${module}, []}\` to \`application/0\` in mix.exs.`);
   else draft.edit('mix.exs', withModule, 'Starts the application.');
+}
+
+/** Places the children before the endpoint, or else says that they belong there. */
+function withMissingChildren(
+  text: string,
+  children: readonly string[],
+  paths: readonly string[],
+  { usesRepo, usesPubSub }: RepoAndPubSubNeeds,
+  { draft, starts, write }: InstallTarget,
+): string | undefined {
+  const missing = children.filter((child) => !starts(child)).map(write);
+  const shared = ['MyApp.Repo', pubsubChild].map(write);
+  const after = [...shared, ...children.map(write)];
+  const used = [...(usesRepo ? ['MyApp.Repo'] : []), ...(usesPubSub ? [pubsubChild] : []), ...children];
+  const required = used.filter((child) => child !== discoveryChild && starts(child)).map(write);
+  const supervisors = paths.map((path) => draft.read(path) ?? '');
+  const early = withChildrenBeforeServer(text, missing, { after, shared, required, supervisors: supervisors.slice(1) });
+  const edited = early ?? withChildren(text, missing, after);
+  if (!early && edited && supervisors.some(startsServer))
+    draft.notes.push(
+      `In \`${paths[0]}\`, start the new children, and those that they use, before the endpoint. Otherwise requests arrive before they run.`,
+    );
+  return edited;
 }
 
 function addApplication(key: ApplicationsKey, name: string, draft: Draft): void {

@@ -9,6 +9,7 @@ import { mentionsLibrary } from './in-use';
 import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
 import { obanFiles } from './oban/instance';
+import { localConfigName, runtimeConfigPathIn } from './release-config';
 import { maskLiterals, slice, withoutAliases } from './source';
 import { pubsubIn } from './supervision';
 import type { MixProjectReader, ProjectFacts } from './types';
@@ -37,7 +38,9 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const dependencies = [...new Set(mixDependenciesIn(mix).map(({ name }) => name))];
   const lock = readLockedVersions((await read(pathUnder('lockfile') ?? 'mix.lock')) ?? '');
   const configFolder = pathUnder('config_path')?.replace(/\/[^/]*$/, '') ?? 'config';
-  for (const name of configFiles) await keep(`${configFolder}/${name}`);
+  for (const name of [...configFiles, localConfigName]) await keep(`${configFolder}/${name}`);
+  const root = /^(?:\.\.\/)*/.exec(configFolder)?.[0] ?? '';
+  const runtimeConfigPath = await readRuntimeConfig(root, app ?? 'my_app', read, keep);
   const settings = [...files].flatMap(([path, text]) =>
     path === 'mix.exs' ? [] : settingsIn(path, text).map((setting) => ({ ...setting, text: slice(text, setting.value) })),
   );
@@ -68,7 +71,6 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const pubsub =
     [...supervisors.values()].flatMap((text) => pubsubIn(text) ?? [])[0] ??
     settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(maskLiterals(text))?.[1] ?? [])[0];
-  const root = /^(?:\.\.\/)*/.exec(configFolder)?.[0] ?? '';
   const deployment = await readDeployment(reading, app ?? 'my_app', root, pathUnder('rel_templates_path'));
   for (const [path, text] of deployment.texts) files.set(path, text);
   return {
@@ -84,6 +86,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     dependencies,
     locked: Object.fromEntries([...lock].map(([name, version]) => [name, version ?? ''])),
     configFolder,
+    ...(runtimeConfigPath !== undefined && { runtimeConfigPath }),
     migrationsFolder,
     supervisors: [...supervisors.keys()],
     ...(files.has('mix.exs') && { defined: await readDefinedNames(reading, migrationsFolder) }),
@@ -127,4 +130,18 @@ async function supervisorsOf(
     }
   }
   return found;
+}
+
+/** Keeps the file that `runtime_config_path` names, in the application's mix.exs or else in its umbrella's, and returns its path. */
+async function readRuntimeConfig(
+  root: string,
+  app: string,
+  read: MixProjectReader['read'],
+  keep: MixProjectReader['read'],
+): Promise<ProjectFacts['runtimeConfigPath']> {
+  for (const folder of new Set(['', root])) {
+    const path = runtimeConfigPathIn((await read(`${folder}mix.exs`)) ?? '', app);
+    if (path !== undefined) return path && (await keep(folder + path)) !== undefined && folder + path;
+  }
+  return undefined;
 }

@@ -127,7 +127,7 @@ function missingPartOf(piece: RecipeFile, project: ProjectFacts, write: (templat
   const [path, template, what] = piece;
   if (path === 'config/test.exs') return [piece];
   if (!path.startsWith('config/')) return collisionOf([{ path, text: write(template), what }], project.defined, () => false) ? [] : [piece];
-  const settings = new Configuration(new Draft(project.files), project.configFolder ?? 'config');
+  const settings = new Configuration(new Draft(project.files), project);
   const isSet = (block: string) =>
     settingsIn('', write(block)).some(({ app, key }) => settings.find(app, key).some(({ inTest }) => !inTest));
   const missing = blocksOf(template).filter((block) => !isSet(block));

@@ -1,9 +1,11 @@
 /** Reads which children a project's supervision tree starts, and adds children to it. */
 import { applyEdits, indentationAt, type Range } from '../../core/text/positions';
-import { asList, type List, maskLiterals, slice, splitTopLevel, statementFrom, withItems, withoutAliases } from './source';
+import { asList, type List, listAt, maskLiterals, slice, splitTopLevel, statementFrom, withItems, withoutAliases } from './source';
 
 /** Libraries that an application starts once, under whatever name and options. */
 const singletonLibraries = ['Oban', 'Cluster.Supervisor'];
+
+const webServer = /(?:Endpoint|\bBandit|\bPlug\.Cowboy)\b(?!\.(?!child_spec))/;
 
 /** Identifies a child spec by its `name:` or config key, or else by its module. `singletonLibraries` are always identified by module. */
 function identityOf(child: string): string {
@@ -32,22 +34,12 @@ export function pubsubIn(text: string): string | undefined {
  */
 export function withChildren(text: string, children: readonly string[], after: readonly string[]): string | undefined {
   const code = maskLiterals(text);
-  const start = /(\s*\|>\s*)?\bSupervisor\.start_link\(\s*/.exec(code);
-  const [argument] = !start
-    ? []
-    : start[1]
-      ? pipedInto(code, start.index)
-      : splitTopLevel(code, statementFrom(code, start.index + start[0].length));
-  if (start && !argument) return undefined;
-  const variable = argument ? /^[a-z]\w*$/.exec(slice(code, argument))?.[0] : 'children';
-  const assignments = [...code.slice(0, start?.index).matchAll(new RegExp(`^[ \\t]*${variable}[ \\t]*=(?![=~>])`, 'gm'))];
-  const assignment = variable === undefined ? undefined : assignments.at(-1);
-  const value = assignment ? statementFrom(code, assignment.index + assignment[0].length) : argument;
+  const { value, assignment, variable } = childrenIn(code) ?? {};
   if (!value) return undefined;
 
   const expanded = (range: Range) => withoutAliases(slice(code, range), code);
   const isNeeded = (range: Range) => after.some((child) => mentionsModule(expanded(range), identityOf(child)));
-  const isServer = (range: Range) => /Endpoint\b|\bBandit\b|\bPlug\.Cowboy\b/.test(expanded(range));
+  const isServer = (range: Range) => webServer.test(expanded(range));
   const lists = splitTopLevel(code, value, '++').flatMap((operand) => leadingListOf(code, operand) ?? []);
   const list = lists.filter(isNeeded).at(-1) ?? lists.find(isServer) ?? lists.at(-1);
   // A prerequisite child may be added by a function. Then only the end of the whole list is certain to come after it.
@@ -69,6 +61,97 @@ export function withChildren(text: string, children: readonly string[], after: r
     '    ]',
   ];
   return applyEdits(text, [{ range: { start: end, end }, newText: `\n${lines.map((line) => `\n${indentation}${line}`).join('')}` }]);
+}
+
+/** The expression that gives the supervisor its children, and its assignment if it has one. */
+function childrenIn(code: string) {
+  const start = /(\s*\|>\s*)?\bSupervisor\.start_link\(\s*/.exec(code);
+  const [argument] = !start
+    ? []
+    : start[1]
+      ? pipedInto(code, start.index)
+      : splitTopLevel(code, statementFrom(code, start.index + start[0].length));
+  if (start && !argument) return undefined;
+  const variable = argument ? /^[a-z]\w*$/.exec(slice(code, argument))?.[0] : 'children';
+  const assignments = [...code.slice(0, start?.index).matchAll(new RegExp(`^[ \\t]*${variable}[ \\t]*=(?![=~>])`, 'gm'))];
+  const assignment = variable === undefined ? undefined : assignments.at(-1);
+  const value = assignment ? statementFrom(code, assignment.index + assignment[0].length) : argument;
+  return { value, assignment, variable };
+}
+
+export function startsServer(supervisor: string): boolean {
+  return webServer.test(withoutAliases(maskLiterals(supervisor)));
+}
+
+interface Order {
+  /** The children to follow where possible. */
+  readonly after: readonly string[];
+  /** The repo and the PubSub, which every node starts. */
+  readonly shared: readonly string[];
+  /** The running children that the new ones cannot start without. */
+  readonly required: readonly string[];
+  /** The source of the supervisors below the application. */
+  readonly supervisors: readonly string[];
+}
+
+/** Adds children before the web server. Returns undefined if there is none, or if the source shows no safe place. */
+export function withChildrenBeforeServer(
+  text: string,
+  children: readonly string[],
+  { after, shared, required, supervisors }: Order,
+): string | undefined {
+  const code = maskLiterals(text);
+  const value = childrenIn(code)?.value;
+  if (!value) return undefined;
+  const below = supervisors.map((one) => withoutAliases(maskLiterals(one)));
+  const sourceOf = (range: Range) => {
+    const own = withoutAliases(
+      reachedFrom(code, range)
+        .map((one) => slice(code, one))
+        .join('\n'),
+      code,
+    );
+    return [own, ...below.filter((one) => mentionsModule(own, /\bdefmodule\s+([\w.]+)/.exec(one)?.[1] ?? 'defmodule'))].join('\n');
+  };
+  const has = (range: Range, wanted: readonly string[]) => wanted.some((child) => mentionsModule(sourceOf(range), identityOf(child)));
+  const isServer = (range: Range) => webServer.test(sourceOf(range));
+  const areIn = (ranges: readonly Range[]) => required.every((child) => ranges.some((range) => has(range, [child])));
+  const into = (list: List, earlier: readonly Range[]) => {
+    const leading = list.items.slice(0, Math.max(list.items.findIndex(isServer), 0));
+    const index = leading.map((item) => has(item, after)).lastIndexOf(true) + 1 || leading.length;
+    return areIn([...earlier, ...leading]) ? withItems(text, list, children, index) : undefined;
+  };
+
+  const operands = splitTopLevel(code, value, '++');
+  const server = operands.find(isServer);
+  if (!server) return undefined;
+  const earlier = operands.slice(0, operands.indexOf(server));
+  const own = leadingListOf(code, server);
+  if (own) return into(own, earlier);
+  const previous = earlier.flatMap((operand) => asList(code, operand) ?? []).at(-1);
+  if (previous && !has(server, after) && areIn(earlier.filter(({ start }) => start <= previous.start)))
+    return withItems(text, previous, children, previous.items.length);
+  // A list elsewhere may be for some nodes only, unless it is the only one with the repo and the PubSub.
+  const reached = reachedFrom(code, value);
+  const lists = [...code.matchAll(/\[/g)]
+    .flatMap(({ index }) => (reached.some(({ start, end }) => start <= index && index < end) && listAt(code, index)) || [])
+    .filter((list) => has(list, shared));
+  const [base, ...others] = lists.filter((list) => !lists.some(({ start, end }) => start < list.start && list.end <= end));
+  return base && others.length === 0 && isServer(base) ? into(base, earlier) : undefined;
+}
+
+/** An expression, and the definitions of the variables, attributes and local functions that it uses. */
+function reachedFrom(code: string, expression: Range): readonly Range[] {
+  const reached = new Map([[expression.start, expression]]);
+  for (const range of reached.values())
+    for (const name of new Set(slice(code, range).match(/(?<![\w.:])@?[a-z]\w*\b(?!:)/g))) {
+      const assignment = new RegExp(`^[ \\t]*${name}${name.startsWith('@') ? ' ' : ' *=(?![=~>])'}`, 'gm');
+      const values = [...code.matchAll(assignment)].map(({ index, 0: head }) => statementFrom(code, index + head.length));
+      const clauses = [...code.matchAll(new RegExp(`^( *)defp? ${name}\\b.*(?:\\n(?:\\1 .*)?$)*`, 'gm'))];
+      for (const found of values.filter(({ end }) => end <= range.start)) reached.set(found.start, found);
+      for (const { index, 0: clause } of clauses) reached.set(index, { start: index, end: index + clause.length });
+    }
+  return [...reached.values()];
 }
 
 /** The list or variable that is piped into the call at an offset; none for a longer pipeline. */

@@ -119,6 +119,8 @@ export interface ProjectFacts {
   readonly locked?: Readonly<Record<string, string>>;
   /** The folder of `config_path` in mix.exs, which an umbrella's applications set. Defaults to `config`. */
   readonly configFolder?: string;
+  /** The release's `runtime_config_path`, if mix.exs sets one. `false` if that does not tell which file the release loads. */
+  readonly runtimeConfigPath?: string | false;
   readonly migrationsFolder?: string;
   /** Paths of the application module and, after it, of the supervisors that it starts. */
   readonly supervisors?: readonly string[];

@@ -1,7 +1,7 @@
 /** What a project has decided already about its cluster: discovery, node names, members and disks. */
 import { packageOf } from '../../../core/libraries/functions';
 import type { Platform } from '../../decide/questions';
-import { configFiles } from '../config-file';
+import { configPathsOf } from '../config-file';
 import { isStarted } from '../supervision';
 import type { DeploymentFacts, ProjectFacts } from '../types';
 import { withoutComments } from './outline';
@@ -26,8 +26,9 @@ export interface NodeName {
 }
 
 /** The configuration and supervisors that apply in production, without comments. */
-export function productionCodeOf({ files, configFolder = 'config', supervisors = [] }: ProjectFacts): string {
-  const paths = [...configFiles.filter((name) => !/^(?:dev|test)\./.test(name)).map((name) => `${configFolder}/${name}`), ...supervisors];
+export function productionCodeOf(project: ProjectFacts): string {
+  const { files, supervisors = [] } = project;
+  const paths = [...configPathsOf(project).filter((path) => !/\/(?:dev|test)\.exs$/.test(path)), ...supervisors];
   return paths
     .map((path) => files.get(path) ?? '')
     .join('\n')

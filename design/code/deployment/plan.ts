@@ -1,9 +1,11 @@
 /** Chooses node names, discovery and members that agree with each other, with the recipe and with the project. */
+
 import type { Answers, Platform } from '../../decide/questions';
 import { isSampleList, sampleSizeIn } from '../cluster-size';
 import { withLineBreaks } from '../line-breaks';
 import { namesOf } from '../names';
 import type { Recipe } from '../recipe';
+import { runtimeConfigOf } from '../release-config';
 import type { DeploymentFacts, ProjectFacts } from '../types';
 import {
   type Discovery,
@@ -43,7 +45,7 @@ const noDeployment: DeploymentFacts = { root: '', script: 'rel/env.sh.eex', laun
  */
 export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers, sample: readonly string[]): Plan | undefined {
   const { app } = namesOf(project);
-  const { deployment: facts = noDeployment, configFolder = 'config' } = project;
+  const { deployment: facts = noDeployment } = project;
   const platform = answers.platform ?? facts.platform;
   const code = productionCodeOf(project);
   const templates = recipe.pieces.map(([, template]) => template).join('\n');
@@ -72,7 +74,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
     launchers,
   };
   const written = listed ?? listedNodesIn(code) ?? (sampleSizeIn(templates) > 0 ? sample : undefined);
-  const runtime = project.files.get(`${configFolder}/runtime.exs`)?.replaceAll('\r\n', '\n') ?? '';
+  const runtime = project.files.get(runtimeConfigOf(project))?.replaceAll('\r\n', '\n') ?? '';
   const earlier = found && possibleSettings(base, written).flatMap((settings) => blockIn(runtime, settings) ?? [])[0];
   const own = earlier ? undefined : found;
   // A fixed host keeps its address, so members may be named after it.

@@ -4,6 +4,7 @@ import type { Platform } from '../../decide/questions';
 import { sampleSizeIn, withNamedMembers } from '../cluster-size';
 import { addKeeper, discoveryChild, needsKeeper } from '../libcluster/discovery';
 import type { Addition, InstallTarget } from '../recipe';
+import { runtimeConfigOf } from '../release-config';
 import type { CodeFile } from '../types';
 import { productionCodeOf } from './existing';
 import { type Cluster, isSet, type Layout } from './layout';
@@ -23,7 +24,7 @@ export function withPlannedMembers(text: string, { cluster: { listed }, target }
 export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
   const { draft, project } = install;
   const { cluster, target } = plan;
-  const runtime = `${project.configFolder ?? 'config'}/runtime.exs`;
+  const runtime = runtimeConfigOf(project);
   const addition = writeDiscovery(plan, runtime, install);
   const text = draft.read(runtime);
   if (text !== undefined) draft.edit(runtime, withPlannedMembers(text, plan), 'The names of the members.');

@@ -3,14 +3,18 @@ import Config
 # Mnesia's data directory, which in production must be on a persistent disk. Mnesia needs a
 # charlist here.
 mnesia_dir =
-  case config_env() do
-    :test -> Path.join(System.tmp_dir!(), "my_app-mnesia-#{System.os_time()}")
-    :dev -> Path.expand("_build/mnesia-#{node()}")
+  case {config_env(), System.get_env("RELEASE_COMMAND")} do
+    {:test, _} -> Path.join(System.tmp_dir!(), "my_app-mnesia-#{System.os_time()}")
+    {:dev, _} -> Path.expand("_build/mnesia-#{node()}")
+    # A migration needs no disk. Without a directory, the store refuses to start.
+    {_, "eval"} -> System.get_env("MNESIA_DIR")
     _deployed -> System.fetch_env!("MNESIA_DIR")
   end
 
-if Path.type(mnesia_dir) != :absolute, do: raise("MNESIA_DIR must be an absolute path")
-config :mnesia, dir: String.to_charlist(mnesia_dir)
+if mnesia_dir do
+  if Path.type(mnesia_dir) != :absolute, do: raise("MNESIA_DIR must be an absolute path")
+  config :mnesia, dir: String.to_charlist(mnesia_dir)
+end
 
 # Three or five nodes with stable names. In development and tests: only this node, by default.
 if config_env() in [:dev, :test] do

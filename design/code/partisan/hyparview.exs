@@ -1,8 +1,8 @@
 import Config
 
 # Partisan with a few links for each node. `CLUSTER_DNS` must resolve to every node's `NODE_IP`.
-# Outside production a node runs alone, on the loopback interface.
-if config_env() == :prod do
+# Outside production, and in a migration, a node runs alone on the loopback interface.
+if config_env() == :prod and System.get_env("RELEASE_COMMAND") != "eval" do
   ip = System.fetch_env!("NODE_IP")
   name = :"my_app@#{ip}"
 

@@ -3,14 +3,18 @@ import Config
 # The data directory of `:ra`, which in production must be on a persistent disk. `:ra` needs a
 # charlist here.
 ra_dir =
-  case config_env() do
-    :test -> Path.join(System.tmp_dir!(), "my_app-ra-#{System.os_time()}")
-    :dev -> Path.expand("_build/ra")
+  case {config_env(), System.get_env("RELEASE_COMMAND")} do
+    {:test, _} -> Path.join(System.tmp_dir!(), "my_app-ra-#{System.os_time()}")
+    {:dev, _} -> Path.expand("_build/ra")
+    # A migration needs no disk. Without a directory, the store refuses to start.
+    {_, "eval"} -> System.get_env("RA_DATA_DIR")
     _deployed -> System.fetch_env!("RA_DATA_DIR")
   end
 
-if Path.type(ra_dir) != :absolute, do: raise("RA_DATA_DIR must be an absolute path")
-config :ra, data_dir: String.to_charlist(ra_dir)
+if ra_dir do
+  if Path.type(ra_dir) != :absolute, do: raise("RA_DATA_DIR must be an absolute path")
+  config :ra, data_dir: String.to_charlist(ra_dir)
+end
 
 # The members, which need stable names. Other nodes may call them. In tests, and in development
 # without a node name: only this node.

@@ -24,11 +24,13 @@ import redisValues from './values.ex';
 
 const connectionConfig = `import Config
 
-# The connection to Redis: a local one in development and tests.
+# The connection to Redis: a local one in development and tests. A migration needs none.
 redis_url =
-  if config_env() in [:dev, :test],
-    do: System.get_env("REDIS_URL", "redis://localhost:6379"),
-    else: System.fetch_env!("REDIS_URL")
+  cond do
+    config_env() in [:dev, :test] -> System.get_env("REDIS_URL", "redis://localhost:6379")
+    System.get_env("RELEASE_COMMAND") == "eval" -> System.get_env("REDIS_URL")
+    true -> System.fetch_env!("REDIS_URL")
+  end
 
 redis_socket = [send_timeout: 1_000, send_timeout_close: true]
 config :my_app, MyApp.Redix, {redis_url, name: MyApp.Redix, socket_opts: redis_socket}

@@ -211,6 +211,23 @@ defmodule InputsTest do
     end
   end
 
+  test "a migration needs none of a node's variables, and gets no directory in their place" do
+    saved = System.get_env()
+    on_exit(fn -> System.put_env(saved) end)
+    on_exit(fn -> System.delete_env("RELEASE_COMMAND") end)
+
+    for {name, _value} <- saved,
+        name =~ ~r/^(RA|KHEPRI|MNESIA|REDIS|NODE|CLUSTER|POD)_/,
+        do: System.delete_env(name)
+
+    System.put_env("RELEASE_COMMAND", "eval")
+    files = Path.wildcard("*/config/runtime.exs")
+    assert "ra-other/config/runtime.exs" in files
+
+    for file <- files,
+        do: refute(inspect(Config.Reader.read!(file, env: :prod)) =~ "dir:", file)
+  end
+
   test "polling starts without its file and with a malformed URL, and keeps its values over a restart" do
     alias MyApp.PollingOther, as: Settings
     File.mkdir_p!("polling/my_app/ebin")

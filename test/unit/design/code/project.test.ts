@@ -544,3 +544,55 @@ test('Mnesia is included, so that it does not start by itself, unless the projec
 test('code that calls :crypto starts it', async () => {
   assert.match((await generate(bareMixProject, 'ids', 'no-database')).text('mix.exs'), /extra_applications: \[:logger, :crypto\]/);
 });
+
+const ownSettings = 'import Config\n\nconfig :shop, secret: System.fetch_env!("SECRET")\n';
+const withReleases = (releases: string) => mix(phoenixDeps).replace('app: :shop,', `$& releases: [${releases}],`);
+
+test('settings go in the file that the release loads, and development gets a copy', async () => {
+  const custom = 'shop: [runtime_config_path: "rel/shop.exs", applications: [shop: :permanent]]';
+  const inUmbrella = { 'mix.exs': mix().replace('app: :shop,', '$& config_path: "../../config/config.exs",') };
+  for (const [loaded, folder, files] of [
+    ['config/releases.exs', 'config', {}],
+    ['rel/shop.exs', 'config', { 'mix.exs': withReleases(custom) }],
+    ['../../config/releases.exs', '../../config', inUmbrella],
+    ['../../rel/shop.exs', '../../config', { ...inUmbrella, '../../mix.exs': withReleases(`admin: [], ${custom}`) }],
+  ] as const) {
+    const { after, text } = await generate({ ...phoenix, ...files, [loaded]: ownSettings }, 'ra', 'other', { platform: 'hosts' });
+    assert.equal(after[`${folder}/runtime.exs`], undefined);
+    assert.match(text(loaded), /SECRET[\s\S]*RA_DATA_DIR[\s\S]*:libcluster/);
+    assert.match(text(`${folder}/dev_and_test.exs`), /_build\/ra[\s\S]*:libcluster/);
+    assert.match(text(`${folder}/config.exs`), /import_config\("dev_and_test.exs"\)/);
+    assert.deepEqual((await generate(after, 'ra', 'other', { platform: 'hosts' })).after, after);
+  }
+  for (const releases of [
+    'a: [runtime_config_path: path()]',
+    'a: [runtime_config_path: false]',
+    'a: [], b: [runtime_config_path: "b.exs"]',
+  ])
+    assert.match((await generate({ ...phoenix, 'mix.exs': withReleases(releases), 'b.exs': '' }, 'ra', 'other')).notes, /may not load/);
+});
+
+test('a new child starts before the endpoint on every node, or a step says so', async () => {
+  const project = (children: string, functions = '') => ({
+    ...phoenix,
+    'lib/shop/web.ex': 'defmodule Shop.Web do\n  def init(_), do: Supervisor.init([ShopWeb.Endpoint], [])\nend\n',
+    [application]: applicationWithChildren()
+      .replace(/children = \[\s*\]/, children)
+      .replace(/end\n$/, `${functions}\nend\n`),
+  });
+  for (const [children = '', functions] of [
+    ['repos = [Shop.Repo]\n    children = repos ++ [ShopWeb.Endpoint]'],
+    ['children = [Shop.Repo, ShopWeb.Endpoint, {Phoenix.PubSub, name: Shop.PubSub}]'],
+    ['children = [Shop.Web]'],
+    ['base = [Shop.Repo, ShopWeb.Endpoint]\n    children = if more?(), do: base ++ [More], else: base'],
+    ['children = all()', '  defp all do\n    [Shop.Repo, ShopWeb.Endpoint]\n  end'],
+    ['children = [First] ++ web() ++ [Last]', '  defp web, do: if(web?(), do: [ShopWeb.Endpoint], else: [])'],
+  ]) {
+    const { text, notes } = await generate(project(children, functions), 'ra', 'other');
+    assert.match(text(application), /Shop\.Mail\.Raft(?:,\s+Shop\.?Web|\s*\] \+\+ web)/);
+    assert.doesNotMatch(notes, /before the endpoint/);
+  }
+  const roles = project('children = all(role())', '  defp all(:web), do: [Shop.Repo, ShopWeb.Endpoint]\n  defp all(_), do: [Shop.Repo]');
+  assert.match((await generate(roles, 'ra', 'other')).notes, /before the endpoint/);
+  assert.match((await generate(project('children = [ShopWeb.Endpoint, Shop.Repo]'), 'oban', 'other')).notes, /before the endpoint/);
+});
