@@ -44,6 +44,7 @@ const causesOfContradiction: Readonly<Record<ContradictionId, readonly [string, 
   'invalid-node-name': ['name-has-invalid-character'],
   'empty-variable-in-name': ['name-variable-empty'],
   'long-name-without-dot': ['long-name-dials-short', 'host-has-no-domain'],
+  'pod-name-not-in-dns': ['pod-name-not-in-dns', 'host-part-differs'],
   'name-changes-with-disk-state': ['data-of-other-node', 'mnesia-directory-of-other-node'],
   'ipv6-without-proto-dist': ['ipv6-without-inet6'],
   'remote-without-proto-dist': ['ipv6-without-inet6'],
@@ -220,11 +221,16 @@ function contradictionsFor(matches: (causes: readonly string[]) => boolean, { fo
     ]);
 }
 
-/** Reports discovery configured without distribution. `check` leaves this open, but a user who runs a diagnosis expects a cluster. */
-function missingDistributionEvidence(cause: string, { formation }: KnownProject): readonly Observation[] {
-  if (cause !== 'node-not-distributed' || !formation) return [];
+/** The checks that count as causes. `check` leaves them open, but a user who runs a diagnosis expects these files to form a cluster. */
+const causeShownByCheck: Readonly<Partial<Record<CheckId, string>>> = {
+  'not-distributed': 'node-not-distributed',
+  'script-with-crlf': 'script-with-crlf',
+};
+
+function evidenceOfChecks(cause: string, { formation }: KnownProject): readonly Observation[] {
+  if (!formation) return [];
   return formation.checks
-    .filter(({ id }) => id === 'not-distributed')
+    .filter(({ id }) => causeShownByCheck[id] === cause)
     .flatMap(({ message, place, deployments: [index = 0] }) => {
       const discovery = formation.deployments[index]?.discovery.find(({ strategy }) => message.includes(`\`${strategy}\``));
       return [observationAt(message, place), ...(discovery ? [observationAt('Discovery is configured here.', discovery.place)] : [])];
@@ -244,7 +250,7 @@ export function rerankByProject(suspect: Suspect, project: KnownProject): Suspec
   const { deployments = [], checks = [] } = project.formation ?? {};
   const shown = [
     ...contradictionsFor((causes) => causes.includes(id), project),
-    ...missingDistributionEvidence(id, project),
+    ...evidenceOfChecks(id, project),
     ...findingsFor(id, project),
   ];
   const open = checks.filter((check) => causesOfCheck[check.id]?.includes(id)).map(({ message, place }) => observationAt(message, place));
@@ -268,7 +274,7 @@ function obstaclesIn(project: KnownProject): readonly Suspect[] {
   return [...hypotheses.keys()].flatMap((id, order): readonly Suspect[] => {
     const proven = contradictionsFor(([cause]) => cause === id, project);
     // A rule may belong to several causes. List its finding only under the first.
-    const found = (isAboutFormation(id) ? [...missingDistributionEvidence(id, project), ...findingsFor(id, project)] : []).filter(
+    const found = (isAboutFormation(id) ? [...evidenceOfChecks(id, project), ...findingsFor(id, project)] : []).filter(
       (one) => !claimed.has(JSON.stringify(one)),
     );
     for (const one of found) claimed.add(JSON.stringify(one));
@@ -299,7 +305,7 @@ export function diagnoseProject(project: KnownProject): Diagnosis {
       withProjectAdvice(causeOf(id, evidence, namesIn(project), placeholders, likelihood), project.formation),
     ),
     unknown: (project.formation?.checks ?? [])
-      .filter(({ id }) => id !== 'not-distributed')
+      .filter(({ id }) => !causeShownByCheck[id])
       .map(
         ({ message, place, confirm }) => `${place.path}:${place.line}: ${message} Run \`${confirm.command}\`. Expected: ${confirm.expect}`,
       ),

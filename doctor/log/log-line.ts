@@ -1,6 +1,7 @@
 /** Types for the catalogue's log line patterns, and helpers for querying the rest of the log. */
 import type { Likelihood } from '../diagnosis';
 import type { Placeholders } from '../placeholders';
+import type { Activity } from './activity';
 
 export interface LogLine {
   /** The line's wordings across versions, as templates (see `template.ts`). The first match wins. */
@@ -51,6 +52,7 @@ export interface Log {
   all(line: LogLine): readonly LogMatch[];
   /** All matches, grouped by `source`. */
   readonly bySource: ReadonlyMap<string, readonly LogMatch[]>;
+  readonly pauseAt: Activity['pauseAt'];
   /** The cluster's current state. Absent without probe output. */
   readonly present?: ProbedState;
 }

@@ -1,6 +1,7 @@
 /** Finds known lines in a stream of text, in linear time and bounded memory. */
 
 import { mask } from '../../core/text/mask';
+import { createActivity } from './activity';
 import { cleanLine } from './clean';
 import { createLineSplitter } from './lines';
 import type { Log, LogLine, LogMatch } from './log-line';
@@ -35,8 +36,7 @@ export interface ScannedLog extends Log {
 
 interface Row {
   readonly text: string;
-  /** The original line, including its prefix, which may hold the timestamp. */
-  readonly raw: string;
+  readonly time: number | undefined;
   readonly line: number;
   readonly source: string;
 }
@@ -86,6 +86,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
   const sightings = new Map(known.map((line) => [line, new Map<string, MutableLogMatch>()]));
   /** The end offset in `rows` of each pattern's last match, so that two forms of one line do not count the same text. */
   const matchedUpTo = new Map<LogLine, number>();
+  const activity = createActivity();
   let isTruncated = false;
   let hasLogs = false;
   const counts = { lines: 0, knownLines: 0 };
@@ -112,8 +113,10 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     if (clean.source !== undefined) source = `${input} ${clean.source}`;
     if (clean.text === '') return;
     count('lines', line);
-    hasLogs ||= timeOf(raw) !== undefined;
-    rows.push({ text: clean.text, raw, line, source });
+    const time = timeOf(raw);
+    hasLogs ||= time !== undefined;
+    if (time !== undefined) activity.record(source, time);
+    rows.push({ text: clean.text, time, line, source });
     size += clean.text.length + 1;
     if (size >= blockSize) scan(maxMatchLength);
   }
@@ -154,7 +157,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     sequence++;
     if (!line.isOrdinary) count('knownLines', row.line);
     const earlier = seen.get(key);
-    const time = timeOf(row.raw);
+    const { time } = row;
     if (earlier) {
       if (line.repeats && hasPaused(earlier, time)) Object.assign(earlier, { line: row.line, count: 0, time });
       earlier.lastTime = time;
@@ -199,7 +202,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
       const lists = new Map([...sightings].map(([line, seen]) => [line, [...seen.values()]]));
       const bySource = new Map<string, LogMatch[]>();
       for (const seen of [...lists.values()].flat()) if (!bySource.get(seen.source)?.push(seen)) bySource.set(seen.source, [seen]);
-      return { all: (line) => lists.get(line) ?? [], bySource, isTruncated, hasLogs, ...counts };
+      return { all: (line) => lists.get(line) ?? [], bySource, pauseAt: activity.pauseAt, isTruncated, hasLogs, ...counts };
     },
   };
 }

@@ -18,6 +18,8 @@ const causesVisibleToProbe: ReadonlySet<string> = new Set([
   'ipv4-with-inet6',
   'nodes-share-a-name',
   'rel-not-in-image',
+  'pod-name-not-in-dns',
+  'script-with-crlf',
   'node-not-distributed',
   'node-not-allowed',
   'name-has-invalid-character',

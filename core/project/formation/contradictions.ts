@@ -9,6 +9,7 @@ export const ruleIdByProblem = {
   'invalid-node-name': 'invalid-node-name',
   'empty-variable-in-name': 'invalid-node-name',
   'long-name-without-dot': 'invalid-node-name',
+  'pod-name-not-in-dns': 'invalid-node-name',
   'name-changes-with-disk-state': 'mnesia-node-name-changes',
   'ipv6-without-proto-dist': 'ipv6-without-proto-dist',
   'remote-without-proto-dist': 'ipv6-without-proto-dist',

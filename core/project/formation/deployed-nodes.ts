@@ -1,8 +1,11 @@
 /** Chooses the nodes that the formation checks judge. A Compose file counts by what it runs, since its name says little. */
 import { isDevOrSamplePath } from '../manifests';
 import { composeServicesIn } from '../platforms/containers';
+import { textAt } from '../platforms/documents';
 import { displayText, literalOf, withDefaults } from '../platforms/values';
+import { type Container, isOneOffCommand } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
+import type { TextFile } from '../text-files';
 import type { DiscoverySite } from './discovery-sites';
 import { type Launch, launchesOf } from './launch';
 import { type DiscoveryDialer, type Node, nodeOf } from './node';
@@ -10,18 +13,51 @@ import { queriesOwnContainers } from './own-nodes';
 import { isDiscoveryEnabled, runsOneOffCommand } from './problem';
 
 export function deployedNodesOf(project: ProjectFacts, launches: readonly Launch[], sites: readonly DiscoverySite[]): readonly Node[] {
-  const nodesFor = (some: readonly Launch[]): readonly Node[] => some.map((launch) => nodeOf(project, launch, sites));
-  const listed = nodesFor(launches);
-  if (sites.length === 0) return listed;
-  const bare = listed.every(isInCompose) ? nodesFor(launchesOf(project, () => [undefined])) : [];
+  const nodesFor = (some: readonly Launch[]): readonly Node[] => some.filter(isNode).map((launch) => nodeOf(project, launch, sites));
+  const listed = nodesFor(launches.some(isNode) ? launches : launchesOf(project, () => [undefined]));
+  const bare = sites.length > 0 && listed.every(isInCompose) ? nodesFor(launchesOf(project, () => [undefined])) : [];
   const hidden = bare.filter((release) => isDeployedElsewhere(release, listed));
   const kept = hidden.length > 0 ? listed.filter((node) => node.container?.isSure || !isForDevelopment(node)) : listed;
-  const dialled = nodesFor(launchesOf(project, composeServicesIn)).filter(
-    (node) => !kept.some((other) => other.container?.isSure && isSameService(node, other)) && isDialledRelease(node, listed),
+  const services = nodesFor(launchesOf(project, composeServicesIn)).filter(
+    (node) => !kept.some((other) => other.container?.isSure && isSameService(node, other)),
   );
+  const dialled = services.filter((node) => isDialledRelease(node, listed));
+  const added = services.filter((node) => dialled.includes(node) || startsWithEmptyName(node));
   const isReplaced = (node: Node): boolean =>
-    dialled.some((other) => isSameService(node, other) || (!node.container && dialsSame(node, other)));
-  return [...[...hidden, ...kept].filter((node) => !isReplaced(node)), ...dialled];
+    added.some((other) => isSameService(node, other)) || (!node.container && dialled.some((other) => dialsSame(node, other)));
+  return [...[...hidden, ...kept].filter((node) => !isReplaced(node)), ...added];
+}
+
+/** Whether the container keeps running. A migration does not, whether the manifest or its own Dockerfile has the command. */
+export function isNode({ container, image, wrappers }: Launch): boolean {
+  if (wrappers.some(({ text }) => /^[^#\n]*(?:\bbin\/(?:server|\w+"? start)|phx\.server)\b/m.test(text) && !/"\$@"|\$\{?1/.test(text)))
+    return true;
+  if (!image || container?.command || image.path !== container?.dockerfile || !runsLastStage(container, image))
+    return !runsOneOffCommand(container);
+  return !isOneOffCommand(image.facts.commands.flatMap(({ words }) => [...words, ';']));
+}
+
+function runsLastStage({ service }: Container, { text }: TextFile): boolean {
+  const target = textAt(service, 'build', 'target');
+  return (
+    target === undefined ||
+    target ===
+      text
+        .match(/^FROM .*/gim)
+        ?.at(-1)
+        ?.trim()
+        .split(/\s/)
+        .at(-1)
+  );
+}
+
+/** Whether a Compose service starts the release with an empty part in its name. It then fails even if it is meant to run alone. */
+function startsWithEmptyName(node: Node): boolean {
+  const { container, image, name } = node;
+  if (!container || !image?.facts.release || !name.value || !node.isNameCertain || node.mixStart || isForDevelopment(node)) return false;
+  if (isDevOrSamplePath(container.place.path) || !runsLastStage(container, image)) return false;
+  if (container.command && !/\bbin\/(?:server|\w+ start)/.test(container.command.words.join(' '))) return false;
+  return [name.value.base, name.value.host].some((part) => literalOf(part) === '');
 }
 
 const isInCompose = ({ container }: Node): boolean => container?.platform === 'compose';
@@ -54,7 +90,7 @@ function isDeployedElsewhere({ image, script, name, dialers }: Node, services: r
 /** Whether a Compose service runs the release, and its discovery names that service rather than a namesake on another platform. */
 function isDialledRelease(node: Node, listed: readonly Node[]): boolean {
   const { container } = node;
-  if (!container || node.mixStart || isForDevelopment(node) || runsOneOffCommand(container)) return false;
+  if (!container || node.mixStart || isForDevelopment(node)) return false;
   if (listed.some((other) => other.container && !isInCompose(other) && dialsSame(node, other))) return false;
   const namesService = (dialer: DiscoveryDialer): boolean =>
     dialer.hosts?.some((name) => [container.hostname, ...container.names].includes(name.slice(name.indexOf('@') + 1))) ??

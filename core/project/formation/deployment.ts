@@ -6,7 +6,6 @@ import type { Container } from '../platforms/workload';
 import type { Deployment, Discovery, Fact, Location, NodeName } from './model';
 import { disconnectsUnlistedNodes } from './network';
 import { type DiscoveryDialer, hostKindOf, type Node, type Setting, type SymbolicNodeName, unknownSetting } from './node';
-import { runsOneOffCommand } from './problem';
 
 export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place: Place) => Location): Deployment {
   /** Adds a caveat to the origin of a setting that a script sourced later could override. */
@@ -107,12 +106,12 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
 }
 
 /**
- * Totals the replicas of the Compose services that run the same image, excluding one-off commands. Returns undefined if there are fewer
+ * Totals the replicas of the Compose services that run the same image. Returns undefined if there are fewer
  * than two such services.
  */
 function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['replicas'] {
   const keyOf = ({ container: each, release, distribution }: Node): string | undefined => {
-    if (each?.platform !== 'compose' || runsOneOffCommand(each) || distribution.value === 'none') return undefined;
+    if (each?.platform !== 'compose' || distribution.value === 'none') return undefined;
     return `${each.place.path} ${release?.name} ${each.dockerfile ?? each.image}`;
   };
   const [key, image] = [keyOf(node), node.container?.image];

@@ -15,16 +15,18 @@ import { checkPostgresChannel } from './channel';
 import { startConditionsIn } from './conditions';
 import { ruleIdByProblem } from './contradictions';
 import { checkCookies } from './cookies';
-import { deployedNodesOf } from './deployed-nodes';
+import { deployedNodesOf, isNode } from './deployed-nodes';
 import { deploymentOf } from './deployment';
 import { type DiscoverySite, discoverySitePattern, discoverySitesIn, withMergedOptions } from './discovery-sites';
 import { checkKubernetesDiscovery } from './kubernetes-discovery';
 import { launchesOf } from './launch';
+import { checkLineEndings } from './line-endings';
 import type { Formation, Location } from './model';
 import { checkNodeNames } from './names';
 import { checkNetwork } from './network';
 import { type DiscoveryDialer, type Node, nodeOf } from './node';
 import { looksForOwnNodes } from './own-nodes';
+import { checkPodNames } from './pod-names';
 import {
   type CheckContext,
   commandOnNode,
@@ -41,6 +43,8 @@ import { checkSocketOptions } from './socket-options';
 
 const formationChecks: readonly FormationChecker[] = [
   checkNodeNames,
+  checkPodNames,
+  checkLineEndings,
   checkNetwork,
   checkCookies,
   checkKubernetesDiscovery,
@@ -73,7 +77,7 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
   );
   const leftOut = skippedDeploymentFiles(
     project.deploymentFiles,
-    [...nodes, ...samples].flatMap(({ container }) => container ?? []),
+    [...nodes, ...samples, ...cachedLaunchesOf(project).filter((launch) => !isNode(launch))].flatMap(({ container }) => container ?? []),
   ).filter(({ path }) => !cited.has(path));
   return {
     deployments: nodes.map((node) => ({ ...deploymentOf(node, nodes, locate), ...(leftOut.length > 0 && { leftOut }) })),
@@ -120,6 +124,7 @@ const sampleNodesOf = (project: ProjectFacts): readonly Node[] =>
   withSeparateBudget(() => {
     const sites = runningSites(project, projectDiscoverySites(project));
     return launchesOf(project, sampleContainersIn)
+      .filter(isNode)
       .slice(0, sampleLimit)
       .map((launch) => nodeOf(project, launch, sites));
   });

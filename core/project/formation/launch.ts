@@ -15,10 +15,11 @@ import { commandFlagsVariable, runShell, type ShellSnapshot } from '../platforms
 import { expandWord, releaseVersion, withoutEex } from '../platforms/shell-words';
 import type { SymbolicText, UnknownPart, UnreadSource, Variable } from '../platforms/values';
 import { displayText, interpolate, isLoopback, literalOf, splitAtSign, unknownPartsIn, withDefaults } from '../platforms/values';
-import { containerHasName, resolvePath } from '../platforms/workload';
+import { resolvePath } from '../platforms/workload';
 import type { ProjectFacts, Release } from '../project';
 import type { TextFile } from '../text-files';
 import { nonContainerStartIn, unnamedMixStart } from './mix-start';
+import { releasesRunBy } from './started-releases';
 
 export interface Launch {
   readonly environment: string;
@@ -27,6 +28,8 @@ export interface Launch {
   readonly image: TextFile | undefined;
   /** The release's `env.sh.eex`. */
   readonly script: TextFile | undefined;
+  /** The scripts that the start command calls, such as an entry point or `bin/server`. */
+  readonly wrappers: readonly TextFile[];
   /** An `env.sh.eex` that has no effect, because the Dockerfile does not copy it before `mix release`. */
   readonly ignoredScript: TextFile | undefined;
   /** The `env.sh` and `vm.args` templates that the Dockerfile does not copy. */
@@ -82,16 +85,8 @@ export function launchesOf(project: ProjectFacts, find: ContainerSearch = produc
   const mentions = createMentionSearch(deploymentFiles);
   return containers.flatMap((container) => {
     const image = imageOf(deploymentFiles, container, [...names, folder]);
-    const started = (container?.command ? [container.command] : (image?.facts.commands ?? [])).flatMap(({ words }) =>
-      words.join(' ').split(/[\s/]/),
-    );
-    const chosen = [
-      releases.filter(({ name }) => container?.command && started.includes(name)),
-      releases.filter(({ name }) => container && containerHasName(container, name)),
-      releases.filter(({ name }) => container && started.includes(name)),
-      releases,
-    ].find((some) => some.length > 0);
-    return (chosen?.slice(0, 20) ?? [undefined]).map((release) => {
+    const chosen = releasesRunBy(project, container, image);
+    return (chosen.length > 0 ? chosen.slice(0, 20) : [undefined]).map((release) => {
       const launch = (isImageKnown: boolean) => launchOf(project, { release, container, image }, mentions, isImageKnown);
       // A Dockerfile cannot know a node's address. So if the name falls back to loopback, trust that result even without a Dockerfile.
       const assumed = launch(true);
@@ -287,6 +282,7 @@ function launchOf(
     container,
     image,
     script,
+    wrappers,
     ignoredScript: isCopied ? undefined : template('env.sh'),
     ignoredTemplates: isCopied ? [] : ['env.sh', 'vm.args'].flatMap((name) => template(name) ?? []),
     mixStart,

@@ -137,6 +137,7 @@ export type CheckId =
   | 'cookie-unknown'
   | 'names-unknown'
   | 'not-distributed'
+  | 'script-with-crlf'
   | 'variable-in-name'
   | 'image-ref-in-name'
   | 'address-family-unknown'

@@ -22,7 +22,6 @@ import {
   placeOf,
   relatedLocation,
   rpcCommandFor,
-  runsOneOffCommand,
   shellSafeLiteral,
   targetsOwnBasename,
 } from './problem';
@@ -146,13 +145,13 @@ function isDiscoveryRequested({ node: { start }, project }: CheckContext, dialer
 /** Returns a manual check for discovery on a node without distribution, in cases where the files do not prove that a cluster is wanted. */
 function checkUndistributedNode(subject: CheckContext): readonly ManualCheck[] {
   const { node, peers, configured } = subject;
-  const { distribution, container, mixStart } = node;
+  const { distribution, mixStart } = node;
   // If a peer is explicitly distributed, this node may be a worker that deliberately stays out of the cluster.
   const isBesideNamed = peers.some((peer) => peer.distribution.place && /^(?:long|short)$/.test(peer.distribution.value ?? ''));
   const setsIt = ({ path, text }: TextFile) =>
     path !== distribution.place?.path && !isDevOrSamplePath(path) && text.includes('RELEASE_DISTRIBUTION');
   const isOffByDefault = distribution.isOffByDefault && !subject.project.deploymentFiles.some(setsIt);
-  if ((distribution.value !== 'none' && !isOffByDefault) || isBesideNamed || runsOneOffCommand(container)) return [];
+  if ((distribution.value !== 'none' && !isOffByDefault) || isBesideNamed) return [];
   const dialer = node.dialers.find(
     (each) => (configured.includes(each) || each.finder.library === 'dns_cluster') && isDiscoveryRequested(subject, each),
   );

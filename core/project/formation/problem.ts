@@ -2,6 +2,7 @@
 
 import type { Place, TextEdit } from '../../text/positions';
 import { displayText, literalOf, type SymbolicText, unknownPartsIn } from '../platforms/values';
+import { isOneOffCommand } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
 import type { Check, ContradictionId } from './model';
 import type { DiscoveryDialer, Node } from './node';
@@ -55,10 +56,7 @@ export const isDiscoveryEnabled = ({ enabled }: DiscoveryDialer): boolean => ena
 
 export const hasSeveralReplicas = ({ container }: Node): boolean => (container?.replicas?.max ?? container?.replicas?.min ?? 0) > 1;
 
-export function runsOneOffCommand(container: Node['container']): boolean {
-  const command = container?.command?.words.join(' ') ?? '';
-  return /\b(?:eval|migrate|seeds?|test)\b/.test(command) && !/\b(?:start|server|no-halt)\b/.test(command);
-}
+export const runsOneOffCommand = (container: Node['container']): boolean => isOneOffCommand(container?.command?.words ?? []);
 
 /** Whether every unknown part has an identifying label, such as a variable name, so that texts can be compared by their display form. */
 export const isComparableByDisplayText = (text: SymbolicText): boolean =>

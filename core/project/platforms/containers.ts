@@ -10,7 +10,7 @@ import { flyContainer } from './fly';
 import { chartsIn, helmBundles } from './helm';
 import { kubernetesContainers, rawManifestBundles, resourcesOfFile } from './kubernetes';
 import { kustomizeBundles } from './kustomize';
-import { type Container, containerHasName, ownContainers, runsElixir, type TextsByPath } from './workload';
+import { type Container, containerHasName, isOneOffCommand, ownContainers, runsElixir, type TextsByPath } from './workload';
 
 export interface OwnContainer extends Container {
   /** Whether the evidence is strong enough to treat the container as this project's production deployment. */
@@ -41,7 +41,8 @@ export function sampleContainersIn(texts: readonly TextFile[], names: readonly s
 export function composeServicesIn(texts: readonly TextFile[], names: readonly string[], folder: string): readonly OwnContainer[] {
   const files = texts.filter(({ kind, path }) => isOneOf(kind, 'yaml', 'env', 'image') && !isSample(path));
   const all = composeContainers(textsByPath(files), folder, names);
-  const understood = new Set(all.map(({ place }) => place.path));
+  const ofOtherPlatforms = texts.filter(({ kind, text }) => kind === 'fly' || (kind === 'yaml' && /^kind:/m.test(text)));
+  const understood = new Set([...all.map(({ place }) => place), ...ofOtherPlatforms].map(({ path }) => path));
   const { containers, isSure } = ownContainers(all, names);
   // Compose merges an override file by default, so the file beside it does not run alone.
   const isOverridden = ({ place, names: [name] }: Container): boolean =>
@@ -87,7 +88,8 @@ export function containersIn(
   const hasOthers = platforms.some(({ containers }) => containers.length > 0);
   for (const containers of files.values()) {
     // A Compose file with one node is often for development, whatever its name.
-    const isCluster = containers.length > 1 || containers.some(({ replicas }) => (replicas?.min ?? 0) > 1);
+    const nodes = containers.filter(({ command }) => !isOneOffCommand(command?.words ?? []));
+    const isCluster = nodes.length > 1 || nodes.some(({ replicas }) => (replicas?.min ?? 0) > 1);
     if (isCluster || !hasOthers) platforms.push({ containers, isSure: isCluster });
   }
   const understood = new Set([

@@ -156,12 +156,15 @@ function substituteCommand(command: string, context: ExpansionContext, depth: nu
 
 /** Models the output of well-known commands, such as `hostname`, `date` and `uuidgen`. */
 function outputOf(written: string, { hostname, isOnFly }: ExpansionContext): string | UnknownPart {
-  const command = written.trim().replace(/^(?:\/usr)?\/bin\//, '');
+  const command = written
+    .replace(/ 2> ?\/dev\/null/g, '')
+    .trim()
+    .replace(/^(?:\/usr)?\/bin\//, '');
   if (/^(?:hostname|uname -n|cat \/etc\/hostname)$/.test(command)) return hostname;
   if (/^hostname (?:-f|--fqdn|--long|-A|--all-fqdns)(?: ?\| ?(?:awk|head)\b[^|.]*| ?\| ?cut\b[^|.]*)?$/.test(command))
     return { label: '<FQDN>', host: 'fqdn', isName: true, isSet: true };
   if (/^hostname (?:-s|--short)$/.test(command)) return { label: '<hostname>', host: 'hostname', isName: true, isSet: true };
-  if (/^hostname (?:-i|-I|--ip-address)(?: ?\| ?(?:awk|cut|head)\b[^|]*)?$/.test(command))
+  if (command.split('||').every((each) => /^hostname (?:-i|-I|--ip-address)(?: ?\| ?(?:awk|cut|head)\b[^|]*)?$/.test(each.trim())))
     return { label: '<IP address>', host: 'address', isSet: true };
   if (isOnFly && command.includes('fly-local-6pn')) return flyAddress;
   if (isOnFly === false && /fly-local-6pn/.test(command) && !/\|\||;/.test(command)) return '';

@@ -114,6 +114,17 @@ export const isElixirVariable = (name: string): boolean =>
 
 export const runsElixir = ({ variables }: Container): boolean => [...variables.keys()].some(isElixirVariable);
 
+/** Whether the command runs a task such as a migration, and starts nothing afterwards. */
+export function isOneOffCommand(words: readonly string[]): boolean {
+  const command = words.join(' ');
+  if (/(?:^|[\s/]|phx\.|--)(?:start|start_iex|daemon|foreground|server|no-halt)(?![\w/-])/.test(command)) return false;
+  // A step that begins with a module name is Elixir code of `eval`.
+  const steps = command.split(/&&|[;\n]/).filter((step) => !/^[\s"']*(?:$|(?:echo|exit|done|fi)\b|[A-Z]\w*\.)/.test(step));
+  return /(?:^|[\s/."']|\b(?:run|db)[-_])(?:eval|migrate|migrations?|seeds?|test|ecto\.setup)(?:\.sh|\.exs)?(?![\w/.@-])/.test(
+    steps.at(-1) ?? '',
+  );
+}
+
 /** Picks the containers of one platform that run the project. `isSure` is false if they are only a best guess. */
 export function ownContainers(
   all: readonly Container[],

@@ -11,7 +11,7 @@ import { runsMultipleInstances, runsSingleInstance } from '../../project/evidenc
 import { symbolicValueOf } from '../../project/formation/discovery-sites';
 import { nodesOf } from '../../project/formation/formation';
 import { type Node, resolveSymbolicValue } from '../../project/formation/node';
-import { hasSeveralReplicas, relatedLocation as relatedAt, runsOneOffCommand } from '../../project/formation/problem';
+import { hasSeveralReplicas, relatedLocation as relatedAt } from '../../project/formation/problem';
 import { literalOf } from '../../project/platforms/values';
 import { isDependencyOlderThan, type ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
@@ -66,7 +66,7 @@ function sharedNameFinding(
       ? literalOf([...name.value.base, '@', ...name.value.host])
       : undefined;
   };
-  const nodes = (project ? nodesOf(project) : []).filter((node) => !runsOneOffCommand(node.container) && nameOn(node) !== undefined);
+  const nodes = (project ? nodesOf(project) : []).filter((node) => nameOn(node) !== undefined);
   const hasTwin = (node: Node): boolean =>
     nodes.some(
       (other) =>

@@ -33,6 +33,14 @@ export const tickTimeout: KnownLine = {
       [time, lastTime].some((at) => Math.abs(elapsed(seen.lastTime, at)) < peerReactionSeconds),
     );
     const resumed = mutual || alive ? undefined : firstAfter(seen, lines);
+    const pause = mutual || alive || !lines[0] ? undefined : log.pauseAt(lines[0].source, seen.lastTime);
+    if (pause && pause.seconds < defaultSilenceSeconds) {
+      // With a shorter tick time, a short pause is enough for a timeout.
+      if (!pause.isUsual) return [likely('peer-frozen', resumed), possible('link-drops-packets'), possible('tick-times-differ')];
+      const conclusion = `The peer kept logging: its lines around the timeout are ${pause.seconds} s apart.`;
+      const causes = ['link-drops-packets', 'tick-times-differ'].map((cause) => ({ ...likely(cause), conclusion }));
+      return [...causes, possible('links-overloaded'), possible('peer-frozen')];
+    }
     if (resumed) return [likely('peer-frozen', resumed)];
     if (mutual) return [likely('link-drops-packets', mutual), possible('peer-frozen'), possible('links-overloaded')];
     if (alive) return [likely('tick-times-differ', alive), possible('peer-frozen'), possible('link-drops-packets')];
@@ -50,6 +58,8 @@ export const tickTimeout: KnownLine = {
  */
 const tickIntervalSeconds = 16;
 const peerReactionSeconds = 6;
+/** The shortest silence that causes a timeout with the default `net_ticktime`. */
+const defaultSilenceSeconds = 45;
 
 function timeoutOnPeer(seen: LogMatch, log: Log): LogMatch | undefined {
   const peers = sourcesOf(peerOf(seen), seen.source, log);

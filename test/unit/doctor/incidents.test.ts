@@ -203,3 +203,26 @@ for (const [incident, [cause, evidence]] of Object.entries(stalled)) {
     assert.doesNotMatch(likelyCauseIds(diagnosis).join(), /cookie|node-not-responding|epmd-unreachable|node-not-distributed/);
   });
 }
+
+test('a peer that logs throughout a tick timeout is not taken for frozen', () => {
+  const causesIf = (logsAt: (second: number) => boolean) => {
+    const doctor = createDoctor();
+    doctor.open('shop1.log');
+    doctor.push('00:01:00.000 [error] ** Node :"shop2@10.0.0.2" not responding **\n');
+    doctor.open('shop2.log');
+    for (let second = 0; second < 120; second++)
+      if (logsAt(second)) doctor.push(`${new Date(second * 1000).toISOString()} [info] Sent 200\n`);
+    doctor.push('00:02:00.000 [info] [libcluster:shop] connected to :"shop1@10.0.0.1"\n');
+    return likelyCauseIds(doctor.finish());
+  };
+  for (const interval of [1, 5, 17])
+    assert.deepEqual(
+      causesIf((second) => second % interval === 0),
+      ['link-drops-packets', 'tick-times-differ'],
+    );
+  for (const from of [5, 50])
+    assert.deepEqual(
+      causesIf((second) => second < from || second > 70),
+      ['peer-frozen'],
+    );
+});

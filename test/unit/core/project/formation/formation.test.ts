@@ -49,6 +49,8 @@ const oldFlyAppBeside = (other: readonly [string, string]): Files => ({
   ...flyQuery('', 'shop@$FLY_PRIVATE_IP'),
   ...topologies(poll('old.internal'), other),
 });
+const srv = topology('Kubernetes.DNSSRV', 'service: "shop-nodes", application_name: "shop", namespace: "default"');
+const byPodName = { ...srv, ...longNameScript('shop@$(hostname -f)') };
 const misnamed = longNameScript('sample@$POD_IP');
 const oneService = (text: string, path = 'compose.yaml'): Files => ({ [path]: `services:\n  web: {${text}}\n` });
 const byHostname = 'environment: [RELEASE_DISTRIBUTION=name, RELEASE_NODE=shop@web.lan]';
@@ -172,6 +174,13 @@ const peersHiddenIds: readonly ContradictionId[] = ['peers-hidden-until-ready'];
 type Case = readonly [title: string, files: Files, contradictions: readonly ContradictionId[], checks?: readonly CheckId[] | undefined];
 
 const cases: readonly Case[] = [
+  ['stable names on a Deployment', { ...byPodName, ...k8s() }, ['pod-name-not-in-dns']],
+  ['stable names on a StatefulSet', { ...byPodName, ...k8s(workload().replace('Deployment', 'StatefulSet')) }, []],
+  [
+    'SRV names from the address',
+    { ...srv, ...k8s(), ...longNameScript('shop@$(echo $POD_IP | tr . -).shop-nodes.default.svc.cluster.local') },
+    [],
+  ],
   ['a healthy cluster', { ...dns, ...podIpNameScript, ...k8s() }, [], []],
   ['names in the manifest', { ...dns, ...k8s(workload({ env: podIp + cookie + longVariables })) }, [], []],
   ['no names', { ...dns, ...k8s() }, ['short-names']],
@@ -493,7 +502,11 @@ const cases: readonly Case[] = [
     { ...topologies(poll('peers.lan')), ...misnamed, ...oneService('build: ., command: elixir --sname shop -S mix run --no-halt') },
     ['basename-differs'],
   ],
-  ['Compose runs a release that is meant for Kubernetes', { ...dns, ...misnamed, ...oneService('build: .') }, ['basename-differs']],
+  [
+    'Compose runs a release that is meant for Kubernetes',
+    { ...dns, ...misnamed, ...oneService('build: .') },
+    ['basename-differs', 'empty-variable-in-name'],
+  ],
   [
     'a local Compose file whose service is dialled',
     { ...topologies(poll('web')), ...oneService(`build: ., ${byHostname}`, 'compose.local.yaml') },
@@ -817,7 +830,7 @@ test('variables set inside an `sh -c` start command are read', () => {
 test('Compose services of one image count as replicas, except one-off commands', () => {
   const services = `${compose('A: b', 'A: b', 'A: b')['compose.yaml']}  setup:\n    build: .\n    command: bin/shop eval Shop.migrate\n`;
   const three = '3 (in all, of 3 services that run this release)';
-  assert.deepEqual(rowsIn({ 'compose.yaml': services }, 'Replicas'), [three, three, three, 'unknown (did not find a number)']);
+  assert.deepEqual(rowsIn({ 'compose.yaml': services }, 'Replicas'), [three, three, three]);
 });
 
 test('a chain of fallbacks takes the first variable that is set', () => {
@@ -1076,4 +1089,51 @@ test('without a Dockerfile, a fallback to loopback is reported if the manifest s
   assert.deepEqual(found({ ...fallingBack('MY_IP'), ...k8s(envFrom('secretRef')) }), []);
   assert.deepEqual(found({ ...fallingBack('MY_IP'), ...k8s(), 'start.sh': 'export MY_IP=$(hostname -i)\n' }), []);
   assert.deepEqual(found({ ...longNameScript('shop@$MY_IP'), ...k8s() }), []);
+});
+
+test('a migration is not a node, unless the container goes on to run something else', () => {
+  const count = (command: string) =>
+    formationIn({ ...base, 'compose.yaml': `services:\n  web: {build: ., scale: 3}\n  other:\n    build: .\n    command: ${command}\n` })
+      .deployments.length;
+  for (const task of ['/app/bin/migrate', 'bin/shop eval "Shop.migrate(); Shop.fill()"', './run_migrations.sh && echo ok'])
+    assert.equal(count(task), 1, task);
+  for (const node of ['bin/migrate && bin/server', 'bin/migrate && ./run.sh', './migrate-and-run.sh', './run.sh --migrate'])
+    assert.equal(count(node), 2, node);
+  const alone = formationIn({ ...base, ...oneService('build: ., command: bin/migrate') });
+  assert.deepEqual(
+    alone.deployments.map(({ platform }) => platform.kind),
+    ['unknown'],
+  );
+});
+
+test('a Compose service runs the release that its command, script or build names', () => {
+  const releasesOf = (text: string, Dockerfile: string, more: Files = {}) =>
+    formationIn({ 'mix.exs': mix(', releases: [shop: [], admin: []]'), Dockerfile, ...oneService(text), ...more }).deployments.map(
+      ({ release }) => release,
+    );
+  const both = 'FROM elixir\nRUN mix release shop && mix release admin\nCMD ["/boot.sh"]\n';
+  assert.deepEqual(releasesOf('build: .', both), ['shop', 'admin']);
+  assert.deepEqual(releasesOf('build: .', both, { 'boot.sh': 'exec /shop/bin/admin start\n' }), ['admin']);
+  assert.deepEqual(releasesOf('build: ., command: /shop/bin/admin start', both), ['admin']);
+  assert.deepEqual(releasesOf('build: .', 'FROM elixir\nRUN mix release admin\n'), ['admin']);
+  assert.deepEqual(releasesOf('build: {args: [APP=admin]}', 'FROM elixir\nARG APP\nRUN mix release $APP\n'), ['admin']);
+});
+
+test('an address that only another platform supplies is empty in Compose', () => {
+  const found = (files: Files, text = 'build: .') =>
+    formationIn({ ...base, ...files, ...oneService(text) }).contradictions.map(({ id }) => id);
+  assert.deepEqual(found(flyQuery('shop.internal')), ['empty-variable-in-name']);
+  assert.deepEqual(found({ ...podIpNameScript, ...k8s() }), ['empty-variable-in-name']);
+  for (const text of ['build: ., env_file: .env', 'build: {target: builder}', 'build: ., command: sleep infinity'])
+    assert.deepEqual(found(flyQuery('shop.internal'), text), [], text);
+});
+
+test('doctor reports a start script with CRLF, unless the image converts it', () => {
+  const causesIn = (files: Files) =>
+    diagnoseProject({ findings: [], formation: formationIn({ ...base, ...files }) }).causes.map(({ id }) => id);
+  const crlf = script('export RELEASE_DISTRIBUTION=name\r');
+  assert.deepEqual(causesIn(crlf), ['script-with-crlf']);
+  assert.deepEqual(causesIn({ Dockerfile: `${image}ENTRYPOINT ["/run.sh"]\n`, 'run.sh': 'exec "$@"\r\n' }), ['script-with-crlf']);
+  assert.deepEqual(causesIn(script('# Only a comment\r')), []);
+  assert.deepEqual(causesIn({ ...crlf, Dockerfile: image.replace('RUN', 'RUN dos2unix rel/env.sh.eex &&') }), []);
 });
