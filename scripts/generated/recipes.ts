@@ -45,6 +45,25 @@ The wizard writes no cookie to a file. Set \`RELEASE_COOKIE\` from a secret. If 
 
 To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The generated settings for libcluster, Raft and Mnesia read that variable. A comment in \`config/runtime.exs\` has the commands for three nodes. A node that you start without a name runs alone, and needs no epmd.
 
+### Settings and start order
+
+Runtime settings go in the file that your release loads: its \`runtime_config_path\`, \`config/runtime.exs\`, or an existing \`config/releases.exs\`. If only a release loads that file, development and tests get a copy in \`config/dev_and_test.exs\`.
+
+A migration that you run with \`bin/my_app eval\` needs none of a node's new variables, such as \`RA_DATA_DIR\`. It does need them if it starts your whole application, or if you run it with Mix. A store never starts without its directory.
+
+New children start before the endpoint. If the source shows no safe place for that, a step asks you to move them.
+
+### Rollouts on Kubernetes
+
+The StatefulSet's \`startupProbe\` holds a rollout until the restarted member has caught up with its Raft leader, or has loaded its Mnesia tables. Check the release's path in its command.
+
+- Before you call \`form/0\`, it passes as soon as the application runs.
+- Once it has passed, it does not run again. So a running pod stays ready without a majority.
+- A member that restarts without a majority stays unready, and keeps running.
+- A member that has lost its disk stays unready until you restore it. The probe learns of that loss only from connected peers.
+
+The library suite runs the probe's command on real releases. Kubernetes itself was not run.
+
 ### How the code was tested
 
 Beside each recipe, the wizard names the strongest test that runs it. It uses these terms:
