@@ -14,7 +14,7 @@ import { childrenOf, clusterSignsInCode, cookiesIn, hasClusterSignsInCode, nodeL
 import { isInProduction, isProductionDependency } from './environment';
 import { isDevOrSamplePath, isElixir, isManifest, isSiblingMixFile } from './manifests';
 import { migrationsOf } from './migrations';
-import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
+import { lowestVersion, type MixFacts, otpForElixir, readMix, withForeignDependencies } from './mix';
 import { readToolVersions } from './platforms/release';
 import { isWorkloadNamedAfterApp, ownWorkloads, type Workload } from './platforms/yaml';
 import { type App, type Dependency, isDependencyOlderThan, type ProjectFacts } from './project';
@@ -83,7 +83,12 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     dependencies,
     ...(elixir && { elixir }),
     releaseNames,
-    releases: releaseNames.map((name) => own?.releaseOptions.find((each) => each.name === name) ?? { name }),
+    releases: releaseNames.map((name) =>
+      withForeignDependencies(
+        own?.releaseOptions.find((each) => each.name === name) ?? { name },
+        mixes.map(({ mix }) => mix),
+      ),
+    ),
     deploymentFiles,
     neighbours: [...input.texts].flatMap(([path, text]) => (isSiblingMixFile(path) ? text : [])),
     textOf(path: string) {

@@ -84,7 +84,21 @@ function releaseOf({ name, value }: Entry): Release {
   const entry = options.find((each) => each.name === 'cookie');
   const literal = textOf(entry?.value);
   const cookie = entry && { ...(literal !== undefined && { value: literal }), range: entry.expr.range };
-  return { name, ...(templates !== undefined && { templates }), ...(cookie && { cookie }) };
+  const applications = entriesIn(options.find((each) => each.name === 'applications')?.value).map((each) => each.name);
+  return {
+    name,
+    ...(applications.length > 0 && { applications }),
+    ...(templates !== undefined && { templates }),
+    ...(cookie && { cookie }),
+  };
+}
+
+/** Adds the dependencies that the release does not reach. `mixes` describes the applications of the umbrella. */
+export function withForeignDependencies(release: Release, mixes: readonly MixFacts[]): Release {
+  const declared = new Map(mixes.flatMap(({ app, dependencies }) => (app ? [[app, dependencies.map(({ name }) => name)] as const] : [])));
+  if (!release.applications?.some((name) => declared.has(name))) return release;
+  const reached = new Set(reachedFrom(release.applications, (name) => declared.get(name) ?? []));
+  return { ...release, foreignDependencies: [...declared.values()].flat().filter((name) => !reached.has(name)) };
 }
 
 function cookieOf({ name, value, expr }: Entry): MixFacts['cookies'] {

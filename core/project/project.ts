@@ -78,6 +78,10 @@ export interface ProjectFacts {
 
 export interface Release {
   readonly name: string;
+  /** The names in the release's `applications:`. */
+  readonly applications?: readonly string[];
+  /** In an umbrella: the dependencies that only applications outside this release declare. */
+  readonly foreignDependencies?: readonly string[];
   /** The release's `rel_templates_path`. */
   readonly templates?: string;
   /** The release's `cookie:` option in `mix.exs`. `value` is set only for a literal. */

@@ -31,7 +31,12 @@ export default {
     for (const deployment of deployments.values()) {
       const workloads = deployment.map((container) => ({ container, grace: gracePeriodOf(container, project.deploymentFiles) }));
       for (const { container, grace } of workloads) {
-        const own = drains.filter((drain) => containersToCheck(drain, workloads).includes(container));
+        const own = drains.filter((drain) =>
+          containersToCheck(
+            drain,
+            workloads.filter((each) => mayRun(project, each.container, drain)),
+          ).includes(container),
+        );
         const finding = grace && findingOf(project, container, grace, own);
         const place = finding && `${finding.path} ${finding.range.start}`;
         if (!finding || !place || seen.has(place)) continue;
@@ -46,6 +51,12 @@ interface Workload {
   readonly container: OwnContainer;
   readonly grace: GracePeriod | undefined;
 }
+
+/** Whether a release of the container may include the library that drains. */
+const mayRun = (project: ProjectFacts, container: OwnContainer, drain: Drain): boolean =>
+  cachedLaunchesOf(project).some(
+    (launch) => launch.container === container && !launch.release?.foreignDependencies?.includes(drain.package),
+  );
 
 const secondsAfterPreStop = ({ seconds, sleep }: GracePeriod): number => Math.max(0, seconds - (sleep?.seconds ?? 0));
 

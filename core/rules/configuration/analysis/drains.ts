@@ -15,6 +15,7 @@ import type { Place } from '../../../text/positions';
 export interface Drain {
   readonly of: DrainKind['of'];
   readonly name: string;
+  readonly package: string;
   readonly seconds: number;
   /** Where the timeout is configured. Undefined if it is the library's default. */
   readonly place?: Place;
@@ -32,9 +33,11 @@ export function drainsOf(project: ProjectFacts): readonly Drain[] {
     const set = [...configured, ...inCode.filter((each) => each.key === key)];
     if (set.length > 0)
       return set.flatMap(({ path, range, milliseconds }) =>
-        milliseconds === undefined ? [] : { of, name, seconds: milliseconds / 1000, place: { path, range } },
+        milliseconds === undefined ? [] : { of, name, package: byDefault.package, seconds: milliseconds / 1000, place: { path, range } },
       );
-    return project.dependencies.has(byDefault.package) && runsWorkOfKind(project, of) ? [{ of, name, seconds: byDefault.seconds }] : [];
+    return project.dependencies.has(byDefault.package) && runsWorkOfKind(project, of)
+      ? [{ of, name, package: byDefault.package, seconds: byDefault.seconds }]
+      : [];
   });
   return found.sort((a, b) => b.seconds - a.seconds);
 }

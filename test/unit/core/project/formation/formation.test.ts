@@ -1137,3 +1137,8 @@ test('doctor reports a start script with CRLF, unless the image converts it', ()
   assert.deepEqual(causesIn(script('# Only a comment\r')), []);
   assert.deepEqual(causesIn({ ...crlf, Dockerfile: image.replace('RUN', 'RUN dos2unix rel/env.sh.eex &&') }), []);
 });
+
+test('`hostname -i` gives an address, also with a redirection and a fallback', () => {
+  const [first] = formationIn({ ...base, ...longNameScript('shop@$(hostname -i 2>/dev/null || hostname -I | cut -f1)') }).deployments;
+  assert.equal(first?.nodeName.kind === 'known' && first.nodeName.value.text, 'shop@<IP address>');
+});
