@@ -30,7 +30,12 @@ export function deployedNodesOf(project: ProjectFacts, launches: readonly Launch
 
 /** Whether the container keeps running. A migration does not, whether the manifest or its own Dockerfile has the command. */
 export function isNode({ container, image, wrappers }: Launch): boolean {
-  if (wrappers.some(({ text }) => /^[^#\n]*(?:\bbin\/(?:server|\w+"? start)|phx\.server)\b/m.test(text) && !/"\$@"|\$\{?1/.test(text)))
+  // A script that is named after a task may go on to start the node. One that reads its arguments may do either.
+  if (
+    wrappers.some(
+      ({ text }) => /(?:\bbin\/(?:server|\w+"? start)|phx\.server)\b/.test(text.replace(/#.*/g, '')) && !/"\$@"|\$\{?1/.test(text),
+    )
+  )
     return true;
   if (!image || container?.command || image.path !== container?.dockerfile || !runsLastStage(container, image))
     return !runsOneOffCommand(container);
