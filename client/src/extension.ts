@@ -1,4 +1,5 @@
 /** Starts the language server and registers the commands. Shared by the desktop and browser entry points. */
+
 import { CancellationError, commands, EventEmitter, type ExtensionContext, window } from 'vscode';
 import { type BaseLanguageClient, type CodeAction, type LanguageClientOptions, RevealOutputChannelOn } from 'vscode-languageclient';
 import {
@@ -18,6 +19,7 @@ import { registerChat } from './chat/investigate';
 import { writeBaseline } from './configuration/baseline';
 import { createConfiguration } from './configuration/configuration';
 import { configure } from './configuration/configure';
+import { connectWizard } from './design/analysis';
 import { design } from './design/design';
 import { registerDesignPage } from './design/design-page';
 import { investigate } from './design/investigate';
@@ -111,6 +113,7 @@ export async function activate(
   // package.json uses this context key to show menu items and assistant tools only in windows with Elixir.
   void commands.executeCommand('setContext', 'netsplit.active', true);
   const lab = registerLab(context, started, labCli, confirmed);
+  connectWizard(started);
   registerDesignPage(context, lab);
   const diagnosisPanel = createDiagnosisPanel(context);
   context.subscriptions.push(

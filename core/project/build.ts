@@ -99,7 +99,7 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     sources,
     supposing(changes: ReadonlyMap<string, string>) {
       const elixir = new Map([...changes].filter(([path]) => isElixir(path)));
-      const texts = new Map([...input.texts].map(([path, text]) => [path, changes.get(path) ?? text]));
+      const texts = new Map([...input.texts, ...[...changes].filter(([path]) => input.texts.has(path) || isManifest(path))]);
       return buildProject({ ...input, texts, sources: overlaySources(sources, elixir) });
     },
     code,

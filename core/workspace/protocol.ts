@@ -221,6 +221,17 @@ export interface Evidence {
   readonly findings: readonly (Omit<FindingFacts, 'rule'> & { readonly rule: string; readonly uri: string })[];
 }
 
+/** Request to the server: how the Mix project in the folder `{ uri }` is deployed. `FileParams` → `ReleaseSetup`, or null. */
+export const releaseSetupRequest = 'netsplit/releaseSetup';
+
+/** Request to the server: checks the Mix project in a folder as it would be after a change. `OutlookParams` → `ChangeOutlook`, or null. */
+export const outlookRequest = 'netsplit/outlook';
+
+export interface OutlookParams extends FileParams {
+  /** The new and changed files, relative to the folder. */
+  readonly files: readonly { readonly path: string; readonly text: string }[];
+}
+
 /** Request to the server: returns the facts about a file's project that a diagnosis needs. `ClusterFactsParams` → `ClusterFacts`. */
 export const clusterFactsRequest = 'netsplit/clusterFacts';
 

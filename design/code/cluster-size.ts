@@ -31,11 +31,10 @@ export function sampleSizeIn(text: string): number {
   return Math.max(0, ...[...text.matchAll(sizedListPattern)].map(({ 4: list = '' }) => sizeOf(list)));
 }
 
-/** Replaces each sample list with the real names of that many members. */
-export function withNamedMembers(text: string, members: (count: number) => NodeList): string {
-  return text.replace(sizedListPattern, (_line, outer: string, call: string, key: string, list: string) => {
-    const { setup, expression } = members(sizeOf(list));
-    return [...setup, `${call} ${key} ${expression}`].map((line) => outer + line).join('\n');
+/** Replaces each sample list with the real members. */
+export function withNamedMembers(text: string, { setup, expression }: NodeList): string {
+  return text.replace(sizedListPattern, (_line, outer: string, call: string, key: string) => {
+    return [...setup, `${call} ${key} ${expression}`].map((line) => line && outer + line).join('\n');
   });
 }
 

@@ -80,12 +80,18 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target)));
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
   const collision = collisionOf(installed.files, project.defined, isNamed);
-  const complete = installed.manual ? 'Only changes by hand are left.' : 'The project already has everything that this design needs.';
+  const doubts = needsMesh && installed.files.length === 0 ? (project.deployment?.doubts ?? []) : [];
+  const complete = installed.manual
+    ? 'Only changes by hand are left.'
+    : doubts.length > 0
+      ? 'The project has the code, but its files do not show that the nodes meet. Run `netsplit doctor`.'
+      : 'The project already has everything that this design needs.';
   return {
     ...empty,
     ...installed,
     ...(collision && !collision.inPlace && { refused: collision.text }),
-    notes: [...(collision ? [collision.text] : []), ...installed.notes, ...(isCutOff ? [unconnectedNote] : [])],
+    notes: [...(collision ? [collision.text] : []), ...installed.notes, ...doubts, ...(isCutOff ? [unconnectedNote] : [])],
+    ...(needsMesh && { needsMesh }),
     tested: coverageOf(option, key),
     ...(installed.files.length === 0 && { exists: true, none: complete }),
   };

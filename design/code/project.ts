@@ -4,7 +4,7 @@ import { readLockedVersions } from '../../core/libraries/versions';
 import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
 import { readDefinedNames } from './defined';
-import { readDeployment } from './deployment/read';
+import { deploymentOf } from './deployment/existing';
 import { mentionsLibrary } from './in-use';
 import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
@@ -71,10 +71,9 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const pubsub =
     [...supervisors.values()].flatMap((text) => pubsubIn(text) ?? [])[0] ??
     settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(maskLiterals(text))?.[1] ?? [])[0];
-  const deployment = await readDeployment(reading, app ?? 'my_app', root, pathUnder('rel_templates_path'));
-  for (const [path, text] of deployment.texts) files.set(path, text);
+  const releases = files.has('mix.exs') ? await reading.setup?.() : undefined;
   return {
-    deployment: deployment.facts,
+    deployment: await deploymentOf(releases, app, root, keep),
     ...(app !== undefined && { app }),
     ...(app !== undefined && module !== undefined && { module }),
     ...(repo !== undefined && { repo }),

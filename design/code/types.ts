@@ -1,5 +1,6 @@
 /** Input and output types of code generation. */
 
+import type { ReleaseSetup } from '../../core/libraries/release-setup';
 import type { Database } from '../decide/project';
 import type { Platform } from '../decide/questions';
 import type { TestCoverage } from './tested';
@@ -27,6 +28,8 @@ export interface GeneratedCode {
   readonly manual?: readonly ManualEdit[];
   /** Why the files must not be written: the project defines one of their modules or tables elsewhere. Repeated in `notes`. */
   readonly refused?: string;
+  /** Set if the code needs connected nodes. */
+  readonly needsMesh?: true;
   /** Whether the recipe was run or only compiled; absent where there is no code. */
   readonly tested?: TestCoverage;
 }
@@ -50,41 +53,12 @@ export interface ManualEdit {
   readonly what: string;
 }
 
-/** The Deployment or StatefulSet that runs the project. A value is undefined if it is missing or comes from a template. */
-export interface Workload {
-  readonly path: string;
-  readonly text: string;
-  readonly isStateful: boolean;
-  readonly name: string | undefined;
-  readonly namespace: string | undefined;
-  readonly service: string | undefined;
-  readonly replicas: number | undefined;
-  readonly labels: Readonly<Record<string, string>> | undefined;
-}
-
-export interface ComposeService {
-  readonly name: string;
-  readonly hostname: string | undefined;
-  /** Its source, followed by that of the anchors that it uses. */
-  readonly text: string;
-}
-
-export interface DeploymentFacts {
+export interface DeploymentFacts extends ReleaseSetup {
   /** The folder in which the release is built: empty, or `../../` in an umbrella. */
   readonly root: string;
   /** The path of `env.sh.eex`, whether or not it exists. */
   readonly script: string;
-  /** The paths of the files that can name the node on any platform. */
-  readonly launchers: readonly string[];
-  /** The paths of all manifests. */
-  readonly paths: readonly string[];
   readonly platform?: Platform | undefined;
-  readonly workload?: Workload | undefined;
-  /** The workload's headless Service. */
-  readonly service?: { readonly path: string; readonly name: string; readonly text: string } | undefined;
-  /** The path of `fly.toml`. */
-  readonly fly?: string | undefined;
-  readonly compose?: { readonly path: string; readonly services: readonly ComposeService[] } | undefined;
 }
 
 /** The file that defines something, and a checksum of its text. */
@@ -140,5 +114,7 @@ export interface MixProjectReader {
   peek?(path: string): Promise<string | undefined>;
   /** The names of the files and folders in a folder; none where there is no such folder. */
   list(path: string): Promise<readonly string[]>;
+  /** Doctor's reading of the project. Without it, no workload is identified. */
+  setup?(): Promise<ReleaseSetup | undefined>;
   readonly now: number;
 }

@@ -1,4 +1,5 @@
 /** The language server: its capabilities and message handlers. */
+
 import {
   type CancellationToken,
   CodeActionKind,
@@ -39,12 +40,17 @@ import {
   type FileParams,
   fileStatus,
   lintWorkspace,
+  type OutlookParams,
+  outlookRequest,
   type ProjectReview,
   racesInFile,
+  releaseSetupRequest,
   reviewOfProject,
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
+import { outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
 import { createWorkspace } from '../../core/workspace/workspace';
+import { whatIsMissing } from '../../doctor/cannot-tell';
 import type { createCachedPasses } from '../../host/cache/passes';
 import { createConfigurationErrorPublisher } from './diagnostics/configuration-errors';
 import { createDiagnosticsService } from './diagnostics/open-documents';
@@ -270,6 +276,14 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   );
   connection.onRequest<ClusterFacts, void>(clusterFactsRequest, (request: ClusterFactsParams, token: CancellationToken) =>
     clusterFactsAt(request, workspace, evidenceOf, token),
+  );
+  connection.onRequest(
+    releaseSetupRequest,
+    async ({ uri }: FileParams) => (await releaseSetupAt(workspace, normalizedPathOf(URI.parse(uri)), whatIsMissing)) ?? null,
+  );
+  connection.onRequest(
+    outlookRequest,
+    async ({ uri, files }: OutlookParams) => (await outlookAt(workspace, rules, normalizedPathOf(URI.parse(uri)), files)) ?? null,
   );
   connection.onShutdown(() => diagnostics.stop());
 

@@ -1,7 +1,9 @@
 /** Tests the deployment's half of generated code: `check` and doctor accept it, and the user's own files stay as they are. */
+
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import test, { type TestContext } from 'node:test';
-import { mixProjectAt } from '../../cli/src/design/mix-project';
+import { checkedCode, mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
 import type { OptionId } from '../../design/decide/ids';
 import type { Platform } from '../../design/decide/questions';
@@ -60,6 +62,7 @@ spec:
         - name: web
           image: example.org/shop:1
 `;
+const image = 'FROM elixir\nCOPY . .\nRUN mix release\nCMD ["bin/shop", "start"]\n';
 const compose = `x-node: &node\n  build: .\nservices:\n  db:\n    image: postgres\n${['one', 'two', 'three'].map((name) => `  ${name}:\n    <<: *node\n    hostname: ${name}\n`).join('')}`;
 
 async function generate(cwd: string, option: OptionId, platform?: Platform) {
@@ -80,7 +83,7 @@ const targets: readonly (readonly [name: string, Files, Platform?])[] = [
   ['Kubernetes', {}, 'kubernetes'],
   ['Fly.io', { 'fly.toml': 'app = "shop-prod"\n' }],
   ['hosts', {}, 'hosts'],
-  ['Compose', { 'compose.yaml': compose }],
+  ['Compose', { 'compose.yaml': compose, Dockerfile: image }],
 ];
 
 for (const [name, files, platform] of targets)
@@ -126,7 +129,7 @@ test('without a platform, other code gets no package, and discovery dials the me
     'mnesia',
   ]);
   assert.doesNotMatch(read(cwd, 'mix.exs'), /libcluster/);
-  write(cwd, { [runtime]: read(cwd, runtime).replace(':shop@a, :shop@b, :shop@c', ':db@x, :db@y, :db@z') });
+  write(cwd, { [runtime]: read(cwd, runtime).replace(/mnesia_nodes: Enum.*/, 'mnesia_nodes: [:db@x, :db@y, :db@z]') });
   assert.ok(!(await generate(cwd, 'libcluster')).paths.includes(script));
   assert.match(read(cwd, runtime), /hosts: \[:db@x, :db@y, :db@z\]/);
 });
@@ -153,7 +156,7 @@ export RELEASE_NODE="\${FLY_APP_NAME}-\${FLY_IMAGE_REF##*-}@\${FLY_PRIVATE_IP}"
   const { paths, manual } = await generate(cwd, 'libcluster');
   assert.deepEqual([paths, manual], [[], undefined]);
   const { stderr } = await netsplit(['decide', '--kind', 'inventory', '--option', 'ra', '--code', '.', '--apply'], { cwd });
-  assert.match(stderr, /change rel\/env.sh.eex by hand.*\n +export RELEASE_NODE="shop@\$\{FLY_MACHINE_ID\}/);
+  assert.match(stderr, /change rel\/env.sh.eex by hand.*\n +export RELEASE_NODE="\$\{RELEASE_NODE:-shop@\$\{FLY_MACHINE_ID\}/);
   assert.match(stderr, /libcluster replaces it/);
   assert.equal(read(cwd, script), own);
   assert.match(read(cwd, 'lib/shop/application.ex'), /DNSCluster/);
@@ -171,7 +174,54 @@ test('a topology of the user’s gives the names, and is never edited', async (t
   const own =
     'import Config\n\nconfig :libcluster, topologies: [k: [strategy: Cluster.Strategy.Kubernetes.DNS, config: [service: "peers", application_name: "web"]]]\n';
   const cwd = await generated(t, { ...fresh, [runtime]: own }, ['libcluster'], 'kubernetes');
-  assert.match(read(cwd, script), /RELEASE_NODE="web@\$\{POD_IP\}"/);
-  assert.match((await generate(cwd, 'ra')).lines(runtime), /DNSSRV[\s\S]*service: "peers"/);
+  assert.match(read(cwd, script), /RELEASE_NODE:-web@\$\{POD_IP\}/);
+  assert.match((await generate(cwd, 'ra')).lines(runtime), /DNSSRV[\s\S]*"CLUSTER_SERVICE", "peers"/);
   assert.ok(read(cwd, runtime).startsWith(own));
+});
+
+test('only a workload and container that run the release are named', async (t) => {
+  const other = deployment.replaceAll(/store|shop/g, 'reports');
+  const unknown = await generate(directory(t, { ...fresh, 'k8s/other.yaml': other }), 'ra', 'kubernetes');
+  assert.doesNotMatch(JSON.stringify([unknown.notes, unknown.manual]), /reports|other\.yaml|delete/);
+  assert.match(unknown.notes.join(), /do not show which workload/);
+  const sidecar = deployment.replace('containers:\n', '$&        - name: proxy\n          image: example.org/proxy:1\n');
+  const { lines, notes } = await generate(directory(t, { ...fresh, 'k8s/app.yaml': sidecar }), 'ra');
+  assert.match(lines('k8s/app.yaml'), /containers:\n +- name: web\n[\s\S]*startupProbe/);
+  assert.match(notes.join(), /cannot meet until[\s\S]*Every workload/);
+});
+
+test('the environment overrides the start script, and a host with two addresses gets one', async (t) => {
+  const cwd = await generated(t, { ...phoenix, 'k8s/app.yaml': deployment }, ['libcluster']);
+  const value = (variable: string, before = '') =>
+    execFileSync('sh', ['-c', `hostname() { echo 192.0.2.2 192.0.2.3; }; ${before}\n. ./${script}; printf %s "$${variable}"`], {
+      cwd,
+      encoding: 'utf8',
+    });
+  assert.equal(value('RELEASE_NODE'), 'shop@192.0.2.2');
+  assert.equal(value('DNS_CLUSTER_QUERY'), 'store-headless');
+  assert.equal(value('DNS_CLUSTER_QUERY', 'DNS_CLUSTER_QUERY=staging'), 'staging');
+  await generate(cwd, 'ra');
+  assert.match(value('CLUSTER_NODES'), /^shop@store-0\./);
+  assert.equal(value('CLUSTER_NODES', 'CLUSTER_NODES=shop@staging'), 'shop@staging');
+});
+
+test('a cookie in the start script stays, and a project has everything only if doctor agrees', async (t) => {
+  const own = { 'compose.yaml': compose, Dockerfile: image, [script]: 'export RELEASE_COOKIE="$(cat /run/secrets/cookie)"\n' };
+  const { notes, manual } = await generate(directory(t, { ...fresh, ...own }), 'libcluster');
+  assert.doesNotMatch(JSON.stringify([notes, manual]), /cookie/i);
+  assert.match((await generate(directory(t, phoenix), 'libcluster')).none ?? '', /do not show that the nodes meet/);
+  assert.match((await generate(await generated(t, phoenix, ['libcluster'], 'kubernetes'), 'libcluster')).none ?? '', /has everything/);
+});
+
+test('the project is checked as it would be afterwards, and only new findings are shown', async (t) => {
+  const call = (name: string) => `defmodule Shop.${name} do\n  def run(node), do: :rpc.call(node, Shop, :run, [])\nend\n`;
+  const cwd = await generated(t, { ...fresh, 'lib/old.ex': call('Old') }, ['libcluster'], 'kubernetes');
+  const files = [
+    { path: 'lib/new.ex', text: call('New'), what: '' },
+    { path: script, text: 'export RELEASE_DISTRIBUTION=sname\n', what: '', edit: true as const },
+  ];
+  const notes = (await checkedCode({ ...(await generate(cwd, 'libcluster')), files }, cwd)).notes.join('\n');
+  assert.match(notes, /reports `lib\/new.ex:2`/);
+  assert.match(notes, /Doctor reports.*release-with-short-names/);
+  assert.doesNotMatch(notes, /old\.ex/);
 });

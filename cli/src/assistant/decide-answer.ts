@@ -26,7 +26,8 @@ export function newServiceLines({ decision, selected }: Report): readonly string
 /** Lists the new files and what to add to existing ones. Edited files are not quoted, because a configuration can hold secrets. */
 export function codeMarkdown(code: GeneratedCode): string {
   if (code.refused) return code.refused;
-  if (code.files.length === 0 && !code.manual) return `There is no code for this decision. ${code.none ?? ''}`.trimEnd();
+  if (code.files.length === 0 && !code.manual)
+    return [`There is no code for this decision. ${code.none ?? ''}`.trimEnd(), ...code.notes].join(' ');
   const block = (title: string, path: string, text: string) => [`${title} \`${path}\`:`, ...fencedCodeLines(languageOf(path), text)];
   const settingsPaths = code.configuration.map(({ path }) => path);
   return [

@@ -24,7 +24,7 @@ import { type Report, reportOf } from '../../../design/show/report';
 import { withForwardSlashes } from '../../../host/disk';
 import { reviewOf } from '../commands/review';
 import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
-import { mixProjectAt } from '../design/mix-project';
+import { checkedCode, mixProjectAt } from '../design/mix-project';
 import { Failure } from '../failure';
 import { suggestionDiff } from '../format/suggestion-diff';
 import { readMergeBaseSnapshot } from '../git/files-at-commit';
@@ -127,7 +127,7 @@ interface DecisionExtras {
 export async function decide(cwd: string, situation: Situation, extras: DecisionExtras = {}): Promise<string> {
   const project = await mixProjectAt(cwd);
   const known = { ...(await projectSituation(cwd)), ...situationFromProject(project) };
-  return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras);
+  return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras, cwd);
 }
 
 /** Reopens a saved decision (`FILE.md#ID`) and applies `changes` to its answers. `changes` cannot override the saved `kind`. */
@@ -137,12 +137,12 @@ export async function reopenDecision(cwd: string, address: string, changes: Situ
   (await openProject(cwd)).assertContains(file);
   const { situations, choices } = loadAnswers(address, cwd);
   const project = await mixProjectAt(cwd);
-  const texts = situations.flatMap((saved, index) => {
+  const texts = situations.map(async (saved, index) => {
     const situation = validateSituation({ ...saved, ...changes, ...(saved.kind !== undefined && { kind: saved.kind }) });
     const report = reopen(situation, choices?.[index], project);
-    return [report.notice ?? [], decisionText(report, extras)].flat();
+    return [report.notice ?? [], await decisionText(report, extras, cwd)].flat();
   });
-  return printableLines(texts.join('\n\n'));
+  return printableLines((await Promise.all(texts)).flat().join('\n\n'));
 }
 
 function validateSituation(situation: Situation): Situation {
@@ -151,10 +151,10 @@ function validateSituation(situation: Situation): Situation {
   return situation;
 }
 
-function decisionText(report: Report, { full = false, code = false }: DecisionExtras): string {
+async function decisionText(report: Report, { full = false, code = false }: DecisionExtras, cwd: string): Promise<string> {
   if (report.verbatim !== undefined) return printableLines(documentMarkdown(report));
   const text = rewordForTool(full ? printableLines(documentMarkdown(report)) : briefDecision(report, code), 'decide');
-  return code ? `${text}\n\n${printableLines(codeMarkdown(report.code))}` : text;
+  return code ? `${text}\n\n${printableLines(codeMarkdown(await checkedCode(report.code, cwd)))}` : text;
 }
 
 function briefDecision(report: Report, includesCode: boolean): string {

@@ -16,6 +16,7 @@ import { resolveWriteTarget, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
 import { printableLines } from '../terminal/text';
+import { checkedCode } from './mix-project';
 
 /**
  * Creates the missing files below `directory`, and edits existing ones if `applying` is true: all or nothing. Reports the changes and
@@ -39,6 +40,7 @@ export async function writeCode(
   const conflict = conflictIn(changes);
   const created = conflict ? [] : [...changes.created, ...changes.edited.filter((file) => own.has(file.path))];
   if (apply && conflict) throw new Failure(`nothing was written: ${conflict}`);
+  const { notes } = await checkedCode(code, root);
   writeAll([...created, ...(apply ? edited : [])], root, host);
   for (const file of created) own.add(file.path);
 
@@ -55,7 +57,7 @@ export async function writeCode(
   if (apply && edited.length > 0) host.note([`changed ${countWithNoun(edited.length, 'file')}.`, ...listed(edited)].join('\n'));
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
     host.note(`add to \`deps\` in mix.exs:\n${code.dependencies.map(dependencyText).join(',\n')}`);
-  if (code.notes.length > 0) host.note(`remaining steps:\n${code.notes.map((note) => `* ${note}`).join('\n')}`);
+  if (notes.length > 0) host.note(`remaining steps:\n${notes.map((note) => `* ${note}`).join('\n')}`);
   for (const edit of code.manual ?? [])
     host.note(printableLines(`change ${shown(edit)} by hand. ${edit.what}\n${edit.text.trimEnd().replace(/^(?=.)/gm, '  ')}`));
   if (apply && differing.length > 0) host.note(`kept your version of ${differing.map(shown).join(', ')}.`);

@@ -4,6 +4,7 @@ import { bullets, codeSpan, joinLines, numberedList, proseMarkdown } from '../..
 import { countWithNoun } from '../../../core/text/words';
 import { changesFor, conflictIn } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
+import { withOutlook } from '../../../design/code/outlook';
 import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
 import type { Decision } from '../../../design/decide/types';
 import { manualEditLines } from '../../../design/show/code';
@@ -13,6 +14,7 @@ import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-st
 import { showPreview } from '../preview/preview';
 import { chooseFolder } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
+import { outlookIn } from './analysis';
 import { showNextSteps } from './next-steps';
 import { hasDecodingErrors, mixFolder, projectOf, textOf } from './project';
 
@@ -53,10 +55,11 @@ export async function previewGeneratedFiles(
       return { done: false, text: `Nothing was created: ${path} is not UTF-8. Save it as UTF-8.` };
   const paths = (files: readonly { readonly path: string }[]) => [...new Set(files.map(({ path }) => path))].join(', ');
   const unlisted = project.files.has('mix.exs') ? [] : code.dependencies;
+  const checked = first && project.files.has('mix.exs') ? withOutlook(code, await outlookIn(folder, [...created, ...edited])) : code;
   const notes = [
     ...(differing.length > 0 ? [`Kept your version of ${paths(differing)}.`] : []),
     ...(unlisted.length > 0 ? [`The code needs ${unlisted.map(dependencyText).join(', ')}.`] : []),
-    ...code.notes,
+    ...checked.notes,
   ];
   const edits = [...created.map((file) => ({ ...file, before: undefined })), ...edited];
   const steps = joinLines([

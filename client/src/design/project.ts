@@ -5,12 +5,14 @@ import { decodeLossy, decodeText } from '../../../core/text/encoding';
 import { projectFacts } from '../../../design/code/project';
 import type { ProjectFacts } from '../../../design/code/types';
 import { exists } from '../workspace/folders';
+import { releaseSetupIn } from './analysis';
 
 /** Reads the facts of the Mix project at `root`, by default the first open folder with a mix.exs. The facts are empty if there is none. */
 export async function projectOf(root?: Uri): Promise<ProjectFacts> {
   const found = root ?? (await mixFolder());
   return projectFacts({
     now: Date.now(),
+    setup: async () => found && releaseSetupIn(found),
     read: async (path) => found && textOf(Uri.joinPath(found, path)),
     // Read the file directly: opening it as a document would send it to every language server.
     peek: async (path) => found && workspace.fs.readFile(Uri.joinPath(found, path)).then(decodeLossy, () => undefined),

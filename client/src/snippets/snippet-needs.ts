@@ -23,9 +23,11 @@ import {
 import { bullets, joinLines, proseMarkdown } from '../../../core/text/markdown';
 import { countWithNoun } from '../../../core/text/words';
 import { changesFor } from '../../../design/code/changes';
+import { withOutlook } from '../../../design/code/outlook';
 import { type SnippetNeeds, snippetNeeds, snippetsInDocument } from '../../../design/code/snippet-needs';
 import type { Snippet } from '../../../design/code/snippets';
 import { section } from '../../../design/show/evaluation';
+import { outlookIn } from '../design/analysis';
 import { showNextSteps } from '../design/next-steps';
 import { hasDecodingErrors, textOf } from '../design/project';
 import { showPreview } from '../preview/preview';
@@ -142,12 +144,13 @@ function commandFor({ document, matches, files }: Offer): Command {
 
 /** Opens the preview. Returns an outcome only if there is none to open. */
 async function preview(offer: Offer): Promise<Outcome | undefined> {
-  const { folder, notes } = offer;
+  const { folder } = offer;
   const changes = await changesFor(offer, (path) => textOf(Uri.joinPath(folder, path)));
   for (const { path, before } of changes.edited)
     if (await hasDecodingErrors(Uri.joinPath(folder, path), before))
       return { done: false, text: `Nothing was added: ${path} is not UTF-8. Save it as UTF-8.` };
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
+  const { notes } = withOutlook(offer, await outlookIn(folder, edits));
   const steps = [...changes.differing.map(({ path }) => `Kept your version of ${path}.`), ...notes];
   if (edits.length === 0) return { done: true, text: ['Nothing was added.', ...steps].join(' ') };
   const files = edits.map(({ path, before, text }) => ({ uri: Uri.joinPath(folder, path), before, text }));

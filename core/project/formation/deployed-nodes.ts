@@ -75,7 +75,7 @@ const targetsOf = ({ dialers }: Node): string => dialers.map(({ query = [], host
 const dialsSame = (a: Node, b: Node): boolean => targetsOf(a) === targetsOf(b);
 
 /** Whether the container runs the sources with Mix, outside the `prod` environment. */
-function isForDevelopment({ container, image, start }: Node): boolean {
+export function isForDevelopment({ container, image, start }: Node): boolean {
   const command = (container?.command ? [container.command] : (image?.facts.commands ?? [])).flatMap(({ words }) => words).join(' ');
   const runsMix = /(?:^|\s)(?:mix|iex)\s/.test(command) || (image !== undefined && !image.facts.release && isDevOrSamplePath(image.path));
   const isProd = literalOf(withDefaults(start.lookUp('MIX_ENV'))) === 'prod' || command.includes('MIX_ENV=prod');

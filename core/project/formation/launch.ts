@@ -45,6 +45,8 @@ export interface Launch {
 }
 
 export interface CommandEnvironment {
+  /** The variables that some file assigns. */
+  readonly names: readonly string[];
   /** Returns a variable's assignment, or undefined if no file sets it. */
   variable(name: string): Variable | undefined;
   /** Returns the value of a variable as the VM sees it, with placeholders for unknown parts. */
@@ -253,6 +255,7 @@ function launchOf(
       ...flagVariables.flatMap((holder) => flagsIn(holder, variable(holder), files)),
     ];
     return {
+      names: [...shell.variables.keys()],
       variable,
       lookUp,
       argumentsFile,

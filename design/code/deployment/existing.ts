@@ -1,28 +1,53 @@
 /** What a project has decided already about its cluster: discovery, node names, members and disks. */
 import { packageOf } from '../../../core/libraries/functions';
+import type { Discovery, HostForm, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
 import type { Platform } from '../../decide/questions';
 import { configPathsOf } from '../config-file';
 import { isStarted } from '../supervision';
 import type { DeploymentFacts, ProjectFacts } from '../types';
-import { withoutComments } from './outline';
-import { isUnedited } from './stamp';
+import { isUnedited, stampedPlatformOf } from './stamp';
 
-export interface Discovery {
-  readonly library: 'dns_cluster' | 'libcluster' | 'other';
-  /** `address` is `app@<IP address>`, and `pod` a StatefulSet's DNS name. `any` lets nodes announce their names. */
-  readonly dials: 'address' | 'pod' | 'list' | 'any' | 'unknown';
-  readonly basename?: string | undefined;
-  /** The Kubernetes Service that it looks up. */
-  readonly service?: string | undefined;
-  /** The environment variable that holds its DNS name. */
-  readonly variable?: string | undefined;
+export const unread: ReleaseSetup = { nodes: [], paths: [], hasWorkloads: false, doubts: ['The deployment’s files were not read.'] };
+
+/** Narrows doctor's reading to the release of this application. `keep` reads a file that the wizard may have written. */
+export async function deploymentOf(
+  setup: ReleaseSetup = unread,
+  app: string | undefined,
+  root: string,
+  keep: (path: string) => Promise<string | undefined>,
+): Promise<DeploymentFacts> {
+  const named = setup.nodes.filter(({ release }) => release === app);
+  // Of an umbrella's several releases, any may lack this application.
+  const isOpen = root !== '' && new Set(setup.nodes.map(({ release }) => release)).size > 1;
+  const nodes = named.length > 0 ? named : setup.nodes.map((node) => (isOpen ? { ...node, container: undefined } : node));
+  const script = nodes[0]?.script ?? `${root}rel/env.sh.eex`;
+  const start = (await keep(script)) ?? '';
+  for (const path of new Set(nodes.flatMap(({ container }) => container?.path ?? []))) await keep(path);
+  const found = new Set(nodes.flatMap(({ container }) => container?.platform ?? []));
+  if (/^[^#\n]*\bFLY_[A-Z]/m.test(start)) found.add('fly');
+  // Files for two platforms leave the choice open. Compose is often kept beside another.
+  const [only = found.has('compose') ? 'hosts' : undefined, another] = [...found].filter((one) => one !== 'compose');
+  return { ...setup, nodes, root, script, platform: stampedPlatformOf(start) ?? (another || only === 'ecs' ? undefined : only) };
 }
 
-export interface NodeName {
-  readonly path: string;
-  /** Undefined if it is computed. */
-  readonly basename: string | undefined;
-  readonly host: 'address' | 'long' | 'short' | 'unknown';
+/** The nodes on a platform, with production's main workload first. Leaves out what the wizard's own unedited files set. */
+export function nodesOn(platform: Platform | undefined, { files, deployment, app }: ProjectFacts): readonly ReleaseNode[] {
+  const all = deployment?.nodes ?? [];
+  const here = all.filter(({ container }) => !platform || container?.platform === (platform === 'hosts' ? 'compose' : platform));
+  const rank = ({ container: one }: ReleaseNode) =>
+    2 * Number(/prod/.test(one?.environment ?? '')) + Number(one?.name?.replaceAll('-', '_').replace(/_web$/, '') === app);
+  return (here.length > 0 ? here.sort((a, b) => rank(b) - rank(a)) : all.slice(0, 1)).map((node) => {
+    const counts = (path = '') => !isUnedited(files.get(path) ?? '') && (here.length > 0 || path !== node.container?.path);
+    return {
+      ...node,
+      ...(here.length === 0 && { container: undefined }),
+      ...(!counts(node.name?.path) && { name: undefined }),
+      ...(!counts(node.distribution?.path) && { distribution: undefined }),
+      ...(!counts(node.cookie?.path) && { cookie: undefined }),
+      ...(!counts(node.ipv6) && { ipv6: undefined }),
+      variables: node.variables.filter(([, path]) => counts(path)),
+    };
+  });
 }
 
 /** The configuration and supervisors that apply in production, without comments. */
@@ -36,27 +61,16 @@ export function productionCodeOf(project: ProjectFacts): string {
     .replace(/^if config_env\(\) (?:== :dev|== :test|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm, '');
 }
 
-const dialsByStrategy: readonly (readonly [RegExp, Discovery['dials']])[] = [
-  [/\bKubernetes\.DNSSRV\b|\bmode: :hostname\b/, 'pod'],
-  [/\bmode: :dns\b/, 'unknown'],
-  [/\bstrategy: [\w.]*\b(?:DNSPoll|Kubernetes|Rancher|Tags)\b/, 'address'],
-  [/\bstrategy: [\w.]*\bEpmd\b/, 'list'],
-  [/\bstrategy: [\w.]*(?:Gossip|Postgres)\b/, 'any'],
-];
-
-export function discoveryOf(project: ProjectFacts): Discovery | undefined {
+/** The discovery that asks most of the names. A topology that doctor cannot read still counts, so that none is added beside it. */
+export function discoveryOf(project: ProjectFacts, known: readonly Discovery[] = []): Discovery | undefined {
   const code = productionCodeOf(project);
-  const find = (pattern: RegExp) => pattern.exec(code)?.[1];
-  const [, dials] = dialsByStrategy.find(([pattern]) => pattern.test(code)) ?? [];
-  const service = find(/\b(?:service|kubernetes_service_name|query): "([a-z\d-]+)(?:"|\.[\w.-]*\bsvc\b)/);
-  const bound = find(/\bquery: (\w+)[,\s\]]/);
-  const variable = find(new RegExp(`(?:query[:,]${bound ? `|\\b${bound} =` : ''})\\s+System\\.\\w+_env!?\\("(\\w+)"`));
-  const basename = find(/(?:node_basename|application_name|app_prefix): "([\w-]+)"/);
+  const [topology] = ['pod', 'address', 'unknown', 'list', 'any'].flatMap((form) =>
+    known.filter(({ library, dials }) => library === 'libcluster' && dials === form),
+  );
   const hasOwnTopologies = isStarted([code], 'Cluster.Supervisor') && !/:libcluster,\s+:topologies/.test(code);
-  if (dials || hasOwnTopologies || /\bconfig[ (]:libcluster,\s+:?topologies/.test(code))
-    return { library: 'libcluster', dials: dials ?? 'unknown', basename, service, variable };
-  if (isStarted([code], 'DNSCluster') || code.includes(':dns_cluster_query'))
-    return { library: 'dns_cluster', dials: 'address', service, variable };
+  if (topology || hasOwnTopologies || /\bconfig[ (]:libcluster,\s+:?topologies/.test(code))
+    return topology ?? { library: 'libcluster', dials: 'unknown' };
+  if (known[0] || isStarted([code], 'DNSCluster')) return known[0] ?? { library: 'dns_cluster', dials: 'address' };
   const hasOther = project.dependencies.some((name) => packageOf(name)?.discovery && !/^(?:libcluster|dns_cluster)/.test(name));
   return hasOther ? { library: 'other', dials: 'unknown' } : undefined;
 }
@@ -74,40 +88,13 @@ export function diskVariablesIn(code: string): readonly string[] {
 }
 
 export function hasNamedStore({ dependencies, files }: ProjectFacts): boolean {
-  return dependencies.includes('ra') || dependencies.includes('khepri') || /:mnesia\b/.test(withoutComments(files.get('mix.exs') ?? ''));
+  return dependencies.includes('ra') || dependencies.includes('khepri') || /^[^#\n]*:mnesia\b/m.test(files.get('mix.exs') ?? '');
 }
 
-/** The user's files that give the release its environment on this platform, without comments. */
-export function launchersOf({ files }: ProjectFacts, facts: DeploymentFacts, platform: Platform | undefined): ReadonlyMap<string, string> {
-  const manifest = platform && { kubernetes: facts.workload?.path, fly: facts.fly, hosts: facts.compose?.path }[platform];
-  return new Map(
-    [...facts.launchers, ...(manifest ? [manifest] : [])].flatMap((path) => {
-      const text = files.get(path);
-      return text === undefined || isUnedited(text) ? [] : [[path, withoutComments(text)] as const];
-    }),
-  );
-}
-
-/** The last value that a script, an image or a manifest gives to a variable. Empty if it comes from elsewhere, such as a Secret. */
-export function valueIn(text: string, variable: string): string | undefined {
-  const assignments = text.matchAll(new RegExp(`(?<![\\w{($])${variable}\\b["']?(?:,?\\s+value:| *[=:])?(.*)`, 'g'));
-  const values = [...assignments].map(([, value = '']) => value.replace(/["']/g, '').replace(`\${${variable}:-`, '').trim());
-  return values.filter((value) => value !== '').at(-1) ?? values[0];
-}
-
-export function hostFormOf(host: string): NodeName['host'] {
+/** The form of a listed host, or of one that the wizard writes. */
+export function hostFormOf(host: string): HostForm {
   if (/^(?:127\.|localhost)/.test(host)) return 'unknown';
   if (/\.[a-z$]|hostname (?:-f|--fqdn)/i.test(host)) return 'long';
   if (/(?<![a-z])(?:ip|addr)|hostname -i|^[\d.]+$/i.test(host)) return 'address';
   return /^[\w-]*$|hostname/i.test(host) ? 'short' : 'unknown';
-}
-
-export function nodeNameOf(launchers: ReadonlyMap<string, string>, release: string): NodeName | undefined {
-  for (const [path, text] of launchers) {
-    const name = valueIn(text, 'RELEASE_NODE') ?? /^-s?name +(.*)/m.exec(text)?.[1];
-    if (name === undefined) continue;
-    const [base = '', host = ''] = name.replace(/<%= *@release\.name *%>|\$\{?RELEASE_NAME\}?/g, release).split('@');
-    return { path, basename: /^[\w-]+$/.exec(base)?.[0], host: hostFormOf(host) };
-  }
-  return undefined;
 }

@@ -4,26 +4,28 @@ import { listStrategy, literalNodes, nodesFromEnvironment } from './topology';
 
 export function fly(cluster: Cluster): Layout {
   const { basename, facts, isStable, kept, listed } = cluster;
-  const path = facts.fly ?? `${facts.root}fly.toml`;
-  const settings = cluster.launchers.get(path) ?? '';
+  const container = cluster.deployed[0]?.container;
+  const { path = `${facts.root}fly.toml`, volume } = container ?? {};
   const isNamed = isStable || kept?.dials === 'list';
   const nodes = listed ? literalNodes(listed) : nodesFromEnvironment;
-  const volume = /\bdestination *= *["']([\w./-]+)/.exec(settings)?.[1];
   const variables = lines(...cluster.disks.map((disk) => !isSet(cluster, disk) && `  ${disk} = "${directoryFor(disk, volume)}"`));
   const text = lines(variables && `[env]\n${variables}`, isStable && !volume && '[mounts]\n  source = "data"\n  destination = "/data"');
   const notes: string[] = [];
+  if (isStable && !volume)
+    notes.push(
+      `Before you deploy, create a volume for each Machine, in its region: \`fly volumes create data --count ${cluster.members}\`.`,
+    );
   if (isStable && !listed && !isSet(cluster, 'CLUSTER_NODES'))
     notes.push(
       `Deploy, and run \`fly scale count ${cluster.members}\`. Then set \`CLUSTER_NODES\` under \`[env]\` to the members, separated by commas, and deploy again. Each is \`${basename}@ID.vm.APP.internal\`, with an id from \`fly machine list\`.`,
     );
-  if (isStable && (!facts.fly || /\bauto_stop_machines *= *["']?(?:true|stop|suspend)/.test(settings)))
+  if (isStable && (!container || /\bauto_stop_machines *= *["']?(?:true|stop|suspend)/.test(cluster.manifest)))
     notes.push(`Set \`auto_stop_machines = "off"\` in \`${path}\`: stopped members can cost the majority.`);
   return {
     host: isNamed ? `\${FLY_MACHINE_ID}.vm.\${FLY_APP_NAME}.internal` : `\${FLY_PRIVATE_IP}`,
     stableHosts: /\.internal$/,
     query: `\${FLY_APP_NAME}.internal`,
     strategy: isNamed ? listStrategy(nodes) : undefined,
-    members: () => nodes,
     manifests: [],
     manual: [{ path, text, what: 'Merge these lines into it, to keep each member’s data on a volume.' }],
     notes,

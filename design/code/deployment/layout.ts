@@ -1,7 +1,8 @@
 /** What each platform is asked for, and what it returns. */
+
+import type { Discovery, NodeName, ReleaseNode } from '../../../core/libraries/release-setup';
 import type { CodeFile, DeploymentFacts, ManualEdit } from '../types';
-import type { Discovery, NodeName } from './existing';
-import type { NodeList, Strategy } from './topology';
+import type { Strategy } from './topology';
 
 export interface Cluster {
   readonly app: string;
@@ -16,31 +17,32 @@ export interface Cluster {
   readonly members: number;
   /** The node names that the user has written into the configuration. */
   readonly listed: readonly string[] | undefined;
-  /** Whether the user's configuration takes the nodes from `CLUSTER_NODES` in production. */
+  /** Whether the configuration takes the nodes from `CLUSTER_NODES` in production. */
   readonly readsNodes?: boolean;
   /** The project's discovery, if it stays. */
   readonly kept: Discovery | undefined;
   /** The name that the user's files give to the node. */
   readonly name: NodeName | undefined;
   readonly facts: DeploymentFacts;
-  /** The user's own deployment files, without comments. */
-  readonly launchers: ReadonlyMap<string, string>;
+  /** The release as the user's files start it on this platform. The plan is for the first. */
+  readonly deployed: readonly ReleaseNode[];
+  /** The text of that node's manifest. */
+  readonly manifest: string;
 }
 
 export interface Layout {
   /** The node's host, as shell text. */
   readonly host: string;
   /** Matches the hosts that the platform can give to a node with a stable name. */
-  readonly stableHosts?: RegExp;
+  readonly stableHosts?: RegExp | undefined;
   /** The DNS name that lists the addresses of all nodes, as shell text. */
   readonly query?: string | undefined;
   /** Whether `query` names a Kubernetes Service. */
   readonly isService?: true;
   /** Absent where the nodes are found by `query`. */
   readonly strategy?: Strategy | undefined;
-  readonly members: (count: number) => NodeList;
   /** The names of the members as shell text, if they are known before the first deploy. */
-  readonly names?: readonly string[];
+  readonly names?: readonly string[] | undefined;
   readonly manifests: readonly CodeFile[];
   readonly manual: readonly ManualEdit[];
   readonly notes: readonly string[];
@@ -53,9 +55,12 @@ export function directoryFor(variable: string, volume = '/data'): string {
   return `${volume}/${variable.replace(/_.*/, '').toLowerCase()}`;
 }
 
-export function isSet({ launchers }: Cluster, variable: string): boolean {
-  return [...launchers.values()].some((text) => new RegExp(`(?<![\\w{($])${variable}\\b`).test(text));
+export function isSet({ deployed }: Cluster, variable: string, node = deployed[0]): boolean {
+  return node?.variables.some(([name]) => name === variable) ?? false;
 }
+
+/** A container on two networks has two addresses. */
+export const firstAddress = "$(hostname -i | cut -d' ' -f1)";
 
 /** Joins the parts that are present into lines. */
 export function lines(...parts: readonly (string | false | undefined)[]): string {

@@ -1,5 +1,6 @@
 /** Chooses node names, discovery and members that agree with each other, with the recipe and with the project. */
 
+import type { Discovery } from '../../../core/libraries/release-setup';
 import type { Answers, Platform } from '../../decide/questions';
 import { isSampleList, sampleSizeIn } from '../cluster-size';
 import { withLineBreaks } from '../line-breaks';
@@ -7,16 +8,7 @@ import { namesOf } from '../names';
 import type { Recipe } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
 import type { DeploymentFacts, ProjectFacts } from '../types';
-import {
-  type Discovery,
-  discoveryOf,
-  diskVariablesIn,
-  hasNamedStore,
-  launchersOf,
-  listedNodesIn,
-  nodeNameOf,
-  productionCodeOf,
-} from './existing';
+import { discoveryOf, diskVariablesIn, hasNamedStore, listedNodesIn, nodesOn, productionCodeOf, unread } from './existing';
 import { fly } from './fly';
 import { hosts } from './hosts';
 import { kubernetes } from './kubernetes';
@@ -37,7 +29,7 @@ export interface Plan {
 }
 
 const layouts: Readonly<Record<Platform, (cluster: Cluster) => Layout>> = { kubernetes, fly, hosts };
-const noDeployment: DeploymentFacts = { root: '', script: 'rel/env.sh.eex', launchers: [], paths: [] };
+const noDeployment: DeploymentFacts = { ...unread, root: '', script: 'rel/env.sh.eex' };
 
 /**
  * `sample` is the list of members that the recipe has if nothing is known about their names. Returns undefined if the project has a cluster
@@ -52,10 +44,9 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const addsStore = diskVariablesIn(templates).length > 0;
   const disks = diskVariablesIn(code + templates);
   const isStable = disks.length > 0 || hasNamedStore(project);
-  const launchers = launchersOf(project, facts, platform);
-  const release = /\breleases(?::|,\s*do:|\s+do)\s*\[\s*(\w+):/.exec(project.files.get('mix.exs') ?? '')?.[1] ?? app;
-  const name = nodeNameOf(launchers, release);
-  const found = discoveryOf(project);
+  const deployed = nodesOn(platform, project);
+  const { name, discovery, container, listedCount } = deployed[0] ?? {};
+  const found = discoveryOf(project, discovery);
   const isRequested = recipe.needs.includes('libcluster');
   if (found && !isRequested && !addsStore && (name || isStable || !platform)) return undefined;
 
@@ -66,25 +57,33 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
     isStable,
     disks,
     nodes: Math.ceil(answers.nodes ?? 3),
-    members: Math.max(addsStore ? sample.length : 0, sampleSizeIn(code), isStable ? (listed?.length ?? 0) : 0) || (isStable ? 3 : 0),
+    members:
+      (isStable && listedCount) ||
+      Math.max(addsStore ? sample.length : 0, sampleSizeIn(code), isStable ? (listed?.length ?? 0) : 0) ||
+      (isStable ? 3 : 0),
     listed,
     kept: undefined,
     name,
     facts,
-    launchers,
+    deployed,
+    manifest: project.files.get(container?.path ?? '') ?? '',
   };
-  const written = listed ?? listedNodesIn(code) ?? (sampleSizeIn(templates) > 0 ? sample : undefined);
+  const written = listed ?? listedNodesIn(code);
   const runtime = project.files.get(runtimeConfigOf(project))?.replaceAll('\r\n', '\n') ?? '';
   const earlier = found && possibleSettings(base, written).flatMap((settings) => blockIn(runtime, settings) ?? [])[0];
-  const own = earlier ? undefined : found;
+  // Who has named the nodes has probably set the query too. Doctor says that it cannot tell.
+  const own = earlier ? undefined : name && found?.mayBeSet ? { ...found, variable: undefined } : found;
   // A fixed host keeps its address, so members may be named after it.
   const hasFixedAddresses = (platform ?? 'hosts') === 'hosts' && listed?.every((node) => /@[\d.]+$/.test(node));
-  const unsuitable = isStable && own?.dials === 'address' && !hasFixedAddresses ? own : undefined;
+  const isByAddress = own?.dials === 'address' || (own?.dials === 'unknown' && name?.host === 'address');
+  const unsuitable = isStable && isByAddress && !hasFixedAddresses ? own : undefined;
   const readsNodes =
-    /env!\("CLUSTER_NODES"|nodes: Enum\.map\(names/.test(code) || (own?.dials === 'list' && code.includes('CLUSTER_NODES'));
+    sampleSizeIn(`${code}\n${templates}`) > 0 ||
+    /env!\("CLUSTER_NODES"|nodes: Enum\.map\(names/.test(code) ||
+    (own?.dials === 'list' && code.includes('CLUSTER_NODES'));
   const cluster = { ...base, readsNodes, kept: unsuitable ? undefined : own };
   const target = platform && { platform, layout: layouts[platform](cluster) };
-  return { cluster, target, settings: settingsFor(cluster, target?.layout, written), earlier, unsuitable, isRequested };
+  return { cluster, target, settings: withLineBreaks(settingsFor(cluster, target?.layout, written)), earlier, unsuitable, isRequested };
 }
 
 function settingsFor(
@@ -97,7 +96,7 @@ function settingsFor(
   const isNamed = isStable || name?.host === 'long' || name?.host === 'short';
   const portable = isNamed ? listStrategy(members ? literalNodes(members) : nodesFromEnvironment) : undefined;
   const settings = discoverySettings(app, layout ? (layout.strategy ?? polling(layout.query)) : portable);
-  return withLineBreaks(settings.replace(`node_basename: "${app}"`, `node_basename: "${basename}"`));
+  return settings.replace(`node_basename: "${app}"`, `node_basename: "${basename}"`);
 }
 
 /** Finds a block by its code, and returns it with the comment that it has there. */
@@ -116,6 +115,11 @@ function possibleSettings(cluster: Cluster, members: readonly string[] | undefin
       settingsFor(one, undefined, members),
       settingsFor(one, undefined, undefined),
     ]),
-    withLineBreaks(portableSettings(cluster.app)),
-  ];
+    portableSettings(cluster.app),
+  ].flatMap((text) => [withLineBreaks(text), withLineBreaks(asReleasedBefore(text))]);
 }
+
+const asReleasedBefore = (text: string): string =>
+  text
+    .replace(/System\.get_env\("CLUSTER_SERVICE", ("[^"]*")\)/, '$1')
+    .replace(/(?<=namespace: System\.)get_env\(("\w+"), ""/, 'fetch_env!($1');

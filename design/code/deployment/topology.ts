@@ -20,6 +20,18 @@ export const nodesFromEnvironment: NodeList = {
   expression: 'Enum.map(names, &String.to_atom/1)',
 };
 
+/** With no members, each node could form a group of its own. */
+export const requiredNodes: NodeList = {
+  ...nodesFromEnvironment,
+  setup: [
+    ...nodesFromEnvironment.setup,
+    'starts? = System.get_env("RELEASE_COMMAND", "eval") != "eval"',
+    'if names == [] and starts?, do: raise("CLUSTER_NODES is empty")',
+  ],
+};
+
+export const serviceOption = (name: string): string => `service: System.get_env("CLUSTER_SERVICE", "${name}")`;
+
 export function literalNodes(names: readonly string[]): NodeList {
   return { setup: [], expression: `[${names.map((name) => (/^[a-z]\w*@\w+$/.test(name) ? `:${name}` : `:"${name}"`)).join(', ')}]` };
 }
@@ -39,7 +51,7 @@ export function addressStrategy(query: string, basename: string | undefined, isS
   return {
     comment: 'Finds the nodes in DNS. Each must be named after its IP address.',
     module: isService ? 'Kubernetes.DNS' : 'DNSPoll',
-    options: isService ? `service: "${query}", application_name: ${name}` : `query: "${query}", node_basename: ${name}`,
+    options: isService ? `${serviceOption(query)}, application_name: ${name}` : `query: "${query}", node_basename: ${name}`,
   };
 }
 

@@ -11,14 +11,15 @@ import { type Cluster, isSet, type Layout } from './layout';
 import type { Plan } from './plan';
 import { keepsName, scriptLines } from './script';
 import { isUnedited, stamped } from './stamp';
-import { literalNodes } from './topology';
+import { literalNodes, nodesFromEnvironment, requiredNodes } from './topology';
 
 const purpose = 'How the nodes find each other.';
 
 /** Replaces the sample members in a configuration with those of the plan. */
-export function withPlannedMembers(text: string, { cluster: { listed }, target }: Plan): string {
-  const members = target?.layout.members ?? (listed && (() => literalNodes(listed)));
-  return members ? withNamedMembers(text, members) : text;
+export function withPlannedMembers(text: string, { cluster: { listed, isStable }, target }: Plan): string {
+  if (listed && !target?.layout.names) return withNamedMembers(text, literalNodes(listed));
+  // The Machines of Fly.io have no names before their first start.
+  return target || isStable ? withNamedMembers(text, target?.platform === 'fly' ? nodesFromEnvironment : requiredNodes) : text;
 }
 
 export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
@@ -27,11 +28,26 @@ export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
   const runtime = runtimeConfigOf(project);
   const addition = writeDiscovery(plan, runtime, install);
   const text = draft.read(runtime);
-  if (text !== undefined) draft.edit(runtime, withPlannedMembers(text, plan), 'The names of the members.');
+  if (text !== undefined && target) draft.edit(runtime, withPlannedMembers(text, plan), 'The names of the members.');
+  let isPending = !target && project.files.has('mix.exs') && !cluster.listed && (cluster.isStable || (plan.isRequested && !cluster.kept));
   if (!target) draft.notes.push(...notesWithoutPlatform(plan, draft.read(runtime) ?? '', project.files.has('mix.exs')));
   else if (cluster.kept?.dials === 'unknown' && !cluster.isStable)
     draft.notes.push('No start script was written, because the names that your discovery dials are not known.');
-  else writeRelease(cluster, target.layout, target.platform, install);
+  else isPending = writeRelease(cluster, target.layout, target.platform, install);
+  if (isPending || draft.manual.some((edit) => /RELEASE_(?:NODE|DIST)|CLUSTER_|proto_dist|kind:|hostname:|aliases:/.test(edit.text)))
+    draft.notes.unshift(
+      `The ${cluster.isStable ? 'members' : 'nodes'} cannot meet until the manual steps are done. Do them before you deploy.`,
+    );
+  if (cluster.disks.length > 0 && !plan.isRequested && project.files.has('mix.exs'))
+    draft.notes.push(
+      `Every workload that starts this release, such as a worker, now needs ${joinWithAnd(['a node name that the members can reach', 'the same list of members', ...cluster.disks.map((disk) => `its own \`${disk}\``)])}. A migration that runs with \`eval\` does not.`,
+    );
+  if (
+    !cluster.kept &&
+    plan.settings.includes('Without the timeout') &&
+    /^(?:[0-2]\.|3\.[0-2]\.|3\.3\.[0-2]$)/.test(project.locked?.libcluster ?? '')
+  )
+    draft.notes.push('Update libcluster to 3.3.3 or later. Before that, the `Epmd` strategy does not reconnect.');
   return addition;
 }
 
@@ -57,14 +73,23 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
   }
   if (unsuitable) {
     const isTopology = unsuitable.library === 'libcluster';
-    const problem = `${isTopology ? 'Your topology' : '`DNSCluster`'} finds only nodes that are named after their IP address, but the members need stable names.`;
+    const subject = isTopology ? 'The topology' : unsuitable.library === 'other' ? 'Your discovery' : '`DNSCluster`';
+    const problem = `${subject}${unsuitable.path ? ` in \`${unsuitable.path}\`` : ''} finds nodes that are named after their IP address, but the members need stable names.`;
     if (isTopology || !mayAdd) {
-      draft.manual.push({ path, text, what: `${problem} Replace it with ${isTopology ? 'this one' : 'libcluster and this topology'}.` });
+      const start = 'Start `Cluster.Supervisor` with `Application.get_env(:libcluster, :topologies, [])`.';
+      const isRead = /:libcluster,\s+:topologies/.test(productionCodeOf(project));
+      draft.manual.push({
+        path,
+        text,
+        what: `${problem} Remove it, and add ${isTopology ? 'this one' : 'libcluster and this topology'}.${isRead ? '' : ` ${start}`}`,
+      });
       return nothing;
     }
     // While the user's files name the nodes by address, `DNSCluster` is what connects them.
     const isRemoved = target !== undefined && !cluster.name && removeDnsCluster(install);
-    draft.notes.push(`${problem} libcluster replaces it: remove its ${isRemoved ? '' : 'child, '}query and package.`);
+    draft.notes.push(
+      `${problem} libcluster replaces it: remove its ${isRemoved || unsuitable.library === 'other' ? '' : 'child, '}settings and package${isRemoved ? '' : ', once the nodes have their new names'}.`,
+    );
   }
   if (!mayAdd && !earlier) return nothing;
   if (earlier && earlier !== settings) draft.notes.push(`The new topology in \`${path}\` replaces the one that was generated before.`);
@@ -81,17 +106,35 @@ function removeDnsCluster({ draft, project }: InstallTarget): boolean {
   return path !== undefined;
 }
 
-function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { draft }: InstallTarget): void {
-  const { facts, name, kept, listed } = cluster;
+/** Returns whether the nodes depend on one of its notes to meet. */
+function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { draft, project }: InstallTarget): boolean {
+  const { facts, name, kept, listed, deployed } = cluster;
+  const { distribution, cookie, scriptIgnoredBy, container } = deployed[0] ?? {};
   const put = ({ path, text, what }: CodeFile, advice: string) => {
     const before = draft.read(path);
     if (before === undefined ? facts.paths.includes(path) : !isUnedited(before)) draft.manual.push({ path, text, what: advice });
     else draft.edit(path, stamped(text, platform), what);
   };
-  const script = scriptLines(cluster, layout, platform);
+  const earlier = draft.read(facts.script);
+  const lacksIpv6 = platform === 'fly' && productionCodeOf(project).includes('"ECTO_IPV6"') && !isSet(cluster, 'ECTO_IPV6');
+  // An app that is launched reaches its database already, perhaps over IPv4.
+  const setsIpv6 = lacksIpv6 && (!container || /^export ECTO_IPV6/m.test(earlier ?? ''));
+  const script = scriptLines(cluster, layout, platform, setsIpv6);
   if (script) put({ path: facts.script, text: script, what: 'Sets the node up for discovery.' }, 'Add these lines at the end.');
-  if (name && !keepsName(cluster, layout, platform))
-    draft.notes.push(`Remove the node name that \`${name.path}\` sets now: discovery needs \`${cluster.basename}@${layout.host}\`.`);
+  if (script && earlier === undefined) draft.notes.push('If anyone builds on Windows, add `*.sh.eex text eol=lf` to `.gitattributes`.');
+  if (script && lacksIpv6 && !setsIpv6) draft.notes.push('If the database is on the private network of Fly.io, set `ECTO_IPV6=true`.');
+  if (script && scriptIgnoredBy)
+    draft.notes.push(
+      `The start script has no effect with \`${scriptIgnoredBy}\` as it is. Copy \`rel\` before \`mix release\`, and start that release.`,
+    );
+  const isRenamed = name && !keepsName(cluster, layout, platform);
+  const wanted = `discovery needs \`${cluster.basename}@${layout.host}\``;
+  if (isRenamed) draft.notes.push(`Remove the node name that \`${name.path}\` sets now: ${wanted}.`);
+  else if (name?.host === 'unknown' && !kept) draft.notes.push(`Check the node name that \`${name.path}\` computes: ${wanted}.`);
+  if (distribution && script.includes('RELEASE_DISTRIBUTION'))
+    draft.notes.push(
+      `Remove the \`RELEASE_DISTRIBUTION\` or name flag that \`${distribution.path}\` sets now: it would override the new line.`,
+    );
   for (const manifest of layout.manifests) put(manifest, 'Add this as a further document.');
   draft.manual.push(...layout.manual.filter(({ text }) => text !== ''));
   draft.notes.push(...layout.notes);
@@ -102,7 +145,17 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
     draft.notes.push(
       `The configuration lists \`${stray}\`, but the nodes will be named \`${cluster.basename}@${layout.host}\`. Change the list. A member’s data does not follow it to a new name.`,
     );
-  if (!isSet(cluster, 'RELEASE_COOKIE')) draft.notes.push(layout.cookie);
+  if (!cookie || (platform === 'fly' && !cookie.isSure)) draft.notes.push(layout.cookie);
+  else if (!cookie.isSure) draft.notes.push(`Check that every node gets the same cookie: \`${cookie.path}\` does not show it.`);
+  const others = new Set(deployed.flatMap(({ container: one }) => (one && one.path !== container?.path ? `\`${one.path}\`` : [])));
+  const own = ['CLUSTER_NODES', kept?.variable ?? 'CLUSTER_SERVICE'].filter(
+    (one) => script.includes(one) || (!kept && layout.isService && one !== 'CLUSTER_NODES'),
+  );
+  if (script && others.size > 0)
+    draft.notes.push(`The release also runs in ${joinWithAnd([...others])}, where the same start script applies.`);
+  if (platform === 'kubernetes' && own.length > 0)
+    draft.notes.push(`In an environment whose Service has another name, set ${joinWithAnd(own.map((one) => `\`${one}\``))}.`);
+  return Boolean(isRenamed || (script && scriptIgnoredBy) || layout.notes.some((note) => note.includes('CLUSTER_NODES')));
 }
 
 function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan, runtime: string, isProject: boolean): readonly string[] {
@@ -112,7 +165,11 @@ function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan,
   const production = cluster.kept || !(isRequested || earlier) ? '' : settings.slice(0, settings.indexOf('\nend'));
   const steps = [
     sampleSizeIn(runtime) > 0 && 'put the names of your nodes into each list of nodes in config/runtime.exs',
-    production.includes('CLUSTER_NODES') && 'set `CLUSTER_NODES` to the names of the nodes',
+    (production.includes('CLUSTER_NODES') || runtime.includes('CLUSTER_NODES is empty')) &&
+      `set \`CLUSTER_NODES\` to the ${cluster.isStable ? `stable names of the ${cluster.members} members` : 'names of the nodes'}`,
+    cluster.kept?.dials === 'address' &&
+      (cluster.name?.host ?? 'short') === 'short' &&
+      `make sure that each node has \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${cluster.basename}@ADDRESS\`, which your discovery dials`,
     production.includes('CLUSTER_DNS') &&
       `set \`CLUSTER_DNS\`, \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${cluster.basename}@ADDRESS\``,
     ...cluster.disks.map((disk) => `set \`${disk}\` to a persistent disk`),
