@@ -214,7 +214,7 @@ test('a cookie in the start script stays, and a project has everything only if d
 });
 
 test('the project is checked as it would be afterwards, and only new findings are shown', async (t) => {
-  const call = (name: string) => `defmodule Shop.${name} do\n  def run(node), do: :rpc.call(node, Shop, :run, [])\nend\n`;
+  const call = (name: string) => `defmodule Shop.${name} do\n  def up?, do: Process.alive?(:global.whereis_name(:shop))\nend\n`;
   const cwd = await generated(t, { ...fresh, 'lib/old.ex': call('Old') }, ['libcluster'], 'kubernetes');
   const files = [
     { path: 'lib/new.ex', text: call('New'), what: '' },

@@ -109,7 +109,8 @@ export function problemsOf(project: ProjectFacts, rule: string, file?: FileFacts
 /** Returns the startup configuration of each release in each environment. */
 export const nodesOf = (project: ProjectFacts): readonly Node[] => analysisOf(project).nodes;
 
-const projectDiscoverySites = ({ code }: ProjectFacts): readonly DiscoverySite[] => code.gather([discoverySitePattern], discoverySitesIn);
+export const projectDiscoverySites = ({ code }: ProjectFacts): readonly DiscoverySite[] =>
+  code.gather([discoverySitePattern], discoverySitesIn);
 
 const analysisOf = onceFor((project: ProjectFacts): Analysis => withSeparateBudget(() => analyse(project, projectDiscoverySites(project))));
 

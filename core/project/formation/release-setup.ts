@@ -7,10 +7,10 @@ import { displayText, literalOf, type SymbolicText, unknownPartsIn, withDefaults
 import { type Pod, resolvePath, variablesIn } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
 import { isForDevelopment } from './deployed-nodes';
-import { nodesOf } from './formation';
+import { nodesOf, projectDiscoverySites } from './formation';
 import { selectorMatches, selectorOf } from './kubernetes-selectors';
 import type { HostKind } from './model';
-import { type DiscoveryDialer, hostKindOf, type Node, resolveSymbolicValue } from './node';
+import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
 import { runsOneOffCommand } from './problem';
 
 const hostForms: Partial<Record<HostKind, HostForm>> = {
@@ -29,7 +29,7 @@ const plainValue = (text: SymbolicText | undefined): string | undefined => plain
 export function releaseSetupOf(project: ProjectFacts, relative: (path: string) => string): Omit<ReleaseSetup, 'doubts'> {
   const pathOf = (place: Pick<Place, 'path'> | undefined) => place && relative(place.path);
 
-  function nodeOf(node: Node): ReleaseNode {
+  function releaseNodeOf(node: Node): ReleaseNode {
     const { release, start, name, distribution, family, cookie, image, container } = node;
     const named = pathOf(name.value ? (distribution.value === 'none' ? undefined : name.place) : start.variable('RELEASE_NODE')?.place);
     const moded = pathOf(distribution.value && !node.mixStart ? distribution.place : start.variable('RELEASE_DISTRIBUTION')?.place);
@@ -37,6 +37,8 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     const hostText = displayText(name.value?.host ?? []);
     // Doctor fills in the name of the Fly app, but staging has another.
     const isPerApp = /FLY_APP_NAME[^@\n]{0,80}@/.test(project.textOf(name.place?.path ?? '') ?? '');
+    // A topology that nothing starts yet counts, since the wizard adds its supervisor.
+    const { dialers } = node.dialers.length > 0 ? node : nodeOf(project, node, projectDiscoverySites(project));
     const form = hostForms[hostKindOf(name.value?.host ?? [])] ?? 'unknown';
     return {
       release: release?.name,
@@ -58,7 +60,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
         [start.variable(key), container?.variables.get(key)].flatMap((one) => (one ? [[key, relative(one.place.path)] as const] : [])),
       ),
       listedCount: displayText(start.lookUp('CLUSTER_NODES')).split('@').length - 1,
-      discovery: node.dialers.filter(({ finder }) => finder.mechanism !== 'runners').map((dialer) => discoveryOf(node, dialer)),
+      discovery: dialers.filter(({ finder }) => finder.mechanism !== 'runners').map((dialer) => discoveryOf(node, dialer)),
       container: containerOf(node),
     };
   }
@@ -138,7 +140,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
 
   const [nodes, files] = [nodesOf(project), project.deploymentFiles];
   return {
-    nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(nodeOf),
+    nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
     paths: files.map(({ path }) => relative(path)),
     hasWorkloads:
       nodes.some(({ container }) => container?.pod) ||

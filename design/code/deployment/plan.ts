@@ -13,7 +13,15 @@ import { fly } from './fly';
 import { hosts } from './hosts';
 import { kubernetes } from './kubernetes';
 import type { Cluster, Layout } from './layout';
-import { addressStrategy, discoverySettings, listStrategy, literalNodes, nodesFromEnvironment, portableSettings } from './topology';
+import {
+  addressStrategy,
+  discoverySettings,
+  listStrategy,
+  literalNodes,
+  nodesFromEnvironment,
+  portableSettings,
+  requiredCountIn,
+} from './topology';
 
 export interface Plan {
   readonly cluster: Cluster;
@@ -58,7 +66,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
     disks,
     nodes: Math.ceil(answers.nodes ?? 3),
     members:
-      (isStable && listedCount) ||
+      (isStable && (listedCount || requiredCountIn(code))) ||
       Math.max(addsStore ? sample.length : 0, sampleSizeIn(code), isStable ? (listed?.length ?? 0) : 0) ||
       (isStable ? 3 : 0),
     listed,

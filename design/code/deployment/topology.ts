@@ -21,14 +21,16 @@ export const nodesFromEnvironment: NodeList = {
 };
 
 /** With no members, each node could form a group of its own. */
-export const requiredNodes: NodeList = {
+export const requiredNodes = (count: number): NodeList => ({
   ...nodesFromEnvironment,
   setup: [
     ...nodesFromEnvironment.setup,
     'starts? = System.get_env("RELEASE_COMMAND", "eval") != "eval"',
-    'if names == [] and starts?, do: raise("CLUSTER_NODES is empty")',
+    `if names == [] and starts?, do: raise("CLUSTER_NODES must list the ${count} members")`,
   ],
-};
+});
+
+export const requiredCountIn = (code: string): number => Number(/CLUSTER_NODES must list the (\d{1,3}) members/.exec(code)?.[1] ?? 0);
 
 export const serviceOption = (name: string): string => `service: System.get_env("CLUSTER_SERVICE", "${name}")`;
 

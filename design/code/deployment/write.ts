@@ -11,15 +11,17 @@ import { type Cluster, isSet, type Layout } from './layout';
 import type { Plan } from './plan';
 import { keepsName, scriptLines } from './script';
 import { isUnedited, stamped } from './stamp';
-import { literalNodes, nodesFromEnvironment, requiredNodes } from './topology';
+import { literalNodes, nodesFromEnvironment, requiredCountIn, requiredNodes } from './topology';
 
 const purpose = 'How the nodes find each other.';
 
 /** Replaces the sample members in a configuration with those of the plan. */
-export function withPlannedMembers(text: string, { cluster: { listed, isStable }, target }: Plan): string {
+export function withPlannedMembers(text: string, { cluster: { listed, isStable, members, nodes }, target }: Plan): string {
   if (listed && !target?.layout.names) return withNamedMembers(text, literalNodes(listed));
   // The Machines of Fly.io have no names before their first start.
-  return target || isStable ? withNamedMembers(text, target?.platform === 'fly' ? nodesFromEnvironment : requiredNodes) : text;
+  return target || isStable
+    ? withNamedMembers(text, target?.platform === 'fly' ? nodesFromEnvironment : requiredNodes(members || nodes))
+    : text;
 }
 
 export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
@@ -165,7 +167,7 @@ function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan,
   const production = cluster.kept || !(isRequested || earlier) ? '' : settings.slice(0, settings.indexOf('\nend'));
   const steps = [
     sampleSizeIn(runtime) > 0 && 'put the names of your nodes into each list of nodes in config/runtime.exs',
-    (production.includes('CLUSTER_NODES') || runtime.includes('CLUSTER_NODES is empty')) &&
+    (production.includes('CLUSTER_NODES') || requiredCountIn(runtime) > 0) &&
       `set \`CLUSTER_NODES\` to the ${cluster.isStable ? `stable names of the ${cluster.members} members` : 'names of the nodes'}`,
     cluster.kept?.dials === 'address' &&
       (cluster.name?.host ?? 'short') === 'short' &&

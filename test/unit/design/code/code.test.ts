@@ -140,7 +140,9 @@ test('a decision without code explains why', () => {
 
 test('a five-node decision configures five Raft voters', () => {
   const { files } = codeForDecision(decisionFor('ra', { kind: 'inventory', nodes: 5 }), emptyProject);
-  assert.equal(files.find(({ path }) => path === 'config/runtime.exs')?.text.match(/:my_app@/g)?.length, 5);
+  assert.match(files.find(({ path }) => path === 'config/runtime.exs')?.text ?? '', /must list the 5 members/);
+  const deployed = codeForOption('ra', 'inventory', 'stock', emptyProject, { nodes: 5, platform: 'kubernetes' });
+  assert.equal(deployed.files.find(({ path }) => path === 'rel/env.sh.eex')?.text.match(/@my-app-\d/g)?.length, 5);
 });
 
 test('only on-demand processes get an idle timeout', () => {
