@@ -28,10 +28,13 @@ export function mixNew(): string {
 export function buildRelease(root: string, more: readonly string[] = []): string {
   const text = readFileSync(path.join(root, 'mix.exs'), 'utf8');
   const names = [...[...text.matchAll(/^[^#\n]*\{:(\w+), "/gm)].map(([, name]) => name), ...more];
+  // Khepri depends on the application `erts`, for which Mix 1.19 reports "Unknown application".
+  const erts = 'vsn: :erlang.system_info(:version), path: :code.lib_dir(:erts), otp_app?: true';
+  const steps = names.includes('khepri') ? `&put_in(&1.applications[:erts], ${erts}), :assemble` : ':assemble';
   const edited = text
     .replace(
       'deps: deps()',
-      'unused_deps: deps(), consolidate_protocols: false, releases: [shop: [include_erts: false, strip_beams: false]]',
+      `unused_deps: deps(), consolidate_protocols: false, releases: [shop: [include_erts: false, strip_beams: false, steps: [${steps}]]]`,
     )
     .replace('extra_applications: [', `$&${names.map((name) => `:${name}, `).join('')}`);
   writeProject({ 'mix.exs': edited }, root);
