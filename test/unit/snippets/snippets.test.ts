@@ -152,7 +152,7 @@ test("a snippet's application name is derived from the file path", () => {
   ] as const) {
     assert.match(
       expand(snippet('ra-config'), path, {}, ''),
-      new RegExp(`"${app}-ra-[^]*^config :${app}, ${module}\\.Raft, nodes:`, 'm'),
+      new RegExp(`"${app}-ra-[^]*^ {2}config :${app}, ${module}\\.Raft, nodes:`, 'm'),
       path,
     );
   }

@@ -108,7 +108,7 @@ test('a completed snippet has the names of the project, whatever its folder is c
     inserted('ra-machine', { project: { ...project, app: 'my_api', module: 'MyAPI' }, path: 'lib/my_api/kv.ex' }),
     /^defmodule MyAPI\.Kv do/,
   );
-  assert.match(inserted('ra-config', {}), /^config :backend, Backend\.Raft,/m);
+  assert.match(inserted('ra-config', {}), /^ {2}config :backend, Backend\.Raft,/m);
 });
 
 test('a snippet refers to the module that an earlier snippet defined', () => {
@@ -118,10 +118,10 @@ test('a snippet refers to the module that an earlier snippet defined', () => {
     expand(snippet('ids-snowflake'), 'lib/shop/ids.ex'),
     expand(snippet('one-instance'), 'lib/shop/mailer.ex'),
   ];
-  assert.match(inserted('ra-config', { project, sources }), /^config :shop, Shop\.Ledger, nodes:/m);
-  assert.match(inserted('ra-config', { sources }), /^config :shop, Shop\.Ledger, nodes:/m);
+  assert.match(inserted('ra-config', { project, sources }), /^ {2}config :shop, Shop\.Ledger, nodes:/m);
+  assert.match(inserted('ra-config', { sources }), /^ {2}config :shop, Shop\.Ledger, nodes:/m);
   assert.match(inserted('ra-query', { project, sources }), /\{Shop\.Ledger\.Machine, :query, \[:get/);
-  assert.match(inserted('ids-config', { project, sources }), /^config :shop, Shop\.Ids, number:/m);
+  assert.match(inserted('ids-config', { project, sources }), /^ {2}config :shop, Shop\.Ids, number:/m);
   assert.match(inserted('one-instance-config', { project, sources }), /^config :shop, Shop\.Mailer, run:/m);
 });
 
