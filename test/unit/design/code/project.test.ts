@@ -305,7 +305,7 @@ test('existing use of FunWithFlags prevents a new migration and config', async (
 
 test('an existing config key is kept with a note; comments and similar keys do not count as existing', async () => {
   const own = await generate({ ...phoenix, 'config/prod.exs': 'import Config\nconfig :ra,\n  data_dir: ~c"/data"\n' }, 'ra', 'other');
-  assert.doesNotMatch(own.text('config/runtime.exs'), /^config :ra/m);
+  assert.doesNotMatch(own.text('config/runtime.exs'), /RA_DATA_DIR/);
   assert.match(own.notes, /config\/prod\.exs already has `config :ra, :data_dir`/);
   const other = 'import Config\n# config :ra, data_dir: "x"\nconfig :rabbit, data_dir: "x"\nconfig :ra, wal_max_entries: 1\n';
   assert.match((await generate({ ...phoenix, 'config/runtime.exs': other }, 'ra', 'other')).text('config/runtime.exs'), /RA_DATA_DIR/);
