@@ -2,6 +2,8 @@
 import { lineEnding } from '../../core/text/positions';
 import { Configuration, settingsIn } from './config-file';
 import { collisionOf } from './defined';
+import { diskVariablesIn, productionCodeOf } from './deployment/existing';
+import { notesForWorkloads } from './deployment/write';
 import { Draft } from './draft';
 import { install } from './install';
 import { fillProjectNames, namesOf, snakeCase, underscored } from './names';
@@ -65,6 +67,8 @@ export function snippetNeeds(snippets: readonly Snippet[], document: SnippetDocu
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
     if (matches.has(match)) notes.push(...installed.notes);
   }
+  const known = diskVariablesIn(productionCodeOf({ ...project, files: before }));
+  notes.push(...notesForWorkloads(diskVariablesIn(productionCodeOf(current)).filter((disk) => !known.includes(disk))));
   return { matches: [...matches], files: [...files.values()], notes: [...new Set(notes)] };
 }
 

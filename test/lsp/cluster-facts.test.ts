@@ -1,9 +1,11 @@
 /** Tests the request by which the editor gets the project facts that Doctor needs. */
+
 import assert from 'node:assert/strict';
 import { cpSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { type ClusterFacts, clusterFactsRequest } from '../../core/workspace/protocol';
+import type { ChangeOutlook, ReleaseSetup } from '../../core/libraries/release-setup';
+import { type ClusterFacts, clusterFactsRequest, outlookRequest, releaseSetupRequest } from '../../core/workspace/protocol';
 import { startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
@@ -38,4 +40,17 @@ end
   );
   assert.deepEqual([...new Set(facts.evidence.findings.map((finding) => finding.path))], ['lib/inventory/leader.ex']);
   assert.deepEqual(await ask(uriOf(top, 'app.log')), { none: 'noProject' });
+});
+
+test('the wizard gets the deployment of a folder, and the findings that a change would add', async (t) => {
+  const folder = temporaryFolder(t);
+  writeFileSync(path.join(folder, 'mix.exs'), 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop]\nend\n');
+  writeFileSync(path.join(folder, 'fly.toml'), 'app = "shop"\n');
+  const uri = uriOf(folder);
+  const { connection } = await startEditor(t, inMemory, { folders: [uri] });
+  const { nodes } = (await connection.sendRequest(releaseSetupRequest, { uri })) as ReleaseSetup;
+  assert.deepEqual([nodes[0]?.container?.platform, nodes[0]?.container?.path], ['fly', 'fly.toml']);
+  const files = [{ path: 'lib/shop.ex', text: 'defmodule Shop do\n  def up?, do: Process.alive?(:global.whereis_name(:shop))\nend\n' }];
+  const { findings } = (await connection.sendRequest(outlookRequest, { uri, files })) as ChangeOutlook;
+  assert.match(findings.join(), /lib\/shop.ex:2.*remote-process-alive/);
 });

@@ -163,8 +163,8 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
     name: 'what the snippet needs',
     again: `“${commandFor(offer).title}”`,
     async onApplied() {
-      const saved = `Saved ${countWithNoun(edits.length, 'file')}.`;
-      if (steps.length <= 1) return { done: true, text: [saved, ...steps].join(' ').replaceAll('`', '') };
+      const saved = [`Saved ${countWithNoun(edits.length, 'file')}.`, ...steps.slice(0, 1)].join(' ').replaceAll('`', '');
+      if (steps.length <= 1) return { done: true, text: saved };
       const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));
       void window.showInformationMessage(saved, 'Show Next Steps').then((choice) => choice && showNextSteps(page));
       return undefined;

@@ -76,7 +76,7 @@ export function discoveryOf(project: ProjectFacts, known: readonly Discovery[] =
 }
 
 /** The nodes of the first literal list of members or hosts, other than the templates' sample. */
-export function listedNodesIn(code: string, isSample: (nodes: readonly string[]) => boolean = () => false): readonly string[] | undefined {
+export function listedNodesIn(code: string, isSample: (nodes: readonly string[]) => boolean): readonly string[] | undefined {
   return [...code.matchAll(/\[(?:\s*:"?[\w-]+@[\w.:-]+"?,?)+\s*\]/g)]
     .map(([list]) => list.match(/[\w-]+@[\w.:-]+/g) ?? [])
     .find((nodes) => !isSample(nodes));

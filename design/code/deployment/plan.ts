@@ -37,6 +37,7 @@ export interface Plan {
 }
 
 const layouts: Readonly<Record<Platform, (cluster: Cluster) => Layout>> = { kubernetes, fly, hosts };
+const isLocal = (nodes: readonly string[]): boolean => nodes.some((node) => /@(?:127\.|localhost$)/.test(node));
 const noDeployment: DeploymentFacts = { ...unread, root: '', script: 'rel/env.sh.eex' };
 
 /**
@@ -58,7 +59,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const isRequested = recipe.needs.includes('libcluster');
   if (found && !isRequested && !addsStore && (name || isStable || !platform)) return undefined;
 
-  const listed = listedNodesIn(code, isSampleList);
+  const listed = listedNodesIn(code, (nodes) => isSampleList(nodes) || isLocal(nodes));
   const base: Cluster = {
     app,
     basename: listed?.[0]?.split('@')[0] ?? found?.basename ?? name?.basename ?? app,
@@ -76,7 +77,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
     deployed,
     manifest: project.files.get(container?.path ?? '') ?? '',
   };
-  const written = listed ?? listedNodesIn(code);
+  const written = listed ?? listedNodesIn(code, isLocal);
   const runtime = project.files.get(runtimeConfigOf(project))?.replaceAll('\r\n', '\n') ?? '';
   const earlier = found && possibleSettings(base, written).flatMap((settings) => blockIn(runtime, settings) ?? [])[0];
   // Who has named the nodes has probably set the query too. Doctor says that it cannot tell.

@@ -40,10 +40,7 @@ export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
     draft.notes.unshift(
       `The ${cluster.isStable ? 'members' : 'nodes'} cannot meet until the manual steps are done. Do them before you deploy.`,
     );
-  if (cluster.disks.length > 0 && !plan.isRequested && project.files.has('mix.exs'))
-    draft.notes.push(
-      `Every workload that starts this release, such as a worker, now needs ${joinWithAnd(['a node name that the members can reach', 'the same list of members', ...cluster.disks.map((disk) => `its own \`${disk}\``)])}. A migration that runs with \`eval\` does not.`,
-    );
+  if (!plan.isRequested && project.files.has('mix.exs')) draft.notes.push(...notesForWorkloads(cluster.disks));
   if (
     !cluster.kept &&
     plan.settings.includes('Without the timeout') &&
@@ -51,6 +48,17 @@ export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
   )
     draft.notes.push('Update libcluster to 3.3.3 or later. Before that, the `Epmd` strategy does not reconnect.');
   return addition;
+}
+
+/** `disks` has the variables of the stores' directories. */
+export function notesForWorkloads(disks: readonly string[]): readonly string[] {
+  const needs = joinWithAnd([
+    'a node name that the members can reach',
+    'the same list of members',
+    ...disks.map((disk) => `its own \`${disk}\``),
+  ]);
+  const note = `Every workload that starts this release, such as a worker, now needs ${needs}. A migration that runs with \`eval\` does not.`;
+  return disks.length > 0 ? [note] : [];
 }
 
 function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addition {
@@ -68,7 +76,7 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
   };
   if (kept) {
     if (isRequested) draft.notes.push(`The project’s ${kept.library === 'dns_cluster' ? '`DNSCluster`' : 'own discovery'} was kept.`);
-    if (cluster.isStable && kept.dials === 'unknown')
+    if (cluster.isStable && (kept.dials === 'unknown' || (kept.dials === 'list' && !cluster.listed)))
       draft.notes.push('Check that your discovery finds the members by their stable names.');
     if (kept.library !== 'libcluster' || (!isRequested && project.dependencies.includes('libcluster'))) return nothing;
     return mayAdd && !isElsewhere && needsKeeper(productionCodeOf(project)) ? { ...library, ...addKeeper(install) } : library;
@@ -172,6 +180,7 @@ function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan,
     cluster.kept?.dials === 'address' &&
       (cluster.name?.host ?? 'short') === 'short' &&
       `make sure that each node has \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${cluster.basename}@ADDRESS\`, which your discovery dials`,
+    cluster.isStable && cluster.listed && `check the members, which come from your configuration (\`${cluster.listed.join(', ')}\`)`,
     production.includes('CLUSTER_DNS') &&
       `set \`CLUSTER_DNS\`, \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${cluster.basename}@ADDRESS\``,
     ...cluster.disks.map((disk) => `set \`${disk}\` to a persistent disk`),
