@@ -31,7 +31,7 @@ Name your platform with \`--set platform=kubernetes\`, \`fly\` or \`hosts\`. Com
 | Fly.io | Nodes are named by private IPv6 address, and found with \`DNSPoll\`. | Each node has the host name \`ID.vm.APP.internal\` and a volume. You list the nodes in \`CLUSTER_NODES\`. |
 | Fixed hosts | Nodes are named by host name. You list them in \`CLUSTER_NODES\`. | The names are the same. You also choose a data directory. |
 | Compose | Nodes are named by their service's host name. Replicas of one service are found with \`DNSPoll\`. | Each member has its own service and volume. |
-| Not known | \`DNSPoll\` looks up the DNS name in \`CLUSTER_DNS\`. | You list the members, and the \`Epmd\` strategy can connect them. |
+| Not known | \`DNSPoll\` looks up the DNS name in \`CLUSTER_DNS\`. | You list the members in \`CLUSTER_NODES\`, and the \`Epmd\` strategy can connect them. |
 
 If the platform is not known, the wizard writes no start script or manifest. It then adds libcluster only for the option \`libcluster\`.
 
@@ -39,7 +39,14 @@ In a project that already has such files:
 
 - The wizard does not change a start script, manifest or topology that you wrote. It shows the lines for you to add.
 - It may update what it generated earlier, unless you have edited that. For example, if you add Raft later, it switches its topology to stable node names.
+- It keeps a node name, cookie or topology that works for the design.
 - It keeps \`DNSCluster\`, which finds nodes by IP address. If your nodes need stable names, libcluster normally has to replace it.
+
+The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from
+\`CLUSTER_NODES\`, as in the snippets. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
+
+Before it previews or writes a change, the wizard checks the project as it would be afterwards. It lists new errors and
+warnings, and doctor's contradictions. That check does not include the lines that you add by hand.
 
 The wizard writes no cookie to a file. Set \`RELEASE_COOKIE\` from a secret. If you set \`CLUSTER_NODES\` outside the repository, doctor [cannot tell](doctor-reference.md#cannot-tell) from the files whether the nodes connect.
 
