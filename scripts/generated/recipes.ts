@@ -21,7 +21,9 @@ Code that uses distributed Erlang needs nodes that find each other. For such cod
 
 **These files have not been tried on a real platform.** The [library suite](#how-the-code-was-tested) boots releases with them in network namespaces that imitate Kubernetes, Fly.io and fixed hosts.
 
-Name your platform with \`--set platform=kubernetes\`, \`fly\` or \`hosts\`. Compose counts as \`hosts\`. Without this answer, the wizard looks for a Kubernetes workload, a \`fly.toml\`, or a Compose file that runs the release. It searches the project's root, and folders such as \`k8s\` and \`deploy\`.
+Name your platform with \`--set platform=kubernetes\`, \`fly\` or \`hosts\`. Compose counts as \`hosts\`. Without this answer, the wizard looks for a Kubernetes workload, a \`fly.toml\`, or a Compose file that runs the release. It reads them as
+[doctor](doctor.md) does, and names only a workload and container that the files show to run the release. Otherwise it
+says what such a workload needs.
 
 \`:ra\`, Khepri and Mnesia tie their data to the node's name. So they get names and disks that survive a deploy:
 
