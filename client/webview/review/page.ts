@@ -50,7 +50,7 @@ export function reviewPage(
   // production shell, and get a Copy link.
   const runnable = (command: string): string =>
     command.startsWith('netsplit drill')
-      ? `<span class="run">${link(commands.drill, [], 'Drill the Application')}</span>`
+      ? `<span class="run">${link(commands.drill, [], 'Drill the application')}</span>`
       : `<code>${escapeXml(command)}</code> <span class="run">${link(commands.copy, [command], 'Copy')}</span>`;
   const task = ({ title: name, why, fix, command, at, rule, severity }: Action, index: number): string =>
     `<li class="card"><h3><span class="number">${index + 1}</span><span>${proseToHtml(name)}</span></h3>${
