@@ -136,7 +136,7 @@ export async function activate(
     registerDiagnose(started, diagnosisPanel, streamFile),
     commands.registerCommand('netsplit.learn', (argument?: unknown) => learn(context, started, argument)),
     commands.registerCommand('netsplit.explainRule', (rule?: unknown, heading?: unknown) => explainRule(context, rule, heading)),
-    registerWalkthrough(context, started),
+    registerWalkthrough(started),
     registerFixAll(started),
     registerActionPreview(started),
     commands.registerCommand(chooseActionCommand, (...actions: CodeAction[]) => chooseAction(started, actions)),

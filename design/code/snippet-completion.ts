@@ -9,6 +9,12 @@ import { maskLiterals } from './source';
 /** First words of snippet prefixes that trigger completion without a hyphen, outside functions. */
 const bareTriggerWords: readonly string[] = ['ra', 'libcluster'];
 
+/** The snippets that most users want, among those with the same first word. */
+export const usualPrefixes: readonly string[] = ['ra-cluster', 'libcluster-topology'];
+
+/** A longer snippet is a whole design, which the wizard sets up better. */
+const maxUsualLines = 250;
+
 export interface Completion {
   /** The text before the cursor that a snippet replaces. */
   readonly typed: string;
@@ -31,7 +37,7 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   if (!code.endsWith(typed)) return undefined;
   const scope = scopeAtEndOf(code.slice(0, -typed.length));
   if (scope.hasVariable(firstWord(typed))) return undefined;
-  matching.sort((a, b) => rankOf(a, typed, scope) - rankOf(b, typed, scope));
+  matching.sort((a, b) => rankOf(a, snippets, typed, scope) - rankOf(b, snippets, typed, scope));
   if (typed.includes('-')) return { typed, snippets: matching };
 
   const withoutHyphen = matching.filter(({ prefix }) =>
@@ -42,12 +48,20 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
 }
 
 /**
- * Sort key, lowest first: an exact match, then snippets that suit the scope (`defmodule` at file level, the others elsewhere), then the
- * rest.
+ * Sort key, lowest first: an exact match, snippets that suit the scope (`defmodule` at file level, the others elsewhere), the rest, and
+ * then long ones and duplicates. The usual snippet leads its group.
  */
-function rankOf({ prefix, body }: Snippet, typed: string, { kind }: Scope): number {
+function rankOf(snippet: Snippet, snippets: readonly Snippet[], typed: string, { kind }: Scope): number {
+  const { prefix, body } = snippet;
   if (prefix === typed) return 0;
-  return body[0]?.startsWith('defmodule') === (kind === 'file') ? 1 : 2;
+  if (body.length > maxUsualLines || isDuplicate(snippet, snippets)) return 5;
+  const group = body[0]?.startsWith('defmodule') === (kind === 'file') ? 1 : 3;
+  return usualPrefixes.includes(prefix) ? group : group + 1;
+}
+
+/** Of several snippets with one body, all but the last by prefix are duplicates. */
+function isDuplicate({ prefix, body }: Snippet, snippets: readonly Snippet[]): boolean {
+  return snippets.some((one) => one.prefix > prefix && one.body.length === body.length && one.body.every((line, at) => line === body[at]));
 }
 
 function firstWord(prefix: string): string {

@@ -8,6 +8,7 @@ import { Draft } from './draft';
 import { install } from './install';
 import { fillProjectNames, namesOf, snakeCase, underscored } from './names';
 import type { Recipe, RecipeFile } from './recipe';
+import { runtimeConfigOf } from './release-config';
 import { belongsIn } from './snippet-completion';
 import { ownModuleOf, type SnippetMatch, sampleOf, snippetsIn } from './snippet-match';
 import { blocksOf, recipeAround } from './snippet-recipe';
@@ -23,13 +24,22 @@ export interface SnippetDocument {
 }
 
 export interface SnippetNeeds {
-  /** The snippets that lack something. */
+  /** The snippets that lack something. If no file changes, those that leave a step to the user. */
   readonly matches: readonly SnippetMatch[];
   /** The whole new text of each file. Empty if nothing is missing. */
   readonly files: readonly CodeFile[];
   /** The steps that are left to the user. */
   readonly notes: readonly string[];
 }
+
+export interface Application {
+  /** Relative to the document's project: `apps/shop` in an umbrella, and otherwise `.`. */
+  readonly folder: string;
+  readonly project: ProjectFacts;
+}
+
+/** The paths of its files are relative to `folder`. */
+export type SnippetOffer = SnippetNeeds & Pick<Application, 'folder'>;
 
 /** Stands for the snippet among the files of a recipe, so that the repo and the PubSub that it uses are set up. */
 const snippetPath = 'snippet';
@@ -41,12 +51,51 @@ export function snippetsInDocument(snippets: readonly Snippet[], { path, text }:
 
 /** `snippets` are all shipped snippets. The document's text takes precedence over the project's copy. */
 export function snippetNeeds(snippets: readonly Snippet[], document: SnippetDocument, project: ProjectFacts): SnippetNeeds {
+  return needsOf(snippetsInDocument(snippets, document), snippets, document, project, [project]);
+}
+
+/**
+ * Returns the offers to choose from; none if nothing is left to do. An umbrella's settings get one for each of its `applications`, unless
+ * one of them has set the snippets up.
+ */
+export function snippetOffers(
+  snippets: readonly Snippet[],
+  document: SnippetDocument,
+  root: ProjectFacts,
+  applications: readonly Application[],
+): readonly SnippetOffer[] {
+  const found = snippetsInDocument(snippets, document);
+  const candidates = applications.length > 0 ? applications : [{ folder: '.', project: root }];
+  const projects = candidates.map(({ project }) => project);
+  const pathFrom = (folder: string) =>
+    document.path && '../'.repeat(folder.split('/').filter((part) => part && part !== '.').length) + document.path;
+  const offerOf = (matches: readonly SnippetMatch[], { folder, project }: Application): SnippetOffer => ({
+    ...needsOf(matches, snippets, { ...document, path: pathFrom(folder) }, project, projects),
+    folder,
+  });
+  const hasWork = ({ matches }: SnippetOffer) => matches.length > 0;
+  if (candidates.length === 1) return candidates.map((one) => offerOf(found, one)).filter(hasWork);
+  const isSetUp = ({ files, folder }: SnippetOffer) => files.every(({ path }) => path === pathFrom(folder));
+  const settled = found.map((match) => candidates.map((one) => offerOf([match], one)).find(isSetUp));
+  const open = found.filter((_match, index) => !settled[index]);
+  if (open.length > 0) return candidates.map((one) => offerOf(open, one));
+  return settled.flatMap((offer) => (offer && hasWork(offer) ? [offer] : [])).slice(0, 1);
+}
+
+/** `applications` are `project` and its siblings in an umbrella. */
+function needsOf(
+  found: readonly SnippetMatch[],
+  snippets: readonly Snippet[],
+  document: SnippetDocument,
+  project: ProjectFacts,
+  applications: readonly ProjectFacts[],
+): SnippetNeeds {
   const before = new Map(project.files);
   if (document.path !== undefined) before.set(document.path, document.text);
   let current: ProjectFacts = { ...project, files: before };
   const files = new Map<string, CodeFile>();
   const matches = new Set<SnippetMatch>();
-  const notes: string[] = [];
+  const steps = new Map<SnippetMatch, readonly string[]>();
   const add = (match: SnippetMatch, written: readonly CodeFile[]) => {
     for (const { path, text, what } of written.filter((file) => file.text !== current.files.get(file.path))) {
       files.set(path, { path, text, what, ...(before.has(path) && { edit: true }) });
@@ -55,21 +104,44 @@ export function snippetNeeds(snippets: readonly Snippet[], document: SnippetDocu
       if (!current.supervisors?.length && path.endsWith('/application.ex')) current = { ...current, supervisors: [path] };
     }
   };
-  for (const match of snippetsInDocument(snippets, document)) {
+  for (const match of found) {
     if (isConfiguration(match.snippet) && document.path !== undefined) add(match, importConfig(document.path, current));
     if (project.app === undefined) {
-      notes.push('This folder has no application of its own. Add the packages and children to the application that needs them.');
+      steps.set(match, ['This folder has no application of its own. Add the packages and children to the application that needs them.']);
       continue;
     }
     const installed = installAround(match, snippets, current);
     add(match, installed.files);
     for (const { path } of installed.files) if (/(?:^|\/)config\//.test(path)) add(match, importConfig(path, current));
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
-    if (matches.has(match)) notes.push(...installed.notes);
+    const firstRun = matches.has(match) ? firstRunNotes(match, current) : [];
+    steps.set(match, [...installed.notes, ...discoveryNotes(match, applications), ...firstRun]);
   }
+  const offered = matches.size > 0 ? [...matches] : found.filter((match) => steps.get(match)?.length);
+  const notes = offered.flatMap((match) => steps.get(match) ?? []);
   const known = diskVariablesIn(productionCodeOf({ ...project, files: before }));
   notes.push(...notesForWorkloads(diskVariablesIn(productionCodeOf(current)).filter((disk) => !known.includes(disk))));
-  return { matches: [...matches], files: [...files.values()], notes: [...new Set(notes)] };
+  return { matches: offered, files: [...files.values()], notes: [...new Set(notes)] };
+}
+
+const supervisorTextsOf = ({ supervisors = [], files }: ProjectFacts): readonly string[] =>
+  supervisors.map((path) => files.get(path) ?? '');
+
+function discoveryNotes({ snippet }: SnippetMatch, applications: readonly ProjectFacts[]): readonly string[] {
+  const owner = snippet.prefix.startsWith('libcluster-') && applications.find((one) => isStarted(supervisorTextsOf(one), 'DNSCluster'));
+  if (!owner) return [];
+  return [`The project already has discovery: \`:${owner.app}\` starts \`DNSCluster\`. If libcluster replaces it, remove that child.`];
+}
+
+/** Leads from a new `:ra` cluster to its first write, if the configuration has the comment with the start commands. */
+function firstRunNotes({ snippet, names }: SnippetMatch, project: ProjectFacts): readonly string[] {
+  const own = names.get(ownModuleOf(snippet));
+  const path = runtimeConfigOf(project);
+  if (snippet.prefix !== 'ra-cluster' || !own || !project.files.get(path)?.includes('# To start three nodes')) return [];
+  return [
+    `Start three nodes with the commands in \`${path.replace(/^(?:\.\.\/)+/, '')}\`.`,
+    `On one of them, call \`${own}.form()\` once. Then write and read, as the top of \`${own}\` shows. A value survives the loss of one node.`,
+  ];
 }
 
 function importConfig(path: string, { files }: ProjectFacts): readonly CodeFile[] {
@@ -84,7 +156,7 @@ function installAround(match: SnippetMatch, snippets: readonly Snippet[], facts:
   const typedRepo = names.get('MyApp.Repo') ?? repo;
   const project = typedRepo === repo ? facts : { ...facts, repo: typedRepo };
   const write = writerFor(match, project);
-  const supervisors = (project.supervisors ?? []).map((path) => project.files.get(path) ?? '');
+  const supervisors = supervisorTextsOf(project);
   const whole = recipeAround(snippet, snippets, (child) => isStarted(supervisors, write(child)));
   const isUnnamed = !snippet.include && !names.has(ownModuleOf(snippet));
   const code = maskLiterals(sampleOf(snippet));

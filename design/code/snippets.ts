@@ -45,6 +45,10 @@ export function isConfiguration({ include = [] }: Snippet): boolean {
   return include.some((glob) => glob.includes('/config/'));
 }
 
+export function isTopology(snippet: Snippet): boolean {
+  return isConfiguration(snippet) && snippet.prefix.startsWith('libcluster-');
+}
+
 /** Where a snippet is inserted. */
 export interface SnippetTarget {
   /** Without a project, the editor takes the names from the file's path. */
@@ -80,6 +84,18 @@ export function bodyFor(snippet: Snippet, { project, path, after = '', sources =
 /** Whether the snippet refers to an existing module, which `bodyFor` then looks for in `sources`. */
 export function refersToModule({ body }: Snippet): boolean {
   return referenceIn(withSampleNames(body.join('\n'))) !== undefined;
+}
+
+/** Completion waits for these files, so it cannot read all of a large project. */
+const maxSources = 50;
+
+/** Chooses the files to search for a module that a snippet refers to: those named like one, the application's children, then the rest. */
+export function likelySources(paths: readonly string[], project: ProjectFacts | undefined): readonly string[] {
+  const children = new Set(project?.supervisors?.flatMap((path) => project.files.get(path)?.match(/[A-Z][\w.]*/g) ?? []));
+  const shallowFirst = [...paths].sort().sort((a, b) => a.split('/').length - b.split('/').length);
+  const named = shallowFirst.filter((path) => /[/_](?:ra|raft|machine)[/_.]/.test(path));
+  const started = shallowFirst.filter((path) => children.has(moduleInPath(path)));
+  return [...new Set([...named, ...started, ...shallowFirst])].slice(0, maxSources);
 }
 
 /**

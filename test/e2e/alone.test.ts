@@ -116,17 +116,13 @@ step('the second step fixes the example once, opens it if it is closed, and expl
   await closeTab('quorum-half');
 });
 
-step('the third step inserts both kinds of snippet', async () => {
+step('the third step offers both kinds of snippet', async () => {
   await openWalkthroughStep('snippets');
-  for (const [button, hasText] of [
-    ['Insert a Raft state machine', /@behaviour\s:ra_machine/],
-    ['Insert a libcluster topology', /Cluster\.Strategy\.Epmd/],
-  ] as const) {
-    await press(button);
-    await untitled().locator('.view-line', { hasText }).waitFor();
-    await workbench.picture(`walkthrough ${button}`);
-    await closeUntitled();
-  }
+  await press('Try a Snippet');
+  for (const hasText of ['ra-cluster', 'libcluster-topology'])
+    await workbench.page.locator('.quick-input-list .monaco-list-row', { hasText }).waitFor();
+  await workbench.picture('walkthrough Try a Snippet');
+  await workbench.page.keyboard.press('Escape');
 });
 
 step('the fourth step opens the wizard with its use cases', async () => {

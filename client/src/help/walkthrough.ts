@@ -1,19 +1,7 @@
 /** The buttons of the walkthrough. Their examples are untitled files, so they need no folder and write nothing. */
-import {
-  commands,
-  Disposable,
-  type ExtensionContext,
-  SnippetString,
-  type TextDocument,
-  type TextEditor,
-  type Uri,
-  ViewColumn,
-  window,
-  workspace,
-} from 'vscode';
+import { commands, Disposable, type TextDocument, type TextEditor, ViewColumn, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { applyFirstFix } from '../findings/fixes';
-import { readShippedSnippets } from '../snippets/shipped';
 
 const exampleSource = `defmodule MyApp.Quorum do
   # Four nodes split 2 | 2. Who has a quorum?
@@ -25,13 +13,13 @@ const exampleSource = `defmodule MyApp.Quorum do
 end
 `;
 
-export function registerWalkthrough({ extensionUri }: ExtensionContext, client: BaseLanguageClient): Disposable {
+export function registerWalkthrough(client: BaseLanguageClient): Disposable {
   let example: TextDocument | undefined;
 
   async function showExample(): Promise<TextEditor> {
     if (!example?.isUntitled || example.isClosed)
       example = await workspace.openTextDocument({ language: 'elixir', content: exampleSource });
-    return showBeside(example);
+    return window.showTextDocument(example, ViewColumn.Beside);
   }
 
   return Disposable.from(
@@ -44,15 +32,5 @@ export function registerWalkthrough({ extensionUri }: ExtensionContext, client: 
       const { document } = await showExample();
       void window.showInformationMessage(await applyFirstFix(client, document, 'quorum-half-is-not-majority'));
     }),
-    commands.registerCommand('netsplit.trySnippet', (prefix: unknown = 'ra-machine') => trySnippet(extensionUri, prefix)),
   );
 }
-
-async function trySnippet(extensionUri: Uri, prefix: unknown): Promise<void> {
-  const snippet = (await readShippedSnippets(extensionUri)).find((each) => each.prefix === prefix);
-  if (!snippet) return void window.showErrorMessage(`Netsplit has no snippet named ${prefix}.`);
-  const editor = await showBeside(await workspace.openTextDocument({ language: 'elixir' }));
-  await editor.insertSnippet(new SnippetString(snippet.body.join('\n')));
-}
-
-const showBeside = (document: TextDocument): Thenable<TextEditor> => window.showTextDocument(document, ViewColumn.Beside);

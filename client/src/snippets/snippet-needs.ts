@@ -1,5 +1,5 @@
 /**
- * Offers to add what a document's snippets need: in the light bulb, and after an insertion also above the snippet and in the status bar.
+ * Offers to add what a document's snippets need: in the light bulb, and after an insertion also above the snippet.
  * A notification would take the Escape key from the snippet's tab stops, and cannot be withdrawn.
  */
 import {
@@ -24,7 +24,7 @@ import { bullets, joinLines, proseMarkdown } from '../../../core/text/markdown';
 import { countWithNoun } from '../../../core/text/words';
 import { changesFor } from '../../../design/code/changes';
 import { withOutlook } from '../../../design/code/outlook';
-import { type SnippetNeeds, snippetNeeds, snippetsInDocument } from '../../../design/code/snippet-needs';
+import { type SnippetOffer, snippetOffers, snippetsInDocument } from '../../../design/code/snippet-needs';
 import type { Snippet } from '../../../design/code/snippets';
 import { section } from '../../../design/show/evaluation';
 import { outlookIn } from '../design/analysis';
@@ -34,7 +34,7 @@ import { showPreview } from '../preview/preview';
 import { showOutcome } from '../ui/outcome';
 import { pathWithin } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
-import { mixFolderOf, projectIn } from './snippet-project';
+import { applicationsIn, chooseApplication, mixFolderOf, projectIn } from './snippet-project';
 
 const command = 'netsplit.addSnippetNeeds';
 const refreshDelayMs = 300;
@@ -42,30 +42,37 @@ const refreshDelayMs = 300;
 /** No snippet is shorter, so most edits need no search. */
 const minSnippetLength = 40;
 
-interface Offer extends SnippetNeeds {
+interface Offer extends SnippetOffer {
   readonly document: TextDocument;
-  readonly folder: Uri;
+  readonly root: Uri;
 }
 
 export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): Disposable {
   /** The documents with a new snippet that may still lack something. */
   const inserted = new WeakSet<TextDocument>();
+  /** Those whose steps the user has not seen. The files do not tell whether a step is done, so steps alone are offered once. */
+  const unread = new WeakSet<TextDocument>();
   const migrations = new Map<string, string | undefined>();
   const lensesChanged = new EventEmitter<void>();
-  const button = window.createStatusBarItem('snippetNeeds');
-  button.name = 'Netsplit: What a Snippet Needs';
   let shown: Offer | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
-  async function offerFor(document: TextDocument): Promise<Offer | undefined> {
+  async function offersFor(document: TextDocument, wantsSteps = unread.has(document)): Promise<readonly Offer[]> {
     const snippets = await shipped();
     const { isUntitled, uri } = document;
-    if (snippetsInDocument(snippets, { path: isUntitled ? undefined : uri.path, text: document.getText() }).length === 0) return undefined;
-    const folder = await mixFolderOf(document);
-    if (!folder) return undefined;
-    const project = await projectIn(folder, migrations);
-    const needs = snippetNeeds(snippets, { path: isUntitled ? undefined : pathWithin(folder, uri), text: document.getText() }, project);
-    return needs.files.length > 0 ? { ...needs, document, folder } : undefined;
+    if (snippetsInDocument(snippets, { path: isUntitled ? undefined : uri.path, text: document.getText() }).length === 0) return [];
+    const root = await mixFolderOf(document);
+    if (!root) return [];
+    const project = await projectIn(root, migrations);
+    const applications = await applicationsIn(root, project, migrations);
+    return snippetOffers(
+      snippets,
+      { path: isUntitled ? undefined : pathWithin(root, uri), text: document.getText() },
+      project,
+      applications,
+    )
+      .filter(({ files }) => wantsSteps || files.length > 0)
+      .map((offer) => ({ ...offer, document, root }));
   }
 
   function refresh(): void {
@@ -75,7 +82,7 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
     timer = undefined;
     if (!document || !inserted.has(document)) return;
     const own = setTimeout(async () => {
-      const offer = await offerFor(document);
+      const [offer] = await offersFor(document);
       if (timer === own) show(offer);
     }, refreshDelayMs);
     timer = own;
@@ -84,11 +91,6 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
   function show(offer: Offer | undefined): void {
     shown = offer;
     lensesChanged.fire();
-    if (!offer) return void button.hide();
-    button.command = commandFor(offer);
-    button.text = `$(lightbulb) ${button.command.title}`;
-    button.tooltip = button.command.tooltip;
-    button.show();
   }
 
   /** VS Code has no event for *Insert Snippet*, so this looks at the inserted text. */
@@ -96,12 +98,16 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
     if (document.languageId !== 'elixir') return;
     const texts =
       document === window.activeTextEditor?.document ? contentChanges.filter(({ text }) => text.length >= minSnippetLength) : [];
-    for (const { text } of texts) if (snippetsInDocument(await shipped(), { path: undefined, text }).length > 0) inserted.add(document);
+    for (const { text } of texts)
+      if (snippetsInDocument(await shipped(), { path: undefined, text }).length > 0) {
+        inserted.add(document);
+        unread.add(document);
+      }
     refresh();
   }
 
   async function provideCodeActions(document: TextDocument, { start }: Range, { triggerKind }: CodeActionContext): Promise<CodeAction[]> {
-    const offer = await offerFor(document);
+    const [offer] = await offersFor(document);
     const isInSnippet = offer?.matches.some(({ line, snippet }) => start.line >= line && start.line <= line + snippet.body.length);
     if (!offer || (!isInSnippet && triggerKind === CodeActionTriggerKind.Automatic)) return [];
     const action = commandFor(offer);
@@ -115,7 +121,6 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
   }
 
   return Disposable.from(
-    button,
     lensesChanged,
     new Disposable(() => clearTimeout(timer)),
     workspace.onDidChangeTextDocument(noticeInsertion),
@@ -126,9 +131,12 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
     commands.registerCommand(command, async (uri?: unknown) => {
       migrations.clear();
       const document = uri instanceof Uri ? await workspace.openTextDocument(uri) : window.activeTextEditor?.document;
-      const offer = document && (await offerFor(document));
+      const offers = document ? await offersFor(document, true) : [];
+      const offer = await chooseApplication(offers);
+      if (offer) unread.delete(offer.document);
       refresh();
-      await showOutcome(offer ? await preview(offer) : { done: true, text: 'Found nothing to add for the snippets in this file.' });
+      if (offer) await showOutcome(await preview(offer));
+      else if (offers.length === 0) await showOutcome({ done: true, text: 'Found nothing to add for the snippets in this file.' });
     }),
   );
 }
@@ -136,25 +144,27 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
 function commandFor({ document, matches, files }: Offer): Command {
   return {
     command,
-    title: `Add what ${matches.length === 1 ? `${matches[0]?.snippet.prefix} needs` : 'the snippets need'}…`,
-    tooltip: `Netsplit: preview changes to ${files.map(({ path }) => path).join(', ')}`,
+    title: `${files.length > 0 ? 'Add' : 'Show'} what ${matches.length === 1 ? `${matches[0]?.snippet.prefix} needs` : 'the snippets need'}…`,
     arguments: [document.uri],
   };
 }
 
 /** Opens the preview. Returns an outcome only if there is none to open. */
 async function preview(offer: Offer): Promise<Outcome | undefined> {
-  const { folder } = offer;
+  const { document } = offer;
+  const folder = Uri.joinPath(offer.root, offer.folder);
   const changes = await changesFor(offer, (path) => textOf(Uri.joinPath(folder, path)));
   for (const { path, before } of changes.edited)
     if (await hasDecodingErrors(Uri.joinPath(folder, path), before))
       return { done: false, text: `Nothing was added: ${path} is not UTF-8. Save it as UTF-8.` };
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
-  const { notes } = withOutlook(offer, await outlookIn(folder, edits));
+  const { notes } = edits.length > 0 ? withOutlook(offer, await outlookIn(folder, edits)) : offer;
   const steps = [...changes.differing.map(({ path }) => `Kept your version of ${path}.`), ...notes];
-  if (edits.length === 0) return { done: true, text: ['Nothing was added.', ...steps].join(' ') };
+  if (document.isUntitled) steps.unshift('Save the snippet in the project.');
+  const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));
+  if (edits.length === 0) return void (await showNextSteps(page));
   const files = edits.map(({ path, before, text }) => ({ uri: Uri.joinPath(folder, path), before, text }));
-  const isOwn = ({ uri }: { readonly uri: Uri }) => `${uri}` === `${offer.document.uri}`;
+  const isOwn = ({ uri }: { readonly uri: Uri }) => `${uri}` === `${document.uri}`;
   await showPreview({
     title: commandFor(offer).title.replace('…', ''),
     caveats: steps,
@@ -163,9 +173,15 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
     name: 'what the snippet needs',
     again: `“${commandFor(offer).title}”`,
     async onApplied() {
-      const saved = [`Saved ${countWithNoun(edits.length, 'file')}.`, ...steps.slice(0, 1)].join(' ').replaceAll('`', '');
+      const line = offer.matches[0]?.line ?? 0;
+      const { document: own } = await window.showTextDocument(document.uri, { preview: false, selection: new Range(line, 0, line, 0) });
+      const isUnsaved = own.isDirty && !own.isUntitled;
+      if (isUnsaved && !(await own.save()))
+        throw new Error(`Applied the changes, but could not save ${workspace.asRelativePath(own.uri)}.`);
+      const saved = [`Saved ${countWithNoun(edits.length + Number(isUnsaved), 'file')}.`, ...steps.slice(0, 1)]
+        .join(' ')
+        .replaceAll('`', '');
       if (steps.length <= 1) return { done: true, text: saved };
-      const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));
       void window.showInformationMessage(saved, 'Show Next Steps').then((choice) => choice && showNextSteps(page));
       return undefined;
     },

@@ -1,11 +1,14 @@
 /** Finds and reads the Mix project of a document, quickly enough to do so while the user types. */
-import { type TextDocument, Uri, workspace } from 'vscode';
+import { type TextDocument, Uri, window, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
 import { projectFacts } from '../../../design/code/project';
+import type { Application } from '../../../design/code/snippet-needs';
 import type { ProjectFacts } from '../../../design/code/types';
 import { mixFolder } from '../design/project';
 import { readRegularFile } from '../workspace/files';
 import { exists } from '../workspace/folders';
+
+type MigrationTexts = Map<string, string | undefined>;
 
 export function mixFolderOf({ isUntitled, uri }: TextDocument): Promise<Uri | undefined> {
   return (isUntitled ? mixFolder() : mixFolderAbove(uri)).catch(() => undefined);
@@ -22,7 +25,7 @@ export function readTextOrUndefined(file: Uri): Promise<string | undefined> {
 }
 
 /** Reads the project with its unsaved changes, but not all of `lib`. It reads the migrations only if it is given a cache for their texts. */
-export function projectIn(root: Uri, migrations?: Map<string, string | undefined>): Promise<ProjectFacts> {
+export function projectIn(root: Uri, migrations?: MigrationTexts): Promise<ProjectFacts> {
   const unsaved = new Map(workspace.textDocuments.filter(({ isDirty }) => isDirty).map((document) => [`${document.uri}`, document]));
   return projectFacts({
     now: Date.now(),
@@ -32,10 +35,22 @@ export function projectIn(root: Uri, migrations?: Map<string, string | undefined
       if (path.includes('/migrations/')) migrations?.set(`${file}`, text);
       return text;
     },
-    async list(path) {
-      if (!migrations || !path.endsWith('/migrations')) return [];
-      const entries = await workspace.fs.readDirectory(Uri.joinPath(root, path)).then(undefined, () => []);
-      return entries.map(([name]) => name);
-    },
+    list: async (path) => (migrations && path.endsWith('/migrations') ? namesIn(Uri.joinPath(root, path)) : []),
   });
+}
+
+async function namesIn(folder: Uri): Promise<readonly string[]> {
+  return (await workspace.fs.readDirectory(folder).then(undefined, () => [])).map(([name]) => name);
+}
+
+/** Reads the applications of an umbrella. Any other project has none. */
+export async function applicationsIn(root: Uri, { appsPath }: ProjectFacts, migrations?: MigrationTexts): Promise<Application[]> {
+  const folders = appsPath === undefined ? [] : (await namesIn(Uri.joinPath(root, appsPath))).map((name) => `${appsPath}/${name}`);
+  const read = async (folder: string) => ({ folder, project: await projectIn(Uri.joinPath(root, folder), migrations) });
+  return (await Promise.all(folders.sort().map(read))).filter(({ project }) => project.app !== undefined);
+}
+
+export async function chooseApplication<Choice extends { readonly folder: string }>(all: readonly Choice[]): Promise<Choice | undefined> {
+  const items = all.map((choice) => ({ label: choice.folder, choice }));
+  return all.length > 1 ? (await window.showQuickPick(items, { placeHolder: 'Which application starts it?' }))?.choice : all[0];
 }

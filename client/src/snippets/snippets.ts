@@ -3,6 +3,7 @@ import {
   type CompletionItem,
   CompletionItemKind,
   type CompletionList,
+  commands,
   Disposable,
   type ExtensionContext,
   languages,
@@ -11,19 +12,17 @@ import {
   RelativePattern,
   SnippetString,
   type TextDocument,
-  type Uri,
+  Uri,
   workspace,
 } from 'vscode';
 import { completionAt } from '../../../design/code/snippet-completion';
-import { bodyFor, refersToModule, type Snippet } from '../../../design/code/snippets';
+import { bodyFor, likelySources, refersToModule, type Snippet } from '../../../design/code/snippets';
 import type { ProjectFacts } from '../../../design/code/types';
 import { pathWithin } from '../workspace/folders';
 import { readShippedSnippets } from './shipped';
 import { offerSnippetNeeds } from './snippet-needs';
 import { mixFolderOf, projectIn, readTextOrUndefined } from './snippet-project';
-
-/** The most files that are searched for a module that a snippet refers to. */
-const maxSources = 2000;
+import { trySnippet } from './try-snippet';
 
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
   let parsed: readonly Snippet[] | undefined;
@@ -45,7 +44,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
     const root = await mixFolderOf(document);
     const place = `${document.uri}:${offset - typed.length}`;
     if (cached?.place !== place) cached = { place, project: root && projectIn(root) };
-    if (snippets.some(refersToModule)) cached.sources ??= sourcesIn(root);
+    if (snippets.some(refersToModule)) cached.sources ??= sourcesIn(root, cached.project);
     const [project, sources = []] = await Promise.all([cached.project, cached.sources]);
     const target = { project, path: root && pathWithin(root, document.uri), after: text.slice(offset), sources: [text, ...sources] };
 
@@ -66,7 +65,11 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
     return { items, isIncomplete: hasHyphen };
   }
 
-  return Disposable.from(languages.registerCompletionItemProvider('elixir', { provideCompletionItems }, '-'), offerSnippetNeeds(shipped));
+  return Disposable.from(
+    languages.registerCompletionItemProvider('elixir', { provideCompletionItems }, '-'),
+    commands.registerCommand('netsplit.trySnippet', async (prefix: unknown) => trySnippet(await shipped(), prefix)),
+    offerSnippetNeeds(shipped),
+  );
 }
 
 /**
@@ -78,14 +81,15 @@ function placeholderCompletionList(typed: string): CompletionList {
 }
 
 /**
- * Returns the texts of the project's `lib` sources: the open documents, newest first, and then the files on disk. Does not search a virtual
+ * Returns the texts of the project's `lib` sources: the open documents, newest first, and then the likely files. Does not search a virtual
  * file system, which is too slow while typing.
  */
-async function sourcesIn(root: Uri | undefined): Promise<string[]> {
+async function sourcesIn(root: Uri | undefined, project: Promise<ProjectFacts> | undefined): Promise<string[]> {
   if (!root) return [];
   const open = workspace.textDocuments.filter(({ uri }) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(pathWithin(root, uri) ?? ''));
   const pattern = new RelativePattern(root, '{lib,apps/*/lib}/**/*.ex');
-  const files = root.scheme === 'file' ? await workspace.findFiles(pattern, undefined, maxSources) : [];
-  const stored = await Promise.all(files.sort().map(readTextOrUndefined));
+  const files = root.scheme === 'file' ? await workspace.findFiles(pattern) : [];
+  const paths = files.flatMap((file) => pathWithin(root, file) ?? []);
+  const stored = await Promise.all(likelySources(paths, await project).map((path) => readTextOrUndefined(Uri.joinPath(root, path))));
   return [...open.reverse().map((document) => document.getText()), ...stored.filter((text) => text !== undefined)];
 }

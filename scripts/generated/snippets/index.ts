@@ -64,6 +64,8 @@ export function snippetsSection(snippets: Snippets): string {
 In VS Code, type a prefix such as \`ra-cluster\` in an Elixir file, accept the completion, and press Tab to move through the names and values.
 The completion's details say what the snippet does and which packages it needs.
 
+Or run *Netsplit: Try a Snippet*. It puts \`ra-cluster\` in a new \`lib/my_app/raft.ex\`, or a topology at the end of \`config/runtime.exs\`, which it creates if necessary. Without a Mix project, it uses an untitled file.
+
 Snippets stay out of the way while you type ordinary code. They appear once you have typed a prefix up to its first hyphen, such as \`oban-\`, at the start of a line. Outside functions, \`ra\` and \`libcluster\` work without the hyphen. The prefixes \`presence\`, \`relay\` and \`shards\` have no hyphen, and complete outside modules.
 
 Some snippets are offered only in the files where they belong: configuration in \`config/*.exs\`, migrations in \`migrations/\`, and tests in \`test/\`.
@@ -72,7 +74,7 @@ Completion fills in your project's names. VS Code's command *Snippets: Insert Sn
 
 ### What a snippet needs
 
-A snippet may need packages or settings that your project lacks. The action *Add what … needs* then appears above the inserted code and in the status bar. Fill in the tab stops first, because the action uses the names that you typed. You need not save the file. The action shows a preview, and writes nothing until you choose *Apply*.
+A snippet may need packages or settings that your project lacks. The action *Add what … needs* then appears above the inserted code. Fill in the tab stops first, because the action uses the names that you typed. You need not save the file. The action shows a preview, and writes nothing until you choose *Apply*, which also saves the snippet. To revert it, use *Undo* in one of the files that it changed. If only manual steps are left, the action is *Show what … needs*.
 
 It adds what is missing of these:
 
@@ -82,7 +84,7 @@ It adds what is missing of these:
 - The children in your supervision tree. If a process needs an argument that only you know, you must start it yourself.
 - The migration, Repo and PubSub that the code uses, if the snippet is the main module of a [recipe](#generated-code).
 
-You can also run the action later from the light bulb, as long as most of the snippet's lines are unchanged. The root of an umbrella has no application of its own, so there the action adds just \`import Config\`.
+You can also run the action later from the light bulb, as long as most of the snippet's lines are unchanged. In the configuration of an umbrella, it asks which application starts the snippet.
 
 ### Start a \`:ra\` cluster
 

@@ -13,7 +13,7 @@ const projectFiles = (): Files =>
 let fresh: Files;
 
 const step = story('snippet-needs', {
-  settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off' },
+  settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off', 'files.autoSave': 'off' },
   viewport: { width: 1280, height: 800 },
   empty: true,
   newWindow: true,
@@ -29,18 +29,21 @@ const step = story('snippet-needs', {
 });
 
 const lens = (prefix: string) => workbench.editor.locator('.codelens-decoration a', { hasText: prefix });
-const button = (prefix: string) => workbench.page.locator('.statusbar-item', { hasText: `Add what ${prefix} needs` });
 
-async function complete(prefix: string): Promise<void> {
-  await workbench.page.keyboard.type(prefix);
+async function complete(typed: string, prefix: string): Promise<void> {
+  await workbench.page.keyboard.type(typed);
   await workbench.completions().locator('.monaco-list-row.focused', { hasText: prefix }).waitFor();
   await workbench.page.keyboard.press('Enter');
 }
 
-async function save(name: string): Promise<void> {
-  await workbench.open(name);
-  await workbench.page.keyboard.press('Control+s');
-  await workbench.page.locator('.tab.active:not(.dirty)', { hasText: name }).waitFor();
+/** Applies the preview, and expects to be back in the snippet's file with everything saved. */
+async function apply(name: string): Promise<void> {
+  await workbench.endPreview('Apply');
+  await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
+  await workbench.page.locator('.tab.active', { hasText: name }).waitFor();
+  await workbench.page.locator('.tab.dirty').first().waitFor({ state: 'hidden' });
+  await workbench.picture(`snippet-needs applied ${name}`);
+  await workbench.run('Notifications: Clear All Notifications');
 }
 
 step('the offer after ra-cluster leaves the focus, the tab stops and the other files alone', async () => {
@@ -50,7 +53,7 @@ step('the offer after ra-cluster leaves the focus, the tab stops and the other f
   await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
   await setFolderSettings('with edits on save', { 'files.trimFinalNewlines': true });
   await workbench.open('consensus.ex');
-  await complete('ra-cluster');
+  await complete('ra-', 'ra-cluster');
   await lens('ra-cluster').waitFor();
   await workbench.picture('snippet-needs offer');
   await keyboard.type('Shop.Raft');
@@ -66,25 +69,23 @@ step('the offer after ra-cluster leaves the focus, the tab stops and the other f
   assert.equal(await workbench.page.locator('.tab.dirty').count(), 1);
 });
 
-step('accepting it sets up the renamed module, which is not saved yet', async () => {
-  await button('ra-cluster').click();
+step('accepting it sets up the renamed module, saves it and returns to it', async () => {
+  await lens('ra-cluster').click();
   await workbench.preview.locator('ins .token.module', { hasText: 'Raft' }).first().waitFor();
   await workbench.picture('snippet-needs preview');
-  await workbench.endPreview('Apply');
-  await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
+  await apply('consensus.ex');
 });
 
 step('one undo restores the changed files on disk and deletes the new one', async () => {
+  await workbench.open('mix.exs');
   await workbench.page.keyboard.press('Control+z');
   for (const [name, text] of Object.entries(fresh)) assert.equal(await waitForFileText(name, text), text);
   const signal = AbortSignal.timeout(60_000);
   while (existsSync(path.join(folder, 'config/runtime.exs'))) await delay(50, undefined, { signal });
-  await workbench.page.locator('.tab.dirty').nth(1).waitFor({ state: 'hidden' });
-  await workbench.run('Notifications: Clear All Notifications');
-  await save('consensus.ex');
-  await button('ra-cluster').click();
-  await workbench.endPreview('Apply');
-  await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
+  await workbench.page.locator('.tab.dirty').first().waitFor({ state: 'hidden' });
+  await workbench.open('consensus.ex');
+  await lens('ra-cluster').click();
+  await apply('consensus.ex');
 });
 
 step('libcluster-topology gets the rest from the light bulb', async () => {
@@ -92,15 +93,13 @@ step('libcluster-topology gets the rest from the light bulb', async () => {
   await workbench.open('runtime.exs');
   await page.keyboard.press('Control+End');
   await page.keyboard.press('Enter');
-  await complete('libcluster-topology');
-  await button('libcluster-topology').waitFor();
+  await complete('libcluster-', 'libcluster-topology');
+  await lens('libcluster-topology').waitFor();
   await workbench.quickFix('Add what libcluster-topology needs');
-  await workbench.endPreview('Apply');
-  await waitForFileText('mix.exs', ':libcluster');
-  await save('runtime.exs');
+  await apply('runtime.exs');
   for (const [name, text] of Object.entries(await withClusterSnippets(fresh)))
     assert.equal(await waitForFileText(name.replace('raft.ex', 'consensus.ex'), text), text);
-  await button('libcluster-topology').waitFor({ state: 'hidden' });
+  await lens('libcluster-topology').waitFor({ state: 'hidden' });
 });
 
 step('Insert Snippet brings the offer too, and Discard changes nothing', async () => {
@@ -111,7 +110,53 @@ step('Insert Snippet brings the offer too, and Discard changes nothing', async (
   await workbench.pick('horde-supervisor');
   await lens('horde-supervisor').click();
   await previewButton('Discard').click();
-  await button('horde-supervisor').waitFor();
+  await lens('horde-supervisor').waitFor();
   assert.deepEqual(projectFiles(), before);
-  await save('flags.ex');
+});
+
+const umbrellaStep = story('snippet-needs in an umbrella', {
+  settings: { 'files.autoSave': 'off' },
+  viewport: { width: 1280, height: 800 },
+  empty: true,
+  prepare() {
+    execFileSync('mix', ['new', '.', '--app', 'mall', '--umbrella'], { cwd: folder });
+    for (const app of ['store', 'web']) execFileSync('mix', ['new', app, '--sup'], { cwd: path.join(folder, 'apps') });
+  },
+});
+
+async function answer(question: string, choice: string): Promise<void> {
+  await workbench.page.getByPlaceholder(question).waitFor();
+  await workbench.pick(choice);
+}
+
+umbrellaStep('Try a Snippet puts the cluster in the chosen application', async () => {
+  await workbench.run('Netsplit: Try a Snippet');
+  await answer('Choose a snippet', 'ra-cluster');
+  await answer('Which application starts it?', 'apps/store');
+  await lens('ra-cluster').click();
+  await apply('raft.ex');
+  await waitForFileText('apps/store/lib/store/raft.ex', 'defmodule Store.Raft do');
+  await waitForFileText('apps/store/lib/store/application.ex', 'Store.Raft');
+});
+
+umbrellaStep("a topology goes in the root's configuration, and asks which application starts it", async () => {
+  await workbench.run('Netsplit: Try a Snippet');
+  await answer('Choose a snippet', 'libcluster-topology');
+  await lens('libcluster-topology').waitFor();
+  await workbench.picture('snippet-needs umbrella');
+  await lens('libcluster-topology').click();
+  await answer('Which application starts it?', 'apps/web');
+  await apply('runtime.exs');
+  await waitForFileText('config/runtime.exs', 'Cluster.Strategy.Epmd');
+  await waitForFileText('apps/web/lib/web/application.ex', 'Cluster.Supervisor');
+  assert.doesNotMatch(await waitForFileText('apps/web/mix.exs', ':libcluster'), /:ra\b/);
+  await lens('libcluster-topology').waitFor({ state: 'hidden' });
+});
+
+umbrellaStep('a snippet that needs only a manual step offers that step', async () => {
+  await workbench.open('web.ex');
+  await workbench.page.keyboard.press('Control+End');
+  await complete('hash-ring-k', 'hash-ring-keeper');
+  await lens('Show what hash-ring-keeper needs').click();
+  await workbench.preview.getByText('Start it yourself').waitFor();
 });

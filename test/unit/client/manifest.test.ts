@@ -89,11 +89,11 @@ test('the settings are shown in the order of the manifest, with the everyday one
     );
 });
 
-test('the palette has at most seventeen entries, and the manual says where each command is', () => {
+test('the palette has at most eighteen entries, and the manual says where each command is', () => {
   const { commands, menus } = manifest.contributes;
   const hidden = commands.filter(({ command }) => menus.commandPalette?.some((entry) => entry.command === command));
   const shown = commands.filter((command) => !hidden.includes(command));
-  assert.ok(shown.length <= 17);
+  assert.ok(shown.length <= 18);
   assert.ok(shown.some(({ command }) => command === 'netsplit.showLog'));
   for (const { title } of commands) assert.doesNotMatch(title, /\(/);
   const manual = readFileSync('docs/editors.md', 'utf8');

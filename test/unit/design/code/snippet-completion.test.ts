@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { completionAt } from '../../../../design/code/snippet-completion';
-import { bodyFor, type SnippetTarget } from '../../../../design/code/snippets';
+import { bodyFor, likelySources, type SnippetTarget } from '../../../../design/code/snippets';
 import { contractOf, releases } from '../../../releases/contract';
 import { expand, filesOf, snippet, snippets, snippetTexts } from '../../../support/snippets';
 
@@ -128,4 +128,18 @@ test('a snippet refers to the module that an earlier snippet defined', () => {
 test('a child specification gets a comma only before another child', () => {
   assert.match(inserted('libcluster-supervisor', { after: '\n  # The database.\n  Shop.Repo\n]' }), /\},$/);
   for (const after of ['', '\n]', ', Shop.Repo]']) assert.match(inserted('libcluster-supervisor', { after }), /\}$/);
+});
+
+test('the usual snippet comes first, and long ones and duplicates come last', () => {
+  assert.equal(offered('libcluster-', config)[0], 'libcluster-topology');
+  const isLong = offered('ra-').map((prefix) => snippet(prefix).body.length > 250);
+  assert.equal(isLong.indexOf(true), isLong.lastIndexOf(false) + 1);
+  assert.ok(offered('mnesia-').indexOf('mnesia-heal') > offered('mnesia-').indexOf('mnesia-transaction'));
+});
+
+test("completion reads few files of a large project, among them its state machine and the application's children", () => {
+  const wanted = ['lib/shop/z/stock_machine.ex', 'lib/shop/z/ledger.ex'];
+  const paths = [...Array.from({ length: 1000 }, (_, index) => `lib/shop/a${index}.ex`), ...wanted];
+  const read = likelySources(paths, { ...project, supervisors: ['app.ex'], files: new Map([['app.ex', '[Shop.Z.Ledger]']]) });
+  assert.deepEqual([read.length, ...read.slice(0, 2)], [50, ...wanted]);
 });

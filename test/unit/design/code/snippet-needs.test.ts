@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { codeForOption } from '../../../../design/code/code';
-import { snippetsInDocument } from '../../../../design/code/snippet-needs';
+import { snippetOffers, snippetsInDocument } from '../../../../design/code/snippet-needs';
+import { placeOfStarter, starterSnippets } from '../../../../design/code/snippet-starters';
 import { applicationModule } from '../../../../design/code/supervision';
 import { type Files, factsOf, needsOf, withClusterSnippets, withNeeds, withSnippet } from '../../../support/snippet-needs';
 import { expand, filesOf, snippet, snippets } from '../../../support/snippets';
@@ -183,4 +184,61 @@ test('the root of an umbrella gets no package', async () => {
   const files = await accept('libcluster-topology', runtime, root);
   assert.equal(files['mix.exs'], root['mix.exs']);
   assert.match(files[runtime] ?? '', /^import Config\n/);
+});
+
+const withDnsCluster = {
+  ...fresh,
+  [application]: applicationModule('Shop').replace('children = [', 'children = [{DNSCluster, query: "a"}'),
+};
+
+test('each application of an umbrella can start a topology, until one does', async () => {
+  const shared = `../../${runtime}`;
+  const text = `import Config\n\n${expand(snippet('libcluster-topology'), runtime)}`;
+  const member = { 'mix.exs': mix.replace('app: :shop', 'app: :shop, config_path: "../../config/config.exs"'), [shared]: text };
+  const offersWith = async (added: Files) =>
+    snippetOffers(snippets, { path: runtime, text }, await factsOf({ 'mix.exs': mix.replace('app: :shop', 'apps_path: "apps"') }), [
+      { folder: 'apps/a', project: await factsOf({ ...withDnsCluster, ...member }) },
+      { folder: 'apps/b', project: await factsOf({ ...fresh, ...member, ...added }) },
+    ]);
+  const [first, second] = await offersWith({});
+  assert.ok(first && second);
+  assert.deepEqual([second.folder, ...second.files.map(({ path }) => path).sort()], ['apps/b', application, 'mix.exs']);
+  assert.match(second.notes.join(), /already has discovery/);
+  const later = await offersWith(Object.fromEntries(second.files.map((file) => [file.path, file.text])));
+  assert.deepEqual(
+    later.flatMap(({ files }) => files),
+    [],
+  );
+});
+
+test('a topology mentions other discovery only beside DNSCluster', async () => {
+  for (const files of [fresh, withDnsCluster]) {
+    const { notes } = await needsOf(await withSnippet(files, 'libcluster-gossip', runtime), runtime);
+    assert.equal(notes.join().includes('already has discovery'), files === withDnsCluster);
+  }
+});
+
+test('a step is offered even if no file changes', async () => {
+  const path = 'lib/shop/ring.ex';
+  const { matches, files, notes } = await needsOf(await accept('hash-ring-keeper', path), path);
+  assert.deepEqual([matches.length, files], [1, []]);
+  assert.match(notes.join(), /Start it yourself/);
+});
+
+test('the steps after ra-cluster lead to the first write', async () => {
+  const { notes } = await needsOf(await withSnippet(fresh, 'ra-cluster', raft), raft);
+  assert.match(notes.join(), /mix deps\.get.*three nodes.*config\/runtime\.exs.*Shop\.Raft\.form\(\)/);
+});
+
+test('Try a Snippet starts a missing configuration, avoids a file with other code, and inserts nothing twice', async () => {
+  const placeOf = async (prefix: string, files: Files) =>
+    placeOfStarter(snippet(prefix), snippets, await factsOf(files), async (path) => files[path]);
+  const [cluster, ...topologies] = starterSnippets(snippets).map(({ prefix }) => prefix);
+  assert.deepEqual([cluster, topologies[0]], ['ra-cluster', 'libcluster-topology']);
+  for (const prefix of topologies) {
+    const place = await placeOf(prefix, fresh);
+    assert.deepEqual([place.path, 'body' in place && count(place.body, 'import Config')], [runtime, 1], prefix);
+  }
+  assert.equal((await placeOf('ra-cluster', { ...fresh, [raft]: '# Mine.' })).path, 'lib/shop/raft2.ex');
+  assert.deepEqual(await placeOf('ra-cluster', await accept('ra-cluster', raft)), { path: raft, line: 0 });
 });
