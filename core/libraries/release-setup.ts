@@ -8,6 +8,15 @@ export interface ReleaseSetup {
   readonly hasWorkloads: boolean;
   /** Doctor's contradictions, and what it cannot tell. Empty if the files show that the nodes meet. */
   readonly doubts: readonly string[];
+  /** The Compose files that run the project, also beside another platform. */
+  readonly composePaths?: readonly string[];
+  /** From `.tool-versions` and the images that build the release. */
+  readonly elixirPins?: readonly ElixirPin[];
+}
+
+export interface ElixirPin {
+  readonly path: string;
+  readonly version: string;
 }
 
 export type HostForm = 'address' | 'long' | 'short' | 'unknown';
@@ -19,6 +28,10 @@ export interface ReleaseNode {
   readonly script: string;
   /** The file that keeps that script from running: it starts Mix, or builds the release without `rel`. */
   readonly scriptIgnoredBy: string | undefined;
+  /** The file that starts the application with Mix, which ignores the `RELEASE_` variables. */
+  readonly mixStart: string | undefined;
+  /** The path of `bin/RELEASE` in the container, if its command shows it. */
+  readonly executable: string | undefined;
   readonly name: NodeName | undefined;
   readonly distribution: { readonly path: string; readonly mode: string | undefined } | undefined;
   /** The file that selects IPv6. */
@@ -35,6 +48,8 @@ export interface ReleaseNode {
 
 export interface NodeName {
   readonly path: string;
+  /** The lines that assign `RELEASE_NODE`, if that file is a script. */
+  readonly lines: readonly number[];
   readonly basename: string | undefined;
   readonly host: HostForm;
   /** As doctor shows it, such as `<pod IP>`. */
@@ -66,6 +81,8 @@ export interface ReleaseContainer {
   /** Its own `RELEASE_NODE`, which the start script may override. */
   readonly nodeName: string | undefined;
   readonly replicas: number | undefined;
+  /** The file of the autoscaler that targets the workload. */
+  readonly autoscaler: string | undefined;
   /** A directory that outlives the container. In a pod, only one from a claim template. */
   readonly volume: string | undefined;
   readonly pod: ReleasePod | undefined;

@@ -38,7 +38,12 @@ export async function releaseSetupAt(
   const formation = formationOf(opened.project);
   const missing = (formation.contradictions.length === 0 && whatIsMissing(formation)?.missing) || [];
   const doubts = [...formation.contradictions.map(opened.describe), ...missing.map((gap) => `Doctor cannot tell. ${gap}`)];
-  return { ...releaseSetupOf(opened.project, opened.relative), doubts };
+  const setup = releaseSetupOf(opened.project, opened.relative);
+  // Doctor calls this a contradiction only once it knows that the discovery runs.
+  const short = setup.nodes.find((node) => node.distribution?.mode === 'short' && node.discovery.some(({ dials }) => dials === 'address'));
+  if (short && missing.length > 0)
+    doubts.push(`\`${short.distribution?.path}\` sets short names, but discovery by address needs long ones.`);
+  return { ...setup, doubts };
 }
 
 /** Checks the whole project as it would be with these files, whose paths are relative to the folder. Writes nothing. */

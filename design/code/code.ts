@@ -13,6 +13,7 @@ import { sampleNodes, withDrillNodes, withMembers } from './cluster-size';
 import { collisionOf } from './defined';
 import { planFor } from './deployment/plan';
 import { withPlannedMembers, writeDeployment } from './deployment/write';
+import { withElixirChecked } from './elixir-version';
 import { install } from './install';
 import { recipeLimitationOf } from './limits';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
@@ -80,13 +81,14 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target)));
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
   const collision = collisionOf(installed.files, project.defined, isNamed);
-  const doubts = needsMesh && installed.files.length === 0 ? (project.deployment?.doubts ?? []) : [];
+  const keepsCluster = !plan && !isCutOff;
+  const doubts = needsMesh && (keepsCluster || installed.files.length === 0) ? (project.deployment?.doubts ?? []) : [];
   const complete = installed.manual
     ? 'Only changes by hand are left.'
     : doubts.length > 0
       ? 'The project has the code, but its files do not show that the nodes meet. Run `netsplit doctor`.'
       : 'The project already has everything that this design needs.';
-  return {
+  const code: GeneratedCode = {
     ...empty,
     ...installed,
     ...(collision && !collision.inPlace && { refused: collision.text }),
@@ -95,6 +97,7 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
     tested: coverageOf(option, key),
     ...(installed.files.length === 0 && { exists: true, none: complete }),
   };
+  return withElixirChecked(code, project.elixirPins);
 }
 
 const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';

@@ -4,6 +4,9 @@ import type { GeneratedCode } from './types';
 
 const maxFindings = 10;
 
+/** An edit moves the line that a contradiction cites. */
+const withoutPlace = (note: string): string => note.replace(/^`[^`]+:\d+`/, '');
+
 /** Adds the outlook to the notes. Without one, says that the check did not run. */
 export function withOutlook<Code extends Pick<GeneratedCode, 'notes' | 'needsMesh' | 'manual'>>(
   code: Code,
@@ -23,5 +26,6 @@ export function withOutlook<Code extends Pick<GeneratedCode, 'notes' | 'needsMes
     ...findings.slice(0, maxFindings).map((text) => `After this change, \`check\` reports ${text}`),
     ...(findings.length > maxFindings ? [`Run \`netsplit check\` afterwards for the rest of the ${findings.length} new findings.`] : []),
   ];
-  return { ...code, notes: [...code.notes, ...notes] };
+  const unrepeated = code.notes.filter((own) => !notes.some((note) => note.endsWith(withoutPlace(own))));
+  return { ...code, notes: [...unrepeated, ...notes] };
 }

@@ -5,6 +5,7 @@ import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
 import { readDefinedNames } from './defined';
 import { deploymentOf } from './deployment/existing';
+import { buildpackPins } from './elixir-version';
 import { mentionsLibrary } from './in-use';
 import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
@@ -72,7 +73,9 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     [...supervisors.values()].flatMap((text) => pubsubIn(text) ?? [])[0] ??
     settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(maskLiterals(text))?.[1] ?? [])[0];
   const releases = files.has('mix.exs') ? await reading.setup?.() : undefined;
+  const elixirPins = [...(releases?.elixirPins ?? []), ...(await buildpackPins(root, read))];
   return {
+    ...(elixirPins.length > 0 && { elixirPins }),
     deployment: await deploymentOf(releases, app, root, keep),
     ...(app !== undefined && { app }),
     ...(app !== undefined && module !== undefined && { module }),

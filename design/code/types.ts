@@ -1,6 +1,6 @@
 /** Input and output types of code generation. */
 
-import type { ReleaseSetup } from '../../core/libraries/release-setup';
+import type { ElixirPin, ReleaseSetup } from '../../core/libraries/release-setup';
 import type { Database } from '../decide/project';
 import type { Platform } from '../decide/questions';
 import type { TestCoverage } from './tested';
@@ -26,7 +26,7 @@ export interface GeneratedCode {
   readonly notes: readonly string[];
   /** Lines for files that are never edited, such as the user's start script and manifests. */
   readonly manual?: readonly ManualEdit[];
-  /** Why the files must not be written: the project defines one of their modules or tables elsewhere. Repeated in `notes`. */
+  /** Why the files must not be written: the project has one of their modules or tables, or too old an Elixir. Repeated in `notes`. */
   readonly refused?: string;
   /** Set if the code needs connected nodes. */
   readonly needsMesh?: true;
@@ -84,6 +84,7 @@ export interface ProjectFacts {
   readonly phoenix?: boolean;
   /** The discovery strategy and its file, if it names nodes `app@<ip>`. A node's name then changes with its address. */
   readonly namedByAddress?: string;
+  readonly elixirPins?: readonly ElixirPin[];
   readonly deployment?: DeploymentFacts;
   /** `apps_path`, set only at an umbrella root, which has no code of its own. */
   readonly appsPath?: string;

@@ -156,7 +156,10 @@ export RELEASE_NODE="\${FLY_APP_NAME}-\${FLY_IMAGE_REF##*-}@\${FLY_PRIVATE_IP}"
   const { paths, manual } = await generate(cwd, 'libcluster');
   assert.deepEqual([paths, manual], [[], undefined]);
   const { stderr } = await netsplit(['decide', '--kind', 'inventory', '--option', 'ra', '--code', '.', '--apply'], { cwd });
-  assert.match(stderr, /change rel\/env.sh.eex by hand.*\n +export RELEASE_NODE="\$\{RELEASE_NODE:-shop@\$\{FLY_MACHINE_ID\}/);
+  assert.match(
+    stderr,
+    /change rel\/env.sh.eex by hand.*\n.*FLY_APP_NAME.*\n +export RELEASE_NODE="\$\{RELEASE_NODE:-shop@\$\{FLY_MACHINE_ID\}/,
+  );
   assert.match(stderr, /libcluster replaces it/);
   assert.equal(read(cwd, script), own);
   assert.match(read(cwd, 'lib/shop/application.ex'), /DNSCluster/);
@@ -195,6 +198,7 @@ test('the environment overrides the start script, and a host with two addresses 
   const value = (variable: string, before = '') =>
     execFileSync('sh', ['-c', `hostname() { echo 192.0.2.2 192.0.2.3; }; ${before}\n. ./${script}; printf %s "$${variable}"`], {
       cwd,
+      env: { PATH: process.env.PATH, KUBERNETES_SERVICE_HOST: '192.0.2.1' },
       encoding: 'utf8',
     });
   assert.equal(value('RELEASE_NODE'), 'shop@192.0.2.2');
@@ -224,4 +228,49 @@ test('the project is checked as it would be afterwards, and only new findings ar
   assert.match(notes, /reports `lib\/new.ex:2`/);
   assert.match(notes, /Doctor reports.*release-with-short-names/);
   assert.doesNotMatch(notes, /old\.ex/);
+});
+
+test('the lines for one platform set nothing elsewhere', async (t) => {
+  for (const platform of ['fly', 'kubernetes'] as const) {
+    const cwd = await generated(t, fresh, ['libcluster'], platform);
+    const exported = execFileSync('sh', ['-uc', `. ./${script}; env`], { cwd, env: { PATH: process.env.PATH }, encoding: 'utf8' });
+    assert.doesNotMatch(exported, /RELEASE_|ERL_/);
+    if (platform === 'fly') assert.match(read(cwd, runtime), /and System.get_env\("FLY_APP_NAME"\) do/);
+  }
+});
+
+test('an old Elixir refuses the code, and Mix is not given the variables of a release', async (t) => {
+  const codeWith = (files: Files) => generate(directory(t, { ...fresh, ...files }), 'libcluster');
+  const pins = {
+    Dockerfile: image.replace('elixir', 'elixir:1.9.1'),
+    '.tool-versions': 'elixir 1.9.1\n',
+    'elixir_buildpack.config': 'elixir_version=1.9.1\n',
+  };
+  for (const [path, text] of Object.entries(pins))
+    assert.ok((await codeWith({ [path]: text })).refused?.includes(`${path}\` pins Elixir 1.9.1`), path);
+  const { refused, notes } = await codeWith({ '.tool-versions': 'elixir 1.11.0\n', Procfile: 'web: MIX_ENV=prod mix run --no-halt\n' });
+  assert.equal(refused, undefined);
+  assert.match(notes.join(), /`Procfile` \(`elixir --name/);
+  assert.doesNotMatch(notes.join(), /RELEASE_NODE/);
+});
+
+test('an unused topology is not started beside DNSCluster, and doctor’s doubts are shown', async (t) => {
+  const unused = 'import Config\nconfig :libcluster, topologies: [g: [strategy: Cluster.Strategy.Gossip]]\n';
+  const cwd = directory(t, { ...phoenix, 'config/config.exs': unused, [script]: 'export RELEASE_DISTRIBUTION=sname\n' });
+  assert.deepEqual((await generate(cwd, 'libcluster')).paths, []);
+  assert.match((await generate(cwd, 'delta-crdt')).notes.join(), /Doctor cannot tell.*sets short names/);
+});
+
+test('the steps for a store cite each node name, the autoscaler, other platforms and the path of the release', async (t) => {
+  const cwd = directory(t, {
+    ...fresh,
+    Dockerfile: image.replace('bin/', '/opt/shop/bin/'),
+    'compose.prod.yaml': compose,
+    'k8s/app.yaml': deployment,
+    'k8s/hpa.yaml': 'apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: store}, maxReplicas: 9}\n',
+    [script]: 'export RELEASE_NODE=shop@a\nexport RELEASE_NODE=shop@b\n',
+  });
+  const { notes, lines } = await generate(cwd, 'ra');
+  assert.match(notes.join(), /lines 1 and 2.*autoscaler in `k8s\/hpa.yaml`.*also runs in `compose.prod.yaml`/);
+  assert.match(lines('k8s/app.yaml'), /- \/opt\/shop\/bin\/shop\n/);
 });

@@ -5,7 +5,7 @@ import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn as writtenOptionsIn } from '../../analysis/values/evaluation/evaluate';
 import { alternativesOf, entriesOf, envVariableReadBy, isNil, textOf, type Value } from '../../analysis/values/evaluation/value';
 import { isOwnNodeCall } from '../../analysis/values/known-functions';
-import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { ancestorPairsOf, ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import {
   calledName,
   containsLabel,
@@ -51,6 +51,8 @@ export interface DiscoverySite extends Place {
   readonly isOpen: boolean;
   /** Whether an environment variable decides if this discovery runs. */
   readonly isSwitched: boolean;
+  /** That variable, if any value of it switches the discovery on. */
+  readonly switchVariable?: string;
   /** Whether the site is in a branch or function clause that production might not take. */
   readonly isConditional?: true;
   /** The condition of the branch that contains or uses the site. */
@@ -120,6 +122,17 @@ function isConditional(file: FileFacts, e: Expr): boolean {
   return [...ancestorsOf(file, e)].some(isBranch) || (functionClauseOf(file, e)?.def.clauses.length ?? 0) > 1;
 }
 
+/** Reads `if config_env() == :prod and System.get_env("NAME")`, where that is the only condition. */
+function switchVariableOf(file: FileFacts, e: Expr): Pick<DiscoverySite, 'switchVariable'> {
+  const [[branch, child] = [], another] = [...ancestorPairsOf(file, e)].filter(([parent]) => subjectOf(parent));
+  if (another || branch?.kind !== 'if' || branch.unless || child !== branch.consequent) return {};
+  if (branch.condition.kind !== 'binary' || !/^(?:and|&&)$/.test(branch.condition.operator)) return {};
+  const { left, right } = branch.condition;
+  const isOnEnvironment = left.kind === 'binary' && left.left.kind === 'call' && left.left.name === 'config_env';
+  const switchVariable = isOnEnvironment && right.kind === 'call' && calledName(right) === 'System.get_env' && stringValue(right.args[0]);
+  return switchVariable ? { switchVariable } : {};
+}
+
 function conditionFieldOf(file: FileFacts, e: Expr): Pick<DiscoverySite, 'condition'> {
   const condition = conditionIncludingUses(file, e);
   return condition ? { condition } : {};
@@ -164,6 +177,7 @@ function topologySites(file: FileFacts): readonly DiscoverySite[] {
       module: strategyName,
       ...given,
       isSwitched: isGatedByEnvVariable(file, topology),
+      ...switchVariableOf(file, topology.options),
       ...conditionFieldOf(file, topology.options),
       ...(isConditional(file, topology.options) && { isConditional: true }),
       isCustom: given.options.resolver !== undefined || (connect !== undefined && !hasPart(connect, isStandardConnect)),

@@ -203,6 +203,7 @@ function launchOf(
     if (variable === 'RELEASE_NAME') return releaseName;
     if (variable === 'RELEASE_VSN') return [releaseVersion];
     const label = `\${${variable}}`;
+    if (variable === 'KUBERNETES_SERVICE_HOST' && container?.pod) return [{ label, variable, isSet: true }];
     const ofFly = container?.isSure ? undefined : flyVariables.get(variable);
     const unread = loaded ?? container?.unread ?? findUnevaluatedMention(variable);
     if (ofFly && !container) return ofFly;

@@ -367,7 +367,9 @@ export function resolveSymbolicValue(project: ProjectFacts, start: CommandEnviro
   });
 }
 
-function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite, own: SymbolicNodeName | undefined): DiscoveryDialer {
+function dialerOf(project: ProjectFacts, { start }: Launch, written: DiscoverySite, own: SymbolicNodeName | undefined): DiscoveryDialer {
+  const isSwitchedOn = written.switchVariable && isEmpty(start.lookUp(written.switchVariable)) === false;
+  const site = isSwitchedOn ? { ...written, isSwitched: false } : written;
   const finder = finders.get(site.module) ?? (isOwnDnsCluster(site.module) ? ownDnsCluster : otherStrategy);
   const option = (name: string | undefined): SymbolicText | undefined => {
     const given = name !== undefined && Object.hasOwn(site.options, name) ? site.options[name] : undefined;

@@ -1,8 +1,18 @@
 /** Converts the analysed nodes to the wizard's `ReleaseSetup`. */
-import type { Discovery, HostForm, ReleaseContainer, ReleaseNode, ReleasePod, ReleaseSetup } from '../../libraries/release-setup';
-import type { Place } from '../../text/positions';
+import type {
+  Discovery,
+  ElixirPin,
+  HostForm,
+  ReleaseContainer,
+  ReleaseNode,
+  ReleasePod,
+  ReleaseSetup,
+} from '../../libraries/release-setup';
+import { lineAt, lineStarts, type Place } from '../../text/positions';
+import { containersIn } from '../platforms/containers';
 import { type DocumentNode, entriesAt, itemsAt, nodeAtPath, textAt } from '../platforms/documents';
-import { kindOfResource, nameOfResource, podTemplateOf, resourcesOfFile, resourcesOfKind } from '../platforms/kubernetes';
+import { autoscalerOf, kindOfResource, nameOfResource, podTemplateOf, resourcesOfFile, resourcesOfKind } from '../platforms/kubernetes';
+import { readToolVersions } from '../platforms/release';
 import { displayText, literalOf, type SymbolicText, unknownPartsIn, withDefaults } from '../platforms/values';
 import { type Pod, resolvePath, variablesIn } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
@@ -25,6 +35,29 @@ const hostForms: Partial<Record<HostKind, HostForm>> = {
 const plain = (text: string | undefined): string | undefined => /^[\w./@-]+$/.exec(text ?? '')?.[0];
 const plainValue = (text: SymbolicText | undefined): string | undefined => plain(literalOf(withDefaults(text ?? [])));
 
+/** Phoenix puts `bin/server` beside the release's own script. A relative path holds only in the image's working directory. */
+function executableOf({ container, image, release }: Node): string | undefined {
+  const commands = [container?.entrypoint, container?.command, ...(image?.facts.commands ?? [])];
+  const words = commands.flatMap((command) => command?.words.join(' ').split(/[\s;"']+/) ?? []);
+  const path = plain(words.find((word) => [release?.name, 'server'].some((name) => `/${word}`.endsWith(`/bin/${name}`))));
+  return release && path && (path.startsWith('/') || !words.includes('cd')) ? path.replace(/[^/]+$/, release.name) : undefined;
+}
+
+function linesNaming({ script, wrappers, name, start }: Node): readonly number[] {
+  const place = name.value ? name.place : start.variable('RELEASE_NODE')?.place;
+  const file = [script, ...wrappers].find((one) => one?.path === place?.path);
+  const starts = lineStarts(file?.text ?? '');
+  return file?.facts.settings.filter((one) => one.name === 'RELEASE_NODE').map(({ range }) => lineAt(starts, range.start) + 1) ?? [];
+}
+
+function elixirPinsOf(project: ProjectFacts, nodes: readonly Node[]): readonly ElixirPin[] {
+  const tool = readToolVersions(project.textOf('.tool-versions') ?? '').get('elixir');
+  const ofImages = nodes.flatMap(
+    ({ image }) => image?.facts.versions.flatMap(({ elixir }) => (elixir ? { path: image.path, version: elixir } : [])) ?? [],
+  );
+  return tool ? [...ofImages, { path: '.tool-versions', version: tool.version }] : ofImages;
+}
+
 /** `relative` converts a path of the project to one from the wizard's folder. */
 export function releaseSetupOf(project: ProjectFacts, relative: (path: string) => string): Omit<ReleaseSetup, 'doubts'> {
   const pathOf = (place: Pick<Place, 'path'> | undefined) => place && relative(place.path);
@@ -40,13 +73,18 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     // A topology that nothing starts yet counts, since the wizard adds its supervisor.
     const { dialers } = node.dialers.length > 0 ? node : nodeOf(project, node, projectDiscoverySites(project));
     const form = hostForms[hostKindOf(name.value?.host ?? [])] ?? 'unknown';
+    // The script may select IPv6 under a condition that the files leave open. It must not get a second flag.
+    const mayBeIpv6 = !family.value && node.script?.facts.settings.some((one) => one.name === '-proto_dist' && /^inet6/.test(one.value));
     return {
       release: release?.name,
       script: relative(resolvePath(release?.templates ?? 'rel', 'env.sh.eex')),
       scriptIgnoredBy: pathOf(node.mixStart ?? (image?.facts.withoutRel && !node.script ? image : undefined)),
+      mixStart: pathOf(node.mixStart),
+      executable: executableOf(node),
       name: named
         ? {
             path: named,
+            lines: linesNaming(node),
             basename: isPerApp ? undefined : basename,
             host: form,
             hostText,
@@ -54,7 +92,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
           }
         : undefined,
       distribution: moded ? { path: moded, mode: distribution.value } : undefined,
-      ipv6: family.value === 'ipv6' ? pathOf(family.place) : undefined,
+      ipv6: pathOf(family.value === 'ipv6' ? family.place : mayBeIpv6 ? node.script : undefined),
       cookie: cookie.place && { path: relative(cookie.place.path), isSure: cookie.value !== undefined },
       variables: start.names.flatMap((key) =>
         [start.variable(key), container?.variables.get(key)].flatMap((one) => (one ? [[key, relative(one.place.path)] as const] : [])),
@@ -95,6 +133,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       hostname: plainValue([hostname]),
       nodeName: plainValue(variables.get('RELEASE_NODE')?.value),
       replicas: replicas?.min,
+      autoscaler: pathOf(pod && autoscalerOf(pod.bundle, pod.workload)?.place),
       volume: plain(pod ? textAt(mount, 'mountPath') : volumes[0]?.directory),
       pod: pod && podOf(pod, place),
     };
@@ -139,9 +178,14 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
   }
 
   const [nodes, files] = [nodesOf(project), project.deploymentFiles];
+  const forCompose = files.filter(({ kind, text }) => kind === 'image' || (kind === 'yaml' && /^services:/m.test(text)));
+  const names = [...project.releases, ...project.apps].map(({ name }) => name);
+  const services = containersIn(forCompose, names, project.root.replace(/.*\//, ''));
   return {
     nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
     paths: files.map(({ path }) => relative(path)),
+    elixirPins: elixirPinsOf(project, nodes).map((pin) => ({ ...pin, path: relative(pin.path) })),
+    composePaths: services.map(({ place }) => relative(place.path)),
     hasWorkloads:
       nodes.some(({ container }) => container?.pod) ||
       files.some(({ kind, path, text }) => kind === 'yaml' && resourcesOfFile(path, text).some(podTemplateOf)),

@@ -107,10 +107,14 @@ const podName = (workload: DocumentNode): UnknownPart => ({
   ...(!/^(?:StatefulSet|Pod)$/.test(kindOfResource(workload)) && { changes: true }),
 });
 
-function replicasOf(bundle: ResourceBundle, workload: DocumentNode): Container['replicas'] {
-  const scaler = resourcesOfKind(bundle, 'HorizontalPodAutoscaler').find(
+export function autoscalerOf(bundle: ResourceBundle, workload: DocumentNode): DocumentNode | undefined {
+  return resourcesOfKind(bundle, 'HorizontalPodAutoscaler').find(
     (each) => textAt(each, 'spec', 'scaleTargetRef', 'name') === nameOfResource(workload),
   );
+}
+
+function replicasOf(bundle: ResourceBundle, workload: DocumentNode): Container['replicas'] {
+  const scaler = autoscalerOf(bundle, workload);
   const written = scaler ? nodeAtPath(scaler, 'spec', 'maxReplicas') : nodeAtPath(workload, 'spec', 'replicas');
   const max = nonNegativeIntegerOf(written);
   if (!written || max === undefined) return undefined;

@@ -43,7 +43,7 @@ export default {
       path: named.path,
       range: named.range,
       message:
-        'Unstable node name: `:ra` stores its log under the node name, which contains the pod IP, so a rescheduled member starts empty. Use a stable name (StatefulSet).',
+        'Unstable node name: `:ra` stores its log under the node name, which contains an IP address, so a member that moves starts empty. Use a stable host name.',
       related: [{ message: 'A `:ra` member is started here.', ...start }],
     };
   },

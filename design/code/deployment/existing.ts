@@ -61,9 +61,17 @@ export function productionCodeOf(project: ProjectFacts): string {
     .replace(/^if config_env\(\) (?:== :dev|== :test|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm, '');
 }
 
+/** Whether a topology would have no effect. In an umbrella, another application may start it. */
+export function lacksLibcluster(project: ProjectFacts): boolean {
+  const hasPackage = project.dependencies.some((name) => name.startsWith('libcluster'));
+  return !hasPackage && !project.deployment?.root && !isStarted([productionCodeOf(project)], 'Cluster.Supervisor');
+}
+
 /** The discovery that asks most of the names. A topology that doctor cannot read still counts, so that none is added beside it. */
 export function discoveryOf(project: ProjectFacts, known: readonly Discovery[] = []): Discovery | undefined {
   const code = productionCodeOf(project);
+  const running = lacksLibcluster(project) && known.find(({ library }) => library !== 'libcluster');
+  if (running) return running;
   const [topology] = ['pod', 'address', 'unknown', 'list', 'any'].flatMap((form) =>
     known.filter(({ library, dials }) => library === 'libcluster' && dials === form),
   );

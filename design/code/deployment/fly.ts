@@ -1,13 +1,12 @@
 /** Fly.io: nodes named by their private IPv6 address, or by their Machine's id, which outlasts a deploy and a move to another host. */
 import { type Cluster, directoryFor, isSet, type Layout, lines } from './layout';
-import { listStrategy, literalNodes, nodesFromEnvironment } from './topology';
+import { listStrategy } from './topology';
 
 export function fly(cluster: Cluster): Layout {
   const { basename, facts, isStable, kept, listed } = cluster;
   const container = cluster.deployed[0]?.container;
   const { path = `${facts.root}fly.toml`, volume } = container ?? {};
   const isNamed = isStable || kept?.dials === 'list';
-  const nodes = listed ? literalNodes(listed) : nodesFromEnvironment;
   const variables = lines(...cluster.disks.map((disk) => !isSet(cluster, disk) && `  ${disk} = "${directoryFor(disk, volume)}"`));
   const text = lines(variables && `[env]\n${variables}`, isStable && !volume && '[mounts]\n  source = "data"\n  destination = "/data"');
   const notes: string[] = [];
@@ -23,9 +22,10 @@ export function fly(cluster: Cluster): Layout {
     notes.push(`Set \`auto_stop_machines = "off"\` in \`${path}\`: stopped members can cost the majority.`);
   return {
     host: isNamed ? `\${FLY_MACHINE_ID}.vm.\${FLY_APP_NAME}.internal` : `\${FLY_PRIVATE_IP}`,
+    marker: 'FLY_APP_NAME',
     stableHosts: /\.internal$/,
     query: `\${FLY_APP_NAME}.internal`,
-    strategy: isNamed ? listStrategy(nodes) : undefined,
+    strategy: isNamed ? listStrategy(listed) : undefined,
     manifests: [],
     manual: [{ path, text, what: 'Merge these lines into it, to keep each member’s data on a volume.' }],
     notes,

@@ -2,7 +2,7 @@
 import { joinWithAnd } from '../../../core/text/words';
 import { hostFormOf } from './existing';
 import { block, type Cluster, directoryFor, firstAddress, isSet, type Layout, lines } from './layout';
-import { listStrategy, literalNodes, nodesFromEnvironment } from './topology';
+import { listStrategy } from './topology';
 
 const hostCommands = {
   address: "$(hostname -I | cut -d' ' -f1)",
@@ -17,7 +17,6 @@ const commandFor = (node: string): string => hostCommands[hostFormOf(node.replac
 export function hosts(cluster: Cluster): Layout {
   const { basename, deployed, kept, listed, name } = cluster;
   if (deployed[0]?.container) return compose(cluster, deployed[0].container.path);
-  const nodes = listed ? literalNodes(listed) : nodesFromEnvironment;
   const host = kept?.dials === 'address' ? hostCommands.address : listed?.[0] ? commandFor(listed[0]) : hostCommands[name?.host ?? 'long'];
   const disks = cluster.disks.filter((disk) => !isSet(cluster, disk)).map((disk) => `\`${disk}\``);
   const notes: string[] = [];
@@ -28,7 +27,7 @@ export function hosts(cluster: Cluster): Layout {
       `Each node is named \`${basename}@${host}\`. If ${host === hostCommands.long ? 'that host has no dot, or ' : ''}the others cannot reach it, set \`RELEASE_NODE\`.`,
     );
   if (disks.length > 0) notes.push(`Set ${joinWithAnd(disks)} to a persistent disk.`);
-  return { host, strategy: listStrategy(nodes), manifests: [], manual: [], notes, cookie };
+  return { host, strategy: listStrategy(listed), manifests: [], manual: [], notes, cookie };
 }
 
 function compose(cluster: Cluster, path: string): Layout {
@@ -81,7 +80,7 @@ function compose(cluster: Cluster, path: string): Layout {
     host: isByAddress ? firstAddress : commandFor(names[0] ?? ''),
     query: alias || first,
     names: names.slice(0, cluster.members || undefined),
-    strategy: isByAddress ? undefined : listStrategy(literalNodes(names)),
+    strategy: isByAddress ? undefined : listStrategy(listed),
     manifests: [],
     manual: [{ path, text: lines(block('services', ...additions), volumes), what: `Merge these lines into it.${copies}` }],
     notes: volumes ? [`In the image, create \`${data}\` and give it to the user that runs the release.`] : [],

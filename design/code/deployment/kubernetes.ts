@@ -30,6 +30,7 @@ export function kubernetes(cluster: Cluster): Layout {
   const inNamespace = workload?.namespace ? ` -n ${workload.namespace}` : '';
   return {
     host: isStateful ? podHost : address ? `\${${address}}` : firstAddress,
+    marker: (isStateful ? !isUsers && 'POD_NAME' : address) || 'KUBERNETES_SERVICE_HOST',
     stableHosts: !isNamed ? undefined : new RegExp(`^${name}-\\d+\\.${service}\\.`),
     // `DNSPoll` ignores the resolver's search list, so it needs the full name.
     query: cluster.kept?.library === 'libcluster' ? `${service}.${workload?.namespace ?? ownNamespace}.svc.cluster.local` : service,
@@ -121,6 +122,10 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
     manifests.push({ path, text: lines('apiVersion: apps/v1', kind, metadata(name), spec), what });
     notes.push(`Put your image, and the other variables that your application needs, into \`${path}\`.`);
   }
+  if (workload?.autoscaler && (cluster.isStable || changesKind))
+    notes.push(`Remove the autoscaler in \`${workload.autoscaler}\`, also from the cluster: the StatefulSet needs a fixed size.`);
+  if ((workload || !isUsers) && spec.includes('startupProbe') && !cluster.deployed[0]?.executable)
+    notes.push('In the `startupProbe`, set the path that the release has in your image. With a wrong path, no pod becomes ready.');
   if (changesKind && workload.name)
     notes.push(`Once the StatefulSet runs, delete the Deployment \`${name}\`: applying the one does not remove the other.`);
   if (isUsers && workload?.kind === 'StatefulSet' && spec.includes('volumeClaimTemplates'))
@@ -138,7 +143,7 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
 
 /** The workload's `spec`. For a workload of the user's, only what it lacks. */
 function workloadSpec(cluster: Cluster, { workload, isUsers, name, service, isStateful, labels, namespaceVariable }: Resources): string {
-  const { release = cluster.app, cookie } = cluster.deployed[0] ?? {};
+  const { release = cluster.app, cookie, executable } = cluster.deployed[0] ?? {};
   const lacks = (key: string) => !isUsers || !workload?.keys.includes(key);
   const variable = (id: string, value: string) => !isSet(cluster, id) && `- name: ${id}\n${value.replace(/^(?=.)/gm, '  ')}`;
   const field = (id: string, path: string) => variable(id, block('valueFrom', block('fieldRef', `fieldPath: ${path}`)));
@@ -155,7 +160,7 @@ function workloadSpec(cluster: Cluster, { workload, isUsers, name, service, isSt
       ...cluster.disks.map((disk) => variable(disk, `value: ${directoryFor(disk, volume)}`)),
     ),
     addsDisk && block('volumeMounts', `- name: ${claim}\n  mountPath: ${volume}`),
-    cluster.isStable && lacks('startupProbe') && probeFor(cluster.app, release, cluster.disks),
+    cluster.isStable && lacks('startupProbe') && probeFor(cluster.app, release, cluster.disks, executable),
   );
   const containerName = isUsers ? (workload?.container ?? 'NAME # The container that runs the release.') : name;
   const replicas = Math.max(workload?.replicas ?? cluster.nodes, cluster.members);

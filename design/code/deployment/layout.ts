@@ -33,6 +33,8 @@ export interface Cluster {
 export interface Layout {
   /** The node's host, as shell text. */
   readonly host: string;
+  /** A variable that only this platform sets. The start script's lines apply only where it is set. */
+  readonly marker?: string;
   /** Matches the hosts that the platform can give to a node with a stable name. */
   readonly stableHosts?: RegExp | undefined;
   /** The DNS name that lists the addresses of all nodes, as shell text. */

@@ -8,20 +8,12 @@ import { namesOf } from '../names';
 import type { Recipe } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
 import type { DeploymentFacts, ProjectFacts } from '../types';
-import { discoveryOf, diskVariablesIn, hasNamedStore, listedNodesIn, nodesOn, productionCodeOf, unread } from './existing';
+import { discoveryOf, diskVariablesIn, hasNamedStore, lacksLibcluster, listedNodesIn, nodesOn, productionCodeOf, unread } from './existing';
 import { fly } from './fly';
 import { hosts } from './hosts';
 import { kubernetes } from './kubernetes';
 import type { Cluster, Layout } from './layout';
-import {
-  addressStrategy,
-  discoverySettings,
-  listStrategy,
-  literalNodes,
-  nodesFromEnvironment,
-  portableSettings,
-  requiredCountIn,
-} from './topology';
+import { addressStrategy, discoverySettings, listStrategy, portableSettings, requiredCountIn } from './topology';
 
 export interface Plan {
   readonly cluster: Cluster;
@@ -54,12 +46,14 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const disks = diskVariablesIn(code + templates);
   const isStable = disks.length > 0 || hasNamedStore(project);
   const deployed = nodesOn(platform, project);
-  const { name, discovery, container, listedCount } = deployed[0] ?? {};
+  const { name, discovery, container, listedCount, variables } = deployed[0] ?? {};
   const found = discoveryOf(project, discovery);
   const isRequested = recipe.needs.includes('libcluster');
-  if (found && !isRequested && !addsStore && (name || isStable || !platform)) return undefined;
+  const isDead = found?.library === 'libcluster' && lacksLibcluster(project);
+  if (found && !isDead && !isRequested && !addsStore && (name || isStable || !platform)) return undefined;
 
   const listed = listedNodesIn(code, (nodes) => isSampleList(nodes) || isLocal(nodes));
+  const listsMembers = hasNamedStore(project) || variables?.some(([variable]) => variable === 'CLUSTER_NODES');
   const base: Cluster = {
     app,
     basename: listed?.[0]?.split('@')[0] ?? found?.basename ?? name?.basename ?? app,
@@ -67,7 +61,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
     disks,
     nodes: Math.ceil(answers.nodes ?? 3),
     members:
-      (isStable && (listedCount || requiredCountIn(code))) ||
+      (isStable && ((listsMembers && listedCount) || requiredCountIn(code))) ||
       Math.max(addsStore ? sample.length : 0, sampleSizeIn(code), isStable ? (listed?.length ?? 0) : 0) ||
       (isStable ? 3 : 0),
     listed,
@@ -100,10 +94,10 @@ function settingsFor(
   layout: Layout | undefined,
   members: readonly string[] | undefined,
 ): string {
-  const own = name?.host === 'address' && name.basename === undefined ? undefined : basename;
+  const own = (name?.host === 'address' || name?.host === 'unknown') && name.basename === undefined ? undefined : basename;
   const polling = (query = '') => addressStrategy(query.replace(/\$\{(\w+)\}/, '#{System.fetch_env!("$1")}'), own, layout?.isService);
   const isNamed = isStable || name?.host === 'long' || name?.host === 'short';
-  const portable = isNamed ? listStrategy(members ? literalNodes(members) : nodesFromEnvironment) : undefined;
+  const portable = isNamed ? listStrategy(members) : undefined;
   const settings = discoverySettings(app, layout ? (layout.strategy ?? polling(layout.query)) : portable);
   return settings.replace(`node_basename: "${app}"`, `node_basename: "${basename}"`);
 }
@@ -130,5 +124,6 @@ function possibleSettings(cluster: Cluster, members: readonly string[] | undefin
 
 const asReleasedBefore = (text: string): string =>
   text
+    .replace(' and System.get_env("FLY_APP_NAME")', '')
     .replace(/System\.get_env\("CLUSTER_SERVICE", ("[^"]*")\)/, '$1')
     .replace(/(?<=namespace: System\.)get_env\(("\w+"), ""/, 'fetch_env!($1');

@@ -2,6 +2,7 @@
 import type { Platform } from '../../decide/questions';
 import { hostFormOf } from './existing';
 import { type Cluster, isSet, type Layout, lines } from './layout';
+import { nodesFromEnvironment } from './topology';
 
 const memberHost = /^<FQDN>$|\.svc\.cluster\.local$|\.vm\..+\.internal$/;
 
@@ -24,14 +25,16 @@ export function scriptLines(cluster: Cluster, layout: Layout, platform: Platform
   const form = isKept ? cluster.name?.host : hostFormOf(layout.host);
   const [mode, given] = [form === 'short' ? 'short' : 'long', distribution ? distribution.mode : 'short'];
   const keepsMode = given === mode || (isKept && (!given || form === 'unknown'));
-  return lines(
+  const dialsList = !cluster.kept && layout.strategy?.setup === nodesFromEnvironment.setup;
+  const text = lines(
     !keepsMode && byDefault('RELEASE_DISTRIBUTION', mode === 'short' ? 'sname' : 'name'),
     !isKept && byDefault('RELEASE_NODE', `${cluster.basename}@${layout.host}`),
     cluster.kept?.dials === 'address' && cluster.kept.variable && missing(cluster.kept.variable, layout.query),
-    cluster.readsNodes && missing('CLUSTER_NODES', layout.names?.join()),
+    (cluster.readsNodes || dialsList) && missing('CLUSTER_NODES', layout.names?.join()),
     setsEctoIpv6 && missing('ECTO_IPV6', 'true'),
     platform === 'fly' &&
       !ipv6 &&
       `# The private network of Fly.io has only IPv6.\nexport ERL_AFLAGS="-proto_dist inet6_tcp \${ERL_AFLAGS:-}"`,
   );
+  return text && layout.marker ? lines(`if [ -n "\${${layout.marker}:-}" ]; then`, text.replace(/^(?=.)/gm, '  '), 'fi') : text;
 }

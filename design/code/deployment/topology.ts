@@ -38,7 +38,9 @@ export function literalNodes(names: readonly string[]): NodeList {
   return { setup: [], expression: `[${names.map((name) => (/^[a-z]\w*@\w+$/.test(name) ? `:${name}` : `:"${name}"`)).join(', ')}]` };
 }
 
-export function listStrategy({ setup, expression }: NodeList): Strategy {
+/** Without `listed`, the nodes come from `CLUSTER_NODES`. */
+export function listStrategy(listed?: readonly string[]): Strategy {
+  const { setup, expression } = listed ? literalNodes(listed) : nodesFromEnvironment;
   return {
     comment: 'Connects the listed nodes. Without the timeout, they would not reconnect after a partition.',
     module: 'Epmd',
@@ -72,10 +74,12 @@ export function portableSettings(app: string): string {
   return fillPlaceholders(dnsPoll, app, '', '').replace('import Config', '').trim();
 }
 
-/** One block for config/runtime.exs. */
+/** One block for config/runtime.exs. A strategy that needs a platform's variable applies only where that is set. */
 export function discoverySettings(app: string, strategy: Strategy | undefined): string {
+  const variable = /fetch_env!\(("\w+")\)/.exec(strategy?.options ?? '')?.[1];
+  const guard = variable ? ` and System.get_env(${variable})` : '';
   const production = strategy
-    ? `# ${strategy.comment}\nif config_env() not in [:dev, :test] do\n${topology(app, strategy)}\nend`
+    ? `# ${strategy.comment}\nif config_env() not in [:dev, :test]${guard} do\n${topology(app, strategy)}\nend`
     : portableSettings(app);
   return `${production}
 
@@ -84,6 +88,6 @@ if config_env() == :dev and Node.alive?() do
   #   iex --name a@127.0.0.1 -S mix
   #   iex --name b@127.0.0.1 -S mix
   #   iex --name c@127.0.0.1 -S mix
-${topology(app, listStrategy(nodesFromEnvironment))}
+${topology(app, listStrategy())}
 end`;
 }

@@ -6,7 +6,7 @@ import { addKeeper, discoveryChild, needsKeeper } from '../libcluster/discovery'
 import type { Addition, InstallTarget } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
 import type { CodeFile } from '../types';
-import { productionCodeOf } from './existing';
+import { lacksLibcluster, productionCodeOf } from './existing';
 import { type Cluster, isSet, type Layout } from './layout';
 import type { Plan } from './plan';
 import { keepsName, scriptLines } from './script';
@@ -32,7 +32,7 @@ export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
   const text = draft.read(runtime);
   if (text !== undefined && target) draft.edit(runtime, withPlannedMembers(text, plan), 'The names of the members.');
   let isPending = !target && project.files.has('mix.exs') && !cluster.listed && (cluster.isStable || (plan.isRequested && !cluster.kept));
-  if (!target) draft.notes.push(...notesWithoutPlatform(plan, draft.read(runtime) ?? '', project.files.has('mix.exs')));
+  if (!target) draft.notes.push(...notesWithoutPlatform(plan, runtime, install));
   else if (cluster.kept?.dials === 'unknown' && !cluster.isStable)
     draft.notes.push('No start script was written, because the names that your discovery dials are not known.');
   else isPending = writeRelease(cluster, target.layout, target.platform, install);
@@ -91,7 +91,7 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
       draft.manual.push({
         path,
         text,
-        what: `${problem} Remove it, and add ${isTopology ? 'this one' : 'libcluster and this topology'}.${isRead ? '' : ` ${start}`}`,
+        what: `${problem} Remove it, and add ${isTopology && !lacksLibcluster(project) ? 'this one' : 'libcluster and this topology'}.${isRead ? '' : ` ${start}`}`,
       });
       return nothing;
     }
@@ -103,6 +103,8 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
   }
   if (!mayAdd && !earlier) return nothing;
   if (earlier && earlier !== settings) draft.notes.push(`The new topology in \`${path}\` replaces the one that was generated before.`);
+  if (!earlier && /\bconfig[ (]:libcluster,\s+:?topologies/.test(productionCodeOf(project)))
+    draft.notes.push('Remove your unused `:libcluster` topology, or the new `Cluster.Supervisor` starts it too.');
   const before = draft.read(path) ?? 'import Config\n';
   draft.edit(path, earlier ? before.replace(earlier, () => settings) : `${before.trimEnd() || 'import Config'}\n\n${text}`, purpose);
   return { ...library, configuration: [{ path, text }] };
@@ -138,12 +140,14 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
       `The start script has no effect with \`${scriptIgnoredBy}\` as it is. Copy \`rel\` before \`mix release\`, and start that release.`,
     );
   const isRenamed = name && !keepsName(cluster, layout, platform);
-  const wanted = `discovery needs \`${cluster.basename}@${layout.host}\``;
-  if (isRenamed) draft.notes.push(`Remove the node name that \`${name.path}\` sets now: ${wanted}.`);
+  const wanted = `discovery needs \`${isRenamed || name?.basename ? cluster.basename : 'NAME'}@${layout.host}\``;
+  const cited = name && name.lines.length > 1 ? `, on lines ${joinWithAnd(name.lines.map(String))}` : '';
+  const elsewhere = layout.marker ? ` If other platforms need it, keep it only where \`${layout.marker}\` is not set.` : '';
+  if (isRenamed) draft.notes.push(`Remove the node name that \`${name.path}\` sets now${cited}: ${wanted}.${elsewhere}`);
   else if (name?.host === 'unknown' && !kept) draft.notes.push(`Check the node name that \`${name.path}\` computes: ${wanted}.`);
   if (distribution && script.includes('RELEASE_DISTRIBUTION'))
     draft.notes.push(
-      `Remove the \`RELEASE_DISTRIBUTION\` or name flag that \`${distribution.path}\` sets now: it would override the new line.`,
+      `Remove the \`RELEASE_DISTRIBUTION\` or name flag that \`${distribution.path}\` sets now: it would override the new line.${elsewhere}`,
     );
   for (const manifest of layout.manifests) put(manifest, 'Add this as a further document.');
   draft.manual.push(...layout.manual.filter(({ text }) => text !== ''));
@@ -157,32 +161,38 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
     );
   if (!cookie || (platform === 'fly' && !cookie.isSure)) draft.notes.push(layout.cookie);
   else if (!cookie.isSure) draft.notes.push(`Check that every node gets the same cookie: \`${cookie.path}\` does not show it.`);
-  const others = new Set(deployed.flatMap(({ container: one }) => (one && one.path !== container?.path ? `\`${one.path}\`` : [])));
+  const affected = cluster.isStable || !layout.marker ? facts.nodes : deployed;
+  const others = new Set(affected.flatMap(({ container: one }) => (one && one.path !== container?.path ? `\`${one.path}\`` : [])));
   const own = ['CLUSTER_NODES', kept?.variable ?? 'CLUSTER_SERVICE'].filter(
     (one) => script.includes(one) || (!kept && layout.isService && one !== 'CLUSTER_NODES'),
   );
-  if (script && others.size > 0)
-    draft.notes.push(`The release also runs in ${joinWithAnd([...others])}, where the same start script applies.`);
+  if (cluster.isStable && platform !== 'hosts') for (const path of facts.composePaths ?? []) others.add(`\`${path}\``);
+  const effect = cluster.isStable ? 'it now needs stable names, members and disks too' : 'the same start script applies';
+  if (script && others.size > 0) draft.notes.push(`The release also runs in ${joinWithAnd([...others])}, where ${effect}.`);
   if (platform === 'kubernetes' && own.length > 0)
     draft.notes.push(`In an environment whose Service has another name, set ${joinWithAnd(own.map((one) => `\`${one}\``))}.`);
   return Boolean(isRenamed || (script && scriptIgnoredBy) || layout.notes.some((note) => note.includes('CLUSTER_NODES')));
 }
 
-function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan, runtime: string, isProject: boolean): readonly string[] {
+function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan, path: string, install: InstallTarget): readonly string[] {
+  const [runtime, isProject] = [install.draft.read(path) ?? '', install.project.files.has('mix.exs')];
   const answer = 'answer `platform` (`kubernetes`, `fly` or `hosts`)';
   if (!isRequested && !cluster.isStable)
     return isProject ? [`Nothing connects the nodes yet, so each works alone on its own data. To get discovery, ${answer}.`] : [];
   const production = cluster.kept || !(isRequested || earlier) ? '' : settings.slice(0, settings.indexOf('\nend'));
+  const mixStart = cluster.deployed[0]?.mixStart;
+  const naming = mixStart
+    ? [`a name in \`${mixStart}\` (\`elixir --name ${cluster.basename}@ADDRESS --cookie COOKIE -S mix …\`)`]
+    : ['`RELEASE_DISTRIBUTION=name`', `\`RELEASE_NODE=${cluster.basename}@ADDRESS\``];
   const steps = [
-    sampleSizeIn(runtime) > 0 && 'put the names of your nodes into each list of nodes in config/runtime.exs',
+    sampleSizeIn(runtime) > 0 && `put the names of your nodes into each list of nodes in ${path}`,
     (production.includes('CLUSTER_NODES') || requiredCountIn(runtime) > 0) &&
       `set \`CLUSTER_NODES\` to the ${cluster.isStable ? `stable names of the ${cluster.members} members` : 'names of the nodes'}`,
     cluster.kept?.dials === 'address' &&
       (cluster.name?.host ?? 'short') === 'short' &&
-      `make sure that each node has \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${cluster.basename}@ADDRESS\`, which your discovery dials`,
+      `make sure that each node has ${joinWithAnd(naming)}, which your discovery dials`,
     cluster.isStable && cluster.listed && `check the members, which come from your configuration (\`${cluster.listed.join(', ')}\`)`,
-    production.includes('CLUSTER_DNS') &&
-      `set \`CLUSTER_DNS\`, \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${cluster.basename}@ADDRESS\``,
+    production.includes('CLUSTER_DNS') && `set ${joinWithAnd(['`CLUSTER_DNS`', ...naming])}`,
     ...cluster.disks.map((disk) => `set \`${disk}\` to a persistent disk`),
   ].flatMap((step) => step || []);
   return [`${steps.length > 0 ? `For production, ${joinWithAnd(steps)}. ` : ''}To get the deployment’s files, ${answer}.`];

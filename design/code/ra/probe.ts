@@ -25,7 +25,7 @@ const checks: Readonly<Record<string, string>> = { RA_DATA_DIR: raftIsBack, KHEP
  * The `startupProbe` key of the container, as YAML. `disks` has the variables of the stores' directories, such as `RA_DATA_DIR`. Without
  * any, the probe waits only for the application. Unlike a readiness probe, it never runs again once it has passed.
  */
-export function probeFor(app: string, release: string, disks: readonly string[]): string {
+export function probeFor(app: string, release: string, disks: readonly string[], executable = `/app/bin/${release}`): string {
   const started = `true = List.keymember?(Application.started_applications(), :${app}, 0)`;
   const code = [started, ...new Set(disks.flatMap((disk) => checks[disk] ?? []))].join('\n');
   return `# Holds a rollout until this node is back. It passes before the members have formed a group.
@@ -36,7 +36,7 @@ startupProbe:
   failureThreshold: 1000000
   exec:
     command:
-      - /app/bin/${release} # Change this if your image has the release elsewhere.
+      - ${executable}
       - rpc
       - |
 ${code.replace(/^/gm, '        ')}

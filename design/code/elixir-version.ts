@@ -1,0 +1,31 @@
+/** Compares the Elixir that a project pins with the one that generated code needs. */
+import type { ElixirPin } from '../../core/libraries/release-setup';
+import { compareVersions } from '../../core/libraries/versions';
+import { joinWithAnd } from '../../core/text/words';
+import type { GeneratedCode, MixProjectReader } from './types';
+
+/** The first version with `config_env/0` and config/runtime.exs. */
+const required = '1.11';
+const oldestTested = '1.14';
+
+/** The pin of the buildpack for Heroku and Gigalixir, which doctor does not read. */
+export async function buildpackPins(root: string, read: MixProjectReader['read']): Promise<readonly ElixirPin[]> {
+  const path = `${root}elixir_buildpack.config`;
+  const version = /^\uFEFF?elixir_version=["']?v?(\d+\.[\d.]+)/m.exec((await read(path)) ?? '')?.[1];
+  return version ? [{ path, version }] : [];
+}
+
+/** Refuses the files if a pinned Elixir cannot run them, and adds a note if they were not tested on it. */
+export function withElixirChecked(code: GeneratedCode, pins: readonly ElixirPin[] = []): GeneratedCode {
+  const olderThan = (least: string) => pins.filter(({ version }) => compareVersions(version, least) < 0);
+  const places = new Set(olderThan(oldestTested).map(({ path, version }) => `\`${path}\` pins Elixir ${version}`));
+  if (places.size === 0 || code.files.length === 0) return code;
+  const pinned = joinWithAnd([...places]);
+  if (olderThan(required).length === 0)
+    return {
+      ...code,
+      notes: [...code.notes, `${pinned}. The code was not tested before ${oldestTested}: run it there before you deploy.`],
+    };
+  const refused = `${pinned}, which is too old for generated code. Move to Elixir ${oldestTested} or later, and generate the code again.`;
+  return { ...code, refused, notes: [refused, ...code.notes] };
+}
