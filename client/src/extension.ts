@@ -31,7 +31,6 @@ import { createDiagnosisPanel } from './diagnosis/panel';
 import { createCodeActionMiddleware, registerActionPreview, showFullCaveat } from './findings/code-actions';
 import { createConfirmedFindingFilter } from './findings/confirmed';
 import { applyFix, chooseAction, registerFixAll } from './findings/fixes';
-import { hoverOutsideFindings, showFindingsFirst } from './findings/hover';
 import { chooseActionCommand } from './findings/light-bulb';
 import { provideTasks } from './findings/tasks';
 import { lintWorkspace } from './findings/workspace';
@@ -90,7 +89,6 @@ export async function activate(
     middleware: {
       provideCodeActions: createCodeActionMiddleware(() => started, confirmed),
       executeCommand: showFullCaveat,
-      provideHover: hoverOutsideFindings,
       ...discardCancelledPulls(
         () => new CancellationError(),
         () => linted.fire(),
@@ -122,7 +120,6 @@ export async function activate(
     linted,
     configureLanguage(),
     provideSemanticTokens(started, context.extensionUri),
-    showFindingsFirst(started),
     showStatus(started, linted.event),
     provideSnippets(context),
     provideTasks(),

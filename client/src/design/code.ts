@@ -88,7 +88,6 @@ export async function previewGeneratedFiles(
     caveats: [...(left ? [left.trim()] : []), ...notes],
     files: edits.map(({ path, before, text }) => ({ uri: uriOf(path), before, text })),
     saves: true,
-    name: 'generated changes',
     again: 'Create the files',
     async onApplied() {
       if (created.includes(first)) await memory.update(stateBeforeCodeKey(project, code), evaluation.currentState);

@@ -123,7 +123,6 @@ export function registerActionPreview(client: BaseLanguageClient): Disposable {
       caveats: caveat ? [caveat] : [],
       files: files.sort((a, b) => rank(a) - rank(b)),
       saves: false,
-      name: 'the edit',
       again: `“${sent.title}”`,
     });
   });

@@ -1,9 +1,6 @@
 /** Comments, brackets, quotes and indentation of Elixir, for an editor in which no other extension defines them. */
-import { Disposable, IndentAction, type LanguageConfiguration, languages } from 'vscode';
-import { alignWhileTyping } from '../typing/align';
-import { opensBody } from '../typing/indentation';
-import { leaveQuotesOpenInText } from '../typing/quotes';
-import { indentByTwoSpaces } from '../typing/two-spaces';
+import { type Disposable, IndentAction, type LanguageConfiguration, languages } from 'vscode';
+import { closesBlock, opensBlock, opensClause } from './indentation';
 import { unlessContributed } from './other-extensions';
 
 const brackets: [string, string][] = [
@@ -27,19 +24,14 @@ const configuration: LanguageConfiguration = {
       ...[quote + quote, '?', '`', '\\'].map((before) => ({ open: before + quote, close: '' })),
     ]),
   ],
-  onEnterRules: [{ beforeText: opensBody, action: { indentAction: IndentAction.Indent } }],
+  indentationRules: { increaseIndentPattern: opensBlock, decreaseIndentPattern: closesBlock },
+  onEnterRules: [opensBlock, opensClause].map((beforeText) => ({ beforeText, action: { indentAction: IndentAction.Indent } })),
 };
 
 /** Registers the configuration only while no other extension provides one, because ours would override it. */
 export function configureLanguage(): Disposable {
   return unlessContributed(
     (contributes) => contributes.languages?.some(({ id, configuration }) => id === 'elixir' && configuration !== undefined),
-    () =>
-      Disposable.from(
-        languages.setLanguageConfiguration('elixir', configuration),
-        alignWhileTyping(),
-        leaveQuotesOpenInText(),
-        indentByTwoSpaces(),
-      ),
+    () => languages.setLanguageConfiguration('elixir', configuration),
   );
 }

@@ -1,5 +1,5 @@
 /** The preview of every edit that needs one: templates, what a snippet needs, the wizard's files and proven fixes. */
-import { commands, Disposable, ThemeColor, ViewColumn, type WebviewPanel, window, workspace } from 'vscode';
+import { commands, Disposable, ViewColumn, type WebviewPanel, window, workspace } from 'vscode';
 import { type PreviewText, previewPage, previewTitle } from '../../webview/preview/page';
 import { showOutcome } from '../ui/outcome';
 import type { Outcome } from '../workspace/knowledge-base';
@@ -9,8 +9,6 @@ import { saveChanges, saveOnUndo } from './save';
 export interface Proposal extends PreviewText {
   /** The first file gets the focus after *Apply*, so that its tab stops and *Undo* work. */
   readonly files: readonly FileChange[];
-  /** Completes the status bar label “Apply …”. */
-  readonly name: string;
   /** The label of the action that computes the changes again. Named in the error when files have changed meanwhile. */
   readonly again: string;
   /** Returns the outcome to show, if any. */
@@ -53,12 +51,9 @@ async function open(proposal: Proposal): Promise<undefined> {
   const panel = window.createWebviewPanel('netsplit.preview', previewTitle, ViewColumn.Active, options);
   const files = shown.map(({ uri, before, text }) => ({ path: workspace.asRelativePath(uri), before, text }));
   panel.webview.html = previewPage(proposal, files, crypto.randomUUID());
-  const parts = Disposable.from(
-    statusButton(proposal),
-    panel.webview.onDidReceiveMessage((button: unknown) => (button === 'apply' ? report(apply()) : discard())),
-  );
+  const listener = panel.webview.onDidReceiveMessage((button: unknown) => (button === 'apply' ? report(apply()) : discard()));
   panel.onDidDispose(() => {
-    parts.dispose();
+    listener.dispose();
     if (pending?.panel === panel) setPending(undefined);
   });
   setPending({ proposal, shown, panel });
@@ -67,17 +62,6 @@ async function open(proposal: Proposal): Promise<undefined> {
 function setPending(preview: typeof pending): void {
   pending = preview;
   void commands.executeCommand('setContext', 'netsplit.hasProposedChanges', preview !== undefined);
-}
-
-/** Adds an Apply button to the status bar, which stays visible while the user reads another file. */
-function statusButton({ name, files, saves }: Proposal): Disposable {
-  const button = window.createStatusBarItem();
-  button.text = `$(check) Apply ${name}`;
-  button.tooltip = `Netsplit: ${saves ? 'change and save' : 'change'} ${namesOf(files)}`;
-  button.backgroundColor = new ThemeColor('statusBarItem.warningBackground');
-  button.command = applyCommand;
-  button.show();
-  return button;
 }
 
 function discard(): void {

@@ -63,7 +63,6 @@ export function registerFixes(parts: FixDependencies): Disposable {
       caveats: fix.caveats ?? [],
       files: fix.files.map(({ path, before, after }) => ({ uri: Uri.joinPath(folder, path), before: before ?? undefined, text: after })),
       saves: true,
-      name: 'the fix',
       again: findFixAction.title,
       async onApplied() {
         // Remove the squiggle without a rerun: the race already passed with exactly this code.

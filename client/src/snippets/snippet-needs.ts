@@ -170,7 +170,6 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
     caveats: steps,
     files: files.sort((a, b) => Number(isOwn(b)) - Number(isOwn(a))),
     saves: true,
-    name: 'what the snippet needs',
     again: `“${commandFor(offer).title}”`,
     async onApplied() {
       const line = offer.matches[0]?.line ?? 0;

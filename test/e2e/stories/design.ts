@@ -97,7 +97,6 @@ step('the files are previewed before anything is changed', async () => {
   await workbench.picture('design-created');
   await previewButton('Discard').click();
   await tab('Proposed Changes').waitFor({ state: 'hidden' });
-  await workbench.page.getByRole('button', { name: 'Apply generated changes' }).waitFor({ state: 'hidden' });
 });
 
 step('a decision is saved to project-learnings.md or as a numbered decision record', async () => {

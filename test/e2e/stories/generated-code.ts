@@ -36,13 +36,13 @@ step('nothing is applied if a file changed after the preview opened', async () =
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   const before = texts();
   await createFiles();
-  await workbench.page.getByRole('button', { name: 'Apply generated changes' }).waitFor();
+  await workbench.previewTab.waitFor();
   await workbench.open('mix.exs');
   await workbench.line('defmodule Inventory.MixProject').click();
   await workbench.page.keyboard.press('End');
   await workbench.page.keyboard.type(' # mine');
   await workbench.line('# mine').waitFor();
-  await workbench.page.getByRole('button', { name: 'Apply generated changes' }).click();
+  await workbench.run('Netsplit: Apply Proposed Changes');
   await message('Nothing was applied, because mix.exs changed').waitFor();
   assert.deepEqual(texts(), before);
   assert.ok(!existsSync(path.join(folder, 'lib/inventory/inventory.ex')));

@@ -44,7 +44,7 @@ step('Find a fix proves an edit on two nodes, and applies it', async () => {
   await shown().getByRole('heading', { name: 'Proposed fix' }).waitFor(labTimeout);
   await workbench.preview.locator('ins').first().waitFor();
   await workbench.picture('two-nodes-fix');
-  await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();
+  await workbench.endPreview('Apply');
   await shown().getByRole('heading', { name: 'Applied fix' }).waitFor();
   assert.match(readFileSync(path.join(folder, 'lib/plans.ex'), 'utf8'), /:erpc\.multicast/);
 });

@@ -44,11 +44,6 @@ for (const name of fixtures) {
       await keyboard.type(line.trim());
       // Keywords have a colour once Netsplit is running.
       if (index === 0) await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
-      // The extension moves a line a moment after the key, which closes the completion list.
-      await workbench.editor
-        .locator('.view-line', { hasText: new RegExp(`^${line.replace(/[^\w ]/g, '\\$&').replaceAll(' ', '\\s')}$`) })
-        .nth(lines.slice(0, index).filter((other) => other === line).length)
-        .waitFor();
       // Trigger completion explicitly, so that an empty result shows "No suggestions" and can be awaited.
       await keyboard.press('Control+Space');
       await rows().or(workbench.completions().getByText('No suggestions')).filter({ visible: true }).first().waitFor();
