@@ -4,7 +4,7 @@ import type { Rule } from '../lint/rule';
 import type { AncestorLookup } from './ancestor-lookup';
 import { type Baseline, type BrokenBaseline, parseBaseline } from './baseline';
 import type { FileSystem } from './files';
-import { folderOf, nameOf, placeIn, resolvePlace } from './places';
+import { folderOf, nameOf, pathWithin, placeIn, resolvePlace } from './places';
 
 export const configurationName = '.netsplit.json';
 
@@ -29,6 +29,8 @@ export interface Configurations {
   reload(file: string): Promise<ConfigurationFile | undefined>;
   /** The configurations to reload when this file changes: itself, or those whose baseline it is. */
   affectedBy(file: string): readonly string[];
+  /** The configurations to reload when this folder changes: those looked for in it, or whose baseline is in it. */
+  below(folder: string): readonly string[];
   /** Clears the cache, so that every file is read again on next use. */
   forget(): void;
 }
@@ -108,6 +110,7 @@ export function createConfigurations(
     },
     affectedBy: (file) =>
       nameOf(file) === configurationName ? [file] : [...baselines.keys()].filter((each) => baselines.get(each) === file),
+    below: (folder) => [...known.keys()].filter((file) => [file, baselines.get(file) ?? file].some((each) => pathWithin(folder, each))),
     forget: () => known.clear(),
   };
 }

@@ -10,7 +10,7 @@ import type { ProjectFacts } from '../project/project';
 import type { AncestorLookup } from './ancestor-lookup';
 import { type FileSystem, textOf } from './files';
 import { findOuterFiles, nonDeploymentFolder, type OuterFiles } from './outer-files';
-import { folderOf, nameOf, pathWithin, placeIn } from './places';
+import { folderOf, nameOf, pathWithin, placeIn, resolvePlace } from './places';
 import { appsPathOf } from './umbrella';
 import { type WalkResult, walk } from './walk';
 
@@ -64,6 +64,8 @@ export interface Projects {
   withText(root: string, path: string, text: string): ProjectFacts | undefined;
   /** The files of the project, by path, as last read. */
   pathsOf(root: string): readonly string[];
+  /** The files of all projects, as last read. */
+  files(): readonly string[];
   /** Text of a file of the project, by its path, as last read. */
   textOf(root: string, path: string): string | undefined;
   /** Call this when a file is edited, created or deleted. Returns whether a project may depend on it. */
@@ -93,6 +95,8 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
   /** Text of `mix.exs` by folder. */
   const mixFiles = new Map<string, Promise<string | undefined>>();
   const roots = new Map<string, Promise<string | undefined>>();
+  /** Counts the calls of `forget`, which also outdate a scan that is under way. */
+  let generation = 0;
 
   function mixOf(folder: string): Promise<string | undefined> {
     const text = mixFiles.get(folder) ?? textOf(files, placeIn(folder, 'mix.exs'));
@@ -161,8 +165,10 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
 
   /** Rereads the stale files. Returns false if the project has too many files. */
   async function update(project: Project): Promise<boolean> {
-    if (!project.walk) {
-      project.walk = await scan(project);
+    while (!project.walk) {
+      const started = generation;
+      const found = await scan(project);
+      if (started === generation) project.walk = found;
       project.whole = undefined;
     }
     if (!project.walk.complete) return false;
@@ -214,6 +220,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       return buildProjectFacts({ ...project, manifests: new Map(project.manifests).set(path, text) });
     },
     pathsOf: (root) => [...(projects.get(root)?.files.keys() ?? [])].filter((path) => !path.startsWith('../')).sort(),
+    files: () => [...projects.values()].flatMap(({ root, files }) => [...files.keys()].map((path) => resolvePlace(root, path))),
     textOf: (root, path) => projects.get(root)?.files.get(path),
     changed(file) {
       const isMix = nameOf(file) === 'mix.exs';
@@ -232,6 +239,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
       return concerned;
     },
     forget() {
+      generation++;
       mixFiles.clear();
       roots.clear();
       for (const project of projects.values()) delete project.walk;

@@ -168,15 +168,16 @@ export type NotLinted = 'off' | 'excluded' | 'foreign';
 
 /**
  * Request to the server, with `{}`: lint every file of the workspace, and keep the findings up to date. Returns a `WorkspaceSummary` once
- * the findings are sent. The client must support pulling workspace diagnostics.
+ * the findings are sent. The client must support pulling workspace diagnostics. An optional `workDoneToken` receives the progress, and
+ * cancelling the request stops the run.
  */
 export const lintWorkspace = 'netsplit/lintWorkspace';
 
 export interface WorkspaceSummary {
   readonly files: number;
   readonly findings: number;
-  /** Whether every file was linted, or the run was stopped by the user, the file limit or the time limit. */
-  readonly ended: 'complete' | 'cancelled' | 'maxFiles' | 'time';
+  /** Whether every file was linted, or the run was stopped by the user or the file limit. */
+  readonly ended: 'complete' | 'cancelled' | 'maxFiles';
 }
 
 /** Request to the server: returns the `ProjectReview` (cluster review) of the project that contains the file `{ uri }`. */

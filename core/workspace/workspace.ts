@@ -28,7 +28,7 @@ export interface Workspace {
   readonly projects: Projects;
   readonly configurations: Configurations;
   /** Lists the lintable files below a folder: Elixir, notebooks and project manifests. */
-  filesBelow(folder: string, options?: Pick<WalkOptions, 'limit' | 'isCancelled'>): Promise<WalkResult>;
+  filesBelow(folder: string, options?: Pick<WalkOptions, 'enter' | 'limit' | 'isCancelled'>): Promise<WalkResult>;
   /** Returns the settings for a file. `layered` applies the user's overrides on top of its configuration. */
   settingsOf(file: string, layered?: ConfigurationOverride): Promise<FileSettings>;
 }

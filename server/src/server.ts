@@ -7,6 +7,7 @@ import {
   DidChangeConfigurationNotification,
   DidChangeWatchedFilesNotification,
   ErrorCodes,
+  type FileEvent,
   type InitializeParams,
   type InitializeResult,
   LSPErrorCodes,
@@ -17,6 +18,7 @@ import {
   ShowMessageNotification,
   TextDocumentSyncKind,
   TextDocuments,
+  type WorkDoneProgressParams,
 } from 'vscode-languageserver';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
@@ -60,6 +62,7 @@ import { createDocumentHandlers, isElixir } from './document/requests';
 import { semanticTokensOf } from './document/semantic-tokens';
 import * as convert from './document/to-protocol';
 import { createOverlayFileSystem } from './files/open-files';
+import { changedFolders, watchers } from './files/watched-files';
 import { createWorkspaceFiles } from './files/workspace-files';
 import { drillsIn, racesIn } from './lab-files/test-items';
 import { clusterFactsAt } from './project/cluster-facts';
@@ -85,22 +88,6 @@ export interface ServerHost {
   /** URI of the folder with the rules' pages, unless the client names another one. */
   readonly pages?: string;
 }
-
-/** Globs of the files that can affect findings even when they are not open. */
-const watchedGlobs = [
-  `**/${configurationName}`,
-  '**/*.{ex,exs,livemd}',
-  '**/mix.lock',
-  '**/.gitignore',
-  '**/.tool-versions',
-  '**/rel/**',
-  '**/{vm.args,env.sh}*',
-  '**/*.{toml,TOML}',
-  '**/*{Dockerfile,dockerfile,DockerFile,DOCKERFILE,Containerfile,containerfile}*',
-  '**/*.{yml,yaml,YML,YAML,Yml,Yaml}',
-  '**/*.{sh,tpl,json,env,tf,tfvars,hcl,nomad,service,jsonnet}',
-  '**/{.env*,Procfile}',
-];
 
 /** Serves one client over `connection` until it sends `exit`. */
 export function startServer(connection: Connection, place: ServerHost): void {
@@ -197,6 +184,15 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     return affected.length > 0 || projects.changed(file) || isElixirFile(file) || isNotebook(file);
   }
 
+  async function followFolders(events: readonly FileEvent[]): Promise<void> {
+    const knownFiles = () => [...projects.files(), ...diagnostics.workspace.files()];
+    const changed = await changedFolders(events, { files, workspace, folders, knownFiles });
+    if (changed.length === 0) return;
+    projects.forget();
+    await Promise.all(changed.flatMap(configurations.below).map(configurations.reload));
+    diagnostics.refresh();
+  }
+
   /**
    * Relints if a document was closed without saving. Compares texts, not versions, because an editor may open a document with restored
    * unsaved changes.
@@ -227,6 +223,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   connection.onDidChangeWatchedFiles(({ changes }) => {
     const concerned = changes.map(({ uri }) => fileChanged(uri));
     if (concerned.includes(true)) diagnostics.refresh();
+    logRejection(connection, 'Following changed folders', followFolders(changes));
   });
   connection.onDidChangeConfiguration(({ settings: pushed }) => {
     settings.changed(pushed);
@@ -234,7 +231,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     logRejection(connection, 'Offering diagnostics', registerPull());
   });
   connection.onCodeAction((request, token) =>
-    respondWithFallback(connection, 'textDocument/codeAction', token, [], answers.codeActions(request)),
+    respondWithFallback(connection, 'textDocument/codeAction', token, [], answers.codeActions(request, token)),
   );
   connection.onExecuteCommand(async ({ command, arguments: [message] = [] }) => {
     if (command !== caveatCommand || typeof message !== 'string')
@@ -264,10 +261,10 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   connection.onRequest<ProjectReview, void>(reviewOfProject, ({ uri }: FileParams, token: CancellationToken) =>
     reviewAt(uri, workspace, linting, token),
   );
-  connection.onRequest<WorkspaceSummary, void>(lintWorkspace, async (_params: object, token: CancellationToken) => {
+  connection.onRequest<WorkspaceSummary, void>(lintWorkspace, async (request: WorkDoneProgressParams | null, token: CancellationToken) => {
     if (!support.dynamicPull) return new ResponseError(LSPErrorCodes.RequestFailed, 'The client does not support workspace diagnostics.');
     workspaceFiles.askForAll();
-    const [summary] = await Promise.all([diagnostics.workspace.next(token), registerPull()]);
+    const [summary] = await Promise.all([diagnostics.workspace.next(token, request?.workDoneToken), registerPull()]);
     return summary;
   });
   // Let errors reach the client here: an empty result would look as if nothing was found.
@@ -327,7 +324,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
       }
       if (support.dynamicConfiguration) await client.register(DidChangeConfigurationNotification.type, { section: 'netsplit' });
       if (support.watchedFiles) {
-        await client.register(DidChangeWatchedFilesNotification.type, { watchers: watchedGlobs.map((globPattern) => ({ globPattern })) });
+        await client.register(DidChangeWatchedFilesNotification.type, { watchers });
       }
       await registerPull();
       await readConfigurations(folders);

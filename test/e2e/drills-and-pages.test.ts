@@ -6,5 +6,6 @@ import './stories/review';
 import './stories/diagnosis';
 import './stories/edits';
 import './stories/preview';
+import './stories/problems';
 import './stories/typing';
 import './stories/snippet-needs';

@@ -219,6 +219,21 @@ test('lintWorkspace can be cancelled, and the next change resumes linting', asyn
   assert.equal((await pending).items.length, 605);
 });
 
+test("lintWorkspace reports to the request's progress token, and cancelling the request stops the scan", async (t) => {
+  const folder = temporaryFolder(t, 'shop');
+  for (let i = 0; i < 600; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), election.replace('Election', `Election${i}`));
+  const { editor, told } = await startEditorWithProgress(t, folder, { workspaceDiagnostics: 'off' });
+  const cancellation = new CancellationTokenSource();
+  editor.connection.onProgress(WorkDoneProgress.type, 'mine', ({ message }) => {
+    if (message?.endsWith(' of 605 files')) cancellation.cancel();
+  });
+  const asked = editor.connection.sendRequest<WorkspaceSummary>(lintWorkspace, { workDoneToken: 'mine' }, cancellation.token);
+  const [summary, report] = await Promise.all([asked, pullWhenOffered(editor)]);
+  assert.equal(summary.ended, 'cancelled');
+  assert.ok(summary.files > 0 && report.items.length < 605);
+  assert.deepEqual(told, []);
+});
+
 test('lintWorkspace stops at maxFiles', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const { editor, lint } = await startEditorWithProgress(t, folder, { workspaceDiagnostics: 'off', maxFiles: 3 });

@@ -4,6 +4,7 @@ import {
   CancellationTokenSource,
   type Connection,
   type Diagnostic,
+  type ProgressToken,
   type ResultProgressReporter,
   type TextDocuments,
   type WorkDoneProgressReporter,
@@ -29,8 +30,7 @@ const reportBatchSize = 20;
 /** A workspace scan shows its progress once it has run this long. */
 const progressDelayMs = 500;
 
-/** A workspace scan stops after this long, and restarts only when something changes. */
-const scanTimeoutMs = 60_000;
+const progressTitle = 'Netsplit: linting the workspace';
 
 /** How often a scan yields to the event loop between files, so that messages such as a cancellation are handled. */
 const yieldIntervalMs = 20;
@@ -41,8 +41,10 @@ export interface WorkspaceDiagnostics {
     token: CancellationToken,
     progress: ResultProgressReporter<WorkspaceDiagnosticReportPartialResult> | undefined,
   ): Promise<WorkspaceDiagnosticReport>;
-  /** Forces a rescan on the next pull, and resolves with its summary. */
-  next(token: CancellationToken): Promise<WorkspaceSummary>;
+  /** Forces a rescan on the next pull, and resolves with its summary. Cancelling stops scans until something changes. */
+  next(token: CancellationToken, workDoneToken?: ProgressToken): Promise<WorkspaceSummary>;
+  /** The files that scans have reported. */
+  files(): readonly string[];
   /** Marks the results as stale, and wakes any waiting pull. */
   invalidate(): void;
   /** Repeats the file's last report without linting, because a client may drop the diagnostics of a document that it closes. */
@@ -70,12 +72,20 @@ interface Scan {
   readonly token: CancellationToken;
   /** Resolves when the token is cancelled. */
   readonly cancelled: Promise<undefined>;
+  cancel(): void;
   readonly pass: CachedPass | undefined;
   files: number;
   findings: number;
   ended: WorkspaceSummary['ended'];
   over?: boolean;
   progress?: WorkDoneProgressReporter;
+}
+
+/** A request that waits for a scan of the generation `since` or later. */
+interface Question {
+  readonly since: number;
+  readonly progress: WorkDoneProgressReporter | undefined;
+  answer(summary: WorkspaceSummary): void;
 }
 
 export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: ReportCache): WorkspaceDiagnostics {
@@ -85,7 +95,8 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
   let scanned = -1;
   let givenUp = -1;
   const waiting = new Set<() => void>();
-  const asked = new Set<{ readonly since: number; answer(summary: WorkspaceSummary): void }>();
+  const asked = new Set<Question>();
+  let running: Scan | undefined;
   let stopped = false;
   let scannedRoots: readonly string[] = [];
   /** What scans last reported, by normalised path. */
@@ -122,18 +133,10 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     previous: ReadonlyMap<string, string>,
   ): AsyncGenerator<WorkspaceDocumentDiagnosticReport> {
     const seen = new Set<string>();
-    const end = performance.now() + scanTimeoutMs;
     let breath = performance.now();
     // Lint the files with findings first, so that fixed findings disappear quickly.
     for (const uri of new Set([...uris.filter(reports.hasFindings), ...uris])) {
       if (scan.token.isCancellationRequested) return;
-      if (performance.now() > end) {
-        scan.ended = 'time';
-        connection.console.warn(
-          `Stopped linting the workspace after ${scanTimeoutMs / 1000} s: ${scan.files} of ${uris.length} files were linted.`,
-        );
-        return;
-      }
       const file = normalizedPathOf(URI.parse(uri));
       const document = files.document(file);
       const name = document?.uri ?? uri;
@@ -150,7 +153,8 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       scan.findings += diagnostics.length;
       yield { ...reports.of(name, diagnostics, previous.get(name)), uri: name, version: document?.version ?? null };
       if (performance.now() - breath > yieldIntervalMs) {
-        scan.progress?.report(Math.round((100 * scan.files) / uris.length), `${scan.files} of ${uris.length} files`);
+        for (const { progress } of [scan, ...asked])
+          progress?.report(Math.round((100 * scan.files) / uris.length), `${scan.files} of ${uris.length} files`);
         await new Promise((resume) => setTimeout(resume));
         breath = performance.now();
       }
@@ -173,19 +177,16 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     const scan: Scan = {
       token: cancellation.token,
       cancelled: new Promise((resolve) => cancellation.token.onCancellationRequested(() => resolve(undefined))),
+      cancel: () => cancellation.cancel(),
       pass: startPass?.(),
       files: 0,
       findings: 0,
       ended: 'cancelled',
     };
+    running = scan;
     const cancelling = token.onCancellationRequested(() => cancellation.cancel());
     if (token.isCancellationRequested) cancellation.cancel();
-    const tell = () =>
-      logRejection(
-        connection,
-        'Showing the progress',
-        show(scan, () => cancellation.cancel()),
-      );
+    const tell = () => logRejection(connection, 'Showing the progress', show(scan));
     const showing = asked.size > 0 ? undefined : setTimeout(() => void tell(), progressDelayMs);
     try {
       if (!showing) await tell();
@@ -197,14 +198,15 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       clearTimeout(showing);
       cancelling.dispose();
       scan.over = true;
+      if (running === scan) running = undefined;
       scan.progress?.done();
       scan.pass?.end(scan.ended === 'complete');
     }
     // If the client cancelled, it may pull again at once, so do not mark the scan as done. A scan that the user cancelled does count as
     // done.
     if (token.isCancellationRequested) return;
-    scanned = started;
-    if (scan.ended === 'cancelled') givenUp = started;
+    scanned = Math.max(scanned, started);
+    if (scan.ended === 'cancelled') givenUp = scanned;
     const { files, findings, ended } = scan;
     for (const question of asked) {
       if (question.since > started) continue;
@@ -213,12 +215,13 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     }
   }
 
-  /** Shows a cancellable progress indicator for the scan. */
-  async function show(scan: Scan, cancel: () => void): Promise<void> {
+  /** Shows a cancellable progress indicator for the scan, unless a request has its own. */
+  async function show(scan: Scan): Promise<void> {
+    if ([...asked].some(({ progress }) => progress)) return;
     const progress = await connection.window.createWorkDoneProgress();
     if (scan.over) return;
-    progress.begin('Netsplit: linting the workspace', 0, undefined, true);
-    progress.token.onCancellationRequested(cancel);
+    progress.begin(progressTitle, 0, undefined, true);
+    progress.token.onCancellationRequested(scan.cancel);
     scan.progress = progress;
   }
 
@@ -255,16 +258,22 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       });
       return { items };
     },
-    next(token) {
+    files: () => [...results.keys()],
+    next(token, workDoneToken) {
       touched();
-      return new Promise((answer) => {
-        const question = { since: generation, answer };
+      const progress = workDoneToken === undefined ? undefined : connection.window.attachWorkDoneProgress(workDoneToken);
+      progress?.begin(progressTitle, 0);
+      return new Promise<WorkspaceSummary>((answer) => {
+        const question = { since: generation, progress, answer };
         asked.add(question);
         token.onCancellationRequested(() => {
           asked.delete(question);
-          answer({ files: 0, findings: 0, ended: 'cancelled' });
+          answer({ files: running?.files ?? 0, findings: running?.findings ?? 0, ended: 'cancelled' });
+          if (asked.size > 0) return;
+          scanned = givenUp = generation;
+          running?.cancel();
         });
-      });
+      }).finally(() => progress?.done());
     },
     stop() {
       stopped = true;

@@ -1,6 +1,7 @@
 /** Handles the per-document requests: diagnostics, code actions, hovers and status. They always use the latest text. */
 
 import {
+  type CancellationToken,
   type CodeAction,
   type CodeActionContext,
   CodeActionKind,
@@ -60,7 +61,7 @@ export interface DocumentHandlers {
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
   /** Like a complete `diagnose`, for a file that is not open. */
   diagnoseClosed(uri: string, text: string, pass: CachedPass | undefined): Promise<readonly Diagnostic[]>;
-  codeActions(params: CodeActionParams & BaselineParams): Promise<CodeAction[]>;
+  codeActions(params: CodeActionParams & BaselineParams, token: CancellationToken): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
   status(uri: string): Promise<FileStatus>;
 }
@@ -187,7 +188,9 @@ export function createDocumentHandlers({
       return lintText ? toDiagnostics(uri, lintText(text)) : [];
     },
 
-    async codeActions({ textDocument: { uri }, range, context, includeBaseline }) {
+    async codeActions({ textDocument: { uri }, range, context, includeBaseline }, token) {
+      // Each move of the caret cancels a request. Preparing its edits would delay the one that the user waits for.
+      if (token.isCancellationRequested) return [];
       const opened = support.codeActionLiterals ? await openLinted(uri, includeBaseline) : undefined;
       if (!opened) return [];
       const { version, lintText, lines } = opened;
