@@ -8,6 +8,8 @@ export interface DelimiterScanResult {
   readonly problem?: ReadProblem;
   /** The deepest nesting. */
   readonly depth: number;
+  /** How many blocks are open at the end of the text, if nothing else is. */
+  readonly missingEnds?: number;
 }
 
 interface OpenDelimiter {
@@ -72,7 +74,8 @@ export function matchDelimiters(text: string, visit?: SpanVisitor): DelimiterSca
 function resultAtEnd({ stack, multiline }: DelimiterScan, depth: number): DelimiterScanResult {
   const open = stack.at(-1);
   if (!open) return { depth };
-  return { depth, problem: unclosedError(open.inside ? (multiline ?? open) : open) };
+  const problem = unclosedError(open.inside ? (multiline ?? open) : open);
+  return { depth, problem, ...(stack.every(({ closer }) => closer === 'end') && { missingEnds: stack.length }) };
 }
 
 /** Handles an interpolation, an escape or the closer of the string or sigil `open`. */

@@ -3,13 +3,15 @@
 import { Edit, Language, type Node, type ParseOptions, Parser, type Point, type Tree } from 'web-tree-sitter';
 import runtime from 'web-tree-sitter/web-tree-sitter.wasm';
 import { changeBetween } from '../text/positions';
+import { matchDelimiters } from './delimiters';
 import type { SyntaxTree } from './node';
-import { type CursorExports, createReader, type PackedTree, type Subtrees, unpack } from './read';
+import { type CursorExports, createReader, type PackedTree, type Subtrees, truncated, unpack } from './read';
 import elixir from './tree-sitter-elixir/grammar.wasm';
 
 export interface ElixirParser {
   /** Parses any text. Invalid code ends up in nodes of kind `other`. */
   read(text: string): SyntaxTree;
+  /** Like `read`, but packed, and blocks that lack their `end` reach to the end of the text. */
   pack(text: string): PackedTree;
   /** Returns the raw tree-sitter tree. The caller must `delete()` it. */
   parse(text: string): Tree;
@@ -104,8 +106,7 @@ async function createParser(): Promise<ElixirParser> {
   }
 
   function pack(given: string): PackedTree {
-    // The grammar rejects a byte order mark. Replacing it with a space preserves all offsets.
-    const text = given.charCodeAt(0) === 0xfeff ? ` ${given.slice(1)}` : given;
+    const text = withoutByteOrderMark(given);
     const syntax = packAsWritten(text);
     if (!syntax.broken) return syntax;
     const without = surplusSeparators.reduce((rest, separator) => rest.replace(separator, ({ length }) => ' '.repeat(length)), text);
@@ -123,8 +124,22 @@ async function createParser(): Promise<ElixirParser> {
     return syntax;
   }
 
-  return { parse, pack, read: (text) => unpack(pack(text)) };
+  /** Tree-sitter supplies one missing `end`. With more, it gives up the enclosing module, and with it every function. */
+  function packClosed(text: string): PackedTree {
+    const syntax = pack(text);
+    const { missingEnds = 0 } = syntax.broken ? matchDelimiters(text) : {};
+    if (missingEnds < 2) return syntax;
+    const tree = parse(withoutByteOrderMark(text) + '\nend'.repeat(missingEnds));
+    const closed = readTree(tree);
+    tree.delete();
+    return closed.broken ? syntax : { ...syntax, nodes: truncated(closed, text.length) };
+  }
+
+  return { parse, pack: packClosed, read: (text) => unpack(pack(text)) };
 }
+
+/** The grammar rejects a byte order mark. Replacing it with a space preserves all offsets. */
+const withoutByteOrderMark = (text: string): string => (text.charCodeAt(0) === 0xfeff ? ` ${text.slice(1)}` : text);
 
 /** Returns options that cancel a parse if it reuses few nodes between these offsets, a sign of a far-reaching error. */
 function cancelUnlessReusing(start: number, end: number): ParseOptions {

@@ -190,6 +190,10 @@ function firstErrorIn(tree: Tree): number {
   }
 }
 
+/** Returns the tree's nodes with no offset beyond `end`. */
+export const truncated = ({ nodes }: PackedTree, end: number): PackedTree['nodes'] =>
+  nodes.map((value, at) => (at % 3 === 0 ? value : Math.min(value, end)));
+
 export function unpack({ nodes, broken, errorAt }: PackedTree): SyntaxTree {
   const comments: SyntaxNode[] = [];
   /** A stack, of height `count`, of the nodes whose parent has not been read yet. */

@@ -219,6 +219,16 @@ test('source with syntax errors is marked broken, keeps its module and does not 
     facts(text);
 });
 
+test('functions after several unclosed blocks stay in their module', () => {
+  for (const open of ['if x do', 'if x do\r\n  for y <- x do', 'case x do\n  1 ->', 'g = fn y ->']) {
+    const text = `\uFEFFdefmodule A do\n  def f(x) do\n  ${open}\n\n  def g, do: Node.self()\nend # A`;
+    const { broken, modules, exprs } = facts(text);
+    assert.equal(broken, true);
+    assert.deepEqual(modules.flatMap(({ name, functions }) => functions.map((def) => `${name}.${def.name}`)).sort(), ['A.f', 'A.g'], open);
+    assert.ok([...modules, ...exprs].every(({ range }) => range.end <= text.length));
+  }
+});
+
 test('nesting of fifty thousand levels neither overflows nor throws', () => {
   const depth = 50_000;
   for (const text of [
