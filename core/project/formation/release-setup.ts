@@ -40,7 +40,7 @@ function executableOf({ container, image, release }: Node): string | undefined {
   const commands = [container?.entrypoint, container?.command, ...(image?.facts.commands ?? [])];
   const words = commands.flatMap((command) => command?.words.join(' ').split(/[\s;"']+/) ?? []);
   const path = plain(words.find((word) => [release?.name, 'server'].some((name) => `/${word}`.endsWith(`/bin/${name}`))));
-  return release && path && (path.startsWith('/') || !words.includes('cd')) ? path.replace(/[^/]+$/, release.name) : undefined;
+  return release && path && (path.startsWith('/') || !words.includes('cd')) ? path.replace(/\/server$/, `/${release.name}`) : undefined;
 }
 
 function linesNaming({ script, wrappers, name, start }: Node): readonly number[] {
@@ -180,7 +180,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
   const [nodes, files] = [nodesOf(project), project.deploymentFiles];
   const forCompose = files.filter(({ kind, text }) => kind === 'image' || (kind === 'yaml' && /^services:/m.test(text)));
   const names = [...project.releases, ...project.apps].map(({ name }) => name);
-  const services = containersIn(forCompose, names, project.root.replace(/.*\//, ''));
+  const services = containersIn(forCompose, names, project.root.slice(project.root.lastIndexOf('/') + 1));
   return {
     nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
     paths: files.map(({ path }) => relative(path)),
