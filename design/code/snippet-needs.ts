@@ -64,21 +64,21 @@ export function snippetOffers(
   root: ProjectFacts,
   applications: readonly Application[],
 ): readonly SnippetOffer[] {
+  const hasWork = ({ matches }: SnippetOffer) => matches.length > 0;
+  if (applications.length === 0) return [{ ...snippetNeeds(snippets, document, root), folder: '.' }].filter(hasWork);
   const found = snippetsInDocument(snippets, document);
-  const candidates = applications.length > 0 ? applications : [{ folder: '.', project: root }];
-  const projects = candidates.map(({ project }) => project);
+  const projects = applications.map(({ project }) => project);
   const pathFrom = (folder: string) =>
     document.path && '../'.repeat(folder.split('/').filter((part) => part && part !== '.').length) + document.path;
   const offerOf = (matches: readonly SnippetMatch[], { folder, project }: Application): SnippetOffer => ({
     ...needsOf(matches, snippets, { ...document, path: pathFrom(folder) }, project, projects),
     folder,
   });
-  const hasWork = ({ matches }: SnippetOffer) => matches.length > 0;
-  if (candidates.length === 1) return candidates.map((one) => offerOf(found, one)).filter(hasWork);
+  if (applications.length === 1) return applications.map((one) => offerOf(found, one)).filter(hasWork);
   const isSetUp = ({ files, folder }: SnippetOffer) => files.every(({ path }) => path === pathFrom(folder));
-  const settled = found.map((match) => candidates.map((one) => offerOf([match], one)).find(isSetUp));
+  const settled = found.map((match) => applications.map((one) => offerOf([match], one)).find(isSetUp));
   const open = found.filter((_match, index) => !settled[index]);
-  if (open.length > 0) return candidates.map((one) => offerOf(open, one));
+  if (open.length > 0) return applications.map((one) => offerOf(open, one));
   return settled.flatMap((offer) => (offer && hasWork(offer) ? [offer] : [])).slice(0, 1);
 }
 
