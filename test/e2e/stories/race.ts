@@ -267,7 +267,7 @@ step('Verify my fix needs git, can be cancelled, and finds a committed fix again
     writeProject({ 'lib/shelves.ex': text }, folder);
     for (const args of ['add .', 'commit -qm Shelves']) git(args);
   }
-  await workbench.run('Netsplit: Find Out If My Fix Works (Verify)');
+  await workbench.run('Netsplit: Verify My Fix Removes the Bug');
   await shown().getByRole('button', { name: 'Cancel' }).click();
   await shown()
     .locator('.run-status')
