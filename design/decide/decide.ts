@@ -2,7 +2,7 @@
 
 import { capitalize } from '../../core/text/words';
 import type { UseCase } from './assessment';
-import { capAnswerOf, hasCapChoice } from './cap-choice';
+import { capAnswerOf, capByAnswer, capShortfallOf, hasCapChoice } from './cap-choice';
 import type { KindId, OptionId } from './ids';
 import { partitionOf } from './in-cluster';
 import { kinds } from './kinds/index';
@@ -12,7 +12,7 @@ import { options } from './options/index';
 import { type Answers, amountOf, answersOf, clauseOf, type QuestionId, questionOf, questions, thousandsFormat } from './questions';
 import { minFitScore, optionFor, type RankedOption, rank } from './rank';
 import { relaxations } from './relax';
-import type { CapChoice, ConsideredOption, Decision, Question, Recommendation, Situation } from './types';
+import type { CapAnswer, CapChoice, ConsideredOption, Decision, Question, Recommendation, Situation } from './types';
 
 export { optionFor };
 
@@ -38,15 +38,15 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const kind: Kind = kinds[use.kind];
   const answers = answersOf(known);
   const assumed = use.answers;
-  const [first, ...others] = rank(kind, assumed);
+  const [first, ...others] = rank(use);
   const chosen = (isGoodFit(first) ? others : [first, ...others]).find(({ option }) => option === known.option);
 
-  // For any kind, consider asking `survives` if in-memory replicas rank first, and `rolling` if it has an assumed value.
+  // For any kind, consider asking `survives` if in-memory replicas rank first, and `rolling` and `late` if they have assumed values.
   const isInMemory = optionFor(kind, first.option, assumed).keeps === 'copies';
   const open = new Set([
     ...Object.keys({ ...kind.normal, ...commonDefaults }),
     ...(isInMemory ? ['survives'] : []),
-    ...('rolling' in assumed ? ['rolling'] : []),
+    ...['rolling', 'late'].filter((id) => id in assumed),
   ]);
   // Find the unanswered questions that could change the recommendation. They are ordered by expected regret: the share of users who would
   // get another result, times the score that they would gain.
@@ -54,7 +54,7 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
     if (answers[id] !== undefined) return [];
     const changes = questions[id].usual.flatMap(([value, share]) => {
       const changed = withAssumedAnswers(kind, { ...answers, ...answersOf({ [id]: value }) });
-      const ranked = rank(kind, changed);
+      const ranked = rank({ ...use, answers: changed });
       const [other] = ranked;
       if (!isGoodFit(other) && !isGoodFit(first)) return [];
       if (other.option === first.option && isGoodFit(other) === isGoodFit(first)) {
@@ -77,42 +77,52 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const next = decisiveQuestions.find(({ id }) => known[id] === undefined);
   const nothingFits = isGoodFit(first) ? undefined : alternativesFor(use, answers);
   const best = withTableGrowthWarning(bestRecommendationFor(use, first), use, answers);
+  const considered = others.map((other) => toConsideredOption(other, use));
+  const side = hasCapChoice(kind) || kind.onlyCopies ? answers.partition : undefined;
+  const capShortfall = side && !nothingFits && !chosen && capShortfallOf(side, best, considered);
   return {
     situation: known,
     recommended: nothingFits?.lesson ? { ...best, sentence: nothingFits.lesson.headline } : best,
     ...(nothingFits && { nothingFits }),
     ...(chosen && { chosen: withTableGrowthWarning(toRecommendation(chosen, use), use, answers) }),
-    others: others.map((other) => toConsideredOption(other, use)),
+    others: considered,
     assumed: decisiveQuestions.map(({ id, likeliest }) => ({
       question: id,
       text: `${capitalize(clauseOf(id, assumed[id]))}.`,
       otherwise: `If ${clauseOf(id, likeliest.value)}, ${likeliest.result}.`,
     })),
     ...(next && { next: questionOf(next.id) }),
-    ...(hasCapChoice(kind) && { capChoice: capChoiceOf(use.kind, answers, (chosen ?? first).option) }),
+    ...(hasCapChoice(kind) && { capChoice: capChoiceOf(use, answers, (chosen ?? first).option) }),
+    ...(capShortfall && { capShortfall }),
   };
 }
 
 function alternativesFor(use: UseCase, given: Answers): Decision['nothingFits'] {
   const kind = kinds[use.kind];
-  const relax = relaxations(use.answers, (changed) => rank(kind, withAssumedAnswers(kind, { ...given, ...changed }))[0]);
+  const relax = relaxations(use.answers, (changed) => rank({ ...use, answers: withAssumedAnswers(kind, { ...given, ...changed }) })[0]);
   const lesson = lessonFor(use, relax);
   return { relax, ...(lesson && { lesson }) };
 }
 
-function capChoiceOf(id: KindId, answers: Answers, selected: OptionId): CapChoice {
-  const kind = kinds[id];
-  const answer = answers.partition ?? capAnswerOf(optionFor(kind, selected, withAssumedAnswers(kind, answers)));
-  const partition = answer === 'refuse' ? 'continue' : 'refuse';
-  const flipped = withAssumedAnswers(kind, { ...answers, partition });
-  const [best] = rank(kind, flipped);
-  const unfit = conflictLesson({ kind: id, answers: flipped }) ? 'only compromises remain' : 'nothing fits yet';
-  const result = isGoodFit(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : unfit;
-  return { answer, given: answers.partition !== undefined, otherwise: `With \`partition: ${partition}\`, ${result}.` };
+function capChoiceOf(use: UseCase, answers: Answers, selected: OptionId): CapChoice {
+  const kind = kinds[use.kind];
+  const option = optionFor(kind, selected, use.answers);
+  const answer = answers.partition ?? capAnswerOf(option);
+  const given = answers.partition !== undefined;
+  const outcome = (partition: CapAnswer) => {
+    const changed = { ...use, answers: withAssumedAnswers(kind, { ...answers, partition }) };
+    const [best] = rank(changed);
+    const unfit = conflictLesson(changed) ? 'only compromises remain' : 'nothing fits yet';
+    const result = isGoodFit(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : unfit;
+    return `With \`partition: ${partition}\`, ${result}.`;
+  };
+  if (!given && option.guarantee(use).cap !== capByAnswer[answer])
+    return { answer, given, open: true, otherwise: `${outcome('refuse')} ${outcome('continue')}` };
+  return { answer, given, otherwise: outcome(answer === 'refuse' ? 'continue' : 'refuse') };
 }
 
 /** Returns the best option. Skips the search for the next question, which makes `decide` about thirty times as expensive. */
-export function bestRecommendationFor(use: UseCase, first = rank(kinds[use.kind], use.answers)[0]): Recommendation {
+export function bestRecommendationFor(use: UseCase, first = rank(use)[0]): Recommendation {
   return { ...toRecommendation(first, use), ...(!isGoodFit(first) && { sentence: 'Nothing fits well here.', why: first.why }) };
 }
 
@@ -140,6 +150,9 @@ export function withAssumedAnswers(kind: Kind, given: Answers): Answers {
   const assumed = { ...commonDefaults, ...normal, ...implied?.({ ...normal, ...answers }), ...answers };
   // Continuing on both sides of a partition implies accepting duplicates, unless `twice` was answered explicitly.
   if (answers.partition === 'continue' && assumed.twice === 'damage') assumed.twice = answers.twice ?? 'merges';
+  // Two nodes that read a stale copy can both act on it, so where duplicates do damage only the user can allow that.
+  if (assumed.twice === 'damage' && hasCapChoice(kind) && Object.keys(kind.fits).some((id) => options[id as OptionId].local === 'reads'))
+    assumed.late = answers.late ?? 'now';
   // In-memory replicas lose their data unless deploys are rolling, so cautiously default `rolling` to false.
   if (assumed.survives && Object.keys(kind.fits).some((id) => options[id as OptionId].keeps === 'copies')) assumed.rolling ??= false;
   return assumed;
@@ -161,6 +174,11 @@ function isKind(value: unknown): value is KindId {
 /** Returns the option used for code, evaluation and simulation: the user's pick, or else the recommendation. */
 export function selectedOptionOf({ chosen, recommended }: Decision): Recommendation | undefined {
   return chosen ?? recommended;
+}
+
+/** Returns the selected option's sentence, and whether it misses the chosen side of CAP. A picked or reopened option has only its sentence. */
+export function headlineOf({ capShortfall, situation }: Decision, { sentence }: Recommendation): string {
+  return capShortfall && situation.option === undefined ? `${sentence} ${capShortfall.text}` : sentence;
 }
 
 /** Returns the situation's use case with defaults filled in, or undefined if its kind is not known yet. */
@@ -221,7 +239,7 @@ export function irrelevantAnswers(situation: Situation): readonly QuestionId[] {
   const outcome = (changed: Situation) => {
     const answers = withAssumedAnswers(kind, answersOf({ ...situation, ...changed }));
     return JSON.stringify(
-      rank(kind, answers).map((one) => [one, toRecommendation(one, { ...use, answers }), optionFor(kind, one.option, answers)]),
+      rank({ ...use, answers }).map((one) => [one, toRecommendation(one, { ...use, answers }), optionFor(kind, one.option, answers)]),
     );
   };
   const given = outcome({});

@@ -1,7 +1,9 @@
 /** Scores a kind's options for a set of answers, with reasons. */
 
-import { capConflict } from './cap-choice';
+import type { UseCase } from './assessment';
+import { capByAnswer, capConflict } from './cap-choice';
 import type { OptionId } from './ids';
+import { kinds } from './kinds/index';
 import { type Kind, missingInfrastructureFor, type Option } from './option';
 import { options } from './options/index';
 import { type Answers, amountOf, delayLevels, type NumericQuestionId, type Service, thousandsFormat } from './questions';
@@ -32,6 +34,8 @@ interface Candidate {
   readonly distance: ScorePenalty | undefined;
   /** The penalty for replicating data that may be lost. */
   readonly replication: ScorePenalty | undefined;
+  /** Whether it is on the chosen side of CAP, or none is chosen. Lazy, because it renders the option's guarantee. */
+  readonly suffices: () => boolean;
 }
 
 type ScorePenalty = readonly [points: number, why: string];
@@ -52,8 +56,23 @@ export function optionFor({ fits }: Kind, id: OptionId, answers: Answers): Optio
 /** Copies the option only if there are overrides: a decision scores hundreds of options, and copying costs more than scoring. */
 const withOverrides = (option: Option, change: Partial<Option> | false | undefined): Option => (change ? { ...option, ...change } : option);
 
-/** All options for a kind, the best first, those that are ruled out last. */
-export function rank(kind: Kind, answers: Answers): Ranking {
+/** All options for a use case, the best first, those that are ruled out last. One that fits and is on the chosen side of CAP wins. */
+export function rank(use: UseCase): Ranking {
+  const [kind, { answers }] = [kinds[use.kind], use];
+  if (answers.partition === undefined) return rankByScore(kind, answers, () => true);
+  const cap = capByAnswer[answers.partition];
+  const isOnSide = (option: Option) => option.guarantee(use).cap === cap;
+  const ranked = rankByScore(kind, answers, isOnSide);
+  const winner = ranked.find(({ option, score }) => score >= minFitScore && isOnSide(optionFor(kind, option, answers)));
+  if (!winner) return ranked;
+  const why = `It is not ${cap}, and you chose ${cap === 'CP' ? 'consistency' : 'availability'}.`;
+  const at = ranked.indexOf(winner);
+  const others = [...ranked.slice(0, at).map((one) => demoteBelow(winner, one, why)), ...ranked.slice(at + 1)];
+  return [winner, ...others.sort((one, other) => other.score - one.score)];
+}
+
+/** An option loses points for being heavier than another only if that one `suffices`. */
+function rankByScore(kind: Kind, answers: Answers, suffices: (option: Option) => boolean): Ranking {
   const candidates = (Object.entries(kind.fits) as [OptionId, readonly [number, string]][]).map(([id, [fit, reason]]): Candidate => {
     const option = optionFor(kind, id, answers);
     return {
@@ -63,6 +82,7 @@ export function rank(kind: Kind, answers: Answers): Ranking {
       reason: option.why ?? reason,
       distance: regionPenaltyOf(kind, option, answers),
       replication: replicationPenaltyOf(kind, option, answers),
+      suffices: () => suffices(option),
     };
   });
   const ranked = scoreAndSort(candidates, answers);
@@ -110,7 +130,7 @@ function scoreAndSort(candidates: readonly Candidate[], answers: Answers): Ranki
     .map((candidate) => {
       const one = scoreCandidate(candidate, answers, needsServiceOrQuorum(candidate.option, answers) ? lighter : undefined);
       const yields = running !== undefined && one.score >= running.score && addsStatefulCluster(candidate.option, answers);
-      return { one: yields ? demoteBelow(running, one) : one, last: one.ruledOut ? 2 : Number(yields) };
+      return { one: yields ? demoteBelow(running, one, newServiceReason) : one, last: one.ruledOut ? 2 : Number(yields) };
     })
     .sort((first, second) => second.one.score - first.one.score || first.last - second.last)
     .map(({ one }) => one);
@@ -121,7 +141,7 @@ function scoreAndSort(candidates: readonly Candidate[], answers: Answers): Ranki
 function bestOnExistingService(candidates: readonly Candidate[], answers: Answers): RankedOption | undefined {
   const serves = (service: Service) => answers.runs?.includes(service) && (service !== 'redis' || answers.twice !== 'damage');
   return candidates
-    .filter(({ option, fit }) => fit > minFitScore && option.on?.some(serves))
+    .filter(({ option, fit, suffices }) => fit > minFitScore && option.on?.some(serves) && suffices())
     .map((one) => scoreCandidate(one, answers))
     .filter(({ score }) => score >= minFitScore)
     .sort((one, other) => other.score - one.score)[0];
@@ -142,9 +162,10 @@ function addsStatefulCluster({ decides, on }: Option, { runs = [] }: Answers): b
   return on ? on.every((service) => service !== 'postgres' && service !== 'store' && !runs.includes(service)) : decides === 'majority';
 }
 
-function demoteBelow(running: RankedOption, one: RankedOption): RankedOption {
-  const why = 'It would be a new stateful service, and what you already run does the job.';
-  return { ...one, score: Math.max(minFitScore, running.score - 1), why, drawbacks: [why, ...one.drawbacks] };
+const newServiceReason = 'It would be a new stateful service, and what you already run does the job.';
+
+function demoteBelow(better: RankedOption, one: RankedOption, why: string): RankedOption {
+  return { ...one, score: Math.max(minFitScore, better.score - 1), why, drawbacks: [why, ...one.drawbacks] };
 }
 
 /** Scores one option. `lighter` is the name of a simpler option that would suffice, for which this one loses points. */
@@ -175,7 +196,7 @@ function scoreCandidate({ id, option, fit, reason, distance, replication }: Cand
 function simplerSufficientOptionName(candidates: readonly Candidate[], answers: Answers): string | undefined {
   if (answers.twice !== 'harmless' || answers.survives !== false) return undefined;
   const light = candidates
-    .filter(({ option }) => !needsServiceOrQuorum(option, answers) && option.keeps !== 'copies')
+    .filter(({ option, suffices }) => !needsServiceOrQuorum(option, answers) && option.keeps !== 'copies' && suffices())
     .map((one) => scoreCandidate(one, answers));
   return light.filter(({ score }) => score > minFitScore).sort((one, other) => other.score - one.score)[0]?.name;
 }

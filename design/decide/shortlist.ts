@@ -11,7 +11,7 @@ function obviousLosers(decision: Decision): readonly Loser[] {
   if (!use) return [];
   const { obvious = [], notRedis } = kinds[use.kind];
   const runsRedis = use.answers.runs?.includes('redis');
-  const ids = [...obvious, ...(runsRedis ? ['redis'] : [])].filter(
+  const ids = [...obvious, decision.capShortfall?.nearest, ...(runsRedis ? ['redis'] : [])].filter(
     (id) => id !== rivalIn(decision)?.option && id !== decision.chosen?.option,
   );
   return [

@@ -64,6 +64,15 @@ export interface Decision {
   readonly next?: Question;
   /** Absent if the kind has no choice between refusing and continuing in a partition. */
   readonly capChoice?: CapChoice;
+  /** Set if the user chose consistency and the recommendation is not CP, or availability and it is not AP. */
+  readonly capShortfall?: CapShortfall;
+}
+
+export interface CapShortfall {
+  /** A sentence for the headline. */
+  readonly text: string;
+  /** The id of the best option on the chosen side, if the kind has one. */
+  readonly nearest?: string;
 }
 
 export type CapAnswer = 'refuse' | 'continue';
@@ -72,7 +81,9 @@ export type CapAnswer = 'refuse' | 'continue';
 export interface CapChoice {
   readonly answer: CapAnswer;
   readonly given: boolean;
-  /** A sentence that names the opposite answer and its result. */
+  /** Set if no side is given or assumed, because the option is on neither. `answer` then only says what a cut-off node does. */
+  readonly open?: true;
+  /** A sentence that names the opposite answer and its result. If the choice is open, one for each answer. */
   readonly otherwise: string;
 }
 

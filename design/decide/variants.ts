@@ -99,7 +99,7 @@ export const storeLease: Partial<Option> = {
     'Wrap the work in `run/2`, which kills it after 20 seconds.',
     'Send the token that the work receives with each write, and reject lower ones at the resource.',
   ],
-  watch: ['Set no TTL on the table: a deleted item restarts its token at 1.'],
+  watch: ['A deleted item restarts its token at 1: set no TTL on the table.'],
 };
 
 /** The load above which one Raft group is a bottleneck: its leader orders every write, and each voter holds all of the state. */

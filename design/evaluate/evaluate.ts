@@ -98,7 +98,7 @@ export function evaluate(decision: Decision, code: GeneratedCode, project: Proje
 
 /** Explains how the option meets the requirement, its drawbacks, and how it compares with its rival. */
 function rationaleOf(use: NamedUseCase, decision: Decision, selected: Recommendation): readonly string[] {
-  const ranked = rank(kinds[use.kind], use.answers).find(({ option }) => option === selected.option);
+  const ranked = rank(use).find(({ option }) => option === selected.option);
   const { guarantee } = selected;
   const rival = rivalIn(decision);
   return [

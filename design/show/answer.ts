@@ -3,7 +3,7 @@ import { bullets, codeSpan, fencedCodeLines, joinLines, languageOf, numberedList
 import { namesGeneratedCode } from '../code/steps';
 import type { GeneratedCode } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
-import { isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
+import { headlineOf, isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
 import { obviousLoserReasons } from '../decide/shortlist';
 import type { ConsideredOption, Decision, Lesson } from '../decide/types';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
@@ -77,13 +77,13 @@ export const unmigratedAnswersExplanation =
   'These answers have no exact equivalent today. The closest one was used where there is one, so check the decision against them.';
 
 function renderSummary({ decision, selected, code: { module, files } }: Report, code: readonly string[], most: number): string {
-  const { sentence, guarantee, steps, watch } = selected;
+  const { guarantee, steps, watch } = selected;
   const { chosen, assumed, nothingFits } = decision;
   const rival = rivalIn(decision);
   // The shortest form has no words to spare.
   const introducesModule = most > 1 && files.length > 0 && [...steps, ...watch].some(namesGeneratedCode);
   return joinLines([
-    `**Decision**: ${proseMarkdown(sentence)}`,
+    `**Decision**: ${proseMarkdown(headlineOf(decision, selected))}`,
     '',
     `**Score**: ${scoreLine(selected)}`,
     '',

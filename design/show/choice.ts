@@ -41,11 +41,14 @@ export function choiceIn(record: string, situation: Situation): SavedChoice {
   const assumed = Object.fromEntries(Object.entries(recorded).filter(([id, value]) => String(value) !== String(usual[id])));
   const offered = optionIdentitiesOf({ ...assumed, ...situation });
   const option = stored.option ?? situation.option ?? (sentence && identifySavedOption(sentence, name, offered));
+  const id = offered.find((one) => one.id === option)?.id;
+  // A record without `late` was made when its kind had no default for it, and so accepted the delay of its option.
+  const late = id && usual.late === 'now' && recorded.late === undefined && isMapping(stored.assumed) && options[id].late?.[0];
   return {
-    option: offered.find(({ id }) => id === option)?.id,
+    option: id,
     sentence,
     unfitAnswers: sentence === undefined && (line ?? first(/^\*\*Trade-off\*\*: (.+)/)) ? situation : undefined,
-    assumed,
+    assumed: { ...assumed, ...(late && { late }) },
     date: first(/^\*\*Date\*\*: (\d{4}-\d\d-\d\d)$/),
     state: first(/^((?:Before this decision|When this was evaluated), .+)/),
     replaces: first(/^\*\*Replaces\*\*: (.+)/),

@@ -38,9 +38,14 @@ export function scoreLabel({ score, ruledOut }: ComparedOption): string {
   return ruledOut ? '0/10, ruled out' : `${score}/10`;
 }
 
-export function decisionLines({ decision: { chosen, recommended, nothingFits }, selected }: Report): Lines {
+export function decisionLines({ decision: { chosen, recommended, nothingFits, capShortfall }, selected }: Report): Lines {
   const instead = chosen && recommended && !nothingFits ? [`**Recommended instead**: ${proseMarkdown(recommended.name)}.`, ''] : [];
-  return [`**Decision**: ${proseMarkdown(selected.sentence)}`, '', ...instead];
+  return [
+    `**Decision**: ${proseMarkdown(selected.sentence)}`,
+    '',
+    ...(capShortfall ? [proseMarkdown(capShortfall.text), ''] : []),
+    ...instead,
+  ];
 }
 
 const scaleQuestions: Lines = ['nodes', ...loadQuestions];

@@ -6,7 +6,7 @@ import type { Environment } from './child';
 import { digest } from './directories';
 import { resolveSymlinks } from './paths';
 import type { Run } from './run';
-import { versionManagerAdvice } from './version-manager';
+import { pathSettingsAdvice, versionManagerAdvice } from './version-manager';
 
 export interface Elixir {
   readonly elixir: string;
@@ -51,12 +51,14 @@ async function probeElixir(run: Run, root: string): Promise<Elixir> {
   const [, elixir, otp, erlang, library] = /^netsplit\t(.*)\t(.*)\t(.*)\t(.*)$/m.exec(output) ?? [];
   if (!elixir || !otp || !erlang || !library) {
     const cause = status === 127 ? '`elixir` or `erl` is not on the PATH' : '`elixir` does not start';
-    const advice = versionManagerAdvice(root, run.env) ?? `Install ${requiredVersionsText}: https://elixir-lang.org/install.html`;
+    const advice =
+      versionManagerAdvice(root, run.env) ??
+      `Install ${requiredVersionsText} (https://elixir-lang.org/install.html). ${pathSettingsAdvice}`;
     throw new LabError(`${cause}. ${advice}${status === 127 ? '' : excerpt(output)}`);
   }
   const [major = 0, minor = 0] = elixir.split('.').map(Number);
   if ((major === 1 && minor < 14) || Number(otp) < 25) {
-    const advice = `Put ${requiredVersionsText} on the PATH. ${versionManagerAdvice(root, run.env) ?? ''}`.trim();
+    const advice = `Put ${requiredVersionsText} on the PATH. ${versionManagerAdvice(root, run.env) ?? pathSettingsAdvice}`;
     throw new LabError(`Elixir ${elixir} on Erlang/OTP ${otp} is too old. ${advice}`);
   }
   return { elixir, otp, erl: path.join(erlang, 'bin/erl'), libraries: path.resolve(library, '..') };

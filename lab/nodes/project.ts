@@ -18,6 +18,7 @@ import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 import { removeUnusedBuilds } from './unused';
 import { syncWithUserBuild, userBuildOf } from './user-build';
+import { pathSettingsAdvice } from './version-manager';
 import { noBusyWaitFlags, type Vm } from './vm';
 
 export interface Application {
@@ -273,7 +274,8 @@ export const lacksDependencies = (output: string): boolean => /mix deps\.get|Cou
 function compileError(output: string, mixEnv: string): LabError {
   const explain = () => {
     if (lacksDependencies(output)) return 'the dependencies are not fetched. Run `mix deps.get`.';
-    if (/supports only Elixir/.test(output)) return 'the project needs another version of Elixir. Put that version on the PATH.';
+    if (/supports only Elixir/.test(output))
+      return `the project needs another version of Elixir. Put that version on the PATH. ${pathSettingsAdvice}`;
     if (output.includes('could not read file') && output.includes(`config/${mixEnv}.exs`))
       return `the project has no config/${mixEnv}.exs. Create it, or set MIX_ENV to an environment that the project has.`;
     return (

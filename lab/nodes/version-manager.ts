@@ -16,6 +16,10 @@ const managers = [
   { name: 'Nix', files: ['flake.nix', 'shell.nix', 'devenv.nix', 'devbox.json'], sign: namesElixir },
 ];
 
+/** Where to set the PATH if Netsplit is not started from a shell. */
+export const pathSettingsAdvice =
+  'You can also set PATH in the VS Code settings netsplit.race.env and netsplit.drill.env, or in the `env` of your MCP configuration.';
+
 /** Returns undefined if nothing points to a version manager. */
 export function versionManagerAdvice(root: string, env: Environment): string | undefined {
   const [pinned] = selfAndAncestors(root).flatMap((directory) =>
@@ -31,7 +35,7 @@ export function versionManagerAdvice(root: string, env: Environment): string | u
   return [
     pinned ?? 'A version manager has installed Elixir.',
     `Start Netsplit or your editor from a shell in which \`elixir -v\` shows the project's version${shims ? `, or put ${shims} first on the PATH` : ''}.`,
-    'You can also set PATH in the VS Code settings netsplit.race.env and netsplit.drill.env, or in the `env` of your MCP configuration.',
+    pathSettingsAdvice,
   ].join(' ');
 }
 

@@ -192,7 +192,8 @@ test('the partition diagram reflects the node count, voters and external service
 test('assumed and optional questions can be answered, and the partition diagram updates', async () => {
   const page = await openPage({ state: { answers: seats } });
   await page.page.getByRole('button', { name: 'How many nodes will there be? Assumed: 3 nodes' }).click();
-  await page.page.keyboard.press('Tab');
+  await page.page.keyboard.type('5\n');
+  await page.page.getByRole('button', { name: 'How many nodes will there be? 5 nodes' }).click();
   await page.page.keyboard.type('7\n');
   assert.match((await cutText(page)) ?? '', /^7 nodes, cut 4 \| 3\./);
   await page.page.getByText('More questions').click();
@@ -321,8 +322,8 @@ test('choosing a use case gives a recommendation, and questions can be answered 
   const open = page.page.locator('.question legend');
   while ((await open.count()) > 0) {
     questions.push(await open.innerText());
-    const focused = await page.page.evaluate(() => document.activeElement?.textContent);
-    if (questions.length > 1) assert.equal(focused, questions.at(-1), 'the focus goes on to the next question');
+    const focused = await page.page.locator('.question :is(legend, input):focus').count();
+    if (questions.length > 1) assert.equal(focused, 1, 'the focus goes on to the next question');
     await open.focus();
     await keyboard.press('Tab');
     // Tab to "I do not know", the last control of each question.
@@ -508,6 +509,36 @@ test('the CAP question is visible from the start, and changing its answer replac
   assert.match(await design.page.locator('.assumptions').innerText(), /may be lost/);
   await show(design, { kind: 'ids' });
   assert.equal(await design.page.locator('.cap-switch').count(), 0);
+});
+
+test('a design that is neither CP nor AP assumes no side, and the headline says if the chosen one is not worth its cost', async () => {
+  const design = await openPage({ ...editorSize, state: { answers: { kind: 'last-seen', runs: ['none'] } } });
+  await design.page.getByText('Not chosen').waitFor();
+  await design.page.getByText('It refuses writes').click();
+  assert.match(await headline(design).innerText(), /No CP design is worth its cost here; the nearest is “Postgres”/);
+  await design.page.getByRole('button', { name: 'Reset' }).click();
+  assert.equal(await design.page.locator('.cap-switch:has(input:focus):not(:has(:checked))').count(), 1);
+});
+
+test('in an 800 px window, with or without the side bar, the picture is on the first screen', async () => {
+  for (const [width, theme] of [
+    [750, 'Light Modern'],
+    [450, 'Dark Modern'],
+  ] as const) {
+    const design = await openPage({ theme, ...editorSize, width });
+    for (const answers of [
+      fiveNodes,
+      { kind: 'money', partition: 'continue' },
+      { kind: 'presence', partition: 'refuse' },
+      { kind: 'configuration' },
+    ]) {
+      await show(design, answers);
+      await design.picture(`design ${width} ${answers.kind}`);
+      for (const { bottom } of await boxes(design, 'h1, .cut'))
+        assert.ok(bottom <= editorSize.height, `${answers.kind} at ${width}: ${bottom}`);
+      assert.equal((await overflow(design)).right, 0);
+    }
+  }
 });
 
 test('the CAP switch keeps the focus and its place on a scrolled page, between a design and a lesson', async () => {

@@ -60,7 +60,7 @@ test('the test is offered only for the option that was created, and a run withou
     [{ ...ended(), state: 'cancelling' }, 'Cancelling…'],
     [{ ...ended(), state: 'cancelled' }, 'The test was cancelled.'],
     [{ ...ended(), state: 'error', text: '<b>Run</b> `mix deps.get`.' }, 'could not run: <b>Run</b> mix deps.get.'],
-    [ended(passed), 'did not measure the sides'],
+    [ended(passed), 'Drills: 1 passed. The picture shows what the design states'],
     [ended({ ...passed, status: 'inconclusive', reason: 'No write succeeded.' }), 'No write succeeded.'],
   ] as const) {
     await show(page, run, expected);

@@ -12,7 +12,7 @@ import { positionAt } from '../../../core/text/positions';
 import { countWithNoun } from '../../../core/text/words';
 import { fixAsSuggestion } from '../../../core/workspace/fixing';
 import { capChoiceText } from '../../../design/decide/cap-choice';
-import { decide as decisionFor } from '../../../design/decide/decide';
+import { decide as decisionFor, headlineOf } from '../../../design/decide/decide';
 import { situationFromProject } from '../../../design/decide/project';
 import { optionError } from '../../../design/decide/situation';
 import type { Question, Situation } from '../../../design/decide/types';
@@ -162,10 +162,10 @@ function briefDecision(report: Report, includesCode: boolean): string {
   const { assumed, next } = decision;
   const unfit = nothingFitsMarkdown(decision);
   if (unfit !== undefined) return next ? `${unfit}\nAsk next: ${formatQuestion(next)}` : unfit;
-  const { name, score, why, sentence, guarantee, steps } = selected;
+  const { name, score, why, guarantee, steps } = selected;
   const others = report.evaluation.options.filter(({ option }) => option !== selected.option).slice(0, 6);
   return [
-    sentence,
+    headlineOf(decision, selected),
     `${name}, ${score} of 10: ${why}`,
     ...newServiceLines(report),
     `Others: ${others.map((other) => `\`${other.option}\` ${other.score}`).join(', ')}.`,

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { escapeMarkdown } from '../../../core/text/markdown';
 import type { ProjectFacts } from '../../../design/code/types';
-import { irrelevantAnswers, isUndecided } from '../../../design/decide/decide';
+import { headlineOf, irrelevantAnswers, isUndecided } from '../../../design/decide/decide';
 import { contradictionsIn } from '../../../design/decide/format1/contradictions';
 import type { Format1 } from '../../../design/decide/format1/read';
 import { kindHint } from '../../../design/decide/kind-search';
@@ -183,7 +183,7 @@ function terminalFooter(
     : code.files.length > 0
       ? `No code was written. ${code.refused ?? `To write it, run \`netsplit decide ${command}\`.`}`
       : (code.refused ?? `First step: ${selected.steps[0]}`);
-  return `\n${coloursFor(stdout, env).bold(printableLines(`Decision: ${selected.sentence}`))}\n${withMixPrefix(printableLines(next), env)}\n`;
+  return `\n${coloursFor(stdout, env).bold(printableLines(`Decision: ${headlineOf(decision, selected)}`))}\n${withMixPrefix(printableLines(next), env)}\n`;
 }
 
 /** Converts the interactive answers to flags, so that the suggested command generates the same code without asking again. */

@@ -1,7 +1,7 @@
 /** The wizard's terminal prompts. The recommendation is shown between questions whenever it changes. */
 import { createInterface } from 'node:readline/promises';
 import { didYouMean } from '../../../core/text/nearest';
-import { decide, isGoodFit, nextQuestionToAsk } from '../../../design/decide/decide';
+import { decide, headlineOf, isGoodFit, nextQuestionToAsk } from '../../../design/decide/decide';
 import { type KindChoice, kindChoices, searchKinds } from '../../../design/decide/kind-search';
 import { type ParseResult, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
@@ -45,7 +45,9 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
         decision = decide(answers, project);
         if (!nextQuestionToAsk(decision, answers) || !decision.recommended) return decision;
         const option = decision.nothingFits ? 'none' : decision.recommended.option;
-        stderr.write(`\n${option === shown ? 'The recommendation is unchanged.' : shortRecommendation(decision.recommended, colours)}\n`);
+        stderr.write(
+          `\n${option === shown ? 'The recommendation is unchanged.' : shortRecommendation(decision, decision.recommended, colours)}\n`,
+        );
         shown = option;
       }
       ask(decision.next ?? question);
@@ -57,7 +59,9 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
   throw new Failure('input ended before the last question. Nothing was written.');
 }
 
-function shortRecommendation({ sentence, name, score, guarantee }: Recommendation, colours: Colours): string {
+function shortRecommendation(decision: Decision, recommended: Recommendation, colours: Colours): string {
+  const { name, score, guarantee } = recommended;
+  const sentence = headlineOf(decision, recommended);
   if (!isGoodFit({ score })) return colours.bold(sentence);
   return `${colours.bold(printable(sentence))}\n${name}, ${score} of 10. ${capLabel(guarantee)}.`;
 }

@@ -1,7 +1,7 @@
 /** Renders the recommendation, its CAP label and the action buttons, followed by the Decision and evaluation tabs. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { namesGeneratedCode } from '../../../design/code/steps';
-import { rivalIn } from '../../../design/decide/decide';
+import { headlineOf, rivalIn } from '../../../design/decide/decide';
 import { obviousLoserReasons } from '../../../design/decide/shortlist';
 import type { ConsideredOption } from '../../../design/decide/types';
 import { unmigratedAnswersExplanation, unmigratedAnswersTitle } from '../../../design/show/answer';
@@ -22,7 +22,7 @@ export function answerView(page: DecidedPage): AnswerParts {
   const tabs = [{ id: 'decision', title: 'Decision', content: () => decisionTab(page) }, ...evaluationTabs(page)];
   return {
     verdict: html`<div class="first-line">${eyebrow('Design', titleOf(decision.situation))}${recommendationStatus(page)}</div>
-      ${title(prose(selected.sentence))}
+      ${title(prose(headlineOf(decision, selected)))}
       <p>${capBadge(selected.guarantee)} ${prose(selected.guarantee.scope)}</p>`,
     actions: html`${actions(page)} ${page.view.saved ? html`<p class="note">${page.view.saved}</p>` : nothing}`,
     picture: partitionFigure(page),

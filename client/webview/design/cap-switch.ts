@@ -8,17 +8,17 @@ export function capSwitch({ decision: { capChoice }, chooseSide, focus }: Page):
   if (!capChoice) return nothing;
   // Unlike `change`, `click` also confirms the assumed side. The arrow keys fire it too.
   const position = (answer: CapAnswer, action: string, goal: string) => html`<label class=${answer}>
-    <input type="radio" name="partition" .checked=${live(answer === capChoice.answer)} @click=${(event: Event) => keepInPlace(event.target as Element, () => chooseSide(answer))} />
+    <input type="radio" name="partition" .checked=${live(!capChoice.open && answer === capChoice.answer)} @click=${(event: Event) => keepInPlace(event.target as Element, () => chooseSide(answer))} />
     <strong>${goal}</strong> <span>${action}</span>
   </label>`;
   const reset = () => {
     chooseSide();
-    focus('.cap-switch :checked');
+    focus('.cap-switch :checked, .cap-switch:not(:has(:checked)) input');
   };
   return html`<div class="cap-switch">
     <div class="first-line">
       <h2 id="cap-question">When a node is cut off</h2>
-      ${capChoice.given ? html`<button type="button" class="link" title="Let the other answers decide" @click=${reset}>Reset</button>` : html`<em class="quiet">Assumed</em>`}
+      ${capChoice.given ? html`<button type="button" class="link" title="Let the other answers decide" @click=${reset}>Reset</button>` : html`<em class="quiet">${capChoice.open ? 'Not chosen' : 'Assumed'}</em>`}
     </div>
     <div role="radiogroup" aria-labelledby="cap-question">
       ${position('refuse', 'It refuses writes', 'Consistency')} ${position('continue', 'It goes on', 'Availability')}

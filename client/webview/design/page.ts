@@ -1,4 +1,5 @@
 /** The CAP Design Wizard: holds the answers, and renders the questions and the decision again after every change. */
+import type { VscodeTextfield } from '@vscode-elements/elements/dist/vscode-textfield/vscode-textfield.js';
 import { html, render, type TemplateResult } from 'lit';
 import { readAnswers } from '../../../design/decide/answers';
 import { decide, isUndecided, nextQuestionToAsk, useCaseOf } from '../../../design/decide/decide';
@@ -101,7 +102,7 @@ export function startDesignPage(root: HTMLElement): void {
         if (!stay && asked.id !== 'kind') focusQuestion(asked.id);
       },
       chooseSide(partition) {
-        const others = partition === decision.capChoice?.answer ? situation : withoutChoices;
+        const others = partition === decision.capChoice?.answer && !decision.capChoice?.open ? situation : withoutChoices;
         update({ ...others, ...(partition && { partition }) }, {});
       },
       open(asked) {
@@ -127,8 +128,14 @@ export function startDesignPage(root: HTMLElement): void {
     );
   }
 
-  /** Focuses the open question, or the answer just given if no question is left. */
+  /** Focuses the open question, in its field if it has one, or the answer just given if no question is left. */
   function focusQuestion(answered: string): void {
+    const field = root.querySelector<VscodeTextfield>('.question vscode-textfield');
+    // The field renders its input asynchronously. Selecting the old answer lets typing replace it.
+    void field?.updateComplete.then(() => {
+      field.focus();
+      field.wrappedElement.select();
+    });
     (root.querySelector<HTMLElement>('.question legend') ?? root.querySelector<HTMLElement>(`#answer-${answered}`))?.focus();
   }
 
@@ -148,7 +155,7 @@ function mainView(page: Page, project: SerializedProjectFacts, trials: readonly 
   const trial = subject && trials.find(({ path, design }) => path === subject.path && design === subject.design);
   const { verdict, actions, picture, body } = view({ ...page, recommended, trial, ...report });
   // Both views share this template, so that the switch keeps its element and the focus.
-  return html`<div class="figures">
+  return html`<div class="figures lead">
       <header><div class="verdict" aria-live="polite">${verdict}</div>${actions}</header>
       <div>${capSwitch(page)} ${picture}</div>
     </div>

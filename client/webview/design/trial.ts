@@ -25,13 +25,25 @@ export function trialView(page: DecidedPage): TemplateResult | typeof nothing {
   </section>`;
 }
 
-function statusText({ selected }: DecidedPage, run: TrialRun): string {
+function statusText(page: DecidedPage, run: TrialRun): string {
   if (run.state === 'running') return `Testing on real nodes. ${run.text}`;
   if (run.state === 'cancelling') return 'Cancelling…';
   if (run.state === 'cancelled') return 'The test was cancelled.';
   if (run.state === 'error') return `The test could not run: ${run.text}`;
+  return `${resultText(run)} ${sidesText(page, run)}`;
+}
+
+function resultText({ drills }: TrialRun): string {
+  const counts = Object.entries(labels).flatMap(([status, [, label]]) => {
+    const count = drills.filter((drill) => drill.status === status).length;
+    return count > 0 ? [`${count} ${label.toLowerCase()}`] : [];
+  });
+  return counts.length > 0 ? `Drills: ${counts.join(', ')}.` : 'No drill ran.';
+}
+
+function sidesText({ selected }: DecidedPage, run: TrialRun): string {
   const measured = measuredLayoutOf(selected.guarantee, run);
-  if (!measured) return 'The last test did not measure the sides with `put` and `get`, so the picture shows what the design states.';
+  if (!measured) return 'The picture shows what the design states: this test did not measure the sides.';
   if (contradictsDesign(measured.sides)) return 'In the last test, the sides differed from what the design states.';
   return measured.sides.some(({ access }) => access?.reads === 'too few calls' || access?.writes === 'too few calls')
     ? 'The last test made too few calls to measure both sides fully.'

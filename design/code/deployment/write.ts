@@ -176,7 +176,7 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
 
 function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan, path: string, install: InstallTarget): readonly string[] {
   const [runtime, isProject] = [install.draft.read(path) ?? '', install.project.files.has('mix.exs')];
-  const answer = 'answer `platform` (`kubernetes`, `fly` or `hosts`)';
+  const answer = 'answer “Where do the nodes run?” (`platform`)';
   if (!isRequested && !cluster.isStable)
     return isProject ? [`Nothing connects the nodes yet, so each works alone on its own data. To get discovery, ${answer}.`] : [];
   const production = cluster.kept || !(isRequested || earlier) ? '' : settings.slice(0, settings.indexOf('\nend'));

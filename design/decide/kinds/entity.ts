@@ -69,7 +69,7 @@ const redisOverrides = {
   ],
   watch: [
     'A failover can lose the last saves and claims: record final results, such as payments, in a store that rejects duplicates.',
-    'Set `appendonly yes` and `maxmemory-policy noeviction`, or Redis drops state.',
+    'Redis can drop state: set `appendonly yes` and `maxmemory-policy noeviction`.',
     'After a crash, an id has no process until its claim expires: 15 seconds.',
   ],
 } satisfies Partial<Option>;
@@ -143,7 +143,7 @@ export const entity = kindFrom(page, {
         ...(lives === 'always' && withKeeperStep(localProcess)),
         ...(lives === 'pinned' && {
           watch: [
-            'Call `start/1` where the connection arrives, and stop the process with it. Take the start out of `call/2`: no owner means offline.',
+            '`call/2` would start a process for someone offline: call `start/1` only where the connection arrives, and stop the process with it.',
             ...localProcess.watch.slice(0, 2),
           ],
         }),

@@ -16,7 +16,7 @@ const heldByJobOverrides: Partial<Option> = {
     'Call it outside any transaction, from a process that may be killed when the lock is lost.',
   ],
   watch: [
-    'Guard the job’s writes with a version or a unique index.',
+    'A job can outlive its lock: guard its writes with a version or a unique index.',
     'Each key in use takes a connection per node: mind `max_connections`. For hundreds, use claims with an expiry.',
     'PgBouncer in transaction mode gives the lock to others: connect directly.',
   ],

@@ -25,11 +25,43 @@ test('confirming the displayed assumptions, singly or together, never changes th
     const shown = {
       ...Object.fromEntries(assumed.map(({ question }) => [question, false])),
       ...assumptionsOf(situation),
-      partition: capChoice?.answer,
+      partition: capChoice?.open ? undefined : capChoice?.answer,
     };
     const winner = winnerOf(situation);
     for (const confirmed of [shown, ...Object.entries(shown).map(([id, value]) => ({ [id]: value }))])
       assert.equal(winnerOf({ ...situation, ...confirmed }), winner, JSON.stringify([situation, confirmed]));
+  }
+});
+
+test('a design on the chosen side wins if one fits, and otherwise the headline names the nearest', () => {
+  for (const situation of onBothSides) {
+    const decision = decide(situation);
+    const cap = situation.partition === 'refuse' ? 'CP' : 'AP';
+    if ((!decision.capChoice && situation.kind !== 'cache') || decision.nothingFits || decision.recommended?.guarantee.cap === cap)
+      continue;
+    const onSide = decision.others.filter(({ guarantee }) => guarantee.cap === cap);
+    assert.deepEqual(onSide.filter(isGoodFit), [], JSON.stringify(situation));
+    const [headline = ''] = answerMarkdown(reportOf(decision, project)).replaceAll('\\', '').split('\n');
+    assert.match(headline, new RegExp(`no ${cap} design.*${onSide[0]?.name ?? ''}`, 'i'));
+  }
+  assert.equal(winnerOf({ kind: 'cart', runs: ['none'], partition: 'refuse' }), 'postgres');
+});
+
+test('no side is assumed for a design that is neither CP nor AP', () => {
+  const text = answerMarkdown(reportOf(decide({ kind: 'configuration' }), project));
+  assert.match(text, /No side chosen\. With `partition: refuse`, choose “Postgres”\. With `partition: continue`, choose/);
+});
+
+test('where duplicates do damage, a cache wins only if the user allows stale reads', () => {
+  for (const kind of ['metadata', 'configuration', 'data']) {
+    const owners = { kind, runs: ['postgres'], twice: 'damage', reads: 'often', survives: true };
+    const { recommended, assumed } = decide(owners);
+    assert.equal(recommended?.guarantee.sides?.majority.reads, 'current', kind);
+    assert.ok(
+      assumed.some(({ question }) => question === 'late'),
+      kind,
+    );
+    assert.equal(winnerOf({ ...owners, late: 'seconds' }), 'pubsub-cache');
   }
 });
 

@@ -216,7 +216,7 @@ test('steps mention only code that is generated, or that they first tell the use
   );
   for (const situation of [...situations, ...decisions.map((decision) => decision.situation)]) {
     const use = useCaseOf(situation)!;
-    for (const [place, ranked] of rank(kinds[use.kind], use.answers).entries()) {
+    for (const [place, ranked] of rank(use).entries()) {
       const option = optionFor(kinds[use.kind], ranked.option, use.answers);
       const variant = String([
         use.kind,

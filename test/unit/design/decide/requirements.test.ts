@@ -24,6 +24,7 @@ test('the CAP choice is shown, and confirming it keeps the recommendation', () =
   for (const situation of situations) {
     const decision = decide(situation);
     assert.equal(!decision.capChoice, ['cache', 'files', 'ids', 'cluster'].includes(situation.kind));
+    if (decision.capChoice?.open) continue;
     assert.equal(best({ ...situation, partition: decision.capChoice?.answer ?? 'refuse' }), best(situation), situation.kind);
     if (decision.capChoice && !decision.nothingFits) assert.match(answerMarkdown(reportOf(decision, noProject)), /cut off \(assumed\)/);
   }

@@ -55,6 +55,13 @@ test('a saved assumption that differs from the current default is restored, with
   }
 });
 
+test('a cache that was saved without an assumed delay still fits when it reopens', () => {
+  const stored = embeddedDataComment('decision', { option: 'pubsub-cache', assumed: { twice: 'damage' } });
+  const { selected, notice } = reopenSaved(record({ kind: 'metadata', runs: ['postgres'] }, stored, '**Decision**: Cache it.'));
+  assert.deepEqual([selected.option, selected.score], ['pubsub-cache', 8]);
+  assert.match(notice ?? '', /Today’s advice differs/);
+});
+
 test('changing an answer drops the saved assumptions that depend on it', () => {
   const { choices } = savedDecisions(save(newReport(digest)))[0]!;
   assert.equal(reopen({ ...digest, partition: 'continue' }, choices[0], project).decision.situation.twice, undefined);
