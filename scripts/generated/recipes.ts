@@ -47,6 +47,12 @@ In a project that already has such files:
 The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from
 \`CLUSTER_NODES\`, as in the snippets. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
+On Fly.io and Kubernetes, the script's lines apply only where a variable of that platform is set, such as
+\`FLY_APP_NAME\`. So the same image still starts elsewhere, though a Kubernetes topology logs failed lookups there. A
+store needs its members and its directory on every platform.
+
+The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.11.
+
 Before it previews or writes a change, the wizard checks the project as it would be afterwards. It lists new errors and
 warnings, and doctor's contradictions. That check does not include the lines that you add by hand.
 
