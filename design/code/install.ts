@@ -154,6 +154,8 @@ function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readon
     note(`Run \`mix ecto.migrate\` before the application starts${lacksRepo ? ', also with `MIX_ENV=test`' : ''}.`);
   if (children.some((child) => child.includes('{Agent, fn -> :the_work end}')))
     note('Replace `{Agent, fn -> :the_work end}` in the supervision tree with your own child.');
+  if (children.length > 0 && project.dependencies.includes('boundary'))
+    note('Your project uses Boundary. Add the new children and libraries to the `exports` and `deps` that `mix compile` warns about.');
   const advice = recipe.pieces.some(([path]) => path === drillPath) && ignoreFilterAdviceFor(draft.read('mix.exs') ?? '', 'drill');
   if (advice && hasMixFile(project))
     note(

@@ -64,7 +64,7 @@ To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The genera
 
 Runtime settings go in the file that your release loads: its \`runtime_config_path\`, \`config/runtime.exs\`, or an existing \`config/releases.exs\`. If only a release loads that file, development and tests get a copy in \`config/dev_and_test.exs\`.
 
-A migration that you run with \`bin/my_app eval\` needs none of a node's new variables, such as \`RA_DATA_DIR\`. It does need them if it starts your whole application, or if you run it with Mix. A store never starts without its directory.
+A migration that you run with \`bin/my_app eval\` needs none of a node's new variables, such as \`RA_DATA_DIR\`. If it starts your whole application, the Raft, Khepri or Mnesia member stays off, so the task cannot use that store. Other children then need their variables, and so does a migration that you run with Mix. A store never starts without its directory.
 
 New children start before the endpoint. If the source shows no safe place for that, a step asks you to move them.
 

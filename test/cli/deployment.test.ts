@@ -274,3 +274,12 @@ test('the steps for a store cite each node name, the autoscaler, other platforms
   assert.match(notes.join(), /lines 1 and 2.*autoscaler in `k8s\/hpa.yaml`.*also runs in `compose.prod.yaml`/);
   assert.match(lines('k8s/app.yaml'), /- \/opt\/shop\/bin\/shop\n/);
 });
+
+test('the steps name a deploy strategy that replaces the members, and Boundary', async (t) => {
+  const notesFor = async (dependency: string, strategy: string) => {
+    const files = { ...application(dependency, ''), Dockerfile: image, 'fly.toml': `app = "shop"\n[deploy]\nstrategy = "${strategy}"\n` };
+    return (await generate(directory(t, files), 'ra')).notes.join();
+  };
+  assert.match(await notesFor('{:boundary, "~> 0.10"}', 'bluegreen'), /strategy = "rolling".*uses Boundary/);
+  assert.doesNotMatch(await notesFor('', 'rolling'), /strategy =|Boundary/);
+});

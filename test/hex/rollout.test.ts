@@ -1,7 +1,7 @@
 /** Runs the command of the StatefulSet's probe on real releases. Kubernetes itself does not run. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import test from 'node:test';
 import { parse } from 'yaml';
 import { probeFor } from '../../design/code/ra/probe';
@@ -47,7 +47,10 @@ for (const [option, disk, form] of designs)
     const passes = (host: number) => run(host, `until ${probe}; do :; done`).succeeds();
     const fails = async (host: number) => assert.match(await run(host, `! ${probe}`).succeeds(), /MatchError|\(exit\)/);
 
-    await network.start(1, `${release} eval :ok`, root).succeeds();
+    const task = `${release} eval '{:ok, _} = Application.ensure_all_started(:shop)'`;
+    await network.start(1, task, root).succeeds();
+    await network.start(1, task, root, { [disk]: `${disks}/task` }).succeeds();
+    assert.ok(!existsSync(`${disks}/task`), 'The task started a store of its own.');
     const first = await start(1, 0);
     await run(1, probe).succeeds();
     await Promise.all([start(2, 2), start(3, 2)]);

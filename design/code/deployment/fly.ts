@@ -11,15 +11,15 @@ export function fly(cluster: Cluster): Layout {
   const text = lines(variables && `[env]\n${variables}`, isStable && !volume && '[mounts]\n  source = "data"\n  destination = "/data"');
   const notes: string[] = [];
   if (isStable && !volume)
-    notes.push(
-      `Before you deploy, create a volume for each Machine, in its region: \`fly volumes create data --count ${cluster.members}\`.`,
-    );
+    notes.push(`Before you deploy, give each Machine a volume in its region: \`fly volumes create data --count ${cluster.members}\`.`);
   if (isStable && !listed && !isSet(cluster, 'CLUSTER_NODES'))
     notes.push(
       `Deploy, and run \`fly scale count ${cluster.members}\`. Then set \`CLUSTER_NODES\` under \`[env]\` to the members, separated by commas, and deploy again. Each is \`${basename}@ID.vm.APP.internal\`, with an id from \`fly machine list\`.`,
     );
   if (isStable && (!container || /\bauto_stop_machines *= *["']?(?:true|stop|suspend)/.test(cluster.manifest)))
     notes.push(`Set \`auto_stop_machines = "off"\` in \`${path}\`: stopped members can cost the majority.`);
+  if (isStable && /^[ \t]*strategy *= *["'](?:bluegreen|canary)/m.test(cluster.manifest))
+    notes.push(`Set \`strategy = "rolling"\` in \`${path}\`: yours starts new Machines, which lack the members’ names and volumes.`);
   return {
     host: isNamed ? `\${FLY_MACHINE_ID}.vm.\${FLY_APP_NAME}.internal` : `\${FLY_PRIVATE_IP}`,
     marker: 'FLY_APP_NAME',

@@ -188,6 +188,7 @@ function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan,
     sampleSizeIn(runtime) > 0 && `put the names of your nodes into each list of nodes in ${path}`,
     (production.includes('CLUSTER_NODES') || requiredCountIn(runtime) > 0) &&
       `set \`CLUSTER_NODES\` to the ${cluster.isStable ? `stable names of the ${cluster.members} members` : 'names of the nodes'}`,
+    cluster.isStable && !cluster.name && !mixStart && 'give each node its name with `RELEASE_NODE` and `RELEASE_DISTRIBUTION`',
     cluster.kept?.dials === 'address' &&
       (cluster.name?.host ?? 'short') === 'short' &&
       `make sure that each node has ${joinWithAnd(naming)}, which your discovery dials`,

@@ -5,7 +5,7 @@ khepri_dir =
   case {config_env(), System.get_env("RELEASE_COMMAND")} do
     {:test, _} -> Path.join(System.tmp_dir!(), "my_app-khepri-#{System.os_time()}")
     {:dev, _} -> Path.expand("_build/khepri-#{node()}")
-    # A migration needs no disk. Without a directory, the store refuses to start.
+    # A migration needs no disk.
     {_, "eval"} -> System.get_env("KHEPRI_DATA_DIR")
     _deployed -> System.fetch_env!("KHEPRI_DATA_DIR")
   end

@@ -17,6 +17,11 @@ defmodule MyApp.Thing do
   # On an empty disk, Khepri would start a second store, and vote without its old log.
   @doc false
   def start do
+    # A release's `eval`, as for a migration, is no member.
+    if System.get_env("RELEASE_COMMAND") == "eval", do: :ignore, else: start_node()
+  end
+
+  defp start_node do
     has_log? = :filelib.wildcard(~c"**/*.wal", directory()) != []
     if has_log? or alone?(), do: with({:ok, _store} <- open(), do: :ignore), else: :ignore
   end

@@ -6,7 +6,7 @@ mnesia_dir =
   case {config_env(), System.get_env("RELEASE_COMMAND")} do
     {:test, _} -> Path.join(System.tmp_dir!(), "my_app-mnesia-#{System.os_time()}")
     {:dev, _} -> Path.expand("_build/mnesia-#{node()}")
-    # A migration needs no disk. Without a directory, the store refuses to start.
+    # A migration needs no disk.
     {_, "eval"} -> System.get_env("MNESIA_DIR")
     _deployed -> System.fetch_env!("MNESIA_DIR")
   end

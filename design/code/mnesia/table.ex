@@ -18,6 +18,11 @@ defmodule MyApp.Thing do
   # A single node, as in development and tests, has no other nodes to wait for.
   @doc false
   def start do
+    # A release's `eval`, as for a migration, is no member.
+    if System.get_env("RELEASE_COMMAND") == "eval", do: :ignore, else: start_node()
+  end
+
+  defp start_node do
     # Without this setting, Mnesia would keep its data in the working directory.
     Application.fetch_env!(:mnesia, :dir)
     nodes = Application.fetch_env!(:my_app, :mnesia_nodes)

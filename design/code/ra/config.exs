@@ -6,7 +6,7 @@ ra_dir =
   case {config_env(), System.get_env("RELEASE_COMMAND")} do
     {:test, _} -> Path.join(System.tmp_dir!(), "my_app-ra-#{System.os_time()}")
     {:dev, _} -> Path.expand("_build/ra")
-    # A migration needs no disk. Without a directory, the store refuses to start.
+    # A migration needs no disk.
     {_, "eval"} -> System.get_env("RA_DATA_DIR")
     _deployed -> System.fetch_env!("RA_DATA_DIR")
   end

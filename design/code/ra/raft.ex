@@ -22,6 +22,11 @@ defmodule MyApp.Thing.Raft do
 
   @doc false
   def start do
+    # A release's `eval`, as for a migration, is no member.
+    if System.get_env("RELEASE_COMMAND") == "eval", do: :ignore, else: start_node()
+  end
+
+  defp start_node do
     case if(node() in nodes(), do: Group.start(@cluster), else: :ok) do
       :ok -> :ignore
       {:error, :name_not_registered} -> start_without_data(alone?())

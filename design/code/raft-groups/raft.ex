@@ -22,6 +22,11 @@ defmodule MyApp.Thing.Raft do
 
   @doc false
   def start do
+    # A release's `eval`, as for a migration, is no member.
+    if System.get_env("RELEASE_COMMAND") == "eval", do: :ignore, else: start_node()
+  end
+
+  defp start_node do
     # Tries every group: members stay where they are when the configured nodes change.
     failed = for group <- groups(), {:error, reason} <- [Group.start(group)], do: {group, reason}
     unformed = if alone?(), do: form_groups(), else: groups()
