@@ -45,6 +45,7 @@ export function deferEffects(
   const holds = (e: Expr, part: Expr): boolean => contains(e.range, part.range);
   const effectsIn = (all: readonly Expr[]): readonly Expr[] => all.flatMap((e) => [...descendants(e)].filter(isEffect));
   const ends = (block: readonly Expr[]): readonly (readonly Expr[])[] => {
+    if (block.length === 0) return [];
     const rest = block.slice(block.map((e) => operations.some((each) => holds(e, each))).lastIndexOf(true) + 1);
     return rest.length > 0 ? [rest] : branchesOf(block.at(-1) as Expr).flatMap((branch) => ends(statementsOf(branch)));
   };

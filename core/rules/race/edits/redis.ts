@@ -112,7 +112,8 @@ function incrementThenUndoSuggestion(
   const isAlone = callsBelow(choice).every(
     (call) => call === write.call || !redisCommandOf(file, call) || call.module !== write.call.module,
   );
-  if (!steps.every(isStep) || !isFixed || !isDropped || !isAlone || losesComment(file, range)) return undefined;
+  const [refusal] = statementsOf(refused);
+  if (!refusal || !steps.every(isStep) || !isFixed || !isDropped || !isAlone || losesComment(file, range)) return undefined;
   const used = bindingsUsedOutside(file, steps, range, written.range).map((binding) => usesOf(file, binding)[0]);
   const [sum, old] = [used.find(addition.isSum)?.name, used.find(addition.isOld)?.name];
   if (used.some((use) => use?.name !== sum && use?.name !== old)) return undefined;
@@ -124,7 +125,7 @@ function incrementThenUndoSuggestion(
   const edits = [
     replaceCode(file, range, counting.join('\n')),
     expiry[0] ? replaceCode(file, written.range, expiry[0]) : removeWithSpaceAfter(file, written.range),
-    insertBefore(file, statementsOf(refused)[0] as Expr, add(!addition.subtracts, addition.amount).command),
+    insertBefore(file, refusal, add(!addition.subtracts, addition.amount).command),
   ];
   return {
     title: `${title}, and undo it on a refusal`,

@@ -215,6 +215,7 @@ export function callbackBodyOf(moving: MovedSection, all: readonly Expr[], write
 
   function branching(e: Expr): string {
     const branches = branchesOf(e);
+    if (branches.some((branch) => statementsOf(branch).length === 0)) return untranslatableMarker;
     const heads = [...children(e)].flatMap((part) =>
       part.kind === 'clause' ? [...part.patterns, ...(part.guard ? [part.guard] : [])] : branches.includes(part) ? [] : [part],
     );
