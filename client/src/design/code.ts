@@ -1,7 +1,7 @@
 /** Adds a decision's generated code to the project. New and changed files are previewed and applied together. */
 import { type Memento, Uri, window } from 'vscode';
 import { bullets, codeSpan, joinLines, numberedList, proseMarkdown } from '../../../core/text/markdown';
-import { countWithNoun } from '../../../core/text/words';
+import { countWithNoun, joinWithAnd } from '../../../core/text/words';
 import { changesFor, conflictIn } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
 import { withOutlook } from '../../../design/code/outlook';
@@ -66,6 +66,7 @@ export async function previewGeneratedFiles(
     ...section(1, 'Next steps', [proseMarkdown(selected.sentence), '']),
     ...section(2, 'Before you run it', bullets(notes.map(proseMarkdown))),
     ...section(2, 'Change by hand', manualEditLines(code)),
+    ...section(2, 'Try it locally', bullets(localRunSteps(code))),
     ...section(2, 'Implementation', numberedList(selected.steps.map(proseMarkdown))),
     ...section(2, 'Files', bullets(code.files.map(({ path, what }) => `${codeSpan(path)}: ${proseMarkdown(what)}`))),
   ]);
@@ -82,7 +83,10 @@ export async function previewGeneratedFiles(
     void window.showInformationMessage(text + left, ...buttons).then((choice) => choice?.run());
   };
   if (edits.length === 0) return finish('The files already exist.');
-  const amount = `${countWithNoun(created.length, 'new file')}${edited.length > 0 ? ` and changes to ${countWithNoun(edited.length, 'file')}` : ''}`;
+  const amount = joinWithAnd([
+    ...(created.length > 0 ? [countWithNoun(created.length, 'new file')] : []),
+    ...(edited.length > 0 ? [`changes to ${countWithNoun(edited.length, 'file')}`] : []),
+  ]);
   await showPreview({
     title: `Create the files for ${code.module}`,
     caveats: [...(left ? [left.trim()] : []), ...notes],
@@ -95,4 +99,12 @@ export async function previewGeneratedFiles(
     },
   });
   return undefined;
+}
+
+/** Points to the comment with the start commands, if the settings have it. */
+function localRunSteps({ files }: GeneratedCode): readonly string[] {
+  const settings = files.find(({ text }) => text.includes('# For three nodes'));
+  if (!settings) return [];
+  const path = codeSpan(settings.path.replace(/^(?:\.\.\/)+/, ''));
+  return [`In the project’s top folder, start three nodes with the commands in ${path}. Let each one boot before you start the next.`];
 }

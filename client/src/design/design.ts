@@ -10,11 +10,12 @@ import type { SavedChoice } from '../../../design/show/choice';
 import { reopen } from '../../../design/show/reopen';
 import { titleOf } from '../../../design/show/report';
 import { savedDecisions } from '../../../design/show/saved';
+import { applicationsIn, chooseApplication, projectIn } from '../snippets/snippet-project';
 import { askBySearch, type PickItem, separator } from '../ui/quick-input';
 import { exists } from '../workspace/folders';
 import { knowledgeBaseOf, knowledgeBaseText } from '../workspace/knowledge-base';
 import { openDesignPage } from './design-page';
-import { parseProjectUri, projectOf } from './project';
+import { mixFolder, parseProjectUri, projectOf } from './project';
 
 /** An item of the wizard's opening quick pick: a use case for a new decision, or the answers of an earlier one. */
 interface WizardStart {
@@ -35,9 +36,9 @@ export async function design(context: ExtensionContext, argument?: unknown): Pro
 }
 
 async function openWizard(context: ExtensionContext, { situation, saved }: WizardStart, named: Uri | undefined): Promise<void> {
-  if (!saved) return openDesignPage(context, situation, named);
+  if (!saved) return openDesignPage(context, situation, await applicationFor(named));
   const { choice, folder } = saved;
-  const root = named ?? ((await exists(Uri.joinPath(folder.uri, 'mix.exs'))) ? folder.uri : undefined);
+  const root = await applicationFor(named ?? ((await exists(Uri.joinPath(folder.uri, 'mix.exs'))) ? folder.uri : undefined));
   const { decision, notice, verbatim } = reopen(situation, choice, await projectOf(root));
   const file = await knowledgeBaseOf(folder);
   const where = `Saved in ${workspace.asRelativePath(file)}${choice?.date ? ` on ${choice.date}` : ''}.`;
@@ -46,6 +47,14 @@ async function openWizard(context: ExtensionContext, { situation, saved }: Wizar
   const line = document.lineAt(document.positionAt(document.getText().indexOf(choice?.sentence ?? verbatim.replace(/\n.*/s, ''))));
   await window.showTextDocument(document, { selection: line.range });
   void window.showWarningMessage(notice ?? '', 'Decide Again').then((again) => again && openDesignPage(context, situation, root));
+}
+
+/** The root of an umbrella can hold no code, so this asks for one of its applications. Without one, it returns `root`. */
+async function applicationFor(root: Uri | undefined): Promise<Uri | undefined> {
+  const folder = root ?? (await mixFolder());
+  if (!folder) return root;
+  const chosen = await chooseApplication(await applicationsIn(folder, await projectIn(folder)));
+  return chosen ? Uri.joinPath(folder, chosen.folder) : root;
 }
 
 async function pickWizardStart(context: ExtensionContext): Promise<WizardStart | undefined> {

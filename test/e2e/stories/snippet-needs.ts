@@ -5,7 +5,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } fr
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Files, withClusterSnippets } from '../../support/snippet-needs';
-import { previewButton, waitForFileText } from '../design-window';
+import { designPage, previewButton, waitForFileText } from '../design-window';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
 const projectFiles = (): Files =>
@@ -30,6 +30,9 @@ const step = story('snippet-needs', {
 
 const lens = (prefix: string) => workbench.editor.locator('.codelens-decoration a', { hasText: prefix });
 
+/** Keywords have a colour once Netsplit is running. */
+const netsplitIsRunning = () => workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
+
 async function complete(typed: string, prefix: string): Promise<void> {
   await workbench.page.keyboard.type(typed);
   await workbench.completions().locator('.monaco-list-row.focused', { hasText: prefix }).waitFor();
@@ -49,8 +52,7 @@ async function apply(name: string): Promise<void> {
 step('the offer after ra-cluster leaves the focus, the tab stops and the other files alone', async () => {
   const { keyboard } = workbench.page;
   await workbench.open('shop.ex');
-  // Keywords have a colour once Netsplit is running.
-  await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
+  await netsplitIsRunning();
   await setFolderSettings('with edits on save', { 'files.trimFinalNewlines': true });
   await workbench.open('consensus.ex');
   await complete('ra-', 'ra-cluster');
@@ -130,6 +132,10 @@ async function answer(question: string, choice: string): Promise<void> {
 }
 
 umbrellaStep('Try a Snippet puts the cluster in the chosen application', async () => {
+  await workbench.open('store.ex');
+  await netsplitIsRunning();
+  await workbench.run('View: Close All Editors');
+  await workbench.page.locator('.tab').first().waitFor({ state: 'hidden' });
   await workbench.run('Netsplit: Try a Snippet');
   await answer('Choose a snippet', 'ra-cluster');
   await answer('Which application starts it?', 'apps/store');
@@ -151,6 +157,18 @@ umbrellaStep("a topology goes in the root's configuration, and asks which applic
   await waitForFileText('apps/web/lib/web/application.ex', 'Cluster.Supervisor');
   assert.doesNotMatch(await waitForFileText('apps/web/mix.exs', ':libcluster'), /:ra\b/);
   await lens('libcluster-topology').waitFor({ state: 'hidden' });
+});
+
+umbrellaStep('the wizard asks for an application too', async () => {
+  await workbench.run('Netsplit: CAP Design Wizard');
+  await answer('For example: inventory', 'Replicated state');
+  await answer('Which application starts it?', 'apps/store');
+  await designPage().getByRole('button', { name: 'Create the files' }).click();
+  await previewButton('Apply').click();
+  await workbench.messages().filter({ hasText: 'Show Next Steps' }).waitFor();
+  await workbench.run('Notifications: Clear All Notifications');
+  await waitForFileText('apps/store/lib/store/state.ex', 'defmodule Store.State do');
+  await waitForFileText('config/runtime.exs', 'Store.State.Raft');
 });
 
 umbrellaStep('a snippet that needs only a manual step offers that step', async () => {
