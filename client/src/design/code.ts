@@ -1,5 +1,5 @@
 /** Adds a decision's generated code to the project. New and changed files are previewed and applied together. */
-import { type Memento, Uri, window } from 'vscode';
+import { type Memento, Uri, window, workspace } from 'vscode';
 import { bullets, codeSpan, joinLines, numberedList, proseMarkdown } from '../../../core/text/markdown';
 import { countWithNoun, joinWithAnd } from '../../../core/text/words';
 import { changesFor, conflictIn } from '../../../design/code/changes';
@@ -40,6 +40,7 @@ export async function previewGeneratedFiles(
     root ?? (await mixFolder()) ?? (await chooseFolder('Folder for the files', 'Open a folder first. The files are created in it.'))?.uri;
   if (!folder) return undefined;
   const uriOf = (path: string) => Uri.joinPath(folder, path);
+  const shown = (path: string) => workspace.asRelativePath(uriOf(path), false);
   const project = await projectOf(folder);
   const { code, selected, evaluation } = reportOf(decision, project);
   const [first] = code.files;
@@ -68,7 +69,7 @@ export async function previewGeneratedFiles(
     ...section(2, 'Change by hand', manualEditLines(code)),
     ...section(2, 'Try it locally', bullets(localRunSteps(code))),
     ...section(2, 'Implementation', numberedList(selected.steps.map(proseMarkdown))),
-    ...section(2, 'Files', bullets(code.files.map(({ path, what }) => `${codeSpan(path)}: ${proseMarkdown(what)}`))),
+    ...section(2, 'Files', bullets(code.files.map(({ path, what }) => `${codeSpan(shown(path))}: ${proseMarkdown(what)}`))),
   ]);
   if (!first) return void (await showNextSteps(steps));
   const left = code.manual ? ` Change ${paths(code.manual)} by hand.` : '';
@@ -106,5 +107,6 @@ function localRunSteps({ files }: GeneratedCode): readonly string[] {
   const settings = files.find(({ text }) => text.includes('# For three nodes'));
   if (!settings) return [];
   const path = codeSpan(settings.path.replace(/^(?:\.\.\/)+/, ''));
-  return [`In the project’s top folder, start three nodes with the commands in ${path}. Let each one boot before you start the next.`];
+  const folder = settings.path.startsWith('../') ? 'the umbrella’s root' : 'the project’s folder';
+  return [`In ${folder}, start three nodes with the commands in ${path}. Let each one boot before you start the next.`];
 }
