@@ -8,6 +8,18 @@ export function designPage(): FrameLocator {
   return workbench.page.locator('iframe.webview').first().contentFrame().frameLocator('iframe#active-frame');
 }
 
+/** Searches the wizard's picker and takes the first row. The extension filters the list, so an earlier click can hit another kind. */
+export async function chooseKind(kind: string, query = kind): Promise<void> {
+  const { page } = workbench;
+  const rows = page.locator('.quick-input-list .monaco-list-row');
+  await rows.filter({ hasText: 'Stock, seats, quotas' }).waitFor();
+  const lastUnfiltered = rows.nth((await rows.count()) - 1);
+  await page.getByPlaceholder('For example: inventory').fill(query);
+  await lastUnfiltered.waitFor({ state: 'hidden' });
+  await rows.first().filter({ hasText: kind }).waitFor();
+  await page.keyboard.press('Enter');
+}
+
 /** A button of the proposed changes. */
 export function previewButton(name: 'Apply' | 'Discard'): Locator {
   return workbench.preview.locator(`#${name.toLowerCase()}`);

@@ -8,4 +8,3 @@ import './stories/edits';
 import './stories/preview';
 import './stories/problems';
 import './stories/typing';
-import './stories/snippet-needs';

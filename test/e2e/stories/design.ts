@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readSituation } from '../../../design/decide/situation';
 import { storedAnswers } from '../../support/stored-answers';
-import { designPage, previewButton, waitForFileText } from '../design-window';
+import { chooseKind, designPage, previewButton, waitForFileText } from '../design-window';
 import { reloadWithTab } from '../reload';
 import { folder, story, workbench } from '../window';
 
@@ -52,7 +52,7 @@ step('common search words find the wizard in the palette and the use case in its
 
 step('picking a use case opens the design page with a recommendation', async () => {
   await workbench.run('Netsplit: CAP Design Wizard');
-  await workbench.pick('Stock, seats, quotas');
+  await chooseKind('Stock, seats, quotas');
   await designPage().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   await tab('Design: Stock, seats, quotas').waitFor();
   await workbench.picture('design-page');

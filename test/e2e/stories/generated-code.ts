@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { previewButton, waitForFileText } from '../design-window';
+import { chooseKind, previewButton, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 const editedFiles = ['mix.exs', 'lib/inventory/application.ex'];
@@ -30,7 +30,7 @@ step('nothing is applied if a file changed after the preview opened', async () =
   await workbench.open('quorum.ex');
   await workbench.status.waitFor();
   await workbench.run('Netsplit: CAP Design Wizard');
-  await workbench.pick('Stock, seats, quotas');
+  await chooseKind('Stock, seats, quotas');
   await design().getByRole('button', { name: 'Inferred from DNSPoll' }).click();
   await design().getByRole('group', { name: 'Do nodes keep their names' }).getByRole('button', { name: 'Yes' }).click();
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();

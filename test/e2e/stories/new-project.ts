@@ -9,7 +9,7 @@ import { fillPlaceholders } from '../../../design/code/names';
 import { readSituation } from '../../../design/decide/situation';
 import { raEnv, withRa } from '../../support/ra';
 import { storedAnswers } from '../../support/stored-answers';
-import { designPage, previewButton, waitForFileText } from '../design-window';
+import { chooseKind, designPage, previewButton, waitForFileText } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 /** Turns off scheduler busy-waiting. The nodes of the partition tests inherit the flags. */
@@ -23,12 +23,7 @@ async function openWizard(word: string, kind: string, name: string): Promise<voi
   await page.keyboard.press('F1');
   await input.fill('>CAP');
   await rows.filter({ hasText: 'CAP Design Wizard' }).click();
-  await rows.filter({ hasText: 'Stock, seats, quotas' }).waitFor();
-  const lastUnfiltered = rows.nth((await rows.count()) - 1);
-  await input.fill(word);
-  await lastUnfiltered.waitFor({ state: 'hidden' });
-  await rows.first().filter({ hasText: kind }).waitFor();
-  await page.keyboard.press('Enter');
+  await chooseKind(kind, word);
   await designPage().locator('.verdict').waitFor();
   await designPage().getByRole('textbox', { name: 'What do you call it?' }).fill(name);
 }

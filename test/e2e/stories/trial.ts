@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { labEnv, writeProject } from '../../support/lab';
-import { designPage, previewButton, waitForFileText } from '../design-window';
+import { chooseKind, designPage, previewButton, waitForFileText } from '../design-window';
 import { dialog, labTimeout } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
 
@@ -29,7 +29,7 @@ step('the test is offered once the files exist, asks for consent, and says that 
   await setFolderSettings('with the settings for a trial', { 'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } });
   await workbench.status.waitFor();
   await workbench.run('Netsplit: CAP Design Wizard');
-  await workbench.pick('Shopping cart');
+  await chooseKind('Shopping cart');
   await designPage().locator('.verdict').waitFor();
   await designPage().getByRole('textbox', { name: 'What do you call it?' }).fill('basket');
   await designPage().getByRole('radio', { name: 'CRDT with delta_crdt' }).click();

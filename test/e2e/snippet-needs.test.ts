@@ -4,9 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Files, withClusterSnippets } from '../../support/snippet-needs';
-import { designPage, previewButton, waitForFileText } from '../design-window';
-import { folder, setFolderSettings, story, workbench } from '../window';
+import { type Files, withClusterSnippets } from '../support/snippet-needs';
+import { chooseKind, designPage, previewButton, waitForFileText } from './design-window';
+import { folder, setFolderSettings, story, workbench } from './window';
 
 const projectFiles = (): Files =>
   Object.fromEntries(['mix.exs', 'lib/shop/application.ex'].map((name) => [name, readFileSync(path.join(folder, name), 'utf8')]));
@@ -16,7 +16,6 @@ const step = story('snippet-needs', {
   settings: { 'workbench.colorTheme': 'Light Modern', 'editor.wordBasedSuggestions': 'off', 'files.autoSave': 'off' },
   viewport: { width: 1280, height: 800 },
   empty: true,
-  newWindow: true,
   prepare() {
     execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder });
     for (const name of ['consensus', 'flags']) writeFileSync(path.join(folder, `lib/shop/${name}.ex`), '');
@@ -161,7 +160,7 @@ umbrellaStep("a topology goes in the root's configuration, and asks which applic
 
 umbrellaStep('the wizard asks for an application too', async () => {
   await workbench.run('Netsplit: CAP Design Wizard');
-  await answer('For example: inventory', 'Replicated state');
+  await chooseKind('Replicated state');
   await answer('Which application starts it?', 'apps/store');
   await designPage().getByRole('button', { name: 'Create the files' }).click();
   await previewButton('Apply').click();
