@@ -113,6 +113,7 @@ export { default as globalConflictMessageUnhandled } from './registry/global-con
 export { default as globalDefaultResolverKills } from './registry/global-default-resolver-kills';
 export { default as globalNameAlreadyStarted } from './registry/global-name-already-started';
 export { default as globalSingletonNoTakeover } from './registry/global-singleton-no-takeover';
+export { default as hordeCastAfterStart } from './registry/horde-cast-after-start';
 export { default as hordeInvalidOption } from './registry/horde-invalid-option';
 export { default as hordeMembersMissing } from './registry/horde-members-missing';
 export { default as hordeNameConflictSwallowed } from './registry/horde-name-conflict-swallowed';

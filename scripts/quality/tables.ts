@@ -10,6 +10,7 @@ const labelTables = [
   'classic-bugs.tsv',
   'sampled-findings.tsv',
   'blind-findings.tsv',
+  'unseen-findings.tsv',
 ];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 

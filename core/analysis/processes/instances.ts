@@ -39,6 +39,12 @@ export function instancesOf(code: Code, module: string, hops = 2): InstanceScope
   return above.per === 'node' && !isEverywhere ? { ...above, per: 'some nodes' } : above;
 }
 
+/** Whether no supervisor lists the module, and at most one place in other modules starts it. */
+export function hasOneDynamicStart(code: Code, module: string): boolean {
+  const starts = code.gather([lastPart(module)], childStartsIn).filter((each) => each.module === module);
+  return starts.every(({ how }) => how === 'dynamic') && starts.length + code.callsTo(`${module}.start_link`).length <= 1;
+}
+
 const oneOnEachNode: InstanceScope = { per: 'node', isKeyed: false };
 
 /** Infers one instance per node if the module calls `GenServer.call(__MODULE__, …)` or the equivalent cast. */

@@ -1,6 +1,6 @@
 /** Decides whether only one process at a time can reach a write. */
 
-import { collect, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
+import { collect, type FileFacts, fullNameOf, functionClauseOf, groupBy } from '../../elixir/facts';
 import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours } from '../../libraries/functions';
 import {
@@ -13,6 +13,7 @@ import {
   stepAt,
   stepsIn,
 } from '../calls/call-graph';
+import { runsInOrBeforeServer } from '../processes/before-start';
 import { entryPointsOf, entryPointsOfFunction, isInTask, lifetimeOf, type ProcessEntryPoint } from '../processes/entry-points';
 import { type InstanceScope, instancesOf } from '../processes/instances';
 import { everyCallPath, findOnEveryCallPath } from '../solver/call-paths';
@@ -60,6 +61,13 @@ function soleServerOf(code: Code, [first, ...others]: readonly ProcessEntryPoint
   return [first, ...others].every(isOwn) ? { module, instances: instancesOf(code, module), entries: [first, ...others] } : undefined;
 }
 
+/** If two servers reach the call, and one does so only before it starts the other, returns that other. */
+function serverAfterSetup(code: Code, call: CallSite, entries: readonly ProcessEntryPoint[]): Server | undefined {
+  const groups = [...groupBy(entries, ({ function: fn }) => fn.module).values()];
+  if (groups.length !== 2 || entries.some((entry) => entry.kind !== 'callback' || lifetimeOf(entry))) return undefined;
+  return groups.map((group) => soleServerOf(code, group)).find((server) => server && runsInOrBeforeServer(code, call, server.module));
+}
+
 /**
  * Whether only one process appears to run the write: a server with a single instance, or the one that owns the key. For data that nodes
  * share, the server must be unique in the cluster. For node-local data, startup code, a registered process and `:sys.replace_state` also
@@ -78,7 +86,7 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: WriteTar
     ? undefined
     : findOnEveryCallPath(code, call, (site) => stepAt(site).under.at(-1) === ':sys.replace_state' || undefined);
   if (lent) return { holds: true, because: 'This runs inside the server whose state is replaced.', at: lent };
-  const server = soleServerOf(code, entries);
+  const server = soleServerOf(code, entries) ?? (isShared ? undefined : serverAfterSetup(code, call, entries));
   if (!server?.instances) return { holds: false };
   const { module, instances } = server;
   if (isShared && instances.per !== 'cluster') return { holds: false };
@@ -91,7 +99,8 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: WriteTar
   const how = instances.isKeyed
     ? 'each of its processes writes its own key'
     : `${instances.per === 'cluster' ? 'the cluster' : 'each node'} has one such process`;
-  return { holds: true, because: `Only ${module} reaches this code, and ${how}.`, at: server.entries[0].through[0] ?? call };
+  const when = server.entries.length < entries.length ? ' once it has started' : '';
+  return { holds: true, because: `Only ${module} reaches this code${when}, and ${how}.`, at: server.entries[0].through[0] ?? call };
 }
 
 /** Whether the clause has already run `Process.register(self(), :name)`, which raises in every process but one. */

@@ -1,7 +1,7 @@
 /** Control dependence: the values and statements that decide whether an expression runs, within its function. */
 
 import { ancestorPairsOf, type FileFacts, type FunctionClause } from '../../elixir/facts';
-import { atomOrTagOf, type Binary, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
+import { type Arrow, atomOrTagOf, type Binary, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { isOneOf } from '../../text/one-of';
 import { resultsOf } from './data-flow';
@@ -69,6 +69,14 @@ const statementLimit = 12;
 const stepsBefore = (steps: readonly Expr[], own: Expr): readonly Expr[] =>
   steps.includes(own) ? steps.slice(0, steps.indexOf(own)) : steps;
 
+/** Returns the `<-` steps of a `with` that have matched when its part `below` runs. Empty for an `else` clause. */
+export const stepsMatchedAt = (above: Expr, below: Expr): readonly Arrow[] =>
+  above.kind === 'with' && below.kind !== 'clause' ? stepsBefore(above.steps, below).filter((step) => step.kind === 'arrow') : [];
+
+/** Like `stepsMatchedAt`, for every `with` around `e`. */
+export const stepsMatchedBefore = (file: FileFacts, e: Expr): readonly Arrow[] =>
+  [...ancestorPairsOf(file, e)].flatMap(([above, below]) => stepsMatchedAt(above, below));
+
 const isConjunction = (e: Expr): e is Binary => e.kind === 'binary' && (e.operator === 'and' || e.operator === '&&');
 
 const andOperandsOf = (e: Expr): readonly Expr[] => (isConjunction(e) ? [e.left, e.right].flatMap(andOperandsOf) : [e]);
@@ -77,6 +85,8 @@ const andOperandsOf = (e: Expr): readonly Expr[] => (isConjunction(e) ? [e.left,
 export function enclosingConjunctsOf(file: FileFacts, e: Expr): readonly Expr[] {
   return [...ancestorPairsOf(file, e)].flatMap(([above, below]) => {
     if (above.kind === 'if') return above.consequent === below ? andOperandsOf(above.condition) : [];
+    if (above.kind === 'with')
+      return stepsMatchedAt(above, below).flatMap(({ pattern, value }) => (isAtom(pattern, 'true') ? andOperandsOf(value) : []));
     if (above.kind === 'clause') return above.guard ? andOperandsOf(above.guard) : [];
     return isConjunction(above) ? andOperandsOf(above) : [];
   });

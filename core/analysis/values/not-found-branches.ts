@@ -1,7 +1,7 @@
 /** Finds the branches that run when the lookup of a named process finds nothing. */
 
 import { type FileFacts, parentOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { type Expr, isAtom } from '../../elixir/ir';
 import { resultOccurrencesOf } from './result-branches';
 
 /** A lookup call, and the value that it returns when nothing is found. */
@@ -21,11 +21,8 @@ function branchesFor(file: FileFacts, answer: Expr, { absent }: Lookup): readonl
   switch (parent?.kind) {
     case 'case':
       return parent.subject === answer ? parent.clauses.filter((c) => c.patterns.some((p) => isAbsent(p, absent))).map((c) => c.body) : [];
-    case 'arrow': {
-      const holder = parentOf(file, parent);
-      if (holder?.kind !== 'with' || parent.value !== answer || !isAbsent(parent.pattern, absent)) return [];
-      return [...holder.steps.slice(holder.steps.indexOf(parent) + 1), holder.body];
-    }
+    case 'arrow':
+      return parent.value === answer && isAbsent(parent.pattern, absent) ? codeAfter(file, parent) : [];
     case 'if':
       return parent.condition === answer && isFalsy ? [parent.alternative ?? []].flat() : [];
     case 'binary': {
@@ -44,11 +41,19 @@ function branchesFor(file: FileFacts, answer: Expr, { absent }: Lookup): readonl
   }
 }
 
-/** Returns the not-found branch of an `if` whose condition is a test such as `result == :undefined`. */
+/** Returns the not-found branch of an `if` or `with` whose condition is a test such as `result == :undefined`. */
 function branchesOfTest(file: FileFacts, test: Expr, operator: string): readonly Expr[] {
   const holder = parentOf(file, test);
+  if (holder?.kind === 'arrow' && /^[=!]==?$/.test(operator))
+    return isAtom(holder.pattern, String(operator.startsWith('='))) ? codeAfter(file, holder) : [];
   if (holder?.kind !== 'if' || holder.condition !== test) return [];
   return /^[=!]==?$/.test(operator) ? [(operator.startsWith('=') ? holder.consequent : holder.alternative) ?? []].flat() : [];
+}
+
+/** Returns the code that runs if this step of a `with` matches. */
+function codeAfter(file: FileFacts, step: Expr): readonly Expr[] {
+  const holder = parentOf(file, step);
+  return holder?.kind === 'with' ? [...holder.steps.slice(holder.steps.indexOf(step) + 1), holder.body] : [];
 }
 
 function isAbsent(pattern: Expr, absent: Lookup['absent']): boolean {

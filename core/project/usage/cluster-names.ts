@@ -113,7 +113,8 @@ export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts)
   return name && traceClusterName(file, name, project);
 }
 
-function nameGivenBy(file: FileFacts, call: Call): Expr | undefined {
+/** Returns the name that a start call gives its process. */
+export function nameGivenBy(file: FileFacts, call: Call): Expr | undefined {
   const { module, args } = call;
   if (!/^start(?:_link|_monitor)?$/.test(call.name) || module === undefined) return undefined;
   if (module === ':gen_statem' || module === ':gen_server') return args.length === 4 ? args[0] : undefined;

@@ -1,11 +1,24 @@
 import { fieldWritesIn, patternIds } from '../../analysis/summaries/field-writes';
-import { bindingOf, type Path, type PathStep } from '../../analysis/values/bindings';
-import { definitionOf } from '../../analysis/values/data-flow';
+import { bindingOf, type Path, type PathStep, pathInPatternOf } from '../../analysis/values/bindings';
+import { definitionOf, dependenciesOf, resultsOf } from '../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../analysis/values/flow/backward';
+import { returnedBy } from '../../analysis/values/flow/containers';
 import { withPath } from '../../analysis/values/flow/parts';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { ancestorPairsOf, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
-import { calledName, type Expr, tupleItems } from '../../elixir/ir';
+import { resultOccurrencesOf } from '../../analysis/values/result-branches';
+import {
+  ancestorPairsOf,
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+  parentOf,
+} from '../../elixir/facts';
+import { type Call, calledName, type Expr, tupleItems } from '../../elixir/ir';
+import { hasAnyEffect } from '../../libraries/functions';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
 import { comparisonsIn, isClockReading, readingOf, type TimeOperation } from './analysis/clocks';
@@ -22,9 +35,9 @@ export default {
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
     pattern: [
-      /(?:\bdefp? \w*(?:merge|resolve)|Map\.merge\()(?:(?!\n *defp? )[\s\S]){0,2000}?(?:(?<![-|=<>~])[<>](?![-<>])|\.(?:compare|after\?|before\?))|abcast|broadcast|multi_?ca|Node\.list/,
+      /(?:\bdefp? \w*(?:merge|resolve)|Map\.merge\()(?:(?!\n *defp? )[\s\S]){0,2000}?(?:(?<![-|=<>~])[<>](?![-<>])|\.(?:compare|after\?|before\?|(?:max|min|sort)_by))|abcast|broadcast|multi_?ca|Node\.list/,
       /merge|resolve|def handle_(?:cast|call|info)/,
-      /(?<![-|=<>~])[<>](?![-<>])|\.(?:compare|after\?|before\?)/,
+      /(?<![-|=<>~])[<>](?![-<>])|\.(?:compare|after\?|before\?|(?:max|min|sort)_by)/,
     ],
   },
 
@@ -40,18 +53,46 @@ export default {
       const write = writes[0] ?? replicatedStampOf(file, comparison);
       if (!write) continue;
       judged.add(scope);
-      const reading = readingOf(file, write);
       yield {
         range: comparison.expr.range,
-        message:
-          'Last write wins by wall clock: with clock skew, an older write can win, and the newer one is lost. Use a hybrid logical clock or a version vector.',
-        ...(reading && { related: [{ message: "The timestamp comes from the writing node's clock.", range: reading.range }] }),
+        message,
+        ...relatedReadingOf(file, write),
         silencedBy: earlierVersionComparison(file, scope, comparison.expr),
         suggestions: () => (part && writes.length > 0 ? hybridClockSuggestions(file, comparison, part, writes) : []),
       };
     }
+    for (const call of callsTo(file, ['Enum.max_by', 'Enum.min_by', 'Enum.sort_by'])) {
+      const [merge, module] = [enclosingMergeFunction(file, call), moduleOf(file, call)];
+      const part = merge && !judged.has(merge) && picksOneCopy(file, call) && rankedPart(file, call);
+      const [write] = part && module ? wallClockWritesTo(file, module, part) : [];
+      if (merge && write)
+        yield { range: call.callee, message, ...relatedReadingOf(file, write), silencedBy: earlierVersionComparison(file, merge, call) };
+    }
   },
 } satisfies Rule;
+
+const message =
+  'Last write wins by wall clock: with clock skew, an older write can win, and the newer one is lost. Use a hybrid logical clock or a version vector.';
+
+function relatedReadingOf(file: FileFacts, write: Expr): { related?: readonly RelatedPlace[] } {
+  const reading = readingOf(file, write);
+  return reading ? { related: [{ message: "The timestamp comes from the writing node's clock.", range: reading.range }] } : {};
+}
+
+/** Whether only the best-ranked item is kept. The rows of a query are not copies of one value. */
+function picksOneCopy(file: FileFacts, call: Call): boolean {
+  const takesOne = (e: Expr) => /^(?:Kernel\.hd|List\.(?:first|last)|Enum\.at)$/.test(calledName(parentOf(file, e) ?? e));
+  const isQueried = [...dependenciesOf(file, call)].some((e) => e.kind === 'call' && hasAnyEffect(e, 'reads rows'));
+  return !isQueried && (call.name !== 'sort_by' || resultOccurrencesOf(file, call).some(takesOne));
+}
+
+/** Returns the field or tuple element by which the call ranks first: `at` for `& &1.at` and for `&{&1.at, &1.node}`. */
+function rankedPart(file: FileFacts, { args: [, ranking] }: Call): PathStep | undefined {
+  const [result] = ranking ? returnedBy(file, ranking).flatMap(resultsOf) : [];
+  const first = tupleItems(result)[0] ?? result;
+  const key = first?.kind === 'call' && first.name === 'to_unix' ? first.args[0] : first;
+  return key?.kind === 'field' ? { step: 'key', key: key.name } : key && pathInPatternOf(file, key).at(-1);
+}
 
 /** Matches the names of functions that resolve a conflict between two copies. */
 const mergeFunctionName = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;

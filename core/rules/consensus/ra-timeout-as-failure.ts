@@ -68,12 +68,19 @@ function hasIdempotentName(command: Expr): boolean {
   return /^(?:put|set|delete)(?:_|$)/.test(atomOrTagOf(command) ?? '');
 }
 
-/** Whether the result is `:error`, `false`, or an error tuple that does not contain `:timeout`. */
+/** Whether the result is `:error`, `false`, or an error tuple that contains neither `:timeout` nor an atom for an unknown outcome. */
 function isFailure(result: Expr): boolean {
   if (result.kind === 'atom') return result.value === 'error' || result.value === 'false';
   const [tag, reason] = tupleItems(result);
-  return isAtom(tag, 'error') && reason !== undefined && ![...descendants(reason)].some((e) => isAtom(e, 'timeout'));
+  return (
+    isAtom(tag, 'error') &&
+    reason !== undefined &&
+    ![...descendants(reason)].some((e) => e.kind === 'atom' && unknownOutcomePattern.test(e.value))
+  );
 }
+
+/** Matches the whole atom, because `:unknown_product` is a failure. */
+const unknownOutcomePattern = /^(?:timeout|(?:(?:\w+_)?(?:outcome|result)_)?(?:unknown|indeterminate)|unknown_(?:outcome|result))$/;
 
 function namesUnknownOutcome(result: Expr): boolean {
   const words = (e: Expr) => (e.kind === 'string' ? e.parts : e.kind === 'atom' ? [e.value] : 'name' in e ? [e.name] : []);

@@ -1,3 +1,4 @@
+import { defineFlow } from '../../analysis/solver/flow';
 import { roleOf } from '../../analysis/sources/file-role';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
@@ -23,7 +24,9 @@ export default {
     const { project } = context;
     const first = project && firstUnprotectedTableInProject(file, project);
     if (!first) return;
-    const tables = unprotectedTables(file);
+    const tables = tablesWithoutMajority(file).filter(({ copies }) =>
+      copies.some(({ value }) => severalNodesFlow.into(file, value, project.code).verdict === 'yes'),
+    );
     const isGrowing = keepsDeadCopies(project.code);
     yield {
       range: first.range,
@@ -64,9 +67,19 @@ interface ReplicatedTable {
 
 /** Returns the project's first replicated table that requires no majority, if that table is in this file. */
 function firstUnprotectedTableInProject(file: FileFacts, { code }: ProjectFacts): ReplicatedTable | undefined {
-  const others = code.gather([/:mnesia|Memento/], replicationIn).filter(({ path }) => path !== file.path && roleOf(path) === 'production');
+  const withCreated = (found: ReturnType<typeof replicationIn>[0]) => ({
+    ...found,
+    created: found.copies.find(({ id }) => {
+      const own = found.path === file.path && file.byId[id];
+      return (own ? severalNodesFlow.into(file, own, code).sources : severalNodesFlow.at(code, found.path, id)).length > 0;
+    }),
+  });
+  const others = code
+    .gather([/:mnesia|Memento/], replicationIn)
+    .filter(({ path }) => path !== file.path && roleOf(path) === 'production')
+    .map(withCreated);
   const earlier = others.filter(({ path }) => path < file.path);
-  const [own] = replicationIn(file);
+  const own = withCreated(replicationIn(file)[0]);
   if (own.created) return earlier.some(({ created }) => created) ? undefined : own.created;
   // Report `add_table_copy` only if the project creates no replicated table, and no table that may require a majority.
   if ([own, ...others].some(({ created, mayBeProtected }) => created || mayBeProtected)) return undefined;
@@ -75,19 +88,25 @@ function firstUnprotectedTableInProject(file: FileFacts, { code }: ProjectFacts)
 
 function replicationIn(file: FileFacts) {
   const mayBeProtected = tablesIn(file).some((table) => !table.options || isOptionEnabled(file, table, 'majority'));
-  return [{ path: file.path, created: firstUnprotectedTableInFile(file), added: firstAddedTableCopy(file), mayBeProtected }] as const;
+  return [{ path: file.path, copies: unprotectedCopiesIn(file), added: firstAddedTableCopy(file), mayBeProtected }] as const;
 }
 
-function unprotectedTables(file: FileFacts): readonly MnesiaTable[] {
+function tablesWithoutMajority(file: FileFacts): readonly MnesiaTable[] {
   const isExempt = (table: MnesiaTable): boolean =>
     isOptionEnabled(file, table, 'majority') || isOptionEnabled(file, table, 'local_content');
-  return tablesIn(file).filter((table) => !isExempt(table) && table.copies.some(({ value }) => areSeveralNodes(file, value)));
+  return tablesIn(file).filter((table) => !isExempt(table));
 }
 
-function firstUnprotectedTableInFile(file: FileFacts): ReplicatedTable | undefined {
-  const copies = unprotectedTables(file)[0]?.copies.find(({ value }) => areSeveralNodes(file, value));
-  return copies && { range: copies.range, kept: !isAtom(copies.key, 'ram_copies') };
-}
+/** `id` is that of the expression that lists the nodes. */
+const unprotectedCopiesIn = (file: FileFacts): readonly (ReplicatedTable & { readonly id: number })[] =>
+  tablesWithoutMajority(file).flatMap(({ copies }) =>
+    copies.map(({ range, key, value }) => ({ range, kept: !isAtom(key, 'ram_copies'), id: value.id })),
+  );
+
+/** Follows a node list to the callers and supervisors that pass it. */
+const severalNodesFlow = defineFlow<true>('several nodes', {
+  from: (file, e, path) => path.length === 0 && areSeveralNodes(file, e),
+});
 
 function firstAddedTableCopy(file: FileFacts): ReplicatedTable | undefined {
   const call = callsTo(file, [':mnesia.add_table_copy/3']).find(({ args: [table] }) => !isAtom(table, 'schema'));

@@ -1,11 +1,12 @@
 import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../analysis/summaries/descriptions';
 import { bindingOf } from '../../analysis/values/bindings';
+import { stepsMatchedBefore } from '../../analysis/values/control-dependence';
 import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { isLogged } from '../../analysis/values/logging';
 import { isPidOrRefName } from '../../analysis/values/name-words';
 import { mayComeFrom, type Origin, originsOf } from '../../analysis/values/origins';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
-import { type Call, calledName, descendants, type Expr, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
+import { type Call, calledName, descendants, type Expr, isEmptyList, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -149,12 +150,13 @@ function isGuardedByComparison(file: FileFacts, call: Call): boolean {
     return within.kind === 'clause' ? [...within.patterns, ...(within.guard ? [within.guard] : [])] : [];
   });
   const compares = (e: Expr): boolean => e.kind === 'integer' || (e.kind === 'binary' && /^(?:[=!]==?|[<>]=?)$/.test(e.operator));
-  return asked.some((e) => [...descendants(e)].some(compares)) || runsOnlyIfEmpty(file, call);
+  return [...asked, ...stepsMatchedBefore(file, call)].some((e) => [...descendants(e)].some(compares)) || runsOnlyIfEmpty(file, call);
 }
 
-/** Whether another clause of an enclosing `case` matches `[_ | _]`, so that the call runs only for an empty list. */
+/** Whether the call runs only for an empty list: a step of `with` matches `[]`, or another clause of a `case` matches `[_ | _]`. */
 function runsOnlyIfEmpty(file: FileFacts, call: Call): boolean {
   const takesSome = (pattern: Expr): boolean => [...descendants(pattern)].some((e) => e.kind === 'list' && e.tail);
+  if (stepsMatchedBefore(file, call).some(({ pattern }) => isEmptyList(pattern))) return true;
   return [...branchesAround(file, call)].some(
     ({ branch, within }) => branch.kind === 'case' && branch.clauses.some((other) => other !== within && other.patterns.some(takesSome)),
   );

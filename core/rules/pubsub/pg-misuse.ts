@@ -1,11 +1,12 @@
-import { constantOf } from '../../analysis/values/evaluation/evaluate';
+import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { allOrigins, type Origin, originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts, groupBy, moduleOf } from '../../elixir/facts';
 import { type Call, containsAtom, isAtom, tagOf, tupleItems } from '../../elixir/ir';
-import { libraryFunctionOf } from '../../libraries/functions';
+import { knownBehaviours, libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import type { ProjectFacts } from '../../project/project';
+import { constantsOf, startsIn } from '../../project/sites';
 import { checksNodeOfPid, lookupOf } from '../../project/usage/cluster-names';
 import { onOwnNodeSuggestions, pg2MigrationSuggestions, startScopeSuggestions } from './edits/pg';
 
@@ -22,6 +23,8 @@ const defaultScopeFunctions = [
   ':pg.monitor/1',
   ':pg.monitor_scope/0',
 ];
+/** The same functions with a scope as their first argument. */
+const namedScopeFunctions = defaultScopeFunctions.map((name) => name.replace(/\d$/, (arity) => `${Number(arity) + 1}`));
 
 export default {
   id: 'pg-misuse',
@@ -39,6 +42,7 @@ export default {
     for (const call of old) yield { ...pg2RemovedFinding(call), suggestions };
     for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3']))
       yield* remotePidFindings(file, call, project);
+    if (project && !project.package) yield* namedScopeFindings(file, project);
     const [first] = callsTo(file, defaultScopeFunctions);
     if (first && project && !startsDefaultScope(project)) {
       yield {
@@ -52,6 +56,42 @@ export default {
     }
   },
 } satisfies Rule;
+
+function* namedScopeFindings(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
+  for (const [scope, [first]] of groupBy(callsTo(file, namedScopeFunctions), ({ args }) => constantOf(file, args[0]))) {
+    if (!scope || !first) continue;
+    // A scope in another namespace, such as `Phoenix.PubSub`, belongs to a library.
+    const isOwn = /^:\w+$/.test(scope) || moduleOf(file, first)?.name.startsWith(scope.replace(/\..*/, ''));
+    if (!isOwn || mayStartScope(project, scope)) continue;
+    yield {
+      range: first.callee,
+      message:
+        'This `:pg` scope is never started: `get_members` returns `[]` and `join` exits. Start it in a supervisor with `:pg.start_link/1`.',
+      suggestions: () => startScopeSuggestions(file, project, scope),
+    };
+  }
+}
+
+/** Whether the project starts this scope or an unknown one, or gives its name to a dependency, which may start it. */
+function mayStartScope(project: ProjectFacts, scope: string): boolean {
+  if (scope === ':pg') return startsDefaultScope(project);
+  const { code, config } = project;
+  const scopes = startedScopes(project);
+  if (scopes.length > 0 ? scopes.includes(scope) || scopes.includes(unknownScope) : scopeStartFunctions.some((name) => code.mayCall(name)))
+    return true;
+  if (config.some(({ value }) => constantsOf(value).includes(scope))) return true;
+  return code
+    .gather([scope.replace(/.*[.:]/, '')], childConstantsIn)
+    .some(({ module, constant }) => constant === scope && !code.defines(module));
+}
+
+/** The constants in the options of children, without the names of OTP's own processes. */
+const childConstantsIn = (file: FileFacts) =>
+  startsIn(file)
+    .filter(({ module }) => !knownBehaviours.has(module))
+    .flatMap(({ module, options }) =>
+      [options, ...optionsIn(file, options).values()].map((e) => ({ module, constant: constantOf(file, e) })),
+    );
 
 function supportsOldOtp(file: FileFacts, { project }: Context): boolean {
   if ((project?.otp?.major ?? 24) < 24) return true;
@@ -115,19 +155,23 @@ function isKernelStartingScope(project: ProjectFacts): boolean {
 function startsDefaultScope(project: ProjectFacts): boolean {
   if (isKernelStartingScope(project) || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
   const scopes = startedScopes(project);
-  return scopes.length > 0 ? scopes.includes(':pg') : scopeStartFunctions.some((name) => project.code.mayCall(name));
+  return scopes.length > 0
+    ? scopes.includes(':pg') || scopes.includes(unknownScope)
+    : scopeStartFunctions.some((name) => project.code.mayCall(name));
 }
 
 const startedScopes = (project: ProjectFacts): readonly string[] => project.code.gather([/:pg\b/], startedScopesIn);
 
 const scopeStartFunctions = [':pg.start_link', ':pg.start'];
 
-/** A scope that is not a constant counts as the default one. */
+/** Stands for a scope that is not a constant, and so may be any. */
+const unknownScope = '';
+
 function startedScopesIn(file: FileFacts): readonly string[] {
-  const ofChildren = file.exprs.filter((e) => tagOf(e) === 'pg').map((e) => tupleItems(e)[2]);
+  const ofChildren = file.exprs.filter((e) => tagOf(e) === 'pg').map((e) => tupleItems(e)[2] ?? e);
   const scopes = [
-    ...ofChildren.map((args) => (args?.kind === 'list' ? args.items[0] : undefined)),
+    ...ofChildren.map((args) => (args?.kind === 'list' ? args.items[0] : args)),
     ...callsTo(file, scopeStartFunctions).map(({ args }) => args[0]),
   ];
-  return scopes.map((scope) => constantOf(file, scope) ?? ':pg');
+  return scopes.map((scope) => (scope ? (constantOf(file, scope) ?? unknownScope) : ':pg'));
 }

@@ -11,9 +11,10 @@ import {
 } from '../../analysis/calls/call-graph';
 import { messagesToItself, rowReadEffects } from '../../analysis/stores/local-caches';
 import type { Code } from '../../analysis/summaries/project-code';
+import { stepsMatchedBefore } from '../../analysis/values/control-dependence';
 import { branchesAround } from '../../analysis/values/data-flow';
 import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { bareFunctionNames, functionsWithEffect, knownBehaviours } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
 import type { Rule } from '../../lint/rule';
@@ -147,7 +148,9 @@ function isUnderCondition(file: FileFacts, e: Expr): boolean {
     if (branch.kind === 'cond' && within.kind === 'clause' && !within.patterns.every(isConnectedCheck)) return true;
     if (branch.kind === 'case' && branch.subject.kind !== 'call') return true;
   }
-  return false;
+  return stepsMatchedBefore(file, e).some(({ pattern, value }) =>
+    isAtom(pattern, 'true') || isAtom(pattern, 'false') ? !isConnectedCheck(value) : value.kind !== 'call',
+  );
 }
 
 const unconditionalCallsIn = (file: FileFacts) =>

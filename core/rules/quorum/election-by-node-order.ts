@@ -17,6 +17,7 @@ import { isLeaderName, isThisNode, leaderRolePattern, mentionsLeaderRole } from 
 import { firstNodeBranch, matchRanksFirstTest, type NodePick, nodePickAmongDependencies, traceToNodePick } from './analysis/election';
 import { loopbackClusterOf } from './analysis/electorate';
 import { type GuardScope, guardOfValue } from './analysis/guards';
+import { gatesWork, picksByName, storedPicksIn } from './analysis/roles';
 import { memberRemovalNames } from './analysis/shrinking-members';
 import { stateVariableNamesOf, type Write, writesIn } from './analysis/state-writes';
 import { takeoverPathsIn } from './analysis/takeovers';
@@ -57,27 +58,32 @@ export default {
       const range = e.kind === 'binary' ? e.range : pick.at.range;
       reported.add(pick.at.id).add(pick.collection.id);
       if (decidesTakeover(file, e)) continue;
+      const leads = isInLeadershipCode(file, e) || (runsOnMessage(file, e, 'nodedown') && picksByName(file, pick) && gatesWork(file, e));
       yield {
         range,
         cause: `${pick.at.id}`,
         silencedBy: guardOfValue(scope, e.kind === 'case' ? e.subject : e) ?? loopbackClusterOf(project),
         message,
-        ...((!isInLeadershipCode(file, e) || picksNodeupHandler(file, e)) && { severity: 'info' }),
+        ...((!leads || picksNodeupHandler(file, e)) && { severity: 'info' }),
         ...relatedNodeListOf(pick, range),
         // No suggestion for a pick that handles a joining node: a cluster that is still forming has no majority.
         suggestions: () => (picksNodeupHandler(file, e) ? [] : firstNodeSuggestions(file, e, pick, project)),
       };
     }
     const named = [...namedValuesIn(file, isLeaderName), ...positionalLeaderWrites(file)];
-    for (const value of named.flatMap((each) => inlinedCopiesOf(file, each.value))) {
+    const stored = storedPicksIn(scope).filter(
+      ({ pick, test }) => !reported.has(pick.at.id) && !decidesTakeover(file, test) && !guardOfValue(scope, test),
+    );
+    for (const value of [...named.flatMap((each) => inlinedCopiesOf(file, each.value)), ...stored.map(({ pick }) => pick.at)]) {
       const pick = nodePickAmongDependencies(file, value, scope.code);
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id)) continue;
       reported.add(pick.at.id);
-      // Only `info`: nothing but the value's name suggests that it is a leader.
+      const test = stored.find((each) => each.pick.collection === pick.collection)?.test;
       yield {
         range: pick.at.range,
         message,
-        severity: 'info',
+        // Only `info` if nothing but the value's name suggests that it is a leader.
+        ...(test ? { related: [{ message: 'Each node checks here whether it was picked.', range: test.range }] } : { severity: 'info' }),
         silencedBy: guardOfValue(scope, value) ?? loopbackClusterOf(project),
         suggestions: () => pipedComparisonSuggestions(file, value, pick, project),
       };

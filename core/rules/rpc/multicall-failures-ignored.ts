@@ -1,6 +1,8 @@
+import { dependenciesInFileOf } from '../../analysis/values/data-flow';
+import { sizeFunctions } from '../../analysis/values/known-functions';
 import { isStatement } from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
-import { type Call, type Expr, type Fn, isAtom, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
+import { callsTo, collect, type FileFacts, onceFor, parentOf } from '../../elixir/facts';
+import { bothOrders, type Call, calledName, type Expr, type Fn, isAtom, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { suggestFix } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
@@ -21,7 +23,7 @@ export default {
   *check(file) {
     for (const call of callsTo(file, multicalls)) {
       const range = findIgnoredFailures(file, call);
-      if (!range) continue;
+      if (!range || countedAgainstThreshold(file).has(call)) continue;
       yield {
         range,
         message:
@@ -32,6 +34,19 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** The values whose size is compared with a number that does not depend on them, such as a quorum. A missing reply then counts as a refusal. */
+const countedAgainstThreshold = onceFor((file: FileFacts): ReadonlySet<Expr> => {
+  const comparisons = collect(file.exprs, (e) => (e.kind === 'binary' && /^(?:[<>]=?|[!=]==?)$/.test(e.operator) ? e : []));
+  return new Set(
+    comparisons.flatMap(bothOrders).flatMap(([count, threshold]) => {
+      if (threshold.kind === 'integer' && threshold.value < 2) return [];
+      const sizes = dependenciesInFileOf(file, count).filter((e) => sizeFunctions.has(calledName(e)));
+      const shared = new Set(sizes.length > 0 ? dependenciesInFileOf(file, threshold) : []);
+      return sizes.flatMap((size) => dependenciesInFileOf(file, size)).filter((e) => !shared.has(e));
+    }),
+  );
+});
 
 function findIgnoredFailures(file: FileFacts, call: Call): Range | undefined {
   const parent = parentOf(file, call);

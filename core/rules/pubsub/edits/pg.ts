@@ -17,16 +17,17 @@ import { appAt } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 
 /**
- * Adds the default scope as a supervisor child. The `start_pg` setting only works in a release: under Mix the kernel starts before the
+ * Adds `scope`, or the default one, as a supervisor child. The `start_pg` setting only works in a release: under Mix the kernel starts before the
  * config is read.
  */
-function startDefaultScopeEdit(file: FileFacts, project: ProjectFacts): SuggestedEdit | undefined {
-  const edit = addChildren(project, appAt(project.apps, file.path)?.name, () => ['%{id: :pg, start: {:pg, :start_link, []}}']);
+function startScopeEdit(file: FileFacts, project: ProjectFacts, scope?: string): SuggestedEdit | undefined {
+  const child = `%{id: ${scope ? `{:pg, ${scope}}` : ':pg'}, start: {:pg, :start_link, [${scope ?? ''}]}}`;
+  const edit = addChildren(project, appAt(project.apps, file.path)?.name, () => [child]);
   return edit && withEditPath(file, edit.path ?? file.path, replace(edit.range, edit.newText));
 }
 
-export function startScopeSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
-  return suggestFix("Start the default scope in the application's supervisor", startDefaultScopeEdit(file, project));
+export function startScopeSuggestions(file: FileFacts, project: ProjectFacts, scope?: string): readonly Suggestion[] {
+  return suggestFix(`Start the ${scope ? '' : 'default '}scope in the application's supervisor`, startScopeEdit(file, project, scope));
 }
 
 /**
@@ -39,7 +40,7 @@ export function pg2MigrationSuggestions(
 ): readonly Suggestion[] {
   const edits = calls.map((call) => pg2ToPgEdit(file, call));
   if (!edits.every((edit) => edit !== undefined)) return [];
-  const scope = unstarted && startDefaultScopeEdit(file, unstarted);
+  const scope = unstarted && startScopeEdit(file, unstarted);
   const label = scope
     ? { title: 'Use :pg, and start its default scope' }
     : { title: 'Use :pg', caveat: 'Its default scope has to be running.' };

@@ -1,9 +1,10 @@
 /** Finds code that forms a new cluster when it sees no other node. */
 
+import { stepsMatchedBefore } from '../../../analysis/values/control-dependence';
 import { branchesAround, dependenciesOf, precedes } from '../../../analysis/values/data-flow';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, isEmptyList } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr, isAtom, isEmptyList } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { clusterStarts } from '../../../libraries/ra';
 import { isThisNode } from './claims';
@@ -11,7 +12,7 @@ import { timersFor } from './takeovers';
 
 /** A branch that forms a cluster because no other node is visible. */
 export interface Bootstrap {
-  /** The check for other nodes: an `if` condition or the subject of a `case`. */
+  /** The check for other nodes: an `if` condition, or the value that a `case` or `with` matches. */
   readonly asked: Expr;
   /** The call that forms the cluster. */
   readonly forms: Call;
@@ -37,17 +38,21 @@ function formsCluster(call: Call): boolean {
 
 /** Returns the innermost condition around the call whose outcome means that no other node is visible. */
 function noPeersConditionAround(file: FileFacts, call: Call): Expr | undefined {
+  const steps = stepsMatchedBefore(file, call);
+  if (steps.some(({ pattern, value }) => isAtom(pattern, 'true') && isSeedNodeCheck(file, value))) return undefined;
   for (const { branch, within } of branchesAround(file, call)) {
     if (branch.kind === 'if' && within === branch.consequent && isSeedNodeCheck(file, branch.condition)) return undefined;
     if (branch.kind === 'if' && impliesNoPeers(file, branch.condition, within === branch.consequent)) return branch.condition;
-    if (branch.kind === 'case' && within.kind === 'clause') {
-      const [pattern] = within.patterns;
-      if (isEmptyList(pattern) && dependsOnVisibleNodes(file, branch.subject)) return branch.subject;
-      if (pattern?.kind === 'atom' && impliesNoPeers(file, branch.subject, pattern.value === 'true')) return branch.subject;
-    }
+    if (branch.kind === 'case' && within.kind === 'clause' && matchImpliesNoPeers(file, branch.subject, within.patterns[0]))
+      return branch.subject;
   }
-  return undefined;
+  return steps.find(({ pattern, value }) => matchImpliesNoPeers(file, value, pattern))?.value;
 }
+
+const matchImpliesNoPeers = (file: FileFacts, value: Expr, pattern: Expr | undefined): boolean =>
+  isEmptyList(pattern)
+    ? dependsOnVisibleNodes(file, value)
+    : pattern?.kind === 'atom' && impliesNoPeers(file, value, pattern.value === 'true');
 
 /** Whether the condition evaluating to `holds` means that no node is visible, or that none answers. */
 function impliesNoPeers(file: FileFacts, e: Expr, holds: boolean): boolean {

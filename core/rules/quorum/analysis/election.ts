@@ -64,7 +64,7 @@ export function traceToNodePick(file: FileFacts, value: Expr, code?: Code): Node
   return traceBack(file, picked, [[value, []]]).sources[0]?.found;
 }
 
-function matchNodePick(file: FileFacts, e: Expr, code?: Code): NodePick | undefined {
+export function matchNodePick(file: FileFacts, e: Expr, code?: Code): NodePick | undefined {
   const source = bindingOf(file, e)?.source;
   const [step, deeper] = source?.from === 'value' ? source.path : [];
   const head = source?.from === 'value' && !deeper && step?.step === 'list' && step.index === 0 ? source.expr : undefined;

@@ -8,6 +8,7 @@ import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { conditionsOf, statementsBefore, testedValuesIn } from '../../../analysis/values/control-dependence';
 import { bodiesOf, branchEndsOf, branchesOf, calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { parameterAt } from '../../../analysis/values/flow/backward';
+import { returnedBy } from '../../../analysis/values/flow/containers';
 import { everything, isWildcard, type Selectors, type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
 import { hasWord } from '../../../analysis/values/name-words';
@@ -87,7 +88,8 @@ export const guardFlow = defineFlow<FoundGuard>('guards', {
     const isCall = e.kind === 'call';
     const mayGuard = aspect === returnsSelector[0] ? isCall && e.name.endsWith('!') : aspect !== runsSelector[0];
     const name = mayGuard && guardImpliedByName(file, e) ? withPath([e], nameSelector) : [];
-    if (aspect === doesWorkSelector[0]) return [...name, ...(isBody(file, e) ? mainWorkPartsOf(e) : [])];
+    if (aspect === doesWorkSelector[0])
+      return [...name, ...(isBody(file, e) ? mainWorkPartsOf(e) : []), ...transactionBodiesOf(file, e).flatMap(mainWorkPartsOf)];
     if (aspect === returnsSelector[0]) return [...name, ...(isCall ? returnPreconditionsOf(e) : [])];
     if (aspect.startsWith('#')) return [...name, ...(aspect === succeedsSelector[0] ? valueDecidersOf(file, e) : [])];
     const isWhole = path.length === 0 || isWildcard(path);
@@ -144,6 +146,12 @@ function returnPreconditionsOf(e: Expr): readonly ValuePart[] {
 function mainWorkPartsOf(e: Expr): readonly ValuePart[] {
   const results = resultsOf(statementsOf(e).filter(hasCalls).at(-1) ?? e);
   return [...withPath(results, runsSelector), ...withPath(results, doesWorkSelector)];
+}
+
+/** Returns the code that a Repo runs on one connection, where it can hold a database lock. */
+function transactionBodiesOf(file: FileFacts, e: Expr): readonly Expr[] {
+  const [work] = e.kind === 'call' && /Repo\.(?:transaction|transact|checkout)$/.test(calledName(e)) ? e.args : [];
+  return work ? returnedBy(file, work) : [];
 }
 
 const isBody = (file: FileFacts, e: Expr): boolean => functionClauseOf(file, e)?.clause.body === e;

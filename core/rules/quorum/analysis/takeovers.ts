@@ -3,7 +3,7 @@
 import { callPathsTo, someCallPath } from '../../../analysis/solver/call-paths';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathInPatternOf } from '../../../analysis/values/bindings';
-import { enclosingConjunctsOf } from '../../../analysis/values/control-dependence';
+import { enclosingConjunctsOf, stepsMatchedBefore } from '../../../analysis/values/control-dependence';
 import {
   branchesAround,
   clausesCalledBy,
@@ -148,7 +148,9 @@ export const isProcessLoop = (file: FileFacts, { def, clause }: FunctionClause):
 
 /** Returns the condition or pattern that makes `site` run when the leader seems to be gone or no higher-ranked node is visible. */
 export function takeoverReasonOf(file: FileFacts, site: Expr): Expr | undefined {
-  const reason = firstFound(branchesAround(file, site), ({ branch, within }) => reasonOfBranch(file, branch, within));
+  const reason =
+    firstFound(branchesAround(file, site), ({ branch, within }) => reasonOfBranch(file, branch, within)) ??
+    stepsMatchedBefore(file, site).find(({ value, pattern }) => matchImpliesLeaderGone(file, value, pattern));
   const clause = functionClauseOf(file, site);
   if (reason || !clause) return reason;
   const { guard } = clause.clause;

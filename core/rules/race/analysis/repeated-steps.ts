@@ -89,7 +89,7 @@ const deliveryWords = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
 
 /**
  * Returns what is at risk if the callee is a project function named after paying or delivering. It must reach an insert, an increment or an
- * external request, and show no sign of being idempotent.
+ * external request, and show no sign of being idempotent. If its module is not written yet, the name is trusted.
  */
 function stakeOfStep(code: Code, site: CallSite, wrapper: Call | undefined): Stake | undefined {
   const called = wrapper ? `${wrapper.module}.${wrapper.name}` : stepAt(site).calls;
@@ -98,10 +98,18 @@ function stakeOfStep(code: Code, site: CallSite, wrapper: Call | undefined): Sta
   const named = module === site.function.module || /^(?:update|change|set|mark)_/.test(name) ? name : `${lastPart(module)} ${name}`;
   const kind = hasWord(named, payingWords) ? 'money' : hasWord(named, deliveryWords) ? 'stock' : undefined;
   // Exclude notifications about a payment, such as `send_refund_email`.
-  if (!kind || hasWord(named, /^(?:e?mails?|notif\w+|log|audit|track|broadcast)$/) || !code.defines(module)) return undefined;
+  if (!kind || hasWord(named, /^(?:e?mails?|notif\w+|log|audit|track|broadcast)$/)) return undefined;
+  if (!code.defines(module)) return isUnwrittenStep(code, site, module, name) ? { kind } : undefined;
   const effect = cumulativeEffectSearch(code, site);
   const mayFindItDone = code.mayReach(called, idempotenceMarkers, 1);
   return effect && !mayFindItDone && !/Refund\.create/.test(stepAt(effect).calls) ? { kind } : undefined;
+}
+
+/** Whether a function without source is the project's own, judging by its namespace, and is not named like a query. */
+function isUnwrittenStep(code: Code, site: CallSite, module: string, name: string): boolean {
+  const isOwn = /^[A-Z]\w*$/.test(module) || module.split('.')[0] === site.function.module.split('.')[0]?.replace(/Web$/, '');
+  const isQuery = name.endsWith('?') || hasWord(name, /^(?:get|fetch|find|list|calculate|validate|new|changeset|amount|balance)$/);
+  return isOwn && !isQuery && !libraryEntryOf(code, stepAt(site));
 }
 
 const cumulativeEffectSearch = defineCallSearch(clientOrWordsPattern('insert', 'update_all'), (code, step) =>

@@ -2,9 +2,9 @@
 
 import { type Callee, calleeOf, lookUpDefinitionData, perFunction } from '../../../analysis/summaries/descriptions';
 import { bindingOf, parameterIndexOf } from '../../../analysis/values/bindings';
-import { alwaysAborts } from '../../../analysis/values/control-dependence';
+import { alwaysAborts, stepsMatchedAt } from '../../../analysis/values/control-dependence';
 import { branchesAround, dependenciesOf, precedes, resultsOf, sameValue } from '../../../analysis/values/data-flow';
-import { ancestorsOf, collect, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
+import { ancestorPairsOf, ancestorsOf, collect, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
@@ -102,6 +102,11 @@ function* testsBefore(
   for (const { branch, within } of branchesAround(file, update)) {
     for (const [test, demand] of rowTestsOfBranch(file, branch, within, update))
       yield { test, demand, guarded: branch.kind === 'with' ? branch : within };
+  }
+  // The update may itself be a step of a `with`.
+  for (const [guarded, below] of ancestorPairsOf(file, update)) {
+    if (guarded.kind !== 'with' || below === guarded.body) continue;
+    for (const test of stepsMatchedAt(guarded, below)) yield { test, guarded, demand: matchCondition(file, test.pattern, test.value) };
   }
   // Early exits, such as `if order.paid_at, do: Repo.rollback(:paid)`.
   for (const guarded of ancestorsOf(file, update)) {

@@ -1,6 +1,7 @@
 /** Analyses `:syn` conflict resolvers, which choose between two processes with the same name. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
+import { conditionsAt } from '../../../analysis/values/control-dependence';
 import {
   branchesAround,
   clausesCalledBy,
@@ -61,7 +62,7 @@ export function possibleResultsOf(file: FileFacts, clause: FunctionClause): Read
   });
 }
 
-/** Returns the conditions of the enclosing `if`, `case` and `cond` that decide whether `e` becomes the result. */
+/** Returns the conditions of the enclosing `if`, `case`, `cond` and `with` that decide whether `e` becomes the result. */
 function conditionsOf(file: FileFacts, e: Expr): readonly Expr[] {
   return [...branchesAround(file, e)].flatMap(({ branch, within }): readonly Expr[] => {
     const [first, ...others] = resultsOf(branch);
@@ -71,6 +72,6 @@ function conditionsOf(file: FileFacts, e: Expr): readonly Expr[] {
     if (branch.kind === 'case') return [branch.subject, ...(within.kind === 'clause' && within.guard ? [within.guard] : [])];
     // In a `cond`, the other conditions matter too: the earlier ones must be false.
     if (branch.kind === 'cond') return branch.clauses.flatMap((c) => c.patterns);
-    return [];
+    return branch.kind === 'with' ? conditionsAt(branch, within) : [];
   });
 }

@@ -27,4 +27,12 @@ defmodule Presence.Rooms do
         pid
     end
   end
+
+  @doc "Opens a closed room without a user who was banned from it."
+  def reopen_without(room_id, user_id) do
+    with {:ok, _pid} <-
+           Horde.DynamicSupervisor.start_child(Presence.RoomSupervisor, {Room, room_id}) do
+      GenServer.cast({:via, Horde.Registry, {Presence.RoomRegistry, room_id}}, {:leave, user_id})
+    end
+  end
 end
