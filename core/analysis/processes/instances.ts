@@ -1,7 +1,7 @@
 /** Infers how many processes run a module's callbacks, from the name that it registers and from where it is started. */
 
 import { ancestorsOf, callsIn, collect, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isAlias, isAtom } from '../../elixir/ir';
 import { clusterRegistryModules, modulesWithEffect, restartsOnOtherNode, singletonModules } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
 import { stepsIn } from '../calls/call-graph';
@@ -64,7 +64,7 @@ function instancesRegisteredBy(file: FileFacts, { module, name, args }: Call): I
   const [first, second] = args;
   if (module === ':global' && name === 'register_name' && first && second && mayComeFrom(file, second, 'self'))
     return instancesForKey(file, first, 'cluster');
-  if (!/^start(?:_link)?$/.test(name) || !args.some((arg) => arg.kind === 'alias' && arg.name === moduleOf(file, arg)?.name))
+  if (!/^start(?:_link)?$/.test(name) || !args.some((arg) => isAlias(definitionOf(file, arg), moduleOf(file, arg)?.name ?? '')))
     return undefined;
   const given = optionsIn(file, args.at(-1)).get('name');
   return given && (instancesForName(file, given) ?? { per: 'some nodes', isKeyed: true });

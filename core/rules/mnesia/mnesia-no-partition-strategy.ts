@@ -24,16 +24,16 @@ export default {
     const { project } = context;
     const first = project && firstUnprotectedTableInProject(file, project);
     if (!first) return;
-    const tables = tablesWithoutMajority(file).filter(({ copies }) =>
-      copies.some(({ value }) => severalNodesFlow.into(file, value, project.code).verdict === 'yes'),
-    );
+    const nodeListsOf = ({ copies }: MnesiaTable) =>
+      copies.flatMap(({ value }) => severalNodesFlow.into(file, value, project.code).sources);
+    const tables = tablesWithoutMajority(file).filter((table) => nodeListsOf(table).length > 0);
     const isGrowing = keepsDeadCopies(project.code);
     yield {
       range: first.range,
       silencedBy: protectionOf(file, first.range, project),
       ...(!first.kept && { severity: 'info' as const }),
       // An explicit list of replica nodes is evidence enough of a cluster.
-      ...(tables.some(({ copies }) => copies.some(({ value }) => definitionOf(file, value).kind === 'list')) && { onlyInCluster: false }),
+      ...(tables.flatMap(nodeListsOf).some(({ found }) => found.isWrittenOut) && { onlyInCluster: false }),
       message: isGrowing
         ? 'Mnesia split-brain: both sides of a partition can write, with no automatic merge. Subscribe to system events, and handle `:inconsistent_database`.'
         : tables.length > 0
@@ -104,8 +104,8 @@ const unprotectedCopiesIn = (file: FileFacts): readonly (ReplicatedTable & { rea
   );
 
 /** Follows a node list to the callers and supervisors that pass it. */
-const severalNodesFlow = defineFlow<true>('several nodes', {
-  from: (file, e, path) => path.length === 0 && areSeveralNodes(file, e),
+const severalNodesFlow = defineFlow<{ readonly isWrittenOut: boolean }>('several nodes', {
+  from: (file, e, path) => path.length === 0 && areSeveralNodes(file, e) && { isWrittenOut: definitionOf(file, e).kind === 'list' },
 });
 
 function firstAddedTableCopy(file: FileFacts): ReplicatedTable | undefined {

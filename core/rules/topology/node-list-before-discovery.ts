@@ -4,7 +4,7 @@ import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { branchesAround, dependenciesInFileOf, precedes } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, enclosing, exprsAt, exprsIn, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
-import { type Call, conditionOf, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
+import { arrowValuesOf, type Call, conditionOf, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import type { ProjectFacts } from '../../project/project';
@@ -106,7 +106,9 @@ function checkChildSpecs(file: FileFacts, project: ProjectFacts | undefined, cal
 
 /** Finds a node list read in a condition that decides whether the child is started. */
 function nodeListInStartCondition(code: Code, file: FileFacts, spec: Expr): Call | undefined {
-  const tested = [...branchesAround(file, spec)].flatMap(({ branch }) => conditionOf(branch) ?? []);
+  const tested = [...branchesAround(file, spec)].flatMap(({ branch }) =>
+    branch.kind === 'with' ? arrowValuesOf(branch) : (conditionOf(branch) ?? []),
+  );
   return tested.map((value) => nodeListReadFor(code, file, value)).find(Boolean);
 }
 

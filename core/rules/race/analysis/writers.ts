@@ -1,6 +1,7 @@
 /** Estimates whether a node-local table has a single writer. */
 
 import { callSiteOf } from '../../../analysis/calls/call-graph';
+import { runsInOrBeforeServer } from '../../../analysis/processes/before-start';
 import { entryPointsOf, isRunByMany } from '../../../analysis/processes/entry-points';
 import { isWrittenByEveryNode } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -13,10 +14,12 @@ import { knownBehaviours } from '../../../libraries/functions';
  * task or request.
  */
 export function mayHaveOneWriter(code: Code, file: FileFacts, write: Call): boolean {
-  const entries = entryPointsOf(code, callSiteOf(file, write));
+  const site = callSiteOf(file, write);
+  const entries = entryPointsOf(code, site);
   if (entries.some(({ kind }) => kind === 'task') || isRunByMany(code, file, write) || isWrittenByEveryNode(code, file, write))
     return false;
   const servers = new Set(entries.flatMap(({ kind, function: fn }) => (kind === 'callback' ? fn.module : [])));
+  if (site && servers.size === 2) return [...servers].some((server) => runsInOrBeforeServer(code, site, server));
   const isDispatched = (module: string) => code.moduleNamed(module)?.behaviours.some((name) => !knownBehaviours.has(name));
   return (
     servers.size === 1 || (servers.size === 0 && entries.some(({ function: fn, through }) => through.length > 0 && isDispatched(fn.module)))

@@ -19,7 +19,9 @@ export function castToPidSuggestions(file: FileFacts, start: Call, cast: Call): 
   const pid = tagOf(pattern) === 'ok' ? tupleItems(pattern)[1] : undefined;
   if (!target || pid?.kind !== 'variable' || cast.applied || cast.writtenIn !== undefined) return [];
   if (isUnderscored(pid) && usesOfPattern(file, pid).length > 0) return [];
-  const { name, edits } = variableOfPattern(file, pid, 'pid');
+  // A `pid` in another branch is no clash.
+  const isFree = isUnderscored(pid) && !file.exprs.some((e) => isVariable(e, 'pid') && (precedes(file, e, pid) || precedes(file, pid, e)));
+  const { name, edits } = isFree ? { name: 'pid', edits: [replace(pid.range, 'pid')] } : variableOfPattern(file, pid, 'pid');
   const isRebound = file.exprs.some((e) => e.id > pid.id && isVariable(e, name) && bindingCreatedBy(file, e) && precedes(file, e, cast));
   return isRebound
     ? []
