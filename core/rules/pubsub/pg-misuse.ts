@@ -1,3 +1,4 @@
+import { lastPart } from '../../analysis/sources/project-sources';
 import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { allOrigins, type Origin, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, groupBy, moduleOf } from '../../elixir/facts';
@@ -81,7 +82,7 @@ function mayStartScope(project: ProjectFacts, scope: string): boolean {
     return true;
   if (config.some(({ value }) => constantsOf(value).includes(scope))) return true;
   return code
-    .gather([scope.replace(/.*[.:]/, '')], childConstantsIn)
+    .gather([lastPart(scope).replace(':', '')], childConstantsIn)
     .some(({ module, constant }) => constant === scope && !code.defines(module));
 }
 

@@ -4,13 +4,14 @@ import { exprsRunBy, localCallsOf, precedes } from '../../analysis/values/data-f
 import { branchesMatchingResultOf } from '../../analysis/values/result-branches';
 import { callsTo, exprsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr } from '../../elixir/ir';
+import { genServerLikeModules } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { argumentTermsOf, isSameTerm, nameOfChild, resolve, type Term, termOf } from './analysis/name-terms';
 import { castToPidSuggestions } from './edits/started-pid';
 
 const startFunctions = ['Horde.DynamicSupervisor.start_child', 'Horde.Supervisor.start_child'];
-const castFunctions = ['GenServer.cast', ':gen_server.cast', ':gen_statem.cast', 'GenStateMachine.cast', 'Agent.cast'];
+const castFunctions = [...new Set([...genServerLikeModules, ':gen_server', ':gen_statem', 'Agent'])].map((module) => `${module}.cast`);
 
 export default {
   id: 'horde-cast-after-start',
