@@ -56,6 +56,12 @@ export const parts: readonly PartKind[] = [
     needs: ['A TTL on every entry, to limit how long a missed write stays visible.'],
     references: ['https://hexdocs.pm/nebulex/2.6.4/Nebulex.Adapters.Replicated.html'],
     found: [withAdapter('Replicated', 'Coherent')],
+    cases: [
+      {
+        when: { given: 'adapter', is: 'Nebulex.Adapters.Replicated' },
+        note: 'In Nebulex 2 it copies from its peers only when it starts, so a node that connects later starts empty',
+      },
+    ],
   },
 ];
 

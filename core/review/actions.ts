@@ -10,9 +10,9 @@ import type { FileLine } from './analysed-project';
 import { mayRunAlone, outgrowsMesh, scaleText } from './answers/clustering';
 import { largeMeshAdvice, type SortedFindings } from './answers/recommendations';
 import { hazardsIn, isCoveredByFindings } from './answers/split-brain';
-import { concernOf, isOwnProtocol, partsWithConcerns } from './concerns';
+import { concernOf, isOwnProtocol, partsWithConcerns, staleCopies } from './concerns';
 import type { ReviewedCheck, ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
-import { isBenchmark, labelOf, mainPlacesOf } from './labels';
+import { isBenchmark, isOutsideAppCode, labelOf, mainPlacesOf } from './labels';
 import { placeOf } from './points';
 
 export interface Action {
@@ -64,7 +64,9 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   const concerns = partsWithConcerns(untold);
   const ofParts = (tone: Tone, some: readonly ReviewedPart[]) =>
     some.flatMap((part) => withVerdict(tone, partitionEffectSentence(cluster, concernOf(part)?.effect ?? ''), actionsForPart(part)));
-  const reported = others.filter(({ inCluster }) => !inCluster);
+  const unrepaired = parts.flatMap(actionsForUnrepairedCopies);
+  // The action for such a copy says what the rule does, and adds the drill.
+  const reported = others.filter(({ inCluster, rule }) => !inCluster && (unrepaired.length === 0 || rule !== 'replica-never-repaired'));
   const found = reported.filter(({ path }) => !isBenchmark(path));
   const ofCluster = [
     ...clusterFindings,
@@ -98,6 +100,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...untold.flatMap(prioritiesForPerNodePart),
     ...fixFirstPriorities(found.filter((finding) => splits.length > 0 || finding.severity === 'error' || ofCluster.includes(finding))),
     ...ofParts('caution', concerns.filter(isOwnProtocol).slice(0, 1)),
+    ...withVerdict('caution', partitionEffectSentence(cluster, staleCopies.effect), unrepaired),
     ...fixFirstPriorities(found.filter((finding) => !isAboutOneCall(finding))),
     ...ofParts('caution', concerns.filter(({ consistency }) => consistency === 'one-per-side').slice(0, 1)),
     ...fixFirstPriorities(found),
@@ -133,6 +136,16 @@ function actionsForPart(part: ReviewedPart): readonly Action[] {
   const { effect, ...task } = concern;
   return [{ ...task, why: `${componentAt(part, at)}: ${effect}.`, at }];
 }
+
+const actionsForUnrepairedCopies = ({ items }: ReviewedPart): readonly Action[] =>
+  items.flatMap(({ name, drill, unused, places }) => {
+    const at = places.find((place) => !isOutsideAppCode(place));
+    if (!drill || unused || !at) return [];
+    const why = `Found nothing that restores a missed change to ${name}.`;
+    const fix =
+      'Reload or merge it on `:nodeup` or on a timer. To see the loss, let this drill store each integer `i` and list those stored.';
+    return { title: staleCopies.title, why, fix, command: drill, at };
+  });
 
 /** Returns the part's label, followed by the name of the process, table or module at the given location. */
 function componentAt(part: ReviewedPart, at: FileLine): string {

@@ -20,7 +20,7 @@ const duplicateProcesses: Concern = {
   command: 'netsplit drill --explore --scenario cut',
 };
 
-const staleCopies: Concern = {
+export const staleCopies: Concern = {
   effect: 'copies of the same data can drift apart',
   title: 'Check how long a copy can stay stale',
   fix: 'If waiting for an expiry or the next write is too long, reload it after a reconnect.',

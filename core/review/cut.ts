@@ -83,6 +83,7 @@ const tonesByKind: Readonly<Record<string, Tones>> = {
   'own-consensus': unknownTones,
   'own-election': unknownTones,
   'resynced-copy': degradedTones,
+  'expiring-copy': degradedTones,
   'pubsub-adapter': unknownTones,
   'remote-write': degradedTones,
   oban: tonesByConsistency.lease,

@@ -39,6 +39,8 @@ export interface ReviewedPart {
     readonly places: readonly FileLine[];
     readonly note?: string;
     readonly isCaveat?: true;
+    /** For a copy that never heals: the command that shows the loss. */
+    readonly drill?: string;
     readonly unused?: UnusedReason;
   }[];
   /** Set where all items are unused. The part then has no `consistency`. */

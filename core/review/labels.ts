@@ -14,6 +14,8 @@ const shortLabels: Readonly<Record<string, string>> = {
   'group-owner': 'group lookups',
   'synced-copy': 'message-synced caches',
   'resynced-copy': 'resynced caches',
+  'expiring-copy': 'expiring caches',
+  'writing-timer': 'timers on every node',
   'advisory-lock': 'session advisory locks',
   'transaction-lock': 'transaction locks',
   'row-lease': 'leases in database rows',
@@ -40,7 +42,7 @@ export const labelsOf = (parts: readonly ReviewedPart[]): string => parts.map(ph
 
 export const isBenchmark = (path: string): boolean => /(?:^|\/)bench(?:marks?)?\//.test(path);
 
-const isOutsideAppCode = ({ path }: FileLine): boolean => !/^(?:lib|apps)\//.test(path) || isBenchmark(path);
+export const isOutsideAppCode = ({ path }: FileLine): boolean => !/^(?:lib|apps)\//.test(path) || isBenchmark(path);
 
 /** Returns the part's locations, with the application's own code before path dependencies and benchmarks. */
 export const mainPlacesOf = (part: ReviewedPart): readonly FileLine[] =>

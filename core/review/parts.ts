@@ -8,7 +8,7 @@ import { anyConditionHolds, definerOf, fillTemplate, findParts, type Part } from
 import { contains, type Place } from '../text/positions';
 import { lowercaseFirst } from '../text/words';
 import type { AnalysedProject, FileLine } from './analysed-project';
-import { resyncedCopy, syncedCopy } from './custom/copies';
+import { copyKinds } from './custom/copies';
 import { customKinds, findCustomComponents } from './custom/index';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
 import { sortBySeverity } from './points';
@@ -26,6 +26,7 @@ interface Component {
   readonly name: string;
   readonly at: FileLine;
   readonly note?: string | undefined;
+  readonly drill?: string | undefined;
   readonly isCaveat?: true | undefined;
   /** Whether this occurrence fails its kind's `unproven.unless` condition. */
   readonly isUnproven?: boolean | undefined;
@@ -57,7 +58,7 @@ export function componentsOf(
     const found = findCustomComponents(project.code);
     for (const search of found.stopped) stopped.add(search);
     for (const guard of found.guards) if (!whyCodeIsUnused(guard, reading)) guards.push({ kind: guard.kind, ...spotOf(guard) });
-    const synced = new Set(found.sightings.flatMap(({ kind, name }) => (kind === syncedCopy || kind === resyncedCopy ? name : [])));
+    const synced = new Set(found.sightings.flatMap(({ kind, name }) => (copyKinds.includes(kind) ? name : [])));
     const byPath = groupBy(parts, ({ path }) => path);
     const isListed = (kind: PartKind, { path, range }: Place): boolean =>
       byPath.get(path)?.some((part) => part.kind.id === kind.id && contains(range, part.range)) ?? false;
@@ -70,8 +71,8 @@ export function componentsOf(
       ...parts
         .filter(({ kind, name }) => kind.purpose !== 'cache' || !synced.has(name))
         .map((part) => markUnused(componentOf(part, reading), unusedOf(part))),
-      ...found.sightings.flatMap(({ kind, name, note, ...place }) =>
-        isListed(kind, place) ? [] : markUnused({ kind, name, note, at: spotOf(place) }, whyCodeIsUnused(place, reading)),
+      ...found.sightings.flatMap(({ kind, name, note, drill, ...place }) =>
+        isListed(kind, place) ? [] : markUnused({ kind, name, note, drill, at: spotOf(place) }, whyCodeIsUnused(place, reading)),
       ),
     ];
   });
@@ -148,11 +149,11 @@ export function partOf(kind: PartKind, components: readonly Component[], finding
 function itemsOf(components: readonly Component[]): ReviewedPart['items'] {
   const sorted = [...components].sort(({ at: a }, { at: b }) => (a.path === b.path ? a.line - b.line : a.path < b.path ? -1 : 1));
   return [...groupBy(sorted, ({ name }) => name)].map(([name, all]) => {
-    const { note, isCaveat } = all.find((each) => each.note) ?? {};
+    const { note, isCaveat, drill } = all.find((each) => each.drill) ?? all.find((each) => each.note) ?? {};
     const usedFirst = [...all].sort((a, b) => Number(a.unused !== undefined) - Number(b.unused !== undefined));
     const places = [...new Map(usedFirst.map(({ at }) => [`${at.path} ${at.line}`, at])).values()];
     const unused = usedFirst[0]?.unused;
-    return { name, places, ...(note && { note }), ...(isCaveat && { isCaveat }), ...(unused && { unused }) };
+    return { name, places, ...(note && { note }), ...(isCaveat && { isCaveat }), ...(drill && { drill }), ...(unused && { unused }) };
   });
 }
 

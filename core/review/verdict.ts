@@ -28,12 +28,14 @@ function partitionSummary({ cluster, parts }: ReviewFacts, most: number): string
   if (concern) return partitionEffectSentence(cluster, concern.effect);
   const proven = parts.filter(({ premise }) => !premise);
   const effects = mildEffects.flatMap(([key, effect]) =>
-    proven.some(({ kind, consistency }) => kind === key || consistency === key) ? effect : [],
+    proven.some(({ kind, consistency }) => (hasOwnEffect(kind) ? kind : consistency) === key) ? effect : [],
   );
   if (effects.length === 0) return 'What a partition would do is unknown.';
   const gap = parts.every(({ consistency }) => consistency === 'outside');
   return `${partitionEffectSentence(cluster, effects.slice(0, most).join(', and '))}${gap ? ' What the nodes send each other was not recognised.' : ''}`;
 }
+
+const hasOwnEffect = (kind: string): boolean => mildEffects.some(([key]) => key === kind);
 
 /** Low-risk effects of a partition, keyed by kind id or consistency model. */
 const mildEffects = [
@@ -41,5 +43,7 @@ const mildEffects = [
   ['remote-call', 'calls to the other side fail'],
   ['outside', 'queries work wherever the database is reachable'],
   ['pubsub', 'broadcasts stay on their side'],
+  ['resynced-copy', 'a copy is stale until its next sync'],
+  ['expiring-copy', 'a cached entry is stale until it expires'],
   ['merged', 'each side keeps its own view until they merge'],
 ] as const;

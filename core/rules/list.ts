@@ -72,6 +72,7 @@ export { default as nodeEventUnhandled } from './partition/node-event-unhandled'
 export { default as nodedownHandledAsNodeup } from './partition/nodedown-handled-as-nodeup';
 export { default as nodedownNotHandled } from './partition/nodedown-not-handled';
 export { default as nodeupWithoutNodeList } from './partition/nodeup-without-node-list';
+export { default as replicaNeverRepaired } from './partition/replica-never-repaired';
 export { default as channelEndRemovesUser } from './pubsub/channel-end-removes-user';
 export { default as pgMisuse } from './pubsub/pg-misuse';
 export { default as pubsubMessageUnhandled } from './pubsub/pubsub-message-unhandled';

@@ -47,6 +47,7 @@ export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-state-differs': [
     ...unsyncedReplicaRules,
     ...missedNodeRules,
+    'replica-never-repaired',
     'cache-cleared-on-one-node',
     'hash-ring-forgets-self',
     'ra-machine-nondeterministic',
@@ -70,6 +71,7 @@ export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-write-lost': [
     ...discardedCopyRules,
     ...unsyncedReplicaRules,
+    'replica-never-repaired',
     'crdt-read-modify-write',
     'mnesia-dirty-read-modify-write',
     'mnesia-no-partition-strategy',

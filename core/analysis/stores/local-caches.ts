@@ -216,10 +216,12 @@ function nearCallers(code: Code, site: CallSite): readonly Summary[] {
 /** In milliseconds. With a TTL this long, users see a stale row as a bug rather than a delay. */
 const staleTtlMs = 3_600_000;
 
+export const expiryOptionPattern = /^(?:\w+_)?ttl$|^expir|^gc_interval$/;
+
 const hasShortTtl = (site: CallSite): boolean =>
   stepAt(site).args.some(({ options }) =>
     Object.entries(options ?? {}).some(
-      ([key, value]) => /^(?:\w+_)?ttl$|^expir|^gc_interval$/.test(key) && value !== ':infinity' && !(Number(value) >= staleTtlMs),
+      ([key, value]) => expiryOptionPattern.test(key) && value !== ':infinity' && !(Number(value) >= staleTtlMs),
     ),
   );
 
@@ -345,7 +347,7 @@ function findMessagesToItself(code: Code, module: string): ReadonlyMap<string, R
   return sent;
 }
 
-const rowWriteEffects: ReadonlySet<LibraryEffect> = new Set(['changes rows', 'inserts rows']);
+export const rowWriteEffects: ReadonlySet<LibraryEffect> = new Set(['changes rows', 'inserts rows']);
 const rowChangeEffects: ReadonlySet<LibraryEffect> = new Set(['changes rows']);
 
 interface RowWrite extends CallSite {

@@ -3,6 +3,7 @@
 import type { Consistency } from '../../libraries/part';
 import { unawaitedCommands } from '../../libraries/ra';
 import { joinWithAnd, lowercaseFirst } from '../../text/words';
+import { copyKinds } from '../custom/copies';
 import type { ReviewFacts } from '../facts';
 import { labelsOf } from '../labels';
 import { type Answer, headingsOf, type Point, placesOfPart } from '../points';
@@ -25,9 +26,14 @@ const consistencyTexts: Readonly<Record<Consistency, { readonly name: string; re
 export function consistencyAnswer(facts: ReviewFacts, isAnyUnused: boolean): Answer {
   const { parts } = facts;
   const ids = (Object.keys(consistencyTexts) as Consistency[]).filter((id) => parts.some((part) => part.consistency === id));
+  const isCopy = (kind: string): boolean => copyKinds.some(({ id }) => id === kind);
+  const whyOf = (id: Consistency): string =>
+    id === 'merged' && parts.some(({ kind, consistency }) => consistency === id && isCopy(kind))
+      ? 'They accept writes on both sides and catch up afterwards. How the project’s own copies resolve conflicts was not traced.'
+      : consistencyTexts[id].why;
   const points = ids.map(
     (id): Point => ({
-      text: `${consistencyTexts[id].name}: ${headingsOf(parts.filter((part) => part.consistency === id))}. ${consistencyTexts[id].why}`,
+      text: `${consistencyTexts[id].name}: ${headingsOf(parts.filter((part) => part.consistency === id))}. ${whyOf(id)}`,
     }),
   );
   const caveats = parts.flatMap(({ items }) =>

@@ -11,6 +11,8 @@ export interface CustomComponent extends Place {
   /** The display name, with code in backticks. Results with the same kind and name are listed as one item. */
   readonly name: string;
   readonly note?: string;
+  /** For a copy that never heals: the command that shows the loss. */
+  readonly drill?: string;
 }
 
 /** The function or module around an expression, in backticks. */

@@ -8,7 +8,7 @@ import { unawaitedCommands } from '../../libraries/ra';
 import type { Place } from '../../text/positions';
 import { builtNamesOf } from './built-names';
 import type { CustomComponent } from './component';
-import { resyncedCopy, syncedCachesOf, syncedCopy, syncedLimit } from './copies';
+import { copyKinds, syncedCachesOf, syncedLimit } from './copies';
 import { electionKinds, electionsOf } from './elections';
 import { groupOwner, groupOwnersOf } from './group-owners';
 import { type Guard, guardsOf } from './guards';
@@ -17,6 +17,7 @@ import { protocolKinds, protocolsOf } from './protocols';
 import { unawaitedCommandsOf } from './raft-commands';
 import { raftKinds, raftMembersOf } from './raft-members';
 import { remoteWritesOf } from './remote-writes';
+import { writingTimer, writingTimersOf } from './timers';
 
 export const customKinds: readonly PartKind[] = [
   ...protocolKinds,
@@ -25,8 +26,8 @@ export const customKinds: readonly PartKind[] = [
   ...lockKinds,
   ...raftKinds,
   unawaitedCommands,
-  syncedCopy,
-  resyncedCopy,
+  writingTimer,
+  ...copyKinds,
   syncedLimit,
 ];
 
@@ -40,6 +41,7 @@ const searches: readonly (readonly [what: string, find: (code: Code) => readonly
   ['changes of Raft membership', raftMembersOf],
   ['Raft commands sent in the background', unawaitedCommandsOf],
   ['caches updated by messages', syncedCachesOf],
+  ['timers that write rows', writingTimersOf],
 ];
 
 /** The maximum number of analysis steps per search. */

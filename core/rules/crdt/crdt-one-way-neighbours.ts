@@ -1,19 +1,21 @@
 import { type FileFacts, groupBy, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import type { Rule } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
+import { startsIn } from '../../project/sites';
 import { localReplicaId, type SetNeighboursCall, setNeighboursCallsIn } from './analysis/neighbours';
 import { mutualNeighbourEdits } from './edits/neighbours';
 
 export default {
   id: 'crdt-one-way-neighbours',
-  summary: 'Only one of two DeltaCrdt replicas has the other as its neighbour.',
+  summary: 'A DeltaCrdt replica has no neighbours, or only one of two has the other as its neighbour.',
   category: 'consistency',
   severity: 'warning',
   fixable: 'unsafe',
   hasSuggestions: true,
-  triggers: { calls: ['DeltaCrdt.set_neighbours'] },
+  triggers: { words: ['DeltaCrdt'] },
 
-  *check(file) {
+  *check(file, { project }) {
+    if (project && !project.code.mentions('set_neighbours')) yield* replicasWithoutNeighbours(file);
     const all = setNeighboursCallsIn(file);
     const received = neighbourPairsIn(file, all);
     const byReplica = groupBy(all, (set) => localReplicaId(file, set.crdt));
@@ -29,6 +31,16 @@ export default {
     }
   },
 } satisfies Rule;
+
+const replicasWithoutNeighbours = (file: FileFacts): readonly Finding[] =>
+  startsIn(file)
+    .filter(({ module }) => module === 'DeltaCrdt')
+    .map(({ at }) => ({
+      range: at,
+      onlyInCluster: true,
+      message:
+        'DeltaCrdt without neighbours: this replica never syncs, so each node has its own data. Call `DeltaCrdt.set_neighbours/2` at start and on `:nodeup`.',
+    }));
 
 /** Wildcard id for an unknown replica. */
 const anyReplica = '?';

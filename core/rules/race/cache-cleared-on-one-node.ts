@@ -26,7 +26,7 @@ export default {
           store: cache,
           ...(!project.replicas.some(({ count }) => count > 1) && { severity: 'info' as const }),
           message:
-            'Stale cache on other nodes: this changes only the local cache, so they keep serving the old value. Broadcast the change and apply it on every node.',
+            'Stale cache on other nodes: only the local cache changes, so they keep the old value. Broadcast the change, and add an expiry for nodes that miss it.',
           suggestions: () => multicastSuggestions(file, range),
           unless: [
             { unless: 'the cache expires', cache },

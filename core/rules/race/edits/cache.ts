@@ -24,7 +24,7 @@ export function multicastSuggestions(file: FileFacts, callee: Range): readonly S
   const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');
   const remote = `:erpc.multicast(Node.list(), ${writtenModuleOf(file, call)}, :${call.name}, [${args}])`;
   return suggestToLab(
-    { title: 'Make the same change on the other nodes', caveat: 'A node that is disconnected misses it.' },
+    { title: 'Make the same change on the other nodes', caveat: 'A node that is disconnected misses it, so add an expiry too.' },
     insertBefore(file, call, remote),
   );
 }

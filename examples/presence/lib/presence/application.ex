@@ -29,6 +29,7 @@ defmodule Presence.Application do
       Presence.Devices,
       Presence.Inbox,
       Presence.Beacon,
+      Presence.Mutes,
       PresenceWeb.Endpoint
     ]
 

@@ -1,0 +1,64 @@
+/** Selects the copies that depend on every message arriving, as opposed to caches and the state of protocols. */
+
+import { type CallSite, callersInModule, callSitesInFunction, libraryEntryOf, maxCallDepth, stepAt } from '../calls/call-graph';
+import type { Code } from '../summaries/project-code';
+import type { Summary, ValueSummary } from '../summaries/summary';
+import { areRepliesChecked } from './call-context';
+import type { Copy } from './copies';
+import { runsOnAllNodes, sendsToAllNodes } from './fan-out';
+import { expires, holdsRows, isFilledOnMiss } from './repairs';
+import { fieldsOverlap } from './state-changes';
+import { storeChangesIn, type Work, workFrom } from './work';
+
+/**
+ * Returns what the copy holds, if only a resync can restore a change that it missed: database `rows`, or `writes` that callers send to
+ * every node.
+ */
+export function lastingContentsOf(code: Code, copy: Copy): 'rows' | 'writes' | undefined {
+  const { sender } = copy;
+  if (!sender || !copy.isIdentified || copy.onlyRemoves || expires(code, copy) || isFilledOnMiss(code, copy)) return undefined;
+  if (areRepliesChecked(code, sender)) return undefined;
+  if (holdsRows(code, copy)) return 'rows';
+  return writerOf(code, copy) && !isReadFromAllNodes(code, copy) ? 'writes' : undefined;
+}
+
+/** Returns the function whose caller supplies the data that is sent. A listener to another module's events has none. */
+export function writerOf(code: Code, { sender, owner, module }: Copy): Summary | undefined {
+  if (!sender) return undefined;
+  const { args } = stepAt(sender);
+  const isOwn = [owner, module].some((each) => each === sender.function.module || args.some(({ constant }) => constant === each));
+  const isFacade = code.functionsOf(sender.function.module).some(({ names }) => names.includes(owner));
+  const messages = args.filter(({ size }, at) => size !== undefined && at > 0);
+  return isOwn || isFacade ? supplierOf(code, sender, messages.length > 0 ? messages : args, maxCallDepth) : undefined;
+}
+
+function supplierOf(code: Code, site: CallSite, values: readonly ValueSummary[], hops: number): Summary | undefined {
+  const { function: fn } = site;
+  const parameters = values.flatMap(({ from }) => from.filter((source) => typeof source === 'number'));
+  if (parameters.length === 0 || hops < 0) return undefined;
+  if (!fn.isPrivate && !fn.callback) return fn;
+  if (fn.callback && !(/^handle_(?:call|cast)$/.test(fn.name) && parameters.includes(0))) return undefined;
+  const [supplier] = callersInModule(code, site).flatMap((caller) => {
+    const passed = stepAt(caller).args.filter((_, at) => (fn.callback ? at > 0 : parameters.includes(at)));
+    return supplierOf(code, caller, passed, hops - 1) ?? [];
+  });
+  return supplier ?? (fn.name === 'handle_call' ? fn : undefined);
+}
+
+/** Whether the work reads the copy and changes nothing. */
+export function onlyReads(code: Code, work: Work, { owner, fields }: Copy): boolean {
+  if (storeChangesIn(code, work, owner).length > 0 || work.handlers.some(({ changes }) => changes.length > 0)) return false;
+  if (fields.length > 0) return work.handlers.some(({ returns }) => fieldsOverlap(returns, fields));
+  return work.sites
+    .map(stepAt)
+    .some((step) => libraryEntryOf(code, step)?.does === 'reads cache' || /^(?:Agent\.get|:ets\.tab2list)$/.test(step.calls));
+}
+
+/** A read that asks every node also sees the writes that its own node missed. */
+const isReadFromAllNodes = (code: Code, copy: Copy): boolean =>
+  code
+    .functionsOf(copy.sender?.function.module ?? copy.owner)
+    .flatMap(callSitesInFunction)
+    .some(
+      (site) => (runsOnAllNodes(code, site) || sendsToAllNodes(code, site)) && onlyReads(code, workFrom(code, { sites: [site] }), copy),
+    );

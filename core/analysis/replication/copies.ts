@@ -1,0 +1,171 @@
+/** Finds state that is replicated by hand: a server's state, table or cache that a message or call to every node changes. */
+
+import { type FileFacts, findFunction, groupBy } from '../../elixir/facts';
+import type { LibraryEffect } from '../../libraries/library';
+import type { Place } from '../../text/positions';
+import { type CallSite, callSitesInFunction, leadsToEffect, libraryEntryOf, placeOf, stepAt, stepsIn } from '../calls/call-graph';
+import { instancesOf } from '../processes/instances';
+import { lastPart } from '../sources/project-sources';
+import type { Code } from '../summaries/project-code';
+import type { FileSummary } from '../summaries/summary';
+import { isFannedOutByWrapper, mayLeaveNode, runsOnAllNodes, sendsToAllNodes } from './fan-out';
+import { isLongLived } from './occasions';
+import { fieldsOverlap } from './state-changes';
+import { type Handler, handlersOf, passesTag, placeOfHandler, stateNameOf, storeChangesIn, type Work, workFrom } from './work';
+
+/** Code that every node runs when one of them makes a change. */
+interface Delivery {
+  readonly by: 'call' | 'message';
+  /** The module that makes the call or handles the message, and the place in it. */
+  readonly module: string;
+  readonly at: Place;
+  /** The call that goes to every node, if it was traced. */
+  readonly sender: CallSite | undefined;
+  readonly work: Work;
+}
+
+export interface Copy extends Delivery {
+  /** The display name, with code in backticks. Deliveries that change the same store give copies of the same name. */
+  readonly name: string;
+  /** The module that changes the store, and the place in it. */
+  readonly owner: string;
+  readonly changedAt: Place;
+  /** False if the store's name is computed, so that its other uses are unknown. */
+  readonly isIdentified: boolean;
+  /** The store's id in `local-caches.ts`, if it has one. */
+  readonly cache: string | undefined;
+  /** The fields that change, if the copy is the state of a GenServer. */
+  readonly fields: readonly string[];
+  readonly onlyRemoves: boolean;
+}
+
+/** Returns the copies that are changed by the file's calls to all nodes, and by the messages that its servers handle. */
+export function copiesIn(code: Code, file: FileSummary): readonly Copy[] {
+  const calls = file.functions
+    .flatMap(callSitesInFunction)
+    .filter(
+      (site) => runsOnAllNodes(code, site) || isFannedOutByWrapper(code, site) || (isToNamedServer(site) && sendsToAllNodes(code, site, 0)),
+    )
+    .map(
+      (site): Delivery => ({
+        by: 'call',
+        module: site.function.module,
+        at: placeOf(site),
+        sender: site,
+        work: workFrom(code, { sites: [site] }),
+      }),
+    );
+  const called = new Set(calls.map(({ work }) => work.handlers[0]));
+  const messages = remoteMessagesIn(code, file)
+    .filter(({ handler }) => !called.has(handler))
+    .map(
+      ({ handler, sender }): Delivery => ({
+        by: 'message',
+        module: handler.module,
+        at: placeOfHandler(handler),
+        sender,
+        work: workFrom(code, { handlers: [handler] }),
+      }),
+    );
+  return [...calls, ...messages].flatMap((delivery) => {
+    const stores = storesChangedBy(code, delivery);
+    return stores.length > 0 ? stores : statesChangedBy(code, delivery);
+  });
+}
+
+const isToNamedServer = (site: CallSite): boolean => stepAt(site).args[0]?.size === 2;
+
+const storesChangedBy = (code: Code, delivery: Delivery): readonly Copy[] =>
+  [...groupBy(storeChangesIn(code, delivery.work, delivery.module), ({ name }) => name).values()].flatMap((changes) =>
+    changes.slice(0, 1).map(({ name, cache, site }) => ({
+      ...delivery,
+      name,
+      cache,
+      owner: site.function.module,
+      changedAt: placeOf(site),
+      isIdentified: cache !== undefined || stepAt(site).calls.startsWith('Agent.'),
+      fields: [],
+      onlyRemoves: changes.every(({ removes }) => removes),
+    })),
+  );
+
+/** A server's state counts if each node runs one such server, and it replies to calls from the part that changes. */
+function statesChangedBy(code: Code, delivery: Delivery): readonly Copy[] {
+  const handler = delivery.work.handlers.find(({ changes }) => changes.length > 0);
+  if (!handler || !delivery.sender) return [];
+  const { module: owner, changes, sites } = handler;
+  const fields = changes.filter((field) => handlersOf(code, owner).some(({ returns }) => fieldsOverlap(returns, [field])));
+  if (fields.length === 0) return [];
+  const instances = instancesOf(code, owner);
+  const isAddressed = stepAt(delivery.sender).args.some(({ constant }) => constant === owner);
+  if (!isAddressed && (!instances || instances.per === 'cluster' || instances.isKeyed)) return [];
+  const effects = sites.map((site) => libraryEntryOf(code, stepAt(site))?.does);
+  const onlyRemoves = effects.includes('clears cache') && !effects.includes('fills cache');
+  return [
+    {
+      ...delivery,
+      name: stateNameOf(owner),
+      cache: undefined,
+      owner,
+      changedAt: placeOfHandler(handler),
+      isIdentified: true,
+      fields,
+      onlyRemoves,
+    },
+  ];
+}
+
+const subscribeEffects: ReadonlySet<LibraryEffect> = new Set(['listens']);
+const subscribePattern = /subscribe|listen|:(?:pg|syn)\b/;
+
+interface RemoteMessage {
+  readonly handler: Handler;
+  readonly sender: CallSite | undefined;
+}
+
+/** Returns the clauses of the file's servers that handle a message that may come from another node. */
+export function remoteMessagesIn(code: Code, file: FileSummary): readonly RemoteMessage[] {
+  return file.functions
+    .filter((fn) => /^handle_(?:info|cast|call)$/.test(fn.name) && isLongLived(fn))
+    .flatMap((fn) => {
+      const own = code.functionsOf(fn.module).flatMap(callSitesInFunction);
+      const subscribes =
+        fn.name === 'handle_info' &&
+        stepsIn(code, fn.module).some((step) =>
+          leadsToEffect(code, step, subscribeEffects, code.mayReach(step.calls, subscribePattern, 1) ? 2 : 0),
+        );
+      const isHeard = (site: CallSite): boolean => subscribes || !leadsToEffect(code, stepAt(site), broadcastEffects);
+      return fn.heads.flatMap(([tag], clause) => {
+        const sentBy = (sender: CallSite | undefined): readonly RemoteMessage[] =>
+          handlersOf(code, fn.module).flatMap((handler) =>
+            handler.name === fn.name && handler.clause === clause ? { handler, sender } : [],
+          );
+        if (tag === ':notification') return subscribes ? sentBy(undefined) : [];
+        if (tag === undefined) {
+          const isOpen = subscribes && code.gatherIn(fn.path, untaggedInfoClausesIn).includes(`${fn.module} ${clause}`);
+          return isOpen ? sentBy(own.find((site) => sendsToAllNodes(code, site, 0))) : [];
+        }
+        const sends = (site: CallSite): boolean =>
+          passesTag(site, [tag]) && (libraryEntryOf(code, stepAt(site))?.callback ?? fn.name) === fn.name && isHeard(site);
+        const near = own.filter(sends);
+        const isOwn = near.some((site) => sendsToAllNodes(code, site));
+        const files = subscribes && !isOwn ? code.filesWith([lastPart(tag), /broadcast|publish|notify|PubSub|members|Node\.list/]) : [];
+        const all = [...near, ...files.flatMap(({ functions }) => functions.flatMap((each) => callSitesInFunction(each).filter(sends)))];
+        const sender = all.find((site) => sendsToAllNodes(code, site));
+        return sender || (fn.name !== 'handle_call' && all.some((site) => mayLeaveNode(code, site))) ? sentBy(sender) : [];
+      });
+    });
+}
+
+const broadcastEffects: ReadonlySet<LibraryEffect> = new Set(['tells all nodes']);
+
+/**
+ * Returns `"Module index"` for each `handle_info/2` clause that matches a non-tuple or `{Module, …}`. Other tuples without an atom tag are
+ * excluded, since they are usually replies from tasks or ports.
+ */
+const untaggedInfoClausesIn = (file: FileFacts): readonly string[] =>
+  file.modules.flatMap((module) =>
+    (findFunction(module, 'handle_info', 2)?.clauses ?? []).flatMap(({ clause }, index) =>
+      clause.patterns[0]?.kind === 'tuple' && clause.patterns[0].items[0]?.kind !== 'alias' ? [] : `${module.name} ${index}`,
+    ),
+  );

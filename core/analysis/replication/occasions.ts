@@ -1,0 +1,59 @@
+/** Finds the code that a process runs when a node connects, or again and again on a timer. */
+
+import { withSeparateBudget } from '../../elixir/step-budget';
+import { type CallSite, calleesOf, callSitesInFunction, libraryEntryOf, stepAt } from '../calls/call-graph';
+import { lifetimeOf } from '../processes/entry-points';
+import { type Code, onceForName } from '../summaries/project-code';
+import type { Step, Summary } from '../summaries/summary';
+import { isRetryTimer } from './call-context';
+import { type Handler, handlersOf, passesTag, type Work, workFrom } from './work';
+
+export interface Occasion extends Work {
+  readonly on: 'reconnect' | 'timer';
+  readonly module: string;
+}
+
+/** False for the callbacks of LiveViews and channels, which do not run on every node. */
+export const isLongLived = (fn: Summary): boolean => lifetimeOf({ kind: 'callback', function: fn, through: [] }) === undefined;
+
+export const modulesWithOccasions = (code: Code): readonly string[] =>
+  code
+    .filesWith([/nodeup|send_after|start_timer|(?:send|apply)_interval|\.sleep\b/])
+    .flatMap(({ modules }) => modules.map(({ name }) => name));
+
+const occasionsMemo = onceForName<readonly Occasion[]>();
+
+export const occasionsOf = (code: Code, module: string): readonly Occasion[] =>
+  occasionsMemo(code, module, () => withSeparateBudget(() => findOccasions(code, module)));
+
+function findOccasions(code: Code, module: string): readonly Occasion[] {
+  const functions = code.functionsOf(module);
+  if (functions.some((fn) => fn.name === 'handle_info' && !isLongLived(fn))) return [];
+  const sites = functions.flatMap(callSitesInFunction);
+  const isTimer = (step: Step): boolean => libraryEntryOf(code, step)?.does === 'repeats';
+  const schedules = (site: CallSite, { tags }: Handler): boolean =>
+    passesTag(site, tags) && (isTimer(stepAt(site)) || calleesOf(code, stepAt(site)).some(({ steps }) => steps.some(isTimer)));
+  const repeats = (handler: Handler): boolean => {
+    const timers = sites.filter((site) => schedules(site, handler));
+    if (handler.tags.includes(':timeout') || timers.some((site) => stepAt(site).calls.endsWith('interval'))) return true;
+    const skips = (site: CallSite): boolean => site.function.module !== module || isRetryTimer(code, site);
+    return timers.length > 0 && workFrom(code, { handlers: [handler] }, skips).sites.some((site) => schedules(site, handler));
+  };
+  const watchesGroup = sites.some((site) => stepAt(site).calls.startsWith(':pg.monitor'));
+  const occasion = (on: Occasion['on'], first: Partial<Work>): Occasion => ({ on, module, ...workFrom(code, first) });
+  return [
+    ...handlersOf(code, module).flatMap((handler) => {
+      if (handler.needsEmptyState) return [];
+      if (handler.tags.includes(':nodeup') || (watchesGroup && handler.tags.includes(':join')))
+        return occasion('reconnect', { handlers: [handler] });
+      return handler.name === 'handle_info' && repeats(handler) ? occasion('timer', { handlers: [handler] }) : [];
+    }),
+    ...sites.filter((site) => stepAt(site).under.includes(':timer.apply_interval')).map((site) => occasion('timer', { sites: [site] })),
+    ...functions.filter((fn) => isSleepingLoop(code, fn)).map((fn) => occasion('timer', { sites: callSitesInFunction(fn) })),
+  ];
+}
+
+const isSleepingLoop = (code: Code, fn: Summary): boolean =>
+  fn.heads.length === 1 &&
+  fn.steps.at(-1)?.calls === `${fn.module}.${fn.name}` &&
+  callSitesInFunction(fn).some((site) => /^(?:Process|:timer)\.sleep$/.test(stepAt(site).calls) && !isRetryTimer(code, site));

@@ -1,0 +1,171 @@
+/** Decides whether a copy that missed a change gets it later. */
+
+import { type FileFacts, firstFound } from '../../elixir/facts';
+import { descendants, isAtom, keywordValue } from '../../elixir/ir';
+import type { LibraryEffect } from '../../libraries/library';
+import type { Place } from '../../text/positions';
+import { type CallSite, callSitesInFunction, leadsToEffect, libraryEntryOf, placeOf, stepAt } from '../calls/call-graph';
+import { lastPart } from '../sources/project-sources';
+import {
+  cacheContentsOf,
+  expiresOrIsShared,
+  expiryOptionPattern,
+  rowReadEffects,
+  rowWriteEffects,
+  withTransitiveCallers,
+} from '../stores/local-caches';
+import type { Code } from '../summaries/project-code';
+import { definitionOf } from '../values/data-flow';
+import { constantOf } from '../values/evaluation/evaluate';
+import { isInBranch } from './call-context';
+import type { Copy } from './copies';
+import { contactsPeer } from './fan-out';
+import { modulesWithOccasions, type Occasion, occasionsOf } from './occasions';
+import { fieldsOverlap } from './state-changes';
+import { emptiesStore, handlersOf, placeOfHandler, storeChangesIn, type Work, workFrom } from './work';
+
+export interface Resync {
+  readonly on: Occasion['on'];
+  readonly at: Place;
+  /** Where a reconnect replaces the copy with that of a peer, without a merge. */
+  readonly overwrite: Place | undefined;
+}
+
+/** Returns the timer or reconnect that reloads the copy, or exchanges it with other nodes. */
+export function resyncOf(code: Code, copy: Copy): Resync | undefined {
+  const inModule = (module: string): Resync | undefined => {
+    const all = occasionsOf(code, module).flatMap((occasion) => {
+      const {
+        on,
+        handlers: [handler],
+        sites: [site],
+      } = occasion;
+      const at = handler ? placeOfHandler(handler) : site && placeOf(site);
+      return at && resyncs(code, occasion, copy) ? { on, at, overwrite: overwriteBy(code, occasion, copy) } : [];
+    });
+    return all.find(({ overwrite }) => overwrite) ?? all[0];
+  };
+  return inModule(copy.owner) ?? firstFound(modulesWithOccasions(code), inModule);
+}
+
+const changesOf = (code: Code, work: Omit<Occasion, 'on'>, copy: Copy) =>
+  storeChangesIn(code, work, copy.owner, work.module).filter(({ name }) => name === copy.name);
+
+const writersOf = ({ handlers }: Work, { owner, fields }: Copy) =>
+  handlers.filter(({ module, changes }) => module === owner && fieldsOverlap(changes, fields));
+
+const hasEffect = (code: Code, { sites }: Work, effects: ReadonlySet<LibraryEffect>): boolean =>
+  sites.some((site) => leadsToEffect(code, stepAt(site), effects, 0));
+
+const loadEffects: ReadonlySet<LibraryEffect> = new Set(['reads rows', 'reads store', 'asks another system']);
+
+function resyncs(code: Code, occasion: Occasion, copy: Copy): boolean {
+  const isRemote = (): boolean => occasion.sites.some((site) => contactsPeer(code, site));
+  const writers = writersOf(occasion, copy);
+  if (writers.length > 0)
+    return writers.some(({ replaces }) => fieldsOverlap(replaces, copy.fields)) || hasEffect(code, occasion, loadEffects) || isRemote();
+  const changes = changesOf(code, occasion, copy);
+  const isRefilled = changes.some(({ removes }) => !removes);
+  if (isRefilled && (occasion.module === copy.owner || hasEffect(code, occasion, loadEffects) || isRemote())) return true;
+  if (changes.some((change) => occasion.on === 'reconnect' || emptiesStore(change)) && isFilledOnMiss(code, copy)) return true;
+  const isSender = (site: CallSite): boolean => isSameSite(site, copy.sender);
+  // A message without a tag cannot be traced to its clause.
+  if (occasion.module === copy.module && copy.work.handlers[0]?.tags.length === 0 && isRemote()) return true;
+  const dumps = (site: CallSite): boolean =>
+    /^:ets\.(?:tab2list|fold[lr])$/.test(stepAt(site).calls) && `:ets ${stepAt(site).args[0]?.constant}` === copy.cache;
+  return (!copy.onlyRemoves && occasion.sites.some(isSender)) || (occasion.sites.some(dumps) && isRemote());
+}
+
+function overwriteBy(code: Code, occasion: Occasion, copy: Copy): Place | undefined {
+  // A condition may pick the newer copy, or that of the only writer.
+  if (occasion.on !== 'reconnect' || occasion.handlers.some(({ isConditional }) => isConditional)) return undefined;
+  if (hasEffect(code, occasion, loadEffects) || !occasion.sites.some((site) => contactsPeer(code, site))) return undefined;
+  const writers = writersOf(occasion, copy);
+  if (writers[0]) return writers.every(({ replaces }) => fieldsOverlap(replaces, copy.fields)) ? placeOfHandler(writers[0]) : undefined;
+  const changes = changesOf(code, occasion, copy);
+  const emptied = changes.find(emptiesStore)?.site;
+  const fills = changes.filter(({ removes, site }) => !removes && site.function === emptied?.function);
+  const keepsOwn = fills.some(({ site }) => stepAt(site).args.some(({ from }) => from.some((source) => `${source}`.startsWith(':ets.'))));
+  return emptied && fills.length > 0 && !keepsOwn ? placeOf(emptied) : undefined;
+}
+
+const workAtStartOf = (code: Code, module: string): Work =>
+  workFrom(code, {
+    sites: ['start_link', 'init'].flatMap((name) => code.functionsNamed(`${module}.${name}`)).flatMap(callSitesInFunction),
+    handlers: handlersOf(code, module).filter(({ name }) => name === 'handle_continue'),
+  });
+
+/** Whether the copy is filled from another node when its process starts. */
+export const isCopiedAtStart = (code: Code, copy: Copy): boolean =>
+  [copy.owner, copy.module].some((module) => {
+    const work = workAtStartOf(code, module);
+    const isFilled = copy.cache === undefined || changesOf(code, { ...work, module }, copy).length > 0;
+    return isFilled && work.sites.some((site) => site.function !== copy.sender?.function && contactsPeer(code, site));
+  });
+
+/** A process holds rows if the message makes it read them, or if it reads them at start and the sender writes them. */
+export function holdsRows(code: Code, { cache, work, sender, owner }: Copy): boolean {
+  if (cache !== undefined) return cacheContentsOf(code, cache).holdsRows;
+  if (hasEffect(code, work, rowReadEffects)) return true;
+  const writesRows = sender?.function.steps.some((step) => leadsToEffect(code, step, rowWriteEffects, 1)) ?? false;
+  return writesRows && hasEffect(code, workAtStartOf(code, owner), rowReadEffects);
+}
+
+export function isFilledOnMiss(code: Code, { cache, owner, fields, work, onlyRemoves }: Copy): boolean {
+  if (cache === undefined)
+    return handlersOf(code, owner).some(
+      ({ changes, returns, sites }) =>
+        fieldsOverlap(changes, fields) &&
+        fieldsOverlap(returns, fields) &&
+        sites.some((site) => leadsToEffect(code, stepAt(site), loadEffects)),
+    );
+  const { refills, touches, readers, loaders } = cacheContentsOf(code, cache);
+  if (!refills || onlyRemoves || loaders.size > 0) return refills;
+  // A lookup before a write is no miss if the write always follows, or if it applies another node's change.
+  const followsMiss = (site: CallSite): boolean =>
+    isInBranch(code, site) &&
+    (readers.has(site.function) || site.function.isPrivate) &&
+    !work.sites.slice(1).some((each) => isSameSite(each, site));
+  const fills = touches.filter(({ does }) => does === 'fills cache');
+  return fills.some((fill) => libraryEntryOf(code, stepAt(fill))?.onMiss) || withTransitiveCallers(code, fills, 2).some(followsMiss);
+}
+
+const isSameSite = (one: CallSite, other: CallSite | undefined): boolean => one.function === other?.function && one.at === other.at;
+
+/** Whether entries expire, however late. */
+export function expires(code: Code, { cache, owner, fields }: Copy): boolean {
+  if (fields.length > 0) return false;
+  if (cache === undefined) return code.gatherAt(owner, expiringStoresIn).includes(owner);
+  // A table has no expiry of its own: a time in an entry is one only if some code compares it.
+  const compares = ({ function: fn }: CallSite): boolean => code.gatherIn(fn.path, comparisonsIn).length > 0;
+  if (cache.startsWith(':') && !cacheContentsOf(code, cache).touches.some(compares)) return false;
+  const name = cache.slice(cache.indexOf(' ') + 1);
+  return expiresOrIsShared(code, cache).holds || code.gather([lastPart(name), /ttl|expir/], expiringStoresIn).includes(name);
+}
+
+const comparisonsIn = (file: FileFacts): readonly number[] =>
+  file.exprs.flatMap((e) => {
+    const name = e.kind === 'binary' ? e.operator : e.kind === 'call' ? e.name : '';
+    return /^(?:[<>]=?|compare|before\?|after\?|select_delete|select)$/.test(name) ? e.range.start : [];
+  });
+
+/** Returns the names that a call or child spec passes together with an option for expiry. */
+const expiringStoresIn = (file: FileFacts): readonly string[] =>
+  file.exprs.flatMap((e) => {
+    const [first, ...rest] = e.kind === 'call' ? e.args : e.kind === 'list' ? e.items : [];
+    const named = keywordValue(e, 'name');
+    const name = first && constantOf(file, named ?? first);
+    if (name === undefined) return [];
+    const options = (named ? [e] : rest).flatMap((arg) => [...descendants(definitionOf(file, arg))]);
+    const setsExpiry = options.some(
+      (pair) =>
+        pair.kind === 'pair' &&
+        pair.key.kind === 'atom' &&
+        expiryOptionPattern.test(pair.key.value) &&
+        !['infinity', 'nil', 'false'].some((off) => isAtom(pair.value, off)),
+    );
+    return setsExpiry ? name : [];
+  });
+
+/** An expiry alone restores no missed write. It repairs a copy whose entries are loaded again, which evictions imply. */
+export const healsByExpiry = (code: Code, copy: Copy): boolean => expires(code, copy) && (copy.onlyRemoves || isFilledOnMiss(code, copy));

@@ -1,0 +1,131 @@
+/** Follows calls and messages to the code that runs because of them, and finds the stores that it changes. */
+
+import { splitName } from '../../libraries/functions';
+import { backtickedName as quoted } from '../../text/markdown';
+import type { Place } from '../../text/positions';
+import { type CallSite, calleesOf, callSitesInFunction, libraryEntryOf, maxCallDepth, maySelectClause, stepAt } from '../calls/call-graph';
+import { cacheChangedBy } from '../stores/local-caches';
+import { type Code, onceForName } from '../summaries/project-code';
+import type { Summary } from '../summaries/summary';
+import { type HandlerFacts, handlerFactsIn } from './state-changes';
+
+/** A clause of a server's callback. */
+export interface Handler extends HandlerFacts {
+  readonly function: Summary;
+  readonly sites: readonly CallSite[];
+}
+
+export const placeOfHandler = ({ function: { path }, range }: Handler): Place => ({ path, range });
+
+const handlersMemo = onceForName<readonly Handler[]>();
+
+export const handlersOf = (code: Code, module: string): readonly Handler[] =>
+  handlersMemo(code, module, () =>
+    code
+      .functionsOf(module)
+      .filter(({ name }) => name.startsWith('handle_'))
+      .flatMap((fn) =>
+        code
+          .gatherIn(fn.path, handlerFactsIn)
+          .filter((facts) => facts.module === module && facts.name === fn.name)
+          .map((facts) => ({
+            ...facts,
+            function: fn,
+            sites: callSitesInFunction(fn).filter((site) => stepAt(site).clause === facts.clause),
+          })),
+      ),
+  );
+
+export interface Work {
+  readonly sites: readonly CallSite[];
+  readonly handlers: readonly Handler[];
+}
+
+export const passesTag = (site: CallSite, tags: readonly string[]): boolean =>
+  stepAt(site).args.some(({ constant }) => constant !== undefined && tags.includes(constant));
+
+/** Returns `first` with all that it leads to, except through the calls that `skips` accepts. */
+export function workFrom(code: Code, first: Partial<Work>, skips?: (site: CallSite) => boolean): Work {
+  const depths = new Map<CallSite, number>();
+  const handlers = new Set<Handler>();
+  const visited = new Map<Summary, Set<number>>();
+  const add = (sites: readonly CallSite[], depth: number): void => {
+    for (const site of sites) {
+      const steps = visited.get(site.function) ?? new Set();
+      if (!steps.has(site.at) && !skips?.(site)) depths.set(site, depth);
+      visited.set(site.function, steps.add(site.at));
+    }
+  };
+  const enter = (handler: Handler, depth: number): void => {
+    if (handlers.has(handler)) return;
+    handlers.add(handler);
+    add(handler.sites, depth);
+    for (const tag of handler.continues)
+      for (const next of handlersOf(code, handler.module))
+        if (next.name === 'handle_continue' && next.tags.includes(tag)) enter(next, depth);
+  };
+  add(first.sites ?? [], 0);
+  for (const handler of first.handlers ?? []) enter(handler, 0);
+  for (const [site, depth] of depths) {
+    for (const handler of receiversOf(code, site)) enter(handler, depth);
+    const step = stepAt(site);
+    const next = step.calls === `${site.function.module}.${splitName(step.calls).name}` ? depth : depth + 1;
+    if (next > maxCallDepth || libraryEntryOf(code, step)) continue;
+    for (const callee of calleesOf(code, step)) {
+      const selected = callee.heads.map((_, clause) => maySelectClause(callee, clause, step.args));
+      add(
+        callSitesInFunction(callee).filter((inner) => selected[stepAt(inner).clause]),
+        next,
+      );
+    }
+  }
+  return { sites: [...depths.keys()], handlers: [...handlers] };
+}
+
+/** Returns the clauses that match a message in the call: those of the server that it names, or else of the calling module. */
+function receiversOf(code: Code, site: CallSite): readonly Handler[] {
+  const step = stepAt(site);
+  const { does, callback } = libraryEntryOf(code, step) ?? {};
+  if (does?.endsWith('cache') || (!callback && !step.args.some(({ constant }) => constant?.startsWith(':')))) return [];
+  const named = callback || does === 'sends' ? step.args.find(({ constant }) => /^[A-Z]/.test(constant ?? ''))?.constant : undefined;
+  const candidates = handlersOf(code, named ?? site.function.module).filter(({ name }) => !callback || name === callback);
+  const matching = candidates.filter(({ tags }) => passesTag(site, tags));
+  return matching.length === 0 && callback && named ? candidates.filter(({ tags }) => tags.length === 0) : matching;
+}
+
+export const stateNameOf = (server: string): string => `the state of ${quoted(server)}`;
+
+/** A call that changes a table, a cache, a persistent term or an Agent. */
+export interface StoreChange {
+  /** The store's display name, which also identifies it. */
+  readonly name: string;
+  /** The store's id in `local-caches.ts`, if it has one. */
+  readonly cache: string | undefined;
+  readonly site: CallSite;
+  readonly removes: boolean;
+}
+
+/** Returns the changes that the work makes. Outside `modules`, a fill beside a read is taken to follow a miss, and does not count. */
+export const storeChangesIn = (code: Code, { sites }: Work, ...modules: readonly string[]): readonly StoreChange[] =>
+  sites.flatMap((site): StoreChange | [] => {
+    const { calls, args } = stepAt(site);
+    const first = args[0]?.constant;
+    if (/^Agent\.(?:update|cast|get_and_update)$/.test(calls))
+      return first === undefined || first === ':global' || first === ':via'
+        ? []
+        : { name: stateNameOf(first), cache: undefined, site, removes: false };
+    const known = libraryEntryOf(code, stepAt(site));
+    const isTableChange = /^:ets\.(?:update_(?:counter|element)|select_replace)$/.test(calls);
+    if (!isTableChange && (!known || !/^(?:fills|clears) cache$/.test(known.does) || known.onMiss)) return [];
+    if (splitName(calls).module === 'GenServer.State') return [];
+    const refills = known?.does === 'fills cache' && site.function.steps.some((step) => libraryEntryOf(code, step)?.does === 'reads cache');
+    if (refills && !modules.includes(site.function.module)) return [];
+    const cache = isTableChange ? first && `:ets ${first}` : cacheChangedBy(code, site);
+    const written = cache?.split(' ').at(-1);
+    const prefix = calls.startsWith(':persistent_term') ? 'persistent terms under ' : '';
+    const name = written === undefined ? `a table or cache of ${quoted(site.function.module)}` : `${prefix}${quoted(written)}`;
+    return { name, cache, site, removes: known?.does === 'clears cache' };
+  });
+
+/** Whether the call removes every entry of a store. */
+export const emptiesStore = ({ site, removes }: StoreChange): boolean => removes && stepAt(site).arity <= 1;
