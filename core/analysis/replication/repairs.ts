@@ -22,7 +22,7 @@ import type { Copy } from './copies';
 import { contactsPeer } from './fan-out';
 import { modulesWithOccasions, type Occasion, occasionsOf } from './occasions';
 import { fieldsOverlap } from './state-changes';
-import { emptiesStore, handlersOf, placeOfHandler, storeChangesIn, type Work, workFrom } from './work';
+import { emptiesStore, type Handler, handlersOf, passesTag, placeOfHandler, storeChangesIn, type Work, workFrom } from './work';
 
 export interface Resync {
   readonly on: Occasion['on'];
@@ -133,8 +133,16 @@ export function isFilledOnMiss(code: Code, { cache, owner, fields, work, onlyRem
 const isSameSite = (one: CallSite, other: CallSite | undefined): boolean => one.function === other?.function && one.at === other.at;
 
 /** Whether entries expire, however late. */
-export function expires(code: Code, { cache, owner, fields }: Copy): boolean {
-  if (fields.length > 0) return false;
+export function expires(code: Code, { cache, owner, fields, work }: Copy): boolean {
+  // A timer with a payload is about one entry.
+  const timers = work.sites.filter(
+    (site) => libraryEntryOf(code, stepAt(site))?.does === 'repeats' && stepAt(site).args.some(({ size }) => size),
+  );
+  const removes = ({ sites }: Handler): boolean => sites.some((site) => libraryEntryOf(code, stepAt(site))?.does === 'clears cache');
+  const timed = work.handlers.filter(({ tags }) => timers.some((timer) => passesTag(timer, tags)));
+  if (timed.some((handler) => removes(handler) || fieldsOverlap(handler.changes, fields))) return true;
+  if (fields.length > 0)
+    return handlersOf(code, owner).some(({ filtersByTime, changes }) => filtersByTime && fieldsOverlap(changes, fields));
   if (cache === undefined) return code.gatherAt(owner, expiringStoresIn).includes(owner);
   // A table has no expiry of its own: a time in an entry is one only if some code compares it.
   const compares = ({ function: fn }: CallSite): boolean => code.gatherIn(fn.path, comparisonsIn).length > 0;

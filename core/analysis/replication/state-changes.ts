@@ -2,6 +2,7 @@
 
 import { type FileFacts, type FunctionClause, functionsIn } from '../../elixir/facts';
 import { atomOrTagOf, calledName, children, descendants, type Expr, tagOf } from '../../elixir/ir';
+import { libraryFunctions } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
 import { bindingOf, boundTo } from '../values/bindings';
 import { bodiesOf, branchEndsOf, calledFunction, dependenciesOf, exprsRunBy, inputsOf, reachedFrom, resultsOf } from '../values/data-flow';
@@ -22,6 +23,8 @@ export interface HandlerFacts {
   readonly returns: readonly string[];
   /** Whether a condition or the state decides what the clause does. */
   readonly isConditional: boolean;
+  /** Whether it reads a clock and filters a collection, as code that drops expired entries does. */
+  readonly filtersByTime: boolean;
   /** Whether its guard accepts only an empty state, as that of a node that has just started. */
   readonly needsEmptyState: boolean;
 }
@@ -40,6 +43,7 @@ export const handlerFactsIn = (file: FileFacts): readonly HandlerFacts[] =>
 function factsOf(file: FileFacts, { def, clause, nameRange }: FunctionClause, index: number): HandlerFacts {
   const state = def.arity - 1;
   const run = exprsRunBy(file, [clause.body]);
+  const called = run.flatMap((e) => (e.kind === 'call' ? calledName(e) : []));
   const results = resultsOf(clause.body);
   const changes = [...new Set(fieldsChangedBy(file, clause.body, state, maxHelperDepth))];
   const tested = [...descendants(clause.body)].flatMap((e) => (e.kind === 'case' ? e.subject : []));
@@ -62,6 +66,9 @@ function factsOf(file: FileFacts, { def, clause, nameRange }: FunctionClause, in
       clause.guard.operator === '==' &&
       isEmpty(clause.guard.right) &&
       fieldsReadBy(file, [clause.guard.left], state, false).length > 0,
+    filtersByTime:
+      called.some((name) => libraryFunctions.get(name)?.does.endsWith(' clock')) &&
+      called.some((name) => /\.(?:filter|reject|split_with|(?:drop|take)_while)$/.test(name)),
     isConditional:
       hasSibling ||
       run.some(({ kind }) => kind === 'if' || kind === 'cond') ||
