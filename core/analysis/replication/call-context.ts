@@ -1,11 +1,12 @@
 /** Facts about the code around a send or a timer, which summaries omit. */
 
-import { ancestorPairsOf, enclosing, exprsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { ancestorPairsOf, enclosing, type FileFacts } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
-import { type CallSite, placeOf } from '../calls/call-graph';
+import { type CallSite, callersOf, placeOf, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
-import { branchesAround, definitionOf, dependsOn } from '../values/data-flow';
+import { branchesAround, definitionOf, inputsOf, reachedFrom } from '../values/data-flow';
+import { workFrom } from './work';
 
 const offsetsOf = (file: FileFacts, name: RegExp, holds: (call: Call) => boolean): readonly number[] =>
   file.exprs.flatMap((e) => (e.kind === 'call' && name.test(e.name) && holds(e) ? e.callee.start : []));
@@ -44,13 +45,14 @@ const callsInBranchesIn = (file: FileFacts): readonly number[] =>
   offsetsOf(file, /./, (call) => !branchesAround(file, call).next().done || enclosing(file, call, 'binary', 'with') !== undefined);
 
 /** Whether the caller counts the replies, or fails when a node does not reply. */
-export const areRepliesChecked = (code: Code, site: CallSite): boolean => isAmong(code, site, checkedCallsIn);
+export function areRepliesChecked(code: Code, site: CallSite): boolean {
+  const waits = workFrom(code, { sites: [site] }).sites.filter((each) => stepAt(each).calls.endsWith('call'));
+  const callers = stepAt(site).calls.endsWith('call') && !site.function.callback ? callersOf(code, site) : [];
+  return waits.length > 0 && [site, ...waits, ...callers].some((each) => isAmong(code, each, checkedCallsIn));
+}
 
 const checkedCallsIn = (file: FileFacts): readonly number[] =>
-  offsetsOf(file, /call$/, (call) => {
-    const clause = functionClauseOf(file, call);
-    return clause !== undefined && exprsIn(file, clause).some((e) => valuesCheckedBy(e).some((value) => dependsOn(file, value, call)));
-  });
+  [...reachedFrom(file.exprs.flatMap(valuesCheckedBy), (e) => inputsOf(file, e))].flatMap((e) => (e.kind === 'call' ? e.callee.start : []));
 
 function valuesCheckedBy(e: Expr): readonly Expr[] {
   if (e.kind === 'binary') return /^[<>]=?$/.test(e.operator) ? [e] : [];

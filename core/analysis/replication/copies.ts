@@ -41,11 +41,17 @@ export interface Copy extends Delivery {
 
 /** Returns the copies that are changed by the file's calls to all nodes, and by the messages that its servers handle. */
 export function copiesIn(code: Code, file: FileSummary): readonly Copy[] {
+  // A function that repeats a call changes the same copy.
+  const seen = new Set<string>();
   const calls = file.functions
     .flatMap(callSitesInFunction)
     .filter(
       (site) => runsOnAllNodes(code, site) || isFannedOutByWrapper(code, site) || (isToNamedServer(site) && sendsToAllNodes(code, site, 0)),
     )
+    .filter((site) => {
+      const key = JSON.stringify([site.function.name, stepAt(site)]);
+      return !seen.has(key) && seen.add(key);
+    })
     .map(
       (site): Delivery => ({
         by: 'call',
@@ -97,7 +103,9 @@ function statesChangedBy(code: Code, delivery: Delivery): readonly Copy[] {
   const fields = changes.filter((field) => handlersOf(code, owner).some(({ returns }) => fieldsOverlap(returns, [field])));
   if (fields.length === 0) return [];
   const instances = instancesOf(code, owner);
-  const isAddressed = stepAt(delivery.sender).args.some(({ constant }) => constant === owner);
+  const isAddressed = workFrom(code, { sites: [delivery.sender] }).sites.some(
+    (site) => libraryEntryOf(code, stepAt(site))?.callback && passesTag(site, [owner]),
+  );
   if (!isAddressed && (!instances || instances.per === 'cluster' || instances.isKeyed)) return [];
   const effects = sites.map((site) => libraryEntryOf(code, stepAt(site))?.does);
   const onlyRemoves = effects.includes('clears cache') && !effects.includes('fills cache');

@@ -7,6 +7,7 @@ import { type CallSite, calleesOf, callSitesInFunction, leadsToEffect, libraryEn
 import { type Code, onceForSummary } from '../summaries/project-code';
 import type { FileSummary, Step, Summary } from '../summaries/summary';
 import { isSentInLoop } from './call-context';
+import { remoteCalleesOf } from './work';
 
 export const multiNodeCallPattern = /multi_?call|multicast|[as]bcast|eval_everywhere/;
 export const remoteCallPattern = new RegExp(`${multiNodeCallPattern.source}|rpc|Node\\.spawn`);
@@ -29,9 +30,10 @@ const nodeListEffects: ReadonlySet<LibraryEffect> = new Set(['lists nodes']);
  */
 export function runsOnAllNodes(code: Code, site: CallSite): boolean {
   const step = stepAt(site);
-  const runners = [...step.under, ...(libraryEntryOf(code, step)?.callback ? [step.calls] : [])].filter((name) =>
-    remoteCallFunctions.has(name),
-  );
+  const runners = [
+    ...step.under,
+    ...(libraryEntryOf(code, step)?.callback || remoteCalleesOf(code, step).length > 0 ? [step.calls] : []),
+  ].filter((name) => remoteCallFunctions.has(name));
   return runners.some((name) => multiNodeCallPattern.test(name)) || (runners.length > 0 && iteratesOverNodes(code, site.function));
 }
 

@@ -1,6 +1,6 @@
 /** Decides whether a copy that missed a change gets it later. */
 
-import { type FileFacts, firstFound } from '../../elixir/facts';
+import { addToGroup, type FileFacts, firstFound } from '../../elixir/facts';
 import { descendants, isAtom, keywordValue } from '../../elixir/ir';
 import type { LibraryEffect } from '../../libraries/library';
 import type { Place } from '../../text/positions';
@@ -14,7 +14,7 @@ import {
   rowWriteEffects,
   withTransitiveCallers,
 } from '../stores/local-caches';
-import type { Code } from '../summaries/project-code';
+import { type Code, onceForName } from '../summaries/project-code';
 import { definitionOf } from '../values/data-flow';
 import { constantOf } from '../values/evaluation/evaluate';
 import { isInBranch } from './call-context';
@@ -45,8 +45,27 @@ export function resyncOf(code: Code, copy: Copy): Resync | undefined {
     });
     return all.find(({ overwrite }) => overwrite) ?? all[0];
   };
-  return inModule(copy.owner) ?? firstFound(modulesWithOccasions(code), inModule);
+  return (
+    inModule(copy.owner) ??
+    firstFound([copy.owner, copy.module, copy.cache?.split(' ').at(-1)], (name) => firstFound(modulesReaching(code, name), inModule))
+  );
 }
+
+const reachMemo = onceForName<ReadonlyMap<string | undefined, readonly string[]>>();
+
+/** Returns the modules whose timers or reconnects run code of the module `name`, or use the store `name`. */
+const modulesReaching = (code: Code, name: string | undefined): readonly string[] =>
+  reachMemo(code, '', () => {
+    const index = new Map<string, string[]>();
+    for (const module of modulesWithOccasions(code)) {
+      const names = occasionsOf(code, module).flatMap(({ sites, handlers }) => [
+        ...handlers.map((handler) => handler.module),
+        ...sites.flatMap((site) => [site.function.module, stepAt(site).args[0]?.constant ?? module]),
+      ]);
+      for (const each of new Set(names)) addToGroup(index, each, module);
+    }
+    return index;
+  }).get(name) ?? [];
 
 const changesOf = (code: Code, work: Omit<Occasion, 'on'>, copy: Copy) =>
   storeChangesIn(code, work, copy.owner, work.module).filter(({ name }) => name === copy.name);
@@ -84,7 +103,11 @@ function overwriteBy(code: Code, occasion: Occasion, copy: Copy): Place | undefi
   if (writers[0]) return writers.every(({ replaces }) => fieldsOverlap(replaces, copy.fields)) ? placeOfHandler(writers[0]) : undefined;
   const changes = changesOf(code, occasion, copy);
   const emptied = changes.find(emptiesStore)?.site;
-  const fills = changes.filter(({ removes, site }) => !removes && site.function === emptied?.function);
+  const isDumped = occasion.sites
+    .map(stepAt)
+    .some(({ calls, under }) => /^:ets\.(?:tab2list|fold[lr]|select)$/.test(calls) && under.length === 0);
+  // Another function may be passed this node's own entries.
+  const fills = changes.filter(({ removes, site }) => !removes && (!isDumped || site.function === emptied?.function));
   const keepsOwn = fills.some(({ site }) => stepAt(site).args.some(({ from }) => from.some((source) => `${source}`.startsWith(':ets.'))));
   return emptied && fills.length > 0 && !keepsOwn ? placeOf(emptied) : undefined;
 }

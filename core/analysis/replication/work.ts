@@ -6,7 +6,7 @@ import type { Place } from '../../text/positions';
 import { type CallSite, calleesOf, callSitesInFunction, libraryEntryOf, maxCallDepth, maySelectClause, stepAt } from '../calls/call-graph';
 import { cacheChangedBy } from '../stores/local-caches';
 import { type Code, onceForName } from '../summaries/project-code';
-import type { Summary } from '../summaries/summary';
+import type { Step, Summary } from '../summaries/summary';
 import { type HandlerFacts, handlerFactsIn } from './state-changes';
 
 /** A clause of a server's callback. */
@@ -69,6 +69,7 @@ export function workFrom(code: Code, first: Partial<Work>, skips?: (site: CallSi
   for (const [site, depth] of depths) {
     for (const handler of receiversOf(code, site)) enter(handler, depth);
     const step = stepAt(site);
+    add(remoteCalleesOf(code, step).flatMap(callSitesInFunction), depth);
     const next = step.calls === `${site.function.module}.${splitName(step.calls).name}` ? depth : depth + 1;
     if (next > maxCallDepth || libraryEntryOf(code, step)) continue;
     for (const callee of calleesOf(code, step)) {
@@ -80,6 +81,13 @@ export function workFrom(code: Code, first: Partial<Work>, skips?: (site: CallSi
     }
   }
   return { sites: [...depths.keys()], handlers: [...handlers] };
+}
+
+/** Returns the functions that a remote call names, if their arguments are passed in. A summary has a step only for a literal list. */
+export function remoteCalleesOf(code: Code, { calls, args }: Step): readonly Summary[] {
+  const at = calls.includes('rpc.') ? args.findIndex(({ constant }) => /^[A-Z]/.test(constant ?? '')) : -1;
+  const [module, name, list] = at < 0 ? [] : args.slice(at);
+  return name?.constant && list?.parameter !== undefined ? code.functionsNamed(`${module?.constant}.${name.constant.slice(1)}`) : [];
 }
 
 /** Returns the clauses that match a message in the call: those of the server that it names, or else of the calling module. */

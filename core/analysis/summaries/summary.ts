@@ -251,7 +251,7 @@ function collectSteps(file: FileFacts, e: Expr, under: readonly string[], add: A
         summariseValue(file, at === 0 && e.module === 'GenServer' ? defaultProcessNameOf(file, arg) : arg),
       );
       add({ calls: name, arity: e.args.length, args, under, isIneffectiveLock }, e.callee);
-      const given = mfaArgumentOf(e);
+      const given = mfaArgumentOf(e.module?.endsWith('rpc') ? e.args.map((arg) => defaultProcessNameOf(file, arg)) : e.args);
       if (given) add({ ...given, args: given.args.map((arg) => summariseValue(file, arg)), under: inside }, e.callee);
       return;
     }
@@ -295,7 +295,9 @@ function addCapture({ module, name, arity, range }: Expr & { kind: 'capture' }, 
 }
 
 /** Returns the call that is passed as module, function and arguments: `:erpc.multicall(nodes, Module, :function, [a, b])`. */
-function mfaArgumentOf({ args }: Call): { readonly calls: string; readonly arity: number; readonly args: readonly Expr[] } | undefined {
+function mfaArgumentOf(
+  args: readonly Expr[],
+): { readonly calls: string; readonly arity: number; readonly args: readonly Expr[] } | undefined {
   const at = args.findIndex(moduleArgumentOf);
   if (at < 0) return undefined;
   const [module, name, list] = args.slice(at);

@@ -5,6 +5,7 @@ import { multiNodeCallPattern } from '../../analysis/replication/fan-out';
 import { resyncOf } from '../../analysis/replication/repairs';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
+import { withSeparateBudget } from '../../elixir/step-budget';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -27,12 +28,12 @@ export default {
     if (file.broken) return;
     const code = codeAround(file, project);
     for (const copy of copiesIn(code, summaryOf(file))) {
-      const contents = lastingContentsOf(code, copy);
+      const contents = withSeparateBudget(() => lastingContentsOf(code, copy));
       if (!contents || !copy.sender) continue;
       const sent = { ...placeOf(copy.sender), message: 'The change is sent here, to connected nodes only.' };
       const changed = { ...copy.changedAt, message: 'Each node changes its own copy here.' };
       const [range, related] = sent.path === file.path ? [sent.range, [changed]] : [copy.at.range, [sent]];
-      const resync = resyncOf(code, copy);
+      const resync = withSeparateBudget(() => resyncOf(code, copy));
       const overwrite = contents === 'writes' && resync?.overwrite;
       if (overwrite) {
         const isHere = overwrite.path === file.path;
