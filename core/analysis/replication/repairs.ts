@@ -4,16 +4,10 @@ import { addToGroup, type FileFacts, firstFound } from '../../elixir/facts';
 import { descendants, isAtom, keywordValue } from '../../elixir/ir';
 import type { LibraryEffect } from '../../libraries/library';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSitesInFunction, leadsToEffect, libraryEntryOf, placeOf, stepAt } from '../calls/call-graph';
+import { type CallSite, callersInModule, callSitesInFunction, leadsToEffect, libraryEntryOf, placeOf, stepAt } from '../calls/call-graph';
+import { clauseKeyOf } from '../solver/call-paths';
 import { lastPart } from '../sources/project-sources';
-import {
-  cacheContentsOf,
-  expiresOrIsShared,
-  expiryOptionPattern,
-  rowReadEffects,
-  rowWriteEffects,
-  withTransitiveCallers,
-} from '../stores/local-caches';
+import { cacheContentsOf, expiresOrIsShared, expiryOptionPattern, rowReadEffects, rowWriteEffects } from '../stores/local-caches';
 import { type Code, onceForName } from '../summaries/project-code';
 import { definitionOf } from '../values/data-flow';
 import { constantOf } from '../values/evaluation/evaluate';
@@ -142,16 +136,27 @@ export function isFilledOnMiss(code: Code, { cache, owner, fields, work, onlyRem
         fieldsOverlap(returns, fields) &&
         sites.some((site) => leadsToEffect(code, stepAt(site), loadEffects)),
     );
-  const { refills, touches, readers, loaders } = cacheContentsOf(code, cache);
+  const { refills, loaders } = cacheContentsOf(code, cache);
   if (!refills || onlyRemoves || loaders.size > 0) return refills;
   // A lookup before a write is no miss if the write always follows, or if it applies another node's change.
-  const followsMiss = (site: CallSite): boolean =>
-    isInBranch(code, site) &&
-    (readers.has(site.function) || site.function.isPrivate) &&
-    !work.sites.slice(1).some((each) => isSameSite(each, site));
-  const fills = touches.filter(({ does }) => does === 'fills cache');
-  return fills.some((fill) => libraryEntryOf(code, stepAt(fill))?.onMiss) || withTransitiveCallers(code, fills, 2).some(followsMiss);
+  return conditionalFillsOf(code, cache).some((site) => !work.sites.some((each, at) => at > 0 && isSameSite(each, site)));
 }
+
+const fillsMemo = onceForName<readonly CallSite[]>();
+
+/** Returns the calls that fill the cache in only some cases, near a read of it. */
+const conditionalFillsOf = (code: Code, cache: string): readonly CallSite[] =>
+  fillsMemo(code, cache, () => {
+    const { touches, readers } = cacheContentsOf(code, cache);
+    const fills = touches.filter(({ does }) => does === 'fills cache');
+    const callers = (sites: readonly CallSite[]): readonly CallSite[] =>
+      [...new Map(sites.map((site) => [clauseKeyOf(site), site])).values()].flatMap((site) => callersInModule(code, site));
+    const near = callers(fills);
+    return [...fills, ...near, ...callers(near)].filter(
+      (site) =>
+        libraryEntryOf(code, stepAt(site))?.onMiss || ((readers.has(site.function) || site.function.isPrivate) && isInBranch(code, site)),
+    );
+  });
 
 const isSameSite = (one: CallSite, other: CallSite | undefined): boolean => one.function === other?.function && one.at === other.at;
 

@@ -3,7 +3,16 @@
 import { splitName } from '../../libraries/functions';
 import { backtickedName as quoted } from '../../text/markdown';
 import type { Place } from '../../text/positions';
-import { type CallSite, calleesOf, callSitesInFunction, libraryEntryOf, maxCallDepth, maySelectClause, stepAt } from '../calls/call-graph';
+import {
+  type CallSite,
+  calleesOf,
+  callSitesInFunction,
+  libraryEntryOf,
+  maxCallDepth,
+  maySelectClause,
+  stepAt,
+  summaryKeyOf,
+} from '../calls/call-graph';
 import { cacheChangedBy } from '../stores/local-caches';
 import { type Code, onceForName } from '../summaries/project-code';
 import type { Step, Summary } from '../summaries/summary';
@@ -49,6 +58,7 @@ export function workFrom(code: Code, first: Partial<Work>, skips?: (site: CallSi
   const depths = new Map<CallSite, number>();
   const handlers = new Set<Handler>();
   const visited = new Map<Summary, Set<number>>();
+  const called = new Set<string>();
   const add = (sites: readonly CallSite[], depth: number): void => {
     for (const site of sites) {
       const steps = visited.get(site.function) ?? new Set();
@@ -74,6 +84,9 @@ export function workFrom(code: Code, first: Partial<Work>, skips?: (site: CallSi
     if (next > maxCallDepth || libraryEntryOf(code, step)) continue;
     for (const callee of calleesOf(code, step)) {
       const selected = callee.heads.map((_, clause) => maySelectClause(callee, clause, step.args));
+      const key = `${summaryKeyOf(callee)} ${selected}`;
+      if (called.has(key)) continue;
+      called.add(key);
       add(
         callSitesInFunction(callee).filter((inner) => selected[stepAt(inner).clause]),
         next,

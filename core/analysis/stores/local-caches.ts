@@ -168,11 +168,17 @@ function findContents(code: Code, { touches, expiring }: Cache): CacheContents {
   return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, fillers };
 }
 
+/** Calls of one function with the same key get their arguments from the same sources. */
+function inputsKeyOf(site: CallSite): string {
+  const { clause, calls, args } = stepAt(site);
+  return `${clause} ${calls} ${args.map(({ from }) => from).join(' ')}`;
+}
+
 const rowSourcesMemo = onceForSummary<readonly { calls: string; function: Summary }[]>();
 
 /** The calls that read the rows which a call puts into a cache. */
 const rowReadsCachedBy = (code: Code, fill: CallSite, hops: number) =>
-  rowSourcesMemo(code, fill.function, `${fill.at} ${hops}`, () =>
+  rowSourcesMemo(code, fill.function, `${inputsKeyOf(fill)} ${hops}`, () =>
     sourceCallsOf(code, fill, stepAt(fill).args[libraryEntryOf(code, stepAt(fill))?.value ?? -1], hops).filter(({ calls }) =>
       leadsToEffect(code, { calls }, rowReadEffects, 2),
     ),
@@ -230,7 +236,7 @@ const isClock = ({ calls }: Pick<Step, 'calls'>): boolean => libraryFunctions.ge
 const timestampMemo = onceForSummary<boolean>();
 
 const storesTimeMemoized = (code: Code, site: CallSite): boolean =>
-  timestampMemo(code, site.function, `${site.at}`, () => storesTime(code, site));
+  timestampMemo(code, site.function, inputsKeyOf(site), () => storesTime(code, site));
 
 function storesTime(code: Code, site: CallSite): boolean {
   const { module, names, steps } = site.function;
@@ -285,9 +291,15 @@ export function sourceCallsOf(
     const isSent = libraryEntryOf(code, stepAt(caller))?.callback !== undefined;
     return { site: caller, from: stepAt(caller).args[isSent ? parameter + 1 : parameter]?.from ?? [] };
   };
+  const followed = new Set<string>();
+  const isNew = (key: string): boolean => followed.size < followed.add(key).size;
   return sitesLeadingTo([{ site, from: term?.from ?? [] }], {
     callers: (callee) =>
-      callee.from.flatMap((at) => (typeof at === 'number' ? callersOf(code, callee.site).map((each) => passed(each, at)) : [])),
+      callee.from.flatMap((at) =>
+        typeof at === 'number' && isNew(`${clauseKeyOf(callee.site)} ${at}`)
+          ? callersOf(code, callee.site).map((each) => passed(each, at))
+          : [],
+      ),
     limits: { hops },
   }).flatMap((each) => each.from.flatMap((calls) => (typeof calls === 'string' ? { calls, function: each.site.function } : [])));
 }
