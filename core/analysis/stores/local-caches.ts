@@ -215,7 +215,9 @@ const nearCallersMemo = onceForSummary<readonly Summary[]>();
 /** The function, and those of its module that get to it in one or two calls. */
 function nearCallers(code: Code, site: CallSite): readonly Summary[] {
   return nearCallersMemo(code, site.function, `${stepAt(site).clause}`, () =>
-    sitesLeadingTo([site], { callers: (each) => callersInModule(code, each), limits: { hops: 2 } }).map((each) => each.function),
+    sitesLeadingTo([site], { callers: (each) => callersInModule(code, each), key: clauseKeyOf, limits: { hops: 2 } }).map(
+      (each) => each.function,
+    ),
   );
 }
 

@@ -85,6 +85,7 @@ const importBoundaries: readonly ImportBoundary[] = [
       'nodes',
       'processes',
       'stores',
+      'replication',
       'conditions',
       'ranking',
     ]),
