@@ -10,7 +10,6 @@ import { contains, overlaps, type Range } from '../text/positions';
 import { type CheckOptions, checkerOf } from './behind-wrappers';
 import { onePerDefect } from './causes';
 import type { Level } from './configuration';
-import { makesLineTooLong } from './edits/basic';
 import { withUnusedNamesRemoved } from './edits/orphans';
 import type { LintFinding } from './finding';
 import { labRule } from './lab-rules';
@@ -75,7 +74,7 @@ export function lint(file: FileFacts, options: LintOptions): LintResult {
     const { found, failure } = collectWithinBudget(rule, () => check(rule, watched.context));
     const findings = found
       .filter(({ range }) => !raising.some((call) => contains(call.range, range)))
-      .map((finding) => demoteOverlongFix(file, withCleanupEdits(file, finding)));
+      .map((finding) => withCleanupEdits(file, finding));
     return { findings, ...(failure && { failure }), decided: !failure && !watched.missed() && !file.broken };
   });
 }
@@ -87,13 +86,6 @@ function withCleanupEdits(file: FileFacts, { fix, suggestions, ...finding }: Fin
   };
   const [wholeFix] = fix ? whole(fix) : [];
   return { ...finding, ...(wholeFix && { fix: wholeFix }), ...(suggestions && { suggestions: () => suggestions().flatMap(whole) }) };
-}
-
-/** Turns a fix into a suggestion if it would make a line too long, because only suggestions are reformatted. */
-function demoteOverlongFix(file: FileFacts, { fix, ...finding }: Finding): Finding {
-  if (!fix) return finding;
-  if (!makesLineTooLong(file.text, fix.edits)) return { ...finding, fix };
-  return { ...finding, suggestions: () => [{ title: fix.title, class: 'fix', edits: fix.edits }, ...(finding.suggestions?.() ?? [])] };
 }
 
 /** The results of `checkProject`, for the project's non-Elixir files. */

@@ -7,6 +7,7 @@ import { withBlankProse } from '../elixir/tokens';
 import { lowestVersion } from '../project/mix';
 import { type Label, labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
+import { makesLineTooLong } from './edits/basic';
 import { hasTabStop, markerPattern, tabStopEnd, tabStopStart } from './edits/markers';
 import type { Refusal } from './gate/change';
 import { type EditedFile, type GateContext, refusalOf } from './gate/gate';
@@ -72,8 +73,16 @@ function withMockCaveat(label: Label, files: readonly EditedFile[], { options }:
   return caveat ? { ...label, caveat: label.caveat ? `${label.caveat} ${caveat}` : caveat } : label;
 }
 
+type Formatting = Pick<SuggestionContext, 'layout' | 'width'>;
+
+/** Formats the edits of a fix like those of a suggestion, if they would make a line too long. */
+export const wrapLongLines = (before: string, edits: readonly TextEdit[], formatting: Formatting): readonly TextEdit[] =>
+  makesLineTooLong(before, edits, formatting.width) && !markerPattern.test(before)
+    ? lineEdits(before, formatDraft(before, edits, draftOf(before, edits), formatting))
+    : edits;
+
 /** Formats the edited code. If the original lines did not conform to `mix format`, only the new lines are formatted. */
-function formatDraft(before: string, edits: readonly TextEdit[], draft: LayoutDraft, { layout, width }: SuggestionContext): LayoutDraft {
+function formatDraft(before: string, edits: readonly TextEdit[], draft: LayoutDraft, { layout, width }: Formatting): LayoutDraft {
   const whole = layout.layOut(draft, width);
   const old = { text: before, changed: edits.map(({ range }) => range), marks: [] };
   if (whole.text === draft.text || layout.layOut(old, width).text === before) return whole;

@@ -1,11 +1,11 @@
 /** Inspects the callers of the code that a candidate edits: whether they update rows or have a transaction open. */
 
 import { callersOfFunction, stepAt, summaryAround, summaryKeyOf } from '../analysis/calls/call-graph';
+import { type ExprInFile, referencesTo } from '../analysis/calls/references';
 import { projectCallersByFunction, sitesLeadingTo } from '../analysis/solver/call-paths';
 import { lastPart } from '../analysis/sources/project-sources';
 import type { FileFacts, FunctionDef } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
-import { type ExprInFile, referencesTo } from '../rules/race/analysis/row-history';
 import { isTransactionHelper } from '../rules/race/edits/locking/effects';
 import { fileAt } from '../rules/race/edits/locking/scope';
 import type { RaceProject } from './scene';

@@ -1,5 +1,6 @@
 /** Checks that the project's callers handle an `{:error, changeset}` that an edit introduces. */
 
+import type { ExprInFile } from '../analysis/calls/references';
 import { usesOfPattern } from '../analysis/values/bindings';
 import { clausesOf } from '../analysis/values/data-flow';
 import { isTuple, mayMatch, type Shape, variableShapesOf } from '../analysis/values/pattern-matching';
@@ -7,7 +8,6 @@ import { isStatement } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionDef, parentOf } from '../elixir/facts';
 import { type Call, type Clause, callsBelow, containsLabel, descendants, type Expr } from '../elixir/ir';
 import { isRepoCall } from '../rules/race/analysis/commits';
-import type { ExprInFile } from '../rules/race/analysis/row-history';
 import { isTransaction, isTransactionHelper, transactionAround } from '../rules/race/edits/locking/effects';
 import { definitionCalled, definitionNamed } from '../rules/race/edits/locking/scope';
 import { isOneOf } from '../text/one-of';

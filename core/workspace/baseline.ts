@@ -1,5 +1,5 @@
 /** The baseline file format, and the matching of its entries to findings. Shared by the editor and the CLI. */
-import { groupBy } from '../elixir/facts';
+import { groupBy, onceFor } from '../elixir/facts';
 import type { FindingIdentity, LintFinding } from '../lint/finding';
 import { checksum } from '../text/checksum';
 import { previewJson } from '../text/json-preview';
@@ -55,8 +55,25 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 const isEntry = (value: unknown): value is BaselineEntry =>
   isObject(value) && ['rule', 'path', 'fingerprint'].every((key) => typeof value[key] === 'string');
 
-/** Returns the `path` that a file has in the entries of the baseline file at `baseline`. */
-export const entryPathOf = (baseline: string, file: string): string => pathFrom(folderOf(baseline) ?? baseline, file);
+/** Whether the place is on a Windows drive or share, where letter case does not tell files apart. */
+const ignoresCase = (place: string): boolean => /^(?:\/?[a-z]:|\/)\//i.test(place);
+
+/** Returns the `path` of a file for a new entry of the baseline file at `baseline`. */
+export function entryPathOf(baseline: string, file: string): string {
+  const folder = folderOf(baseline) ?? baseline;
+  if (!ignoresCase(file)) return pathFrom(folder, file);
+  const names = file.split('/');
+  const respelled = folder.split('/').map((name, at) => (name.toLowerCase() === names[at]?.toLowerCase() ? names[at] : name));
+  return pathFrom(respelled.join('/'), file);
+}
+
+const pathsByLowerCase = onceFor(({ entries }: Baseline) => new Map([...entries.values()].map(({ path }) => [path.toLowerCase(), path])));
+
+/** Returns the `path` of a file as the baseline's entries spell it, which their fingerprints depend on. */
+export function recordedPathOf(baseline: Baseline, file: string): string {
+  const path = entryPathOf(baseline.file, file);
+  return (ignoresCase(file) && pathsByLowerCase(baseline).get(path.toLowerCase())) || path;
+}
 
 const codeAt = (text: string, { start, end }: Range): string => text.slice(start, end).replace(/\s+/g, ' ');
 
@@ -95,7 +112,7 @@ export function matchBaseline(
   text: string,
   findings: readonly LintFinding[],
 ): ReadonlyMap<FindingIdentity, BaselineEntry> {
-  const path = entryPathOf(baseline.file, file);
+  const path = recordedPathOf(baseline, file);
   const all = findings.flatMap((finding) => [finding, ...(finding.duplicates ?? [])]).sort((a, b) => a.range.start - b.range.start);
   // Older baselines included duplicates when numbering equal findings, so try both numberings.
   const matches = new Map(

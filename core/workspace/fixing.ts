@@ -3,10 +3,11 @@ import type { Refusal } from '../lint/gate/change';
 import { refusalOf } from '../lint/gate/gate';
 import type { LintFinding } from '../lint/linter';
 import type { Safety } from '../lint/rule';
-import type { PreparedSuggestion } from '../lint/suggestion';
+import { type PreparedSuggestion, wrapLongLines } from '../lint/suggestion';
 import { codeOf } from '../text/livebook';
 import { applyEdits, editsConflict, minimalEditBetween, type TextEdit } from '../text/positions';
 import type { LintedFile } from './linting';
+import type { SuggestionFormatting } from './suggestions';
 
 /** Returns whether a finding's fix is safe or needs review; undefined if it has no fix. */
 export function safetyOf({ fix, rule }: LintFinding): Safety | undefined {
@@ -37,17 +38,26 @@ export function nonConflictingFixes(findings: readonly LintFinding[]): {
   return { fixed, edits };
 }
 
-/** Removes the fixes that the gate rejects. Non-conflicting fixes are first checked together, since each check lints the file again. */
-export function withCheckedFixes(linted: LintedFile): LintedFile {
+/**
+ * Formats the fixes, and removes those that the gate rejects. Non-conflicting fixes are first checked together, since each check lints the
+ * file again.
+ */
+export function withCheckedFixes(linted: LintedFile, formatting: SuggestionFormatting): LintedFile {
   const { settings, text, result, gate } = linted;
   const { path, subject } = settings;
   const refusalFor = (title: string, edits: readonly TextEdit[]): Refusal | undefined => {
     const before = codeOf(path, text);
     return refusalOf({ title }, [{ path, isElixir: subject === 'elixir', before, after: applyEdits(before, edits) }], gate);
   };
-  const { fixed, edits } = nonConflictingFixes(result.findings);
+  const formatted = result.findings.map((finding) => {
+    const { fix } = finding;
+    return fix && subject === 'elixir'
+      ? { ...finding, fix: { ...fix, edits: wrapLongLines(codeOf(path, text), fix.edits, formatting) } }
+      : finding;
+  });
+  const { fixed, edits } = nonConflictingFixes(formatted);
   const passed = new Set(fixed.length > 1 && !refusalFor('', edits) ? fixed : []);
-  const findings = result.findings.map((finding) => {
+  const findings = formatted.map((finding) => {
     const { fix, ...plain } = finding;
     const refusal = fix && !passed.has(finding) && refusalFor(fix.title, fix.edits);
     return refusal ? { ...plain, refusals: [{ ...refusal, isFirst: true }] } : finding;

@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { check } from '../../cli/src/commands/check';
 import { writeFixed } from '../../cli/src/files/write-fixed';
-import { cleanSource, directory, elapsedSource, fixedElapsedSource, fixture, inProcess, netsplit, read, write } from './netsplit';
+import { cleanSource, directory, elapsedSource, fixedElapsedSource, fixture, inProcess, mix, netsplit, read, write } from './netsplit';
 import { nobody } from './unprivileged';
 
 /** A finding whose fix is unsafe, and one whose fix is safe. */
@@ -146,4 +146,20 @@ test('--fix and --diff say when they leave out unsafe fixes', async (t) => {
   assert.doesNotMatch((await run('--diff', '--unsafe-fixes')).stderr, /need review/);
   for (const flag of ['--diff', '--fix'])
     assert.match((await run(flag)).stderr, /^`--unsafe-fixes` includes the fixes that need review, for 1 finding\.$/m);
+});
+
+test('--fix follows the line length in .formatter.exs', async (t) => {
+  const tally = `defmodule Shop.Tally do
+  def start, do: :ets.new(:votes, [:public, :named_table])
+
+  def vote(the_key_of_this_option) do
+    [{_, n}] = :ets.lookup(:votes, the_key_of_this_option)
+    :ets.insert(:votes, {the_key_of_this_option, n + 1})
+    :ok
+  end
+end
+`;
+  const cwd = directory(t, { 'mix.exs': mix, '.formatter.exs': '[line_length: 60]\n', 'lib/tally.ex': tally });
+  await netsplit(['check', '--fix', '--unsafe-fixes'], { cwd });
+  assert.match(read(cwd, 'lib/tally.ex'), /:ets\.update_counter\(\n {6}:votes,\n/);
 });

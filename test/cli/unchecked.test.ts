@@ -1,6 +1,11 @@
 /** Tests that files which could not be fully analysed are reported, rather than counted as clean. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { findTargets } from '../../cli/src/lint/find-targets';
+import { lintTargets } from '../../cli/src/lint/lint-targets';
+import { openWorkspace } from '../../cli/src/lint/open-workspace';
+import elapsedRule from '../../core/rules/clock/clock-wall-elapsed';
 import { asProcess, cleanSource, directory, elapsedSource, mix, netsplit } from './netsplit';
 
 const missingQuote = 'defmodule Vote do\n  @moduledoc "Votes.\n  def name, do: "vote"\nend\n';
@@ -83,4 +88,15 @@ test('files over the size or nesting limits are reported as unchecked, within a 
 test('a finding in the only file, which has a syntax error, is not said to be in 0 files', async (t) => {
   const cwd = directory(t, { 'a.ex': `${elapsedSource}\ndefmodule B do\n  def b, do: f(1, [2)\nend\n` });
   assert.match((await netsplit(['check'], { cwd })).stderr, /netsplit: 1 \w+ \(1 file not fully checked\)/);
+});
+
+test('a rule that does not finish leaves its file unchecked', async (t) => {
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsedSource });
+  const opened = await openWorkspace(cwd, ['lib']);
+  const { targets } = await findTargets(['lib'], opened.workspace, { levels: new Map() }, cwd);
+  const { notes } = await lintTargets({ ...opened, targets, rules: [{ ...elapsedRule, check: () => assert.fail('a bug') }], cwd });
+  assert.deepEqual(
+    notes.map(({ path, cause }) => [path, cause]),
+    [['lib/a.ex', 'the rule `clock-wall-elapsed` did not finish']],
+  );
 });

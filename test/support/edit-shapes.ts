@@ -131,7 +131,7 @@ export const shapes: Readonly<Record<string, EditShape>> = {
     file: 'lib/stock.ex',
     at: ':rpc.call',
     title: 'Add a timeout',
-    stops: ['Application.fetch_env!(:shop, :rpc_timeout)', '{:error, :timeout}'],
+    stops: ['5_000', '{:error, :timeout}'],
   },
   'a tab stop that is mirrored in another hunk': {
     file: 'lib/totals.ex',

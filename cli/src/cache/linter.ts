@@ -59,7 +59,7 @@ const findingsSlot = (job: LintJob): CacheSlot =>
   slotOf(
     job,
     job.formatting ? 'findings with suggestions' : 'findings',
-    [job.settings.identity(), job.formatting?.width, job.usesFixes, ...job.candidates.map(({ id }) => id)].join(),
+    [job.settings.identity(), job.formatting?.width, job.fixFormatting?.width, ...job.candidates.map(({ id }) => id)].join(),
   );
 
 /** Returns undefined if a rule crashed, so that the result is not cached and every run reports the crash. */

@@ -1,4 +1,5 @@
 /** The flags of `netsplit check`, its help text, and the options parsed from them. */
+
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { limits } from '../../../core/text/limits';
@@ -13,6 +14,7 @@ import {
   rejectConflictingFlags,
   requireCompanionFlag,
 } from '../options/arguments';
+import { expandPathPattern } from '../options/path-patterns';
 import { pathsOf } from '../options/project-argument';
 import { flagsAndExitStatusHelp, lintProgressOf, sharedFlags } from '../options/shared-flags';
 import { type ReportOptions, readReportOptions } from '../output/destinations';
@@ -101,7 +103,7 @@ export function readOptions(parsed: ParsedArguments, host: Host): Options {
   const unsafe = parsed.has('unsafe-fixes');
   return {
     ...readReportOptions(parsed, host, 'check'),
-    paths: pathsOf(parsed),
+    paths: pathsOf(parsed).flatMap((given) => (process.platform === 'win32' ? expandPathPattern(given, host.cwd) : given)),
     // Avoid `concise` on GitHub: the problem matchers of erlef/setup-beam treat each of its lines as an error, unless it is a warning.
     format: formatOf(parsed, formatNames, host.stdout.isTTY || host.env.GITHUB_ACTIONS === 'true' ? 'pretty' : 'concise'),
     fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',

@@ -25,8 +25,8 @@ export interface LintJob extends FileJob {
   readonly previous: ProjectFacts | undefined;
   /** Absent unless the report shows suggestions. */
   readonly formatting: SuggestionFormatting | undefined;
-  /** Whether fixes are shown or applied, and so must pass the gate. */
-  readonly usesFixes: boolean;
+  /** Absent unless fixes are shown or applied, and so must be formatted and pass the gate. */
+  readonly fixFormatting: SuggestionFormatting | undefined;
 }
 
 export interface FileLinter {
@@ -42,9 +42,9 @@ export function createFileLinter(linter: Linter): FileLinter {
     candidates: ({ settings, text, project }) => linter.candidates(settings, text, project),
     problemOf: ({ settings, text }, quickly) => linter.problemOf(settings, text, quickly),
     needsTree: ({ settings, candidates }) => candidates.length > 0 && settings.subject === 'elixir',
-    lint({ settings, text, project, candidates, previous, formatting, usesFixes }) {
+    lint({ settings, text, project, candidates, previous, formatting, fixFormatting }) {
       const found = linter.lint(settings, text, project, candidates, previous);
-      const linted = usesFixes ? withCheckedFixes(found) : found;
+      const linted = fixFormatting ? withCheckedFixes(found, fixFormatting) : found;
       return { ...linted, result: withPreparedSuggestions(linted, formatting) };
     },
   };

@@ -179,7 +179,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       if (candidates.length === 0) unneeded.push({ target, text });
       if (candidates.length === 0 && !watch) continue;
       const formatting = request.suggesting ? await suggestionFormattingAt(settings, workspace) : undefined;
-      const job = { settings, text, project, candidates, previous, formatting, usesFixes };
+      const fixFormatting = usesFixes ? (formatting ?? (await suggestionFormattingAt(settings, workspace))) : undefined;
+      const job = { settings, text, project, candidates, previous, formatting, fixFormatting };
       jobs.set(target, job);
     }
     return { jobs, unneeded };
@@ -206,7 +207,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
         timings.measure('check syntax', () => examine(target, job.text, true));
         found.set(target.file, linted);
       } catch (error) {
-        notes.push({ path: target.shown, message: `could not be linted: ${error instanceof Error ? error.message : error}`, fatal: true });
+        const cause = error instanceof Error ? error.message : String(error);
+        notes.push({ path: target.shown, message: `could not be linted: ${cause}`, cause, fatal: true });
       }
       markDone(target);
     }
@@ -365,5 +367,5 @@ function skippedFileNote(target: Target, { kind, reason }: Exclude<ReadResult, S
 
 function failureNote(shown: string, { rule, error }: LintResult['failures'][number]): ProblemNote {
   const message = `the rule \`${rule.id}\` did not finish, findings may be missing: ${error instanceof Error ? error.message : error}`;
-  return { path: shown, message, fatal: false };
+  return { path: shown, message, cause: `the rule \`${rule.id}\` did not finish`, fatal: false };
 }

@@ -14,6 +14,7 @@ import {
   lineHashOf,
   matchBaseline,
   parseBaseline,
+  recordedPathOf,
 } from '../../../core/workspace/baseline';
 import type { Workspace } from '../../../core/workspace/workspace';
 import { readRegularFile, withForwardSlashes } from '../../../host/disk';
@@ -122,8 +123,8 @@ export function withoutKnownFindings(
   cwd: string,
 ): BaselineComparison {
   const fingerprintOf = createFingerprints(all);
-  const formerPlacesOf = onceFor(({ file, entries }: Baseline) =>
-    createFormerPlaceMatcher(entries, all, (shown) => pathInBaseline(shown, file, cwd)),
+  const formerPlacesOf = onceFor((baseline: Baseline) =>
+    createFormerPlaceMatcher(baseline.entries, all, (shown) => recordedPathOf(baseline, absolutePathOf(shown, cwd))),
   );
   const found = new Set<BaselineEntry>();
   let known = 0;
@@ -153,7 +154,7 @@ function countStaleEntries(
   for (const [baseline, paths] of groupBy(linted, baselineOf)) {
     if (!baseline) continue;
     const { file, entries } = baseline;
-    const looked = new Set(paths.map((shown) => pathInBaseline(shown, file, cwd)));
+    const looked = new Set(paths.map((shown) => recordedPathOf(baseline, absolutePathOf(shown, cwd))));
     for (const entry of entries.values())
       if (looked.has(entry.path) && !found.has(entry) && commandOfRule(entry.rule) === 'check') gone.set(file, (gone.get(file) ?? 0) + 1);
   }

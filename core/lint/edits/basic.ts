@@ -46,16 +46,13 @@ function isOnePerLine({ text }: FileFacts, { bare, items }: List): boolean {
 export const insertLinesAfter = ({ text }: FileFacts, offset: number, newLines: readonly string[], indentation: string): TextEdit =>
   insertAt(text.indexOf('\n', offset) + 1, newLines.map((line) => indentation + line + lineEnding(text)).join(''));
 
-/**
- * Whether the edits produce a line longer than both the default format width and the longest original line that they touch. The second
- * bound allows for projects with a larger `line_length`.
- */
-export function makesLineTooLong(text: string, edits: readonly TextEdit[]): boolean {
+/** Whether the edits produce a line longer than both `width` and the longest original line that they touch. */
+export function makesLineTooLong(text: string, edits: readonly TextEdit[], width = defaultWidth): boolean {
   const start = text.lastIndexOf('\n', Math.min(...edits.map(({ range }) => range.start)) - 1) + 1;
   const next = text.indexOf('\n', Math.max(...edits.map(({ range }) => range.end)));
   const touched = text.slice(start, next < 0 ? undefined : next);
   const moved = edits.map(({ range, newText }) => ({ range: { start: range.start - start, end: range.end - start }, newText }));
-  return longestLine(applyEdits(touched, moved)) > Math.max(defaultWidth, longestLine(touched));
+  return longestLine(applyEdits(touched, moved)) > Math.max(width, longestLine(touched));
 }
 
 function longestLine(text: string): number {

@@ -31,6 +31,12 @@ export function placeholderValue(file: FileFacts, project: ProjectFacts | undefi
   };
 }
 
+/** The default of `GenServer.call/2`, and the only value that an edit may guess. */
+export const defaultTimeout: PlaceholderValue = {
+  code: tabStop('5_000'),
+  request: 'Calls slower than 5 seconds now fail: adjust the timeout.',
+};
+
 /**
  * Whether an edit may introduce a setting for the number of nodes. False for a published package, whose users would lack the setting, and
  * if an autoscaler can vary the number.
@@ -114,8 +120,10 @@ export function withSetting(
   const end = app.startsWith(':') ? project?.textOf(path)?.trimEnd().length : undefined;
   const code = elixir`
     if config_env() == :prod or Node.alive?() do
-      ${key} = System.fetch_env!("${variable}")
-      config ${app}, ${key}: ${parse(key)}
+      # The eval command of a release also runs this file, and may lack the variable.
+      if ${key} = System.get_env("${variable}") do
+        config ${app}, ${key}: ${parse(key)}
+      end
     else
       config ${app}, ${key}: ${local}
     end`;

@@ -2,9 +2,8 @@ import { functionWords, isLeaseName, splitIntoWords, wordsOfExprs } from '../../
 import { type FileFacts, functionClauseOf, groupBy, moduleOf, onceFor } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
 import { isSameKey, type RedisCommand, redisCommandsIn, setsExpiry, setsIfAbsent } from './analysis/redis';
-import { compareAndDeleteSuggestions, expirySuggestions, setIfAbsentSuggestions } from './edits/redis';
+import { compareAndDeleteSuggestions, setIfAbsentSuggestions } from './edits/redis';
 
 export default {
   id: 'redis-lock-unsafe',
@@ -15,11 +14,11 @@ export default {
   hasSuggestions: true,
   triggers: { words: ['SETNX', 'NX', 'setnx', 'nx', 'SET'] },
 
-  *check(file, { project }) {
+  *check(file) {
     const commands = redisCommandsIn(file);
     const locks = commands.filter((command) => setsIfAbsent(command) && isLock(file, command));
     // If the file acquires a lock with `NX`, assume that a plain `SET` only renews it.
-    if (locks.length === 0) yield* checkThenSetFindings(file, commands, project);
+    if (locks.length === 0) yield* checkThenSetFindings(file, commands);
     for (const lock of locks) {
       // A key that is never deleted may be a permanent "done" marker rather than a lock.
       const deleted = commands.some(
@@ -31,7 +30,6 @@ export default {
         ...(!deleted && { severity: 'info' as const }),
         message:
           'Redis lock acquired without a TTL: if the holder crashes, it is never released. Set the expiry in the same `SET` command: `"NX", "PX", ttl`.',
-        suggestions: () => expirySuggestions(file, lock, project),
       };
     }
     const evals = commands.filter(({ verb }) => verb.startsWith('EVAL'));
@@ -63,7 +61,7 @@ export default {
   },
 } satisfies Rule;
 
-function* checkThenSetFindings(file: FileFacts, commands: readonly RedisCommand[], project: ProjectFacts | undefined): Iterable<Finding> {
+function* checkThenSetFindings(file: FileFacts, commands: readonly RedisCommand[]): Iterable<Finding> {
   for (const together of groupBy(commands, ({ list }) => functionClauseOf(file, list)).values()) {
     const [read, write] = together;
     if (!read || !/^(?:GET|EXISTS)$/.test(read.verb) || write?.verb !== 'SET' || setsExpiry(file, write) === undefined) continue;
@@ -74,7 +72,7 @@ function* checkThenSetFindings(file: FileFacts, commands: readonly RedisCommand[
       message:
         'Check-then-set race: two nodes can both find this Redis lock free and acquire it. Use a single `SET` with `"NX"`, and check the reply.',
       related: [{ message: 'The lock is checked here.', range: read.list.range }],
-      suggestions: () => setIfAbsentSuggestions(file, write, project),
+      suggestions: () => setIfAbsentSuggestions(file, write),
     };
   }
 }

@@ -41,8 +41,7 @@ export default {
     const suggestions = () =>
       old.length > 0 ? pg2MigrationSuggestions(file, old, project && !startsDefaultScope(project) ? project : undefined) : [];
     for (const call of old) yield { ...pg2RemovedFinding(call), suggestions };
-    for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3']))
-      yield* remotePidFindings(file, call, project);
+    for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3'])) yield* remotePidFindings(file, call);
     if (project && !project.package) yield* namedScopeFindings(file, project);
     const [first] = callsTo(file, defaultScopeFunctions);
     if (first && project && !startsDefaultScope(project)) {
@@ -116,7 +115,7 @@ function pg2RemovedFinding(call: Call): Finding {
   };
 }
 
-function* remotePidFindings(file: FileFacts, call: Call, project: ProjectFacts | undefined): Iterable<Finding> {
+function* remotePidFindings(file: FileFacts, call: Call): Iterable<Finding> {
   const pid = call.args.at(-1);
   if (!pid) return;
   const origins = originsOf(file, pid);
@@ -128,7 +127,7 @@ function* remotePidFindings(file: FileFacts, call: Call, project: ProjectFacts |
     message: areMembers
       ? `Remote pids passed to \`:pg.${name}\`: \`get_members\` returns pids from all nodes, and \`${name}\` raises for remote ones. Use \`get_local_members\` on each node.`
       : `Possibly remote pid: \`:pg.${name}\` raises for a process on another node. Run it on \`node(pid)\` with \`:erpc\`.`,
-    suggestions: () => onOwnNodeSuggestions(file, call, pid, areMembers, project),
+    suggestions: () => onOwnNodeSuggestions(file, call, pid, areMembers),
   };
 }
 

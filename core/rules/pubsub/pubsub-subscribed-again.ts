@@ -52,7 +52,12 @@ export default {
         range: first.call.callee,
         message: `Duplicate PubSub subscription: each \`${name}\` call subscribes again, so messages arrive several times. Subscribe only ${name === 'update' ? 'the first time' : 'in `mount`'}, or unsubscribe first.`,
         ...(!isSiteOfCall(first.to, first.call) && { related: [{ message: 'It subscribes here.', ...placeOf(first.to) }] }),
-        suggestions: () => subscribeOnceSuggestions(file, project, first.call, first.to),
+        suggestions: () =>
+          subscribeOnceSuggestions(
+            file,
+            project,
+            again.map(({ call }) => call),
+          ),
       };
     }
   },

@@ -71,6 +71,6 @@ function makesPublicTables(file: FileFacts): boolean {
   return created.length > 0 && created.every((call) => hasTableOption(file, call, 'public'));
 }
 
-/** Whether the edits need no reformatting. Unlike suggestions, fixes are applied verbatim. */
+/** Whether the edits need no reformatting. Unlike suggestions, fixes only get their long lines wrapped. */
 const needsNoReformatting = ({ text }: FileFacts, { edits }: Fix): boolean =>
   edits.every(({ range }) => wholeLines(text, range) && text.endsWith('end', range.end)) && !makesLineTooLong(text, edits);

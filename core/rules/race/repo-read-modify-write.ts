@@ -4,8 +4,9 @@ import { stakeOfField, valuableKindIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
-import { calledModuleOf } from '../../elixir/ir';
-import type { Rule } from '../../lint/rule';
+import { calledModuleOf, type Expr } from '../../elixir/ir';
+import type { Rule, Suggestion } from '../../lint/rule';
+import { followsStoredCheck, isDecidedByCaller } from './analysis/deciding-checks';
 import { type Database, databaseOf, hasRepoFunction, immediateTransactionOf, lockAdviceFor } from './analysis/repos';
 import { fieldChecksBefore, unguardedIncrements } from './analysis/row-checks';
 import { isCheckedByCaller, reloadMayLoseChanges } from './analysis/row-history';
@@ -61,9 +62,17 @@ export default {
               : increments;
           const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, field, guarded: checks }) : [];
           // An increment uses the stored value, so like a reload it would discard changes made in memory.
-          if (reloadMayLoseChanges(code, [[row, file]], schema.unloaded)) return locks;
-          const isWhole = checks.length > 0 || !isCheckedByCaller(code, [row, file], field);
-          return [...safe, ...locks].map((each) => (isWhole ? each : { ...each, class: 'lab' as const }));
+          const losesChanges = reloadMayLoseChanges(code, [[row, file]], schema.unloaded);
+          // `start` is where the atomic part begins. With a deciding check before it, only a run can tell whether the edit is right.
+          const leavesCheckOutside = (start: Expr): boolean => {
+            // For a balance or a stock, the check of the field itself decides, and the edit includes it.
+            if (checks.length > 0) return !isSpendable(first) && isDecidedByCaller(code, file, update);
+            if (!losesChanges && isCheckedByCaller(code, [row, file], field)) return true;
+            return followsStoredCheck(code, file, start) || isDecidedByCaller(code, file, update);
+          };
+          const offered = (edits: readonly Suggestion[], start: Expr): readonly Suggestion[] =>
+            edits.map((each) => (leavesCheckOutside(start) ? { ...each, class: 'lab' } : each));
+          return [...(losesChanges ? [] : offered(safe, update)), ...offered(locks, read ?? update)];
         },
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       });

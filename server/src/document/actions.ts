@@ -13,6 +13,7 @@ import { fixAll, nonConflictingFixes, safetyOf, withCheckedFixes } from '../../.
 import type { LintedFile } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import type { ConfigureArguments, DesignArguments, ReproduceArguments } from '../../../core/workspace/protocol';
+import type { SuggestionFormatting } from '../../../core/workspace/suggestions';
 import { modelIdOfRule } from '../../../design/simulate/rule-presets';
 import { draftDrillFile } from '../lab-files/drill-draft';
 import { draftRaceFile } from '../lab-files/race-draft';
@@ -187,13 +188,13 @@ function fixAllOfRule({ result }: LintedFile, { rule }: LintFinding): readonly A
 }
 
 /** Returns one action that applies all safe fixes in the file, including those that appear only after earlier ones. */
-export async function fixAllSafe(linted: LintedFile, lintText: LintText): Promise<Action | undefined> {
+export async function fixAllSafe(linted: LintedFile, lintText: LintText, formatting: SuggestionFormatting): Promise<Action | undefined> {
   const { file } = linted.settings;
   const isWanted = (finding: LintFinding): boolean => safetyOf(finding) === 'safe';
   const { fixes } = await fixAll(new Map([[file, linted]]), {
     isWanted,
     isBroken: (_, text) => lintText(text).facts().broken,
-    relint: async (changed) => new Map([...changed].map(([each, text]) => [each, withCheckedFixes(lintText(text))])),
+    relint: async (changed) => new Map([...changed].map(([each, text]) => [each, withCheckedFixes(lintText(text), formatting)])),
   });
   const fixed = fixes.get(file);
   if (!fixed) return undefined;

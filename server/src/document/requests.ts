@@ -139,9 +139,13 @@ export function createDocumentHandlers({
     return { version: document.version, lintText, linted, lines: convert.linesOf(linted.text) };
   }
 
+  const formattingOf = ({ settings }: LintedFile) => suggestionFormattingAt(settings, workspace);
+
   /** Runs the gate on the fixes, but only if a finding in the range has one. */
-  const checkedAt = (linted: LintedFile, start: number, end: number): LintedFile =>
-    linted.result.findings.some((finding) => finding.fix && touches(finding, start, end)) ? withCheckedFixes(linted) : linted;
+  const checkedAt = async (linted: LintedFile, start: number, end: number): Promise<LintedFile> =>
+    linted.result.findings.some((finding) => finding.fix && touches(finding, start, end))
+      ? withCheckedFixes(linted, await formattingOf(linted))
+      : linted;
 
   async function suggestionsFor(
     findings: readonly LintFinding[],
@@ -149,7 +153,7 @@ export function createDocumentHandlers({
   ): Promise<ReadonlyMap<LintFinding, readonly PreparedSuggestion[]>> {
     const failed = ({ rule, error }: RuleFailure): void =>
       log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${errorStackOrMessage(error)}`);
-    const formatting = await suggestionFormattingAt(linted.settings, workspace);
+    const formatting = await formattingOf(linted);
     return new Map(findings.map((finding) => [finding, prepareUserSuggestions(formatting, finding, linted, failed)]));
   }
 
@@ -196,7 +200,9 @@ export function createDocumentHandlers({
       const { version, lintText, lines } = opened;
       const start = convert.toOffset(lines, range.start);
       const end = convert.toOffset(lines, range.end);
-      const linted = isKindRequested(context, convert.fixAllKind) ? withCheckedFixes(opened.linted) : checkedAt(opened.linted, start, end);
+      const linted = isKindRequested(context, convert.fixAllKind)
+        ? withCheckedFixes(opened.linted, await formattingOf(opened.linted))
+        : await checkedAt(opened.linted, start, end);
       const asked = context.diagnostics.filter((diagnostic) => diagnostic.source === convert.source);
       const shown = mergeByCause(linted.result.findings);
       const shownAs = (finding: LintFinding): LintFinding => shown.find((first) => hasSameCause(first, finding)) ?? finding;
@@ -204,7 +210,9 @@ export function createDocumentHandlers({
       const isAsked = (finding: LintFinding): boolean =>
         asked.length === 0 || shownAs(finding).range !== finding.range || asked.some(({ code }) => code === finding.rule.id);
       const findings = linted.result.findings.filter((finding) => touches(finding, start, end) && isAsked(finding));
-      const fixAll = isKindRequested(context, convert.fixAllKind) ? await fixAllSafe(linted, lintText) : undefined;
+      const fixAll = isKindRequested(context, convert.fixAllKind)
+        ? await fixAllSafe(linted, lintText, await formattingOf(linted))
+        : undefined;
       const toFix = isKindRequested(context, CodeActionKind.QuickFix) ? findings : [];
       const declaration = declareCluster(toFix, linted.settings, support);
       const actions = [
@@ -229,7 +237,7 @@ export function createDocumentHandlers({
       if (!opened) return null;
       const { lines } = opened;
       const offset = convert.toOffset(lines, position);
-      const linted = checkedAt(opened.linted, offset, offset);
+      const linted = await checkedAt(opened.linted, offset, offset);
       const findings = linted.result.findings.filter((finding) => touches(finding, offset, offset));
       const explain = ({ id }: Rule): Link => ({ text: `Explain ${id}`, href: pageOf(id) });
       const preparedSuggestions = await suggestionsFor(findings, linted);

@@ -45,7 +45,6 @@ defmodule MnesiaEditsTest do
 
   test "a process of another node joins and leaves a group", %{cluster: cluster} do
     [a, b, _c] = cluster.nodes
-    call(cluster, a, Application, :put_env, [:bank, :rpc_timeout, 5_000])
     for node <- cluster.nodes, do: {:ok, _scope} = call(cluster, node, :pg, :start, [Bank.Groups])
     teller = call(cluster, b, :erlang, :spawn, [Process, :sleep, [:infinity]])
     :yes = call(cluster, b, :global, :register_name, [:teller, teller])

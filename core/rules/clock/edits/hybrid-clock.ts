@@ -1,8 +1,9 @@
 /** Turns a last-write-wins timestamp into a hybrid logical clock: a write is always later than the copy that it replaces. */
 
-import type { PathStep } from '../../../analysis/values/bindings';
+import { bindingOf, type PathStep } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
-import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { nameInPattern } from '../../../analysis/values/pattern-matching';
+import { enclosing, exprsIn, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix, suggestTemplate } from '../../../lint/edits/code';
@@ -31,7 +32,9 @@ export function hybridClockSuggestions(
   writes: readonly Expr[],
 ): readonly Suggestion[] {
   if (writes.length > writeLimit) return [];
-  const tieBreak = breakTies(file, comparison, writes);
+  // Two replicas that overwrite the same copy can both compute `previous + 1`. Without a tie-breaker they would never agree.
+  const tieBreak = isComparedElsewhere(file, comparison, part) ? [] : breakTies(file, comparison, writes);
+  if (tieBreak.length === 0) return [];
   const updates = writes.flatMap((write) => {
     const previous = previousTimestampOf(file, write, part);
     return previous === undefined ? [] : [hybridClockEdit(file, write, previous)];
@@ -91,12 +94,45 @@ function hybridClockEdit(file: FileFacts, write: Expr, { code, mayBeNil }: Previ
 
 /**
  * Adds a tie-breaker to a comparison such as `a.time > b.time`, so that all nodes pick the same copy when timestamps are equal: the `node`
- * field if every write sets one, otherwise the whole term.
+ * field if every write sets one, otherwise the rest of the copy. Empty if that cannot be written.
  */
 function breakTies(file: FileFacts, { expr, left, right }: TimeOperation, writes: readonly Expr[]): readonly TextEdit[] {
-  if (expr.kind !== 'binary' || left.kind !== 'field' || right.kind !== 'field') return [];
+  if (expr.kind !== 'binary') return [];
   const hasNode = writes.every((write) => keywordValue(parentOf(file, parentOf(file, write) ?? write), 'node'));
-  return [left, right].map(({ range, subject }) =>
-    replace(range, `{${textOf(file, range)}, ${textOf(file, subject.range)}${hasNode ? '.node' : ''}}`),
-  );
+  const copies = [left, right].map((time) => copyCodeOf(file, time));
+  const breakers = copies.every(Boolean)
+    ? copies.map((copy) => (hasNode ? `${copy}.node` : copy))
+    : [left, right].map((time) => otherItemsCodeOf(file, time));
+  return breakers.every(Boolean)
+    ? [left, right].map(({ range }, side) => replace(range, `{${textOf(file, range)}, ${breakers[side]}}`))
+    : [];
+}
+
+/** Returns `copy` for `copy.time`, and for the `time` of the pattern `%{time: time} = copy` or `{_, time} = copy`. */
+function copyCodeOf(file: FileFacts, time: Expr): string | undefined {
+  if (time.kind === 'field') return textOf(file, time.subject.range);
+  const bound = bindingOf(file, time)?.at;
+  return nameInPattern(bound && enclosing(file, bound, 'match', 'clause'));
+}
+
+/** Returns `value` for the `time` of the parameter `{value, time}`. Undefined unless every item has a name. */
+function otherItemsCodeOf(file: FileFacts, time: Expr): string | undefined {
+  const bound = bindingOf(file, time)?.at;
+  const tuple = bound && parentOf(file, bound);
+  if (tuple?.kind !== 'tuple' || parentOf(file, tuple)?.kind !== 'clause') return undefined;
+  const names = tuple.items.filter((item) => item !== bound).map(nameInPattern);
+  return names.every(Boolean) ? names.join(', ') : undefined;
+}
+
+/** Whether the module has another comparison of two such timestamps, which would still decide a tie in its own way. */
+function isComparedElsewhere(file: FileFacts, { expr }: TimeOperation, part: PathStep): boolean {
+  const isTimestamp = (e: Expr): boolean => {
+    if (e.kind === 'field') return part.step === 'key' && e.name === part.key;
+    const source = bindingOf(file, e)?.source;
+    return source !== undefined && 'path' in source && JSON.stringify(source.path.at(-1)) === JSON.stringify(part);
+  };
+  return exprsIn(file, moduleOf(file, expr) ?? file).some((e) => {
+    const operands = e.kind === 'binary' ? [e.left, e.right] : e.kind === 'call' && e.name !== 'max' ? e.args : [];
+    return e !== expr && operands.filter(isTimestamp).length > 1;
+  });
 }

@@ -10,7 +10,7 @@ import { addChildren } from '../../../lint/edits/children';
 import { codeOf, elixir, removeWithSpaceAfter, replaceCode, suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
-import { placeholderValue } from '../../../lint/edits/settings';
+import { defaultTimeout } from '../../../lint/edits/settings';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { appAt } from '../../../project/project';
@@ -59,13 +59,7 @@ function pg2ToPgEdit(file: FileFacts, call: Call): TextEdit | undefined {
 }
 
 /** Suggests running `join` or `leave` on the node of each process. `areMembers` means that the pids come from `get_members`. */
-export function onOwnNodeSuggestions(
-  file: FileFacts,
-  call: Call,
-  pids: Expr,
-  areMembers: boolean,
-  project: ProjectFacts | undefined,
-): readonly Suggestion[] {
+export function onOwnNodeSuggestions(file: FileFacts, call: Call, pids: Expr, areMembers: boolean): readonly Suggestion[] {
   if (call.applied) return [];
   const source = bindingOf(file, pids)?.source;
   const value = definitionOf(file, pids);
@@ -74,9 +68,8 @@ export function onOwnNodeSuggestions(
   const pid = isOne && pids.kind === 'variable' ? pids.name : freshName(file, call, isOne ? 'pid' : 'member');
   const args = [...call.args.slice(0, -1).map((arg) => codeOf(file, arg.range)), pid];
   const mfa = `:pg, :${call.name}, [${args.join(', ')}]`;
-  const timeout = placeholderValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
   // Use a cast for group members, so that one slow node does not block the caller.
-  const remote = areMembers ? `:erpc.cast(node(${pid}), ${mfa})` : `:erpc.call(node(${pid}), ${mfa}, ${timeout.code})`;
+  const remote = areMembers ? `:erpc.cast(node(${pid}), ${mfa})` : `:erpc.call(node(${pid}), ${mfa}, ${defaultTimeout.code})`;
   const loop = elixir`
     Enum.each(${codeOf(file, pids.range)}, fn ${pid} ->
       ${remote}
@@ -84,5 +77,5 @@ export function onOwnNodeSuggestions(
   const code = !isOne ? loop : pids.kind === 'variable' ? remote : `${pid} = ${codeOf(file, pids.range)}\n${remote}`;
   if (code.includes('\n') && statementOf(file, call) !== call) return [];
   const [title, edit] = [`Call :pg.${call.name} on the process's node`, replaceCode(file, call.range, code)];
-  return areMembers ? suggestFix(`${title}, without waiting`, edit) : suggestTemplate({ title, caveat: timeout.request }, edit);
+  return areMembers ? suggestFix(`${title}, without waiting`, edit) : suggestTemplate({ title, caveat: defaultTimeout.request }, edit);
 }

@@ -1,7 +1,7 @@
 /** Suggestions for processes that subscribe to topics. */
 
-import { type CallSite, placeOf } from '../../../analysis/calls/call-graph';
-import { resultsOfFunction } from '../../../analysis/values/data-flow';
+import { type CallSite, calleesOf, callSitesIn, callSitesInFunction, placeOf, stepAt } from '../../../analysis/calls/call-graph';
+import { reachedFrom, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import {
   collect,
@@ -22,7 +22,7 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import type { Message } from '../analysis/broadcasts';
-import { messagePatternCode } from '../analysis/broadcasts';
+import { messagePatternCode, subscribeSearch } from '../analysis/broadcasts';
 
 /** Returns the code before the state in the callback's return tuple: `:noreply`, plus an empty event list for a GenStage. */
 function noreplyPrefixOf(def: FunctionDef): string | undefined {
@@ -48,12 +48,24 @@ export function handleInfoClauseSuggestions(file: FileFacts, module: ModuleDef, 
 }
 
 /**
- * Suggests subscribing in `mount/3`, or unsubscribing first. `call` is in the callback, and `to` is the `subscribe` call that it reaches.
+ * Suggests subscribing in `mount/3`, or unsubscribing first. `calls` has one call of each callback clause that subscribes again. They share
+ * one finding, so an edit covers every subscription of those clauses, or is not offered.
  */
-export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: CallSite): readonly Suggestion[] {
-  const { path, range } = placeOf(to);
-  const first = code.gatherIn(path, unsubscribeFirstEditsIn).find(({ at }) => at === range.start)?.edit;
-  return [...moveToMount(file, call), ...suggestFix('Unsubscribe from the topic first', first && withEditPath(file, path, first))];
+export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, calls: readonly Call[]): readonly Suggestion[] {
+  const subscribes = (site: CallSite): boolean => subscribeSearch(code, site) !== undefined;
+  const sites = calls.flatMap((call) => callSitesIn(file, functionClauseOf(file, call)?.clause.body ?? call)).filter(subscribes);
+  const calleesAt = (site: CallSite) => calleesOf(code, stepAt(site));
+  const helpers = reachedFrom(sites.flatMap(calleesAt), (fn) => callSitesInFunction(fn).filter(subscribes).flatMap(calleesAt));
+  const direct = [...sites, ...[...helpers].flatMap(callSitesInFunction)].filter((site) => subscribeSearch(code, site) === site);
+  const places = new Map(direct.map(placeOf).map((place) => [`${place.path} ${place.range.start}`, place]));
+  const edits = [...places.values()].map(({ path, range }) => {
+    const edit = code.gatherIn(path, unsubscribeFirstEditsIn).find(({ at }) => at === range.start)?.edit;
+    return edit && withEditPath(file, path, edit);
+  });
+  return [
+    ...(sites.length === 1 ? calls.flatMap((call) => moveToMount(file, call)) : []),
+    ...suggestFix(`Unsubscribe from ${edits.length > 1 ? 'each' : 'the'} topic first`, ...edits),
+  ];
 }
 
 /**

@@ -1,20 +1,18 @@
 /** Traces an Ecto struct from its query to the function that updates it. This reads other files, so it is used only for building edits. */
 
-import { callersOfFunction } from '../../../analysis/calls/call-graph';
+import { type ExprInFile, referencesTo } from '../../../analysis/calls/references';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { callBehind } from '../../../analysis/values/bindings';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
-import { capturesOf, dependenciesInFileOf, inputsOf } from '../../../analysis/values/data-flow';
+import { dependenciesInFileOf, inputsOf } from '../../../analysis/values/data-flow';
 import { parameterAt, parameterPatternsAt } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
 import { accessPathOf, everythingButFields, type Selectors, stripPathPrefix, withPath } from '../../../analysis/values/flow/parts';
-import { callsTo, type FileFacts, type FunctionDef, fullNameOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Capture, calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
+import { type FileFacts, type FunctionDef, parentOf } from '../../../elixir/facts';
+import { calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
 import { isRepoCall } from './commits';
 import { fieldChecksBefore, readsField } from './row-checks';
-
-export type ExprInFile = readonly [e: Expr, file: FileFacts];
 
 /** Whether code may set a field of the struct in memory, which a reload would overwrite. A reload keeps the fields in `kept`. */
 export const reloadMayLoseChanges = (code: Code, rows: readonly ExprInFile[], kept: readonly string[] = []): boolean =>
@@ -50,23 +48,6 @@ export function argumentsOf(code: Code, home: FileFacts, def: FunctionDef, index
     const isPassed = (at: number) => (e.kind === 'call' ? parameterPatternsAt(def, at, e.args.length)[0] === pattern : at === 0);
     return call?.kind === 'call' ? call.args.filter((_, at) => isPassed(at)).map((arg): ExprInFile => [arg, file]) : [];
   });
-}
-
-/** The calls and captures of a function in production code, also through an import. */
-export function referencesTo(code: Code, home: FileFacts, def: FunctionDef): readonly ExprInFile[] {
-  const name = fullNameOf(def);
-  const callers = code.functionsNamed(name).flatMap((fn) => callersOfFunction(code, fn).map((site) => site.function.path));
-  const files = [...new Set([home.path, ...callers])].flatMap((path) => (path === home.path ? home : (code.factsAt(path) ?? [])));
-  return files.flatMap((file) =>
-    [...callsTo(file, [name, `?.${def.name}`]), ...capturesOf(file, def)]
-      .filter((e) => acceptsArityOf(def, e))
-      .map((e): ExprInFile => [e, file]),
-  );
-}
-
-function acceptsArityOf(def: FunctionDef, e: Call | Capture): boolean {
-  const arity = e.kind === 'call' ? e.args.length : e.arity;
-  return def.minArity <= arity && arity <= def.arity;
 }
 
 /**

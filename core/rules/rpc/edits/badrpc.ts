@@ -110,7 +110,7 @@ export function checkedCallSuggestions(file: FileFacts, call: Call, project: Pro
 export const callsRemotePredicate = ({ args }: Call): boolean => args.some((arg) => arg.kind === 'atom' && /\?$|^is_/.test(arg.value));
 
 /** Makes a failed call of a predicate count as `false`. */
-export function comparedWithTrue(file: FileFacts, call: Call): readonly TextEdit[] {
+function comparedWithTrue(file: FileFacts, call: Call): readonly TextEdit[] {
   const parent = parentOf(file, call);
   const { start, end } = call.range;
   if (parent?.kind === 'unary' && parent.range.end === end && parentOf(file, parent)?.kind !== 'unary')

@@ -182,7 +182,7 @@ export function constantResultOf(file: FileFacts, clause: Clause | undefined): s
 }
 
 /** Whether the value is discarded, here or by a caller in the module, and more work follows as if it had been a success. */
-const continuesAfter = (file: FileFacts, e: Expr): boolean =>
+export const continuesAfter = (file: FileFacts, e: Expr): boolean =>
   someCallPath(e, { ...sameFileCallers(file), stopAt: (site) => isFollowedByWork(file, site) }).answer === 'yes';
 
 /** Whether `e` is discarded and non-logging calls follow. Undefined if `e` is returned, so that the callers decide. */

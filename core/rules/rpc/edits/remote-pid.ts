@@ -8,11 +8,11 @@ import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
+import { defaultTimeout } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { lookupOf } from '../../../project/usage/cluster-names';
 import { hasErpc } from './failure-flow';
-import { timeoutPlaceholder } from './timeout';
 
 /**
  * Suggests running the call on `node(pid)`. `reported` lists the file's reported uses. Similar ones in the same clause are changed
@@ -34,8 +34,7 @@ export function runOnPidNodeSuggestions(
   const wanted = isInfo ? 'process_info' : /alive/.test(use.name) ? 'process_alive?' : use.name;
   const params = ['pid', isInfo ? 'item' : 'options'].slice(0, arity).join(', ');
   const callStart = `${hasErpc(project) ? ':erpc' : ':rpc'}.call(node(pid), ${use.module}, :${use.name}, [${params}],`;
-  const timeout = timeoutPlaceholder(file, project);
-  const remote = `${callStart} ${timeout.code})`;
+  const remote = `${callStart} ${defaultTimeout.code})`;
   const module = moduleOf(file, use);
   const existing = module && findFunction(module, wanted, arity);
   const isForwarded = ({ args: [node, , fun] }: Call): boolean => !!node && calledName(node) === 'Kernel.node' && isAtom(fun, use.name);
@@ -71,7 +70,8 @@ export function runOnPidNodeSuggestions(
         end
       end`;
   const unregistered = absent && absent !== 'empty' ? `defp ${name}(${notFound}), do: ${dead}\n\n` : '';
-  return suggestTemplate({ title, caveat: timeout.request }, ...renamed, addFunction(file, use, unregistered + helper));
+  const caveat = `A call slower than 5 seconds returns \`${slow}\`: adjust the timeout.`;
+  return suggestTemplate({ title, caveat }, ...renamed, addFunction(file, use, unregistered + helper));
 }
 
 const arityOf = (use: Call | Capture): number => (use.kind === 'call' ? use.args.length : use.arity);

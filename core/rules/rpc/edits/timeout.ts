@@ -1,25 +1,36 @@
-/** Adds a timeout to a remote call, and handles the new timeout failure where the code would misread or drop it. */
+/** Adds a timeout to a remote call, where a call that times out then fails visibly. */
 
+import { codeAround } from '../../../analysis/summaries/project-code';
 import { exprsRunBy } from '../../../analysis/values/data-flow';
+import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { isLogging } from '../../../analysis/values/logging';
 import { clauseMatches, mayMatch, patternHasTag, type Shape } from '../../../analysis/values/pattern-matching';
-import { isStatement, isTruthTest, resultOccurrencesOf, usesOfValue } from '../../../analysis/values/result-branches';
-import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Case, type Clause, type Expr, isAtom, isUnderscored, type Try, tupleItems } from '../../../elixir/ir';
+import { isStatement, resultOccurrencesOf, usesOfValue } from '../../../analysis/values/result-branches';
+import { enclosing, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Case, type Clause, type Expr, isAtom, isUnderscored, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
-import { assignmentCode, clauseCode, codeOf, insertAfter, replaceCode, spliceArguments, suggestTemplate } from '../../../lint/edits/code';
+import {
+  assignmentCode,
+  clauseCode,
+  codeOf,
+  elixir,
+  insertAfter,
+  replaceCode,
+  spliceArguments,
+  suggestTemplate,
+} from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { type PlaceholderValue, placeholderValue } from '../../../lint/edits/settings';
+import { defaultTimeout } from '../../../lint/edits/settings';
 import { addCaseClause } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { optionsWithoutTimeout } from '../../../project/usage/remote';
 import { contains, overlaps, type TextEdit } from '../../../text/positions';
-import { callsRemotePredicate, comparedWithTrue } from './badrpc';
 import { constantResultOf, failureBranchForNewClause, hasErpc, returnsError } from './failure-flow';
+import { type FailureScope, handlesAsFailure, isKept, isRaiseVisible, isResultVisible } from './visible-failure';
 
 /** Returns the call's arguments without the trailing timeout or options of `:erpc`. */
 const argsWithoutOptions = ({ module, args }: Call): readonly Expr[] =>
@@ -41,29 +52,26 @@ function hasDynamicRemoteFunction(call: Call): boolean {
   return call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn';
 }
 
-/** Whether an enclosing catch-all would swallow the error from a missing timeout setting, as if the call had failed. */
-function swallowsErrors(file: FileFacts, call: Call): boolean {
-  const catchesAll = ({ rescue, catch: caught }: Try): boolean =>
-    rescue.some(({ patterns: [error] }) => error?.kind === 'variable') ||
-    caught.some(({ patterns: [kind, reason] }) => reason?.kind === 'variable' && mayMatch(kind, 'error'));
-  return [...ancestorsOf(file, call)].some((e) => e.kind === 'try' && contains(e.body.range, call.range) && catchesAll(e));
+/** Whether the remote function's last argument looks like a timeout of its own, which the default would cut short. */
+function mayWaitLonger(file: FileFacts, call: Call): boolean {
+  const args = argsWithoutOptions(call).at(-1);
+  const last = args?.kind === 'list' ? args.items.at(-1) : undefined;
+  return last !== undefined && (isAtom(last, 'infinity') || (numberOf(file, last) ?? 0) >= 5_000);
 }
-
-export const timeoutPlaceholder = (file: FileFacts, project: ProjectFacts | undefined): PlaceholderValue =>
-  placeholderValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
 
 /** Replaces the `:infinity` of a `GenServer.call/3`. */
 export function finiteTimeoutSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const [, message, infinity] = call.args;
-  if (!infinity || !atomOrTagOf(message) || swallowsErrors(file, call)) return [];
-  const { code, request } = timeoutPlaceholder(file, project);
+  const scope = { code: codeAround(file, project), file };
+  if (!infinity || !atomOrTagOf(message) || !isRaiseVisible(scope, call, 'exit', ['timeout', undefined])) return [];
+  const { code, request } = defaultTimeout;
   return suggestTemplate({ title: 'Exit after a timeout', caveat: request }, replace(infinity.range, code));
 }
 
 /** Suggests a timeout for all `calls` together: they share a caller, which can hang as long as one of them has none. */
 export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
-  if (calls.some((call) => hasDynamicRemoteFunction(call) || swallowsErrors(file, call))) return [];
-  const { code, request } = timeoutPlaceholder(file, project);
+  if (calls.some((call) => hasDynamicRemoteFunction(call) || mayWaitLonger(file, call))) return [];
+  const { code, request } = defaultTimeout;
   const each = calls.map((call) => suggestTimeoutForCall(file, call, code, project)[0]);
   if (!each.every((one) => one !== undefined)) return [];
   // Deduplicate the edits: several calls may add the same `require` or `catch` clause.
@@ -79,40 +87,31 @@ function suggestTimeoutForCall(file: FileFacts, call: Call, timeout: string, pro
   const added = withTimeout(file, call, timeout);
   if (!added) return [];
   const known = libraryFunctionOf(call);
-  const logged = known?.failures === 'pair' ? logBadNodes(file, call, [added]) : [];
-  if (logged.length > 0)
-    return suggestTemplate(
-      {
-        title: 'Add a timeout and log unresponsive nodes',
-        caveat: 'A slow node now counts as down. Check what the code concludes without its reply.',
-      },
-      ...logged,
-    );
-  if (call.module === ':erpc' && call.name === 'call') {
-    const caught = catchTimeout(file, call);
+  const scope = { code: codeAround(file, project), file };
+  const raisesVisibly = () => isRaiseVisible(scope, call, 'error', ['erpc', 'timeout']);
+  if (known?.failures)
+    return isResultVisible(scope, call, known.failures) ? suggestTemplate(title, added) : raiseForSlowNodes(scope, call, added);
+  if (!known?.badrpc) {
+    if (!raisesVisibly()) return [];
+    const caught = catchTimeout(scope, call);
     return caught
       ? suggestTemplate(handledTimeoutTitle, added, caught)
       : suggestTemplate({ title, caveat: 'The call raises when it times out.' }, added);
   }
-  if (call.module === ':erpc' && call.name === 'multicall' && dropsFailures(file, call)) return [];
-  if (!known?.badrpc) return suggestTemplate(title, added);
-  if (isTruthTest(file, call) && !checksLiveness(call))
-    return callsRemotePredicate(call)
-      ? suggestTemplate('Add a timeout and compare with true', added, ...comparedWithTrue(file, call))
-      : suggestTemplate(title, added);
   if (isTakenForData(file, call) && hasErpc(project) && textOf(file, call.callee) === ':rpc.call' && added.range.start > call.callee.end)
-    return suggestTemplate('Add a timeout and raise if the call fails', replace(call.callee, ':erpc.call'), added);
-  if (isPassedOnUnchecked(file, call)) return [];
+    return raisesVisibly() ? suggestTemplate('Add a timeout and raise if the call fails', replace(call.callee, ':erpc.call'), added) : [];
+  if (isPassedOnUnchecked(file, call) || (checksLiveness(call) && !isReturned(file, call))) return [];
   const branching = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' && use.at.kind === 'case' ? use.at : []))[0];
-  const index = branching && timeoutClauseIndex(branching, checksLiveness(call));
+  const index = branching && timeoutClauseIndex(branching);
   const caveat = branching ? undefined : 'Handle `{:badrpc, :timeout}`, which the call can now return.';
   if (!branching || index === undefined)
-    return checksLiveness(call) && !isReturned(file, call) ? [] : suggestTemplate({ title, caveat }, added);
+    return isResultVisible(scope, call, ['badrpc', 'timeout']) ? suggestTemplate({ title, caveat }, added) : [];
 
-  // Treat a timeout like `:nodedown`, except in a liveness check: a slow node's processes are still alive.
-  const whenDown = constantResultOf(file, clauseFor(branching, ['badrpc', 'nodedown']));
-  const failure = failureBranchForNewClause(file, branching, ':timeout', project);
-  const same = checksLiveness(call) ? (whenDown === 'false' ? 'true' : undefined) : whenDown;
+  const whenDown = clauseFor(branching, ['badrpc', 'nodedown']);
+  const same = whenDown && handlesAsFailure(scope, branching, whenDown) ? constantResultOf(file, whenDown) : undefined;
+  const branch = failureBranchForNewClause(file, branching, ':timeout', project);
+  // A `{:noreply, state}` would drop the timeout.
+  const failure = branch?.code.includes(':timeout') && isKept(scope, branching) ? branch : undefined;
   const result = failure && !failure.caveat ? failure : same ? { code: tabStop(same), edits: [] } : failure;
   return result
     ? suggestTemplate(
@@ -122,6 +121,28 @@ function suggestTimeoutForCall(file: FileFacts, call: Call, timeout: string, pro
         addCaseClause(file, branching, clauseCode('{:badrpc, :timeout}', result.code), index),
       )
     : [];
+}
+
+/**
+ * Makes a timeout raise where `{replies, _}` would drop it. A node that is down is still skipped. Only for `:rpc.multicall`: the bad nodes
+ * of `multi_call` include connected ones that lack the server.
+ */
+function raiseForSlowNodes(scope: FailureScope, call: Call, timeout: TextEdit): readonly Suggestion[] {
+  const { file } = scope;
+  const match = parentOf(file, call);
+  if (call.module !== ':rpc' || match?.kind !== 'match' || !isStatement(file, match)) return [];
+  const discarded = tupleItems(match.pattern, 2)[1];
+  if (!discarded || !isUnderscored(discarded) || !isRaiseVisible(scope, call, 'error')) return [];
+  const [bad, slow] = [freshName(file, call, 'bad_nodes'), freshName(file, call, 'slow_nodes')];
+  const check = elixir`
+    ${slow} = Enum.filter(${bad}, &(&1 in Node.list([:this, :connected])))
+    if ${slow} != [], do: raise("Timeout on #{inspect(${slow})}")`;
+  return suggestTemplate(
+    'Add a timeout and raise if a node is slow',
+    replace(discarded.range, bad),
+    timeout,
+    insertAfter(file, match.range, check),
+  );
 }
 
 const handledTimeoutTitle = 'Add a timeout and handle it';
@@ -148,20 +169,11 @@ function isPassedOnUnchecked(file: FileFacts, call: Call): boolean {
   return !uses.some(({ kind }) => kind === 'matched') && uses.some((use) => use.kind === 'operand' && takesData(use.by));
 }
 
-/**
- * Whether the clause uses the replies of `:erpc.multicall` and never mentions `:error`. With a timeout, a slow node would be left out
- * silently.
- */
-function dropsFailures(file: FileFacts, call: Call): boolean {
-  const own = functionClauseOf(file, call)?.clause;
-  const isComputedWith = usesOfValue(file, call).some(({ kind }) => kind === 'operand');
-  return own !== undefined && isComputedWith && !namesAtom(file, own.body, 'error');
-}
-
 const namesAtom = (file: FileFacts, code: Expr, atom: string): boolean => exprsRunBy(file, [code]).some((e) => isAtom(e, atom));
 
 /** Adds a clause for `{:erpc, :timeout}` to an enclosing `catch` that returns `{:error, _}` for other failures but misses this one. */
-function catchTimeout(file: FileFacts, call: Call): TextEdit | undefined {
+function catchTimeout(scope: FailureScope, call: Call): TextEdit | undefined {
+  const { file } = scope;
   const around = enclosing(file, call, 'try', 'fn');
   const last =
     around?.kind === 'try' && around.rescue.length === 0 && contains(around.body.range, call.range) ? around.catch.at(-1) : undefined;
@@ -169,7 +181,7 @@ function catchTimeout(file: FileFacts, call: Call): TextEdit | undefined {
   const isCaught = around.catch.some(
     ({ patterns: [kind, reason] }) => reason && mayMatch(kind, 'error') && mayMatch(reason, ['erpc', 'timeout']),
   );
-  return isCaught || !around.catch.some(returnsError)
+  return isCaught || !around.catch.some(returnsError) || !isKept(scope, around)
     ? undefined
     : insertAfter(file, last.range, `:error, {:erpc, :timeout} -> ${tabStop('{:error, :timeout}')}`);
 }
@@ -190,35 +202,28 @@ function withTimeout(file: FileFacts, call: Call, timeout: string): TextEdit | u
   return spliceArguments(file, call, 0, 2, all);
 }
 
-/**
- * Returns where to insert a timeout clause. One is needed if the `case` matches only specific failures, or would treat a slow node as a
- * dead process.
- */
-function timeoutClauseIndex({ clauses }: Case, isLiveness: boolean): number | undefined {
+/** Returns where to insert a timeout clause. One is needed if the `case` matches only specific failures. */
+function timeoutClauseIndex({ clauses }: Case): number | undefined {
   const patterns = clauses.map(({ patterns: [pattern] }) => pattern);
   const reasons = patterns.flatMap((pattern) =>
     pattern?.kind === 'tuple' && patternHasTag(pattern, 'badrpc') ? pattern.items.slice(1) : [],
   );
   if (reasons.some((reason) => isAtom(reason, 'timeout'))) return undefined;
   const first = patterns.findIndex((pattern) => pattern && patternHasTag(pattern, 'badrpc'));
-  if (isLiveness) return Math.max(first, 0);
   return reasons.length > 0 && reasons.every(({ kind }) => kind !== 'variable') ? first + 1 : undefined;
 }
 
-/**
- * Returns edits that log the discarded `bad_nodes` of `{replies, bad_nodes}`, merged with `edits` to the call. Empty if `bad_nodes` is not
- * discarded.
- */
-export function logBadNodes(file: FileFacts, call: Call, edits: readonly TextEdit[] = []): readonly TextEdit[] {
+/** Returns edits that log the discarded `bad_nodes` of `{replies, bad_nodes}`. Empty if `bad_nodes` is not discarded. */
+export function logBadNodes(file: FileFacts, call: Call): readonly TextEdit[] {
   const [parent, module] = [parentOf(file, call), moduleOf(file, call)];
   const name = freshName(file, call, 'bad_nodes');
   const log = `if ${name} != [], do: Logger.warning("No reply from #{inspect(${name})}")`;
   if (!module) return [];
   if (isStatement(file, call)) {
-    const bound = assignmentCode(`{_replies, ${name}}`, codeOf(file, call.range, edits));
+    const bound = assignmentCode(`{_replies, ${name}}`, codeOf(file, call.range));
     return [...requireLogger(file, module), replaceCode(file, call.range, `${bound}\n${log}`)];
   }
   const bad = parent?.kind === 'match' ? tupleItems(parent.pattern)[1] : undefined;
   if (!parent || !bad || !isUnderscored(bad) || !isStatement(file, parent)) return [];
-  return [...requireLogger(file, module), replace(bad.range, name), ...edits, insertAfter(file, parent.range, log)];
+  return [...requireLogger(file, module), replace(bad.range, name), insertAfter(file, parent.range, log)];
 }

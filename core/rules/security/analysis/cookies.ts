@@ -28,7 +28,9 @@ export const cookiesInManifests = (project: ProjectFacts): readonly Cookie[] =>
   project.release.flatMap((setting) => {
     const { name, value, path, valueRange: range } = setting;
     const isCookie = name === '-setcookie' || name === 'RELEASE_COOKIE';
-    return range && isCookie && isLiteralCookie(value) && !isDevOrSamplePath(path) ? { kind: 'manifest', path, range, value, setting } : [];
+    return range && isCookie && isLiteralCookie(value) && !isDevOrSamplePath(path) && !isDistributionOff(project)
+      ? { kind: 'manifest', path, range, value, setting }
+      : [];
   });
 
 /** Whether the value is a literal cookie rather than a variable or a template. */
@@ -40,6 +42,7 @@ export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined
     const mix = readMix(file);
     // Unlike other releases, Nerves firmware boots without distribution.
     if (mix?.dependencies.some(({ name }) => name === 'nerves') && !(project && showsDistribution(project))) return [];
+    if (project && isDistributionOff(project)) return [];
     return mix?.cookies.map((cookie) => ({ kind: 'release', ...cookie, path, file })) ?? [];
   }
   // Skip scripts outside `config/`: they are run manually, mostly as experiments.
@@ -52,9 +55,24 @@ export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined
   });
 }
 
+const distributionModesOf = ({ release }: ProjectFacts): readonly string[] =>
+  release.flatMap(({ name, value, path }) => (name === 'RELEASE_DISTRIBUTION' && !isDevOrSamplePath(path) ? value : []));
+
+/** Whether the release never starts distribution, so that its cookie opens nothing. */
+function isDistributionOff(project: ProjectFacts): boolean {
+  const modes = distributionModesOf(project);
+  return modes.length > 0 && modes.every((mode) => mode === 'none') && !showsDistribution(project);
+}
+
+/** Whether the release runs without distribution in some deployment, or by default. */
+export const mayRunWithoutDistribution = (project: ProjectFacts): boolean =>
+  distributionModesOf(project).some((mode) => /\bnone\b/.test(mode)) && !namesNode(project);
+
 /** Whether the project names its node or shows signs of clustering. */
-function showsDistribution(project: ProjectFacts): boolean {
-  if (project.hasSigns || project.release.some(({ name }) => name === '-name' || name === '-sname')) return true;
+const showsDistribution = (project: ProjectFacts): boolean => project.hasSigns || namesNode(project);
+
+function namesNode(project: ProjectFacts): boolean {
+  if (project.release.some(({ name }) => name === '-name' || name === '-sname')) return true;
   return ['Node.start', ':net_kernel.start'].some((start) => project.code.callsTo(start).length > 0);
 }
 

@@ -11,7 +11,14 @@ import type { Suggestion } from '../../../lint/rule';
 import { manifestKindOf } from '../../../project/manifests';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type Place, type Range, type TextEdit } from '../../../text/positions';
-import { type Cookie, cookiesInCode, cookiesInManifests, isDevOrExampleConfig, mentionsOf } from '../analysis/cookies';
+import {
+  type Cookie,
+  cookiesInCode,
+  cookiesInManifests,
+  isDevOrExampleConfig,
+  mayRunWithoutDistribution,
+  mentionsOf,
+} from '../analysis/cookies';
 
 type Edits = readonly (TextEdit | undefined)[];
 
@@ -21,6 +28,8 @@ type Edits = readonly (TextEdit | undefined)[];
  */
 export function suggestCookieFromEnv(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): readonly Suggestion[] {
   if (project?.neighbours.some((mix) => /cookie|cluster|releases/.test(mix))) return [];
+  // A program that needs no cookie would no longer start without one.
+  if (project && mayRunWithoutDistribution(project)) return [];
   const paths = project?.code.filesWith([/cookie/i, cookie.value]).map(({ path }) => path) ?? [];
   // `textOf` is called so that the cached result depends on each file's whole text.
   const files = paths.flatMap((path) => (path !== cookie.path && project?.textOf(path) && project.sources.at(path)?.facts()) || []);

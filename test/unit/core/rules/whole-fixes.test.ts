@@ -31,3 +31,20 @@ test('accepting :already_started is a fix only if the loser repeats no setup', (
   assert.deepEqual(classesWith(deposit, deposit), ['fix']);
   assert.deepEqual(classesWith(`${deposit}; pid`, 'pid'), ['lab']);
 });
+
+test('a lock or an increment is not offered to users if the deciding check stays outside', () => {
+  const classesAfter = (check: string) => {
+    const code = `
+      def finish(id), do: if(${check}, do: next_round(id), else: :waiting)
+
+      def next_round(id) do
+        match = Repo.get!(Match, id)
+        match |> Ecto.Changeset.change(round: match.round + 1) |> Repo.update()
+      end`;
+    const findings = findingsOf('repo-read-modify-write', moduleFile('Depot.Matches', code));
+    return findings.flatMap(({ suggestions }) => suggestions?.() ?? []).map((suggestion) => suggestion.class);
+  };
+  for (const check of ['Repo.get!(Match, id).phase == :done', 'Repo.aggregate(Answers.of(id), :count) == 2'])
+    assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
+  for (const check of ['id > 0', 'Repo.get(Match, id)']) assert.deepEqual(classesAfter(check), ['fix', 'fix'], check);
+});

@@ -162,7 +162,7 @@ const lists: Readonly<Record<string, List>> = {
       {
         after: 'blockscout/blockscout',
         rule: 'global-lock-shared-requester',
-        says: 'warning',
+        says: 'warning with a fix',
         code: 'def drain(kind), do: :global.trans({:queues, Queues.queue_name(kind)}, fn -> Queues.take(kind) end)',
       },
     ],
