@@ -33,6 +33,8 @@ defmodule Bank do
     :mnesia.transaction(fn -> :mnesia.write({:accounts, id, cents + fee}) end)
   end
 
+  def start_groups, do: :pg.start(Bank.Groups)
+
   def enlist, do: :pg.join(Bank.Groups, :tellers, :global.whereis_name(:teller))
 
   def dismiss, do: :pg.leave(Bank.Groups, :tellers, :pg.get_members(Bank.Groups, :tellers))

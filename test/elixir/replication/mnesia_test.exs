@@ -45,7 +45,7 @@ defmodule MnesiaEditsTest do
 
   test "a process of another node joins and leaves a group", %{cluster: cluster} do
     [a, b, _c] = cluster.nodes
-    for node <- cluster.nodes, do: {:ok, _scope} = call(cluster, node, :pg, :start, [Bank.Groups])
+    for node <- cluster.nodes, do: {:ok, _scope} = call(cluster, node, Bank, :start_groups, [])
     teller = call(cluster, b, :erlang, :spawn, [Process, :sleep, [:infinity]])
     :yes = call(cluster, b, :global, :register_name, [:teller, teller])
     eventually!(fn -> call(cluster, a, :global, :whereis_name, [:teller]) == teller end)
