@@ -48,7 +48,6 @@ export function runOnPidNodeSuggestions(
   const pid = use.kind === 'call' && use.args[0] ? definitionOf(file, use.args[0]) : undefined;
   const absent = pid?.kind === 'call' ? lookupOf(file, pid)?.absent : undefined;
   const notFound = [absent === 'nil' ? 'nil' : ':undefined', ...(arity > 1 ? ['_'] : [])].join(', ');
-  const slow = /alive/.test(use.name) ? 'true' : dead;
   const comment = '# As for a monitor, an unreachable node counts as down. The process may still be running.';
   const helper = hasErpc(project)
     ? elixir`
@@ -57,20 +56,18 @@ export function runOnPidNodeSuggestions(
       catch
         ${comment}
         :error, {:erpc, :noconnection} -> ${dead}
-        :error, {:erpc, :timeout} -> ${slow}
       end`
     : elixir`
       defp ${name}(${params}) do
         case ${remote} do
           ${comment}
           {:badrpc, :nodedown} -> ${dead}
-          {:badrpc, :timeout} -> ${slow}
           {:badrpc, reason} -> exit(reason)
           result -> result
         end
       end`;
   const unregistered = absent && absent !== 'empty' ? `defp ${name}(${notFound}), do: ${dead}\n\n` : '';
-  const caveat = `A call slower than 5 seconds returns \`${slow}\`: adjust the timeout.`;
+  const caveat = defaultTimeout.request;
   return suggestTemplate({ title, caveat }, ...renamed, addFunction(file, use, unregistered + helper));
 }
 
