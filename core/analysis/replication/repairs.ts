@@ -15,6 +15,7 @@ import { isInBranch } from './call-context';
 import type { Copy } from './copies';
 import { contactsPeer } from './fan-out';
 import { modulesWithOccasions, type Occasion, occasionsOf } from './occasions';
+import { scheduledJobsOf } from './scheduled-jobs';
 import { fieldsOverlap } from './state-changes';
 import { emptiesStore, type Handler, handlersOf, passesTag, placeOfHandler, storeChangesIn, type Work, workFrom } from './work';
 
@@ -25,10 +26,10 @@ export interface Resync {
   readonly overwrite: Place | undefined;
 }
 
-/** Returns the timer or reconnect that reloads the copy, or exchanges it with other nodes. */
+/** Returns the timer, scheduled job or reconnect that reloads the copy, or exchanges it with other nodes. */
 export function resyncOf(code: Code, copy: Copy): Resync | undefined {
-  const inModule = (module: string): Resync | undefined => {
-    const all = occasionsOf(code, module).flatMap((occasion) => {
+  const among = (occasions: readonly Occasion[]): Resync | undefined => {
+    const all = occasions.flatMap((occasion) => {
       const {
         on,
         handlers: [handler],
@@ -39,9 +40,11 @@ export function resyncOf(code: Code, copy: Copy): Resync | undefined {
     });
     return all.find(({ overwrite }) => overwrite) ?? all[0];
   };
+  const inModule = (module: string): Resync | undefined => among(occasionsOf(code, module));
   return (
     inModule(copy.owner) ??
-    firstFound([copy.owner, copy.module, copy.cache?.split(' ').at(-1)], (name) => firstFound(modulesReaching(code, name), inModule))
+    firstFound([copy.owner, copy.module, copy.cache?.split(' ').at(-1)], (name) => firstFound(modulesReaching(code, name), inModule)) ??
+    among(scheduledJobsOf(code))
   );
 }
 
