@@ -20,11 +20,13 @@ export function limitsWait(file: FileFacts, { expr, trace }: TimeCheck): boolean
 const callsOf = (file: FileFacts, def: FunctionDef | undefined): readonly Expr[] => (def ? localCallsOf(file, def).slice(0, maxCalls) : []);
 
 function answersWithTimeout(file: FileFacts, check: Expr): boolean {
-  const branch = enclosing(file, check, 'if', 'cond', 'case');
-  return (branch ? branchesOf(branch) : []).some((body) => {
-    const isDecided = conditionsOf(file, body).some(([test]) => dependsOn(file, test, check));
-    return isDecided && statementsOf(body).some((e) => isPlainTimeout(e) || isTimeoutError(e) || children(e).some(isTimeoutError));
-  });
+  const branches = [enclosing(file, check, 'if', 'cond', 'case'), enclosing(file, check, 'with')];
+  return branches
+    .flatMap((branch) => (branch ? branchesOf(branch) : []))
+    .some((body) => {
+      const isDecided = conditionsOf(file, body).some(([test]) => dependsOn(file, test, check));
+      return isDecided && statementsOf(body).some((e) => isPlainTimeout(e) || isTimeoutError(e) || children(e).some(isTimeoutError));
+    });
 }
 
 /** Matches `:timeout`, also as the result of `Enum.reduce_while`. */

@@ -1,11 +1,12 @@
 /** Detects topologies that are selected only outside production, including by a project-specific check such as `stage == :test`. */
 
 import { callPathsTo, sameFileUses } from '../../../analysis/solver/call-paths';
+import { stepsMatchedBefore } from '../../../analysis/values/control-dependence';
 import { clausesOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf, textOf } from '../../../analysis/values/evaluation/value';
 import { ancestorPairsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
-import { type Clause, type Expr, pairsOf } from '../../../elixir/ir';
+import { type Clause, type Expr, isAtom, pairsOf } from '../../../elixir/ir';
 import { environmentBit, environmentsAt, singleEnvironmentOf } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 
@@ -34,6 +35,11 @@ function stagesAllowedByEnclosingCode(file: FileFacts, e: Expr): number {
   const environment = singleEnvironmentOf(environmentsAt(file, e));
   let stages = environment ? environmentBit(environment) : allStages;
   for (const [parent, child] of ancestorPairsOf(file, e)) stages &= stagesSelectedBy(file, parent, child);
+  for (const { pattern, value } of stepsMatchedBefore(file, e))
+    stages &=
+      isAtom(pattern, 'true') || isAtom(pattern, 'false')
+        ? stagesWhere(file, value, isAtom(pattern, 'true'))
+        : stageOf(file, pattern) || allStages;
   const own = functionClauseOf(file, e);
 
   return own ? stages & stagesOfClause(file, own.clause, clausesOf(own.def)) : stages;
@@ -50,13 +56,15 @@ function stagesSelectedBy(file: FileFacts, parent: Expr, child: Expr): number {
     const own = stageOf(file, child.key);
     return own && pairsOf(parent).some(({ key }) => stageOf(file, key) & ~own) ? own : allStages;
   }
-  if (parent.kind === 'if' && child !== parent.condition) {
-    const { stages, holds } = parseStageTest(file, parent.condition);
-    return stages === 0 ? allStages : holds === (child === parent.consequent) ? stages : allStages & ~stages;
-  }
+  if (parent.kind === 'if' && child !== parent.condition) return stagesWhere(file, parent.condition, child === parent.consequent);
   return (parent.kind === 'case' || parent.kind === 'cond') && child.kind === 'clause'
     ? stagesOfClause(file, child, parent.clauses)
     : allStages;
+}
+
+function stagesWhere(file: FileFacts, condition: Expr, isTrue: boolean): number {
+  const { stages, holds } = parseStageTest(file, condition);
+  return stages === 0 ? allStages : holds === isTrue ? stages : allStages & ~stages;
 }
 
 /** Returns a bit mask of the environments that the clause matches. A catch-all gets those that no other clause names. */
