@@ -14,6 +14,8 @@ import { fieldUpdates, isSpendable, possibleRowSourcesOf, spendableWords } from 
 import { lockProtectionTest } from './analysis/schemas';
 import { schemaOfRow } from './edits/ecto-query';
 import { harmOfReload, usesQueryPrefixes } from './edits/locking/reload';
+import { scopeAround } from './edits/locking/scope';
+import { isValidatedDebit } from './edits/locking/validated-debit';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -68,7 +70,9 @@ export default {
             // For a balance or a stock, the check of the field itself decides, and the edit includes it.
             if (checks.length > 0) return !isSpendable(first) && isDecidedByCaller(code, file, update);
             if (!losesChanges && isCheckedByCaller(code, [row, file], field)) return true;
-            return followsStoredCheck(code, file, start) || isDecidedByCaller(code, file, update);
+            if (followsStoredCheck(code, file, start)) return true;
+            const checksItself = isSpendable(first) && isValidatedDebit(scopeAround(file, project), file, first);
+            return !checksItself && isDecidedByCaller(code, file, update);
           };
           const offered = (edits: readonly Suggestion[], start: Expr): readonly Suggestion[] =>
             edits.map((each) => (leavesCheckOutside(start) ? { ...each, class: 'lab' } : each));

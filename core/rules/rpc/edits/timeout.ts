@@ -68,18 +68,25 @@ export function finiteTimeoutSuggestions(file: FileFacts, call: Call, project: P
   return suggestTemplate({ title: 'Exit after a timeout', caveat: request }, replace(infinity.range, code));
 }
 
-/** Suggests a timeout for all `calls` together: they share a caller, which can hang as long as one of them has none. */
+/**
+ * Suggests a timeout for the first of `calls`, and for each other one where it fails visibly: they share a caller, which can hang as long as
+ * one of them has none.
+ */
 export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
   if (calls.some((call) => hasDynamicRemoteFunction(call) || mayWaitLonger(file, call))) return [];
   const { code, request } = defaultTimeout;
-  const each = calls.map((call) => suggestTimeoutForCall(file, call, code, project)[0]);
-  if (!each.every((one) => one !== undefined)) return [];
+  const [own, ...others] = calls.map((call) => suggestTimeoutForCall(file, call, code, project)[0]);
+  if (!own) return [];
+  const each = [own, ...others.filter((one) => one !== undefined)];
+  const isWhole = each.length === calls.length;
   // Deduplicate the edits: several calls may add the same `require` or `catch` clause.
   const edits = [...new Map(each.flatMap(({ edits }) => edits).map((edit) => [JSON.stringify(edit), edit])).values()];
   const isApart = edits.every((edit) => edits.every((other) => other === edit || !overlaps(edit.range, other.range)));
-  const caveat = [request, ...new Set(each.flatMap((one) => one.caveat ?? []))].join(' ');
+  const remaining = isWhole ? [] : ['Another call of this caller still has no timeout.'];
+  const caveat = [request, ...new Set(each.flatMap((one) => one.caveat ?? [])), ...remaining].join(' ');
   if (each.length === 1) return each.map((one) => ({ ...one, caveat }));
-  return isApart ? suggestTemplate({ title: 'Add a timeout to each call of this caller', caveat }, ...edits) : [];
+  const title = isWhole ? 'Add a timeout to each call of this caller' : 'Add a timeout to some calls of this caller';
+  return isApart ? suggestTemplate({ title, caveat }, ...edits) : [];
 }
 
 function suggestTimeoutForCall(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {

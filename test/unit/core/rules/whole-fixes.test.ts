@@ -46,5 +46,31 @@ test('a lock or an increment is not offered to users if the deciding check stays
   };
   for (const check of ['Repo.get!(Match, id).phase == :done', 'Repo.aggregate(Answers.of(id), :count) == 2'])
     assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
-  for (const check of ['id > 0', 'Repo.get(Match, id)']) assert.deepEqual(classesAfter(check), ['fix', 'fix'], check);
+  const same = (field: string) => `Repo.get!(Match, id).${field} == Repo.get!(Player, id).${field}`;
+  for (const check of [same('question_id'), `${same('org_id')} and ${same('phase')}`, 'Repo.get!(Match, id).org_id == nil'])
+    assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
+  for (const check of ['id > 0', 'Repo.get(Match, id)', same('org_id')]) assert.deepEqual(classesAfter(check), ['fix', 'fix'], check);
+});
+
+test('a lock is offered for a debit whose changeset checks the balance again', () => {
+  const classesWith = (operator: string, validated: string) => {
+    const code = `
+      def buy(id, price), do: if(Repo.exists?(Wallet.covering(id, price)), do: book(id, price))
+
+      def book(id, price) do
+        wallet = Repo.get!(Wallet, id)
+        wallet |> booking(price) |> Repo.update()
+      end
+
+      defp booking(wallet, price) do
+        wallet
+        |> Ecto.Changeset.change(balance: wallet.balance ${operator} price)
+        |> Ecto.Changeset.validate_number(:${validated}, greater_than_or_equal_to: 0)
+      end`;
+    const findings = findingsOf('repo-read-modify-write', moduleFile('Depot.Wallets', code));
+    return findings.flatMap(({ suggestions }) => suggestions?.() ?? []).map((suggestion) => suggestion.class);
+  };
+  assert.deepEqual(classesWith('-', 'balance'), ['fix']);
+  assert.deepEqual(classesWith('+', 'balance'), ['lab']);
+  assert.deepEqual(classesWith('-', 'limit'), ['lab']);
 });
