@@ -158,7 +158,7 @@ function dependenciesOf(mixes: readonly MixFile[], texts: readonly TextFile[]): 
   for (const { text } of inOrder) for (const [name, version] of cachedLockVersions(text)) if (!locked.has(name)) locked.set(name, version);
   const found = new Map<string, Dependency>();
   for (const { mix, path } of mixes) {
-    for (const { name, requirement, isElsewhere, only, range } of mix.dependencies) {
+    for (const { name, requirement, folder, isElsewhere, only, range } of mix.dependencies) {
       const before = found.get(name);
       // For a dependency declared twice, take the union of the `only:` lists. If either has none, it is unrestricted.
       const environments = before ? before.only && only && [...new Set([...before.only, ...only])] : only;
@@ -169,6 +169,7 @@ function dependenciesOf(mixes: readonly MixFile[], texts: readonly TextFile[]): 
         ...(version !== undefined && { locked: version }),
         ...(asked !== undefined && { requirement: asked }),
         ...(version === undefined && (isElsewhere || before?.unreleased || locked.has(name)) && { unreleased: true }),
+        ...((folder !== undefined || before?.isLocal) && { isLocal: true }),
         ...(environments && { only: environments }),
         place: before?.place ?? { path, range },
       });

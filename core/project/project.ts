@@ -116,6 +116,8 @@ export interface Dependency {
   readonly requirement?: string;
   /** Whether the dependency comes from a Git revision or a local path, so that no version number describes its API. */
   readonly unreleased?: true;
+  /** Whether it has a `path:` option. */
+  readonly isLocal?: true;
   /** The Mix environments in the `only:` option. */
   readonly only?: readonly string[];
   readonly place?: Place;

@@ -11,6 +11,7 @@ const labelTables = [
   'sampled-findings.tsv',
   'blind-findings.tsv',
   'unseen-findings.tsv',
+  'replication-findings.tsv',
 ];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 

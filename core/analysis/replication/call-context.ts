@@ -1,11 +1,11 @@
 /** Facts about the code around a send or a timer, which summaries omit. */
 
-import { ancestorPairsOf, enclosing, type FileFacts } from '../../elixir/facts';
+import { ancestorPairsOf, enclosing, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { type CallSite, callersOf, placeOf, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
-import { branchesAround, definitionOf, inputsOf, reachedFrom } from '../values/data-flow';
+import { branchesAround, calledFunction, definitionOf, inputsOf, reachedFrom } from '../values/data-flow';
 import { workFrom } from './work';
 
 const offsetsOf = (file: FileFacts, name: RegExp, holds: (call: Call) => boolean): readonly number[] =>
@@ -51,8 +51,20 @@ export function areRepliesChecked(code: Code, site: CallSite): boolean {
   return waits.length > 0 && [site, ...waits, ...callers].some((each) => isAmong(code, each, checkedCallsIn));
 }
 
-const checkedCallsIn = (file: FileFacts): readonly number[] =>
-  [...reachedFrom(file.exprs.flatMap(valuesCheckedBy), (e) => inputsOf(file, e))].flatMap((e) => (e.kind === 'call' ? e.callee.start : []));
+function checkedCallsIn(file: FileFacts): readonly number[] {
+  const localCalls = groupBy(
+    file.exprs.filter((e) => e.kind === 'call'),
+    (call) => calledFunction(file, call),
+  );
+  // A helper that checks a parameter checks what its callers pass.
+  const sourcesOf = (e: Expr): readonly Expr[] => {
+    const source = bindingOf(file, e)?.source;
+    if (source?.from !== 'parameter') return inputsOf(file, e);
+    const helper = functionClauseOf(file, e)?.def;
+    return (helper && localCalls.get(helper)?.flatMap(({ args }) => args[source.index] ?? [])) ?? [];
+  };
+  return [...reachedFrom(file.exprs.flatMap(valuesCheckedBy), sourcesOf)].flatMap((e) => (e.kind === 'call' ? e.callee.start : []));
+}
 
 function valuesCheckedBy(e: Expr): readonly Expr[] {
   if (e.kind === 'binary') return /^[<>]=?$/.test(e.operator) ? [e] : [];

@@ -1,6 +1,6 @@
 /** Selects the copies that depend on every message arriving, as opposed to caches and the state of protocols. */
 
-import { type CallSite, callersInModule, callSitesInFunction, libraryEntryOf, maxCallDepth, stepAt } from '../calls/call-graph';
+import { type CallSite, callersInModule, callersOf, callSitesInFunction, libraryEntryOf, maxCallDepth, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import type { Summary, ValueSummary } from '../summaries/summary';
 import { areRepliesChecked } from './call-context';
@@ -29,12 +29,28 @@ export function writerOf(code: Code, { sender, owner, module }: Copy): Summary |
   const isOwn = [owner, module].some((each) => each === sender.function.module || args.some(({ constant }) => constant === each));
   const isFacade = code.functionsOf(sender.function.module).some(({ names }) => names.includes(owner));
   const messages = args.filter(({ size }, at) => size !== undefined && at > 0);
-  return isOwn || isFacade ? supplierOf(code, sender, messages.length > 0 ? messages : args, maxCallDepth) : undefined;
+  const values = messages.length > 0 ? messages : args;
+  const supplier = isOwn || isFacade ? supplierOf(code, sender, values, maxCallDepth) : undefined;
+  return supplier && !isStateOf(code, owner, sender, values, maxCallDepth) ? supplier : undefined;
+}
+
+const parametersIn = (values: readonly ValueSummary[]): readonly number[] =>
+  values.flatMap(({ from }) => from.filter((source) => typeof source === 'number'));
+
+/** Whether every caller builds the values from the server's own state alone, as a protocol does with its term or ballot. */
+function isStateOf(code: Code, server: string, site: CallSite, values: readonly ValueSummary[], hops: number): boolean {
+  const { function: fn } = site;
+  const parameters = parametersIn(values);
+  if (parameters.length === 0 || hops < 0) return false;
+  if (fn.callback) return fn.module === server && !parameters.includes(0);
+  const callers = callersOf(code, site);
+  const passedBy = (caller: CallSite) => stepAt(caller).args.filter((_, at) => parameters.includes(at));
+  return callers.length > 0 && callers.every((caller) => isStateOf(code, server, caller, passedBy(caller), hops - 1));
 }
 
 function supplierOf(code: Code, site: CallSite, values: readonly ValueSummary[], hops: number): Summary | undefined {
   const { function: fn } = site;
-  const parameters = values.flatMap(({ from }) => from.filter((source) => typeof source === 'number'));
+  const parameters = parametersIn(values);
   if (parameters.length === 0 || hops < 0) return undefined;
   if (!fn.isPrivate && !fn.callback) return fn;
   if (fn.callback && !(/^handle_(?:call|cast)$/.test(fn.name) && parameters.includes(0))) return undefined;

@@ -5,7 +5,7 @@ import { atomOrTagOf, calledName, children, descendants, type Expr, tagOf } from
 import { libraryFunctions } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
 import { bindingOf, boundTo } from '../values/bindings';
-import { bodiesOf, branchEndsOf, calledFunction, dependenciesOf, exprsRunBy, inputsOf, reachedFrom, resultsOf } from '../values/data-flow';
+import { branchEndsOf, calledFunction, dependenciesOf, exprsRunBy, inputsOf, reachedFrom, resultsOf } from '../values/data-flow';
 
 export interface HandlerFacts {
   readonly module: string;
@@ -116,6 +116,16 @@ function fieldsReadBy(file: FileFacts, values: readonly Expr[], state: number, s
   return [...inputs].flatMap((e) => stateFieldOf(file, e, state) ?? []);
 }
 
+/** Returns the bodies of the clauses that may accept `first` as their first argument, judging by its tag. */
+function bodiesFor(clauses: readonly FunctionClause[], first: Expr | undefined): readonly Expr[] {
+  const tag = atomOrTagOf(first);
+  const accepts = (pattern: Expr | undefined): boolean =>
+    pattern?.kind === 'match'
+      ? accepts(pattern.pattern) && accepts(pattern.value)
+      : pattern?.kind !== 'map' && (atomOrTagOf(pattern) ?? tag) === tag;
+  return clauses.flatMap(({ clause }) => (tag === undefined || accepts(clause.patterns[0]) ? clause.body : []));
+}
+
 const maxHelperDepth = 2;
 
 /** Returns the fields in which `value`, a state or a callback's result, differs from parameter `state`. */
@@ -137,7 +147,8 @@ function fieldsChangedBy(file: FileFacts, value: Expr, state: number, hops: numb
     const helper = e.kind === 'call' && hops > 0 ? calledFunction(file, e) : undefined;
     const passed = args.findIndex((arg) => stateFieldOf(file, arg, state) === wholeState);
     const path = e.kind === 'call' && /^Kernel\.(?:put|update)_in$/.test(calledName(e)) && args[0] ? dependenciesOf(file, args[0]) : [];
-    if (helper && passed >= 0) fields.push(...bodiesOf(helper).flatMap((body) => fieldsChangedBy(file, body, passed, hops - 1)));
+    if (helper && passed >= 0)
+      fields.push(...bodiesFor(helper.clauses, args[0]).flatMap((body) => fieldsChangedBy(file, body, passed, hops - 1)));
     else fields.push([...path].flatMap((part) => stateFieldOf(file, part, state) ?? [])[0] ?? wholeState);
     return [];
   });

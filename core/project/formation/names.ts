@@ -206,7 +206,9 @@ function checkNameValidity(subject: CheckContext, name: SymbolicNodeName, hasWro
   const variable = part && unknownPartsIn(part)[0]?.variable;
   if (part) {
     const isHost = part === name.host;
-    const cause = variable === undefined ? `the ${isHost ? 'host' : 'basename'} is empty` : `nothing sets \`${variable}\``;
+    // Another deployment of the same release may set the variable.
+    const where = node.container ? ` in \`${node.container.place.path.split('/').at(-1)}\`` : '';
+    const cause = variable === undefined ? `the ${isHost ? 'host' : 'basename'} is empty` : `nothing sets \`${variable}\`${where}`;
     return {
       id: 'empty-variable-in-name',
       message: `Invalid node name \`${displayText(name.base)}@${displayText(name.host)}\`: ${cause}, so the node does not boot. Set it, or use another value.`,

@@ -75,7 +75,9 @@ function* namedScopeFindings(file: FileFacts, project: ProjectFacts): Iterable<F
 /** Whether the project starts this scope or an unknown one, or gives its name to a dependency, which may start it. */
 function mayStartScope(project: ProjectFacts, scope: string): boolean {
   if (scope === ':pg') return startsDefaultScope(project);
-  const { code, config } = project;
+  const { code, config, dependencies } = project;
+  // A path dependency is the team's own code, so it may know the scope without being told.
+  if ([...dependencies.values()].some(({ isLocal, only }) => isLocal && (only?.includes('prod') ?? true))) return true;
   const scopes = startedScopes(project);
   if (scopes.length > 0 ? scopes.includes(scope) || scopes.includes(unknownScope) : scopeStartFunctions.some((name) => code.mayCall(name)))
     return true;

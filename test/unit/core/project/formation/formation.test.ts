@@ -1128,6 +1128,11 @@ test('an address that only another platform supplies is empty in Compose', () =>
     assert.deepEqual(found(flyQuery('shop.internal'), text), [], text);
 });
 
+test('an empty variable is reported with the deployment that lacks it', () => {
+  const [found] = formationIn({ ...base, ...flyQuery('shop.internal'), ...oneService('build: .', 'compose.yaml') }).contradictions;
+  assert.match(found?.message ?? '', /nothing sets `\w+` in `compose\.yaml`/);
+});
+
 test('doctor reports a start script with CRLF, unless the image converts it', () => {
   const causesIn = (files: Files) =>
     diagnoseProject({ findings: [], formation: formationIn({ ...base, ...files }) }).causes.map(({ id }) => id);
