@@ -7,6 +7,7 @@ export const drillScenarios = {
   cut: 'The links between the sides go silent, then close, then heal.',
   kill: 'The node that holds the names is killed. The others are judged before it restarts.',
   'kill-in-cut': 'During a cut, the holder or leader on the larger side is killed. It runs only when it is named.',
+  'kill-all': 'All nodes are killed at once, and restart with their files. It runs only when it is named.',
   freeze: 'The node that holds the names is paused until the others have dropped it and taken over, then wakes up.',
   clock: 'The wall clock of one node jumps ahead and is corrected; then that of the holder jumps back.',
   rolling: 'Each node in turn stops gracefully and restarts.',

@@ -18,7 +18,7 @@ export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: 
       { what: `accepts writes${when}`, isProvided: acceptedWrites },
     ];
   });
-  const measured = measureCuts(timeline).flatMap((cut) => (cut.scenario === scenario ? cut.sides : []));
+  const measured = measureCuts(timeline).flatMap((cut) => (cut.scenario === scenario && !cut.isBrief ? cut.sides : []));
   for (const side of measured.filter(({ role }) => role === 'majority'))
     for (const calls of ['reads', 'writes'] as const)
       if (side[calls] !== 'too few calls') seen.push({ what: `serves ${calls}`, isProvided: side[calls] !== 'fail' });

@@ -201,7 +201,7 @@ test('wrong flags and damaged histories fail before anything is built or written
     'empty.json': '',
     'cut-off.json': savedHistory.slice(0, savedHistory.length / 2),
     'other.json': '{ "version": 1, "findings": [] }',
-    'future.json': savedHistory.replace('"version":1', '"version":6'),
+    'future.json': savedHistory.replace('"version":1', '"version":7'),
     'damaged.json': modifiedHistory((history) => delete history.clusters[0].events[3].at),
     'binary.json': Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0xff, 0xfe, 0]),
   });
@@ -242,7 +242,7 @@ test('wrong flags and damaged histories fail before anything is built or written
     ['--render empty.json', /^empty\.json: .*not a drill history/],
     ['--render other.json', /not a drill history/],
     ['--render cut-off.json', /damaged or incomplete/],
-    ['--render future.json', /version 6.+Update Netsplit/],
+    ['--render future.json', /version 7.+Update Netsplit/],
     ['--seed 2', /`--seed` requires `--explore`/],
     ['--explore --explore-with add', /takes a function or a module/],
     ['--render damaged.json --html out.html', /drills\[0\]\.clusters\[0\]\.events\[3\]\.at must be/],

@@ -14,6 +14,8 @@ const callTimeoutMs = 6000;
 const replyTimeoutMs = 60_000;
 /** A client makes its next call beside one that has hung this long. A silent side would otherwise give too few samples. */
 const overtakeMs = 1000;
+/** How long held writers still wait once another node has written. The others write each key in that time. */
+const readOnlyMs = 600;
 
 /** Whether the expression has the variable `key`. An atom, a field or a string of that name does not count. */
 export const usesKey = (expression: { readonly text: string } | undefined): boolean =>
@@ -36,6 +38,7 @@ export class StoreClients {
   readonly #served = new Map<string, number>();
   readonly #clients = new Map<string, { readonly turn: number; busyUntil: number }>();
   readonly #pending = new Set<Promise<unknown>>();
+  #held: { readonly nodes: readonly Label[]; readonly since: number; until?: number } | undefined;
   #nextId = 1;
   #isPaused = true;
 
@@ -54,7 +57,7 @@ export class StoreClients {
   async run(): Promise<never> {
     for (;;) {
       for (const node of this.#isPaused ? [] : this.cluster.up) {
-        this.#takeTurn('put', node, this.#writableKeys());
+        if (!this.readOnlyNodes.includes(node)) this.#takeTurn('put', node, this.#writableKeys());
         this.#takeTurn('get', node, [...this.#written]);
       }
       await this.cluster.sleep(this.options.intervalMs);
@@ -63,6 +66,22 @@ export class StoreClients {
 
   resume(): void {
     this.#isPaused = false;
+  }
+
+  /** Lets these nodes only read, until shortly after another node has written. One hanging write could block all their reads. */
+  holdWrites(nodes: readonly Label[]): void {
+    this.#held = { nodes, since: this.cluster.now() };
+  }
+
+  /** Ends `holdWrites`: at its time if another node has written, or else now. */
+  async releaseWrites(): Promise<void> {
+    await this.cluster.sleep(Math.max(0, (this.#held?.until ?? 0) - this.cluster.now()));
+    this.#held = undefined;
+  }
+
+  get readOnlyNodes(): readonly Label[] {
+    const { nodes = [], until = Infinity } = this.#held ?? {};
+    return this.cluster.now() < until ? nodes : [];
   }
 
   get isWhole(): boolean {
@@ -114,11 +133,23 @@ export class StoreClients {
     if (key === undefined || now < busyUntil) return;
     const client = { turn: turn + 1, busyUntil: now + overtakeMs };
     this.#clients.set(`${kind} ${node}`, client);
-    const call = this.#call(kind, node, key).then(() => {
+    void this.#start(kind, node, key).then(() => {
       client.busyUntil = 0;
-      this.#pending.delete(call);
     });
+  }
+
+  async #start(kind: Kind, node: Label, key: number): Promise<void> {
+    const call = this.#call(kind, node, key);
     this.#pending.add(call);
+    await call;
+    this.#pending.delete(call);
+  }
+
+  /** Reads a new write on the nodes that only read. Their own readers may be waiting for another key. */
+  #readOnHeldNodes(key: number, writtenSince: number): void {
+    if (!this.#held || writtenSince <= this.#held.since) return;
+    this.#held.until ??= this.cluster.now() + readOnlyMs;
+    for (const node of this.readOnlyNodes) if (this.cluster.up.includes(node)) void this.#start('get', node, key);
   }
 
   /** Returns the call's id. */
@@ -140,7 +171,10 @@ export class StoreClients {
     }
     if (outcome.failure !== undefined) return id;
     this.#served.set(`${kind} ${node}`, Math.max(since, this.#served.get(`${kind} ${node}`) ?? 0));
-    if (kind === 'put') this.#written.add(key);
+    if (kind === 'put') {
+      this.#written.add(key);
+      this.#readOnHeldNodes(key, since);
+    }
     return id;
   }
 }

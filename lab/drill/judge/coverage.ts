@@ -11,7 +11,7 @@ import { subjectOf } from '../../oracles/drill/names';
 import { mustSurvive } from '../../oracles/drill/observed';
 import { ownCodeOf, reachesOwnCode } from '../../oracles/drill/own-code';
 import { checkedByScript } from '../../oracles/drill/script';
-import { isRole, stateOf } from '../../oracles/drill/state';
+import { isRole, replay, stateOf } from '../../oracles/drill/state';
 import { calledFunctionName, joinTruncated, nodesText } from '../../oracles/drill/text';
 import { viewText } from '../../oracles/drill/views';
 import type { DrillResult, ScenarioOutcome } from '../result';
@@ -291,6 +291,15 @@ export function repeatBootAdvice(scenarios: readonly ScenarioOutcome[]): readonl
     ({ scenario, status, runs }) => scenario === 'boot-together' && (status === 'passed' || status === 'survived') && runs.of === 1,
   );
   return isCleanOnce ? ['boot-together ran once, and boot races are intermittent. Try --scenario boot-together --repeat 10.'] : [];
+}
+
+/** Says that a store never lost all its nodes at once. That is no default, since a store may live in memory by design. */
+export function killAllAdvice({ drill, clusters }: DrillHistory): readonly string[] {
+  if (!drill.consistency) return [];
+  for (const timeline of clusters)
+    for (const [{ type }, { nodes }] of replay(timeline))
+      if (type === 'node' && [...nodes.values()].filter((state) => state === 'killed').length >= drill.nodes) return [];
+  return ['Not tried: killing all nodes at once. If the data must survive that, add --scenario kill-all.'];
 }
 
 /** Summarizes the writes, without claiming that unchecked ones survived. */

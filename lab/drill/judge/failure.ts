@@ -74,12 +74,14 @@ function faultPhraseOf({ fault, scenario, problem }: DetectedProblem): string {
   if (problem.unaware) return `until ${nodesText(problem.unaware)} notices a partition`;
   if (!fault && scenario === 'steps') return 'before any fault';
   if (!fault) return scenario === 'boot-together' ? 'when the nodes boot together' : 'when the cluster forms';
+  if (scenario === 'kill-all') return 'after all nodes are killed';
   if (fault.type === 'clock') return `after the clock of node ${fault.node} is stepped`;
   if (fault.type === 'migrated') return 'after the new migrations';
   if (fault.type === 'database')
     return fault.state === 'open' ? `after node ${fault.node} regains the database` : `while node ${fault.node} is cut from the database`;
   if (fault.type === 'links') {
     if (scenario === 'meet') return fault.state === 'open' ? 'after nodes that started apart connect' : 'while the nodes start apart';
+    if (fault.state === 'open' && scenario === 'clock') return 'after a partition and a clock jump';
     if (fault.state === 'open' && scenario === 'freeze') return 'after a frozen node reconnects';
     if (fault.state === 'open') return scenario === 'kill-in-cut' ? 'after a partition and a kill' : 'after a partition heals';
     return fault.state === 'silent' ? 'while a peer is silent' : 'during a partition';

@@ -7,7 +7,7 @@ import { type Examination, examine } from '../../oracles/drill/index';
 import { judgeMixedVersions } from '../../oracles/drill/mixed-versions';
 import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from '../result';
 import { describeClashes } from './clash';
-import { type Coverage, coverageOf, repeatBootAdvice } from './coverage';
+import { type Coverage, coverageOf, killAllAdvice, repeatBootAdvice } from './coverage';
 import { describeFailure } from './failure';
 import { discountFenceFailures } from './fenced';
 import { measurementOf } from './measurement';
@@ -37,6 +37,7 @@ export function judge(history: DrillHistory): DrillResult {
   const scenarios = grouped.map(([name, own]) => outcomeOf(history, name, own, covered, failures.length > 0));
   const status = statusOf(history, scenarios);
   const consistency = measurementOf(history, status, failures);
+  const untried = status === 'passed' ? killAllAdvice(history) : [];
   return {
     drill: history.drill,
     status,
@@ -46,8 +47,8 @@ export function judge(history: DrillHistory): DrillResult {
     watched: covered.watched,
     ...(covered.caveat && { caveat: covered.caveat }),
     ...(covered.splitRead && { splitRead: covered.splitRead }),
-    coverage: [...covered.coverage, ...repeatBootAdvice(scenarios)],
-    gaps: failures.length > 0 ? history.notes : [...covered.gaps, ...history.notes],
+    coverage: [...covered.coverage, ...repeatBootAdvice(scenarios), ...untried],
+    gaps: failures.length > 0 ? history.notes : [...covered.gaps, ...untried, ...history.notes],
   };
 }
 

@@ -5,7 +5,8 @@ import type { DrillHistory } from '../../history/drill';
 import { disagreementIn } from '../../oracles/drill/consistency/agreement';
 import { storeCallsOf } from '../../oracles/drill/consistency/calls';
 import { violationsIn } from '../../oracles/drill/consistency/linearizable';
-import { measureCuts } from '../../oracles/drill/consistency/sides';
+import { type MeasuredCut, measureCuts } from '../../oracles/drill/consistency/sides';
+import { nodesText } from '../../oracles/drill/text';
 import type { DrillFailure, DrillStatus } from '../result';
 
 type Table = readonly MeasuredSide[];
@@ -14,6 +15,30 @@ const countCells = (table: Table, text: string): number =>
   table.flatMap(({ reads, writes }) => [reads, writes]).filter((cell) => cell === text).length;
 const isRefusing = (table: Table): boolean =>
   table.every(({ role, reads, writes }) => role === 'majority' || (reads === 'fail' && writes === 'fail'));
+const gapsIn = (table: Table): number => countCells(table, 'too few calls');
+const fullTablesOf = (cuts: readonly MeasuredCut[]): readonly Table[] => cuts.filter(({ isBrief }) => !isBrief).map(({ sides }) => sides);
+
+/** Takes availability from the first cut that had enough calls, and stale reads from any. A remark names the nodes of another cut. */
+function tableOf(cuts: readonly MeasuredCut[]): { readonly sides: Table; readonly remarks: readonly string[] } {
+  const [first = []] = [...fullTablesOf(cuts)].sort((a, b) => gapsIn(a) - gapsIn(b));
+  const staleSideOf = (table: Table, role: MeasuredSide['role']) => table.find((side) => side.role === role && side.reads === 'stale');
+  const all = cuts.flatMap(({ sides }) => sides);
+  const roles = [...new Set(first.map(({ role }) => role))];
+  const elsewhere = roles.filter((role) => !staleSideOf(first, role)).flatMap((role) => staleSideOf(all, role) ?? []);
+  return {
+    sides: first.map((side) => (staleSideOf(elsewhere, side.role) ? { ...side, reads: 'stale' } : side)),
+    remarks: elsewhere.map(({ role, nodes }) => `The ${role}'s stale reads came in another cut, where it was ${nodesText(nodes)}.`),
+  };
+}
+
+function labelOf(cuts: readonly MeasuredCut[], violations: number, agreed: boolean | undefined): Measurement['behaved'] {
+  const complete = fullTablesOf(cuts).filter((table) => gapsIn(table) === 0);
+  if (complete.length === 0) return undefined;
+  const hasMinorityWritten = cuts.some(({ sides }) => sides.some(({ role, writes }) => role === 'minority' && writes === 'accepted'));
+  // Sides that are really apart cannot all serve without a violation, so a run without one is never AP.
+  if (violations === 0) return complete.every(isRefusing) && !hasMinorityWritten ? 'CP' : undefined;
+  return agreed && complete.every((table) => countCells(table, 'fail') === 0) ? 'AP' : undefined;
+}
 
 /** Undefined if a cluster's nodes were not compared after its last fault, or could not be read. */
 function haveAgreed({ clusters }: DrillHistory): boolean | undefined {
@@ -38,13 +63,10 @@ export function measurementOf(history: DrillHistory, status: DrillStatus, failur
   const isBroken = agreed === false || (level === 'linearizable' && violations > 0);
   if (isBroken && failures.length === 0) return undefined;
 
-  const tables = history.clusters.flatMap(measureCuts).map(({ sides }) => sides);
-  const gaps = (table: Table) => countCells(table, 'too few calls');
-  const [sides = []] = [...tables].sort((a, b) => countCells(b, 'stale') - countCells(a, 'stale') || gaps(a) - gaps(b));
-  const complete = tables.filter((table) => gaps(table) === 0);
-  const always = (holds: (table: Table) => boolean) => complete.length > 0 && complete.every(holds);
-  const isAvailable = agreed && always((table) => countCells(table, 'fail') === 0);
-  const behaved = violations === 0 && always(isRefusing) ? 'CP' : isAvailable ? 'AP' : undefined;
+  const cuts = history.clusters.flatMap(measureCuts);
+  const { sides, remarks } = tableOf(cuts);
+  const isBypassed = cuts.some((cut) => cut.isBypassed);
+  const behaved = isBypassed ? undefined : labelOf(cuts, violations, agreed);
 
   const name = level === 'linearizable' ? 'Linearizability' : 'Eventual consistency';
   const clean = `no violation in ${countWithNoun(served.length, 'call')}`;
@@ -58,7 +80,12 @@ export function measurementOf(history: DrillHistory, status: DrillStatus, failur
     ? (broken?.message ?? (agreed === false ? 'Not eventually consistent.' : 'Not linearizable.'))
     : (unbroken ?? `Inconclusive: ${clean}, but the drill could not check everything.`);
   const agreement = agreed === undefined ? 'could not all be compared' : agreed ? 'agreed' : 'did not agree on a written value';
-  const conclusion = `The nodes ${agreement} afterwards.${behaved ? ` The store behaved as ${behaved}.` : ''}`;
+  const conclusion = [
+    ...remarks,
+    `The nodes ${agreement} afterwards.`,
+    ...(isBypassed ? ["The cut did not reach the store: each side read the other's new writes."] : []),
+    ...(behaved ? [`The store behaved as ${behaved}.`] : []),
+  ].join(' ');
   return {
     level,
     headline,

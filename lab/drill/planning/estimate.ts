@@ -20,6 +20,8 @@ export interface Timetable {
 /** Scenarios that act on each node in turn, so their duration scales with the cluster. Their `seconds` assume three nodes. */
 const perNodeScenarios: readonly ScenarioName[] = ['boot', 'rolling', 'replace', 'deploy'];
 
+const briefCutMs = 3000;
+
 /** Added to both the actual and the typical time in `paceOf`, so that the first few scenarios do not swing the estimate. */
 const paceSmoothingMs = 5000;
 
@@ -27,11 +29,13 @@ const paceSmoothingMs = 5000;
 const skipThresholdMs = 100;
 
 export function timetableOf(
-  { nodes, repeat }: Pick<DrillOutline, 'nodes' | 'repeat'>,
+  { nodes, repeat, consistency }: Pick<DrillOutline, 'nodes' | 'repeat' | 'consistency'>,
   chains: readonly (readonly ScenarioName[])[],
   clusters: number,
 ): Timetable {
-  const usualMs = (name: ScenarioName) => scenarios[name].seconds * 1000 * (perNodeScenarios.includes(name) ? nodes / 3 : 1);
+  const briefCutsMs = (name: ScenarioName) => (consistency ? briefCutMs * (scenarios[name].briefCuts?.(nodes) ?? 0) : 0);
+  const usualMs = (name: ScenarioName) =>
+    scenarios[name].seconds * 1000 * (perNodeScenarios.includes(name) ? nodes / 3 : 1) + briefCutsMs(name);
   const slotsOf = (chain: readonly ScenarioName[]) =>
     chain.map((name, index) => ({ name, usualMs: usualMs(name) + (index === 0 && !scenarios[name].form ? usualMs('boot') : 0) }));
   return { clusters, chains: Array.from({ length: repeat }, () => chains.map(slotsOf)).flat() };

@@ -32,7 +32,7 @@ import {
   type Validator,
 } from './shape';
 
-const currentFormatVersion = 5;
+const currentFormatVersion = 6;
 
 const safeInteger = refine(number, Number.isSafeInteger, 'an integer');
 const positiveInteger = refine(safeInteger, (value) => value > 0, 'a positive integer');
@@ -49,6 +49,7 @@ const scenario = oneOf(
   'cut',
   'kill',
   'kill-in-cut',
+  'kill-all',
   'freeze',
   'clock',
   'rolling',
@@ -281,7 +282,7 @@ const history: Validator<DrillHistory> = object({
 
 const file: Validator<HistoryFile> = object({
   format: oneOf('netsplit-drill-history'),
-  version: oneOf(1, 2, 3, 4, currentFormatVersion),
+  version: oneOf(1, 2, 3, 4, 5, currentFormatVersion),
   drills: array(history),
 });
 

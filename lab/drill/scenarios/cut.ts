@@ -1,7 +1,15 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
 
 import type { Label } from '../../history/drill';
-import { letNodesNoticeCut, provokeRivalLeader, silenceLinks, untilHandedOver, untilHoldersStable } from '../stage/partition';
+import { stateOf } from '../../oracles/drill/state';
+import {
+  isolateBriefly,
+  letNodesNoticeCut,
+  provokeRivalLeader,
+  silenceLinks,
+  untilHandedOver,
+  untilHoldersStable,
+} from '../stage/partition';
 import type { Stage } from '../stage/stage';
 import { type Scenario, silenceMs } from './scenario';
 
@@ -12,13 +20,15 @@ export async function partition(stage: Stage): Promise<readonly Label[]> {
   const rest = [...stage.byImportance()];
   const sides = [...stage.history.drill.split].sort((a, b) => a - b).map((size) => rest.splice(0, size).sort());
   const cut = await silenceLinks(stage, sides);
+  const largest = sides.at(-1) ?? [];
+  if (2 * largest.length > sides.flat().length) stage.clients?.holdWrites(sides.slice(0, -1).flat());
   // Stay silent for at most 0.75 × `net_ticktime`, the earliest time at which a real node would notice the cut.
   await cluster.sleep(Math.min(silenceMs, 0.75 * cluster.tickMs));
   await letNodesNoticeCut(stage, cut);
   await stage.hold(1000);
   await untilHandedOver(stage, cut);
   await Promise.all([stage.hold(1000), untilHoldersStable(stage)]);
-  return sides.at(-1) ?? [];
+  return largest;
 }
 
 export async function heal(stage: Stage): Promise<void> {
@@ -29,8 +39,15 @@ export async function heal(stage: Stage): Promise<void> {
 
 export const cut: Scenario = {
   seconds: 13,
+  briefCuts: (nodes) => nodes - 1,
   async run(stage) {
-    await provokeRivalLeader(stage, await partition(stage));
+    const { clients } = stage;
+    const largest = await partition(stage);
+    const notYetAlone = stateOf(stage.timeline).links.sides.flatMap((side) => (side.length > 1 ? side : []));
+    await provokeRivalLeader(stage, largest);
+    // Any node may lead a store, so the cut moves on. It does not heal in between, so that a node that lags takes part in an election.
+    if (clients)
+      for (const label of notYetAlone) if (!stage.isDamaged) await isolateBriefly(stage, label, () => clients.holdWrites([label]));
     await heal(stage);
   },
 };

@@ -9,6 +9,7 @@ import { databaseCut } from './database-cut';
 import { deploy } from './deploy';
 import { freeze } from './freeze';
 import { kill } from './kill';
+import { killAll } from './kill-all';
 import { killInCut } from './kill-in-cut';
 import { meet } from './meet';
 import { replace } from './replace';
@@ -24,6 +25,7 @@ export const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   cut,
   kill,
   'kill-in-cut': killInCut,
+  'kill-all': killAll,
   freeze,
   clock,
   rolling,

@@ -6,6 +6,8 @@ import type { Stage } from '../stage/stage';
 export interface Scenario {
   /** The scenario's typical duration, used to estimate the remaining time. */
   readonly seconds: number;
+  /** About how many short cuts a drill with `put` and `get` adds to that. */
+  briefCuts?(nodes: number): number;
   /**
    * Boots a new cluster from loaded nodes. If absent, the scenario reuses the previous cluster, or gets a sequentially booted one if there
    * is none or it is damaged or unavailable.

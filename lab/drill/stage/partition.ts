@@ -12,16 +12,20 @@ export interface Cut {
   readonly last: readonly Label[];
   /** The roles and long-lived names that the `last` side held when the links went silent, except for Oban leadership. */
   readonly held: readonly Holder[];
+  /** Whether this is one of a series of short cuts, which look for wrong answers and do not measure availability. */
+  readonly isBrief?: boolean;
 }
 
 /** How long a side gets to react to `:nodedown`, where no takeover is expected. */
 const nodedownReactionMs = 3000;
 
+/** Ignores Oban's leader: it is elected through the database, so a cut between nodes does not affect it. */
+const atStakeOn = (stage: Stage, label: Label): readonly Holder[] => stage.heldBy(label).filter(({ registry }) => registry !== 'oban');
+
 /** Cuts the links between `sides`, without any node noticing. */
 export async function silenceLinks(stage: Stage, sides: Cut['sides']): Promise<Cut> {
   const { cluster } = stage;
-  // Ignore Oban's leader: it is elected through the database, so a cut between nodes does not affect it.
-  const heldBy = (label: Label) => stage.heldBy(label).filter(({ registry }) => registry !== 'oban');
+  const heldBy = (label: Label) => atStakeOn(stage, label);
   const bySize = [...sides].sort((a, b) => a.length - b.length);
   const [holder] = stage.byImportance(bySize.flat()).filter((label) => heldBy(label).length > 0);
   const last = bySize.find((side) => holder === undefined || side.includes(holder)) ?? [];
@@ -34,8 +38,18 @@ export async function silenceLinks(stage: Stage, sides: Cut['sides']): Promise<C
   return { sides, last, held };
 }
 
+/** Cuts one node off for a short time, in place of any earlier cut, and leaves its links closed. `onSilent` runs as the cut begins. */
+export async function isolateBriefly(stage: Stage, label: Label, onSilent: () => unknown): Promise<void> {
+  const last = [label];
+  const held = atStakeOn(stage, label);
+  const { sides } = await silenceLinks(stage, [last, stage.cluster.up.filter((other) => other !== label)]);
+  await onSilent();
+  await stage.cluster.sleep(Math.min(1000, 0.75 * stage.cluster.tickMs));
+  await letNodesNoticeCut(stage, { sides, last, held, isBrief: true });
+}
+
 /** Makes the nodes detect the cut, delaying the `last` side so that the others can take over first. Returns whether all nodes noticed. */
-export async function letNodesNoticeCut(stage: Stage, { sides, last, held }: Cut): Promise<boolean> {
+export async function letNodesNoticeCut(stage: Stage, { sides, last, held, isBrief }: Cut): Promise<boolean> {
   const { cluster } = stage;
   const others = sides.flatMap((side) => (side === last ? [] : side));
   const noticing = (labels: readonly Label[]) => `${joinWithAnd(labels)} ${labels.length > 1 ? 'notice' : 'notices'} the cut`;
@@ -54,7 +68,13 @@ export async function letNodesNoticeCut(stage: Stage, { sides, last, held }: Cut
   const timer = setTimeout(close, maxDetectionGapMs(cluster.tickMs));
   try {
     await stage.until(() => haveNoticed(stage, sides, others), stage.takeoverMs);
-    await stage.untilTakenOver(held, others, others.length >= last.length ? stage.takeoverMs : nodedownReactionMs);
+    const takeoverMs = isBrief ? stage.takeoverMs / 2 : stage.takeoverMs;
+    await stage.untilTakenOver(held, others, others.length >= last.length ? takeoverMs : nodedownReactionMs);
+    if (stage.clients?.readOnlyNodes.length) {
+      // The minority must also write before it notices the cut, and often enough to tell whether its writes fail.
+      await stage.clients.releaseWrites();
+      if (!isBrief) await stage.hold(1000);
+    }
     if (!stage.history.drill.invariants.some(isExclusive)) await stage.hold(1000);
     await untilHoldersStable(stage);
   } finally {

@@ -72,12 +72,12 @@ export class Stage {
   readonly labels: readonly Label[];
   /** Undefined if the drill has no calls. */
   readonly traffic: Traffic | undefined;
+  /** Undefined without `put` and `get`. */
+  readonly clients: StoreClients | undefined;
   readonly roll: Rollout | undefined;
   /** Problems that already outlasted a wait, by `problemGroupKey`. A deploy continues despite them, and does not wait for them again. */
   readonly #outlasted = new Set<string>();
   readonly #workload: Workload;
-  /** Undefined without `put` and `get`. */
-  readonly #clients: StoreClients | undefined;
   readonly #comparison: ObservationDiffer;
   #variables: string | undefined;
   #isSetUp = false;
@@ -104,7 +104,7 @@ export class Stage {
     this.#workload = new Workload(this.cluster, options.nextValue, options.isControl ? 500 : 150);
     this.traffic = this.history.drill.calls && new Traffic(this.cluster, this.watch, this.history, this.timeline, options.keys);
     const { drill } = this.history;
-    this.#clients =
+    this.clients =
       drill.consistency &&
       new StoreClients(this.cluster, this.timeline, {
         drill,
@@ -114,7 +114,7 @@ export class Stage {
       });
     const loops = [
       this.watch.run(),
-      this.#clients?.run(),
+      this.clients?.run(),
       this.traffic?.run(),
       ...(this.history.drill.expressions.write ? [this.#workload.run()] : []),
     ];
@@ -225,7 +225,7 @@ export class Stage {
     const tell = this.#waitingFor('another node to take over', limitMs);
     const isWritable = (label: Label) =>
       (!this.history.drill.expressions.write || (this.#workload.acknowledged.get(label) ?? 0) >= since) &&
-      (this.#clients?.hasServed('put', [label], since) ?? true);
+      (this.clients?.hasServed('put', [label], since) ?? true);
     await this.until(() => {
       tell();
       const now = new Set(labels.flatMap((label) => this.watch.heldBy(label)).map(nameKey));
@@ -247,7 +247,7 @@ export class Stage {
     }
     const traffic = this.#isSetUp ? this.traffic : undefined;
     await traffic?.recover();
-    const clients = this.#isSetUp ? this.#clients : undefined;
+    const clients = this.#isSetUp ? this.clients : undefined;
     if (clients) await this.#compareKeys(clients);
     await this.#judge();
     clients?.resume();
@@ -347,9 +347,9 @@ export class Stage {
     if (expressions.setup || this.traffic) this.cluster.record({ type: 'setup', node: first });
     this.#isSetUp = true;
     if (expressions.write) await this.#startWorkload();
-    if (this.#clients) await this.#startClients(this.#clients);
+    if (this.clients) await this.#startClients(this.clients);
     if (expressions.observe) await this.#checkObserve();
-    if (expressions.setup || this.traffic || this.#clients || expressions.observe || invariants.some(({ kind }) => kind === 'eventually'))
+    if (expressions.setup || this.traffic || this.clients || expressions.observe || invariants.some(({ kind }) => kind === 'eventually'))
       await this.settle();
     const [observed] = this.#observations();
     // Record no expected value if writes or `change` calls keep modifying the setup's state.

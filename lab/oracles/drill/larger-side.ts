@@ -25,7 +25,7 @@ export function largerSidesOf(history: DrillHistory): readonly LargerSide[] {
 function largerSideIn({ drill }: DrillHistory, partition: Partition): LargerSide | undefined {
   const { scenario, sides, up, firstNoticedAt, until } = partition;
   const nodes = sides.map((side) => side.filter((label) => up.includes(label))).find((side) => side.length * 2 > drill.nodes);
-  if (!nodes || firstNoticedAt === Infinity) return undefined;
+  if (!nodes || firstNoticedAt === Infinity || partition.isBrief) return undefined;
   if (partition.silentLinks.some((link) => link.every((label) => nodes.includes(label)))) return undefined;
   const snapshots = partition.snapshots.filter(({ since }) => since >= firstNoticedAt);
   const end = snapshots.at(-1)?.since ?? firstNoticedAt;

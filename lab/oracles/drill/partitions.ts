@@ -6,6 +6,14 @@ import { liveHolders, replay, upNodes } from './state';
 /** A node notices silence after 0.75 to 1.25 times `net_ticktime`, so two nodes notice it at most this far apart. */
 export const maxDetectionGapMs = (tickMs: number): number => tickMs / 2;
 
+/** Whether a cut is one of the short ones of `clock`, or follows the first of `cut`. Those do not show what stays available. */
+export const isBriefCut = (
+  scenario: ScenarioName,
+  sides: Partition['sides'],
+  earlier: readonly Pick<Partition, 'scenario' | 'sides'>[],
+): boolean =>
+  scenario === 'clock' || (scenario === 'cut' && earlier.some((cut) => cut.scenario === 'cut' && cut.sides.join('|') !== sides.join('|')));
+
 export interface Snapshot {
   readonly since: number;
   readonly at: number;
@@ -20,6 +28,7 @@ export interface Partition {
   readonly sides: readonly (readonly Label[])[];
   readonly silentLinks: readonly Link[];
   readonly up: readonly Label[];
+  readonly isBrief: boolean;
   readonly since: number;
   until: number;
   /** The application's `net_ticktime`. Undefined in histories from older releases. */
@@ -57,7 +66,8 @@ export function partitionsOf(timeline: Timeline): readonly Partition[] {
     if (links.state === 'open' || !scenario || state.judgedAt.length === 0) continue;
     if (!current) {
       const times = { since: at, until: Infinity, firstNoticedAt: Infinity, lastNoticedAt: Infinity };
-      current = { scenario, sides, silentLinks, up, tickMs, ...times, unaware: [], snapshots: [], writes: [] };
+      const isBrief = isBriefCut(scenario, sides, partitions);
+      current = { scenario, sides, silentLinks, up, isBrief, tickMs, ...times, unaware: [], snapshots: [], writes: [] };
       partitions.push(current);
     }
     if (links.state === 'silent') continue;

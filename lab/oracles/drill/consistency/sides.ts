@@ -1,6 +1,7 @@
 /** Measures what each side of a cut did with reads and writes. */
 import type { MeasuredSide } from '../../../../core/text/sides';
 import type { Label, ScenarioName, Timeline } from '../../../history/drill';
+import { isBriefCut } from '../partitions';
 import { type StoreCall, storeCallsOf } from './calls';
 import { violationsIn } from './linearizable';
 
@@ -8,6 +9,9 @@ export interface MeasuredCut {
   readonly scenario: ScenarioName;
   /** The largest first. */
   readonly sides: readonly MeasuredSide[];
+  readonly isBrief: boolean;
+  /** Whether each side read what another had written during the cut. The store then has connections that were not cut. */
+  readonly isBypassed: boolean;
 }
 
 interface Cut {
@@ -21,7 +25,7 @@ const minCalls = 3;
 /** A call that has waited this long when the cut ends counts as failed. A younger one says nothing. */
 const unansweredMs = 1000;
 /** In the others, the links close around a node that makes no calls. */
-const cuttingScenarios: readonly ScenarioName[] = ['cut', 'kill-in-cut', 'steps'];
+const cuttingScenarios: readonly ScenarioName[] = ['cut', 'kill-in-cut', 'clock', 'steps'];
 
 /** A cut lasts until its sides change, or a node stops running. */
 function cutsOf({ events }: Timeline): readonly Cut[] {
@@ -42,11 +46,19 @@ function cutsOf({ events }: Timeline): readonly Cut[] {
   return cuts;
 }
 
+/** The reads that contradict an earlier call, and those of an unacknowledged write that their own node later took back. */
+function staleReadsIn(calls: readonly StoreCall[]): ReadonlySet<StoreCall> {
+  const acknowledged = new Set(calls.flatMap(({ kind, isOk, value }) => (kind === 'put' && isOk ? [value] : [])));
+  return new Set(
+    violationsIn(calls).flatMap(({ read, newer }) => (newer?.node === read.node && !acknowledged.has(newer.value) ? [read, newer] : read)),
+  );
+}
+
 export function measureCuts(timeline: Timeline): readonly MeasuredCut[] {
   const all = storeCallsOf(timeline);
   if (all.length === 0) return [];
-  const stale = new Set(violationsIn(all).flatMap(({ kind, read }) => (kind === 'reverted' ? [] : read)));
-  return cutsOf(timeline).map(({ scenario, sides, since, until }) => {
+  const stale = staleReadsIn(all);
+  return cutsOf(timeline).map(({ scenario, sides, since, until }, index, cuts) => {
     const during = all.filter((call) => call.since > since && Math.min(call.until, call.since + unansweredMs) < until);
     const isServed = (call: StoreCall) => call.isOk && call.until < until;
     const measure = (nodes: readonly Label[]): MeasuredSide => {
@@ -63,6 +75,15 @@ export function measureCuts(timeline: Timeline): readonly MeasuredCut[] {
       const reads = gets.some((call) => isServed(call) && stale.has(call)) ? 'stale' : cell(gets, 'current' as const);
       return { role, nodes, reads, writes: role === 'minority' && puts.some(isServed) ? 'accepted' : cell(puts, 'accepted' as const) };
     };
-    return { scenario, sides: [...sides].sort((a, b) => b.length - a.length).map(measure) };
+    const readsAcross = (nodes: readonly Label[]): boolean => {
+      const foreign = new Set(during.filter(({ kind, node }) => kind === 'put' && !nodes.includes(node)).map(({ value }) => value));
+      return during.some((call) => call.kind === 'get' && nodes.includes(call.node) && isServed(call) && foreign.has(call.value));
+    };
+    return {
+      scenario,
+      sides: [...sides].sort((a, b) => b.length - a.length).map(measure),
+      isBrief: isBriefCut(scenario, sides, cuts.slice(0, index)),
+      isBypassed: sides.every(readsAcross),
+    };
   });
 }

@@ -30,7 +30,10 @@ test('--nodes or --split overrides a conflicting split or node count in the dril
 
 test('the default chains have each scenario once, a kill right after the cut, and one shard each', () => {
   const chains = chainsOf({}, true);
-  assert.deepEqual(chains.flat().sort(), scenarioNames.filter((name) => !['kill-in-cut', 'deploy', 'steps'].includes(name)).sort());
+  assert.deepEqual(
+    chains.flat().sort(),
+    scenarioNames.filter((name) => !['kill-in-cut', 'kill-all', 'deploy', 'steps'].includes(name)).sort(),
+  );
   assert.ok(chains.some((chain) => chain.join().includes('cut,kill')));
   const shards = chains.map((_, part) => [1, 2, 3].filter((index) => isInShard('shop', { index, count: 3 }, part)));
   assert.deepEqual(shards.sort(), [[1], [2], [3]]);

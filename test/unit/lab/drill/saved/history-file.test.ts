@@ -23,7 +23,7 @@ test('a foreign, newer or damaged file is refused with the reason', () => {
     ['null', /not a drill history/],
     ['{"version": 1, "findings": []}', /not a drill history/],
     [text.slice(0, 500), /damaged or incomplete/],
-    [JSON.stringify({ ...file, version: 6, drills: 0 }), /has version 6, .* Update Netsplit/],
+    [JSON.stringify({ ...file, version: 7, drills: 0 }), /has version 7, .* Update Netsplit/],
     [text.replace('"state":"up"', '"state":"down"'), /damaged: drills\[0\]\.control\.events\[1\]\.state must be one of booting, up/],
     [text.replace('"at":1}', '"at":99999}'), /control\.events must be in the order of time/],
   ];
