@@ -19,6 +19,8 @@ export interface NumberedStep extends Step {
 /** A row with the y coordinate of its centre. */
 interface PlacedRow extends Row {
   readonly y: number;
+  /** A labelled step has a row of its own, since calls can be milliseconds apart. */
+  readonly step?: Step;
 }
 
 interface PlacedLane extends Lane {
@@ -44,7 +46,7 @@ export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: str
   const top = steps.length > 0 ? 36 : 4;
   const networkY = top + 11;
   const lanesTop = top + (scene.cuts.length > 0 ? 24 : 0);
-  const lanes = placeLanes(scene.lanes, lanesTop);
+  const lanes = placeLanes(scene.lanes, steps, lanesTop);
   const lanesBottom = lanes.at(-1)?.bottom ?? lanesTop;
   const summaries = scene.summaries.map((row, index) => ({ ...row, y: lanesBottom + 34 + index * summaryHeight }));
   const bottom = (summaries.at(-1)?.y ?? lanesBottom - 14) + 14;
@@ -68,17 +70,19 @@ export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: str
     ...lanes.map(({ states, y }) => spanRowView(states, y, scale)),
     ...rows.map(({ spans, y }) => spanRowView(spans, y, scale)),
     ...lanes.flatMap((lane) => lane.marks.map((mark) => markView(mark, lane.y, scale))),
+    ...lanes.flatMap((lane) => lane.rows.map(({ step, y }) => (step ? stepLabel(step, y, scale) : ''))),
     stepMarkers(steps, lanes, scale),
   ];
   const height = bottom + 22;
   return `<div class="chart" tabindex="0" role="img" aria-label="${escapeXml(title)}"><div><svg class="titles" width="${gutter}" height="${height}">${titles.join('')}</svg><div class="plot"><svg width="100%" height="${height}">${plot.join('')}</svg></div></div></div>`;
 }
 
-function placeLanes(lanes: readonly Lane[], start: number): readonly PlacedLane[] {
+function placeLanes(lanes: readonly Lane[], steps: readonly NumberedStep[], start: number): readonly PlacedLane[] {
   let bottom = start;
   return lanes.map((lane) => {
     const top = bottom;
-    const rows = lane.rows.map((row, index) => ({ ...row, y: top + stateHeight + (index + 0.5) * rowHeight - 2 }));
+    const calls = steps.flatMap((step) => (step.label && step.node === lane.node ? { title: `step ${step.number}`, spans: [], step } : []));
+    const rows = [...calls, ...lane.rows].map((row, index) => ({ ...row, y: top + stateHeight + (index + 0.5) * rowHeight - 2 }));
     bottom = top + stateHeight + rows.length * rowHeight + (rows.length > 0 ? 4 : 2);
     return { ...lane, top, y: top + 14, bottom, rows };
   });
@@ -192,6 +196,12 @@ function markView(mark: Mark, y: number, scale: Scale): string {
   const x = scale.percent(mark.at);
   const label = mark.label === undefined ? '' : text(x > 85 ? -11 : 11, 4, mark.label, 'beside', x > 85 ? 'end' : 'start');
   return group(describeMark(mark), [positionedAt(percent(x), y, markKinds[mark.kind].shape + label)]);
+}
+
+function stepLabel({ at, label = '' }: Step, y: number, scale: Scale): string {
+  const x = scale.percent(at);
+  const written = text(x > 50 ? -8 : 8, 4, label, 'beside', x > 50 ? 'end' : 'start');
+  return positionedAt(percent(x), y, `<circle class="site" r="3.5"/>${written}`);
 }
 
 function stepLines(steps: readonly NumberedStep[], lanes: readonly PlacedLane[], bottom: number, scale: Scale): string {

@@ -44,7 +44,7 @@ export function verdictOf({ status, failures, scenarios, isExplored, stopped }: 
   return {
     failed: `${describeFindingCounts(failures)} in ${having('failed')}`,
     passed: `${having('passed')} passed`,
-    survived: `Inconclusive: the nodes survived, but ${isExplored ? 'exploring wrote nothing that they could lose' : 'no name, group or state of your own was checked'}`,
+    survived: `The nodes survived, but ${isExplored ? 'exploring wrote nothing that they could lose' : 'no name, group or state of your own was checked'}`,
     inconclusive: `Inconclusive: ${escapeXml(reason.split('\n')[0] ?? '')}`,
     'not-run': 'Not run',
   }[status];

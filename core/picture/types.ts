@@ -33,6 +33,9 @@ export type SpanKind =
   | 'failing'
   | 'raises'
   | 'sees'
+  | 'read'
+  | 'unread'
+  | 'stale'
   | 'acknowledged'
   | 'indeterminate'
   | 'lost'
@@ -94,6 +97,8 @@ export interface Step {
   readonly at: number;
   readonly text: string;
   readonly node?: string;
+  /** A call with its value, to draw in the node's lane. */
+  readonly label?: string;
   readonly place?: Place;
 }
 

@@ -10,6 +10,8 @@ export interface CheckResult {
   readonly failure?: string;
   /** The evidence from the run. */
   readonly facts: string;
+  /** Whether a confirmed write is in some copies only, so that a heal may yet lose it. */
+  readonly copiesDiffer?: boolean;
 }
 
 export type Check = (trace: Trace) => CheckResult;

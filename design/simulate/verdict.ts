@@ -30,7 +30,7 @@ export function judge(scenario: Scenario, trace: Trace): Verdict {
   const service = describeAvailabilityDuringCut(trace);
   const kind: Omit<Workload, 'ask'> =
     scenario.kind === fileKind ? scenarioFileWorkload(scenario) : (workloadsByKind[scenario.kind] as Workload);
-  const { failure, facts } = kind.check(trace);
+  const { failure, facts, copiesDiffer } = kind.check(trace);
   const unsettled = whyUnsettled(trace.frames.at(-1) as Frame);
   // These models allow one holder on each side of a partition by design.
   const eachSide = kind.role === true && modelForScenario(scenario).eachSide;
@@ -44,7 +44,7 @@ export function judge(scenario: Scenario, trace: Trace): Verdict {
   }
   if (kind.eventual && finalReplicas(trace).length === 0)
     return verdict('open', 'No node with a copy of the data is running.', 'Restart one to see what it kept.');
-  if (kind.eventual && unsettled) return verdict('open', unsettled, facts);
+  if ((kind.eventual || copiesDiffer) && unsettled) return verdict('open', unsettled, facts);
   return failure === undefined ? verdict('kept', guarantee, facts) : verdict('broken', failure, facts);
 }
 

@@ -13,6 +13,8 @@ export interface DrillStep {
   readonly at: number;
   readonly text: string;
   readonly node?: Label;
+  /** A call with its value, to draw in the node's lane. */
+  readonly label?: string;
   readonly place?: Place;
 }
 

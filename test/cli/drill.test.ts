@@ -168,15 +168,15 @@ test('a drill with nothing to observe reports "survived" rather than "passed", a
   for (const format of ['pretty', 'concise']) {
     const { status, stdout, stderr } = await run(cwd, [...render, '--format', format]);
     assert.equal(status, 0, stderr);
-    assert.doesNotMatch(stdout + stderr, /passed/);
+    assert.doesNotMatch(stdout + stderr, /passed|Inconclusive|Not a pass/);
     assert.match(stdout + stderr, /survived.+--setup.+--observe/s);
     assert.doesNotMatch(stdout + stderr, /--from-tests/);
   }
   assert.match(
     (await run(cwd, briefRenderArgs)).stdout,
-    /^ {2}survived {2}boot {2}8 s\n\nInconclusive: the nodes survived.+\nAdd `--explore` .+\n$/,
+    /^ {2}survived {2}boot {2}8 s\n\nThe nodes survived, but no name, group or state of your own was checked\.\nAdd `--explore` .+\n$/,
   );
-  assert.match((await run(cwd, [...render, '--format', 'junit'])).stdout, /<skipped message="Inconclusive: /);
+  assert.match((await run(cwd, [...render, '--format', 'junit'])).stdout, /<skipped message="The nodes survived/);
   const { inconclusive, drills } = JSON.parse((await run(cwd, [...render, '--format', 'json'])).stdout);
   assert.deepEqual([inconclusive, drills[0].status], [true, 'survived']);
   const phoenix = directory(t, { 'history-1.json': idle, 'mix.exs': '[{:phoenix, "~> 1.8"}]' });

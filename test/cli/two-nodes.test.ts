@@ -111,7 +111,7 @@ test('a run in which no store was used across nodes is not called a pass, and gr
   assert.equal(status, 0);
   assert.match(
     stdout,
-    /not crossed {2}the ETS.*5 of 9 tests.*:4 and 1 more: no Redis\n.*and 1 more, which.*it exits\n\nInconclusive: .* Nothing was checked/s,
+    /not crossed {2}the ETS.*5 of 9 tests.*:4 and 1 more: no Redis\n.*and 1 more, which.*it exits\n\nNo store has a result\. Nothing was checked/s,
   );
   assert.doesNotMatch(stdout, /pass|\b0\b/);
 });

@@ -30,6 +30,13 @@ export class StoreScript {
   readonly get = (node: string, value: Read) => this.reply(this.begin(node), value);
   readonly cut = () => this.emit({ type: 'links', state: 'silent', sides: [['a'], ['b', 'c']] });
 
+  /** An acknowledged write after the nodes have agreed. */
+  putLate(node: string, value: number, answer = ':ok'): void {
+    const id = this.events.length;
+    this.emit({ type: 'store-call', id, node, key: 1, value, isLate: true });
+    this.emit({ type: 'store-reply', id, answer });
+  }
+
   /** Heals the cut, after which the nodes return these values. */
   heal(...values: Read[]): void {
     this.emit({ type: 'links', state: 'open', sides: [] });

@@ -104,9 +104,9 @@ export function whyInconclusive(report: Report, results: readonly DrillResult[],
     return abbreviateReasons(reasons.length > 0 ? reasons : problems.map(({ message }) => message));
   }
   const has = (wanted: DrillResult['status']) => results.some(({ status }) => status === wanted);
-  return has('survived') && !has('passed') && !has('failed')
-    ? 'the nodes survived, but the drill gave your code nothing to lose'
-    : undefined;
+  if (!has('survived') || has('passed') || has('failed')) return undefined;
+  const unchecked = results.some(({ caveat }) => caveat) ? 'no write' : 'no name, group or state';
+  return `the nodes survived, but ${unchecked} of your own was checked`;
 }
 
 export function verdictOf(report: Report, results: readonly DrillResult[]): string {
@@ -124,5 +124,7 @@ export function verdictOf(report: Report, results: readonly DrillResult[]): stri
     return `${share(passed)} passed, in ${runs === 1 ? 'one run' : countWithNoun(runs, 'run')}${rest}`;
   }
   if (!open.inconclusive && !open.survived) return 'No scenario ran.';
-  return results.length > 1 ? `${results.length} drills: ${describeStatusCounts(open)}.` : 'Not a pass.';
+  if (results.length > 1) return `${results.length} drills: ${describeStatusCounts(open)}.`;
+  // `whyInconclusive` has the verdict of a drill that survived.
+  return open.survived ? '' : 'Not a pass.';
 }

@@ -1,4 +1,5 @@
 import { labRules } from '../../../core/lint/lab-rules';
+import { capitalize } from '../../../core/text/words';
 import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';
 import { type Command, type CommandDefinition, defineCommand } from '../commands/command';
@@ -93,8 +94,10 @@ export function labCommand({ name, run, ...definition }: LabCommand): Command {
 
 function conclusionOf({ ran, done, problems, whyInconclusive, unfinished }: LabOutcome, report: Report): string {
   const why = whyInconclusive?.(report);
+  // Without a problem, the exit status is 0, which "Inconclusive" would contradict.
+  const opening = why && (problems.length > 0 ? `Inconclusive: ${why}.` : `${capitalize(why)}.`);
   const sentences = (...rest: readonly (string | undefined)[]) =>
-    [why !== undefined && `Inconclusive: ${why}.`, unfinished?.coverage, done, ...rest].filter(Boolean).join(' ');
+    [opening, unfinished?.coverage, done, ...rest].filter(Boolean).join(' ');
   if (typeof ran !== 'string') return sentences(ran(report));
   const found = describeFindings(report.summary);
   if (done) return sentences(found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&'), ran);

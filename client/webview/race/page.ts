@@ -33,7 +33,7 @@ function pageView(page: Page): TemplateResult | typeof nothing {
 
 const verdicts: Readonly<Record<NonFailingOutcome['status'], string>> = {
   passed: 'Passed: nothing that was tried shows a failure.',
-  survived: 'Inconclusive: your own code went unchecked.',
+  survived: 'Survived, but your own code went unchecked.',
   skipped: 'Not a pass: the race was skipped.',
   inconclusive: 'Inconclusive: the race could not tell.',
   'not-run': 'Not run.',

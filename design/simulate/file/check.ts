@@ -47,7 +47,7 @@ export function checkScenarioFileRun(scenario: Scenario, trace: Trace): CheckRes
     `at the end ${describeValues(finalReplicas(trace), ({ data }) => (Object.hasOwn(data, key) ? `${key} = ${data[key]}` : `no ${key}`))}`;
   const { cut, nodes: last } = trace.frames.at(-1) as Frame;
   const isSettled = cut.length === 0 && !last.some(({ frozen }) => frozen);
-  const anomalies: readonly Required<CheckResult>[] = [
+  const anomalies: readonly Required<Pick<CheckResult, 'failure' | 'facts'>>[] = [
     ...withFate('lost').map((write) => ({
       failure: `A confirmed write to ${write.request.key} was lost.`,
       facts: joinSentences(`${cite(write)} was confirmed, but ${ending(write)}.`, describeFaults(trace, write.request.at)),
@@ -77,5 +77,5 @@ export function checkScenarioFileRun(scenario: Scenario, trace: Trace): CheckRes
   const keys = new Map(trace.operations.map((operation) => [operation.request.key, operation]));
   const endings = [...keys.values()].slice(0, 3).map((operation) => `A${ending(operation).slice(1)}.`);
   const counts = `Writes confirmed: ${confirmed.length - reads}. Reads answered: ${reads}. Requests failed: ${trace.operations.length - confirmed.length}.`;
-  return { facts: joinSentences(counts, ...endings) };
+  return { facts: joinSentences(counts, ...endings), copiesDiffer: withFate('divergent').length > 0 };
 }

@@ -137,16 +137,15 @@ function ownCoverageOf({ history, baseline, looks, records, judged, sharedViews,
   const ownCode = ownCodeOf(history, baseline, looks);
   const data = [expressions.write, expressions.observe].flatMap((each) => each ?? []);
   // An expression that calls no user code, such as a direct table read, still counts if a setup in the user's code created the data.
-  const isOwnData = data.some(reachesOwnCode) || (survives && reachesOwnCode(expressions.setup));
+  // Writes that are read back always count, also if they go straight into a library.
+  const isOwnData = expressions.write !== undefined || data.some(reachesOwnCode) || (survives && reachesOwnCode(expressions.setup));
   const store = [expressions.put, expressions.get].flatMap((each) => each?.text ?? []);
-  const isOwnStore = [expressions.put, expressions.get, expressions.setup].some(reachesOwnCode);
   const ownInvariants = invariants.filter((invariant) =>
     invariant.kind === 'unique-name'
       ? records.some((record) => invariantCovers(invariant, record) && ownCode.isName(record))
       : reachesOwnCode(invariant),
   );
   const notOwn = [
-    ...(isOwnStore ? [] : store),
     ...(isOwnData ? [] : data.map(({ text }) => text)),
     ...invariants.filter((each) => each.kind !== 'unique-name' && !ownInvariants.includes(each)).map(({ name }) => `"${name}"`),
   ];
@@ -155,7 +154,7 @@ function ownCoverageOf({ history, baseline, looks, records, judged, sharedViews,
     views: sortedUnique(sharedViews.filter((view) => ownCode.isView(view)).map(viewText)),
     expressions: [
       ...(wasRead && isOwnData ? data.map(({ text }) => text) : []),
-      ...(isOwnStore ? store : []),
+      ...store,
       ...checkedByScript(history),
       ...ownInvariants.map(({ name }) => name),
       ...traffic.checked,

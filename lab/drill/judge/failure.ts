@@ -197,6 +197,8 @@ function problemSentence(problem: Problem, subjects: number, occasion: string): 
       return `Nodes disagree ${occasion}: they return different values for ${subject}, and do not converge.`;
     case 'key-lost':
       return `Acknowledged writes are lost ${occasion}: no node returns a value that was written to ${subject}.`;
+    case 'key-stuck':
+      return `An acknowledged write is lost ${occasion}: ${subject} was written after the nodes agreed, but they keep an older value.`;
     case 'write-lost':
       return lostWritesSentence(problem, occasion);
     case 'write-missing':

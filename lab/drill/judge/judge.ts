@@ -11,6 +11,8 @@ import { type Coverage, coverageOf, killAllAdvice, repeatBootAdvice } from './co
 import { describeFailure } from './failure';
 import { discountFenceFailures } from './fenced';
 import { measurementOf } from './measurement';
+import { missedSetupDoubt, whyUnformed } from './unformed';
+import { stateOf } from '../../oracles/drill/state';
 
 /** One scenario on one cluster. */
 interface ScenarioRun {
@@ -67,7 +69,7 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
     return discountFenceFailures(events, start?.at ?? 0, end?.at ?? Infinity, {
       scenario,
       durationMs: ((end ?? events.at(-1))?.at ?? 0) - (start?.at ?? 0),
-      doubt: end ? (mixture?.doubt ?? end.aborted ?? unknown) : (history.stopped?.message ?? 'It did not run to its end.'),
+      doubt: end ? (mixture?.doubt ?? end.aborted ?? unknown ?? missedSetupDoubt(history, timeline)) : (history.stopped?.message ?? 'It did not run to its end.'),
       failures: failures.map((failure) => ({ ...failure, cluster })),
       notes: [...notes.flatMap((note) => (note.scenario === scenario ? [note.text] : [])), ...(mixture?.notes ?? [])],
     });
@@ -106,10 +108,11 @@ function outcomeOf(
   const skipped = history.skipped?.find((each) => each.scenario === scenario);
   if (skipped) return { ...outcome, status: 'not-run', reason: skipped.reason };
   if (runs.length === 0) {
+    const unformed = history.clusters.find((timeline) => !stateOf(timeline).fault && examine(history, timeline).sightings.length > 0);
     return {
       ...outcome,
       status: 'not-run',
-      reason: history.stopped?.message ?? (othersFailed ? 'No healthy cluster formed.' : 'It was skipped.'),
+      reason: history.stopped?.message ?? (othersFailed ? whyUnformed(history, unformed) : 'It was skipped.'),
     };
   }
   const reason = runs.find(({ doubt }) => doubt !== undefined)?.doubt ?? covered.doubt;

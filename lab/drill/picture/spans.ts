@@ -59,7 +59,7 @@ export function slotOf(at: number, { from, to }: TimeRange): number {
   return Math.max(0, Math.min(slotsPerWindow - 1, Math.floor((slotsPerWindow * (at - from)) / Math.max(1, to - from))));
 }
 
-const alarmingKinds: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong', 'failing', 'lost', 'duplicated'];
+const alarmingKinds: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong', 'stale', 'failing', 'lost', 'duplicated'];
 
 export function isAlarming({ kind }: SpanValue): boolean {
   return alarmingKinds.includes(kind);

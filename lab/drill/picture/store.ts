@@ -20,7 +20,7 @@ export function readChangesByNode(timeline: Timeline): ReadonlyMap<Label, readon
       if (stale.has(read)) passed++;
       const isStale = stale.has(read) || (staleTimes[passed] ?? Infinity) - (staleTimes[passed - 1] ?? -Infinity) < blurMs;
       const label = isOk ? (isStale ? 'stale' : 'current') : 'fail';
-      recordChange(changes, since, { kind: ({ stale: 'wrong', current: 'acknowledged', fail: 'indeterminate' } as const)[label], label });
+      recordChange(changes, since, { kind: ({ stale: 'stale', current: 'read', fail: 'unread' } as const)[label], label });
       if ((reads[index + 1]?.since ?? Infinity) - until > blurMs) recordChange(changes, until, undefined);
     }
     return changes;

@@ -38,6 +38,7 @@ const labelsByProblemKind: Readonly<Partial<Record<Problem['kind'], ProblemLabel
   'not-linearizable': { label: ({ subject }) => subject.split('.')[0] ?? '', title: () => 'violation' },
   'key-differs': { label: 'differs' },
   'key-lost': { kind: 'lost', label: 'lost' },
+  'key-stuck': { kind: 'lost', label: 'keeps an older value' },
   'never-true': { label: 'not true' },
   'dead-node': { label: ({ dead = [] }) => `names dead ${nodesText(dead)}`, title: () => 'observed nodes' },
   'calls-fail': { kind: 'failing', label: 'failing', title: () => 'writes', isOfCluster: true },

@@ -7,6 +7,7 @@ import { Fence } from '../../nodes/fence';
 import { examine } from '../../oracles/drill/index';
 import { consoleNameOf } from '../cluster/console-name';
 import type { ProjectTraits } from '../cluster/traits';
+import { whyUnformed } from '../judge/unformed';
 import { type Capacity, capacityOf } from '../planning/capacity';
 import type { NodePool } from '../planning/node-pool';
 import { nodeNamesOf } from '../planning/outline';
@@ -281,7 +282,7 @@ export class Runner {
       const isHealthy = !isNew || !stage.isDamaged;
       if (!isHealthy && form === bootOneByOne) this.#failedBoots.set(repetition, (this.#failedBoots.get(repetition) ?? 0) + 1);
       // Check again, since some reasons to skip a scenario are visible only on a running cluster.
-      const reason = isHealthy ? obstacle?.(stage.traits, stage) : run && 'No healthy cluster formed.';
+      const reason = isHealthy ? obstacle?.(stage.traits, stage) : run && whyUnformed(this.history, stage.timeline);
       if (isHealthy && reason) this.#skip(name, reason);
       if (!reason) await run?.(stage);
       if (!reason && isLast) await stage.finish();

@@ -35,6 +35,8 @@ export interface Baseline {
    * The views that have had more than one member in some cluster, by `viewKey`. For Mnesia, Horde and `:ra`, that means they span nodes.
    */
   readonly sharedViews: ReadonlySet<string>;
+  /** Those of `sharedViews` that needed no setup for it. */
+  readonly sharedAtBoot: ReadonlySet<string>;
   /** The views that every node of a healthy cluster has, by `viewKey`. */
   readonly viewsOnEachNode: ReadonlySet<string>;
   readonly controlCrashes: readonly Crash[];
@@ -65,6 +67,7 @@ interface TimelineBaseline {
   readonly shortLived: Set<string>;
   processes: ReadonlyMap<Pid, Process>;
   readonly sharedViews: Set<string>;
+  readonly sharedAtBoot: Set<string>;
   readonly crashes: Crash[];
   readonly exits: ChildExit[];
   readonly waits: Set<string>;
@@ -83,6 +86,7 @@ const timelineBaselineOf = incrementalFold<TimelineBaseline>(
     shortLived: new Set(),
     processes: new Map(),
     sharedViews: new Set(),
+    sharedAtBoot: new Set(),
     crashes: [],
     exits: [],
     waits: new Set(),
@@ -98,6 +102,7 @@ function learnFrom(learned: TimelineBaseline, event: DrillEvent): void {
   if (event.type === 'look') {
     for (const view of Object.values(event.changed).flatMap(({ views }) => views))
       if (view.members.length > 1) learned.sharedViews.add(viewKey(view));
+    if (state.judgedAt.length === 0) for (const key of learned.sharedViews) learned.sharedAtBoot.add(key);
   }
   if (state.fault) return;
   if (event.type === 'report' && event.report.kind === 'crash') learned.crashes.push(event.report);
@@ -215,6 +220,7 @@ export function baselineOf(history: DrillHistory): Baseline {
       ),
     ),
     sharedViews: new Set(clusters.flatMap(({ sharedViews }) => [...sharedViews])),
+    sharedAtBoot: new Set(clusters.flatMap(({ sharedAtBoot }) => [...sharedAtBoot])),
     viewsOnEachNode: new Set(formed.flatMap(({ views }) => views)),
     controlCrashes: control.crashes,
     controlExits: control.exits,

@@ -37,6 +37,7 @@ export const ruleByProblemKind: Readonly<Record<Exclude<ProblemKind, 'unknown'>,
   'not-linearizable': 'drill-not-linearizable',
   'key-differs': 'drill-state-differs',
   'key-lost': 'drill-write-lost',
+  'key-stuck': 'drill-write-lost',
   'write-lost': 'drill-write-lost',
   'write-missing': 'drill-write-lost',
   'write-duplicated': 'drill-write-duplicated',
@@ -89,7 +90,7 @@ function isCauseOf(cause: DetectedProblem, effect: DetectedProblem): boolean {
   // checks.
   if (isOneOf(problem.kind, 'write-lost', 'write-duplicated', 'overlap', 'always-false', 'assertion-fails')) return false;
   if (problem.kind === 'not-linearizable') return false;
-  if (isOneOf(problem.kind, 'key-differs', 'key-lost')) return kind === 'not-linearizable';
+  if (isOneOf(problem.kind, 'key-differs', 'key-lost', 'key-stuck')) return kind === 'not-linearizable';
   if (problem.kind === 'no-longer-works') return kind === problem.kind || kindsThatBreakCalls.includes(kind);
   if (problem.kind.startsWith('calls-')) return kindsThatBreakCalls.includes(kind);
   if (problem.kind === 'true-twice' && isOneOf(kind, 'mnesia-split', 'overlap', 'two-holders', 'twin', 'runs-twice', 'true-twice'))

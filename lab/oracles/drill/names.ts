@@ -6,6 +6,7 @@ import type { ClusterState, NameRecord } from './cluster-state';
 import type { LookOracle, OracleContext, Problem } from './problem';
 import { isRole, liveHolders, liveProcesses, nameKey, nodeOf, upNodes } from './state';
 import { nodesText } from './text';
+import { awaitsSetup, joinedViews } from './views';
 
 export const namesOracle: LookOracle = (moment) => {
   const { state, baseline } = moment;
@@ -61,7 +62,7 @@ export const namesOracle: LookOracle = (moment) => {
       (holdersIn(state.looks.get(nodeOf(pid))).get(key) === pid || [...state.looks.keys()].every((label) => saw(label, pid) === false));
     if (holders.length > 1) {
       const pids = holders.map(({ pid }) => pid).sort();
-      return isNodeLocalRaCluster(moment, record) || holders.filter((each) => !isNew(each)).length < 2
+      return isNodeLocal(moment, record) || holders.filter((each) => !isNew(each)).length < 2
         ? []
         : [
             problem(
@@ -81,7 +82,7 @@ export const namesOracle: LookOracle = (moment) => {
     const unaware = [...state.looks].flatMap(([label, look]) =>
       holdersIn(look).get(key) === holder.pid || saw(label, holder.pid) ? [] : [label],
     );
-    if (unaware.length === 0 || isNew(holder) || isNodeLocalRaCluster(moment, record)) return [];
+    if (unaware.length === 0 || isNew(holder) || isNodeLocal(moment, record)) return [];
     return [
       problem('name-unknown', unaware, `is held on node ${nodeOf(holder.pid)}, but not found from ${nodesText(unaware)}`, holder.pid),
     ];
@@ -113,9 +114,10 @@ function isRoleUnreadable(state: ClusterState, { registry, name }: NameRecord): 
   return [...state.looks.values()].some(({ unread }) => unread.some((what) => what.includes(word)));
 }
 
-/** Whether this is a `:ra` cluster that never spanned nodes, so that each node has its own. */
-function isNodeLocalRaCluster({ baseline }: OracleContext, { registry, name }: NameRecord): boolean {
-  return registry === 'ra' && !baseline.sharedViews.has(`ra ${name}`);
+/** Whether each node has its own: a `:ra` cluster that does not span nodes, or a Horde registry that the setup may yet join. */
+function isNodeLocal(moment: OracleContext, { registry, name }: NameRecord): boolean {
+  if (registry === 'horde') return awaitsSetup(moment) && ![...joinedViews(moment)].some((key) => key.startsWith('horde '));
+  return registry === 'ra' && !joinedViews(moment).has(`ra ${name}`);
 }
 
 /** Whether the name should have a holder now. */

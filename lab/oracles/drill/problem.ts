@@ -29,6 +29,7 @@ export type ProblemKind =
   | 'not-linearizable'
   | 'key-differs'
   | 'key-lost'
+  | 'key-stuck'
   | 'write-lost'
   | 'write-missing'
   | 'write-duplicated'
@@ -66,7 +67,7 @@ export interface Problem {
   /** The old holder's node, if an overlap ended as soon as that node noticed the cut. */
   readonly unaware?: readonly Label[];
   /** Calls to show in the failure's timeline. */
-  readonly steps?: readonly { readonly at: number; readonly node: Label; readonly text: string }[];
+  readonly steps?: readonly { readonly at: number; readonly node: Label; readonly text: string; readonly label?: string }[];
   readonly details: readonly string[];
   /** Whether the process that lost the name is still running. */
   readonly runsOn?: boolean;

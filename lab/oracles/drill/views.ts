@@ -5,6 +5,13 @@ import type { LookOracle, OracleContext, Problem } from './problem';
 import { liveProcesses } from './state';
 import { joinTruncated, linesByAnswer } from './text';
 
+export const awaitsSetup = ({ history, state }: OracleContext): boolean =>
+  history.drill.expressions.setup !== undefined && state.setupAt === undefined;
+
+/** The views that should span nodes by now, by `viewKey`. The setup may be what joins the others. */
+export const joinedViews = (moment: OracleContext): ReadonlySet<string> =>
+  awaitsSetup(moment) ? moment.baseline.sharedAtBoot : moment.baseline.sharedViews;
+
 export const fullMeshOracle: LookOracle = ({ state }) => {
   const labels = [...state.looks.keys()];
   const missing = [...state.looks]
@@ -34,13 +41,14 @@ export const viewsOracle: LookOracle = (moment) => {
 };
 
 function viewDisagreements(
-  { history, baseline, state }: OracleContext,
+  moment: OracleContext,
   view: MembershipView,
   listed: ReadonlyMap<Label, readonly string[]>,
 ): readonly Problem[] {
+  const { history, baseline, state } = moment;
   const { kind } = view;
   // A Mnesia, `:ra` or Horde cluster that never spanned nodes is local to each node.
-  if ((kind === 'mnesia' || kind === 'ra' || kind === 'horde') && !baseline.sharedViews.has(viewKey(view))) return [];
+  if ((kind === 'mnesia' || kind === 'ra' || kind === 'horde') && !joinedViews(moment).has(viewKey(view))) return [];
   // A node omits an empty `:pg` group or a stopped Mnesia, so count those as empty. Also count a missing `:ra` view as empty if every node
   // normally has it, since that node has left the `:ra` cluster. Skip a node that lacks any other view: it may not run that server.
   const isExpected = kind === 'ra' && baseline.viewsOnEachNode.has(viewKey(view));

@@ -13,7 +13,11 @@ defmodule Netsplit.Result do
   @error_tags [:error, :aborted, :badrpc, :timeout]
   @undelivered ~w(badrpc nodedown noconnection noproc node_not_running)
   @unavailable ~w(unavailable unreachable quorum majority minority partition timeout node_down
-                  disconnected degraded replica no_leader read_only)
+                  disconnected degraded replica no_leader not_leader read_only)
+  # Outside an error, these name an outage only if negated: `:no_quorum`, but not `:replicated`.
+  @neutral ~w(quorum majority replica)
+  @negations ~w(no not non without lost loss missing insufficient few below under failed failure
+                down needs required waiting unmet noquorum nomajority)
   @reason_depth 8
 
   @spec classify(term) :: class
@@ -44,9 +48,12 @@ defmodule Netsplit.Result do
   @spec declined?(term) :: boolean
   def declined?(result), do: result == false or error?(result)
 
-  @doc "An error, `false` or `nil`. For a write or an invariant, which must confirm something."
+  @doc """
+  An error, `false`, `nil`, or a tag such as `:no_quorum`. For a write or an invariant, which must
+  confirm something.
+  """
   @spec unconfirmed?(term) :: boolean
-  def unconfirmed?(result), do: result == nil or declined?(result)
+  def unconfirmed?(result), do: result == nil or declined?(result) or outage_tag?(result)
 
   @doc "An error, or the `:ignore` of a start. For `--explore`, which keeps reads that are falsy."
   @spec rejects_arguments?(term) :: boolean
@@ -56,6 +63,23 @@ defmodule Netsplit.Result do
   @spec unwrap(term) :: term
   def unwrap({tag, inner}) when tag in [:ok, :atomic], do: unwrap(inner)
   def unwrap(result), do: result
+
+  defp outage_tag?(result) do
+    case classify(result) do
+      %{kind: :tag, cause: cause} when cause in [:undelivered, :unavailable] ->
+        name = Enum.join(tags(result), "_")
+
+        String.contains?(name, @undelivered ++ (@unavailable -- @neutral)) or
+          Enum.any?(String.split(name, "_"), &(&1 in @negations))
+
+      _other ->
+        false
+    end
+  end
+
+  # Leaves out data, as in `{:queued, %{timeout: 5}}`.
+  defp tags(tuple) when is_tuple(tuple), do: Enum.flat_map(Tuple.to_list(tuple), &tags/1)
+  defp tags(other), do: List.wrap(tag(other))
 
   defp classify_wrapped(inner, kinds) do
     class = classify(inner)

@@ -68,7 +68,13 @@ defmodule Netsplit.ResultTest do
     assert_class([%{bulk | status: :success}], %{kind: :ok})
   end
 
-  test "the questions differ only in false, nil and :ignore" do
+  test "a tag that names an outage confirms nothing" do
+    outages = [:no_quorum, :quorum_lost, :nodedown, {:not_leader, :a}, {:atomic, :minority}]
+    others = [:replicated, :has_quorum, :not_modified, {:queued, %{timeout: 5}}, {:ok, :no_quorum}]
+    assert Enum.filter(outages ++ others, &Result.unconfirmed?/1) == outages
+  end
+
+  test "otherwise, the questions differ only in false, nil and :ignore" do
     results = [false, nil, :ignore, :busy, {:ok, false}, {:atomic, nil} | @errors]
     assert Enum.filter(results, &Result.error?/1) == @errors
     assert Enum.filter(results, &Result.declined?/1) == [false | @errors]

@@ -5,7 +5,7 @@ defmodule Netsplit.Drill.StoreTest do
 
   test "only a clear success acknowledges a put" do
     for answer <- [:ok, true, 7, :abcast, {:ok, 7}, {:atomic, :ok}, {:ok, :ok, {:kv, :a}}],
-        do: assert(put_outcome(answer) == %{})
+        do: assert(put_outcome(answer) == %{answer: inspect(answer)})
 
     for answer <- [nil, false, :not_leader, {:unknown, :timeout}, {:ok, {:error, :full}, :a}],
         do: assert(%{failure: _} = put_outcome(answer))
@@ -17,6 +17,9 @@ defmodule Netsplit.Drill.StoreTest do
 
     for answer <- [:error, {:error, :gone}, {:timeout, :a}, {:badrpc, :nodedown}, :no_quorum],
         do: assert(%{invalid: false} = get_outcome(answer))
+
+    assert %{isMissing: true, failure: _} = get_outcome({:error, :not_found})
+    refute get_outcome({:error, :timeout})[:isMissing]
 
     for answer <- [:ok, "7", 7.0, [7], {:ok, {1, 7}}, {:ok, 7, :a}],
         do: assert(%{invalid: true} = get_outcome(answer))

@@ -1,4 +1,5 @@
 /** Pairs each `put` and `get` of a timeline with its reply. */
+import { truncateLine } from '../../../../core/text/words';
 import type { Label, ScenarioName, Timeline } from '../../../history/drill';
 import { incrementalFold } from '../state';
 
@@ -11,6 +12,9 @@ export interface StoreCall {
   readonly value: number | undefined;
   readonly isOk: boolean;
   readonly failure: string | undefined;
+  readonly answer?: string | undefined;
+  readonly isMissing?: boolean | undefined;
+  readonly isLate?: boolean | undefined;
   /** The positions of its two events in the timeline, which order calls within one millisecond. `end` is infinite without a reply. */
   readonly start: number;
   readonly end: number;
@@ -25,7 +29,7 @@ const folded = incrementalFold(
     const position = state.position++;
     if (event.type === 'scenario') state.scenario = event.scenario;
     if (event.type === 'store-call') {
-      const { id, node, key, value, at: since } = event;
+      const { id, node, key, value, isLate, at: since } = event;
       const kind = value === undefined ? 'get' : 'put';
       calls.set(id, {
         kind,
@@ -33,6 +37,7 @@ const folded = incrementalFold(
         key,
         scenario,
         value,
+        isLate,
         isOk: false,
         failure: undefined,
         start: position,
@@ -42,9 +47,9 @@ const folded = incrementalFold(
       });
     }
     if (event.type !== 'store-reply') return;
-    const { id, value, failure, at: until } = event;
+    const { id, value, answer, failure, isMissing, at: until } = event;
     const call = calls.get(id);
-    if (call) calls.set(id, { ...call, value: call.value ?? value, isOk: failure === undefined, failure, end: position, until });
+    if (call) calls.set(id, { ...call, value: call.value ?? value, isOk: failure === undefined, answer, failure, isMissing, end: position, until });
   },
 );
 
@@ -53,4 +58,4 @@ export const storeCallsById = (timeline: Timeline): ReadonlyMap<number, StoreCal
 /** In the order in which they started. */
 export const storeCallsOf = (timeline: Timeline): readonly StoreCall[] => [...storeCallsById(timeline).values()];
 
-export const valueText = ({ value }: StoreCall): string => String(value ?? 'nil');
+export const valueText = ({ value, failure = 'nil' }: StoreCall): string => truncateLine(String(value ?? failure), 60);

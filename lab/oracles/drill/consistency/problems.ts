@@ -20,10 +20,14 @@ const durationText = (ms: number): string => (ms < 1000 ? `${ms} ms` : formatSec
 
 function stepsOf(calls: readonly StoreCall[]): NonNullable<Problem['steps']> {
   return calls.map((call) => {
-    const { kind, key, node, since, until, isOk } = call;
-    if (!isOk) return { at: since, node, text: `put(${key}, ${valueText(call)}) begins, and is never acknowledged` };
-    const text = kind === 'put' ? `put(${key}, ${valueText(call)}) is acknowledged` : `get(${key}) returns ${valueText(call)}`;
-    return { at: until, node, text: `${text}, after ${durationText(until - since)}` };
+    const { kind, key, node, since, until, isOk, answer, failure } = call;
+    const [value, after] = [valueText(call), `after ${durationText(until - since)}`];
+    if (kind === 'get') return { at: until, node, text: `get(${key}) returns ${value}, ${after}`, label: `get(${key}) → ${value}` };
+    const label = `put(${key}, ${value})`;
+    const result = truncateLine(answer ?? failure ?? '', 80);
+    return isOk
+      ? { at: until, node, text: `${label} is acknowledged${result && ` with ${result}`}, ${after}`, label }
+      : { at: since, node, text: `${label} begins, and is never acknowledged${result && `: ${result}`}`, label };
   });
 }
 
@@ -65,7 +69,7 @@ export function violationProblems(history: DrillHistory, timeline: Timeline): re
 }
 
 export function comparisonProblem(history: DrillHistory, timeline: Timeline, event: EventOf<'store-compared'>): Problem | undefined {
-  const { kind, reads = [] } = disagreementIn(timeline, event.reads) ?? {};
+  const { kind, put, reads = [] } = disagreementIn(timeline, event.reads) ?? {};
   const [first] = reads;
   if (!first)
     return event.writesFail ? doubt('No `put` succeeded once the cluster was whole again, so its recovery was not checked.') : undefined;
@@ -75,13 +79,13 @@ export function comparisonProblem(history: DrillHistory, timeline: Timeline, eve
       `\`get\` kept failing on ${nodesText(nodes)}, so the nodes could not be compared: ${truncateLine(first.failure ?? '', 120)}`,
     );
   return {
-    kind: kind === 'different' ? 'key-differs' : 'key-lost',
+    kind: kind === 'different' ? 'key-differs' : kind === 'ignored' ? 'key-stuck' : 'key-lost',
     key: 'disagreement',
     subject: `key ${first.key}`,
     place: placeOf(history),
     nodes,
     since: event.since,
-    steps: stepsOf(reads),
+    steps: stepsOf(put ? [put, ...reads] : reads),
     details: [
       ...linesByAnswer(reads.map((read) => [read.node, valueText(read)])),
       `The drill waited ${formatSeconds(event.at - event.since)} without writing. Use --settle to wait longer.`,

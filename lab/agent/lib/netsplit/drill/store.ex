@@ -19,7 +19,7 @@ defmodule Netsplit.Drill.Store do
 
   @doc "An answer such as `:not_leader` is no acknowledgement: a correct read would look stale."
   @spec put_outcome(term) :: map
-  def put_outcome(answer), do: if(acknowledged?(answer), do: %{}, else: failure(answer))
+  def put_outcome(answer), do: if(acknowledged?(answer), do: %{answer: text(answer)}, else: failure(answer))
 
   defp acknowledged?(:abcast), do: true
   defp acknowledged?({:ok, reply, _ra_leader}), do: acknowledged?({:ok, reply})
@@ -30,10 +30,14 @@ defmodule Netsplit.Drill.Store do
     case Result.unwrap(answer) do
       nil -> %{}
       value when is_integer(value) -> %{value: value}
-      other -> Map.put(failure(answer), :invalid, not failed?(Result.classify(other)))
+      other -> Map.merge(failure(answer), read_failure(Result.classify(other)))
     end
   end
 
+  defp read_failure(%{cause: :missing}), do: %{invalid: false, isMissing: true}
+  defp read_failure(class), do: %{invalid: not failed?(class)}
+
   defp failed?(class), do: class.kind == :error or class[:cause] in [:undelivered, :unavailable]
-  defp failure(answer), do: %{failure: Text.shorten(Text.value(answer))}
+  defp failure(answer), do: %{failure: text(answer)}
+  defp text(answer), do: Text.shorten(Text.value(answer))
 end

@@ -191,3 +191,15 @@ test('Every mistake in a file is reported with its path', () => {
     [[''], ['protocol', 'nodes', 'steps'], ['protocol']],
   );
 });
+
+test('Copies that differ in an open cut leave the verdict open, unless a majority has committed the write', () => {
+  const stateOf = (protocol: ScenarioFile['protocol'], ...steps: FileStep[]) => {
+    const scenario = fromFile({ protocol, nodes: 3, steps });
+    return judge(scenario, simulate(scenario)).state;
+  };
+  const writes = [split, write(4000, 'n1'), write(4500, 'n2')];
+  assert.equal(stateOf('lww-register', ...writes), 'open');
+  assert.equal(stateOf('lww-register', ...writes, heal), 'broken');
+  assert.equal(stateOf('lww-register', split), 'kept');
+  assert.equal(stateOf('raft', ...writes), 'kept');
+});

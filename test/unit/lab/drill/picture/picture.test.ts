@@ -194,7 +194,7 @@ test('a `survived` drill is not shown as passed, and lists what was not watched 
   const scenarios = result.scenarios.map((each) => ({ ...each, status: 'survived' as const }));
   const body = htmlOf([draw({ history, result: { ...result, status: 'survived', scenarios } })]).split('<body>')[1]!;
   assert.doesNotMatch(body, /✓|passed/);
-  assert.match(body, /Inconclusive: the nodes survived.*Not watched.*Scenarios/s);
+  assert.match(body, /The nodes survived.*Not watched.*Scenarios/s);
 });
 
 test('in GitHub or GitLab CI, the picture links to source lines at the commit', () => {

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { labRules } from '../../../../../core/lint/lab-rules';
 import { judge } from '../../../../../lab/drill/judge/judge';
 import type { DrillEvent, DrillHistory, Holder, Look, Process } from '../../../../../lab/history/drill';
-import { isDamaged } from '../../../../../lab/oracles/drill/index';
+import { isDamaged, problemsNow } from '../../../../../lab/oracles/drill/index';
 import { replay, stateOf } from '../../../../../lab/oracles/drill/state';
 import { failureCases } from '../../../../support/drill-headlines';
 import {
@@ -487,4 +487,18 @@ test('a lost name is reported at the :global call if its process is located only
     failures.map(({ place }) => place),
     [placeOf('Names')],
   );
+});
+
+test('Mnesia is not split before the setup, unless another cluster joined it while booting', () => {
+  const history = historyOf(baseDesign);
+  const joined = history.clusters[0]!;
+  const formed = joined.events.findIndex(({ type }) => type === 'judged');
+  const booting: DrillEvent[] = JSON.parse(JSON.stringify(joined.events.slice(0, formed)));
+  for (const [label, { views }] of booting.flatMap((event) => (event.type === 'look' ? Object.entries(event.changed) : [])))
+    for (const view of views) if (view.kind === 'mnesia') Object.assign(view, { members: [label] });
+  const apart = { ...joined, events: booting };
+  const kindsBeside = (events: readonly DrillEvent[]) =>
+    new Set(problemsNow({ ...history, clusters: [{ ...joined, events }, apart] }, apart).map(({ kind }) => kind));
+  assert.ok(kindsBeside(joined.events).has('mnesia-split'));
+  assert.ok(!kindsBeside([...booting, ...joined.events.slice(formed)]).has('mnesia-split'));
 });
