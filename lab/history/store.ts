@@ -18,7 +18,14 @@ export type StoreEvent =
    * Recorded before the call is sent. A `put` has a `value`, which no other `put` of its cluster has. A late one is made alone,
    * after the nodes have agreed.
    */
-  | { readonly type: 'store-call'; readonly id: number; readonly node: string; readonly key: number; readonly value?: number; readonly isLate?: boolean }
+  | {
+      readonly type: 'store-call';
+      readonly id: number;
+      readonly node: string;
+      readonly key: number;
+      readonly value?: number;
+      readonly isLate?: boolean;
+    }
   | ({ readonly type: 'store-reply'; readonly id: number } & StoreOutcome)
   /** The end of a wait, without writes, for the nodes to agree. `reads` has the ids of the last `get` of each key on each node. */
   | { readonly type: 'store-compared'; readonly since: number; readonly reads: readonly number[]; readonly writesFail?: boolean };

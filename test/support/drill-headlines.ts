@@ -227,7 +227,10 @@ export const failureCases: Readonly<Partial<Record<keyof typeof ruleByProblemKin
   },
   'key-differs': { history: () => storeHistory('eventual', (script) => script.heal(undefined, 1, 1)), red: ['a: key 1: differs'] },
   'key-lost': { history: () => storeHistory('eventual', (script) => script.heal()), red: ['a: key 1: lost'] },
-  'key-stuck': { history: () => storeHistory('eventual', (script) => [script.putLate('a', 2), script.heal(1, 1, 1)]), red: ['a: key 1: keeps an older value'] },
+  'key-stuck': {
+    history: () => storeHistory('eventual', (script) => [script.putLate('a', 2), script.heal(1, 1, 1)]),
+    red: ['a: key 1: keeps an older value'],
+  },
   'write-duplicated': caseWithBug(
     alterAllLooks((look) => withStoredValues(look, (values) => [1, ...values])),
     ['cluster: writes: 1 duplicated'],

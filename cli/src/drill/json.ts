@@ -64,7 +64,7 @@ export function jsonFailure({ place, steps, possibleCauses, ...rest }: DrillFail
   return {
     ...rest,
     ...jsonPlace(place, shown),
-    steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })),
+    steps: steps.map(({ place: at, label: _, ...step }) => ({ ...step, ...jsonPlace(at, shown) })),
     ...(possibleCauses && { possibleCauses: possibleCauses.map(({ place: at, ...cause }) => ({ ...cause, ...jsonPlace(at, shown) })) }),
   };
 }

@@ -96,8 +96,7 @@ function conclusionOf({ ran, done, problems, whyInconclusive, unfinished }: LabO
   const why = whyInconclusive?.(report);
   // Without a problem, the exit status is 0, which "Inconclusive" would contradict.
   const opening = why && (problems.length > 0 ? `Inconclusive: ${why}.` : `${capitalize(why)}.`);
-  const sentences = (...rest: readonly (string | undefined)[]) =>
-    [opening, unfinished?.coverage, done, ...rest].filter(Boolean).join(' ');
+  const sentences = (...rest: readonly (string | undefined)[]) => [opening, unfinished?.coverage, done, ...rest].filter(Boolean).join(' ');
   if (typeof ran !== 'string') return sentences(ran(report));
   const found = describeFindings(report.summary);
   if (done) return sentences(found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&'), ran);

@@ -1,8 +1,8 @@
 /** A writer and a reader on every node that is up, which call `put` and `get` on a few keys. */
 import { LabError } from '../../error';
 import { type DrillOutline, type Label, noReplyAnswer, type Timeline } from '../../history/drill';
-import { disagreementIn } from '../../oracles/drill/consistency/agreement';
-import type { StoreCall } from '../../oracles/drill/consistency/calls';
+import { type Disagreement, disagreementIn } from '../../oracles/drill/consistency/agreement';
+import { type StoreCall, storeCallsById } from '../../oracles/drill/consistency/calls';
 import { stateOf } from '../../oracles/drill/state';
 import { callStore, type StoreAnswer } from '../cluster/agent';
 import type { Cluster } from '../cluster/cluster';
@@ -98,23 +98,54 @@ export class StoreClients {
     return this.hasServed('get', up, since) && (this.#writableKeys().length === 0 || this.hasServed('put', up, since));
   }
 
-  /** Pauses the clients, and reads each key on each node until they agree or `limitMs` has passed. Returns whether they agreed. */
+  /** Pauses the clients, and waits for the nodes to agree, under `eventual` also on a late write. Returns whether they did. */
   async compare(wholeSince: number, limitMs: number): Promise<boolean> {
     const { cluster, timeline } = this;
     this.#isPaused = true;
     await cluster.race(Promise.all(this.#pending));
+    let round = await this.#readUntilAgreed(limitMs);
+    let writesFail = !this.isWorking(wholeSince);
+    // After a clock jump, a last-writer-wins store may rightly keep a value with a timestamp from the future.
+    const writesLate = this.options.drill.consistency === 'eventual' && !timeline.events.some(({ type }) => type === 'clock');
+    if (writesLate && !round.found && !writesFail) {
+      // The first try may tie with an earlier write, or lose to one that was still on its way.
+      for (let tries = 0; tries < 2; tries++) {
+        const written = await cluster.race(Promise.all([...this.#written].map((key) => this.#writeLate(key, limitMs))));
+        writesFail = !written.includes(true);
+        round = await this.#readUntilAgreed(limitMs);
+        if (round.found?.kind !== 'ignored') break;
+      }
+    }
+    cluster.record({ type: 'store-compared', since: round.since, reads: round.reads, ...(writesFail && { writesFail }) });
+    return !round.found;
+  }
+
+  /** Reads each key on each node, until they agree or `limitMs` has passed. */
+  async #readUntilAgreed(limitMs: number): Promise<{ since: number; reads: readonly number[]; found: Disagreement | undefined }> {
+    const { cluster, timeline } = this;
     const since = cluster.now();
     for (;;) {
       const isLast = cluster.now() - since >= limitMs;
       const calls = cluster.up.flatMap((node) => [...this.#written].map((key) => this.#call('get', node, key)));
       const reads = await cluster.race(Promise.all(calls));
-      const hasAgreed = !disagreementIn(timeline, reads);
-      if (hasAgreed || isLast) {
-        cluster.record({ type: 'store-compared', since, reads, ...(!this.isWorking(wholeSince) && { writesFail: true }) });
-        return hasAgreed;
-      }
+      const found = disagreementIn(timeline, reads);
+      if (!found || isLast) return { since, reads, found };
       await cluster.sleep(2 * this.options.intervalMs);
     }
+  }
+
+  /** Tries one node after another, since only a leader may accept writes. Returns whether one acknowledged it. */
+  async #writeLate(key: number, limitMs: number): Promise<boolean> {
+    const { cluster, timeline } = this;
+    const end = cluster.now() + limitMs;
+    for (let tries = 0; tries < cluster.up.length || cluster.now() < end; tries++) {
+      const node = cluster.up[(key - 1 + tries) % cluster.up.length];
+      if (node === undefined) break;
+      const id = await this.#call('put', node, key, true);
+      if (storeCallsById(timeline).get(id)?.isOk) return true;
+      await cluster.sleep(this.options.intervalMs);
+    }
+    return false;
   }
 
   #writableKeys(): readonly number[] {
@@ -153,11 +184,11 @@ export class StoreClients {
   }
 
   /** Returns the call's id. */
-  async #call(kind: Kind, node: Label, key: number): Promise<number> {
+  async #call(kind: Kind, node: Label, key: number, isLate = false): Promise<number> {
     const { cluster, options } = this;
     const [id, since] = [this.#nextId++, cluster.now()];
     const call = { key, ...(kind === 'put' && { value: options.nextValue() }) };
-    cluster.record({ type: 'store-call', id, node, ...call });
+    cluster.record({ type: 'store-call', id, node, ...call, ...(isLate && { isLate }) });
     const { invalid, ...outcome } = await cluster
       .member(node)
       .node.call(callStore, { ...call, timeoutMs: callTimeoutMs }, replyTimeoutMs)

@@ -5,6 +5,7 @@ import { baselineOf } from '../../oracles/drill/baseline';
 import { causesOf } from '../../oracles/drill/causes';
 import { type Examination, examine } from '../../oracles/drill/index';
 import { judgeMixedVersions } from '../../oracles/drill/mixed-versions';
+import { stateOf } from '../../oracles/drill/state';
 import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from '../result';
 import { describeClashes } from './clash';
 import { type Coverage, coverageOf, killAllAdvice, repeatBootAdvice } from './coverage';
@@ -12,7 +13,6 @@ import { describeFailure } from './failure';
 import { discountFenceFailures } from './fenced';
 import { measurementOf } from './measurement';
 import { missedSetupDoubt, whyUnformed } from './unformed';
-import { stateOf } from '../../oracles/drill/state';
 
 /** One scenario on one cluster. */
 interface ScenarioRun {
@@ -69,7 +69,9 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
     return discountFenceFailures(events, start?.at ?? 0, end?.at ?? Infinity, {
       scenario,
       durationMs: ((end ?? events.at(-1))?.at ?? 0) - (start?.at ?? 0),
-      doubt: end ? (mixture?.doubt ?? end.aborted ?? unknown ?? missedSetupDoubt(history, timeline)) : (history.stopped?.message ?? 'It did not run to its end.'),
+      doubt: end
+        ? (mixture?.doubt ?? end.aborted ?? unknown ?? missedSetupDoubt(history, timeline))
+        : (history.stopped?.message ?? 'It did not run to its end.'),
       failures: failures.map((failure) => ({ ...failure, cluster })),
       notes: [...notes.flatMap((note) => (note.scenario === scenario ? [note.text] : [])), ...(mixture?.notes ?? [])],
     });

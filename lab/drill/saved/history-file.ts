@@ -183,8 +183,15 @@ const event = taggedUnion<DrillEvent, 'type'>('type', {
     details: strings,
     assertions: safeInteger,
   }),
-  'store-call': object({ at: time, id: safeInteger, node: string, key: safeInteger, value: optional(number) }),
-  'store-reply': object({ at: time, id: safeInteger, value: optional(number), failure: optional(string) }),
+  'store-call': object({ at: time, id: safeInteger, node: string, key: safeInteger, value: optional(number), isLate: optional(boolean) }),
+  'store-reply': object({
+    at: time,
+    id: safeInteger,
+    value: optional(number),
+    answer: optional(string),
+    failure: optional(string),
+    isMissing: optional(boolean),
+  }),
   'store-compared': object({ at: time, since: time, reads: array(safeInteger), writesFail: optional(boolean) }),
   judged: object({ at: time, since: time, settled: boolean }),
 });

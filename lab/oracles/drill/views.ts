@@ -40,11 +40,7 @@ export const viewsOracle: LookOracle = (moment) => {
   return [...all.values()].flatMap(({ view, members }) => viewDisagreements(moment, view, members));
 };
 
-function viewDisagreements(
-  moment: OracleContext,
-  view: MembershipView,
-  listed: ReadonlyMap<Label, readonly string[]>,
-): readonly Problem[] {
+function viewDisagreements(moment: OracleContext, view: MembershipView, listed: ReadonlyMap<Label, readonly string[]>): readonly Problem[] {
   const { history, baseline, state } = moment;
   const { kind } = view;
   // A Mnesia, `:ra` or Horde cluster that never spanned nodes is local to each node.

@@ -70,7 +70,15 @@ defmodule Netsplit.ResultTest do
 
   test "a tag that names an outage confirms nothing" do
     outages = [:no_quorum, :quorum_lost, :nodedown, {:not_leader, :a}, {:atomic, :minority}]
-    others = [:replicated, :has_quorum, :not_modified, {:queued, %{timeout: 5}}, {:ok, :no_quorum}]
+
+    others = [
+      :replicated,
+      :has_quorum,
+      :not_modified,
+      {:queued, %{timeout: 5}},
+      {:ok, :no_quorum}
+    ]
+
     assert Enum.filter(outages ++ others, &Result.unconfirmed?/1) == outages
   end
 

@@ -26,7 +26,8 @@ export function disagreementIn(timeline: Timeline, ids: readonly number[]): Disa
     if (reads.some((read) => read.value !== value)) return { kind: 'different', reads, put };
     if (!ofKey.some((call) => call.kind === 'put' && call.value === value)) return { kind: 'unwritten', reads, put };
     // A value that was neither acknowledged nor read before the late write may have taken effect after it.
-    if (put?.isLate && ofKey.some((call) => call.isOk && call.value === value && call.end < put.start)) return { kind: 'ignored', reads, put };
+    if (put?.isLate && ofKey.some((call) => call.isOk && call.value === value && call.end < put.start))
+      return { kind: 'ignored', reads, put };
   }
   return answered.length < all.length ? { kind: 'unreadable', reads: all.filter((read) => !answered.includes(read)) } : undefined;
 }

@@ -49,7 +49,8 @@ const folded = incrementalFold(
     if (event.type !== 'store-reply') return;
     const { id, value, answer, failure, isMissing, at: until } = event;
     const call = calls.get(id);
-    if (call) calls.set(id, { ...call, value: call.value ?? value, isOk: failure === undefined, answer, failure, isMissing, end: position, until });
+    if (call)
+      calls.set(id, { ...call, value: call.value ?? value, isOk: failure === undefined, answer, failure, isMissing, end: position, until });
   },
 );
 

@@ -19,7 +19,8 @@ defmodule Netsplit.Drill.Store do
 
   @doc "An answer such as `:not_leader` is no acknowledgement: a correct read would look stale."
   @spec put_outcome(term) :: map
-  def put_outcome(answer), do: if(acknowledged?(answer), do: %{answer: text(answer)}, else: failure(answer))
+  def put_outcome(answer),
+    do: if(acknowledged?(answer), do: %{answer: text(answer)}, else: failure(answer))
 
   defp acknowledged?(:abcast), do: true
   defp acknowledged?({:ok, reply, _ra_leader}), do: acknowledged?({:ok, reply})

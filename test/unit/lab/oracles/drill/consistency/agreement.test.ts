@@ -23,11 +23,17 @@ test('a late write must be read on all nodes, unless an unacknowledged one overt
     [[1, 1, 1], 'drill-write-lost'],
     [[3, 1, 1], 'drill-state-differs'],
   ] as const)
-    assert.equal(verdictOf((script) => [script.put('c', 2, 'fails'), script.putLate('a', 3), script.heal(...values)]), verdict);
+    assert.equal(
+      verdictOf((script) => [script.put('c', 2, 'fails'), script.putLate('a', 3), script.heal(...values)]),
+      verdict,
+    );
 });
 
 test('any other write may lose to an older one', () => {
-  assert.equal(verdictOf((script) => [script.put('b', 2), script.heal(1, 1, 1)]), 'passed');
+  assert.equal(
+    verdictOf((script) => [script.put('b', 2), script.heal(1, 1, 1)]),
+    'passed',
+  );
 });
 
 test(':not_found is a missing key only on a node that reads another key', () => {
@@ -42,7 +48,12 @@ test(':not_found is a missing key only on a node that reads another key', () => 
     };
     script.emit({ type: 'store-compared', since: 0, reads: [...'abc'].flatMap((node) => [read(node, 1), read(node, 2)]) });
   };
-  assert.deepEqual([/1/, /a1/, /a/, /./].map(missing).map(verdictOf), ['drill-write-lost', 'drill-state-differs', 'inconclusive', 'inconclusive']);
+  assert.deepEqual([/1/, /a1/, /a/, /./].map(missing).map(verdictOf), [
+    'drill-write-lost',
+    'drill-state-differs',
+    'inconclusive',
+    'inconclusive',
+  ]);
 });
 
 test('calls straight into a library count as checked', () => {
