@@ -70,6 +70,17 @@ describe('consistency', { concurrency: 4 }, () => {
     assert.match(await drillTool(cwd, {}), /steps passed\.\nLinearizability: no violation in \d+ calls\.\n.*The nodes agreed afterwards/s);
   });
 
+  test('a store that keeps only the first write is not eventually consistent', async () => {
+    const { status, stdout, stderr } = await startDrill(copyPrices(), [
+      ...['--scenario', 'boot', '--nodes', '2', '--settle', '2s'],
+      ...['--setup', 'home = node(); :ets.new(:first, [:named_table, :public])'],
+      ...['--put', '{:ok, [new: :erpc.call(home, :ets, :insert_new, [:first, {key, i}])]}'],
+      ...['--get', ':erpc.call(home, :ets, :lookup_element, [:first, key, 2])'],
+    ]).ended;
+    assert.equal(status, 1, stdout + stderr);
+    assert.match(stdout, /drill-write-lost.*older\s+value.*acknowledged with \{:ok, /s);
+  });
+
   test('a put that never succeeds is inconclusive', async () => {
     const flags = ['--scenario', 'boot', '--put', '{:error, {:full, key, i}}', '--get', 'Prices.get(key)'];
     const { status, stdout, stderr } = await startDrill(copyPrices(), flags).ended;

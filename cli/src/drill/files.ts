@@ -33,8 +33,9 @@ export function writeFileForFlag(parsed: ParsedArguments, flag: 'history' | 'htm
 /** Returns the oldest format version that can represent the drills, so that older releases can read the file where possible. */
 function historyFormatVersion(drills: readonly DrillHistory[]): HistoryFile['version'] {
   if (drills.some(({ drill }) => drill.scenarios.includes('kill-all'))) return 6;
-  if (drills.some(({ drill }) => drill.consistency)) return 5;
   const timelines = drills.flatMap(({ clusters }) => clusters);
+  if (timelines.some(({ events }) => events.some((event) => 'isLate' in event || 'isMissing' in event))) return 6;
+  if (drills.some(({ drill }) => drill.consistency)) return 5;
   if (timelines.some(({ events }) => events.some((event) => event.type === 'links' && event.silentLinks))) return 5;
   if (drills.some(({ drill }) => drill.script)) return 4;
   if (drills.some(({ drill }) => drill.calls?.some(({ role }) => role === 'remove'))) return 3;
