@@ -72,7 +72,7 @@ describe('consistency', { concurrency: 4 }, () => {
 
   test('a store that keeps only the first write is not eventually consistent', async () => {
     const { status, stdout, stderr } = await startDrill(copyPrices(), [
-      ...['--scenario', 'boot', '--nodes', '2', '--settle', '2s'],
+      ...['--scenario', 'boot', '--settle', '2s'],
       ...['--setup', 'home = node(); :ets.new(:first, [:named_table, :public])'],
       ...['--put', '{:ok, [new: :erpc.call(home, :ets, :insert_new, [:first, {key, i}])]}'],
       ...['--get', ':erpc.call(home, :ets, :lookup_element, [:first, key, 2])'],
