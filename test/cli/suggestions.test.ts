@@ -38,12 +38,11 @@ test('JSON has each suggestion with its tab stops, and no fix', async (t) => {
   assert.deepEqual([file, newText.slice(tabStops[0].start, tabStops[0].end)], ['lib/counter.ex', 'compare_and_set']);
 });
 
-test('a fix that would exceed the line length becomes a suggestion that wraps the line', async (t) => {
+test('a fix that would exceed the line length wraps the line', async (t) => {
   const line = `    length(${'v'.repeat(57)}) >= div(length(members), 2)`;
-  const [{ fix, suggestions }] = await findingsIn(t, { 'lib/b.ex': `defmodule B do\n  def won_vote?(members) do\n${line}\n  end\nend\n` });
-  assert.equal(fix, undefined);
-  assert.equal(suggestions[0].class, 'fix');
-  assert.equal(suggestions[0].edits[0].newText, `${line.replace('>= ', '>=\n      ')} + 1\n`);
+  const [{ fix }] = await findingsIn(t, { 'lib/b.ex': `defmodule B do\n  def won_vote?(members) do\n${line}\n  end\nend\n` });
+  assert.equal(fix.class, 'fix');
+  assert.equal(fix.edits[0].newText, `${line.replace('>= ', '>=\n      ')} + 1\n`);
 });
 
 const withCall = (call: string) => prices.replace(/end\n$/, `\n  def peers, do: ${call}\nend\n`);
@@ -52,7 +51,7 @@ const oneReplica = 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: a\
 const circumstances: readonly (readonly [string, Record<string, string>, string])[] = [
   ['nothing shows a cluster', {}, 'info'],
   ['the configuration declares one', { '.netsplit.json': '{ "cluster": true }' }, 'error'],
-  ...['Node.list()', ':global.registered_names()', ':pg.which_groups(:kiosk)', ':ra.overview()', '{:global, __MODULE__}'].map(
+  ...['Node.list()', ':global.registered_names()', ':pg.start_link(:kiosk)', ':ra.overview()', '{:global, __MODULE__}'].map(
     (call) => [`the file has ${call}`, { 'lib/prices.ex': withCall(call) }, 'error'] as const,
   ),
   ['the configuration denies one', { 'lib/prices.ex': withCall('Node.list()'), '.netsplit.json': '{ "cluster": false }' }, 'info'],

@@ -56,7 +56,7 @@ const cases: readonly [title: string, files: Record<string, string>, line: strin
   ],
   [
     'a condition',
-    { 'lib/a.ex': inModule('pid = :global.whereis_name(id)\n if node(pid) == node() do\n :pg.join(:shop, id, pid)\n end') },
+    { 'lib/a.ex': inModule('pid = :global.whereis_name(id)\n if node(pid) == node() do\n :pg.join(id, id, pid)\n end') },
     'lib/a.ex:5',
     /pg-misuse: .*\n.*:4: .* without the condition `node\(pid\) == node\(\)`/,
   ],

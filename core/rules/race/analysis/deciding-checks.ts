@@ -11,7 +11,7 @@ import { definitionOf, dependenciesOf } from '../../../analysis/values/data-flow
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { directPatternsMatching } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
-import { calledName, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
+import { calledName, type Expr, hasPart, isAtom, labelOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { readsOneRow } from './commits';
 
@@ -46,13 +46,18 @@ function comparesTenants(test: Expr): boolean {
   return [test.left, test.right].every((side) => side.kind === 'field' && /^(?:company|org|organi[sz]ation|tenant)_id$/.test(side.name));
 }
 
+/** A lookup such as that of a pending payment also checks that the step is still to do. */
+function filtersByStatus(query: Expr): boolean {
+  return hasPart(query, (part) => (part.kind === 'field' || part.kind === 'atom') && /^(?:status|state)$/.test(labelOf(part)));
+}
+
 /** Whether the test only asks if a row was found. */
 function isLookup(file: FileFacts, test: Expr): boolean {
   if (test.kind === 'unary') return isLookup(file, test.operand);
   if (test.kind === 'match') return isLookup(file, test.value);
   if (test.kind === 'call' && calledName(test) === 'Kernel.is_nil') return test.args.every((arg) => isLookup(file, arg));
   const value = definitionOf(file, test);
-  if (value.kind !== 'call' || value.name.endsWith('?')) return false;
+  if (value.kind !== 'call' || value.name.endsWith('?') || filtersByStatus(value)) return false;
   const found = directPatternsMatching(file, test)
     .filter((pattern) => !isAtom(pattern, 'nil') && !isAtom(pattern, 'error') && tagOf(pattern) !== 'error')
     .map((pattern) => (tagOf(pattern) === 'ok' && tupleItems(pattern)[1]) || pattern);

@@ -47,6 +47,7 @@ export function isResultVisible(scope: FailureScope, e: Expr, failure: FailureVa
   if (Array.isArray(use)) return use.some((next) => isResultVisible(scope, next, failure));
   if (use.kind === 'operand') {
     const { by } = use;
+    if (rejectsTuples(by)) return isRaiseVisible(scope, by, 'error');
     if (by.kind === 'for') return by.body === e && isResultVisible(scope, by, 'list');
     const clauses = by.kind === 'call' && by.args.length === 1 ? clausesCalledBy(file, by) : [];
     return clauses.length > 0 && isMatchVisible(scope, by, clauses, failure);
@@ -60,6 +61,11 @@ export function isResultVisible(scope: FailureScope, e: Expr, failure: FailureVa
   const holder = parentOf(file, at);
   if (holder?.kind !== 'with') return false;
   return holder.otherwise.length > 0 ? isMatchVisible(scope, holder, holder.otherwise, failure) : isResultVisible(scope, holder, failure);
+}
+
+/** Whether the operation raises if an operand is a tuple or a list. */
+function rejectsTuples(operation: Expr): boolean {
+  return operation.kind === 'field' || (operation.kind === 'binary' && ['+', '-', '*', '/', '<>'].includes(operation.operator));
 }
 
 function isReturnVisible(scope: FailureScope, e: Expr, failure: FailureValue): boolean {

@@ -46,6 +46,8 @@ test('a lock or an increment is not offered to users if the deciding check stays
   };
   for (const check of ['Repo.get!(Match, id).phase == :done', 'Repo.aggregate(Answers.of(id), :count) == 2'])
     assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
+  for (const check of ['Repo.get_by(Turn, id: id, state: :open)', 'Turn |> where([t], t.status == "pending") |> Repo.one()'])
+    assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
   const same = (field: string) => `Repo.get!(Match, id).${field} == Repo.get!(Player, id).${field}`;
   for (const check of [same('question_id'), `${same('org_id')} and ${same('phase')}`, 'Repo.get!(Match, id).org_id == nil'])
     assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);

@@ -113,10 +113,7 @@ test('Redis locks written with ~w are reported, but get no edit', () => {
   ] as const) {
     const [finding] = check(body, '', [kv, 'redis-lock-unsafe']).findings;
     assert.match(finding?.message ?? '', message);
-    assert.deepEqual(
-      finding?.suggestions?.().filter((each) => each.class !== 'lab'),
-      [],
-    );
+    assert.deepEqual(finding?.suggestions?.().filter((each) => each.class !== 'lab') ?? [], []);
   }
 });
 
