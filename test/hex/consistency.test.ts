@@ -11,9 +11,9 @@ const ERL_LIBS = process.env.NETSPLIT_HEX_LIBS ?? path.join(prepareLibraries(), 
 const root = temporaryDirectory();
 copyLayers(['ra-reads'], root);
 
-async function cut(query: string, expectedStatus: number) {
+async function drill(query: string, expectedStatus: number, scenarios = 'cut') {
   const workload = ['--setup', 'Prices.form()', '--put', 'Prices.put(key, i)', '--get', `Prices.${query}(key)`];
-  const args = [...workload, '--consistency', 'linearizable', '--scenario', 'cut', '--format', 'json', '--no-progress'];
+  const args = [...workload, '--consistency', 'linearizable', '--scenario', scenarios, '--format', 'json', '--no-progress'];
   const { status, stdout, stderr } = await startDrill(root, args, { ...hexEnv, ERL_LIBS }).ended;
   assert.equal(status, expectedStatus, stdout + stderr);
   const { findings, drills }: { findings: { rule: string; path: string }[]; drills: [{ consistency: Measurement }] } = JSON.parse(stdout);
@@ -25,14 +25,14 @@ async function cut(query: string, expectedStatus: number) {
   };
 }
 
-test('consistent_query behaves as CP in a cut', async () => {
-  const { rows, violations, behaved } = await cut('consistent_query', 0);
+test('consistent_query behaves as CP through cuts, kills and clock jumps', async () => {
+  const { rows, violations, behaved } = await drill('consistent_query', 0, 'cut,kill,kill-all,clock');
   assert.deepEqual([rows, violations, behaved], [['majority current accepted', 'minority fail fail'], 0, 'CP']);
 });
 
 for (const query of ['leader_query', 'local_query'])
   test(`${query} serves stale reads on a leader that is cut off`, async () => {
-    const { headline, findings, rows, agreed, behaved } = await cut(query, 1);
+    const { headline, findings, rows, agreed, behaved } = await drill(query, 1);
     assert.match(headline, /^Not linearizable: a stale read\./);
     assert.deepEqual(new Set(findings), new Set(['drill-not-linearizable lib/prices.ex']));
     assert.deepEqual([rows[1], agreed, behaved], ['minority stale fail', true, undefined]);

@@ -32,3 +32,19 @@ drill "a node behind full links serves its copy, reports its age and catches up"
     wait_until(on(:c, Thing.get("key")) == :second, timeout: "1m")
   end
 end
+
+drill "every acknowledged write survives a kill of all nodes" do
+  scenarios([:kill_all])
+
+  setup do
+    Thing.Raft.form()
+  end
+
+  write do
+    Thing.put(i, i, true)
+  end
+
+  observe do
+    List.flatten(:ets.match(Thing, {{:key, :"$1"}, true}))
+  end
+end

@@ -5,7 +5,7 @@ alias MyApp.Thing
 # Not promised: a write on the minority side, or a current read. A new node (`:replace`) has no
 # data until you call `join/1` on it.
 drill "no acknowledged write is lost or applied twice" do
-  scenarios([:cut, :kill, :freeze, :rolling])
+  scenarios([:cut, :kill, :freeze, :rolling, :kill_all])
 
   setup do
     :ok = Thing.form()

@@ -5,7 +5,7 @@ alias MyApp.Thing
 # Not promised: a write or a read on the minority side. A new node (`:replace`) has
 # no copy until you add one.
 drill "no acknowledged update is lost, and the minority rejoins" do
-  scenarios([:cut, :kill, :freeze, :rolling])
+  scenarios([:cut, :kill, :freeze, :rolling, :kill_all])
 
   setup do
     Thing.form()

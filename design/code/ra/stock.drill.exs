@@ -41,3 +41,21 @@ drill "stock survives a late reservation, and the loss of a disk and then of a n
     wait_until(on(:c, Thing.available("seat")) == {:ok, 6}, timeout: "1m")
   end
 end
+
+drill "stock survives a kill of all nodes" do
+  scenarios([:kill_all])
+
+  setup do
+    Thing.Raft.form()
+  end
+
+  write do
+    with :ok <- Thing.deliver(i, i, 1), do: Thing.reserve(i, i, 1)
+  end
+
+  observe do
+    servers = for node <- [node() | Node.list()], do: {:thing, node}
+    {:ok, data, _leader} = :ra.consistent_query(servers, {:maps, :get, [:data]})
+    for {order, _items} <- data.reserved, _unit <- 0..data.stock[order], do: order
+  end
+end

@@ -40,8 +40,8 @@ drill "a write survives the loss of a disk, and then a node behind full links" d
   end
 end
 
-drill "reads and writes are linearizable through a cut" do
-  scenarios([:cut])
+drill "reads and writes are linearizable through a cut and a kill of all nodes" do
+  scenarios([:cut, :kill_all])
   consistency(:linearizable)
 
   setup do

@@ -298,7 +298,7 @@ export function killAllAdvice({ drill, clusters }: DrillHistory): readonly strin
   for (const timeline of clusters)
     for (const [{ type }, { nodes }] of replay(timeline))
       if (type === 'node' && [...nodes.values()].filter((state) => state === 'killed').length >= drill.nodes) return [];
-  return ['Not tried: killing all nodes at once. If the data must survive that, add --scenario kill-all.'];
+  return ['Not tried: killing all nodes at once. If the data must survive that, try --scenario kill-all.'];
 }
 
 /** Summarizes the writes, without claiming that unchecked ones survived. */

@@ -6,7 +6,6 @@ import { disagreementIn } from '../../oracles/drill/consistency/agreement';
 import { storeCallsOf } from '../../oracles/drill/consistency/calls';
 import { violationsIn } from '../../oracles/drill/consistency/linearizable';
 import { type MeasuredCut, measureCuts } from '../../oracles/drill/consistency/sides';
-import { nodesText } from '../../oracles/drill/text';
 import type { DrillFailure, DrillStatus } from '../result';
 
 type Table = readonly MeasuredSide[];
@@ -27,7 +26,7 @@ function tableOf(cuts: readonly MeasuredCut[]): { readonly sides: Table; readonl
   const elsewhere = roles.filter((role) => !staleSideOf(first, role)).flatMap((role) => staleSideOf(all, role) ?? []);
   return {
     sides: first.map((side) => (staleSideOf(elsewhere, side.role) ? { ...side, reads: 'stale' } : side)),
-    remarks: elsewhere.map(({ role, nodes }) => `The ${role}'s stale reads came in another cut, where it was ${nodesText(nodes)}.`),
+    remarks: elsewhere.map(({ role, nodes }) => `The reads of the ${role} (${nodes.join(', ')}) were stale in another cut.`),
   };
 }
 

@@ -2,7 +2,6 @@ version(5)
 
 alias Shop.Thing
 
-# `put` and `get` do not show this: the minority's stalled writes lock all of their keys.
 drill "a node serves stale reads through a cut that it has not noticed" do
   steps timeout: "3m" do
     assert on(:a, Thing.form(), timeout: "60s") == :ok

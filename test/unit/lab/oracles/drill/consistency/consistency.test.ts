@@ -91,6 +91,80 @@ for (const [name, level, act, status, minority, behaved] of [
     assert.equal(/no violation in \d+ calls/.test(result.consistency!.headline), status === 'passed');
   });
 
+const rowsOf = ({ consistency }: ReturnType<typeof judge>) => consistency?.sides.map(({ reads, writes }) => `${reads}, ${writes}`);
+
+/** A first cut that looks like CP, and then one around c, in which a and b store 5 and then refuse. */
+const movedToC = (onC: (script: StoreScript) => void) =>
+  storeHistory('linearizable', (script) => {
+    for (const value of [2, 3, 4]) {
+      script.put('c', value);
+      script.get('b', value);
+      script.put('a', 10 * value, 'fails');
+      script.get('a', 'fails');
+    }
+    script.emit({ type: 'links', state: 'silent', sides: [['c'], ['a', 'b']] });
+    script.put('b', 5);
+    for (const value of [6, 7, 8]) script.put('b', value, 'fails');
+    onC(script);
+  });
+
+test('the table takes availability from the first cut, and stale reads from any', () => {
+  const sound = movedToC((script) => script.heal(5, 5, 5));
+  assert.equal(judge(sound).consistency?.behaved, 'CP');
+  assert.deepEqual(
+    servicesIn(sound, sound.clusters[0]!, 'cut').map(({ isProvided }) => isProvided),
+    [true, true],
+  );
+
+  const stale = judge(movedToC((script) => [script.get('c', 4), script.heal(5, 5, 5)]));
+  assert.deepEqual(rowsOf(stale), ['current, accepted', 'stale, fail']);
+  assert.match(stale.consistency!.conclusion, /minority \(c\) were stale in another cut/);
+  assert.equal(judge(movedToC((script) => [script.put('c', 9), script.heal(9, 9, 9)])).consistency?.behaved, undefined);
+});
+
+test('a read is not current if it is rolled back, even after the cut', () => {
+  const history = storeHistory('linearizable', (script) => {
+    for (const value of [2, 3, 4]) {
+      script.put('a', value, 'fails');
+      script.get('a', value);
+    }
+    script.heal(1, 1, 1);
+  });
+  assert.equal(rowsOf(judge(history))?.[1], 'stale, fail');
+});
+
+test('a store that the cut does not reach gets no label', () => {
+  const history = storeHistory('linearizable', (script) => {
+    for (const value of [2, 4, 6]) {
+      script.put('a', value);
+      script.get('b', value);
+      script.put('b', value + 1);
+      script.get('a', value + 1);
+    }
+    script.heal(7, 7, 7);
+  });
+  const { behaved, conclusion } = judge(history).consistency!;
+  assert.equal(behaved, undefined);
+  assert.match(conclusion, /The cut did not reach the store/);
+});
+
+test('a pass says that kill-all was not tried, unless all nodes were killed at once', () => {
+  const gapsAfterKilling = (nodes: readonly string[]) =>
+    judge(
+      storeHistory('linearizable', (script) => {
+        for (const state of ['killed', 'up']) for (const node of nodes) script.emit({ type: 'node', node, state });
+        script.heal(1, 1, 1);
+      }),
+    ).gaps;
+  assert.match(gapsAfterKilling(['a', 'b'])!.join(), /Not tried: .*kill-all/);
+  assert.deepEqual(gapsAfterKilling(['a', 'b', 'c']), []);
+});
+
+test('a history with kill-all has version 6', () => {
+  const history = storeHistory('linearizable', refusing);
+  assert.equal(parseHistoryFile(historyText([{ ...history, drill: { ...history.drill, scenarios: ['kill-all'] } }])).version, 6);
+});
+
 test('a stale read points at get and shows its three calls, also from a saved history', () => {
   const { version, drills } = parseHistoryFile(historyText([storeHistory('linearizable', readingLocally)]));
   const [failure] = judge(drills[0]!).failures;
