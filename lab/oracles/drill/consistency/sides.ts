@@ -27,6 +27,9 @@ const unansweredMs = 1000;
 /** In the others, the links close around a node that makes no calls. */
 const cuttingScenarios: readonly ScenarioName[] = ['cut', 'kill-in-cut', 'clock', 'steps'];
 
+const roleOf = (side: readonly Label[], sides: Cut['sides']): MeasuredSide['role'] =>
+  2 * side.length > sides.flat().length ? 'majority' : 'minority';
+
 /** A cut lasts until its sides change, or a node stops running. */
 function cutsOf({ events }: Timeline): readonly Cut[] {
   const cuts: Cut[] = [];
@@ -61,8 +64,13 @@ export function measureCuts(timeline: Timeline): readonly MeasuredCut[] {
   return cutsOf(timeline).map(({ scenario, sides, since, until }, index, cuts) => {
     const during = all.filter((call) => call.since > since && Math.min(call.until, call.since + unansweredMs) < until);
     const isServed = (call: StoreCall) => call.isOk && call.until < until;
+    const isBrief = isBriefCut(scenario, sides, cuts.slice(0, index));
+    // A node that a moving cut has just released lags as it would after a heal. That says nothing about the majority that it joins.
+    const previous = isBrief && cuts[index - 1]?.until === since ? (cuts[index - 1]?.sides ?? []) : [];
+    const rejoining = previous.filter((side) => roleOf(side, previous) === 'minority').flat();
     const measure = (nodes: readonly Label[]): MeasuredSide => {
-      const role = 2 * nodes.length > sides.flat().length ? 'majority' : 'minority';
+      const role = roleOf(nodes, sides);
+      const isStale = (call: StoreCall) => isServed(call) && stale.has(call) && (role === 'minority' || !rejoining.includes(call.node));
       const callsOf = (kind: StoreCall['kind']) => during.filter((call) => call.kind === kind && nodes.includes(call.node));
       // The last calls decide: a majority may first have to elect a leader, and a minority's lease to expire.
       const cell = <Served>(calls: readonly StoreCall[], served: Served) => {
@@ -72,7 +80,7 @@ export function measureCuts(timeline: Timeline): readonly MeasuredCut[] {
         return calls.filter(isServed).length < minCalls ? 'too few calls' : served;
       };
       const [gets, puts] = [callsOf('get'), callsOf('put')];
-      const reads = gets.some((call) => isServed(call) && stale.has(call)) ? 'stale' : cell(gets, 'current' as const);
+      const reads = gets.some(isStale) ? 'stale' : cell(gets, 'current' as const);
       return { role, nodes, reads, writes: role === 'minority' && puts.some(isServed) ? 'accepted' : cell(puts, 'accepted' as const) };
     };
     const readsAcross = (nodes: readonly Label[]): boolean => {
@@ -82,7 +90,7 @@ export function measureCuts(timeline: Timeline): readonly MeasuredCut[] {
     return {
       scenario,
       sides: [...sides].sort((a, b) => b.length - a.length).map(measure),
-      isBrief: isBriefCut(scenario, sides, cuts.slice(0, index)),
+      isBrief,
       isBypassed: sides.every(readsAcross),
     };
   });

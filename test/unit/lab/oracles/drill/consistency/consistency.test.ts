@@ -116,7 +116,7 @@ test('the table takes availability from the first cut, and stale reads from any'
     [true, true],
   );
 
-  const stale = judge(movedToC((script) => [script.get('c', 4), script.heal(5, 5, 5)]));
+  const stale = judge(movedToC((script) => [script.get('c', 4), script.get('a', 1), script.heal(5, 5, 5)]));
   assert.deepEqual(rowsOf(stale), ['current, accepted', 'stale, fail']);
   assert.match(stale.consistency!.conclusion, /minority \(c\) were stale in another cut/);
   assert.equal(judge(movedToC((script) => [script.put('c', 9), script.heal(9, 9, 9)])).consistency?.behaved, undefined);
