@@ -1,7 +1,6 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
 
 import type { Label } from '../../history/drill';
-import { stateOf } from '../../oracles/drill/state';
 import {
   isolateBriefly,
   letNodesNoticeCut,
@@ -13,8 +12,8 @@ import {
 import type { Stage } from '../stage/stage';
 import { type Scenario, silenceMs } from './scenario';
 
-/** Puts the node with the most important roles or names on the smallest side, and waits for a takeover. Returns the largest side. */
-export async function partition(stage: Stage): Promise<readonly Label[]> {
+/** Puts the node with the most important roles or names on the smallest side, and waits for a takeover. Returns the sides by size. */
+export async function partition(stage: Stage): Promise<readonly (readonly Label[])[]> {
   const { cluster } = stage;
   await stage.untilRolesAreHeld();
   const rest = [...stage.byImportance()];
@@ -28,7 +27,7 @@ export async function partition(stage: Stage): Promise<readonly Label[]> {
   await stage.hold(1000);
   await untilHandedOver(stage, cut);
   await Promise.all([stage.hold(1000), untilHoldersStable(stage)]);
-  return largest;
+  return sides;
 }
 
 export async function heal(stage: Stage): Promise<void> {
@@ -42,9 +41,9 @@ export const cut: Scenario = {
   briefCuts: (nodes) => nodes - 1,
   async run(stage) {
     const { clients } = stage;
-    const largest = await partition(stage);
-    const notYetAlone = stateOf(stage.timeline).links.sides.flatMap((side) => (side.length > 1 ? side : []));
-    await provokeRivalLeader(stage, largest);
+    const sides = await partition(stage);
+    const notYetAlone = sides.flatMap((side) => (side.length > 1 ? side : []));
+    await provokeRivalLeader(stage, sides.at(-1) ?? []);
     // Any node may lead a store, so the cut moves on. It does not heal in between, so that a node that lags takes part in an election.
     if (clients)
       for (const label of notYetAlone) if (!stage.isDamaged) await isolateBriefly(stage, label, () => clients.holdWrites([label]));

@@ -7,7 +7,7 @@ import type { Scenario } from './scenario';
 export const killInCut: Scenario = {
   seconds: 20,
   async run(stage) {
-    const side = await partition(stage);
+    const side = (await partition(stage)).at(-1) ?? [];
     const [victim] = stage.byImportance(side);
     if (victim === undefined) return heal(stage);
     const held = stage.heldBy(victim);
