@@ -149,11 +149,13 @@ export class StoreClients {
   }
 
   #writableKeys(): readonly number[] {
-    const { links, clocks, nodes, fault, judgedAt } = stateOf(this.timeline);
+    const { links, clocks, nodes, fault, judgedAt, scenario } = stateOf(this.timeline);
     const running = [...nodes.values()].filter((state) => state === 'up' || state === 'booting').length;
     const isInFault = links.state !== 'open' || clocks.size > 0 || running < this.options.drill.nodes;
     const isRecovering = !isInFault && fault !== undefined && fault.at > (judgedAt.at(-1) ?? 0);
-    return this.#keys.filter((key) => !(isRecovering && this.#restingKeys.includes(key) && this.#written.has(key)));
+    // After `kill-all`, a write to the only key would hide its loss, if the store is slow to answer or returns an error for it.
+    const resting = scenario === 'kill-all' && this.#keys.length === 1 ? this.#keys : this.#restingKeys;
+    return this.#keys.filter((key) => !(isRecovering && resting.includes(key) && this.#written.has(key)));
   }
 
   #takeTurn(kind: Kind, node: Label, keys: readonly number[]): void {

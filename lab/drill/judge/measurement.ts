@@ -32,11 +32,11 @@ function tableOf(cuts: readonly MeasuredCut[]): { readonly sides: Table; readonl
 
 function labelOf(cuts: readonly MeasuredCut[], violations: number, agreed: boolean | undefined): Measurement['behaved'] {
   const complete = fullTablesOf(cuts).filter((table) => gapsIn(table) === 0);
-  if (complete.length === 0) return undefined;
+  if (complete.length === 0 || !agreed) return undefined;
   const hasMinorityWritten = cuts.some(({ sides }) => sides.some(({ role, writes }) => role === 'minority' && writes === 'accepted'));
   // Sides that are really apart cannot all serve without a violation, so a run without one is never AP.
   if (violations === 0) return complete.every(isRefusing) && !hasMinorityWritten ? 'CP' : undefined;
-  return agreed && complete.every((table) => countCells(table, 'fail') === 0) ? 'AP' : undefined;
+  return complete.every((table) => countCells(table, 'fail') === 0) ? 'AP' : undefined;
 }
 
 /** Undefined if a cluster's nodes were not compared after its last fault, or could not be read. */

@@ -122,6 +122,11 @@ test('the table takes availability from the first cut, and stale reads from any'
   assert.equal(judge(movedToC((script) => [script.put('c', 9), script.heal(9, 9, 9)])).consistency?.behaved, undefined);
 });
 
+test('a store that cannot be read after the cut is not called CP', () => {
+  const { status, consistency } = judge(movedToC((script) => script.heal('fails', 'fails', 'fails')));
+  assert.deepEqual([status, consistency?.violations, consistency?.behaved], ['inconclusive', 0, undefined]);
+});
+
 test('a read is not current if it is rolled back, even after the cut', () => {
   const history = storeHistory('linearizable', (script) => {
     for (const value of [2, 3, 4]) {
