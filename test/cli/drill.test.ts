@@ -263,6 +263,10 @@ test('--save writes `eventually` invariants and `console_name`', () => {
   );
 });
 
+test('--save gives a drill with kill-all the version that added it', () => {
+  assert.match(drillFileOf({ scenarios: ['kill-all'] }).text, /^version 6\n.*scenarios \[:kill_all\]/s);
+});
+
 test('--save writes the options and expressions verbatim', () => {
   const leader = 'Shop.Election.role() == "#{:leader}"';
   const { name, text } = drillFileOf({

@@ -170,7 +170,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         const booted = Object.assign(Object.create(lab), { boot: async () => [node] });
         const drill = (body: string) => `drill "x" do\n${body}\nend`;
         for (const [text, message] of [
-          [`version 6\n${drill('unknown 1')}`, /:1: this Netsplit reads version 1 to 5, not 6/],
+          [`version 7\n${drill('unknown 1')}`, /:1: this Netsplit reads version 1 to 6, not 7/],
           [drill('steps do\nheal()\nend'), /`steps` needs `version 4`/],
           [`version 4\n${drill('nodes ["a@host", "b@127.0.0.1"]')}`, /with a dot in every host or in none/],
           [`version 2\n${drill('remove Shop.close(key)')}`, /`remove` needs `version 3`/],

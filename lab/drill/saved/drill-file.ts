@@ -52,6 +52,7 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
 
 /** Returns the lowest file format version that supports the drill, so that older Netsplit releases can read the file. */
 function minFormatVersion({ nodeNames, calls = [], from, scenarios, put }: DrillSpec): number {
+  if (scenarios?.includes('kill-all')) return 6;
   if (put) return 5;
   if (nodeNames) return 4;
   if (calls.some(({ role }) => role === 'remove')) return 3;

@@ -1,11 +1,11 @@
 defmodule Netsplit.Drill.DrillFile do
-  @moduledoc "Reads a `.drill.exs` file, format version 1 to 5, without running any of it."
+  @moduledoc "Reads a `.drill.exs` file, format version 1 to 6, without running any of it."
 
   import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2, within?: 2]
 
   alias Netsplit.Drill.Script.Syntax
 
-  @latest_format_version 5
+  @latest_format_version 6
   @call_roles [:start, :change, :read, :remove]
   @code_keys [:setup, :write, :observe, :put, :get]
   @store_keys [:put, :get, :consistency]
