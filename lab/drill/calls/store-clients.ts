@@ -73,6 +73,13 @@ export class StoreClients {
     this.#held = { nodes, since: this.cluster.now() };
   }
 
+  /** Holds the writes of all nodes, and waits until the calls under way have ended, on the replicas too if those are quick. */
+  async drainWrites(): Promise<void> {
+    this.holdWrites(this.cluster.up);
+    await this.cluster.race(Promise.all(this.#pending));
+    await this.cluster.sleep(this.options.intervalMs);
+  }
+
   /** Ends `holdWrites`: at its time if another node has written, or else now. */
   async releaseWrites(): Promise<void> {
     await this.cluster.sleep(Math.max(0, (this.#held?.until ?? 0) - this.cluster.now()));

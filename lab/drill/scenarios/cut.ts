@@ -18,9 +18,12 @@ export async function partition(stage: Stage): Promise<readonly (readonly Label[
   await stage.untilRolesAreHeld();
   const rest = [...stage.byImportance()];
   const sides = [...stage.history.drill.split].sort((a, b) => a - b).map((size) => rest.splice(0, size).sort());
-  const cut = await silenceLinks(stage, sides);
   const largest = sides.at(-1) ?? [];
-  if (2 * largest.length > sides.flat().length) stage.clients?.holdWrites(sides.slice(0, -1).flat());
+  const clients = 2 * largest.length > sides.flat().length ? stage.clients : undefined;
+  // A write that the cut interrupts can keep its locks on the minority, and so hide stale reads. The later cuts do interrupt writes.
+  await clients?.drainWrites();
+  const cut = await silenceLinks(stage, sides);
+  clients?.holdWrites(sides.slice(0, -1).flat());
   // Stay silent for at most 0.75 × `net_ticktime`, the earliest time at which a real node would notice the cut.
   await cluster.sleep(Math.min(silenceMs, 0.75 * cluster.tickMs));
   await letNodesNoticeCut(stage, cut);
