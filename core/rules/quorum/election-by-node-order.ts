@@ -7,7 +7,16 @@ import { conditionsOf } from '../../analysis/values/control-dependence';
 import { callingClausesOf, definitionOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { splitIntoWords } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { ancestorsOf, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
+import {
+  ancestorsOf,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  type FunctionDef,
+  functionClauseOf,
+  isProcess,
+  onceFor,
+} from '../../elixir/facts';
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
 import { nodeListFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -17,11 +26,14 @@ import { isLeaderName, isThisNode, leaderRolePattern, mentionsLeaderRole } from 
 import { firstNodeBranch, matchRanksFirstTest, type NodePick, nodePickAmongDependencies, traceToNodePick } from './analysis/election';
 import { loopbackClusterOf } from './analysis/electorate';
 import { type GuardScope, guardOfValue } from './analysis/guards';
-import { gatesWork, picksByName, storedPicksIn } from './analysis/roles';
+import { gatesOnlyLogging, gatesWork, picksByName, storedPicksIn } from './analysis/roles';
 import { memberRemovalNames } from './analysis/shrinking-members';
 import { stateVariableNamesOf, type Write, writesIn } from './analysis/state-writes';
 import { takeoverPathsIn } from './analysis/takeovers';
 import { firstNodeSuggestions, pipedComparisonSuggestions } from './edits/node-order';
+
+/** The maximum number of comparisons judged per function, since each one is followed to all of the function's callers. */
+const maxComparisonsPerFunction = 25;
 
 export default {
   id: 'election-by-node-order',
@@ -51,13 +63,17 @@ export default {
   *check(file, { project }) {
     const scope = { file, code: codeAround(file, project) };
     const reported = new Set<number>();
+    const counts = new Map<FunctionDef | undefined, number>();
     for (const e of file.exprs) {
       const pick =
         (e.kind === 'binary' ? comparedPick(scope, e) : firstNodeBranch(file, e, scope.code)) ?? matchRanksFirstTest(file, e, scope.code);
       if (!pick) continue;
       const range = e.kind === 'binary' ? e.range : pick.at.range;
       reported.add(pick.at.id).add(pick.collection.id);
-      if (decidesTakeover(file, e)) continue;
+      const def = functionClauseOf(file, e)?.def;
+      const count = (counts.get(def) ?? 0) + 1;
+      counts.set(def, count);
+      if (count > maxComparisonsPerFunction || decidesTakeover(file, e)) continue;
       const leads = isInLeadershipCode(file, e) || (runsOnMessage(file, e, 'nodedown') && picksByName(file, pick) && gatesWork(file, e));
       yield {
         range,
@@ -72,7 +88,8 @@ export default {
     }
     const named = [...namedValuesIn(file, isLeaderName), ...positionalLeaderWrites(file)];
     const stored = storedPicksIn(scope).filter(
-      ({ pick, test }) => !reported.has(pick.at.id) && !decidesTakeover(file, test) && !guardOfValue(scope, test),
+      ({ pick, test }) =>
+        !reported.has(pick.at.id) && !gatesOnlyLogging(file, test) && !decidesTakeover(file, test) && !guardOfValue(scope, test),
     );
     for (const value of [...named.flatMap((each) => inlinedCopiesOf(file, each.value)), ...stored.map(({ pick }) => pick.at)]) {
       const pick = nodePickAmongDependencies(file, value, scope.code);

@@ -1,9 +1,9 @@
 import { calleeOf, lookUpDefinitionData, perFunction } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { exprsRunBy, localCallsOf, precedes } from '../../analysis/values/data-flow';
+import { clausesCalledBy, exprsRunBy, localCallsOf, precedes } from '../../analysis/values/data-flow';
 import { branchesMatchingResultOf } from '../../analysis/values/result-branches';
-import { callsTo, exprsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, type Expr } from '../../elixir/ir';
+import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
+import { atomOrTagOf, type Call, type Clause, calledName, descendants, type Expr } from '../../elixir/ir';
 import { genServerLikeModules } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
@@ -24,12 +24,19 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    for (const start of callsTo(file, startFunctions)) {
+    for (const start of firstInEachClause(file, callsTo(file, startFunctions))) {
       const [, spec] = argumentTermsOf(file, code, start);
       if (spec) yield* findingsAfter(file, code, start, spec);
     }
   },
 } satisfies Rule;
+
+/** These bound the work, since the code after each start is scanned, and again in each caller. */
+const maxStartsPerClause = 8;
+const maxExprsAfterStart = 500;
+
+const firstInEachClause = (file: FileFacts, starts: readonly Call[]): readonly Call[] =>
+  [...groupBy(starts, (start) => functionClauseOf(file, start)).values()].flatMap((own) => own.slice(0, maxStartsPerClause));
 
 /** Looks for casts after `start` in its function, and then in the file's callers, until the code may wait for the name. */
 function* findingsAfter(file: FileFacts, code: Code, start: Call, spec: Term, hops = 2): Iterable<Finding> {
@@ -41,8 +48,9 @@ function* findingsAfter(file: FileFacts, code: Code, start: Call, spec: Term, ho
   const failures = branches.filter(
     ({ pattern }, at) => (atomOrTagOf(pattern) ?? (successAt >= 0 && at > successAt ? 'error' : 'ok')) !== 'ok',
   );
-  for (const e of exprsIn(file, clause)) {
-    if (e === start || (e.kind !== 'call' && e.kind !== 'receive') || !precedes(file, start, e)) continue;
+  const end = Math.min(clause.ids.end, start.id + maxExprsAfterStart);
+  for (const e of file.byId.slice(start.id + 1, end)) {
+    if ((e.kind !== 'call' && e.kind !== 'receive') || !precedes(file, start, e)) continue;
     if (failures.some(({ body }) => contains(body.range, e.range) && !contains(body.range, start.range))) continue;
     if (e.kind === 'receive') return;
     if (name?.parts[1]?.label === 'Horde.Registry' && namesCastBy(file, code, e).some((target) => isSameTerm(target, name))) {
@@ -56,7 +64,9 @@ function* findingsAfter(file: FileFacts, code: Code, start: Call, spec: Term, ho
       };
     } else if (mayWait(file, e) || code.mayReach(calledName(e), waitPattern, 1)) return;
   }
-  for (const call of hops > 0 ? localCallsOf(file, clause.def) : [])
+  // Code that was not scanned may wait.
+  if (hops === 0 || end < clause.ids.end) return;
+  for (const call of firstInEachClause(file, localCallsOf(file, clause.def)))
     if (functionClauseOf(file, call)?.def !== clause.def)
       yield* findingsAfter(file, code, call, resolve(file, code, spec, argumentTermsOf(file, code, call)), hops - 1);
 }
@@ -65,7 +75,11 @@ const waitPattern = /\.(?:sleep|lookup|whereis(?:_name)?)\b|GenServer\.call\b/;
 
 /** Whether the code pauses, or may find out that the name is missing. */
 const mayWait = (file: FileFacts, code: Expr): boolean =>
-  exprsRunBy(file, [code]).some((e) => e.kind === 'receive' || waitPattern.test(calledName(e)));
+  [...descendants(code)].some((e) => isWait(e) || clausesCalledBy(file, e).some((clause) => clauseMayWait(clause, file)));
+
+const clauseMayWait = onceFor((clause: Clause, file: FileFacts): boolean => exprsRunBy(file, [clause]).some(isWait));
+
+const isWait = (e: Expr): boolean => e.kind === 'receive' || waitPattern.test(calledName(e));
 
 function namesCastBy(file: FileFacts, code: Code, call: Call): readonly Term[] {
   if (castFunctions.includes(calledName(call))) return argumentTermsOf(file, code, call).slice(0, 1);
@@ -77,7 +91,7 @@ const castTargetsIn = (file: FileFacts) =>
   perFunction(file, ({ clauses }) =>
     clauses.flatMap((clause) =>
       callsTo(file, castFunctions, clause).flatMap(({ args: [target] }) =>
-        target && !mayWait(file, clause.clause.body) ? termOf(file, target) : [],
+        target && !clauseMayWait(clause.clause, file) ? termOf(file, target) : [],
       ),
     ),
   );

@@ -218,14 +218,18 @@ export const guardOfWork = (scope: GuardScope, e: Expr): RelatedPlace | undefine
   guardOf(scope, e, guardKindOf(scope.file, e) ? [] : doesWorkSelector);
 
 /** Returns a guard that the value is computed from, or that accompanies each of its uses: `first?() and quorum?()`. */
-export function guardOfValue(scope: GuardScope, value: Expr): RelatedPlace | undefined {
-  const { file } = scope;
-  const guardOfUse = (e: Expr) =>
-    guardOf(scope, e, []) ??
-    guardOfStep(scope, e) ??
-    firstFound(branchesDecidedBy(file, e), (branch) => guardOf(scope, branch, doesWorkSelector));
-  return guardOnEveryPath(value, (e) => usesOf(file, e), guardOfUse);
-}
+export const guardOfValue = (scope: GuardScope, value: Expr): RelatedPlace | undefined =>
+  guardOnEveryPath(value, (e) => usesOf(scope.file, e), guardOfUseIn(scope));
+
+/** Memoized, because the results of all clauses of a function have the same uses. */
+const guardOfUseIn = onceFor((scope: GuardScope) =>
+  onceFor(
+    (e: Expr): RelatedPlace | undefined =>
+      guardOf(scope, e, []) ??
+      guardOfStep(scope, e) ??
+      firstFound(branchesDecidedBy(scope.file, e), (branch) => guardOf(scope, branch, doesWorkSelector)),
+  ),
+);
 
 function branchesDecidedBy(file: FileFacts, e: Expr): readonly Expr[] {
   const parent = parentOf(file, e);

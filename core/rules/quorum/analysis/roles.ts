@@ -8,7 +8,7 @@ import { calledFunction, dependenciesInFileOf, exprsRunBy } from '../../../analy
 import { traceBack } from '../../../analysis/values/flow/backward';
 import { withPath } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
-import { addToGroup, collect, type FileFacts, onceFor } from '../../../elixir/facts';
+import { addToGroup, collect, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
 import { bothOrders, children, conditionOf, type Expr } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
@@ -24,14 +24,14 @@ export const storedPicksIn = (scope: GuardScope): readonly { readonly pick: Node
     const [read] =
       bothOrders(test).find(([one, other]) => isOneOf(one.kind, 'field', 'access', 'variable', 'call') && isThisNode(file, other)) ?? [];
     const picks = read && !isLogged(file, test) ? picksStoredIn(scope, read) : [];
-    return picks.filter((pick) => picksByName(file, pick) && !gatesOnlyLogging(file, test)).map((pick) => ({ pick, test }));
+    return picks.filter((pick) => picksByName(file, pick)).map((pick) => ({ pick, test }));
   });
 
 function picksStoredIn({ file, code }: GuardScope, read: Expr): readonly NodePick[] {
   const last = pathInPatternOf(file, read).at(-1);
   const key = read.kind === 'field' ? read.name : last?.step === 'key' ? last.key : undefined;
   // The flow follows only the state of known behaviours, so the values with the field's name are traced too.
-  const named = key === undefined ? [] : namedValuesIn(file, (name) => name === key).flatMap(({ value }) => inlinedCopiesOf(file, value));
+  const named = key === undefined ? [] : valuesNamed(file, key);
   const { sources } = traceBack<NodePick>(
     file,
     { from: (_file, e, path) => path.length === 0 && matchNodePick(file, e, code) },
@@ -39,6 +39,19 @@ function picksStoredIn({ file, code }: GuardScope, read: Expr): readonly NodePic
   );
   return sources.map(({ found }) => found);
 }
+
+/** Caps the values of one name, because each comparison traces all of them. */
+const maxValuesPerName = 20;
+
+const valuesNamed = (file: FileFacts, name: string): readonly Expr[] =>
+  (valuesByName(file).get(name) ?? []).slice(0, maxValuesPerName).flatMap(({ value }) => inlinedCopiesOf(file, value));
+
+const valuesByName = onceFor((file: FileFacts) =>
+  groupBy(
+    namedValuesIn(file, () => true),
+    ({ name }) => name,
+  ),
+);
 
 /** False for a pick by load, by hash or at random, which may only place work. */
 export const picksByName = (file: FileFacts, { at }: NodePick): boolean =>
@@ -52,7 +65,7 @@ export const gatesWork = (file: FileFacts, test: Expr): boolean =>
     return /^(?:restart_child|start_link)$/.test(e.name) || (!callsKnownLibrary(e) && !e.module?.startsWith(':'));
   });
 
-function gatesOnlyLogging(file: FileFacts, test: Expr): boolean {
+export function gatesOnlyLogging(file: FileFacts, test: Expr): boolean {
   const decided = codeDecidedBy(file, test).flatMap((e) => (e.kind === 'block' ? e.body : e));
   return decided.length > 0 && decided.every((e) => isLogged(file, e));
 }

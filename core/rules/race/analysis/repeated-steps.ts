@@ -32,6 +32,9 @@ export interface RepeatedEffect {
   readonly isRefused?: boolean;
 }
 
+/** Bounds the work for each check, which may guard the whole rest of its function. */
+const maxEffectsPerCheck = 40;
+
 /**
  * Returns the most harmful effect that two requests both perform after passing the transition's check, whether before, during or after the
  * update.
@@ -43,8 +46,9 @@ export function worstRepeatedEffect(
   project: ProjectFacts | undefined,
 ): RepeatedEffect | undefined {
   const { update, test, guarded, row } = transition;
-  const all = noticed.filter(({ at, isSum }) => {
-    if (at.range.start < Math.max(test.range.start, guarded.range.start) || at.range.end > guarded.range.end) return false;
+  const start = Math.max(test.range.start, guarded.range.start);
+  const afterCheck = noticed.filter(({ at }) => at.range.start >= start && at.range.end <= guarded.range.end);
+  const all = afterCheck.slice(0, maxEffectsPerCheck).filter(({ at, isSum }) => {
     if (at === update) return !isSum;
     const isOnTheWay = precedes(file, update, at) || precedes(file, at, update);
     return isOnTheWay && (!isSum || additionBy(file, at, row, project) !== undefined);
