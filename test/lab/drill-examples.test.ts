@@ -35,7 +35,8 @@ async function drill(cwd: string, status: number, ...flags: readonly string[]) {
     }
   }
   const statuses = drills.map(({ name, status }: Record<string, string>) => `${name}: ${status}`);
-  return { findings, statuses, result: drills[0], events, timelines: history.drills.flatMap(({ clusters }) => clusters) };
+  const outcomes: Record<string, string>[] = drills.flatMap((each: { scenarios: unknown[] }) => each.scenarios);
+  return { findings, statuses, outcomes, result: drills[0], events, timelines: history.drills.flatMap(({ clusters }) => clusters) };
 }
 
 /** The leaders just before each heal and each kill, and at the end, with the sides of the last cut. */
@@ -127,12 +128,10 @@ describe('drills of suggested and generated code', { concurrency: 2 }, () => {
     fetchRa(cwd);
 
     const runs = [await drill(cwd, 0), await drill(cwd, 0, 'test/netsplit/seats.drill.exs:6', '--scenario', 'kill-in-cut')];
-    const statuses = runs.flatMap(({ result }) =>
-      result.scenarios.map(({ scenario, status }: Record<string, string>) => [scenario, status]),
-    );
+    const statuses = runs.flatMap(({ outcomes }) => outcomes.map(({ scenario, status }) => [scenario, status]));
     // `replace` does not run, because Raft members can only be replaced by an explicit command.
     const expected = Object.keys(scenarios)
-      .filter((name) => !['database-cut', 'deploy', 'steps'].includes(name))
+      .filter((name) => !['database-cut', 'deploy'].includes(name))
       .map((name) => [name, name === 'replace' ? 'not-run' : 'passed']);
     assert.deepEqual(Object.fromEntries(statuses), Object.fromEntries(expected));
     for (const { result, events } of runs) {
