@@ -53,13 +53,14 @@ export function describeFailure(
     message: message + cause,
     rank: -harm,
     ...(hasWrongAmount(harm) && { differsInAmount: true as const }),
+    ...((names.a !== names.b || scenario.a.text !== scenario.b.text) && { callsDiffer: true as const }),
     ...evidence,
     ...(failed.bothSucceed && { conflicts: { ...evidence.conflicts, bothSucceed: true as const } }),
     differences: [...failed.differences, ...exceptionLines(run)],
     ...raceFileFields(scenario, evidence.calls, run, acceptedFailuresFor(accepted, kind)),
   };
   if (failed.excuse && isHarmlessFailure(scenario, failed))
-    return downgradeToInfo({ ...failure, message }, harmlessReasonTexts[failed.excuse]);
+    return downgradeToInfo({ ...failure, message, ...(failed.isOnlyLog && { isOnlyLog: true }) }, harmlessReasonTexts[failed.excuse]);
   if (differsOnlyInLog(failed, scenario))
     return { ...failure, message: `${message} Only a log of the step differs.${cause}`, rank: logRank, isOnlyLog: true };
   return failed.isOnlySubject

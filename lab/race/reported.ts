@@ -55,6 +55,8 @@ export interface RaceFailure {
   readonly differences: readonly string[];
   /** A stored number is wrong. Such failures are most often real, so reports list them first. */
   readonly differsInAmount?: true;
+  /** The two calls differ in function or arguments, so this is more than a double submit. Reports list such failures next. */
+  readonly callsDiffer?: true;
   /** Both calls succeed, and only a log of the step differs. Reports list such failures last. */
   readonly isOnlyLog?: true;
   /** Advice on what to do. Set for a leaked lock or a read before a commit, where the advice needs no analysis of the source. */

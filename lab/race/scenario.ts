@@ -80,9 +80,10 @@ export interface Limits {
  * - `sibling`: a call, and the same call on a similar row.
  * - `copy`: a call, and the same call on a copy of a row that its arguments refer to.
  * - `rival`: two operations that may exclude each other, such as accept and decline, on the same rows.
+ * - `edit`: two different updates of one row.
  * - `limit`: two calls that start one row or one call below a limit.
  */
-export type Derivation = 'sibling' | 'copy' | 'rival' | 'limit';
+export type Derivation = 'sibling' | 'copy' | 'rival' | 'edit' | 'limit';
 
 export interface Scenario {
   /** Unique within a run and stable across runs, because `--shard` partitions by it. */
@@ -135,6 +136,8 @@ export interface Scenario {
   readonly derived?: Derivation;
   /** For a `limit` scenario whose limit is not yet known: the maximum number of times to repeat `a` to find it. */
   readonly repeats?: number;
+  /** For an `edit` pair: whether the two operations are also paired as rivals. */
+  readonly hasRival?: boolean;
   /** A sentence on why production is unlikely to make these calls. If set, failures are downgraded to `info`. */
   readonly unlikely?: string;
   /** Whether the scenario comes from pairing up a list of calls. If so, it is skipped when its two calls share no state. */

@@ -14,7 +14,7 @@ import { inRounds } from './rounds';
 import type { RunOptions } from './run-scenarios';
 import { type Runner, ScenarioError } from './runner';
 import type { Scenario } from './scenario';
-import { Trials } from './trials';
+import { serialOrders, Trials } from './trials';
 
 export interface ScreeningResult {
   readonly scenarios: readonly Scenario[];
@@ -91,7 +91,13 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
     trials.add([run]);
     if (!firstSucceeds(run)) return false;
   }
-  return dependsOnOrder(trials.history);
+  if (dependsOnOrder(trials.history)) return !scenario.hasRival;
+  if (scenario.derived !== 'edit') return false;
+  trials.add(await trials.inOrders(nodeCountOf(scenario), ['a', 'b']));
+  if (!combinesEdits(trials.history)) return false;
+  // A random value, such as a password hash, looks combined until a repeat masks it.
+  trials.add(await trials.inOrders(nodeCountOf(scenario), serialOrders));
+  return combinesEdits(trials.history);
 }
 
 /**
@@ -162,4 +168,22 @@ export function secondCallDependsOnFirst(history: History): boolean {
       const holders = (run: Run) => (of(run).tables[table] ?? []).filter((row) => row[column] === got).length;
       return holders(second) < holders(alone);
     });
+}
+
+/**
+ * Whether a serial order leaves a value in an existing row that neither call leaves alone, such as a total of both edits. Plain assignments
+ * never do, since the last one wins. A version counter does not count. `history` must contain the serial orders and each call alone.
+ */
+export function combinesEdits(history: History): boolean {
+  const { of } = outcomeNormalizerOf(history);
+  const alone = history.runs.filter(({ order }) => order?.length === 1).map(of);
+  const serial = history.runs.filter(({ order }) => order?.length === 2).map(of);
+  return serial.some(({ tables, before }) => {
+    const [fromA = [], fromB = []] = alone.map((outcome) => changesOf(tables, outcome.tables, history.keys).filter(isValueChange));
+    return fromA.some(({ table, column, row }) => {
+      const key = history.keys[table] ?? '';
+      const existed = before[table]?.some((other) => other[key] === row[key]);
+      return existed && !/(?:^|_)version$/.test(column) && fromB.some((other) => other.row === row && other.column === column);
+    });
+  });
 }

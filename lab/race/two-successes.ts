@@ -2,7 +2,7 @@
 import type { ModifiedRow } from '../oracles/race/changes';
 import { isId } from '../oracles/race/outcome';
 import { type DoubleSuccess, nonAmountColumnPattern } from '../oracles/race/successes';
-import { holdsAmount } from '../oracles/race/weigh';
+import { holdsAmount } from '../oracles/race/table-use';
 import type { RecordedCall, Scenario } from './scenario';
 
 /**

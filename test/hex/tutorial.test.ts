@@ -24,6 +24,6 @@ test('every tutorial command prints the documented output, on Phoenix and Postgr
   // Run the saved files as the CI workflow does. By now `mix format` has rewritten them.
   assert.match(
     assertSucceeds('mix test && mix netsplit race && mix netsplit drill', project, { ...base, MIX_ARCHIVES }),
-    /All 2 saved races passed[\s\S]*The drill passed/,
+    /The saved race passed[\s\S]*The drill passed/,
   );
 });

@@ -10,7 +10,7 @@ import { saveFiles } from '../lab/save';
 import type { ParsedArguments } from '../options/arguments';
 import { flagsAndExitStatusHelp } from '../options/shared-flags';
 import type { Report } from '../output/report';
-import { distinctFailures } from '../race/distinct-failures';
+import { failureToSave } from '../race/failure-to-save';
 import { occurrencesOf, problemsOf, raceFindingsOf } from '../race/findings';
 import { chooseFindingsToFix } from '../race/fix/choice';
 import { readFixOptions } from '../race/fix/flags';
@@ -125,17 +125,18 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   return status;
 }
 
-/** Writes a race file for each distinct failure of a finding, unless the finding already comes from a race file. */
+/** Writes one race file for each finding, unless the finding already comes from a race file. */
 function saveRaceFiles(report: Report, root: string, host: Host): readonly string[] {
   const files = raceFindingsOf(report).flatMap(({ finding }) => {
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];
-    return distinctFailures(finding.occurrences.map(({ failure }) => failure)).flatMap(({ raceFile, place }) => {
-      if (!raceFile)
-        host.note(
-          `${createPathFormatter(host.cwd, root)(place.path)}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`,
-        );
-      return raceFile ?? [];
-    });
+    const chosen = failureToSave(finding.occurrences.map(({ failure }) => failure));
+    if (!chosen) return [];
+    const { raceFile, place } = chosen;
+    if (!raceFile)
+      host.note(
+        `${createPathFormatter(host.cwd, root)(place.path)}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`,
+      );
+    return raceFile ?? [];
   });
   return saveFiles('race', files, root, host);
 }

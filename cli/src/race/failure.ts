@@ -95,7 +95,18 @@ function columnTitleOf(side: ShownStep['side'], nodes: number, isRetry: boolean 
 }
 
 export function jsonFailure(failure: RaceFailure, shown: PathFormatter): object {
-  const { place, write, conflicts: _conflicts, steps, rank: _, differsInAmount: _amount, evidence: _evidence, raceFile, ...rest } = failure;
+  const {
+    place,
+    write,
+    conflicts: _conflicts,
+    steps,
+    rank: _,
+    differsInAmount: _amount,
+    callsDiffer: _calls,
+    evidence: _evidence,
+    raceFile,
+    ...rest
+  } = failure;
   const remedy = adviceForFailure(failure);
   return {
     ...rest,

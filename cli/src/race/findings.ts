@@ -16,7 +16,9 @@ export interface RaceFinding extends LabFinding<RaceFailure, ScenarioResult> {
 export const raceFindingsOf: (report: Report) => readonly { readonly path: string; readonly finding: RaceFinding }[] = labFindingsOf;
 
 export const bySeriousness = (a: RaceFinding, b: RaceFinding): number =>
-  bySeverity(a, b) || byPriority(a, b) || a.failure.rank - b.failure.rank;
+  bySeverity(a, b) || byPriority(a, b) || Number(hasDifferentCalls(b)) - Number(hasDifferentCalls(a)) || a.failure.rank - b.failure.rank;
+
+const hasDifferentCalls = ({ failure }: RaceFinding): boolean => failure.callsDiffer === true && !failure.isOnlyLog;
 
 const bySeverity = (a: Pick<RaceFailure, 'severity'>, b: Pick<RaceFailure, 'severity'>) =>
   severities.indexOf(a.severity) - severities.indexOf(b.severity);

@@ -30,7 +30,7 @@ export const ownFlags: Flags = {
   },
   setup: { value: 'EXPR', help: 'runs on the first node before each schedule; the calls see its variables' },
   observe: { value: 'EXPR', help: 'reads the state on each node after each schedule; rows are always compared' },
-  save: { help: 'write each failure to test/netsplit as a race file that fails until it is fixed' },
+  save: { help: 'write each finding to test/netsplit as a race file that fails until it is fixed' },
   ...fixFlags,
   'no-crashes': { help: 'only interleave the calls; do not kill them halfway and run them again' },
   'reveal-race-files': { help: 'put a race file into JSON and events even if it holds secrets' },

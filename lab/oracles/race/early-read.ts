@@ -5,7 +5,7 @@ import { differenceLines, differingParts } from './differences';
 import { involvesTable } from './durable';
 import { outcomeNormalizerOf } from './outcome';
 import { createSecretMasker } from './secrets';
-import { isRead } from './weigh';
+import { isRead } from './table-use';
 
 export interface CrossProcessRead {
   readonly table: string;

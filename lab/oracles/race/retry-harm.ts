@@ -4,6 +4,7 @@
 import { effectKindOf } from '../../history/effects';
 import { isValueChange } from './changes';
 import { isOrderingColumn } from './harm';
+import { isLogTable } from './log';
 import type { Damage, RetryFailure } from './retry';
 
 export type RetrySeverity = 'error' | 'warning' | 'info';
@@ -22,9 +23,6 @@ export interface RatedDamage {
 
 const severityRanks: Readonly<Record<RetrySeverity, number>> = { info: 1, warning: 2, error: 3 };
 
-/** Matches log-like tables, where an extra or missing row does little harm. */
-const logTablePattern =
-  /(?:^|[._:])(?:(?:logs?|audits?)(?:_|$)|(?:versions|activities|attempts|history|histories|metrics|snapshots|(?:job|sync|task)_runs)$)/;
 /** Matches token and session tables. A missing row is harmless: it was never handed out, and signing in again creates another. */
 const sessionTablePattern = /^(?:\w+\.)?(?:(?:user|account)s?_)?(?:tokens|sessions)$/;
 const leaseColumnPattern = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
@@ -45,12 +43,14 @@ export function harmOfRetry(damaged: RetryFailure): RatedDamage {
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
 }
 
-function severityOf({ fault, table, changes }: Damage, { run, actual }: RetryFailure): RetrySeverity {
+function severityOf({ fault, table, changes }: Damage, { run, actual, whole, expected, keys }: RetryFailure): RetrySeverity {
   if (table === undefined) return 'warning';
   const kind = effectKindOf(table);
   const isSignInLost = sessionTablePattern.test(table) && changes.every((change) => !isValueChange(change) && change.got < change.wanted);
   const isOnlyOrder = changes.every((change) => isValueChange(change) && isOrderingColumn(table, change.column));
-  if (kind === undefined) return logTablePattern.test(table) || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
+  const isSurplus = changes.every((change) => !isValueChange(change) && change.got > change.wanted);
+  const isLog = isLogTable(table) || (isSurplus && isLogTable(table, { actual, serial: [expected], serialRuns: [whole], keys }));
+  if (kind === undefined) return isLog || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
   if (kind !== 'mail') return 'warning';
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
   // A lost mail is only `info` if the call is not a job and its retry returns a validation error, presumably "already exists". The user

@@ -31,6 +31,7 @@ export interface RetryFailure {
   /** A reference run in which the call ran once without a crash. `expected` is that run's outcome. */
   readonly whole: Run;
   readonly expected: Outcome;
+  readonly keys: History['keys'];
 }
 
 export type RetryVerdict =
@@ -69,7 +70,7 @@ export function survivesRetry(history: History, run: Run): RetryVerdict {
           ...unjudged.flatMap((table) => changedTotals(table, compared, doubles.map(of))),
           ...observedDamage(compared, [...singles, ...doubles].map(of), unjudged.length === 0),
         ];
-  return damages.length > 0 ? { status: 'fail', run, damages, actual, whole, expected } : { status: 'pass', unjudged };
+  return damages.length > 0 ? { status: 'fail', keys: history.keys, run, damages, actual, whole, expected } : { status: 'pass', unjudged };
 }
 
 interface RetryComparison {

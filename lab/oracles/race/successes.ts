@@ -3,7 +3,7 @@ import type { History, Run, Term } from '../../history/race';
 import { type Change, changesOf, isNumber, isValueChange, type ModifiedRow, modifiedRowsIn, referencedTable } from './changes';
 import { isOrderingColumn } from './harm';
 import { outcomeNormalizerOf } from './outcome';
-import { isRead } from './weigh';
+import { isRead } from './table-use';
 
 export interface DoubleSuccess {
   /** The results of the calls that were rejected in the serial runs. */

@@ -1,25 +1,17 @@
 /** Assigns a harm weight to each difference from a serial order, based on the rows and SQL statements. */
 import { effectKindOf } from '../../history/effects';
-import type { History, Run, Side, Step } from '../../history/race';
-import {
-  type Change,
-  type CountChange,
-  changesOf,
-  isNumber,
-  isValueChange,
-  multisetDifference,
-  referencedTable,
-  type ValueChange,
-} from './changes';
+import type { History, Run, Step } from '../../history/race';
+import { type Change, isNumber, isValueChange, multisetDifference, referencedTable, type ValueChange } from './changes';
 import { involvesTable } from './durable';
 import { harmWeights, isOrderingColumn } from './harm';
-import { holdsValue, labelsAnotherWrite } from './log';
-import { haveSameResultTags, type Outcome, outcomeNormalizerOf, type Row, rowText, sides, type Tables } from './outcome';
+import { isLogTable } from './log';
+import { haveSameResultTags, type Outcome, outcomeNormalizerOf, rowText, sides, type Tables } from './outcome';
+import { hasLimitCheck, holdsAmount, isRead, isReferredTo, rowsAddedTo, stepsOf, type TableUse } from './table-use';
 
 /**
  * Why a difference is harmless.
  * - `toggle`: the calls undo each other in any serial order, but here acted as a single call.
- * - `record`: an extra row merely logs a change to another row.
+ * - `record`: an extra row is in a log table.
  * - `merge`: each row is as one of the two calls wrote it.
  * - `unlinked`: a new row lacks an optional reference.
  * - `order`: the column only sorts the rows.
@@ -35,13 +27,9 @@ export interface WeightedChange {
 }
 
 /** The outcome of an interleaving, with the serial runs to compare it to. */
-interface WeighingContext {
-  readonly actual: Outcome;
-  readonly serial: readonly Outcome[];
-  readonly serialRuns: readonly Run[];
+interface WeighingContext extends TableUse {
   /** The outcome of each call alone, if those have run. */
   readonly alone: readonly Outcome[];
-  readonly keys: History['keys'];
 }
 
 /** Returns a function that weighs the differences of `run` from one serial order, the worst first. */
@@ -66,7 +54,7 @@ export function createChangeWeigher(history: History, run: Run): (changes: reado
     changes
       .map((change): WeightedChange => {
         const excuse = harmlessReasonFor(change, scene);
-        if (isLogEntry(change, excuse, scene)) return { change, weight: harmWeights.cosmetic, isLog: true, ...(excuse && { excuse }) };
+        if (isLogEntry(change, scene)) return { change, weight: harmWeights.cosmetic, isLog: true, ...(excuse && { excuse }) };
         return excuse ? { change, weight: harmWeights.cosmetic, excuse } : { change, weight: weightOf(change, scene) };
       })
       .sort((x, y) => y.weight - x.weight || readAt(x) - readAt(y) || tieBreakScore(y.change, scene) - tieBreakScore(x.change, scene));
@@ -94,7 +82,7 @@ function tieBreakScore(change: Change, scene: WeighingContext): number {
 
 function harmlessReasonFor(change: Change, scene: WeighingContext): HarmlessReason | undefined {
   if (effectKindOf(change.table)) return undefined;
-  if (!isValueChange(change)) return isAuditEntry(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
+  if (!isValueChange(change)) return isLogEntry(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
   // A differing primary key is no harm in itself: a new row's id is compared as a hash of its other columns, which are weighed separately.
   if (change.column === scene.keys[change.table] && referencedTable(change.got) && referencedTable(change.wanted)) return 'merge';
   if (isOrderingColumn(change.table, change.column)) return 'order';
@@ -111,18 +99,6 @@ function valueIn(tables: Tables, { table, column, row }: ValueChange, { keys }: 
 
 const isInNewRow = (change: ValueChange, scene: WeighingContext): boolean => valueIn(scene.actual.before, change, scene) === undefined;
 
-const rowsAddedTo = (table: string, { tables, before }: Outcome): readonly Row[] =>
-  multisetDifference(tables[table] ?? [], before[table] ?? [], rowText);
-
-const stepsOf = ({ steps }: Run, side: Side): readonly Step[] => steps.filter((step) => step.side === side);
-const secondCallSteps = (run: Run): readonly Step[] => stepsOf(run, run.order === 'ab' ? 'b' : 'a');
-const isWrite = (table: string) => (step: Step) => step.effect === 'write' && involvesTable(step, table);
-export const isRead = (table: string) => (step: Step) => (step.effect === 'read' || step.effect === 'lock') && involvesTable(step, table);
-
-/** Whether the second call of a serial order reads the table but does not write it, which suggests a limit or uniqueness check. */
-const hasLimitCheck = (table: string, { serialRuns }: WeighingContext): boolean =>
-  serialRuns.map(secondCallSteps).some((steps) => steps.some(isRead(table)) && !steps.some(isWrite(table)));
-
 /** Whether each call has the same kind of result and the same writes, whether it runs first or second. */
 function isOrderIndependent({ serial, serialRuns }: WeighingContext): boolean {
   const writesOf = (run: Run) =>
@@ -132,61 +108,15 @@ function isOrderIndependent({ serial, serialRuns }: WeighingContext): boolean {
   return serial.every((outcome) => haveSameResultTags(outcome, serial[0] ?? outcome)) && new Set(serialRuns.map(writesOf)).size === 1;
 }
 
-/** Whether the row has a number that looks like an amount. Single digits are excluded, being just as often levels or enums. */
-export const holdsAmount = (row: Row): boolean => Object.values(row).some((value) => isNumber(value) && value.length > 1);
-
-function isReferredTo(table: string, row: Row, { actual, keys }: WeighingContext): boolean {
-  const name = row[keys[table] ?? ''] ?? '';
-  const refers = (other: Row, key: string | undefined) => Object.entries(other).some(([column, value]) => column !== key && value === name);
-  return (
-    referencedTable(name) !== undefined && Object.entries(actual.tables).some(([of, list]) => list.some((other) => refers(other, keys[of])))
-  );
-}
-
 function isToggle(change: ValueChange, scene: WeighingContext): boolean {
   const earlier = valueIn(scene.actual.before, change, scene);
   const isAsBefore = ({ tables }: Outcome) => valueIn(tables, change, scene) === earlier;
   return earlier !== undefined && scene.serial.every(isAsBefore) && !scene.alone.some(isAsBefore);
 }
 
-/**
- * Whether the surplus rows look like audit log entries. This requires that:
- * - `hasLimitCheck` is false for the table, and no added row holds an amount or is referenced.
- * - Some added row references a changed row, and contains that row's table name or new value.
- * One equal value in a column of the same name is not enough: a shipment's own `status` may equal its order's.
- */
-function isAuditEntry({ table, got, wanted }: CountChange, scene: WeighingContext): boolean {
-  const { actual, keys } = scene;
-  if (got < wanted || hasLimitCheck(table, scene)) return false;
-  const set = changesOf(actual.tables, actual.before, keys).filter(isValueChange);
-  const describes = (row: Row) => {
-    const texts = Object.values(row).filter((value) => !referencedTable(value));
-    const subjects = set.filter((change) =>
-      Object.values(row).some((value) => value.includes(change.row[keys[change.table] ?? ''] ?? '\0')),
-    );
-    const repeated = subjects.filter(({ got: value }) => !/^(?:NULL|<time>|true|false)$/.test(value) && Object.values(row).includes(value));
-    const isNamed = ({ table: name }: ValueChange) =>
-      texts.some((text) => lettersOf(text).includes(lettersOf(name).replace(/(?:ie|e)?s$/, '')));
-    return (
-      subjects.some(isNamed) ||
-      repeated.length > 1 ||
-      repeated.some(({ column, got: value }) => row[column] !== value && !referencedTable(value))
-    );
-  };
-  const added = rowsAddedTo(table, actual);
-  // Require only one entry to describe the change: the earlier call's entry may log a value that has since been overwritten.
-  return added.some(describes) && added.every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene));
+function isLogEntry(change: Change, scene: WeighingContext): boolean {
+  return (isValueChange(change) ? isInNewRow(change, scene) : change.got > change.wanted) && isLogTable(change.table, scene);
 }
-
-function isLogEntry(change: Change, excuse: HarmlessReason | undefined, scene: WeighingContext): boolean {
-  const { table } = change;
-  if (effectKindOf(table) || (isValueChange(change) ? !isInNewRow(change, scene) : change.got < change.wanted)) return false;
-  const added = rowsAddedTo(table, scene.actual);
-  if (added.some((row) => holdsValue(row) || isReferredTo(table, row, scene))) return false;
-  return excuse === 'record' || labelsAnotherWrite(table, added, scene.serialRuns);
-}
-
-const lettersOf = (text: string): string => text.replace(/<[^>]*>|[\W_]/g, '').toLowerCase();
 
 /** Whether each row occurs no more often than it does in some serial order. */
 function isMixOfSerialRows(table: string, { actual, serial }: WeighingContext): boolean {

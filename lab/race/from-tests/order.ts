@@ -66,7 +66,7 @@ export async function sortByPriority(
 }
 
 /** Returns each table's numeric columns, except `id` and `*_id`. */
-function numericColumnsByTable(
+export function numericColumnsByTable(
   columns: PriorityInputs['columns'],
 ): ReadonlyMap<string, readonly { readonly name: string; readonly type: string }[]> {
   return new Map(

@@ -21,6 +21,8 @@ export interface Pair {
   readonly b: CallEvent;
   /** Set for a `limit` pair whose limit is not yet known: the maximum number of times to repeat `a` until it is rejected. */
   readonly repeats?: number;
+  /** For an `edit` pair: whether the two operations are also paired as rivals. */
+  readonly hasRival?: boolean;
 }
 
 export interface PairSelection {

@@ -1,9 +1,9 @@
 /**
- * Finds the writes that requests make whatever they ask for, such as a key's "last used" or a new session. One request races each such
- * write. The others are judged by their remaining writes.
+ * Finds the writes that requests make whatever they ask for, such as a key's "last used" or a new session. A few requests race each
+ * such write. The others are judged by their remaining writes.
  */
 import { tableName } from './derived/rows';
-import { compareText } from './derived/samples';
+import { columnsSetBy, compareText } from './derived/samples';
 import { hasCommittedWrites } from './durable';
 import { displayTitleOf, parseSqlAccess, skipReason } from './pairs';
 import type { CallEvent } from './recording';
@@ -15,6 +15,7 @@ const minIdleRoutes = 4;
 /** A writing statement after one sequence of reads of its table. Another sequence may race differently, as when it lacks a lock. */
 interface Usage {
   readonly statement: number;
+  readonly scope: Scope;
   /** The request that races it. */
   representative: CallEvent;
   /** How often all requests ran it outside a recorded call. */
@@ -22,6 +23,18 @@ interface Usage {
 }
 
 const isGet = ({ requestText }: CallEvent): boolean => /^[\w.]+, :(?:get|head),/.test(requestText ?? '');
+
+/** The requests that one request may stand for: those that ask for no change, all accepted ones, or the accepted ones of its route. */
+type Scope = 'idle' | 'accepted' | 'route';
+
+/** A statement that only saves a session in a GET may add to it in a POST, and do so differently in each route. */
+function scopeOf(event: CallEvent, sql: string, followsRead: boolean): Scope {
+  if (event.refusal || isGet(event)) return 'idle';
+  const columns = columnsSetBy(sql);
+  if (columns.some((column) => !/^last_|_at$/.test(column))) return 'route';
+  // A new row that rests on no read has no update to lose.
+  return parseSqlAccess(sql).verb === 'INSERT' && columns.length === 0 && !followsRead ? 'idle' : 'accepted';
+}
 
 const cheapestFirst = (x: CallEvent, y: CallEvent): number =>
   Number(!!x.refusal) - Number(!!y.refusal) ||
@@ -49,7 +62,7 @@ export async function withoutRoutineWrites(events: Events): Promise<Events> {
       const represented = usages.filter(({ representative }) => representative.request?.id === event.request?.id);
       const remaining = Math.max(0, event.request.ownWrites - removed.filter(({ call }) => !call).length);
       const request = { ...event.request, ownWrites: represented.reduce((sum, { ownWrites }) => sum + ownWrites, remaining) };
-      if (represented.length > 0) yield { ...event, request, isRoutine };
+      if (represented.length > 0) yield { ...event, request, isRoutine: isRoutine && represented.every(({ scope }) => scope !== 'route') };
       else if (!isRoutine || event.refusal || !isGet(event)) yield { ...without(removed, event), request };
     }
   };
@@ -83,10 +96,14 @@ export function routineTablesOf(a: CallEvent, b: CallEvent): readonly string[] {
 
 async function routineUsages(events: Events): Promise<readonly Usage[]> {
   const tablesOf = new Map<number, readonly string[]>();
+  const sqlOf = new Map<number, string>();
   const idleRoutes = new Map<number, Set<string>>();
   const usages = new Map<string, Usage>();
   for await (const event of events()) {
-    if (event.type === 'statement') tablesOf.set(event.id, parseSqlAccess(event.sql).tables.map(tableName));
+    if (event.type === 'statement') {
+      tablesOf.set(event.id, parseSqlAccess(event.sql).tables.map(tableName));
+      sqlOf.set(event.id, event.sql.replace(/\s+/g, ' '));
+    }
     if (event.type !== 'call' || !event.request || skipReason(event)) continue;
     for (const [index, { id, wrote, call }] of event.statements.entries()) {
       if (!wrote) continue;
@@ -95,8 +112,9 @@ async function routineUsages(events: Events): Promise<readonly Usage[]> {
         idleRoutes.set(id, (idleRoutes.get(id) ?? new Set<string>()).add(displayTitleOf(event)));
       const [table = ''] = tablesOf.get(id) ?? [];
       const reads = event.statements.slice(0, index).filter((other) => !other.wrote && tablesOf.get(other.id)?.includes(table));
-      const key = `${id} ${!call} ${reads.map((read) => read.id)}`;
-      const usage = usages.get(key) ?? { statement: id, representative: event, ownWrites: 0 };
+      const scope = scopeOf(event, sqlOf.get(id) ?? '', reads.length > 0);
+      const key = `${id} ${!call} ${reads.map((read) => read.id)} ${scope === 'route' ? displayTitleOf(event) : scope}`;
+      const usage = usages.get(key) ?? { statement: id, scope, representative: event, ownWrites: 0 };
       if (cheapestFirst(event, usage.representative) < 0) usage.representative = event;
       if (!call) usage.ownWrites++;
       usages.set(key, usage);

@@ -84,7 +84,7 @@ export function planOf(selection: PairSelection, context: PlanInputs): Plan {
     };
   };
 
-  const scenarioOf = ({ key, kind, a, b, repeats }: Pair, isRace = true): Scenario => ({
+  const scenarioOf = ({ key, kind, a, b, repeats, hasRival }: Pair, isRace = true): Scenario => ({
     id: key,
     name: `${displayTitleOf(a)} with ${describeSecondCall(kind, a, b)}`,
     ...(b.place && { place: b.place }),
@@ -97,8 +97,9 @@ export function planOf(selection: PairSelection, context: PlanInputs): Plan {
     optional: true,
     hasEffects: true,
     ...(repeats !== undefined && { repeats }),
+    ...(hasRival && { hasRival }),
     ...whyUnlikely(a, b, isRace, context),
-    ...(kind === 'sibling' || kind === 'copy' || kind === 'rival' || kind === 'limit'
+    ...(kind === 'sibling' || kind === 'copy' || kind === 'rival' || kind === 'edit' || kind === 'limit'
       ? { derived: kind }
       : { requiresWrite: kind !== 'self' || !!b.request }),
     // Count the function of `b` as raced even if it wrote nothing in its test: the scenario is dropped or skipped unless `b` writes.
@@ -134,7 +135,9 @@ function describeSecondCall(kind: Pair['kind'], a: CallEvent, b: CallEvent): str
   if (kind === 'sibling') return 'itself on a similar row';
   if (kind === 'copy') return 'itself on a copy of a row';
   if (kind === 'limit') return 'itself, one below a limit';
-  return kind === 'rival' && displayTitleOf(a) === displayTitleOf(b) ? 'itself with other arguments' : displayTitleOf(b);
+  return (kind === 'rival' || kind === 'edit') && displayTitleOf(a) === displayTitleOf(b)
+    ? 'itself with other arguments'
+    : displayTitleOf(b);
 }
 
 function callSourceOf({

@@ -30,6 +30,8 @@ export interface PairCandidate {
   readonly kind: Derivation;
   /** A lower rank means that the pair is more likely to fail. */
   readonly rank: number;
+  /** For an `edit` pair: whether the two operations are also paired as rivals. */
+  readonly hasRival?: boolean;
   /** Builds the pairs lazily, only for candidates within the budget. Empty if the recorded rows do not allow any. */
   drafts(): readonly PairDraft[];
 }

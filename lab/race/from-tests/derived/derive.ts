@@ -1,13 +1,15 @@
 /**
  * The entry point for derived pairs: pairs of calls that no single test makes, built by varying recorded calls. See `siblings.ts`,
- * `copies.ts`, `rivals.ts`, `limits.ts` and `repeats.ts`. The pairs are guesses, which `screen.ts` filters with serial runs.
+ * `copies.ts`, `rivals.ts`, `edits.ts`, `limits.ts` and `repeats.ts`. The pairs are guesses, which `screen.ts` filters with serial runs.
  */
 
 import type { Columns } from '../../../database/database';
+import { numericColumnsByTable } from '../order';
 import { functionOf, type Pair } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
 import type { PairCandidate, PairDraft, RowsLoader, SubstitutedCall } from './candidate';
 import { copiedRowCandidates } from './copies';
+import { editCandidates } from './edits';
 import { limitCandidates } from './limits';
 import { repeatedCallPairs } from './repeats';
 import { rivalCandidates } from './rivals';
@@ -36,6 +38,8 @@ export interface DerivedPairs {
 const minCandidateBudget = 80;
 /** Candidates with copied rows get this extra fraction of the budget, so that they displace no candidate that uses a test's real rows. */
 const shareOfCopies = 0.25;
+/** Different edits get an extra fraction too. */
+const shareOfEdits = 0.25;
 
 const likeliestFirst = (x: PairCandidate, y: PairCandidate): number => x.rank - y.rank || compareText(x.key, y.key);
 
@@ -58,15 +62,24 @@ export async function derivePairs(
     ...rivalCandidates(samples, ({ call }) => refusing.has(functionOf(call)), rowsOf),
   ].sort(likeliestFirst);
   const copies = [...copiedRowCandidates(samples, rowsOf)].sort(likeliestFirst);
+  const numbers = [...numericColumnsByTable(columns)].flatMap(([table, list]) => list.map(({ name }) => `${table}.${name}`));
+  const edits = [...editCandidates(samples, new Set(numbers), rowsOf)].sort(likeliestFirst);
 
   const most = Math.max(minCandidateBudget, made.length / 2);
-  const tried = [...candidates.slice(0, most), ...copies.slice(0, most * shareOfCopies)];
-  const known = new Set(made.map(pairContentKey));
-  const isNew = (pair: Pair) => !known.has(pairContentKey(pair)) && known.add(pairContentKey(pair));
+  const tried = [...candidates.slice(0, most), ...copies.slice(0, most * shareOfCopies), ...edits.slice(0, most * shareOfEdits)];
+  const unseen = (some: readonly Pair[]) => {
+    const known = new Set(made.map(pairContentKey));
+    return some.filter((pair) => !known.has(pairContentKey(pair)) && known.add(pairContentKey(pair)));
+  };
   const pairs = tried.flatMap((candidate) => candidate.drafts().flatMap((draft, index) => pairOf(candidate, draft, index, files, rowsOf)));
   return {
-    pairs: [...pairs.filter(isNew), ...repeatedCallPairs(samples, refusing)],
-    untried: candidates.length + copies.length - tried.length,
+    // The same two calls may be dropped as rivals and kept as edits.
+    pairs: [
+      ...unseen(pairs.filter(({ kind }) => kind !== 'edit')),
+      ...unseen(pairs.filter(({ kind }) => kind === 'edit')),
+      ...repeatedCallPairs(samples, refusing),
+    ],
+    untried: candidates.length + copies.length + edits.length - tried.length,
   };
 }
 
@@ -75,7 +88,7 @@ const pairContentKey = ({ a, b }: Pair): string =>
   JSON.stringify([a.snapshot, [a, b].map((call) => `${functionOf(call)} ${call.arguments}`).sort()]);
 
 function pairOf(
-  { key, kind }: PairCandidate,
+  { key, kind, hasRival }: PairCandidate,
   { start, without, snapshot: edited, ...calls }: PairDraft,
   index: number,
   files: RecordingFiles,
@@ -93,6 +106,7 @@ function pairOf(
     {
       key: index === 0 ? key : `${key} (${index + 1})`,
       kind,
+      ...(hasRival && { hasRival }),
       a: { ...a, snapshot, time, environment, environmentText },
       b: { ...b, place },
     },

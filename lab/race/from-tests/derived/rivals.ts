@@ -44,16 +44,16 @@ export function rivalCandidates(
 }
 
 /** Guesses from column and table names whether a call only does bookkeeping, such as resending a token or recording a visit. */
-function isBookkeeping({ writes, alters, sets }: Sample): boolean {
+export function isBookkeeping({ writes, alters, sets }: Sample): boolean {
   const columns = [...sets].map((name) => name.slice(name.lastIndexOf('.') + 1));
   const isSet = (table: string) => [...sets].some((name) => name.startsWith(`${table}.`));
   return (
     columns.every((column) => /token|otp|nonce|^last_|(?:seen|_sent)_at$/.test(column)) &&
-    [...writes].every((table) => isSet(table) || (!alters.has(table) && /(?:tokens|jobs|logs)$/.test(table)))
+    [...writes].every((table) => isSet(table) || (!alters.has(table) && /(?:tokens|jobs)$/.test(table)))
   );
 }
 
-function operationOfSamples(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rowsOf: RowsLoader): SampledOperation {
+export function operationOfSamples(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rowsOf: RowsLoader): SampledOperation {
   const all = (part: 'writes' | 'reads' | 'queries' | 'sets') => new Set(own.flatMap((sample) => [...sample[part]]));
   const statesOf = ({ call }: Sample) =>
     rowsOf(call)
@@ -77,7 +77,7 @@ function operationOfSamples(own: readonly [Sample, ...Sample[]], isGuarded: bool
   };
 }
 
-const isStateColumn = (name: string) => stateNamePattern.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
+export const isStateColumn = (name: string) => stateNamePattern.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
 const setsState = ({ sets }: SampledOperation) => [...sets].some(isStateColumn);
 
 /** Ranks a pair of operations. Lower means more evidence that one causes the other to be rejected. */
@@ -93,7 +93,7 @@ function rankOf(x: SampledOperation, y: SampledOperation): number {
  * Retargets each call's arguments to the other test's rows, and keeps the direction whose rows match better. If neither matches well, keeps
  * both: only a run shows in which one both calls succeed.
  */
-function draftsOf(x: SampledOperation, y: SampledOperation, rowsOf: RowsLoader): readonly PairDraft[] {
+export function draftsOf(x: SampledOperation, y: SampledOperation, rowsOf: RowsLoader): readonly PairDraft[] {
   const onto = (hosts: SampledOperation, guests: SampledOperation) => {
     const fits = hosts.starts().flatMap(({ call: host }) =>
       guests.starts().flatMap((guest) => {

@@ -98,7 +98,7 @@ function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<numb
 
 const isSelectById = (sql: string): boolean => /^SELECT /i.test(sql) && /[. (]"?id"? = [$?]/.test(sql);
 
-function columnsSetBy(sql: string): readonly string[] {
+export function columnsSetBy(sql: string): readonly string[] {
   const [assignments = ''] = sql.split(/ SET /i, 2)[1]?.split(/ (?:WHERE|FROM|RETURNING) /i, 1) ?? [];
   const columns = assignments.split(',').flatMap((part) => /^ ?"?(\w+)"? ?=/.exec(part)?.[1]?.toLowerCase() ?? []);
   return columns.filter((column) => !/^(?:updated|modified)_at$/.test(column));

@@ -5,8 +5,8 @@ import test from 'node:test';
 import { findingsFrom } from '../../../../cli/src/lab/findings';
 import { openWorkspace } from '../../../../cli/src/lint/open-workspace';
 import { baselineOfFlags, withoutKnownFindings, writeBaseline } from '../../../../cli/src/output/baseline';
-import { findingsOf } from '../../../../cli/src/output/report';
-import { occurrencesOf, type RaceFinding } from '../../../../cli/src/race/findings';
+import { findingsOf, type Report } from '../../../../cli/src/output/report';
+import { mostSeriousFirst, occurrencesOf, type RaceFinding } from '../../../../cli/src/race/findings';
 import { createFindingMerger } from '../../../../cli/src/race/fold';
 import { openLintWarnings } from '../../../../cli/src/race/warnings';
 import type { Run, Side, Step } from '../../../../lab/history/race';
@@ -239,5 +239,14 @@ test('an error in which an amount differs is listed first, and the other finding
   assert.deepEqual(
     findingsOf(all).map(({ finding }) => finding.message),
     ['take.', 'deliver.', 'cook.', 'pay.'],
+  );
+});
+
+test('a race of two different calls is listed after a differing amount, and before a double submit', async () => {
+  const failures = [failure('cook', { callsDiffer: true }), failure('take', { differsInAmount: true }), failure('deliver')];
+  const { all } = await findingsForFailures(writeProject(files), failures);
+  assert.deepEqual(
+    mostSeriousFirst(all as Report).map(({ finding }) => finding.message),
+    ['take.', 'cook.', 'deliver.'],
   );
 });

@@ -463,7 +463,7 @@ test('a finding points at the action or the context, and at a plug only if the r
   }
 });
 
-test('a doubled log entry ranks last and stays an error, and a doubled row of value keeps its rank', () => {
+test('a doubled log entry is information, and a doubled row of value is an error', () => {
   const failureWith = (name: string, row: Values, call = 'revoke', ...more: string[]) => {
     const rows = (count: number) => ({
       keys: [],
@@ -483,10 +483,25 @@ test('a doubled log entry ranks last and stays an error, and a doubled row of va
     failureWith('audit_logs', { action, price: '(USD,5)' }),
     failureWith('audit_logs', { action }, 'redeem'),
     failureWith('audit_logs', { action }, 'revoke', 'a SELECT audit_logs'),
+    failureWith('outbox', { action }),
     failureWith('grants', { key_id: '700000001', status: 'revoked' }),
   ];
-  for (const log of logs) assert.deepEqual([log.severity, log.isOnlyLog], ['error', true]);
-  for (const other of others) assert.ok(!other.isOnlyLog && logs.every(({ rank }) => other.rank < rank), other.differences.join());
+  for (const log of logs) assert.deepEqual([log.severity, log.isOnlyLog], ['info', true]);
+  for (const other of others)
+    assert.ok(other.severity === 'error' && !other.isOnlyLog && logs.every(({ rank }) => other.rank < rank), other.differences.join());
+});
+
+test("a refused call may leave a note, but not an amount or the winner's row", () => {
+  const severityWith = (result: string) => {
+    const rows = (...results: string[]) => ({
+      ...table('parcels', { state: 'gone' }),
+      scans: results.map((text, at) => ({ id: `${710_000_001 + at}`, result: text })),
+    });
+    const [before, won] = [table('parcels', { state: 'waiting' }), rows('fine')];
+    const story = { before, alone: won, serial: won, actual: rows('fine', result), second: error('no'), b: error('no') };
+    return severityOf(story, ['SELECT parcels', 'UPDATE parcels', 'INSERT scans'], ['SELECT parcels']);
+  };
+  assert.deepEqual(['late', 'fine', '250'].map(severityWith), ['info', 'error', 'error']);
 });
 
 test('a log entry that holds a stale copy of a row is only a log', () => {

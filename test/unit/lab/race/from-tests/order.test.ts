@@ -55,14 +55,19 @@ test('refused calls, and calls with the statements of an earlier one, come last 
   assert.equal((await plan(...others({}), call('z', 'codes codes!'))).order, 'aa zz bb cc');
 });
 
-test('a write that every request makes is raced once, and stays in the coverage', async () => {
+test('a write that every request makes is raced in one GET, and stays in the coverage', async () => {
   const more = [request('e', 'post', 'keys keys!', refused), request('z', 'post', 'keys keys! codes codes!')];
   assert.deepEqual(await plan(...pages, ...more), { order: 'zz aa', writes: 7 });
 });
 
 test('a shared write is raced again after other reads, and in every route if it is their purpose', async () => {
-  assert.equal((await plan(...pages, request('z', 'post', 'keys keys keys!'))).order, 'aa zz');
+  assert.equal((await plan(...pages, request('z', 'get', 'keys keys keys!'))).order, 'aa zz');
   assert.equal((await plan(...[...'abcde'].map((name) => request(name, 'post', 'seats seats!')))).order, 'aa bb cc dd ee');
+});
+
+test('each accepted POST races the data that GETs save too, whatever its name', async () => {
+  const { order, writes } = await plan(...pages, ...[...'yz'].map((name) => request(name, 'post', 'keys keys!')));
+  assert.deepEqual([order, writes], ['yy zz aa', 6]);
 });
 
 test('a routine call between a success and a refusal does not separate them', async () => {
@@ -72,8 +77,10 @@ test('a routine call between a success and a refusal does not separate them', as
 });
 
 test('a table with only routine writes is compared only where those are raced', async () => {
-  const view = await withoutRoutineWrites(() => [...pages, request('z', 'post', 'keys keys! codes codes!')]);
+  const stamp: RecordedEvent = { type: 'statement', id: words.indexOf('keys!'), sql: 'UPDATE keys SET used_at = $1' };
+  const posts = [...'yz'].map((name) => request(name, 'post', 'keys keys! codes codes!'));
+  const view = await withoutRoutineWrites(() => [stamp, ...pages, ...posts]);
   const ignored = [];
   for await (const event of view()) if (event.type === 'call') ignored.push(`${event.function}: ${routineTablesOf(event, event)}`);
-  assert.deepEqual(ignored, ['a: ', 'z: keys']);
+  assert.deepEqual(ignored, ['a: ', 'y: ', 'z: keys']);
 });

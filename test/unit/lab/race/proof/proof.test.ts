@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { distinctFailures } from '../../../../../cli/src/race/distinct-failures';
+import { failureToSave } from '../../../../../cli/src/race/failure-to-save';
 import { rootCausesFirst } from '../../../../../cli/src/race/fix/choice';
 import { mergeEditedFiles, writeEdits } from '../../../../../cli/src/race/fix/write';
 import type { Answer, History, Run } from '../../../../../lab/history/race';
@@ -159,12 +159,10 @@ test('a fix that uncovers a stale read of another table is combined with the fix
   });
 });
 
-test('--save keeps each distinct failure, but only one of those that differ just in numbers', () => {
-  const failure = (message: string, name?: string) =>
-    ({ calls: { a: 'f', b: 'f' }, message, steps: [], differences: [], raceFile: name && { name } }) as unknown as RaceFailure;
-  const all = [failure('litres is 4'), failure('litres is 40', 'lost'), failure('litres is -7', 'again'), failure('both succeed', 'limit')];
-  assert.deepEqual(
-    distinctFailures(all).map(({ raceFile }) => raceFile?.name),
-    ['lost', 'limit'],
-  );
+test('--save keeps one failure of a finding, at a limit if it can', () => {
+  const failure = (more: object) => ({ severity: 'error', calls: { a: 'f', b: 'f' }, raceFile: {}, ...more }) as RaceFailure;
+  const [lost, limit] = [failure({}), failure({ conflicts: { bothSucceed: true } })];
+  assert.equal(failureToSave([lost, limit]), limit);
+  assert.equal(failureToSave([failure({ ...limit, raceFile: undefined }), failure({ calls: { a: 'f', b: 'g' } }), lost]), lost);
+  assert.equal(failureToSave([failure({ severity: 'info' })]), undefined);
 });

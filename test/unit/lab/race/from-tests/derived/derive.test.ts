@@ -13,7 +13,7 @@ import { substituteSource, substituteTerm } from '../../../../../../lab/race/fro
 import type { CallEvent, RecordedEvent } from '../../../../../../lab/race/from-tests/recording';
 import { withValues } from '../../../../../../lab/race/from-tests/setup-source';
 import type { Scenario } from '../../../../../../lab/race/scenario';
-import { dependsOnOrder, firstSucceeds } from '../../../../../../lab/race/screen';
+import { combinesEdits, dependsOnOrder, firstSucceeds } from '../../../../../../lab/race/screen';
 import { returnedError as error } from '../../../../../support/results';
 
 const tables = {
@@ -39,6 +39,8 @@ const statements = {
   updateToken: 'UPDATE "offers" SET "token_hash" = $1, "updated_at" = $2 WHERE "id" = $3',
   countRooms: 'SELECT count(*) FROM "rooms" AS r0',
   insertRoom: 'INSERT INTO "rooms" ("slug") VALUES ($1)',
+  setHours: 'UPDATE offers SET hours = $1, fee = $2 WHERE id = $3',
+  setRate: 'UPDATE offers SET rate = $1, fee = $2 WHERE id = $3',
 };
 type Statement = keyof typeof statements;
 type Snapshot = Partial<Record<keyof typeof tables, readonly string[]>>;
@@ -323,4 +325,23 @@ test('two derived calls may both succeed if both orders leave the same rows, or 
     return isReported(scenarioOf('step', 'step', { derived: 'sibling' }), known, after(undefined, ok, ok, 'ann'));
   };
   assert.deepEqual(['approved_by_id', 'courier_id', 'locked_by'].map(siblings), [false, true, true]);
+});
+
+test('edits are paired on one row if their columns or their arguments differ', async () => {
+  const edit = (id: string, attrs: string, write: Statement, name = 'edit') =>
+    call(name, `${id}, ${attrs}`, ['getOffer', write], { offers: [`${id},,A,open`] }, { place: { path: id, line: 1 } });
+  const hours = edit('@1', 'hours: 3', 'setHours');
+  for (const write of ['setRate', 'setHours'] as const)
+    assert.deepEqual(await pairsOf(hours, edit('@2', 'rate: 7', write)), ['edit edit(@1, hours: 3) edit(@1, rate: 7)']);
+  assert.ok((await pairsOf(hours, edit('@2', '7', 'setRate', 'rate'))).includes('edit edit(@1, hours: 3) rate(@1, 7)'));
+  assert.deepEqual(await pairsOf(hours, edit('@2', 'hours: 3', 'setHours')), []);
+});
+
+test('edits are raced if a value depends on both, and not if the last one wins', () => {
+  const orders = ['a', 'b', 'ab', 'ba', 'ab', 'ba'] as const;
+  const kept = (...slugs: string[]) => combinesEdits(history(...slugs.map((slug, at) => run(orders[at], ok, ok, pages(slug)))));
+  assert.equal(kept('150', '140', '210', '210'), true);
+  assert.equal(kept('old', 'old', 'ready', 'ready'), true);
+  assert.equal(kept('150', '140', '140', '150'), false);
+  assert.equal(kept('p', 'q', 'r', 's', 't', 'u'), false, 'a random value');
 });
