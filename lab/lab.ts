@@ -216,6 +216,11 @@ export class Lab {
     return this.run.notices;
   }
 
+  /** Prints a note, once, and adds it to `notices`. */
+  notice(text: string): void {
+    this.run.notice(text);
+  }
+
   /** Aborted when the lab is interrupted or closed, or has refused a database connection outside `mix test`. */
   get signal(): AbortSignal {
     return this.run.signal;

@@ -1,7 +1,7 @@
 /** The interface that the lab's PostgreSQL and SQLite adapters implement. */
 import { excerpt, LabError } from '../error';
 import type { Run } from '../nodes/run';
-import { AgentError, type Vm } from '../nodes/vm';
+import { isUserError, type Vm } from '../nodes/vm';
 import type { Columns, CreatedObject, Row, Scratch, Table, UncomparedTable } from './database';
 import type { DatabaseTarget, RepoGroup } from './plan';
 
@@ -73,6 +73,6 @@ export function rethrowWithAdvice(
   shown: 'message' | 'withFrames' = 'message',
 ): (error: unknown) => never {
   return (error) => {
-    throw error instanceof AgentError ? new LabError(`${advice(error.message)}${excerpt(error[shown])}`) : error;
+    throw isUserError(error) ? new LabError(`${advice(error.message)}${excerpt(error[shown])}`) : error;
   };
 }

@@ -8,7 +8,7 @@ import { prepareVm } from '../nodes/node';
 import type { Project } from '../nodes/project';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import type { Run } from '../nodes/run';
-import { AgentError, TimeoutError, type Vm } from '../nodes/vm';
+import { isUserError, TimeoutError, type Vm } from '../nodes/vm';
 import { type CreateScratch, type DatabaseRoute, rethrowWithAdvice, type UnmigratedScratch } from './adapter';
 import { ScratchDatabases } from './contents';
 import type { Database, Snapshot } from './database';
@@ -154,7 +154,7 @@ async function migrateCopy(
     return undefined;
   } catch (error) {
     if (error instanceof TimeoutError) return `they did not end within ${migrationTimeoutMs / 1000} s`;
-    if (error instanceof AgentError) return error.message;
+    if (isUserError(error)) return error.message;
     throw error;
   } finally {
     await vm.stop();

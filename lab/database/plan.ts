@@ -65,14 +65,16 @@ export function unsupportedAdapter(repo: string, adapter: string): LabError {
 /** Groups the Repos by scratch database. `allowedHosts` are the remote servers that the user has allowed. */
 export function planDatabases(repos: readonly Repo[], allowedHosts: readonly string[]): readonly RepoGroup[] {
   const used: UsedRepo[] = [];
+  const hasDatabase = repos.some(({ target }) => target?.database);
   for (const repo of repos) {
     const { name, adapter, listed, error, configured, target } = repo;
+    const isNeeded = listed && !hasDatabase;
     if (error !== undefined && listed)
       throw new LabError(`${missingVariableAdvice(error) ?? `the configuration of ${name} cannot be read. Fix it.`}${excerpt(error)}`);
-    if (adapter !== adapters.postgres && adapter !== adapters.sqlite && (listed || configured)) throw unsupportedAdapter(name, adapter);
+    if (adapter !== adapters.postgres && adapter !== adapters.sqlite && (isNeeded || configured)) throw unsupportedAdapter(name, adapter);
     if (target?.database) used.push({ ...repo, target });
-    else if (listed) throw new LabError(`${name} has no database in this Mix environment. Set its :database or :url.`);
-    // A Repo that is neither listed nor configured gets no scratch database. If the application starts it, its connections are refused.
+    else if (isNeeded) throw new LabError(`${name} has no database in this Mix environment. Set its :database or :url.`);
+    // Any other Repo gets no scratch database. If the application starts it, it cannot connect.
   }
 
   const [onServer, onFile] = [adapters.postgres, adapters.sqlite].map((wanted) => used.find(({ adapter }) => adapter === wanted));

@@ -11,7 +11,7 @@ import { stripTreePrefix } from './paths';
 import type { Project } from './project';
 import { type Event, type NoArgument, type Request, request } from './protocol';
 import type { Run } from './run';
-import { AgentError, noBusyWaitFlags, TimeoutError, type Vm } from './vm';
+import { isUserError, noBusyWaitFlags, TimeoutError, type Vm } from './vm';
 import { WorkingCopy } from './working-copy';
 
 interface LoadArguments {
@@ -115,9 +115,7 @@ export async function prepareVm(
   /** Loads the code and the configuration, and starts no application. */
   const loadInto = (vm: Vm) => {
     watchUncopiedPaths(run, project.root, vm);
-    return vm
-      .call(load, sources)
-      .catch((error) => Promise.reject(error instanceof AgentError ? configurationError(error.withFrames) : error));
+    return vm.call(load, sources).catch((error) => Promise.reject(isUserError(error) ? configurationError(error.withFrames) : error));
   };
   return { copy, command, loadInto };
 }
@@ -186,10 +184,10 @@ export class LabNode {
   async startApplication(isAlone: boolean): Promise<void> {
     this.#isRunning = true;
     const failure = await this.call(start, {}, startTimeoutMs).catch((error: Error) => error);
-    if (failure && !(failure instanceof AgentError || failure instanceof TimeoutError)) throw failure;
+    if (failure && !(isUserError(failure) || failure instanceof TimeoutError)) throw failure;
     const names = await this.call(listUnknownNodes, {});
     if (names.length > 0) throw nodeNamesError(names);
-    if (failure instanceof AgentError) throw startError(failure.withFrames, this.vm.output(), this.label, isAlone, this.mixEnv);
+    if (isUserError(failure)) throw startError(failure.withFrames, this.vm.output(), this.label, isAlone, this.mixEnv);
     if (failure) throw startTimeoutError(this.vm.output(), this.label, startTimeoutMs);
   }
 

@@ -2,6 +2,7 @@
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { excerpt, LabError } from '../error';
+import { isAgentCrash } from './agent-crash';
 import { type Child, type Command, startChild } from './child';
 import { type Event, encodeTerm, type Request } from './protocol';
 
@@ -22,6 +23,20 @@ export class AgentError extends LabError {
     return [this.message, ...this.trace.split('\n').filter(isShown)].join('\n');
   }
 }
+
+/** A bug in the agent itself. Pass it on without advice about the user's code. */
+export class AgentCrash extends AgentError {
+  override readonly name = 'AgentCrash';
+}
+
+function agentErrorOf(message: string, trace: string): AgentError {
+  const report = `${message}\n${trace}`;
+  if (!isAgentCrash(report)) return new AgentError(message, trace);
+  return new AgentCrash(`Netsplit's agent crashed. Report this as a bug in Netsplit, with the lines below.${excerpt(report)}`, trace);
+}
+
+/** Whether a request failed for a reason that the user's code or configuration can explain. */
+export const isUserError = (error: unknown): error is AgentError => error instanceof AgentError && !(error instanceof AgentCrash);
 
 /** A request got no reply within its timeout. The function may still be running. */
 export class TimeoutError extends LabError {}
@@ -133,7 +148,7 @@ export class Vm {
       return;
     }
     if ('event' in message) for (const listener of this.#listeners.get(message.event) ?? []) listener(message.data as never);
-    else if ('error' in message) this.#pending.get(message.id)?.reject(new AgentError(message.error, message.trace));
+    else if ('error' in message) this.#pending.get(message.id)?.reject(agentErrorOf(message.error, message.trace));
     else this.#pending.get(message.id)?.resolve(message.ok as never);
   }
 }

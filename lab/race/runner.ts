@@ -14,6 +14,7 @@ import { sides } from '../oracles/race/outcome';
 import { collectEffects, dropMailerFrames, missingStubMessage, watchEffects, withEffects } from './outside';
 import { withArity } from './own-code';
 import type { Call, Limits, Scenario, Source } from './scenario';
+import { skippedSettingNotices, stoppedReadMessage, watchSettings } from './skipped-settings';
 import { TableStateReader } from './tables';
 
 /** An error that prevents judging one scenario. The run continues with the others. */
@@ -222,6 +223,8 @@ export class Runner {
     const { hasEffects = false, ignore = [] } = scenario;
     let isRestored = false;
     let wroteMemory = false;
+    // A recorded state includes the settings of the test helper.
+    let maySkipSettings = state === undefined;
 
     const prepare = async ({ nodes: count, restart, keepsMemory, localPauses, spansEdit }: Omit<RunRequest, 'lingerMs'>): Promise<void> => {
       const live = this.nodes.slice(0, count);
@@ -241,6 +244,7 @@ export class Runner {
       await Promise.all(
         live.map((node) => node.call(beginRun, { run: id, local_pauses: localPauses, has_effects: hasEffects, by_line: !spansEdit })),
       );
+      maySkipSettings &&= await watchSettings(live);
       const setupMs = Math.max(limits.callMs, minSetupTimeoutMs);
       const failed = await first.call(setup, { compiled: names !== undefined, recorded, timeout: setupMs });
       if (failed)
@@ -249,6 +253,7 @@ export class Runner {
             ? `the setup raises. Fix it.\n\n    ${failed.message}`
             : `the setup did not return within ${setupMs / 1000} s.`,
         );
+      if (maySkipSettings) for (const notice of await skippedSettingNotices(live)) this.lab.notice(notice);
     };
 
     const repeat = async (nodes: NodeCount, most: number, withinMs?: number): Promise<RepeatResult> => {
@@ -284,6 +289,12 @@ export class Runner {
       const isComplete = done.ending === 'returned';
       const observer = asked.commits ? observeMemory : scenario.observe && observe;
       const observed = observer && isComplete ? await first.call(observer, { nodes, timeout: limits.callMs }) : [];
+      const stopped = maySkipSettings && (await stoppedReadMessage(this.nodes));
+      if (stopped) {
+        // The read may have crashed a server.
+        this.#running = 0;
+        throw new ScenarioError(stopped);
+      }
       const answers = Object.fromEntries(calls.map((side) => [side, this.#located(done.answers[side as Side] ?? { timeout: true })]));
       const [stored, effects] = await Promise.all([
         tables.afterCalls(done.steps.map((step): Step => this.#located(step))),

@@ -172,6 +172,11 @@ test('scratch databases', async (t) => {
     assert.match(progress.join('\n'), /In mix test, the application tried to connect to the database by_options/);
   });
 
+  await t.test('a connection that names no database fails, and the run goes on', async () => {
+    assert.match(await a.eval('System.delete_env("PGDATABASE"); Postgrex.connect([])'), /missing the :database key/);
+    assert.equal(lab.signal.aborted, false);
+  });
+
   await t.test('a Repo that is started on an unknown database ends the run', async () => {
     await assert.rejects(
       a.eval(`Shop.Repo.start_link(name: :other, url: "${url('by_options')}")`),

@@ -4,7 +4,7 @@ import { consoleLabel, type Label } from '../../history/drill';
 import { isPortTaken, missingNodesError, missingVariableAdvice, startError, startTimeoutError } from '../../nodes/explain';
 import { listUnknownNodes, startTimeoutMs } from '../../nodes/node';
 import { type NoArgument, request } from '../../nodes/protocol';
-import { AgentError, TimeoutError } from '../../nodes/vm';
+import { AgentCrash, AgentError, TimeoutError } from '../../nodes/vm';
 import { look } from './agent';
 import { bootingTimeoutMs, type ExitCause, type Member } from './member';
 
@@ -41,6 +41,7 @@ export async function explainFailedBoot(
   failure: Error,
   { names, mixEnv }: { readonly names: ReadonlyMap<Label, string>; readonly mixEnv: string },
 ): Promise<{ readonly state: 'boot-hung' | 'boot-failed'; readonly cause: ExitCause }> {
+  if (failure instanceof AgentCrash) throw failure;
   const { node } = member;
   const log = node.vm.output();
   const isHung = failure instanceof TimeoutError;

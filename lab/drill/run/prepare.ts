@@ -2,7 +2,7 @@
 import { type DrillHistory, expressionNames, type Label } from '../../history/drill';
 import type { Version } from '../../history/versions';
 import type { LabNode } from '../../nodes/node';
-import { AgentError } from '../../nodes/vm';
+import { isUserError } from '../../nodes/vm';
 import { listHandlerClauses, prepare, prepareClock } from '../cluster/agent';
 import type { DrillSpec } from '../spec';
 import { ExpressionError } from '../stage/stage';
@@ -48,9 +48,7 @@ export async function prepareNode(
       version,
       reply.then((first) => first.compiled).catch(() => null),
     );
-  const prepared = await reply.catch((error) =>
-    Promise.reject(error instanceof AgentError ? new ExpressionError(error.message + advice) : error),
-  );
+  const prepared = await reply.catch((error) => Promise.reject(isUserError(error) ? new ExpressionError(error.message + advice) : error));
 
   if (version) await recordHandlerClauses(node, version, history);
 

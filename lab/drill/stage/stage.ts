@@ -5,7 +5,7 @@ import type { DrillHistory, Holder, Label, Observation, Timeline } from '../../h
 import { scriptLabel } from '../../history/script';
 import type { Version } from '../../history/versions';
 import type { LabNode } from '../../nodes/node';
-import { AgentError, TimeoutError } from '../../nodes/vm';
+import { isUserError, TimeoutError } from '../../nodes/vm';
 import { isOutageUndecided, outagesOf } from '../../oracles/drill/availability';
 import { unmeasuredProblem } from '../../oracles/drill/consistency/problems';
 import { isDamaged, type Problem, problemsNow } from '../../oracles/drill/index';
@@ -376,7 +376,7 @@ export class Stage {
     const variables = await this.cluster.race(this.cluster.member(label).node.call(setup, {}, setupTimeoutMs)).catch((error) => {
       if (error instanceof TimeoutError)
         throw new ExpressionError(`the setup did not return within ${setupTimeoutMs / 1000} s. Make it return.`);
-      throw error instanceof AgentError ? new ExpressionError(`the setup fails. Correct it.${excerpt(error.message)}`) : error;
+      throw isUserError(error) ? new ExpressionError(`the setup fails. Correct it.${excerpt(error.message)}`) : error;
     });
     await this.#bindAll(variables);
   }

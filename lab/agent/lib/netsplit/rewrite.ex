@@ -46,12 +46,20 @@ defmodule Netsplit.Rewrite do
     end
   end
 
-  @spec replace_calls(binary, (module, atom -> replacement)) :: result
-  def replace_calls(beam, replace), do: replace_calls_in(beam, fn _, m, f -> replace.(m, f) end)
+  @spec loads_nif?(binary) :: boolean
+  def loads_nif?(beam), do: {:erlang, :load_nif, 2} in imports(beam)
 
-  @doc "Like `replace_calls/2`, but `replace` also receives the enclosing function."
-  @spec replace_calls_in(binary, ({atom, arity}, module, atom -> replacement)) :: result
-  def replace_calls_in(beam, replace) do
+  @doc """
+  A module with `@on_load` is an error, unless `on_load: true` says that the caller can handle a
+  failure to load the result.
+  """
+  @spec replace_calls(binary, (module, atom -> replacement), keyword) :: result
+  def replace_calls(beam, replace, options \\ []),
+    do: replace_calls_in(beam, fn _, m, f -> replace.(m, f) end, options)
+
+  @doc "Like `replace_calls/3`, but `replace` also receives the enclosing function."
+  @spec replace_calls_in(binary, ({atom, arity}, module, atom -> replacement), keyword) :: result
+  def replace_calls_in(beam, replace, options \\ []) do
     with {:ok, forms} <- forms(beam) do
       rewritten =
         Enum.map(forms, fn form ->
@@ -61,11 +69,14 @@ defmodule Netsplit.Rewrite do
 
       cond do
         rewritten == forms -> :unchanged
-        Enum.any?(forms, &match?({:attribute, _, :on_load, _}, &1)) -> {:error, "it has @on_load"}
+        loads_nif?(beam) -> {:error, "it loads a NIF"}
+        on_load?(forms) and !options[:on_load] -> {:error, "it has @on_load"}
         true -> compile(rewritten)
       end
     end
   end
+
+  defp on_load?(forms), do: Enum.any?(forms, &match?({:attribute, _, :on_load, _}, &1))
 
   @doc """
   Points calls at other functions by changing the import table, which takes no compilation and no

@@ -9,7 +9,7 @@ defmodule Netsplit.TestHelper do
   @doc "Runs the test helper, unless the application starts one of the Repos itself."
   @spec start([module]) :: :ok
   def start(repos) do
-    files = Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
+    files = files()
 
     if Mix.env() == :test and files != [] and needed?(repos) do
       # The node has an ordinary pool, on which the sandbox's functions would raise.
@@ -20,6 +20,14 @@ defmodule Netsplit.TestHelper do
 
     :ok
   end
+
+  @spec files() :: [Path.t()]
+  def files, do: Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
+
+  @doc "The test helpers that `mix test` would have run in this environment, and this node has not."
+  @spec skipped() :: [Path.t()]
+  def skipped,
+    do: if(Mix.env() == :test and Process.whereis(__MODULE__) == nil, do: files(), else: [])
 
   # Once true, this stays true: a Repo from the previous start may still be shutting down.
   defp needed?(repos) do

@@ -21,6 +21,7 @@ test('Repos of one database share a scratch database, and a replica follows its 
     repo('Jobs', '127.0.0.1', 'shop'),
     repo('Shard', '127.0.0.2', 'shop'),
     repo('Reports', 'localhost', 'reports', { readOnly: true }),
+    repo('OnlyInProduction', 'reports.invalid', null),
     repo('Dynamic', 'localhost', null, { listed: false }),
   ];
   assert.deepEqual(plan(repos), ['Main Jobs Replica', 'Shard', 'Reports']);

@@ -91,6 +91,14 @@ defmodule Netsplit.Database.Guard do
         type != :supervisor ->
           {:ok, config}
 
+        # It starts as under `mix test`, and `connect/3` fails each of its connections.
+        targets == Target and unnamed?(Target.of(config)) ->
+          {:ok, pool(config)}
+
+        # Another driver may be unguarded, and connect without the name of a database.
+        targets != Target and unnamed?(config) ->
+          :ignore
+
         targets ->
           raise refuse(%{repo: inspect(repo), target: targets.of(config)})
 
@@ -111,14 +119,24 @@ defmodule Netsplit.Database.Guard do
     end
   end
 
-  @doc "The options of a connection with its scratch database, or a refusal, which is also reported."
+  @doc "The options of a connection with its scratch database, or an error. A refusal is also reported."
   @spec redirect(module, keyword) :: {:ok, keyword} | {:error, Exception.t()}
   def redirect(targets, options) do
-    case route_of(targets.of(options)) do
-      nil -> {:error, refuse(%{target: targets.of(options)})}
-      route -> {:ok, targets.put(options, route.scratch)}
+    target = targets.of(options)
+
+    cond do
+      route = route_of(target) ->
+        {:ok, targets.put(options, route.scratch)}
+
+      unnamed?(target) ->
+        {:error, ArgumentError.exception("missing the :database key in options")}
+
+      true ->
+        {:error, refuse(%{target: target})}
     end
   end
+
+  defp unnamed?(options), do: options[:database] in [nil, ""]
 
   # `mix ecto.create` and `mix ecto.drop` in a test helper find nothing to do.
   @doc false

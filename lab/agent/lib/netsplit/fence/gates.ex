@@ -1,7 +1,7 @@
 defmodule Netsplit.Fence.Gates do
   @moduledoc """
-  Routes the program, socket and file primitives listed below through the fence, except in agent
-  modules that are already loaded.
+  Routes the program, socket and file primitives listed below through the fence, except in the
+  agent's modules. Those must be the same in every VM, or their closures could not run in another.
 
   Most primitives are in NIF modules, which cannot be replaced. So each calling module's import
   table is redirected here, at installation or when it is loaded. That includes `:erlang`, which
@@ -44,6 +44,12 @@ defmodule Netsplit.Fence.Gates do
     own = [Netsplit.Fence, Disk, Network, Programs, Suite, Rewrite, Netsplit.JSON]
     :ok = :code.ensure_modules_loaded(own ++ [:beam_lib, :binary, :sets, :maps, Map, Atom])
     agent = :filename.dirname(:code.which(__MODULE__))
+    {:ok, files} = :prim_file.list_dir(agent)
+
+    :persistent_term.put(
+      __MODULE__,
+      Map.new(files, &{List.to_atom(:filename.rootname(&1)), true})
+    )
 
     for {module, [_ | _] = file} <- :code.all_loaded(),
         :filename.dirname(file) != agent,
@@ -70,8 +76,10 @@ defmodule Netsplit.Fence.Gates do
 
   @doc false
   @spec call(:erts_internal, :prepare_loading, [term]) :: term
-  def call(:erts_internal, :prepare_loading, [module, beam]),
-    do: :erts_internal.prepare_loading(module, relink_primitives(beam))
+  def call(:erts_internal, :prepare_loading, [module, beam]) do
+    own? = is_map_key(:persistent_term.get(__MODULE__), module)
+    :erts_internal.prepare_loading(module, if(own?, do: beam, else: relink_primitives(beam)))
+  end
 
   defp relink_primitives(beam) do
     with true <- is_binary(beam) and :binary.match(beam, @primitive_module_names) != :nomatch,

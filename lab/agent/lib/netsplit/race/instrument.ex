@@ -64,9 +64,17 @@ defmodule Netsplit.Race.Instrument do
   @spec with_pauses(module, binary) :: binary
   def with_pauses(module, beam) do
     case Rewrite.module(beam, Pause.get(:repos, [])) do
-      {:ok, code} -> code
-      :unchanged -> beam
-      {:error, reason} -> raise "#{inspect(module)} has no pauses: #{reason}"
+      {:ok, code} ->
+        code
+
+      :unchanged ->
+        beam
+
+      {:error, reason} ->
+        # A module with a NIF had no pauses before the edit either, which the report says.
+        if Netsplit.Rewrite.loads_nif?(beam),
+          do: beam,
+          else: raise("#{inspect(module)} has no pauses: #{reason}")
     end
   end
 
@@ -108,8 +116,11 @@ defmodule Netsplit.Race.Instrument do
     case Netsplit.Cache.fetch("#{module}.race", key, fn -> rewrite.(beam) end) do
       {:ok, code} ->
         :code.purge(module)
-        {:module, ^module} = :code.load_binary(module, path, code)
-        :ok
+
+        case :code.load_binary(module, path, code) do
+          {:module, ^module} -> :ok
+          {:error, reason} -> {:error, module, "it cannot be reloaded (#{inspect(reason)})"}
+        end
 
       :unchanged ->
         :ok

@@ -80,13 +80,15 @@ defmodule Netsplit.Race.Rewrite do
   defp mentions_send?(_leaf), do: false
 
   defp rewrite(beam, hook) do
-    Rewrite.replace_calls(beam, fn module, function ->
+    replace = fn module, function ->
       case hook.(module, function) do
         nil -> nil
         :keep_frame -> {:calls, &keep_frame(remote_call(module, function, &1, &2))}
         name -> {:calls_and_captures, &hooked(name, module, function, &1, &2)}
       end
-    end)
+    end
+
+    Rewrite.replace_calls(beam, replace, on_load: true)
   end
 
   defp hooked(name, module, function, arguments, at) do

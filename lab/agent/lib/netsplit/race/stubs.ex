@@ -121,7 +121,7 @@ defmodule Netsplit.Race.Stubs do
     key = {__MODULE__, :helper, mock}
 
     with nil <- Pause.get(key) do
-      files = Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
+      files = Netsplit.TestHelper.files()
       tap(Enum.flat_map(files, &mock_setup_calls(&1, mock)), &Pause.put(key, &1))
     end
   end

@@ -15,6 +15,8 @@ defmodule Netsplit.Record.State do
 
     baseline = Map.new(settings())
     :persistent_term.put(__MODULE__, %{queries: queries, baseline: baseline, max: max_bytes})
+    helper = Enum.flat_map(Netsplit.TestHelper.files(), &Netsplit.TestHelper.Settings.read/1)
+    :persistent_term.put({__MODULE__, :helper}, helper)
   end
 
   @doc """
@@ -67,7 +69,8 @@ defmodule Netsplit.Record.State do
       for(
         {{application, key} = name, value} <- Enum.sort(settings()),
         Map.fetch(baseline, name) != {:ok, value},
-        application in own or (application != :ex_unit and test_double?(value)),
+        application in own or helper_literal?(key, value) or
+          (application != :ex_unit and test_double?(value)),
         do: {application, {key, Fakes.without_pids(value)}}
       )
       |> Enum.split_with(&Arguments.portable?/1)
@@ -80,6 +83,13 @@ defmodule Netsplit.Record.State do
     if test_double?(lost),
       do: %{skipped: "process-argument"},
       else: %{environment: Log.store_blob(:erlang.term_to_binary(changes)), environmentText: text}
+  end
+
+  # A saved race is stopped if it reads a setting of the test helper that it lacks. A computed
+  # value of a library is left out all the same: it may be a secret.
+  defp helper_literal?(key, value) do
+    helper = :persistent_term.get({__MODULE__, :helper})
+    Enum.any?(helper, &(key in &1.keys and &1.value == {:ok, value}))
   end
 
   # Reads all applications' settings in one table scan. `Application.get_all_env/1` would scan
