@@ -54,6 +54,8 @@ export type Store =
 
 /** One operation on shared state, plus the code that the process ran before its next such operation. */
 export interface Step {
+  /** For a write to the application environment: the agent's ids of the reads that see it. */
+  readonly settings?: readonly number[];
   /** A name for the process that is stable across runs. The processes that make the two racing calls are `a` and `b`. */
   readonly actor: string;
   /** The processes that could have run instead. */

@@ -103,7 +103,10 @@ const instrument = request<{ dependencies: readonly string[] }, readonly Uninstr
 const enableObanLock = request<NoArgument, boolean>('Netsplit.Race.UniqueJobs', 'enable_lock');
 const watchJobs = request('Netsplit.Race.Retry', 'watch_jobs');
 const cleanUpAfterRun = request<NoArgument, { dirty: boolean; down: boolean }>('Netsplit.Race', 'clean');
-const beginRun = request<{ run: number; local_pauses: boolean; has_effects: boolean; by_line: boolean }>('Netsplit.Race', 'begin');
+const beginRun = request<{ run: number; local_pauses: boolean; has_effects: boolean; by_line: boolean; settings: number[] }>(
+  'Netsplit.Race',
+  'begin',
+);
 const restoreRecordedEnvironment = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
 const syntaxError = request<{ text: string }, string | null>('Netsplit.Source', 'syntax_error');
 const compile = request<
@@ -122,6 +125,9 @@ const lockWaitsRequested = event<null>('race_lock_waits');
 /** The minimum timeout for a setup. Fixtures may hash passwords and load a lot of code. */
 const minSetupTimeoutMs = 60_000;
 
+/** Four schedulers, so that a pool of half the cores has several workers too. The agent runs all processes on one of them. */
+const schedulerFlags = ['+S', '4:4', '+SDcpu', '1:1'];
+
 export class Runner {
   #runs = 0;
   /** How many nodes run the application. */
@@ -136,14 +142,14 @@ export class Runner {
     readonly nodes: readonly [LabNode, ...LabNode[]],
   ) {}
 
-  /** Boots two nodes, or one for SQLite. Each has a single BEAM scheduler, so that woken processes run in a repeatable order. */
+  /** Boots two nodes, or one for SQLite. */
   static async boot(lab: Lab): Promise<Runner> {
     // The node count depends on whether the database is SQLite, which is known only after the database setup. Wait for that only if the
     // SQLite adapter is a dependency, so that other projects can prepare their nodes while the migrations run.
     const mayBeEmbedded = lab.project.dependencies.some((ebin) => path.basename(path.dirname(ebin)) === 'ecto_sqlite3');
     if (mayBeEmbedded) await lab.isolated;
     const count = mayBeEmbedded && lab.database?.isEmbedded ? 1 : 2;
-    const nodes = (await lab.boot(count, { erlFlags: ['+S', '1:1'], beforeStart: (node) => node.call(init, {}) })) as [
+    const nodes = (await lab.boot(count, { erlFlags: schedulerFlags, beforeStart: (node) => node.call(init, {}) })) as [
       LabNode,
       ...LabNode[],
     ];
@@ -221,6 +227,7 @@ export class Runner {
     const [first] = this.nodes;
     const tables = new TableStateReader(this.lab.database, scenario.setup?.kind !== 'source');
     const { hasEffects = false, ignore = [] } = scenario;
+    const settings = new Set<number>();
     let isRestored = false;
     let wroteMemory = false;
     // A recorded state includes the settings of the test helper.
@@ -242,7 +249,15 @@ export class Runner {
       isRestored = true;
       const id = ++this.#runs;
       await Promise.all(
-        live.map((node) => node.call(beginRun, { run: id, local_pauses: localPauses, has_effects: hasEffects, by_line: !spansEdit })),
+        live.map((node) =>
+          node.call(beginRun, {
+            run: id,
+            local_pauses: localPauses,
+            has_effects: hasEffects,
+            by_line: !spansEdit,
+            settings: [...settings],
+          }),
+        ),
       );
       maySkipSettings &&= await watchSettings(live);
       const setupMs = Math.max(limits.callMs, minSetupTimeoutMs);
@@ -263,7 +278,7 @@ export class Runner {
       return repeated;
     };
 
-    const run = async (asked: RunRequest): Promise<Run> => {
+    const run = async (asked: RunRequest, isRepeat = false): Promise<Run> => {
       const { nodes: count, order, prefix = [], isRetry = false, crashAfter = null, lingerMs } = asked;
       const nodes = this.nodes.slice(0, count).map(({ name }) => name);
       await prepare(asked);
@@ -287,6 +302,12 @@ export class Runner {
       if (done.ending === 'too_many_steps')
         throw new ScenarioError(`the calls take more than ${limits.steps} steps. Race smaller calls, or raise --max-steps.`);
       const isComplete = done.ending === 'returned';
+      if (serial && isComplete && crashAfter === null) {
+        // Reading a setting is a step once a call is known to write it, so this run may lack steps. Repeat it once: keys may be random.
+        const known = settings.size;
+        for (const id of done.steps.flatMap((step) => step.settings ?? [])) settings.add(id);
+        if (settings.size > known && !isRepeat) return run(asked, true);
+      }
       const observer = asked.commits ? observeMemory : scenario.observe && observe;
       const observed = observer && isComplete ? await first.call(observer, { nodes, timeout: limits.callMs }) : [];
       const stopped = maySkipSettings && (await stoppedReadMessage(this.nodes));

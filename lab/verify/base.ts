@@ -10,7 +10,7 @@ import { Run } from '../nodes/run';
 import type { VerifyRun } from './result';
 import { isCheck, isSource } from './sources';
 
-export interface BaseCommit extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited' | 'isCodeUnchanged'> {
+export interface BaseCommit extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited' | 'changedCode'> {
   /** Absolute paths of git-ignored code and settings, such as `config/dev.secret.exs`. Both versions run with them. */
   readonly ignored: readonly string[];
   /** The files that a run may depend on, relative to `root`. */
@@ -39,8 +39,8 @@ export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Pr
     const changedSources = changed.filter((name) => isSource(name, tracked.has(name)));
     const others = [...tracked, ...ignored.map((file) => path.relative(root, file))].filter((name) => isSource(name, true));
     const sources = [...new Set([...changedSources, ...others])];
-    const isCodeUnchanged = changedSources.every(isCheck);
-    return { root, repository, commit, ignored, sources, isCodeUnchanged, changed, edited: committed.split('\0').filter(Boolean) };
+    const changedCode = changedSources.filter((name) => !isCheck(name));
+    return { root, repository, commit, ignored, sources, changedCode, changed, edited: committed.split('\0').filter(Boolean) };
   } finally {
     run.removeDirectory();
   }

@@ -24,7 +24,7 @@ export function drillLosses(old: Check, now: Check): BehaviourChanges {
     if ([...former, ...present].some(({ isProvided }) => isProvided)) continue;
     const lack = `the larger side never ${what}`;
     // `former` can be empty: the bug may have ended the old version's run before the fault was injected.
-    if (former.length > 0) others.push({ kind: 'note', message: `${lack}, as before.` });
+    if (former.length > 0) others.push({ kind: 'note', isAsBefore: true, message: `${lack}, as before.` });
     else if (now.acceptUnavailable) losses.push(`${lack}.`);
     else others.push({ kind: 'unknown', message: `${lack}, and the old version's runs did not show whether it did.` });
   }

@@ -93,7 +93,7 @@ export interface Comparison {
   readonly after: VersionResults;
   /** The race and drill files of the commit that have been changed or deleted. */
   readonly edited?: readonly string[];
-  /** Whether both versions have the same code and configuration. */
+  /** Whether both versions have the same code and configuration in production. */
   readonly isCodeUnchanged?: boolean;
   /** The files that were edited while the versions ran. */
   readonly editedDuringRun?: readonly string[];
@@ -107,6 +107,8 @@ export interface VerifyRun extends Comparison {
   readonly commit: string;
   /** The files that differ from the commit, also untracked ones, relative to `root`. */
   readonly changed: readonly string[];
+  /** The changed files that a run may depend on, without the tests and their configuration. */
+  readonly changedCode?: readonly string[];
   /** Whether the commit's results came from the cache for at least one phase. */
   readonly isReused: boolean;
   readonly stopped?: Stop['why'] | undefined;
@@ -118,6 +120,8 @@ export interface VerdictReason {
   readonly message: string;
   /** A loss of availability, which `accept_unavailable` would accept. */
   readonly isAcceptable?: true;
+  /** It is about something that is the same in both versions. */
+  readonly isAsBefore?: true;
   readonly place?: Place | undefined;
 }
 

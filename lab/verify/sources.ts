@@ -16,8 +16,12 @@ const isAside = (name: string): boolean => /\.(?:live)?md$|[~#]$|(?:^|\/)\.(?!\.
 export const isSource = (name: string, isTrackedInProject: boolean): boolean =>
   !isAside(name) && (isTrackedInProject || isBuildInput(name));
 
+/** Such as `config/test.exs`, `config/dev.secret.exs`, `config/test/repo.exs` and `.env.test`. */
+const localConfiguration = /(?:^|\/)(?:config\/(?:[^/]+[/.])?(?:test|dev)(?:[./][^/]+)?\.exs|\.env\.(?:test|dev)(?:\.\w+)?)$/;
+
 /** Whether the file checks the code or supports a check, so that changing it fixes nothing. */
-export const isCheck = (name: string): boolean => /^(?:apps\/[^/]+\/|\.\.\/[^/]+\/)?test\/|(?:\.race|\.drill|_test)\.exs$/.test(name);
+export const isCheck = (name: string): boolean =>
+  /^(?:apps\/[^/]+\/|\.\.\/[^/]+\/)?test\/|(?:\.race|\.drill|_test)\.exs$/.test(name) || localConfiguration.test(name);
 
 const maxDigestedBytes = 2 ** 20;
 

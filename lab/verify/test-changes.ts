@@ -30,7 +30,7 @@ export function testChanges(before: SuiteResult | undefined, after: SuiteResult 
     ...reasonsForTests(failing(undefined), wasRerun && !before.error ? 'not-fixed' : 'unknown', `fails, and did not run at ${ref}.`),
     ...reasonsForTests(flaky, 'note', 'is flaky: it failed, and passed in a rerun. The change may have caused that.'),
     ...reasonsForTests(replaced, 'note', `passed at ${ref}, and is now renamed or replaced.`),
-    ...reasonsForTests(failing(false), 'note', `fails as it did at ${ref}.`),
+    ...reasonsForTests(failing(false), 'note', `fails as it did at ${ref}.`).map((note): VerdictReason => ({ ...note, isAsBefore: true })),
   ];
   if (blocked && fenced.length > 0)
     return [unknown(`\`--offline\` may have broken ${countWithNoun(fenced.length, 'test')}.`, blocked, fenceAdvice), ...reasons];

@@ -34,7 +34,7 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
     ...problems,
     ...(isCodeUnchanged && fixedPairs.length > 0
       ? [
-          `no code or configuration differs from ${ref} outside the tests, yet the failure is gone.\nIt depends on timing, on a change to the tests, or on something outside git. \`--no-cache\` runs ${ref} again.`,
+          `no code or configuration differs from ${ref} outside the tests, yet the failure is gone.\nIt depends on timing, on a change to the tests or their configuration, or on something outside git. \`--no-cache\` runs ${ref} again.`,
         ]
       : []),
     ...missed.map(({ name }) => `${name}: it did not run again.`),
@@ -64,7 +64,11 @@ export function verdictOf(comparison: Comparison, silenced: ReadonlySet<Failure>
   if (reasons[0]?.kind === 'unknown') return conclude('not-reproduced', `Inconclusive: ${firstSentenceOf(reasons[0].message)}`, true);
   if (fixedPairs.length === 0) return conclude('not-reproduced', `Not reproduced: no race or drill file failed at ${ref}.`);
   const outcome = fixedPairs.every(({ now }) => now.status === 'survived') ? 'no longer fails' : 'now passes';
-  const rest = has('accepted') ? 'with an accepted loss of availability' : 'and nothing is worse';
+  const notes = reasons.filter(({ kind }) => kind === 'note');
+  const assurance = notes.every(({ isAsBefore }) => isAsBefore)
+    ? 'and nothing is worse'
+    : `with ${countWithNoun(notes.length, 'note')} to review`;
+  const rest = has('accepted') ? 'with an accepted loss of availability' : assurance;
   const failing = after.checks.filter(({ kind, status }) => kind === 'default' && status === 'failed').map(({ name }) => name);
   const flaky = after.tests?.flaky ?? [];
   const caveats = [
@@ -113,7 +117,7 @@ function defaultScenarioFailureReason(old: Check | undefined, now: Check, ref: s
   if (hasHeld(old)) return { kind: 'worse', message: `it ${old?.status} at ${ref}, and now fails: ${message}` };
   if (old?.status !== 'failed') return { kind: 'unknown', message: `it fails, and has no result at ${ref}: ${message}` };
   if (added) return { kind: 'not-fixed', message: `it failed at ${ref}, and now fails in another way: ${message}` };
-  return { kind: 'note', message: `it fails as it did at ${ref}: ${message}` };
+  return { kind: 'note', isAsBefore: true, message: `it fails as it did at ${ref}: ${message}` };
 }
 
 function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, hasFixedFailure }: Context): VerdictReason {
@@ -127,7 +131,11 @@ function fileFailureReason(old: Check | undefined, now: Check, { ref, silenced, 
     (each) => failuresWithSameRule(each, now).length > failuresWithSameRule(each, old).filter((one) => silenced.has(one)).length,
   );
   if (hidden) return { kind: 'not-fixed', message: `a comment, a baseline or a setting now silences ${hidden.rule}: ${hidden.message}` };
-  return { kind: hasFixedFailure ? 'note' : 'not-fixed', message: `it fails, and is silenced as it was at ${ref}: ${message}` };
+  return {
+    kind: hasFixedFailure ? 'note' : 'not-fixed',
+    isAsBefore: true,
+    message: `it fails, and is silenced as it was at ${ref}: ${message}`,
+  };
 }
 
 function behaviourReasons(old: Check, now: Check): readonly VerdictReason[] {

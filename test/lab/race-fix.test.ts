@@ -8,6 +8,7 @@ import test, { after } from 'node:test';
 import { planFromTests, race } from '../../lab/index';
 import type { Edit } from '../../lab/race/proof/edit';
 import type { RaceReport } from '../../lab/race/result';
+import { planFiles } from '../../lab/race/written';
 import { cacheHome, directorySnapshot, labEnv, mixExs, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
@@ -161,4 +162,32 @@ test('a candidate is proven only if it passes every check on top of earlier fixe
   assert.equal(stopped, 'interrupted');
   assert.deepEqual(directorySnapshot(root), before);
   assert.deepEqual(scratchDatabases(postgres), []);
+});
+
+test('a race of two faulty calls does not reject the fix of the first, and must pass with that of the second', async () => {
+  const restock =
+    'one("UPDATE items SET stock = $2 WHERE id = $1 RETURNING stock", [id, one("SELECT stock FROM items WHERE id = $1", [id]) + 1])';
+  const setup = 'setup [[id]] = Shop.Repo.query!("INSERT INTO items (stock) VALUES (5) RETURNING id", []).rows';
+  const pair = (a: string, b: string) => `race "${a} ${b}" do\n${setup}\na Shop.${a}(id)\nb Shop.${b}(id)\nswitches 1\nnodes 1\nend\n`;
+  writeProject(
+    { [file]: shop({ restock }), 'a.race.exs': pair('sell', 'sell') + pair('sell', 'restock') + pair('restock', 'restock') },
+    root,
+  );
+  const candidates = {
+    sell: edit('sell', { ...atomic, restock }, shop({ restock })),
+    // It only locks out other restocks.
+    restock: edit('restock', { ...atomic, restock: `:global.trans({id, self()}, fn -> ${restock} end)` }, shop({ ...atomic, restock })),
+  };
+  const toFix = async ({ results }: RaceReport) =>
+    Object.entries(candidates).map(([name, candidate]) => ({
+      name,
+      occurrences: results.flatMap((source) =>
+        source.scenario.name.startsWith(name) ? source.failures.map((failure) => ({ failure, source })) : [],
+      ),
+      editsFor: async () => [candidate],
+    }));
+  const options = { cwd: root, env: { ...labEnv, ...postgres.env }, cache: path.join(cacheHome, 'netsplit'), toFix };
+  const { fixes: [first, second] = [] } = await race(planFiles([{ file: path.join(root, 'a.race.exs') }]), options);
+  assert.match(JSON.stringify(first), /"proven".*another finding still fails 1 more scenario/);
+  assert.match(second?.tried[0]?.reason ?? '', /^it still fails: .*Shop\.sell/);
 });

@@ -30,7 +30,7 @@ test('races on in-memory and Redis state are found, and correct variants pass', 
   assert.equal(status, 1, stderr);
   const { scenarios } = JSON.parse(stdout);
   const { actual, expected } = verdicts(scenarios, 'lib/memory.ex', fixture('memory.ex'), ['two nodes', 'PubSub']);
-  assert.equal(actual.length, 35);
+  assert.equal(actual.length, 36);
   assert.deepEqual(actual, expected);
 });
 

@@ -12,6 +12,7 @@ import { oneLine } from '../terminal/text';
 import { occurrencesOf, silencedFailures } from '../verify/findings';
 import { jsonVerify } from '../verify/json';
 import { readVerifyOptions, verifyFlags } from '../verify/options';
+import { isProductionUnchanged } from '../verify/production-code';
 import { recordVerifiedFix, withoutKnowledgeBase } from '../verify/record';
 import { formatVerdict, nextStep, reasonLines } from '../verify/text';
 
@@ -55,7 +56,7 @@ async function run(parsed: ParsedArguments, host: Host, labRun: LabCommandContex
   const root = project.requireRoot();
   const knowledgeBase = knowledgeBaseOf(parsed, host);
   const results = await runInLab(parsed, host, root, progressFormatter, (options) => lab.verify({ ...asked, ...options }));
-  const ran = withoutKnowledgeBase(results, knowledgeBase);
+  const ran = { ...withoutKnowledgeBase(results, knowledgeBase), isCodeUnchanged: await isProductionUnchanged(results) };
   const verdict = lab.verdictOf(ran, await silencedFailures(ran, parsed, labRun, host.cwd));
   const recording = knowledgeBase && recordVerifiedFix(ran, verdict, knowledgeBase, parsed);
   const status = exitStatusByVerdict[verdict.verdict];

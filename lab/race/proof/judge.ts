@@ -13,7 +13,7 @@ import type { Edit } from './edit';
 import { isDeadlockOrHang, ObservationLog, refusesOnlyWhenInterleaved, type ScenarioObservations } from './observations';
 import type { Judge, ProofTarget } from './prove';
 import { Rejection } from './rejection';
-import { combineEdits, hasOtherCause } from './second-cause';
+import { combineEdits, hasOtherCause, hasSameCause } from './second-cause';
 import type { EditReach } from './tests';
 import type { Workbench } from './workbench';
 
@@ -56,6 +56,8 @@ class SecondCauseRejection extends Rejection {
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
 const scenarioResultsOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
 
+const isCauseOf = ({ occurrences }: RaceTarget, failure: RaceFailure) => occurrences.some((own) => hasSameCause(failure, own.failure));
+
 /** Whether the call can reach the edited code. A call given as source text is assumed to. */
 const callReachesEdit = (call: Call, reach: EditReach): boolean =>
   call.kind === 'source' || reach.runs(`${call.module}.${call.function}`) || (call.after !== undefined && reach.runs(call.after));
@@ -64,6 +66,22 @@ const changesAmount = ({ evidence }: RaceFailure): boolean =>
   Object.values(evidence?.tables ?? {}).some(({ changed, references }) =>
     Object.entries(changed).some(([column, kind]) => kind === 'number' && !Object.hasOwn(references, column)),
   );
+
+/** The failures of `now`, without those that `source` had beside the finding's own. */
+function newFailuresOf({ occurrences }: RaceTarget, source: ScenarioResult, now: ScenarioResult): readonly RaceFailure[] {
+  const own = occurrences.filter((occurrence) => occurrence.source === source).map(({ failure }) => failure);
+  if (own.length === 0) return now.failures.filter(({ severity, isRetry }) => severity !== 'info' && !isRetry);
+  const besides = source.failures.filter((failure) => !own.includes(failure));
+  return now.failures.filter(
+    (failure) => !besides.some((old) => old.rule === failure.rule && old.severity === failure.severity && old.isRetry === failure.isRetry),
+  );
+}
+
+const passingResultsOf = (target: RaceTarget, known: ReadonlyMap<Scenario, ObservedResult>): readonly ScenarioResult[] =>
+  scenarioResultsOf(target).flatMap((source) => {
+    const result = known.get(source.scenario)?.result;
+    return result && newFailuresOf(target, source, result).length === 0 ? result : [];
+  });
 
 export class RaceJudge implements Judge<RaceTarget> {
   /** Each scenario's serial runs on the unedited code, or the error message if they failed. */
@@ -107,7 +125,7 @@ export class RaceJudge implements Judge<RaceTarget> {
     this.#pending = new Map();
     const changed = await this.#changeOfBehaviour(target);
     if (changed) throw new Rejection(changed);
-    const outcomes = await this.finished.lanes.map(scenarioResultsOf(target), async (source, runner) => {
+    const outcomes = await this.finished.lanes.map(this.#owedBy(target), async (source, runner) => {
       this.#pending.set(source.scenario, await this.#examine(source, runner));
       const objection = this.#objection(target, source, this.#pending);
       if (!objection) return [];
@@ -119,6 +137,7 @@ export class RaceJudge implements Judge<RaceTarget> {
     const uncovered = outcomes.flat();
     const failures = uncovered.map(({ failure }) => failure);
     if (uncovered[0]) throw new SecondCauseRejection(uncovered[0].objection, failures);
+    if (passingResultsOf(target, this.#pending).length === 0) throw new Rejection('it still fails, for the cause of another finding.');
     return this.#describe(target, this.#pending);
   }
 
@@ -141,7 +160,7 @@ export class RaceJudge implements Judge<RaceTarget> {
       let now = await this.#examine(source, runner);
       // Retry once: the scenario may have been skipped for a transient reason, such as its time limit.
       if (!isJudged(now.result) && isJudged(source)) now = await this.#examine(source, runner);
-      const objection = describeRegression(this.#accepted.get(scenario), now);
+      const objection = describeRegression(this.#accepted.get(scenario), now, (failure) => this.#isKnown(failure));
       if (objection) throw new Rejection(`in another scenario, ${scenario.name}, ${objection}`);
       this.#pending.set(scenario, now);
     });
@@ -156,7 +175,8 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   async proofIfAlreadyFixed(target: RaceTarget): Promise<readonly string[] | undefined> {
-    if (scenarioResultsOf(target).some((source) => this.#objection(target, source, this.#accepted))) return undefined;
+    if (this.#owedBy(target).some((source) => this.#objection(target, source, this.#accepted))) return undefined;
+    if (passingResultsOf(target, this.#accepted).length === 0) return undefined;
     return (await this.#changeOfBehaviour(target)) ? undefined : this.#describe(target, this.#accepted);
   }
 
@@ -167,6 +187,22 @@ export class RaceJudge implements Judge<RaceTarget> {
     const near = reaches.filter(({ paths }) => paths.some((path) => files.has(path)));
     return scenarioResultsOf(target).every(({ scenario: { a, b } }) =>
       [a, b].every((call) => near.some((reach) => callReachesEdit(call, reach))),
+    );
+  }
+
+  /** The finding's scenarios, and those that an accepted edit has left failing for this finding's cause. */
+  #owedBy(target: RaceTarget): readonly ScenarioResult[] {
+    const hasCause = ({ failures }: ScenarioResult) => failures.some((failure) => isCauseOf(target, failure));
+    const inherited = this.finished.results.filter(
+      (source) => !hasCause(source) && hasCause(this.#accepted.get(source.scenario)?.result ?? source),
+    );
+    return [...new Set([...scenarioResultsOf(target), ...inherited])];
+  }
+
+  /** Whether a scenario failed for this cause before any edit, and still does with the accepted ones. */
+  #isKnown(failure: RaceFailure): boolean {
+    return this.finished.results.some((source) =>
+      [source, this.#accepted.get(source.scenario)?.result].every((result) => result?.failures.some((old) => hasSameCause(failure, old))),
     );
   }
 
@@ -182,19 +218,16 @@ export class RaceJudge implements Judge<RaceTarget> {
 
   /**
    * Returns why the scenario of `source` does not count as fixed, judging by its result in `known`, or undefined if it does. Earlier
-   * failures that belong to other findings may remain. Any other failure, even an `info` one, rejects the edit.
+   * failures that belong to other findings may remain, also if only another scenario showed their cause: two faulty calls fail together
+   * until both are fixed. Any other failure, even an `info` one, rejects the edit.
    */
-  #objection({ occurrences }: RaceTarget, source: ScenarioResult, known: ReadonlyMap<Scenario, ObservedResult>): string | undefined {
+  #objection(target: RaceTarget, source: ScenarioResult, known: ReadonlyMap<Scenario, ObservedResult>): string | undefined {
     const former = this.finished.sightings.of(source.scenario);
     const now = known.get(source.scenario) ?? { result: source, ...former };
     const { result } = now;
     const mishap = [...now.mishaps].find((each) => !former.mishaps.has(each));
     if (mishap) return `${mishap}, which did not happen before.`;
-    const besides = source.failures.filter((failure) => !occurrences.some((occurrence) => occurrence.failure === failure));
-    const left = result.failures.find(
-      (failure) =>
-        !besides.some((old) => old.rule === failure.rule && old.severity === failure.severity && old.isRetry === failure.isRetry),
-    );
+    const left = newFailuresOf(target, source, result).find((failure) => isCauseOf(target, failure) || !this.#isKnown(failure));
     if (left) return `it still fails: ${left.message}`;
     if (refusesOnlyWhenInterleaved(now) && !refusesOnlyWhenInterleaved(former) && source.failures.some(changesAmount))
       return 'a call is refused, although both changes of the amount succeed one after the other.';
@@ -202,13 +235,15 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   #describe(target: RaceTarget, known: ReadonlyMap<Scenario, ObservedResult>): readonly string[] {
-    const results = scenarioResultsOf(target).flatMap(({ scenario }) => known.get(scenario)?.result ?? []);
+    const results = passingResultsOf(target, known);
+    const failing = scenarioResultsOf(target).length - results.length;
     const sum = (amountOf: (result: ScenarioResult) => number) => results.reduce((total, result) => total + amountOf(result), 0);
     const subject = results.length === 1 ? 'its scenario passes' : `its ${results.length} scenarios pass`;
     const points = sum(({ crashes = 0 }) => crashes);
     const crashing = points > 0 ? `the call survives ${countWithNoun(points, 'crash point')}` : 'the call can no longer die halfway';
     return [
       target.occurrences[0]?.failure.isRetry ? crashing : `${subject} in all ${sum(({ schedules }) => schedules)} orders`,
+      ...(failing > 0 ? [`another finding still fails ${countWithNoun(failing, 'more scenario')}`] : []),
       'each call alone answers and writes as before',
     ];
   }
@@ -266,12 +301,20 @@ export class RaceJudge implements Judge<RaceTarget> {
  * hung, since the edit may only change the error: reloading a deleted row raises `NoResultsError` where updating it raised
  * `StaleEntryError`.
  */
-function describeRegression(before: ObservedResult | undefined, { result, mishaps }: ObservedResult): string | undefined {
+function describeRegression(
+  before: ObservedResult | undefined,
+  { result, mishaps }: ObservedResult,
+  isKnown: (failure: RaceFailure) => boolean,
+): string | undefined {
   const hasRun = before !== undefined && isJudged(before.result);
   const harmful = (failures: readonly RaceFailure[]) => failures.filter(({ severity }) => severity !== 'info');
   const former = harmful(before?.result.failures ?? []);
   const failure = harmful(result.failures).find(({ isRetry }) => !former.some((old) => old.isRetry === isRetry));
   if (failure) return `${hasRun ? 'a failure begins' : 'which the run did not reach, there is a failure'}: ${failure.message}`;
+  const different = result.failures.find(
+    (now) => now.severity === 'error' && !isKnown(now) && !former.some((old) => old.severity === 'error' && old.rule === now.rule),
+  );
+  if (different) return `the calls now fail differently: ${different.message}`;
   const mishap = [...mishaps].find(
     (each) => !before?.mishaps.has(each) && (isDeadlockOrHang(each) || (hasRun && before.mishaps.size === 0)),
   );

@@ -15,6 +15,14 @@ export function hasOtherCause(left: Pick<RaceFailure, 'evidence'>, former: reado
   return now.length > 0 && known.length > 0 && !now.some((table) => known.includes(table));
 }
 
+/** Whether both failures break the same rule, through a stale read of the same table by the same call. */
+export function hasSameCause(x: RaceFailure, y: RaceFailure): boolean {
+  const readsOf = ({ evidence }: RaceFailure) =>
+    evidence?.calls.flatMap(({ name, steps }) => steps.flatMap(({ isBlamed, tables }) => (isBlamed ? `${name} ${tables[0]}` : []))) ?? [];
+  const [reads, others] = [readsOf(x), readsOf(y)];
+  return x.rule === y.rule && x.severity === y.severity && reads.length > 0 && reads.every((read) => others.includes(read));
+}
+
 /** Combines two edits into one. `second` must be based on the output of `first`. */
 export function combineEdits(first: Edit, second: Edit): Edit {
   const files = new Map(first.files.map((file) => [file.path, file]));

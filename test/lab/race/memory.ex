@@ -13,6 +13,7 @@ defmodule Memory do
       {Phoenix.PubSub, name: Memory.Bus},
       {Cachex, [:cache, [limit: 10]]},
       {Redix, port: String.to_integer(System.fetch_env!("REDIS_PORT")), name: :redis},
+      {PartitionSupervisor, child_spec: {Agent, fn -> nil end}, name: Memory.Pool},
       Memory.Store,
       Memory.Replica
     ]
@@ -240,5 +241,14 @@ defmodule Memory.Shared do
   def watch(name) do
     spawn(fn -> Stream.repeatedly(fn -> Memory.Store.set(name, Process.sleep(1)) end) |> Stream.run() end)
     :ok
+  end
+end
+
+defmodule Memory.Setting do
+  def add_in_pool, do: Agent.get({:via, PartitionSupervisor, {Memory.Pool, self()}}, fn _ -> add() end)
+
+  defp add do
+    count = Application.get_env(:memory, :count, 0)
+    Application.put_env(:memory, :count, count + 1) # a setting, in a pool sized by the cores
   end
 end

@@ -251,3 +251,10 @@ race "correct: failed attempts are counted" do
   observe Local.count()
   nodes 1
 end
+
+race "bug: a setting, in a pool sized by the cores" do
+  a Memory.Setting.add_in_pool()
+  observe Application.get_env(:memory, :count)
+  nodes 1
+  switches 1
+end

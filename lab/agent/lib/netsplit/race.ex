@@ -3,12 +3,23 @@ defmodule Netsplit.Race do
 
   @compile {:no_warn_undefined, Netsplit.Replay}
 
-  alias Netsplit.Race.{Hooks, Pause, Probe, Program, SessionLocks, Supervisors}
+  alias Netsplit.Race.{
+    Hooks,
+    Pause,
+    Probe,
+    Program,
+    Schedulers,
+    SessionLocks,
+    Settings,
+    Supervisors
+  }
 
   @spec init(map) :: nil
   def init(_) do
     Probe.start()
     Program.start()
+    Schedulers.serialize_preloads()
+    Settings.install()
     nil
   end
 
@@ -29,13 +40,20 @@ defmodule Netsplit.Race do
     %{dirty: dirty?, down: locked? or missing?}
   end
 
-  @spec begin(%{run: integer, local_pauses: boolean, has_effects: boolean, by_line: boolean}) ::
+  @spec begin(%{
+          run: integer,
+          local_pauses: boolean,
+          has_effects: boolean,
+          by_line: boolean,
+          settings: [integer]
+        }) ::
           nil
-  def begin(%{run: run, local_pauses: local_pauses?, has_effects: effects?, by_line: by_line?}) do
+  def begin(%{run: run, local_pauses: local_pauses?, has_effects: effects?} = options) do
     Pause.begin(run)
     Pause.put_in_run(:local_pauses, local_pauses?)
     Pause.put_in_run(:has_effects, effects?)
-    Pause.put_in_run(:seeds_by_line, by_line?)
+    Pause.put_in_run(:seeds_by_line, options.by_line)
+    if local_pauses?, do: Pause.put_in_run(:settings, options.settings)
     Program.find_leaders()
     nil
   end

@@ -104,9 +104,17 @@ test('documents, backups and redirected output are not sources', () => {
   );
 });
 
+test('"nothing is worse" is said only if no note is about a change', () => {
+  const conclusionOf = (tests: SuiteResult) =>
+    judge({ before: { checks: [failed], tests: suite({ a: true, b: false }) }, after: { checks: [passed], tests } }).conclusion;
+  assert.match(conclusionOf(suite({ a: true, b: false })), /passes, and nothing is worse\.$/);
+  assert.match(conclusionOf(suite({ c: true, b: true })), /passes, with 1 note to review\.$/);
+});
+
 test('a change to a fixture or the test helper is no fix', () => {
   const checks = ['test/support/fixtures.ex', 'test/test_helper.exs', 'apps/web/test/support/case.ex', 'lib/a_test.exs', 'a.race.exs'];
-  const code = ['lib/shop/test/run.ex', 'config/test.exs', 'apps/test/lib/a.ex', 'priv/repo/migrations/1_index.exs'];
+  checks.push('config/test.exs', 'apps/web/config/test.secret.exs', 'config/test/repo.exs', '.env.test');
+  const code = ['lib/shop/test/run.ex', 'config/prod.exs', 'config/latest.exs', 'apps/test/lib/a.ex', 'priv/repo/migrations/1_index.exs'];
   assert.deepEqual([...checks, ...code].filter(isCheck), checks);
 });
 

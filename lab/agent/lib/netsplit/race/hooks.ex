@@ -2,7 +2,8 @@ defmodule Netsplit.Race.Hooks do
   @moduledoc "What rewritten code calls in place of its operations on shared state."
 
   alias Netsplit.Changes
-  alias Netsplit.Race.{Memory, Operations, Pause, SessionLocks, Statement, Transactions, Uses}
+  alias Netsplit.Race.{Memory, Operations, Pause, SessionLocks, Settings, Statement}
+  alias Netsplit.Race.{Transactions, Uses}
 
   # A longer sleep is a timer rather than a part of the call.
   @longest_sleep 1_000
@@ -91,10 +92,13 @@ defmodule Netsplit.Race.Hooks do
     end
   end
 
-  defp remember_original(Application, _function, [app, key | _]) do
-    case Application.fetch_env(app, key) do
-      :error -> remember({app, key}, {Application, :delete_env, [app, key]})
-      {:ok, value} -> remember({app, key}, {Application, :put_env, [app, key, value]})
+  defp remember_original(module, _function, arguments)
+       when module in [Application, :application] do
+    for {app, key} <- Settings.written(arguments) do
+      case Settings.unpaused(fn -> Application.fetch_env(app, key) end) do
+        :error -> remember({app, key}, {Application, :delete_env, [app, key]})
+        {:ok, value} -> remember({app, key}, {Application, :put_env, [app, key, value]})
+      end
     end
   end
 

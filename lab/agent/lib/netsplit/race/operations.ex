@@ -5,6 +5,7 @@ defmodule Netsplit.Race.Operations do
   @type effect :: :read | :write | :message | :lock
   @type description :: %{
           optional(:tables) => [String.t()],
+          optional(:settings) => [non_neg_integer],
           optional(:unlocks) => true,
           store: atom,
           effect: effect,
@@ -26,7 +27,8 @@ defmodule Netsplit.Race.Operations do
       {:atomics, [:get], ~w(put add add_get sub sub_get exchange compare_exchange)a, []},
     :counters => {:atomics, [:get], ~w(put add sub)a, []},
     :persistent_term => {:persistent_term, [:get], [:put, :erase], []},
-    Application => {:environment, [], [:put_env, :delete_env], []},
+    Application => {:environment, [], [:put_env, :put_all_env, :delete_env], []},
+    :application => {:environment, [], [:set_env, :unset_env], []},
     :global =>
       {:process, ~w(whereis_name registered_names)a,
        ~w(register_name re_register_name unregister_name)a, [:send]},
@@ -120,7 +122,11 @@ defmodule Netsplit.Race.Operations do
     {store, effect} = Map.fetch!(@table, {module, function})
     target = target(store, arguments)
     label = Enum.join(["#{inspect(module)}.#{function}" | List.wrap(target)], " ")
-    %{store: store, effect: effect, label: label, target: target}
+    description = %{store: store, effect: effect, label: label, target: target}
+
+    if store == :environment,
+      do: Map.put(description, :settings, Netsplit.Race.Settings.ids(arguments)),
+      else: description
   end
 
   defp target(store, [name | _]) when store in [:ets, :cache, :mnesia] and is_atom(name),

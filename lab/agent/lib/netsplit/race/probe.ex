@@ -6,7 +6,7 @@ defmodule Netsplit.Race.Probe do
   The nodes are still if every process waits and none has run between the two rounds.
   """
 
-  alias Netsplit.Race.Pause
+  alias Netsplit.Race.{Pause, Schedulers}
 
   @type look :: %{still?: boolean, statements: integer, waits: integer}
 
@@ -16,6 +16,7 @@ defmodule Netsplit.Race.Probe do
     caller = self()
 
     spawn(fn ->
+      Schedulers.use_one()
       Pause.init()
       Process.register(self(), __MODULE__)
       send(caller, {__MODULE__, :started})

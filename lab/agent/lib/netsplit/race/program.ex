@@ -3,7 +3,7 @@ defmodule Netsplit.Race.Program do
 
   @compile {:no_warn_undefined, Netsplit.Replay}
 
-  alias Netsplit.Race.{Pause, Probe, Rewrite, Stubs, Supervisors, Term, Uses}
+  alias Netsplit.Race.{Pause, Probe, Rewrite, Schedulers, Stubs, Supervisors, Term, Uses}
   alias Netsplit.Source
 
   @module Netsplit.Race.Scenario
@@ -219,7 +219,7 @@ defmodule Netsplit.Race.Program do
   defp spawn_part(node, side, fun) do
     caller = self()
 
-    Node.spawn(node, fn ->
+    part = fn ->
       Process.group_leader(self(), Process.whereis(@leader))
       receive do: (:netsplit_go -> Pause.enter(side))
       :rand.seed(:exsss, :erlang.phash2(side))
@@ -227,7 +227,13 @@ defmodule Netsplit.Race.Program do
       :seq_trace.set_token([])
       send(caller, {:returned, side, answer})
       if side == :setup, do: Process.sleep(:infinity)
-    end)
+    end
+
+    case side do
+      :a -> :erpc.call(node, Schedulers, :spawn_with_hash, [0, part])
+      :b -> :erpc.call(node, Schedulers, :spawn_with_hash, [1, part])
+      _ -> Node.spawn(node, part)
+    end
   end
 
   defp answer(fun) do
