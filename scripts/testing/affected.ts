@@ -14,7 +14,7 @@ const subjects: readonly (readonly [tests: RegExp, ...subjects: RegExp[]])[] = [
   [/^page\//, /^(?:client\/webview|core\/picture|design|lab\/drill\/picture)\//],
   [/^(?:generated\/|hex\/generated\.)/, templates],
   [/^hex\/(?:elections|platforms|snippet-cluster|topologies)\./, templates, lab],
-  [/^(?:lab|hex)\/(?:manual|tutorial|workflow)\./, lab, /^(?:README\.md|docs\/(?!contributing\/))/],
+  [/^(?:lab|hex)\/(?:manual|phx-new|tutorial|workflow)\./, lab, /^(?:README\.md|docs\/(?!contributing\/))/],
   [/^(?:lab|hex)\//, lab, /^test\/releases\//],
   [/^sql\//, templates, /^lab\/database\//],
   [/^elixir\//, /^(?:core|design\/code|snippets|doctor|examples|docs\/rules|test\/(?:rules|fixtures))\//],
