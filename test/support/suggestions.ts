@@ -8,7 +8,7 @@ import type { Refusal } from '../../core/lint/gate/change';
 import { refusalOf } from '../../core/lint/gate/gate';
 import type { Example } from '../../core/lint/pages/page';
 import type { Finding, Fix, Rule, Suggestion } from '../../core/lint/rule';
-import { prepareSuggestion, type SuggestionContext } from '../../core/lint/suggestion';
+import { prepareSuggestion, type SuggestionContext, wrapLongLines } from '../../core/lint/suggestion';
 import { buildProject } from '../../core/project/build';
 import { isElixir, isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
@@ -38,7 +38,7 @@ export function suggestionContextOf({ path = 'lib/example.ex', project: others }
 export function outcomeOfFix({ title, edits }: Fix, context: SuggestionContext): AppliedEdit | Refusal {
   const { path } = context;
   const before = context.textOf(path) ?? '';
-  const after = applyEdits(before, edits);
+  const after = applyEdits(before, isElixir(path) ? wrapLongLines(before, edits, context) : edits);
   return refusalOf({ title }, [{ path, isElixir: isElixir(path), before, after }], context) ?? { title, files: { [path]: after } };
 }
 
