@@ -1,8 +1,8 @@
 defmodule MyApp.Thing do
   @moduledoc """
   Per-node counters whose total is the sum over connected nodes. Each sends its changes every
-  second. A node's counts are lost when it leaves, which suits connections. For likes,
-  periodically add the counts to a stored total.
+  second. A node's counts are lost when it leaves or this process restarts. That suits connections,
+  if a `:rest_for_one` supervisor starts them after it. Keep lasting totals in a store.
   """
 
   use GenServer
@@ -24,14 +24,14 @@ defmodule MyApp.Thing do
 
   @doc "The sum over all nodes. It can be a few seconds stale."
   def total(key) do
-    rows = :ets.match_object(__MODULE__, {{key, :_}, :_})
-    Enum.sum(for {{^key, _node}, count} <- rows, do: count)
+    rows = Enum.flat_map([node() | Node.list()], &:ets.lookup(__MODULE__, {key, &1}))
+    Enum.sum(for {_key, count} <- rows, do: count)
   end
 
   @impl true
   def init(nil) do
     :ets.new(@changed, [:named_table, :public, write_concurrency: true])
-    :ets.new(__MODULE__, [:named_table, :ordered_set, :public, write_concurrency: true])
+    :ets.new(__MODULE__, [:named_table, :public, write_concurrency: true])
     :ok = :net_kernel.monitor_nodes(true)
     :ok = Phoenix.PubSub.subscribe(@pubsub, @topic)
     {:ok, _timer} = :timer.send_interval(@interval, :tell)
@@ -70,7 +70,6 @@ defmodule MyApp.Thing do
     {:noreply, outbox}
   end
 
-  # A crash would lose the counts.
   def handle_info(_other, outbox), do: {:noreply, outbox}
 
   # The others may still have counts from before this process or its node restarted.

@@ -19,13 +19,14 @@ defmodule MyApp.Thing do
   def check(client) do
     window = window()
     key = {window, client, node()}
-    :ets.update_counter(__MODULE__, key, 1, {key, 0})
+    own = :ets.update_counter(__MODULE__, key, 1, {key, 0})
     :ets.insert(@changed, {key})
-    rows = :ets.match_object(__MODULE__, {{window, client, :_}, :_})
-    counts = for {{_window, ^client, _node}, count} <- rows, do: count
+    others = stored({window, client, :others})
     left = @window - rem(System.os_time(:second), @window)
-    if Enum.sum(counts) <= @limit, do: :ok, else: {:error, {:retry_after, left}}
+    if own + others <= @limit, do: :ok, else: {:error, {:retry_after, left}}
   end
+
+  defp stored(key), do: Enum.sum(for {_key, count} <- :ets.lookup(__MODULE__, key), do: count)
 
   # All nodes must use the same window: with clock skew, a client gets slightly more.
   defp window, do: div(System.os_time(:second), @window)
@@ -33,7 +34,7 @@ defmodule MyApp.Thing do
   @impl true
   def init(nil) do
     :ets.new(@changed, [:named_table, :public, write_concurrency: true])
-    :ets.new(__MODULE__, [:named_table, :ordered_set, :public, write_concurrency: true])
+    :ets.new(__MODULE__, [:named_table, :public, write_concurrency: true])
     {:ok, _timer} = :timer.send_interval(1_000, :tell)
     :ok = :net_kernel.monitor_nodes(true)
     {:ok, tell(Outbox.new(), Node.list(), :repeat)}
@@ -52,7 +53,6 @@ defmodule MyApp.Thing do
   # The counts of a node that has left still apply, until their window ends.
   def handle_info({:nodedown, node}, outbox), do: {:noreply, Outbox.close(outbox, node)}
 
-  # A crash would lose the counts.
   def handle_info(_other, outbox), do: {:noreply, outbox}
 
   # All counts of this node, for one that has just started or connected.
@@ -65,7 +65,11 @@ defmodule MyApp.Thing do
   end
 
   def handle_cast({:counts, counts}, outbox) do
-    :ets.insert(__MODULE__, counts)
+    for {{window, client, _node} = key, count} <- counts do
+      sum = {window, client, :others}
+      :ets.insert(__MODULE__, [{key, count}, {sum, stored(sum) + count - stored(key)}])
+    end
+
     {:noreply, outbox}
   end
 

@@ -12,10 +12,7 @@ drill "the writes of both sides of a cut are merged" do
 
   observe do
     keys = Enum.uniq(:ets.match(Thing.Copy, {{:"$1", :_}, :_}))
-
-    for [key] <- keys, _count <- 1..Thing.total(key)//1 do
-      String.to_integer(key)
-    end
+    for [key] <- keys, _count <- 1..Thing.total(key)//1, do: String.to_integer(key)
   end
 end
 

@@ -4,7 +4,7 @@ defmodule MyApp.Thing do
   tenants or connections.
 
   A change is broadcast immediately, and a full sync every 30 seconds repairs lost messages. A
-  node's entries are removed when it leaves.
+  node's entries are removed when it leaves. Keys are compared with `==`, so `1` is `1.0`.
   """
 
   use GenServer

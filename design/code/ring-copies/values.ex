@@ -20,10 +20,18 @@ defmodule MyApp.Thing do
 
   @doc """
   Updates a value, one update at a time. The function gets nil for a new key, and must not update
-  that key itself. After a timeout this raises, and the update may still be applied.
+  any key itself. After a timeout this raises, and the update may still be applied.
   """
   def update(key, change) when is_function(change, 1) do
-    case call_each([hd(owners(key))], {__MODULE__, :update_here, [key, change]}, 15_000) do
+    run = &call_each([&1], {__MODULE__, :update_here, [key, change]}, 15_000)
+
+    # During a deploy, the owner can lack the function's code. The locks make any node safe.
+    result =
+      with [{_node, {:error, {:exception, error, _stack}}}]
+           when error in [:undef, {:badfun, change}] <- run.(hd(owners(key))),
+           do: run.(node())
+
+    case result do
       [{_node, {:ok, :ok}}] -> :ok
       [{_node, {:error, {:exception, error, stack}}}] -> :erlang.raise(:error, error, stack)
       [{_node, {:exit, {:exception, reason}}}] -> exit(reason)
@@ -102,8 +110,7 @@ defmodule MyApp.Thing do
 
   @impl true
   def handle_cast(:pass_on, copies) do
-    holder = self()
-    spawn_monitor(fn -> pass_on(copies, holder) end)
+    spawn_monitor(fn -> pass_on(copies) end)
     {:noreply, copies}
   end
 
@@ -125,7 +132,7 @@ defmodule MyApp.Thing do
   def handle_info(_nodeup_nodedown_or_again, copies), do: handle_cast(:pass_on, copies)
 
   # A copy is deleted only after the key's current replicas have it.
-  defp pass_on(copies, holder) do
+  defp pass_on(copies) do
     owned = for {key, copy} <- copies, do: {key, copy, owners(key)}
 
     give = fn node ->
@@ -138,6 +145,6 @@ defmodule MyApp.Thing do
     if false in Task.await_many(tasks, :infinity), do: exit(:shutdown)
 
     given = for {key, copy, owners} <- owned, node() not in owners, do: {key, copy}
-    GenServer.cast(holder, {:forget, given})
+    GenServer.cast(__MODULE__, {:forget, given})
   end
 end

@@ -36,6 +36,5 @@ defmodule MyApp.Thing do
     {:noreply, nil}
   end
 
-  # A crash would lose the counts.
   def handle_info(_other, nil), do: {:noreply, nil}
 end

@@ -253,7 +253,7 @@ defmodule OtpTest do
     # A server that starts late gets the counts so far, unless their minute ends first.
     PeerCluster.start_child(cluster, c, MyApp.CountersPerNodeRate)
     rows = &call(cluster, &1, :ets, :match_object, [MyApp.CountersPerNodeRate, {{:_, :_, a}, :_}])
-    PeerCluster.eventually!(fn -> rows.(c) == rows.(a) end)
+    PeerCluster.eventually!(fn -> Enum.sort(rows.(c)) == Enum.sort(rows.(a)) end)
   end
 
   test ":global: a singleton runs twice in a partition and once after healing", context do
