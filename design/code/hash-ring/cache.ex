@@ -12,7 +12,7 @@ defmodule MyApp.Thing do
 
   @load_timeout 15_000
 
-  @doc "The value, at most `max_age` milliseconds old. What `load` raises is raised here, and not cached."
+  @doc "The value, loaded at most `max_age` milliseconds ago. What `load` raises is raised here, and not cached."
   @spec get(term, non_neg_integer, {module, atom, list}) :: {:ok, term} | {:error, :unavailable}
   def get(key, max_age, load), do: Owner.call(key, {__MODULE__, :read, [max_age, load]})
 
@@ -22,9 +22,8 @@ defmodule MyApp.Thing do
 
   @doc false
   def read(copy, max_age, load) do
-    now = System.monotonic_time(:millisecond)
-    fresh? = copy != nil and now - copy.at < max_age
-    copy = if fresh?, do: copy, else: %{at: now, value: run(load)}
+    fresh? = copy != nil and System.monotonic_time(:millisecond) - copy.at < max_age
+    copy = if fresh?, do: copy, else: run(load)
     {{:ok, copy.value}, copy}
   end
 
@@ -33,7 +32,8 @@ defmodule MyApp.Thing do
     {:ok, timer} = :timer.kill_after(@load_timeout)
 
     try do
-      apply(module, function, arguments)
+      value = apply(module, function, arguments)
+      %{value: value, at: System.monotonic_time(:millisecond)}
     after
       :timer.cancel(timer)
     end

@@ -14,26 +14,29 @@ defmodule MyApp.Thing do
 
   @idle :timer.minutes(30)
 
-  @doc "Calls the process for an id, on whichever node it runs."
-  def call(id, request, retries \\ 20), do: route(id, request) |> or_retry(id, request, retries)
+  @doc "Calls the process for an id, on whichever node it runs. Fails if that node stops meanwhile."
+  def call(id, request, retries \\ 20) do
+    owner = Ring.owner(id)
 
-  defp route(id, request) do
-    case Ring.owner(id) do
-      nil -> :moved
-      node -> Ring.call(node, __MODULE__, :call_here, [id, request], 5_000)
+    case owner && Ring.call(owner, __MODULE__, :call_here, [id, request], 5_000) do
+      {:ok, reply} ->
+        reply
+
+      _moved when retries == 0 ->
+        {:error, :unavailable}
+
+      _moved ->
+        Process.sleep(100)
+        call(id, request, retries - 1)
     end
   end
 
   @doc "Starts the process of an id if it belongs on this node."
   def start(id) do
-    case Registry.lookup(__MODULE__.Registry, id) do
-      [{pid, _value}] ->
-        {:ok, pid}
-
-      [] ->
-        if here?(id),
-          do: DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id}),
-          else: :ignore
+    cond do
+      pid = GenServer.whereis(name(id)) -> {:ok, pid}
+      here?(id) -> DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id})
+      true -> :ignore
     end
   end
 
@@ -45,26 +48,21 @@ defmodule MyApp.Thing do
       {:error, reason} -> {:ok, {:error, reason}}
       :ignore -> :moved
     end
+  rescue
+    # The registry has stopped with the application.
+    ArgumentError -> :moved
   catch
     # Only these are safe to repeat: after a timeout or a lost node, the request may have been applied.
     :exit, {reason, _call} when reason in [:noproc, {:shutdown, :moved}] -> :moved
   end
 
-  defp or_retry({:ok, reply}, _id, _request, _retries), do: reply
-  defp or_retry(:moved, _id, _request, 0), do: {:error, :unavailable}
-
-  defp or_retry(:moved, id, request, retries) do
-    Process.sleep(100)
-    call(id, request, retries - 1)
-  end
-
   defp here?(id), do: Ring.owner(id) == node()
+  defp name(id), do: {:via, Registry, {__MODULE__.Registry, id}}
 
-  def start_link(id) do
-    GenServer.start_link(__MODULE__, id, name: {:via, Registry, {__MODULE__.Registry, id}})
-  end
+  def start_link(id), do: GenServer.start_link(__MODULE__, id, name: name(id))
 
   # The ring may have changed before the name was registered.
+  # A node starts one process at a time, so load state in `handle_continue/2`.
   @impl true
   def init(id), do: if(here?(id), do: {:ok, %{}, @idle}, else: :ignore)
 

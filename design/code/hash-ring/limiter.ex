@@ -3,7 +3,7 @@ defmodule MyApp.Thing do
   Allows each client `@limit` requests a minute. The node that owns the client counts all of them.
 
   A count starts again when its client moves to another node, and each side of a partition allows
-  the full limit.
+  the full limit. Each client of the last minute takes a process, so mind the VM's limit (`+P`).
   """
 
   @limit 600

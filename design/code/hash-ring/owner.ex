@@ -41,9 +41,12 @@ defmodule MyApp.Thing.Owner do
       do: DynamicSupervisor.start_child(MyApp.Thing.Supervisor, {__MODULE__, key})
 
     GenServer.call(name(key), function, @timeout)
+  rescue
+    # The registry has stopped with the application.
+    ArgumentError -> nil
   catch
     # It has not read the request, so the request is safe to repeat.
-    :exit, {reason, _call} when reason in [:noproc, {:shutdown, :moved}] -> nil
+    :exit, {reason, _call} when reason in [:noproc, :shutdown, {:shutdown, :moved}] -> nil
   end
 
   @spec start_link(term) :: GenServer.on_start()

@@ -3,7 +3,7 @@ defmodule MyApp.Thing do
   A cluster-wide process registry and supervisor with Horde.
 
       MyApp.Thing.start_child({MyApp.Thing.Worker, "room-1"})
-      GenServer.call(MyApp.Thing.via("room-1"), :state)
+      MyApp.Thing.call("room-1", :state)
 
   In a partition both sides run every process, even with Horde's quorum distribution. When it
   heals, one of two processes with the same name is stopped and its state is lost, so persist
@@ -18,8 +18,17 @@ defmodule MyApp.Thing do
 
   def start_link(_options), do: Supervisor.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "A cluster-wide name, for `GenServer.start_link/3` and `GenServer.call/2`."
+  @doc "A cluster-wide name. Keep maps out of keys: Horde unregisters every key that one matches."
   def via(key), do: {:via, Horde.Registry, {@registry, key}}
+
+  @doc "Calls a process. Waits two seconds for a missing name: a new one arrives with the next sync."
+  def call(key, request, retries \\ 20) do
+    GenServer.call(via(key), request)
+  catch
+    :exit, {:noproc, _call} when retries > 0 ->
+      Process.sleep(100)
+      call(key, request, retries - 1)
+  end
 
   @doc """
   Starts a child on a node that Horde chooses: `:ignore` when its name is taken. After

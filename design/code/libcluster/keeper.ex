@@ -30,7 +30,9 @@ defmodule MyApp.ClusterKeeper do
 
   @impl true
   def handle_info(:check, {start, pid}) do
-    if pid, do: restart_idle(pid)
+    if is_pid(pid) and match?({:supervisor, _, _}, :proc_lib.initial_call(pid)),
+      do: restart_idle(pid)
+
     pid = pid || launch(start)
     Process.send_after(self(), :check, @pause)
     {:noreply, {start, pid}}

@@ -2,9 +2,9 @@ defmodule MyApp.Thing do
   @moduledoc """
   A limited number of places in each room. A place is freed when its holder's processes exit.
 
-  Simultaneous joins can overfill a room. Subscribe to the room's topic, and on each
-  `presence_diff` let a holder leave who is no longer among `holders/2`. A channel is subscribed
-  to its own topic already.
+  Joins between two syncs (1.5 seconds) can overfill a room, and displace an earlier holder.
+  Subscribe to the room's topic, and on each `presence_diff` let a holder leave who is no longer
+  among `holders/2`. A channel is subscribed to its own topic already.
 
   Once the connection to a silent node is full, the tracker blocks until that node is declared down.
   Calls then exit after five seconds.

@@ -20,6 +20,7 @@ defmodule MyApp.Thing do
   @doc """
   Lists this process under the user, and subscribes it to the topic unless it is subscribed. Each
   change then arrives as a `presence_diff`. In a channel, call it after `join/3` has returned.
+  Ids are compared as strings. A second call changes nothing: use `update/4` for new metadata.
   """
   def enter(topic, user_id, meta \\ %{}) when is_binary(topic) do
     if not subscribed?(topic), do: Phoenix.PubSub.subscribe(@pubsub, topic)

@@ -12,7 +12,10 @@ defmodule MyApp.Thing do
   @pubsub MyApp.PubSub
   @topic "thing"
 
-  def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
+  def start_link(_options) do
+    server = {GenServer, :start_link, [__MODULE__, nil, [name: __MODULE__]]}
+    Supervisor.start_link([Cache, %{id: __MODULE__, start: server}], strategy: :one_for_one)
+  end
 
   @doc """
   The value of a key, loaded or received at most `max_age` milliseconds ago. `load` reads the
@@ -33,7 +36,6 @@ defmodule MyApp.Thing do
 
   @impl true
   def init(nil) do
-    {:ok, _pid} = Supervisor.start_link([Cache], strategy: :one_for_one)
     :ok = Phoenix.PubSub.subscribe(@pubsub, @topic)
     {:ok, nil}
   end

@@ -8,6 +8,7 @@ defmodule MyApp.Thing do
 
   @pubsub MyApp.PubSub
 
+  @doc "Subscribes the calling process. Topics are compared as strings."
   def subscribe(topic) do
     name = "thing:#{topic}"
     # A second subscription would double each message.
@@ -15,9 +16,7 @@ defmodule MyApp.Thing do
     if subscribed?, do: :ok, else: Phoenix.PubSub.subscribe(@pubsub, name)
   end
 
-  @doc """
-  Sends `{:thing, message}` to subscribers on connected nodes. `:ok` means sent, not delivered.
-  """
+  @doc "Sends `{:thing, message}` to the subscribers. `:ok` means sent, not delivered."
   def send_all(topic, message) do
     Phoenix.PubSub.broadcast(@pubsub, "thing:#{topic}", {:thing, message})
   end

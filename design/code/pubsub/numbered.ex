@@ -4,7 +4,8 @@ defmodule MyApp.Thing do
 
   One process for each topic publishes, and keeps the last number with its state. A subscriber
   subscribes first, then loads that state with its number, and passes each event to `check/2`. A lost
-  last event leaves no gap, so load the state again after a reconnect too.
+  last event leaves no gap, so load the state again after a reconnect too. A publisher that restarts
+  continues from its last number or from 0: after any number between, subscribers ignore events.
 
   Once the connection to a silent node is full, a broadcast blocks until that node is declared down.
   """
@@ -31,6 +32,7 @@ defmodule MyApp.Thing do
   @doc "What a subscriber whose state has number `last` must do with the event `number`."
   @spec check(non_neg_integer, pos_integer) :: :apply | :ignore | :reload
   def check(last, number) when number == last + 1, do: :apply
+  def check(_last, 1), do: :reload
   def check(last, number) when number <= last, do: :ignore
   def check(_last, _number), do: :reload
 end

@@ -15,9 +15,7 @@ defmodule MyApp.Thing do
   use GenServer
   require Logger
 
-  @doc """
-  Starts the process that logs node joins and leaves, and when the quorum is lost or regained.
-  """
+  @doc "Starts the process that logs changes of the connected nodes and of the quorum."
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @doc "How many nodes reply (including this one), how many must, and whether that is reached."
@@ -43,9 +41,7 @@ defmodule MyApp.Thing do
     end)
   end
 
-  @doc """
-  Runs the function: `{:ok, result}`, or `{:error, {:no_quorum, status}}` without running it.
-  """
+  @doc "Returns `{:ok, result}`, or `{:error, {:no_quorum, status}}` without running the function."
   def run(function) when is_function(function, 0) do
     case check(:majority) do
       %{quorum?: true} -> {:ok, function.()}
@@ -71,6 +67,8 @@ defmodule MyApp.Thing do
     Logger.warning("node #{node} is gone: #{inspect(Keyword.get(info, :nodedown_reason))}")
     {:noreply, compare(before, status())}
   end
+
+  def handle_info(_other, before), do: {:noreply, before}
 
   defp compare(%{quorum?: same}, %{quorum?: same} = now), do: now
 

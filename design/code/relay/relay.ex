@@ -14,7 +14,7 @@ defmodule MyApp.Thing do
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "`:ok` means sent, not delivered."
+  @doc "`:ok` means queued, not delivered. A node that stops drops its queue."
   def broadcast(topic, message) when is_binary(topic),
     do: GenServer.call(__MODULE__, {:broadcast, topic, message})
 

@@ -20,23 +20,32 @@ defmodule MyApp.Thing do
   """
   def call(id, request) do
     if pid = newest(id), do: GenServer.call(pid, request), else: {:error, :offline}
+  catch
+    :exit, {:noproc, _call} -> {:error, :offline}
   end
 
   @doc "Makes the calling process the one for this id."
   def register(id) do
     # Later than all known registrations, even if this node's clock is behind.
-    later = for {_pid, since} <- :syn.members(@scope, id), do: since + 1
-    :ok = :syn.join(@scope, id, self(), Enum.max([System.os_time(:millisecond) | later]))
+    later = for {_pid, since} <- :syn.members(@scope, group(id)), do: since + 1
+    :ok = :syn.join(@scope, group(id), self(), Enum.max([System.os_time(:millisecond) | later]))
     newest(id)
     :ok
   end
 
   @doc "The newest process of an id, or nil. Older ones are told to stop."
   def newest(id) do
-    members = Enum.sort_by(:syn.members(@scope, id), fn {pid, since} -> {-since, node(pid)} end)
-    pids = for {pid, _since} <- members, do: pid
+    members = for {pid, since} <- :syn.members(@scope, group(id)), do: {-since, node(pid), pid}
+    pids = for {_age, _node, pid} <- Enum.sort(members), do: pid
     # A plain `send` would block on a full link to a lost node. The next lookup sends it again.
     for older <- Enum.drop(pids, 1), do: Process.send(older, :replaced, [:nosuspend])
     List.first(pids)
   end
+
+  # `:syn` uses a name as an ETS pattern, where a map, `:_` or `:"$1"` scans and matches others.
+  defp group(atom) when atom == :_ or (atom > :"$" and atom < :%), do: {:"$atom", "#{atom}"}
+  defp group(map) when is_map(map), do: {:%{}, group(Enum.sort(Map.to_list(map)))}
+  defp group(tuple) when is_tuple(tuple), do: List.to_tuple(group(Tuple.to_list(tuple)))
+  defp group([head | tail]), do: [group(head) | group(tail)]
+  defp group(other), do: other
 end

@@ -1,11 +1,12 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  One process for each id, which every node finds by its name in `:syn`.
+  One process for each id, which every node finds by its name in `:syn`. It has no idle timeout.
 
       MyApp.Thing.call("room-1", {:put, "colour", "red"})
 
-  In a partition each side can start its own. When it heals, the process on the node that sorts
-  first survives. The other one stops and its state is lost, so persist important state elsewhere.
+  Two nodes can each start one: in a partition, before a new node has synced, and when both get an
+  id's first call at once. The process on the node that sorts first survives. The other one stops
+  and loses writes that it has acknowledged, so persist important state elsewhere.
   If it traps exits, its `terminate/2` runs, and must not overwrite what the survivor has saved.
   """
 
