@@ -23,11 +23,12 @@ defmodule MyApp.Thing do
 
   @doc "Calls a process. Waits two seconds for a missing name: a new one arrives with the next sync."
   def call(key, request, retries \\ 20) do
-    GenServer.call(via(key), request)
-  catch
-    :exit, {:noproc, _call} when retries > 0 ->
+    if pid = GenServer.whereis(via(key)) do
+      GenServer.call(pid, request)
+    else
       Process.sleep(100)
-      call(key, request, retries - 1)
+      if retries > 0, do: call(key, request, retries - 1), else: {:error, :not_found}
+    end
   end
 
   @doc """

@@ -1,7 +1,6 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  Broadcasts to subscribers in all regions, and sends each message only once to each remote
-  region.
+  Broadcasts to subscribers in all regions, and sends each message once to each remote region.
 
   The sender sends a message to one node in each region, which relays it to the other nodes there.
   Subscribe with `Phoenix.PubSub.subscribe(MyApp.PubSub, topic)`, as usual.
