@@ -18,7 +18,7 @@ defmodule MyApp.Thing do
   WHERE t.seen_at < excluded.seen_at
   """
 
-  @doc "Starts the buffer. Put it after the repo, so that it can write at shutdown."
+  @doc "Starts the buffer. Put it after the repo and before its callers: it writes at shutdown."
   @spec start_link(term) :: GenServer.on_start()
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
@@ -41,25 +41,27 @@ defmodule MyApp.Thing do
   @impl true
   def init(nil) do
     Process.flag(:trap_exit, true)
-    :ets.new(__MODULE__, [:named_table, :ordered_set, :public, write_concurrency: true])
+    concurrency = [write_concurrency: true, decentralized_counters: false]
+    :ets.new(__MODULE__, [:named_table, :ordered_set, :public | concurrency])
     Process.send_after(self(), :write, @interval)
     {:ok, nil}
   end
 
   @impl true
   def handle_info(:write, nil) do
-    write()
+    write(__MODULE__)
     Process.send_after(self(), :write, @interval)
     {:noreply, nil}
   end
 
   def handle_info(_other, nil), do: {:noreply, nil}
 
+  # Renamed, so that a late caller raises: its entry would never be written.
   @impl true
-  def terminate(_reason, nil), do: write()
+  def terminate(_reason, nil), do: write(:ets.rename(__MODULE__, __MODULE__.Closed))
 
   # Sorted by id, like the ETS table: two nodes that write in different orders would deadlock.
-  defp write, do: Writer.write(:ets.tab2list(__MODULE__), &insert/1, &remove/1)
+  defp write(table), do: Writer.write(:ets.tab2list(table), &insert/1, &remove(table, &1))
 
   defp insert(entries) do
     rows = for {id, value, seen_at} <- entries, do: %{id: id, value: value, seen_at: seen_at}
@@ -67,5 +69,5 @@ defmodule MyApp.Thing do
   end
 
   # Remove only what was written: a value that arrived meanwhile stays for the next flush.
-  defp remove(entry), do: :ets.delete_object(__MODULE__, entry)
+  defp remove(table, entry), do: :ets.delete_object(table, entry)
 end

@@ -1,9 +1,11 @@
 defmodule MyApp.Thing do
   @moduledoc """
   Tracks online users in Postgres, with batched writes. Every second each node writes its joins
-  and leaves, and one heartbeat for itself. Users of a crashed node go offline 15 seconds later.
+  and leaves, and one heartbeat for itself. Users of a stopped node go offline 15 seconds later.
 
       if connected?(socket), do: MyApp.Thing.enter("user-1")
+
+  As in `Phoenix.Presence`, the caller is linked: if the writer stops, its client must reconnect.
   """
 
   use GenServer
@@ -32,7 +34,7 @@ defmodule MyApp.Thing do
   @spec start_link(term) :: GenServer.on_start()
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "Lists the user until this process exits or leaves."
+  @doc "Lists the user until this process exits, leaves, or enters as another user."
   @spec enter(id) :: :ok
   def enter(id) when id != nil do
     id = to_string(id)
@@ -54,6 +56,7 @@ defmodule MyApp.Thing do
 
   @impl true
   def init(nil) do
+    Process.flag(:trap_exit, true)
     Process.send_after(self(), :write, 1_000)
     {:ok, start_over(%{node: nil, ids: %{}, counts: %{}, changed: nil})}
   end
@@ -61,14 +64,14 @@ defmodule MyApp.Thing do
   @impl true
   def handle_cast({:enter, pid, id}, state) do
     state = drop(state, pid)
-    {:noreply, count(put_in(state.ids[pid], {id, Process.monitor(pid)}), id, 1)}
+    Process.link(pid)
+    {:noreply, count(put_in(state.ids[pid], id), id, 1)}
   end
 
   def handle_cast({:leave, pid}, state), do: {:noreply, drop(state, pid)}
 
   @impl true
-  def handle_info({:DOWN, _monitor, :process, pid, _reason}, state),
-    do: {:noreply, drop(state, pid)}
+  def handle_info({:EXIT, pid, _reason}, state), do: {:noreply, drop(state, pid)}
 
   def handle_info(:write, state) do
     state = write(state)
@@ -78,15 +81,12 @@ defmodule MyApp.Thing do
 
   def handle_info(_other, state), do: {:noreply, state}
 
-  defp drop(state, pid) do
-    case pop_in(state.ids[pid]) do
-      {nil, state} ->
-        state
+  defp drop(state, pid) when not is_map_key(state.ids, pid), do: state
 
-      {{id, monitor}, state} ->
-        Process.demonitor(monitor)
-        count(state, id, -1)
-    end
+  defp drop(state, pid) do
+    Process.unlink(pid)
+    {id, state} = pop_in(state.ids[pid])
+    count(state, id, -1)
   end
 
   defp count(state, id, by) do

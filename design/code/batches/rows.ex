@@ -3,7 +3,7 @@ defmodule MyApp.Thing do
   Buffers append-only rows, such as measurements, views or log lines. They are kept in memory and
   inserted into Postgres every five seconds and at shutdown. A crash loses the buffer.
 
-  New rows are rejected while 100,000 are waiting, to bound memory during a database outage.
+  New rows are rejected while 100,000 are waiting: in a database outage, or near 20,000 a second.
   """
 
   use GenServer, shutdown: 30_000
@@ -20,7 +20,7 @@ defmodule MyApp.Thing do
   ON CONFLICT DO NOTHING
   """
 
-  @doc "Starts the buffer. Put it after the repo, so that it can write at shutdown."
+  @doc "Starts the buffer. Put it after the repo and before its callers: it writes at shutdown."
   @spec start_link(term) :: GenServer.on_start()
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
@@ -46,26 +46,26 @@ defmodule MyApp.Thing do
 
   @impl true
   def handle_info(:write, nil) do
-    write()
+    write(__MODULE__)
     Process.send_after(self(), :write, @interval)
     {:noreply, nil}
   end
 
   def handle_info(_other, nil), do: {:noreply, nil}
 
+  # Renamed, so that a late caller raises: its entry would never be written.
   @impl true
-  def terminate(_reason, nil), do: write()
+  def terminate(_reason, nil), do: write(:ets.rename(__MODULE__, __MODULE__.Closed))
 
   # By day, so that rows whose partition is missing do not hold up the others.
-  defp write do
-    days = Enum.group_by(:ets.tab2list(__MODULE__), &DateTime.to_date(elem(&1, 1)))
-    for {_day, entries} <- days, do: Writer.write(entries, &insert/1, &remove/1)
+  defp write(table) do
+    days = Enum.group_by(:ets.tab2list(table), &DateTime.to_date(elem(&1, 1)))
+    remove = fn {id, _at, _data} -> :ets.delete(table, id) end
+    for {_day, entries} <- days, do: Writer.write(entries, &insert/1, remove)
   end
 
   defp insert(entries) do
     rows = for {id, at, data} <- entries, do: %{id: id, at: at, data: data}
     Repo.query!(@insert, [rows])
   end
-
-  defp remove({id, _at, _data}), do: :ets.delete(__MODULE__, id)
 end

@@ -4,7 +4,6 @@ defmodule MyApp.Thing do
   """
 
   use GenServer
-  require Logger
 
   @interval 60_000
 
@@ -13,23 +12,22 @@ defmodule MyApp.Thing do
   # Jitter: all nodes start together after a deploy, and should not call the same API at once.
   @impl true
   def init(nil) do
-    # A `Task` that crashes in the work must not stop this process.
+    # Work that keeps crashing, as while a service is down, must not stop the application.
     Process.flag(:trap_exit, true)
     Process.send_after(self(), :work, :rand.uniform(@interval))
     {:ok, nil}
   end
 
+  # Each round has its own process, so a failed one leaves no tasks or sockets behind.
   @impl true
   def handle_info(:work, nil) do
-    work()
+    {:ok, pid} = Task.start_link(&work/0)
+
+    receive do
+      {:EXIT, ^pid, _reason} -> Process.send_after(self(), :work, @interval)
+    end
+
     {:noreply, nil}
-  catch
-    # Repeated crashes while a service is down would stop the application.
-    kind, reason ->
-      Logger.error(Exception.format(kind, reason, __STACKTRACE__))
-      {:noreply, nil}
-  after
-    Process.send_after(self(), :work, @interval)
   end
 
   def handle_info(_other, nil), do: {:noreply, nil}

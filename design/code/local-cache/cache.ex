@@ -13,7 +13,7 @@ defmodule MyApp.Thing do
   def child_spec(_options) do
     # The least recently written entries are evicted first, however often they are read.
     limit = hook(module: Cachex.Limit.Scheduled, args: {100_000, [], []})
-    Supervisor.child_spec({Cachex, [__MODULE__, [hooks: [limit]]]}, [])
+    Supervisor.child_spec({Cachex, [__MODULE__, [hooks: [limit]]]}, id: __MODULE__)
   end
 
   @doc """

@@ -8,7 +8,7 @@ defmodule MyApp.Thing do
   A call goes to the owner if that node is connected, and returns `{:error, {:owned_by, node}}`
   otherwise. The state is stored as JSON: keys of nested maps come back as strings. A call that
   raises or exits may have been applied, or be applied later. Changes are saved outside the
-  caller's transaction.
+  caller's transaction, on a second connection: calls from transactions can exhaust the pool.
   """
 
   use GenServer, restart: :temporary
@@ -59,7 +59,7 @@ defmodule MyApp.Thing do
     :exit, {:exception, reason} -> exit(reason)
   end
 
-  @doc "Starts the process of an id here, unless it has an owner, and waits for its claim."
+  @doc "Starts an id here. On `:moved` another node owns it, and `call(id, :stop)` frees it."
   @spec start(id) :: {:ok, term} | :moved | {:error, term}
   def start(id) do
     call_here(text(id), :claimed)
@@ -81,6 +81,9 @@ defmodule MyApp.Thing do
       {:error, {:already_started, pid}} -> {:ok, GenServer.call(pid, request)}
       {:error, reason} -> {:ok, {:error, reason}}
     end
+  rescue
+    # The registry is gone: this node is stopping.
+    ArgumentError -> :moved
   catch
     # Only these are safe to repeat: after a timeout or a lost node, the request may have been applied.
     :exit, {reason, _call} when reason in [:noproc, {:shutdown, :moved}] -> :moved
@@ -113,13 +116,9 @@ defmodule MyApp.Thing do
 
   # Reads check the version too: another node may have taken over while this one was cut off.
   @impl true
-  def handle_call({:get, key}, _from, state) do
-    if as_owner(~s|SELECT 1 FROM "thing" #{@mine}|, [], state),
-      do: {:reply, state.data[to_string(key)], state, @idle},
-      else: {:stop, {:shutdown, :moved}, state}
-  end
-
-  def handle_call(:claimed, _from, state), do: {:reply, :ok, state, @idle}
+  def handle_call({:get, key}, _from, state), do: read(state.data[to_string(key)], state)
+  def handle_call(:claimed, _from, state), do: read(:ok, state)
+  def handle_call(:stop, _from, state), do: {:stop, {:shutdown, :moved}, :ok, state}
 
   def handle_call({:put, key, value}, _from, state) do
     data = Map.put(state.data, to_string(key), value)
@@ -134,12 +133,22 @@ defmodule MyApp.Thing do
   def handle_call(_other, _from, state), do: {:reply, {:error, :unknown_request}, state, @idle}
 
   @impl true
-  def handle_info(:timeout, state) do
-    as_owner(~s|UPDATE "thing" SET owner = '' #{@mine}|, [], state)
-    {:stop, {:shutdown, :moved}, state}
+  def handle_info(:timeout, state), do: {:stop, {:shutdown, :moved}, state}
+  def handle_info(_other, state), do: {:noreply, state, @idle}
+
+  # Frees the id for other nodes. If that fails, the next call starts the process here again.
+  @impl true
+  def terminate(_reason, state) do
+    if is_map(state), do: as_owner(~s|UPDATE "thing" SET owner = '' #{@mine}|, [], state)
+  catch
+    _kind, _reason -> :ok
   end
 
-  def handle_info(_other, state), do: {:noreply, state, @idle}
+  defp read(reply, state) do
+    if as_owner(~s|SELECT 1 FROM "thing" #{@mine}|, [], state),
+      do: {:reply, reply, state, @idle},
+      else: {:stop, {:shutdown, :moved}, state}
+  end
 
   # The version increases with each claim, so a former owner matches no row.
   defp as_owner(sql, values, %{id: id, version: version}) do

@@ -12,7 +12,8 @@ defmodule MyApp.Thing do
 
   def publish(id, data, receivers) do
     jobs = for to <- receivers, do: new(%{id: id, data: data, to: to})
-    Oban.insert_all(jobs)
+    # A statement has a limited number of parameters.
+    jobs |> Enum.chunk_every(1_000) |> Enum.flat_map(fn jobs -> Oban.insert_all(jobs) end)
   end
 
   @impl true

@@ -32,9 +32,10 @@ defmodule MyApp.Thing do
     now = System.monotonic_time(:millisecond)
 
     case :ets.lookup(__MODULE__, key) do
-      [{^key, value, until}] when now < until -> value
-      [{^key, old, _until}] -> renew(key, old, now)
-      [] -> load(key, now + @expiry)
+      [{^key, :unloaded, _until, ref}] -> load(key, ref, now)
+      [{^key, value, until, _ref}] when now < until -> value
+      [{^key, old, _until, ref}] -> renew(key, old, ref, now)
+      [] -> reserve(key, now)
     end
   end
 
@@ -61,19 +62,26 @@ defmodule MyApp.Thing do
     :ok
   end
 
+  defp reserve(key, now) do
+    :ets.insert_new(__MODULE__, {key, :unloaded, now, make_ref()})
+    get(key)
+  end
+
   # The old copy gets five more seconds, so that other callers do not queue for the database.
-  defp renew(key, old, now) do
+  defp renew(key, old, ref, now) do
     :ets.update_element(__MODULE__, key, {3, now + 5_000})
-    load(key, now + @expiry)
+    load(key, ref, now)
   catch
     kind, reason ->
       Logger.warning("Serving an old copy: #{Exception.format_banner(kind, reason)}")
       old
   end
 
-  defp load(key, until) do
+  # A change deletes the entry with this `ref`, so a load that overlaps it stores nothing.
+  defp load(key, ref, now) do
     value = Repo.query!(@get, [key]).rows |> Enum.concat() |> List.first()
-    :ets.insert(__MODULE__, {key, value, until})
+    entry = {key, value, now + @expiry, ref}
+    :ets.select_replace(__MODULE__, [{{key, :_, :_, ref}, [], [{:const, entry}]}])
     value
   end
 
@@ -88,7 +96,7 @@ defmodule MyApp.Thing do
   @impl true
   def handle_info(:sweep, nil) do
     unused = System.monotonic_time(:millisecond) - :timer.hours(1)
-    :ets.select_delete(__MODULE__, [{{:_, :_, :"$1"}, [{:<, :"$1", unused}], [true]}])
+    :ets.select_delete(__MODULE__, [{{:_, :_, :"$1", :_}, [{:<, :"$1", unused}], [true]}])
     {:noreply, nil}
   end
 

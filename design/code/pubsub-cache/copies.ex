@@ -5,7 +5,7 @@ defmodule MyApp.Thing do
       MyApp.Thing.get("user-1", &load_user/1)
       MyApp.Thing.invalidate("user-1")
 
-  A lost message, or a load that overlaps a change, leaves an old copy until it expires. While
+  A lost message leaves an old copy until it expires, and a running load may miss a change. While
   loading fails, the last value is served for up to `@stale`: shorten that for permissions.
   Without a last value, the caller gets the exception. A load is killed after `@load_timeout`.
   """
@@ -26,7 +26,7 @@ defmodule MyApp.Thing do
   def get(key, load) when is_function(load, 1) do
     case Cachex.fetch(@cache, {:fresh, key}, fn _key -> renew(key, load) end) do
       {:error, reason} -> last_value(key, {:exit, {:load_failed, reason}, []})
-      {:ignore, failure} -> last_value(key, failure)
+      {:ignore, {_kind, _reason, _stack} = failure} -> last_value(key, failure)
       found_or_loaded -> elem(found_or_loaded, 1).value
     end
   end
@@ -38,12 +38,18 @@ defmodule MyApp.Thing do
   end
 
   defp renew(key, load) do
+    Cachex.put(@cache, {:loading, key}, true, expire: @load_timeout)
     # Wrapped, so that nil is cached too.
     copy = %{value: load_in_time(key, load)}
     Cachex.put(@cache, {:last, key}, copy, expire: @stale)
-    {:commit, copy, expire: @expiry}
+    Cachex.put(@cache, {:fresh, key}, copy, expire: @expiry)
+    # The mark is gone if the key was invalidated meanwhile.
+    if Cachex.get(@cache, {:loading, key}) != {:ok, true}, do: drop(key)
+    {:ignore, copy}
   catch
     kind, reason -> {:ignore, {kind, reason, __STACKTRACE__}}
+  after
+    Cachex.del(@cache, {:loading, key})
   end
 
   # Cachex's process for a load outlives its callers. If it hung, the key would block forever.
@@ -83,11 +89,13 @@ defmodule MyApp.Thing do
     :ok
   end
 
-  defp drop(key), do: for(age <- [:last, :fresh], do: Cachex.del(@cache, {age, key}))
+  defp drop(key), do: for(age <- [:loading, :last, :fresh], do: Cachex.del(@cache, {age, key}))
 
-  # Cachex sweeps what has expired.
   @impl true
   def init(nil) do
+    # After a restart, the previous cache may still be stopping.
+    monitor = Process.monitor(@cache)
+    receive do: ({:DOWN, ^monitor, _type, _name, _reason} -> :ok)
     # Each key has two entries: the fresh copy and the last one.
     limit = hook(module: Cachex.Limit.Scheduled, args: {100_000 * 2, [], []})
     {:ok, _pid} = Cachex.start_link(@cache, hooks: [limit])

@@ -14,7 +14,7 @@ defmodule MyApp.Thing do
     Cache.invalidate(id)
   end
 
-  @doc "Whether a token is revoked. A node that missed the broadcast gives its old answer."
+  @doc "Whether a token is revoked. A missed broadcast or a running check gives the old answer."
   @spec revoked?(String.t()) :: boolean
   def revoked?(id) when is_binary(id), do: Cache.get(id, &Store.revoked?/1)
 

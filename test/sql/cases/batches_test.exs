@@ -167,6 +167,7 @@ defmodule BatchesTest do
       stop_supervised!(Agent)
       eventually(fn -> tick(Online, :write) && not Online.online?(1) end)
 
+      Process.flag(:trap_exit, true)
       Online.enter(:ann)
       tick(Online, :write)
       stop_supervised!(Online)
