@@ -6,7 +6,8 @@ defmodule MyApp.Thing do
   Call `form/0` on the first member, and `join/1` on each of the others. A member that has lost its
   disk stays out until you call `join/1` on it again, with the name of a member that has the data.
 
-  A write that returns an error may still have been applied.
+  A write that returns an error may still have been applied. Keys are stored as text, so `:a` and
+  `"a"` are one key, as are `1` and `"1"`. A list, tuple or map raises.
   """
 
   # By default Khepri waits forever for a majority.
@@ -22,6 +23,8 @@ defmodule MyApp.Thing do
   end
 
   defp start_node do
+    # Transactions use Horus, whose first call would fail while the node stops.
+    _loaded = :horus.to_standalone_fun(&:erlang.node/0)
     has_log? = :filelib.wildcard(~c"**/*.wal", directory()) != []
     if has_log? or alone?(), do: with({:ok, _store} <- open(), do: :ignore), else: :ignore
   end
@@ -51,14 +54,14 @@ defmodule MyApp.Thing do
   @spec remove(node) :: :ok | {:error, term}
   def remove(node) when node != node(), do: within(30_000, fn -> drop(node, node()) end)
 
-  def put(key, value), do: write(to_string(key), value)
+  def put(key, value), do: write(name(key), value)
 
   @doc "Writes only if the value is still `seen`, nil for a new key: `:ok` or `{:error, reason}`."
   def put(key, seen, value) do
     # `:khepri.compare_and_swap/3` takes `seen` as a pattern, which a map with more keys matches.
     same = {:if_data_matches, :"$1", [{:"=:=", :"$1", {:const, seen}}], :undefined}
     unchanged = if seen == nil, do: {:if_any, [{:if_node_exists, false}, same]}, else: same
-    write({:if_all, [to_string(key), unchanged]}, value)
+    write({:if_all, [name(key), unchanged]}, value)
   end
 
   @doc """
@@ -67,7 +70,7 @@ defmodule MyApp.Thing do
   """
   def get(key) do
     options = %{favor: :low_latency, timeout: @timeout}
-    :khepri.get_or([:thing, to_string(key)], nil, options)
+    :khepri.get_or([:thing, name(key)], nil, options)
   end
 
   @doc """
@@ -76,7 +79,7 @@ defmodule MyApp.Thing do
   not replace it: they can succeed on a leader that is cut off.
   """
   @spec get_latest(String.Chars.t()) :: {:ok, term} | {:error, term}
-  def get_latest(key), do: commit(&:khepri_tx.get_or/2, [[:thing, to_string(key)], nil])
+  def get_latest(key), do: commit(&:khepri_tx.get_or/2, [[:thing, name(key)], nil])
 
   # Khepri sends a write again when it loses the leader, and deduplicates only transactions.
   defp write(key, value),
@@ -139,6 +142,7 @@ defmodule MyApp.Thing do
     end
   end
 
+  defp name(key) when not is_list(key), do: to_string(key)
   defp open, do: :khepri.start(directory(), :khepri, @timeout)
   defp directory, do: String.to_charlist(Application.fetch_env!(:my_app, :khepri_dir))
   defp alone?, do: Application.get_env(:my_app, :khepri_alone, false)

@@ -8,6 +8,8 @@ defmodule MyApp.Thing do
 
   If a dependency starts Mnesia, use `extra_applications`. Mnesia then runs before this module, so
   start a node with a new disk last: replicas that boot beside it can take its empty copy.
+
+  Do not write from `terminate/2`: after `form/0` or healing, Mnesia stops before your application.
   """
 
   @table :thing

@@ -84,16 +84,21 @@ defmodule MyApp.Thing.Machine do
   defp follow(request, {:unchanged, reply}, state),
     do: run(request, state, fn _command, _now, data -> {data, reply} end)
 
-  defp follow(request, _changed, state) do
+  defp follow({id, _command, _now} = request, _changed, state) do
+    # The id was new to the leader, whose `@remembered` may differ.
+    state = %{state | recent: Map.delete(state.recent, id), older: Map.delete(state.older, id)}
     with {{kind, _reply}, _state} when kind != :changed <- run(request, state), do: :behind
   end
 
   defp run({id, command, now}, state, change \\ &change/3) do
     state = forget(state, now)
     hash = :erlang.phash2(command, 4_294_967_296)
+    # `:fr` and `:gb` share a hash. Old snapshots have no digests, and old members read none.
+    digest = :erlang.md5(:erlang.term_to_binary(command, [:deterministic, minor_version: 2]))
+    known = state.recent[{__MODULE__, id}] || state.older[{__MODULE__, id}]
 
     case state.recent[id] || state.older[id] do
-      {^hash, reply} ->
+      {^hash, reply} when known in [digest, nil] ->
         {{:unchanged, reply}, state}
 
       {_other_hash, _reply} ->
@@ -102,7 +107,8 @@ defmodule MyApp.Thing.Machine do
       nil ->
         {data, reply} = change.(command, now, state.data)
         kind = if data === state.data, do: :unchanged, else: :changed
-        {{kind, reply}, put_in(%{state | data: data}.recent[id], {hash, reply})}
+        recent = Map.merge(state.recent, %{id => {hash, reply}, {__MODULE__, id} => digest})
+        {{kind, reply}, %{state | data: data, recent: recent}}
     end
   catch
     :error, :function_clause -> {{:raised, {:error, :unknown_command}}, state}
@@ -111,6 +117,11 @@ defmodule MyApp.Thing.Machine do
 
   defp change(command, now, data) do
     MyApp.Thing.change(command, now, data)
+  end
+
+  defp checked_change(command, now, data) do
+    with {tag, _value} when tag in [:ok, :error] <- change(command, now, data),
+         do: raise(ArgumentError, "change/3 must return {state, reply}")
   end
 
   defp failure(:error, reason), do: Exception.normalize(:error, reason).__struct__
@@ -134,7 +145,7 @@ defmodule MyApp.Thing.Machine do
       {:reply, :behind, nil, log}
     else
       request = {id, command, System.os_time(:millisecond)}
-      {outcome, next} = run(request, draft)
+      {outcome, next} = run(request, draft, &checked_change/3)
       entry = {:tried, draft.last, position, request, outcome}
       {:reply, :ok, %{next | last: position}, log, [{:append, entry, {:notify, 0, caller}}]}
     end

@@ -7,7 +7,7 @@ defmodule MyApp.Thing do
 
   `request_id` is an idempotency key. `{:error, :unknown}` means that no majority replied in time,
   and the command may still commit. Retry with the same id, and it is applied once. The same id
-  with a different change returns `{:error, :id_reused}`.
+  with a different change returns `{:error, :id_reused}`, so use a new id after a conflict.
   """
 
   alias MyApp.Thing.Raft

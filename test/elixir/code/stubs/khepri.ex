@@ -19,3 +19,7 @@ end
 defmodule :khepri_cluster do
   def join(node, _timeout) when is_atom(node), do: :ok
 end
+
+defmodule :horus do
+  def to_standalone_fun(function), do: function
+end
