@@ -26,6 +26,8 @@ export interface Case {
   readonly snippets?: Readonly<Record<string, string>>;
   /** Applications to start besides the recipes' packages. */
   readonly applications?: readonly string[];
+  /** Whether PostgreSQL gets a streaming replica, at `REPLICA_DATABASE_URL`. */
+  readonly replica?: boolean;
   /** Children to start before the recipes' own. */
   readonly children?: readonly string[];
   /** What a user changes in the generated code. */

@@ -26,7 +26,7 @@ interface Check {
  */
 export async function runCase(t: TestContext, one: Case, libraries: NodeJS.ProcessEnv, mutants = process.env.MUTANTS): Promise<void> {
   const { root, applications } = await createProject(one);
-  const env = { ...labEnv, ERL_AFLAGS: beamEnv.ERL_AFLAGS, ...libraries, ...(await startServers(t, applications)) };
+  const env = { ...labEnv, ERL_AFLAGS: beamEnv.ERL_AFLAGS, ...libraries, ...(await startServers(t, applications, one.replica)) };
   const mixEnv = { ...env, ERL_COMPILER_OPTIONS: beamEnv.ERL_COMPILER_OPTIONS, MIX_ENV: 'test' };
   const all = checksIn(root);
   const checks = all.filter(({ name }) => name.includes(process.env.ONLY ?? ''));

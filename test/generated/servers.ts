@@ -4,13 +4,18 @@ import { startPostgres } from '../support/postgres';
 import { startRedis } from '../support/redis';
 
 /** Starts a scratch server for each client library among `applications`, until the test ends. Returns their addresses. */
-export async function startServers(t: TestContext, applications: readonly string[]): Promise<NodeJS.ProcessEnv> {
+export async function startServers(t: TestContext, applications: readonly string[], withReplica = false): Promise<NodeJS.ProcessEnv> {
   const env: NodeJS.ProcessEnv = {};
   if (applications.includes('postgrex')) {
     const postgres = await startPostgres({ max_connections: '200' });
     t.after(() => postgres.stop());
     const { PGUSER, PGPASSWORD, PGHOST, PGPORT } = postgres.env;
     env.DATABASE_URL = `postgres://${PGUSER}:${PGPASSWORD}@${PGHOST}:${PGPORT}/shop`;
+    if (withReplica) {
+      const replica = await startPostgres({ max_connections: '200' }, postgres);
+      t.after(() => replica.stop());
+      env.REPLICA_DATABASE_URL = `postgres://${PGUSER}:${PGPASSWORD}@${PGHOST}:${replica.env.PGPORT}/shop`;
+    }
   }
   if (applications.includes('redix')) {
     const redis = await startRedis();

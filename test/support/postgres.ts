@@ -22,8 +22,8 @@ export function findPostgres(): string | undefined {
   return folders.find((folder) => ['initdb', 'postgres'].every((program) => existsSync(path.join(folder, program))));
 }
 
-/** Resolves when the server accepts connections. `settings` are those of postgresql.conf. */
-export async function startPostgres(settings: Readonly<Record<string, string>> = {}): Promise<Postgres> {
+/** Resolves when the server accepts connections. `settings` are those of postgresql.conf. With `primary`, it is a streaming replica. */
+export async function startPostgres(settings: Readonly<Record<string, string>> = {}, primary?: Postgres): Promise<Postgres> {
   const bin = findPostgres();
   if (!bin) throw new Error('PostgreSQL is not installed.');
   const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-postgres-'));
@@ -31,16 +31,18 @@ export async function startPostgres(settings: Readonly<Record<string, string>> =
   // PostgreSQL refuses to run as root.
   const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
   if (user) chownSync(folder, user.uid, user.gid);
-  const options = { ...user, cwd: folder, env: { PATH: process.env.PATH, LC_ALL: 'C' } };
+  const options = { ...user, cwd: folder, env: { PATH: process.env.PATH, LC_ALL: 'C', ...primary?.env } };
 
-  const password = randomBytes(16).toString('hex');
+  const password = primary?.env.PGPASSWORD ?? randomBytes(16).toString('hex');
   writeFileSync(path.join(folder, 'password'), password);
   if (user) chownSync(path.join(folder, 'password'), user.uid, user.gid);
   const initArgs = ['-D', 'data', '-U', 'postgres', '--pwfile=password', '--auth=md5', '--encoding=UTF8', '--no-sync'];
-  const init = spawnSync(path.join(bin, 'initdb'), initArgs, { ...options, encoding: 'utf8' });
+  const copyArgs = ['-D', 'data', '--write-recovery-conf', '--checkpoint=fast', '--no-sync'];
+  const program = primary ? 'pg_basebackup' : 'initdb';
+  const init = spawnSync(path.join(bin, program), primary ? copyArgs : initArgs, { ...options, encoding: 'utf8' });
   if (init.status !== 0) {
     remove();
-    throw new Error(`initdb failed: ${init.error ?? init.stderr}`);
+    throw new Error(`${program} failed: ${init.error ?? init.stderr}`);
   }
 
   const port = String(await freePort());
@@ -60,7 +62,7 @@ export async function startPostgres(settings: Readonly<Record<string, string>> =
       log += text;
     });
     server.stderr.on('data', function ready() {
-      if (!log.includes('ready to accept connections')) return;
+      if (!/ready to accept (?:read.only )?connections/.test(log)) return;
       server.stderr.off('data', ready);
       resolve();
     });

@@ -14,12 +14,12 @@ defmodule MyApp.Thing do
   @typedoc "Stored as text, so an integer or an atom is the same id as its string."
   @type id :: String.t() | integer | atom
 
-  # `now()` would be the start of the caller's transaction.
+  # `now()` would be the start of the caller's transaction, and `excluded` predates a lock wait.
   @take """
   INSERT INTO "thing" AS t (id, holder, held_until)
   VALUES ($1, $2, clock_timestamp() + make_interval(secs => $3))
-  ON CONFLICT (id) DO UPDATE SET holder = excluded.holder, held_until = excluded.held_until,
-    fence = t.fence + 1
+  ON CONFLICT (id) DO UPDATE SET holder = excluded.holder, fence = t.fence + 1,
+    held_until = clock_timestamp() + make_interval(secs => $3)
   WHERE t.held_until < clock_timestamp()
   RETURNING fence
   """
@@ -73,5 +73,5 @@ defmodule MyApp.Thing do
     :ok
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

@@ -1,7 +1,8 @@
 defmodule MyApp.Thing do
   @moduledoc """
   Reserves limited stock in Postgres while a customer pays. An unconfirmed reservation expires and
-  frees its stock without a cleanup job.
+  frees its stock without a cleanup job. Each call reads all orders of its item, so it suits up to
+  a few thousand. Sort the items of one transaction, or two orders can deadlock.
 
       {:ok, :reserved} = MyApp.Thing.reserve("order-1", "seat-12a", 1, 600)
       {:ok, :bought} = MyApp.Thing.buy("order-1", "seat-12a")
@@ -38,7 +39,7 @@ defmodule MyApp.Thing do
       when is_integer(quantity) and quantity > 0 and seconds > 0 do
     key = [text(order_id), text(item)]
 
-    locked(item, fn ->
+    locked(item, :sold_out, fn ->
       case Repo.query!(@reserved, key).rows do
         [] -> insert(key ++ [quantity, seconds / 1])
         [[^quantity]] -> {:ok, :reserved}
@@ -50,7 +51,7 @@ defmodule MyApp.Thing do
   @doc "Makes the reservation permanent. The error is `:over` if the order holds nothing."
   @spec buy(id, id) :: {:ok, :bought} | {:error, :over}
   def buy(order_id, item) do
-    locked(item, fn ->
+    locked(item, :over, fn ->
       bought = Repo.query!(@buy, [text(order_id), text(item)])
       if bought.num_rows == 1, do: {:ok, :bought}, else: {:error, :over}
     end)
@@ -62,16 +63,19 @@ defmodule MyApp.Thing do
   end
 
   # Lock the item first and read the clock afterwards, because waiting for the lock takes time.
-  defp locked(item, change) do
+  defp locked(item, if_unknown, change) do
     work = fn ->
-      Repo.query!(@lock, [text(item)])
-      Repo.query!(@expire, [text(item)])
-      change.()
+      if Repo.query!(@lock, [text(item)]).num_rows == 1 do
+        Repo.query!(@expire, [text(item)])
+        change.()
+      else
+        {:error, if_unknown}
+      end
     end
 
     # A refusal needs no rollback, which would also abort the caller's transaction.
     with {:ok, result} <- Repo.transaction(work), do: result
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

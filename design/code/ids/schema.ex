@@ -1,7 +1,7 @@
 defmodule MyApp.Schema do
   @moduledoc """
   Gives a schema ids that each node generates independently: they never collide, and they sort by
-  time.
+  time, to the millisecond. A foreign key to one needs `references(:orders, type: :uuid)`.
 
       use MyApp.Schema
 

@@ -1,7 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
   Per-owner items in Postgres, with one row per item, so that two devices that add different items
-  concurrently both keep theirs.
+  concurrently both keep theirs. Sort the items of one transaction, or two devices can deadlock.
   """
 
   alias MyApp.Repo
@@ -34,5 +34,5 @@ defmodule MyApp.Thing do
   @spec items(id) :: %{String.t() => pos_integer}
   def items(owner), do: Map.new(Repo.query!(@items, [text(owner)]).rows, &List.to_tuple/1)
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

@@ -4,6 +4,7 @@ defmodule MyApp.Thing do
 
   The device numbers its reports, so one that is late or repeated never overwrites a newer one. The
   number must keep growing when the device restarts.
+  Sort the devices of one transaction, or two transactions can deadlock.
   """
 
   alias MyApp.Repo
@@ -33,5 +34,5 @@ defmodule MyApp.Thing do
     end
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

@@ -25,6 +25,7 @@ defmodule MyApp.Thing do
   @doc """
   Stores a message and announces it. A retry with the same `client_id` stores nothing new;
   the same `client_id` with a different body is a `:conflict`.
+  Sort the topics of one transaction, or two transactions can deadlock.
 
   In a transaction of yours, subscribers are told before they can read the message. Call it again
   after the commit, which only announces it.
@@ -43,7 +44,7 @@ defmodule MyApp.Thing do
          do: announce(name(topic), {:posted, topic})
   end
 
-  @doc "Sends this process `{:posted, topic}` after a post. One can be lost or repeated."
+  @doc "Sends this process `{:posted, topic}`, as passed to `post/3`. One can be lost or repeated."
   @spec subscribe(id) :: :ok | {:error, term}
   def subscribe(topic) do
     # A channel with this topic is subscribed already, and would get every message twice.
@@ -54,7 +55,7 @@ defmodule MyApp.Thing do
 
   @doc "Up to 200 messages after an id, oldest first."
   @spec since(id, integer) :: [%{id: integer, client_id: String.t(), body: String.t()}]
-  def since(topic, id \\ 0) do
+  def since(topic, id \\ 0) when is_integer(id) do
     for [id, client_id, body] <- Repo.query!(@since, [text(topic), id]).rows,
         do: %{id: id, client_id: client_id, body: body}
   end
@@ -75,5 +76,5 @@ defmodule MyApp.Thing do
 
   defp name(topic), do: "thing:#{text(topic)}"
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

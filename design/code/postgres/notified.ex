@@ -33,6 +33,7 @@ defmodule MyApp.Thing do
   @doc """
   Stores a message and announces it. A retry with the same `client_id` stores nothing new;
   the same `client_id` with a different body is a `:conflict`.
+  Sort the topics of one transaction, or two transactions can deadlock.
   """
   @spec post(id, id, String.t()) :: :ok | {:error, term}
   def post(topic, client_id, body) when is_binary(body) do
@@ -55,13 +56,14 @@ defmodule MyApp.Thing do
 
   @doc """
   Sends this process `{:notification, pid, ref, channel, ""}` after a post. One can be lost.
+  Call it once: it outlasts a reconnect, but not a crash of `MyApp.Thing.Listener`.
   """
   @spec subscribe(id) :: {:ok | :eventually, reference}
   def subscribe(topic), do: Postgrex.Notifications.listen(@listener, name(topic))
 
   @doc "Up to 200 messages after an id, oldest first."
   @spec since(id, integer) :: [%{id: integer, client_id: String.t(), body: String.t()}]
-  def since(topic, id \\ 0) do
+  def since(topic, id \\ 0) when is_integer(id) do
     for [id, client_id, body] <- Repo.query!(@since, [text(topic), id]).rows,
         do: %{id: id, client_id: client_id, body: body}
   end
@@ -69,5 +71,5 @@ defmodule MyApp.Thing do
   # Channel names are limited in length. If two topics share one, their readers do an extra read.
   defp name(topic), do: "thing_#{:erlang.phash2(text(topic))}"
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

@@ -43,7 +43,7 @@ defmodule MyApp.Thing do
 
   @doc "Forgets keys after 30 days, and returns their number. Call it daily."
   @spec clean() :: non_neg_integer
-  def clean, do: Repo.query!(@clean).num_rows
+  def clean, do: Repo.query!(@clean, [], timeout: :timer.hours(1)).num_rows
 
   defp store(key, {:ok, result}), do: Repo.query!(@store, [key, result])
   defp store(_key, {:error, reason}), do: Repo.rollback(reason)

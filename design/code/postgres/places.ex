@@ -1,6 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
   A limited number of places in each room, stored in Postgres. A place never expires.
+  Sort the rooms of one transaction, or two transactions can deadlock.
   """
 
   alias MyApp.Repo
@@ -63,5 +64,5 @@ defmodule MyApp.Thing do
     end
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

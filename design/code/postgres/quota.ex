@@ -15,10 +15,11 @@ defmodule MyApp.Thing do
   WHERE t.used < $2 OR t.ends_at <= now()
   """
   @left ~s|SELECT ceil(extract(epoch FROM ends_at - now()))::int FROM "thing" WHERE client = $1|
+  @clean ~s|DELETE FROM "thing" WHERE ends_at < now() - interval '1 hour'|
 
   @doc "Counts a request: `:ok`, or `{:error, {:retry_after, seconds}}`."
   @spec check(String.t() | integer | atom) :: :ok | {:error, {:retry_after, pos_integer}}
-  def check(client) when client != nil do
+  def check(client) when client != nil and not is_list(client) do
     client = to_string(client)
 
     case Repo.query!(@count, [client, @limit]).num_rows do
@@ -26,6 +27,10 @@ defmodule MyApp.Thing do
       0 -> {:error, {:retry_after, seconds_left(client)}}
     end
   end
+
+  @doc "Forgets clients whose day ended an hour ago, and returns their number. Call it daily."
+  @spec clean() :: non_neg_integer
+  def clean, do: Repo.query!(@clean, [], timeout: :timer.hours(1)).num_rows
 
   defp seconds_left(client) do
     [[seconds]] = Repo.query!(@left, [client]).rows

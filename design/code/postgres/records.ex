@@ -1,7 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
   Postgres rows with optimistic locking: a save based on a stale version is rejected, so no update
-  is lost.
+  is lost. Sort the ids of one transaction, or two transactions can deadlock.
 
   For an Ecto schema of your own, `Ecto.Changeset.optimistic_lock/3` does the same.
   """
@@ -29,7 +29,7 @@ defmodule MyApp.Thing do
     end
   end
 
-  @doc "Saves new data as version 1, unless the id exists."
+  @doc "Saves new data as version 1, unless the id or a value in a unique index of yours exists."
   @spec create(id, term) :: :ok | {:error, :taken}
   def create(id, data) do
     if Repo.query!(@create, [text(id), data]).num_rows == 1, do: :ok, else: {:error, :taken}
@@ -44,5 +44,5 @@ defmodule MyApp.Thing do
     end
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

@@ -36,7 +36,7 @@ defmodule MyApp.Thing do
   included: every caller gets map keys as strings.
   """
   @spec fetch(String.t() | integer | atom, function, number) :: term
-  def fetch(key, compute, seconds \\ 3_600) when key != nil do
+  def fetch(key, compute, seconds \\ 3_600) when key != nil and not is_list(key) do
     key = to_string(key)
 
     with [] <- Repo.query!(@get, [key]).rows,

@@ -5,7 +5,10 @@ defmodule MyApp.Thing do
 
   alias MyApp.Repo
 
-  @revoke ~s|INSERT INTO "thing" VALUES ($1, to_timestamp($2)) ON CONFLICT (id) DO NOTHING|
+  @revoke """
+  INSERT INTO "thing" AS t VALUES ($1, to_timestamp($2))
+  ON CONFLICT (id) DO UPDATE SET expires_at = greatest(t.expires_at, excluded.expires_at)
+  """
   @revoked ~s|SELECT 1 FROM "thing" WHERE id = $1|
   # The extra hour covers nodes whose clocks are behind.
   @clean ~s|DELETE FROM "thing" WHERE expires_at < now() - interval '1 hour'|
@@ -23,5 +26,5 @@ defmodule MyApp.Thing do
 
   @doc "Forgets expired tokens, and returns their number. Call it daily."
   @spec clean() :: non_neg_integer
-  def clean, do: Repo.query!(@clean).num_rows
+  def clean, do: Repo.query!(@clean, [], timeout: :timer.hours(1)).num_rows
 end

@@ -1,6 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
   Leaderboards in Postgres, with a row for each board and player.
+  Sort the boards and players of one transaction, or two transactions can deadlock.
   """
 
   alias MyApp.Repo
@@ -36,5 +37,5 @@ defmodule MyApp.Thing do
     Repo.query!(@rank, [text(board), text(player)]).rows |> List.flatten() |> List.first()
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

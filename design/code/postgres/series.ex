@@ -3,7 +3,7 @@ defmodule MyApp.Thing do
   Append-only rows in a Postgres table with one partition per UTC day.
 
   A day's partition is created by its first row. Nothing is deleted until you call `drop_day/1`, for
-  example from a nightly job.
+  example from a nightly job. A late row creates a dropped day again: refuse rows that old.
   """
 
   alias MyApp.Repo
@@ -19,7 +19,7 @@ defmodule MyApp.Thing do
   sends, because each new day creates a table. Do not call it in a long transaction.
   """
   @spec insert(String.t() | integer, DateTime.t(), map) :: :ok
-  def insert(id, %DateTime{} = at, data) when id != nil and is_map(data) do
+  def insert(id, %DateTime{} = at, data) when id != nil and not is_list(id) and is_map(data) do
     day = at |> DateTime.shift_zone!("Etc/UTC") |> DateTime.to_date()
     if Repo.query!(@exists, [partition(day)]).rows == [[false]], do: create(day)
     Repo.query!(@insert, [to_string(id), DateTime.to_iso8601(at), data])

@@ -6,7 +6,7 @@ defmodule MyApp.Thing do
   two nodes could read the same value.
 
   `order_id` is an idempotency key. Reuse it for a retry: a second `reserve/3` with the same id
-  reserves nothing more.
+  reserves nothing more. Sort the items of one transaction, or two orders can deadlock.
   """
 
   alias MyApp.Repo
@@ -82,5 +82,5 @@ defmodule MyApp.Thing do
     end
   end
 
-  defp text(id) when id != nil, do: to_string(id)
+  defp text(id) when id != nil and not is_list(id), do: to_string(id)
 end

@@ -1,6 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
   Exact totals in Postgres, with a row for each key. Increments of one key wait for each other.
+  Sort the keys of one transaction, or two transactions can deadlock.
   """
 
   alias MyApp.Repo
@@ -29,5 +30,5 @@ defmodule MyApp.Thing do
     total
   end
 
-  defp text(key) when key != nil, do: to_string(key)
+  defp text(key) when key != nil and not is_list(key), do: to_string(key)
 end

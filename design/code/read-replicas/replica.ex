@@ -2,6 +2,7 @@ defmodule MyApp.Repo.Replica do
   @moduledoc """
   Reads from the Postgres replica of this region, which may be some seconds behind. Writes go to
   `MyApp.Repo`, and so do reads that must see what was just written.
+  If that repo scopes queries in `prepare_query/3` or `default_options/1`, define them here too.
   """
 
   use Ecto.Repo,
@@ -10,8 +11,11 @@ defmodule MyApp.Repo.Replica do
     read_only: true,
     default_dynamic_repo: Application.compile_env(:my_app, :replica, __MODULE__)
 
+  @shared [:ssl, :ssl_opts, :socket_options, :parameters, :after_connect, :prepare, :types]
+
   def init(_context, config) do
     primary = Application.get_env(:my_app, MyApp.Repo, [])
-    {:ok, if(config[:url], do: config, else: Keyword.merge(config, primary))}
+    replica = primary |> Keyword.take(@shared) |> Keyword.merge(config)
+    {:ok, if(config[:url], do: replica, else: Keyword.merge(config, primary))}
   end
 end

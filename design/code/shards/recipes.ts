@@ -14,6 +14,8 @@ export const recipes: Recipes = {
     ],
     children: ['MyApp.Thing'],
     needs: ['ecto_sql', 'postgrex'],
-    notes: ['Put your databases into config/runtime.exs, and migrate each of them. One without a URL is the first database.'],
+    notes: [
+      'Put your databases into config/runtime.exs, and migrate each of them. Production needs every URL. In development and tests, a shard without one is the first database.',
+    ],
   },
 };

@@ -29,7 +29,7 @@ defmodule MyApp.Thing do
     # A lookup table, because with `rem(id, count)` a new database would move almost every
     # customer.
     case with_repo(Repo, fn -> Repo.query!(@shard, [to_string(customer)]).rows end) do
-      [[shard]] -> with_repo(name(shard), work)
+      [[shard]] -> with_repo(repo(shard), work)
       [] -> raise ArgumentError, "customer #{inspect(customer)} is not in thing_customers"
     end
   end
@@ -46,14 +46,17 @@ defmodule MyApp.Thing do
 
   @impl true
   def init(nil) do
-    databases = Application.fetch_env!(:my_app, :thing_databases)
-    Supervisor.init(for({shard, url} <- databases, do: child(shard, url)), strategy: :one_for_one)
+    children = for {shard, url} <- databases(), url != :first, do: child(shard, url)
+    Supervisor.init(children, strategy: :one_for_one)
   end
 
   defp child(shard, url) do
+    if url in [nil, ""], do: raise(ArgumentError, "the shard #{shard} has no database URL")
     options = [name: name(shard), url: url, pool_size: 5]
     Supervisor.child_spec({Repo, options}, id: shard)
   end
 
+  defp databases, do: Application.fetch_env!(:my_app, :thing_databases)
+  defp repo(shard), do: if({shard, :first} in databases(), do: Repo, else: name(shard))
   defp name(shard), do: :"thing_#{shard}"
 end

@@ -140,6 +140,7 @@ defmodule PostgresTest do
         do: assert(match?({:error, {:retry_after, seconds}} when seconds in 1..86_400, result))
 
     assert Quota.check(:other) == :ok
+    assert Quota.clean() == 0
     sql(~s|UPDATE "limit" SET ends_at = now()|)
     assert Quota.check(42) == :ok
     assert sql(~s|SELECT used FROM "limit" WHERE client = '42'|) == [[1]]
