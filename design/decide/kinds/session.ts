@@ -1,11 +1,12 @@
-import type { Kind, OptionOverrides } from '../option';
+import type { OptionOverrides } from '../option';
+import { kindFrom } from '../option-page';
 import { cookieScopePenalty, soleCopyCacheOverrides } from '../variants';
+import page from './session.md';
 
 const anonymousWritePenalty: OptionOverrides = ({ anonymous }) =>
   anonymous && { against: [3, 'Every visitor and crawler would cost a write.'] };
 
-export const session: Kind = {
-  text: 'Login or visitor session',
+export const session = kindFrom(page, {
   detail: 'Per-visitor state that lasts across requests.',
   keywords: ['login', 'auth', 'token', 'cookie', 'sticky'],
   requires: ['Eventual', 'Every node recognises a session.'],
@@ -36,4 +37,4 @@ export const session: Kind = {
     mnesia: [2, 'It needs connected nodes with disks, and a repair after each partition.'],
     ra: [1, 'Each login would wait for a quorum.'],
   },
-};
+});
