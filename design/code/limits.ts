@@ -113,7 +113,7 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
   },
   place: {
     'key-value': storeStarter('Keep the holders of a room in one record, and check their number before each conditional write.'),
-    ra: { note: 'A room is an item whose quantity is its number of places: reserve one unit to join, and release it to leave.' },
+    ra: { note: 'A room is an item whose quantity is its number of places, and each stay is an order with a new id.' },
   },
   session: {
     'key-value': sessionStarter,
@@ -132,7 +132,7 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
       'Put each user on connect and on every heartbeat, and start it with `max_age`, or a crashed node’s users stay.',
     ),
   },
-  counter: { ra: storeStarter('Add to a total by reading it and writing it back with its version, and retry on a conflict.') },
+  counter: { ra: storeStarter('Add to a total by reading it and writing it back with its version. On a conflict, retry with a new request id.') },
   cache: {
     'delta-crdt': mapStarter('Start it with `max_age`, or entries never expire. Loading on a miss is yours to write.'),
     ra: noCode('every entry would be written to disk by a quorum, and never expire', 'a cache on each node'),
@@ -172,7 +172,7 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
   },
   ids: {
     redis: { note: '`add/1` returns the next number. Put a unique index on it: a failover can issue a number twice.' },
-    ra: storeStarter('Issue a number by reading the last one and writing the next with its version, and retry on a conflict.'),
+    ra: storeStarter('Issue a number by reading the last one and writing the next with its version. On a conflict, retry with a new request id.'),
   },
 };
 
