@@ -82,6 +82,9 @@ jobs:
         run: |
           apt-get update
           apt-get install -y --no-install-recommends build-essential cmake etcd-server iproute2 openssl util-linux
+          npm install --global dynalite@4
+          micromamba create -y -p /opt/minio -c conda-forge minio-server
+          echo /opt/minio/bin >> "$GITHUB_PATH"
           realpath -e node_modules/.cache/netsplit/elixir-*/bin >> "$GITHUB_PATH"
       # Without a lock file or a cache, Hex takes the newest releases that the requirements allow.
       - name: Fetch and compile the libraries

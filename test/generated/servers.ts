@@ -1,4 +1,5 @@
 import type { TestContext } from 'node:test';
+import { startDynalite, startMinio } from '../support/aws';
 import { startEtcd } from '../support/etcd';
 import { startPostgres } from '../support/postgres';
 import { startRedis } from '../support/redis';
@@ -26,6 +27,16 @@ export async function startServers(t: TestContext, applications: readonly string
     const etcd = await startEtcd();
     t.after(() => etcd.stop());
     env.ETCD_URL = etcd.url;
+  }
+  if (applications.includes('ex_aws_s3')) {
+    const minio = await startMinio();
+    t.after(() => minio.stop());
+    env.S3_PORT = `${minio.port}`;
+  }
+  if (applications.includes('ex_aws_dynamo')) {
+    const dynalite = await startDynalite();
+    t.after(() => dynalite.stop());
+    env.DYNAMODB_PORT = `${dynalite.port}`;
   }
   return env;
 }

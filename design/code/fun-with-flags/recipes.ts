@@ -10,8 +10,12 @@ const redisConfig = `import Config
 
 # Feature flags in Redis, which also tells every node of a change.
 config :fun_with_flags, :redis, System.get_env("REDIS_URL", "redis://localhost:6379")
+`;
+
+const redisCacheConfig = `import Config
 
 # A message that gets lost is repaired when the copy expires.
+# FunWithFlags reads this when it compiles: in runtime.exs, it would stop a release from booting.
 config :fun_with_flags, :cache, enabled: true, ttl: 300
 `;
 
@@ -57,7 +61,10 @@ function databaseFlagsRecipe(config: string): Recipe {
 
 export const recipes: Recipes = {
   'no-database': {
-    pieces: [['config/runtime.exs', redisConfig, 'The flags in Redis, with a copy on each node.']],
+    pieces: [
+      ['config/runtime.exs', redisConfig, 'The flags in Redis.'],
+      ['config/config.exs', redisCacheConfig, 'A copy on each node.'],
+    ],
     needs: ['fun_with_flags', 'redix'],
     adapt: skipSetupIfInUse,
   },

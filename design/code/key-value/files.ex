@@ -4,6 +4,7 @@ defmodule MyApp.Thing do
   that expire after ten minutes; the database stores the keys.
   """
 
+  # Your bucket. S3 allows no underscore in its name.
   @bucket "thing"
 
   @doc "A URL to `PUT` a new file to, and its key: `{:ok, key, url}`."
@@ -12,8 +13,11 @@ defmodule MyApp.Thing do
     with {:ok, url} <- link(:put, key), do: {:ok, key, url}
   end
 
-  @doc "A URL to download a file from: `{:ok, url}`."
-  def download(key), do: link(:get, key)
+  @doc "A URL to download a file from: `{:ok, url}` or `{:error, :invalid_key}`."
+  def download(key) do
+    # A link without an object's name would list the whole bucket.
+    if key =~ ~r"^[./]*(\?|$)", do: {:error, :invalid_key}, else: link(:get, key)
+  end
 
   defp link(method, key),
     do: ExAws.S3.presigned_url(ExAws.Config.new(:s3), method, @bucket, key, expires_in: 600)

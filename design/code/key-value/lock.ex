@@ -60,7 +60,7 @@ defmodule MyApp.Thing do
     ]
 
     case ExAws.request(Dynamo.update_item("thing", %{id: key}, options)) do
-      {:ok, %{"Attributes" => %{"fence" => fence}}} -> {:ok, Dynamo.decode_item(fence)}
+      {:ok, %{"Attributes" => %{"fence" => %{"N" => fence}}}} -> {:ok, String.to_integer(fence)}
       {:error, {"ConditionalCheckFailedException", _message}} -> {:error, :held}
       {:error, reason} -> {:error, reason}
     end

@@ -8,11 +8,11 @@ defmodule MyApp.Thing do
 
   alias ExAws.Dynamo
 
-  @doc "The data and its version: `{data, version}` or nil. Keys of maps come back as strings."
+  @doc "Returns `{data, version}` or nil. Atoms and map keys come back as strings."
   def fetch(id) do
     # Without `consistent_read` the result may be a second stale.
     case ExAws.request!(Dynamo.get_item("thing", %{id: to_string(id)}, consistent_read: true)) do
-      %{"Item" => item} -> {Dynamo.decode_item(item["data"]), Dynamo.decode_item(item["version"])}
+      %{"Item" => item} -> {decode(item["data"]), decode(item["version"])}
       _none -> nil
     end
   end
@@ -43,4 +43,9 @@ defmodule MyApp.Thing do
       {:error, reason} -> {:error, reason}
     end
   end
+
+  # The library's decoder takes a map's key such as "S" or "M" for a type, and drops the others.
+  defp decode(%{"M" => map}), do: Map.new(map, fn {key, value} -> {key, decode(value)} end)
+  defp decode(%{"L" => list}), do: Enum.map(list, &decode/1)
+  defp decode(value), do: Dynamo.Decoder.decode(value)
 end

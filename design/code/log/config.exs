@@ -2,4 +2,4 @@ import Config
 
 # Kafka bootstrap brokers, through which the others are discovered. With none, as in tests,
 # nothing is consumed.
-config :my_app, kafka_hosts: if(config_env() == :test, do: [], else: [{~c"localhost", 9092}])
+config :my_app, kafka_hosts: if(config_env() == :test, do: [], else: [{"localhost", 9092}])

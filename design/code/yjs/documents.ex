@@ -3,8 +3,7 @@ defmodule MyApp.Thing do
   Collaborative documents merged by Yjs: each open document has one process, on one node.
 
       # join/3 of a channel
-      {:ok, doc} = MyApp.Thing.open("document-1")
-      Yex.Sync.SharedDoc.observe(doc)
+      {:ok, doc} = MyApp.Thing.join("document-1")
 
   The channel forwards client messages with `Yex.Sync.SharedDoc.send_yjs_message/2`, and pushes
   each `{:yjs, message, doc}` that it receives. In a partition each side has a process, which
@@ -19,7 +18,16 @@ defmodule MyApp.Thing do
   @insert ~s|INSERT INTO "thing" (document, data) VALUES ($1, $2)|
   @delete ~s|DELETE FROM "thing" WHERE document = $1 RETURNING data|
 
-  @doc "The process of a document, started on this node if none runs."
+  @doc "Opens a document and observes it. It closes when its last observer exits."
+  @spec join(String.t() | integer | atom) :: {:ok, pid} | {:error, term}
+  def join(id) do
+    with {:ok, doc} <- open(id), :ok <- Yex.Sync.SharedDoc.observe(doc), do: {:ok, doc}
+  catch
+    # It was closing, as when its only editor reloads the page.
+    :exit, {reason, _call} when reason in [:normal, :noproc] -> join(id)
+  end
+
+  @doc "The process of a document, started on this node if none runs. Prefer `join/1`."
   @spec open(String.t() | integer | atom) :: {:ok, pid} | {:error, term}
   def open(id) when id != nil do
     id = to_string(id)
@@ -34,9 +42,13 @@ defmodule MyApp.Thing do
     end
   end
 
+  # Loading triggers `update_v1/4` too: without the transaction, it would save every row again.
   @impl true
   def bind(_state, id, doc) do
-    for [data] <- Repo.query!(@load, [id]).rows, do: :ok = Yex.apply_update(doc, data)
+    Yex.Doc.transaction(doc, fn ->
+      for [data] <- Repo.query!(@load, [id]).rows, do: :ok = Yex.apply_update(doc, data)
+    end)
+
     :saved
   end
 

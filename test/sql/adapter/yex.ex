@@ -7,7 +7,13 @@ defmodule Yex do
     do: {:ok, doc |> Agent.get(&Enum.sort/1) |> :binary.list_to_bin()}
 end
 
+defmodule Yex.Doc do
+  def transaction(_doc, work), do: work.()
+end
+
 defmodule Yex.Sync.SharedDoc do
+  def observe(_doc), do: :ok
+
   def start(options, name: name, timeout: _timeout) do
     with {:ok, doc} <- Agent.start_link(&MapSet.new/0, name: name) do
       options[:persistence].bind(%{}, options[:doc_name], doc)

@@ -4,7 +4,13 @@ defmodule Yex do
   def encode_state_as_update(_doc), do: {:ok, ""}
 end
 
+defmodule Yex.Doc do
+  def transaction(_doc, work), do: work.()
+end
+
 defmodule Yex.Sync.SharedDoc do
+  def observe(_doc), do: :ok
+
   def start([_ | _], name: _, timeout: _), do: Process.get(:unknown)
 end
 

@@ -19,6 +19,8 @@ defmodule Shop.MixProject do
         {:dns_cluster, "~> 0.2"},
         {:ecto_sqlite3, "~> 0.21"},
         {:eetcd, "~> 0.6"},
+        {:ex_aws_dynamo, "~> 4.2"},
+        {:ex_aws_s3, "~> 2.4"},
         {:horde, "~> 0.10"},
         {:khepri, "~> 0.18"},
         {:lazy_html, "~> 0.1"},
@@ -29,6 +31,7 @@ defmodule Shop.MixProject do
         {:libring, "~> 1.7"},
         {:mox, "~> 1.2"},
         {:oban, "~> 2.20"},
+        {:partisan, "~> 5.0"},
         {:phoenix, "~> 1.8"},
         {:phoenix_live_view, "~> 1.1"},
         {:phoenix_pubsub, "~> 2.1"},
@@ -37,7 +40,8 @@ defmodule Shop.MixProject do
         {:redix, "~> 1.5"},
         {:req, "~> 0.5"},
         {:swoosh, "~> 1.19"},
-        {:syn, "~> 3.3"}
+        {:syn, "~> 3.3"},
+        {:y_ex, "~> 0.10"}
       ],
       aliases: [test: ["ecto.create --quiet", "ecto.migrate --quiet", "test"]]
     ]

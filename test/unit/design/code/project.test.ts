@@ -356,6 +356,12 @@ test('a project on another database gets no code for PostgreSQL', async () => {
   assert.deepEqual(migrationsOf(flags.code), []);
 });
 
+test('the cache of FunWithFlags is configured at compile time, or a release would not boot', async () => {
+  const { text } = await generate(bareMixProject, 'fun-with-flags', 'configuration', { runs: ['redis'] });
+  assert.match(text('config/config.exs'), /config :fun_with_flags, :cache,/);
+  assert.doesNotMatch(text('config/runtime.exs'), /:cache/);
+});
+
 test('a dependency that is too old gets a note and a higher version requirement', async () => {
   for (const [requirement, locked, isTooOld] of [
     ['~> 3.6', undefined, true],
