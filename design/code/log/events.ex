@@ -6,6 +6,9 @@ defmodule MyApp.Thing do
 
   An event can be delivered twice, for example after a crash. Give each an id, and reject
   duplicates with a unique index on what the handler writes.
+
+  An event above the topic's size limit also makes this node's other publishes to its partition
+  fail for five seconds.
   """
 
   use Broadway

@@ -356,6 +356,10 @@ test('a project on another database gets no code for PostgreSQL', async () => {
   assert.deepEqual(migrationsOf(flags.code), []);
 });
 
+test('the Kafka hosts are strings, because BroadwayKafka rejects charlists', async () => {
+  assert.match((await generate(bareMixProject, 'log', 'events')).text('config/runtime.exs'), /\[\{"localhost", 9092\}\]/);
+});
+
 test('the cache of FunWithFlags is configured at compile time, or a release would not boot', async () => {
   const { text } = await generate(bareMixProject, 'fun-with-flags', 'configuration', { runs: ['redis'] });
   assert.match(text('config/config.exs'), /config :fun_with_flags, :cache,/);
