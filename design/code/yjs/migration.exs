@@ -3,10 +3,10 @@ defmodule MyApp.Repo.Migrations.CreateThing do
 
   def change do
     create table(:thing) do
-      add(:document, :text, null: false)
-      add(:data, :binary, null: false)
+      add :document, :text, null: false
+      add :data, :binary, null: false
     end
 
-    create(index(:thing, [:document, :id]))
+    create index(:thing, [:document, :id])
   end
 end
