@@ -9,9 +9,10 @@ defmodule MyApp.Thing do
   expiry in time, so the protected resource should reject stale writes, for example by version.
 
   Calls may nest. Start a database transaction inside the work: one around `run/2` would commit
-  after the key is released.
+  after the key is released. An OS command can outlive the lock: see `Watchdog`.
 
-  etcd locks by prefix: the key `"a"` also waits for a holder of `"a/b"`.
+  A key is a string, integer or atom. etcd locks by prefix: `"a"` also waits for a holder of `"a/b"`.
+  Each wait that times out keeps a watcher in etcd until the holder is done: retry sparingly.
 
   Open the connection at application startup: `:eetcd.open(:thing, [~c"127.0.0.1:2379"])`.
   """
@@ -25,7 +26,7 @@ defmodule MyApp.Thing do
   @not_found 5
 
   @doc "`{:ok, result}`, or `{:error, reason}` if etcd is unreachable or after a ten-second wait."
-  def run(key, work) when is_function(work, 0) do
+  def run(key, work) when key != nil and is_function(work, 0) do
     name = "thing/#{key}"
     if Nesting.token(name), do: {:ok, work.()}, else: locked(name, Nesting.holding(name, work))
   end

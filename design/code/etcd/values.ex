@@ -7,7 +7,7 @@ defmodule MyApp.Thing do
 
   @connection :thing
 
-  @doc "Returns `{value, revision}`. The revision is 0 for a missing key."
+  @doc "Returns `{value, revision}`, or `{nil, 0}`. A key is a string, integer or atom."
   def fetch(key) do
     case ask(fn -> :eetcd_kv.get(@connection, name(key)) end) do
       {:ok, %{kvs: [%{value: value, mod_revision: revision}]}} -> {value, revision}
@@ -38,5 +38,5 @@ defmodule MyApp.Thing do
     :error, {:erpc, reason} -> {:error, reason}
   end
 
-  defp name(key), do: "thing/#{key}"
+  defp name(key) when key != nil, do: "thing/#{key}"
 end

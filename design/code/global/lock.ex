@@ -11,12 +11,12 @@ defmodule MyApp.Thing do
   with the default `net_ticktime`.
 
   Calls may nest. Start any transaction inside the work: one around `run/2` would commit
-  after the key is released.
+  after the key is released. An OS command keeps running, without the lock, if its caller dies.
   """
 
   alias MyApp.Thing.Nesting
 
-  @doc "`{:ok, result}`, or `{:error, :busy}` when others hold the lock."
+  @doc "`{:ok, result}`, or `{:error, :busy}` if others still hold the lock after three retries."
   def run(resource, work) when is_function(work, 0) do
     if Nesting.token(resource),
       do: {:ok, work.()},
@@ -24,13 +24,10 @@ defmodule MyApp.Thing do
   end
 
   defp locked(resource, work) do
-    # The second element identifies the requester: with a constant, every caller would get the
-    # lock.
+    # The second element is the requester: with a constant, every caller would get the lock.
     lock = {{__MODULE__, resource}, self()}
 
-    case :global.trans(lock, fn -> {:ok, work.()} end, [node() | Node.list()], 3) do
-      :aborted -> {:error, :busy}
-      {:ok, result} -> {:ok, result}
-    end
+    with :aborted <- :global.trans(lock, fn -> {:ok, work.()} end, [node() | Node.list()], 3),
+         do: {:error, :busy}
   end
 end

@@ -4,7 +4,7 @@ defmodule MyApp.Thing do
 
   In a partition it is active on both sides until they reconnect, so the work must be safe to run
   twice. Then `resolve/3` picks one, and the other kills its work and stands by. Work that crashes
-  runs again at the next interval.
+  runs again at the next interval. Killing the work does not stop its OS commands.
   """
 
   use GenServer
@@ -29,7 +29,8 @@ defmodule MyApp.Thing do
   @impl true
   def init(nil) do
     Process.flag(:trap_exit, true)
-    {:ok, _timer} = :timer.send_interval(@interval, :work)
+    # By the clock: counted from the start, a long interval would begin again at every deploy.
+    Process.send_after(self(), :begin, @interval - rem(System.os_time(:millisecond), @interval))
     {:ok, :standby, {:continue, :stand}}
   end
 
@@ -41,6 +42,11 @@ defmodule MyApp.Thing do
   end
 
   @impl true
+  def handle_info(:begin, state) do
+    {:ok, _timer} = :timer.send_interval(@interval, :work)
+    handle_info(:work, state)
+  end
+
   def handle_info(:work, state) do
     state = if state == :active, do: stand(), else: state
 
@@ -64,7 +70,9 @@ defmodule MyApp.Thing do
     {:noreply, :standby}
   end
 
-  def handle_info(_stand_or_holder_is_down, _state), do: {:noreply, stand()}
+  def handle_info({:DOWN, _monitor, :process, _holder, _reason}, _state), do: {:noreply, stand()}
+  def handle_info(:stand, _state), do: {:noreply, stand()}
+  def handle_info(_other, state), do: {:noreply, state}
 
   @impl true
   def terminate(_reason, _state), do: kill_work()

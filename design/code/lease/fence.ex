@@ -4,7 +4,7 @@ defmodule MyApp.Thing do
   that its lease has expired.
 
   For state in one process, keep a fence in the state and call `admit/2` before each write. For a
-  table, use one statement, where no updated row means that the token is stale:
+  table, add a column that is `NOT NULL DEFAULT 0`. If this updates no row, the token is stale:
 
       UPDATE reports SET body = $1, fence = $2 WHERE id = $3 AND fence <= $2
   """

@@ -7,7 +7,8 @@ defmodule MyApp.Thing.Watchdog do
   `:ok` starts a new period, `:unknown` does not, and `:lost` or an exception kills the work.
 
   The linked processes that the work has started, such as tasks, are killed with it, and also when
-  it raises, throws or exits. If something else kills the work, they get only its exit signal.
+  it raises, throws or exits. On Unix, what they run with `System.cmd/3` gets SIGTERM. If something
+  else kills the work, the processes get only its exit signal, and the commands keep running.
   """
 
   @type lease :: %{optional(:renew) => function, asked: integer, lasts: non_neg_integer}
@@ -68,23 +69,28 @@ defmodule MyApp.Thing.Watchdog do
     watchdog = self()
     Process.flag(:trap_exit, true)
     Enum.each([worker, owner], &Process.monitor/1)
-    if lease[:renew], do: spawn_link(fn -> renew(lease, watchdog) end)
-    await_loss(lease)
+    renewer = if lease[:renew], do: spawn_link(fn -> renew(lease, watchdog) end)
+    await_loss(lease, worker, owner, renewer)
     started = descendants(worker, earlier)
     Process.exit(worker, :kill)
     kill(started)
     exit(:shutdown)
   end
 
-  defp kill(pids) do
+  defp kill(victims) do
+    {pids, commands} = Enum.split_with(victims, &is_pid/1)
     Enum.each(pids, &Process.unlink/1)
     Enum.each(pids, &Process.exit(&1, :kill))
+    # A command outlives its port. It leads a process group, which includes its own children.
+    for {:os_pid, id} when is_integer(id) <- commands, do: :os.cmd(~c"kill -TERM -#{id}")
     Enum.each(pids, &await_exit(Process.monitor(&1)))
   end
 
   defp descendants(pid, except) do
-    children = Enum.filter(links(pid) -- except, &started_by?(&1, pid))
-    children ++ Enum.flat_map(children, &descendants(&1, []))
+    {ports, linked} = Enum.split_with(links(pid) -- except, &is_port/1)
+    children = Enum.filter(linked, &started_by?(&1, pid))
+    commands = Enum.map(ports, &Port.info(&1, :os_pid))
+    commands ++ children ++ Enum.flat_map(children, &descendants(&1, []))
   end
 
   # The parent of a supervised task is its supervisor.
@@ -95,13 +101,14 @@ defmodule MyApp.Thing.Watchdog do
 
   defp links(pid) do
     {:links, links} = Process.info(pid, :links) || {:links, []}
-    Enum.filter(links, &(is_pid(&1) and node(&1) == node()))
+    Enum.filter(links, &(node(&1) == node()))
   end
 
-  defp await_loss(lease) do
+  defp await_loss(lease, worker, owner, renewer) do
     receive do
-      {:renewed, asked} -> await_loss(%{lease | asked: asked})
-      _a_process_ended -> :ok
+      {:renewed, asked} -> await_loss(%{lease | asked: asked}, worker, owner, renewer)
+      {:DOWN, _monitor, :process, pid, _reason} when pid in [worker, owner] -> :ok
+      {:EXIT, ^renewer, _reason} -> :ok
     after
       left(lease) -> :ok
     end

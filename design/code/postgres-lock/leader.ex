@@ -7,7 +7,7 @@ defmodule MyApp.Thing do
   Each node keeps a dedicated connection and asks every second. Postgres can free the lock before
   its holder knows, as in a failover. The holder stops its child within five seconds and kills it
   after two more, so a new one waits eight before it starts the child. A paused VM notices nothing,
-  so work that must never happen twice also needs a check in the database.
+  and OS commands keep running, so work that must never happen twice needs a check in the database.
 
   A node whose child keeps crashing gives up the lock, and competes again.
 

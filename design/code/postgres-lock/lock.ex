@@ -22,8 +22,9 @@ defmodule MyApp.Thing do
   @doc """
   Runs the work in a transaction that holds the key, and returns `{:ok, result}`.
 
-  Raises if the key is not free within `:wait` (5 seconds), or if the work takes longer than
-  `:timeout` (1 minute). Both are in milliseconds.
+  Raises if the key is not free within `:wait` (5,000 ms), as when two callers nest keys in opposite
+  orders. After `:timeout` (60,000 ms) the key is freed and the writes are rolled back, but the work
+  goes on: its next query raises, or else `{:error, :rollback}` is returned.
   """
   @spec run(String.t() | integer | atom, function, keyword) :: {:ok, term} | {:error, term}
   def run(key, work, options \\ []) when key != nil do

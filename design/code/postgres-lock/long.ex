@@ -11,7 +11,7 @@ defmodule MyApp.Thing do
 
   The caller is killed about a second after its session ends, or after ten seconds without an
   answer. A failover frees the key at once, so two jobs can overlap for that long: guard their
-  writes with a version or a unique index.
+  writes with a version or a unique index. An OS command can outlive the lock: see `Watchdog`.
   """
 
   alias MyApp.Repo
@@ -70,17 +70,20 @@ defmodule MyApp.Thing do
 
   defp locked(name, work, deadline) do
     options = Repo.config() |> Keyword.delete(:max_lifetime) |> Keyword.merge(@connection)
-    {:ok, connection} = Postgrex.start_link(options)
+    child = Supervisor.child_spec({Postgrex, options}, restart: :temporary)
+
+    # A linked connection would end the caller before the watchdog finds what the work has started.
+    {:ok, supervisor} = DynamicSupervisor.start_link([])
 
     try do
+      {:ok, connection} = DynamicSupervisor.start_child(supervisor, child)
       asked = acquire(connection, name, deadline)
       lease = %{asked: asked, lasts: @silence, renew: fn -> ping(connection) end}
       Watchdog.run(lease, work)
     after
       # The lock is released when the session ends.
-      Process.unlink(connection)
-      Process.exit(connection, :shutdown)
-      receive do: ({:EXIT, ^connection, _reason} -> :ok), after: (0 -> :ok)
+      Process.unlink(supervisor)
+      DynamicSupervisor.stop(supervisor)
     end
   end
 

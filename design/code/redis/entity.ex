@@ -5,17 +5,21 @@ defmodule MyApp.Thing do
 
       MyApp.Thing.call("lobby-1", {:put, "colour", "red"})
 
-  `{:error, {:owned_by, node}}` tells where the process runs: send the request there.
+  `{:error, {:owned_by, node}}` names the owner, as a string: send the request there. After a crash of
+  a VM, its claims last up to 15 seconds: if the name is this node's own, try again later.
   `{:error, :lost}` means that the claim ran out, and the request changed nothing.
 
   Use strings in the data: a node cannot load an atom that its running code does not have.
+  An id is a string, integer or atom. An idle process stays until you stop it.
   """
 
   use GenServer, restart: :temporary
 
   @expiry 15_000
+  # An earlier claim of this VM is void: its process is no longer in the registry.
   @claim """
-  redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', #{@expiry})
+  local free = (redis.call('GET', KEYS[1]) or ARGV[2]):find(ARGV[2], 1, true) == 1
+  if free then redis.call('SET', KEYS[1], ARGV[1], 'PX', #{@expiry}) end
   return redis.call('MGET', KEYS[1], KEYS[2])
   """
   @mine "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end "
@@ -31,7 +35,7 @@ defmodule MyApp.Thing do
   def start(id), do: deliver(id, {__MODULE__, :pid})
 
   # 1 and "1" are one key in Redis, so they must be one process.
-  defp deliver(id, request, deadline \\ now() + @expiry) do
+  defp deliver(id, request, deadline \\ now() + @expiry) when id != nil do
     with {:ok, pid} <- process(to_string(id)), do: GenServer.call(pid, request, @expiry)
   catch
     # The process stopped before it got to this request.
@@ -60,7 +64,7 @@ defmodule MyApp.Thing do
   @impl true
   def init(id) do
     Process.flag(:trap_exit, true)
-    owner = "#{node()} #{Base.encode16(:crypto.strong_rand_bytes(8))}"
+    owner = this_vm() <> Base.encode16(:crypto.strong_rand_bytes(8))
     {:ok, %{id: id, owner: owner, data: %{}, until: now() + @expiry}, {:continue, :claim}}
   end
 
@@ -69,7 +73,7 @@ defmodule MyApp.Thing do
   def handle_continue(:claim, %{owner: owner} = state) do
     {:ok, _timer} = :timer.send_interval(div(@expiry, 3), :renew)
 
-    case run(@claim, state, []) do
+    case run(@claim, state, [this_vm()]) do
       [^owner, nil] -> {:noreply, state}
       [^owner, saved] -> {:noreply, %{state | data: :erlang.binary_to_term(saved, [:safe])}}
       [other, _saved] -> {:noreply, {:refused, {:owned_by, hd(String.split(other))}, nil}}
@@ -122,6 +126,8 @@ defmodule MyApp.Thing do
     if now() < state.until, do: {:reply, value, state}, else: {:stop, {:shutdown, :lost}, state}
   end
 
+  # Unconnected nodes can share a name. The offset stands for the nanosecond at which this one booted.
+  defp this_vm, do: "#{node()} #{System.time_offset()} "
   defp now, do: System.monotonic_time(:millisecond)
 
   defp run(script, %{id: id, owner: owner}, arguments) do

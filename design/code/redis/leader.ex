@@ -6,7 +6,7 @@ defmodule MyApp.Thing do
 
   Every five seconds each node takes or renews the key, which expires after 30. A leader that cannot
   renew stops its child, and kills it after five seconds. A node whose child keeps crashing gives up
-  the key, and competes again.
+  the key, and competes again. An OS command that the child has started is not stopped with it.
 
   A paused VM, or a Redis that loses the key in a failover or restart, can still produce two leaders.
   There is no fencing token: guard what the child writes with a version or a unique index.

@@ -1,8 +1,8 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  A cluster-wide rate limit per client and minute, counted in Redis.
+  A cluster-wide rate limit per client and minute, counted in Redis. `1` and `"1"` are one client.
 
-  It fails open: if Redis is unavailable, requests pass after 50 ms and a warning is logged.
+  It fails open: if an outage or overload delays the reply by 50 ms, requests pass with a warning.
   """
 
   require Logger
@@ -25,10 +25,11 @@ defmodule MyApp.Thing do
 
   defp name(client) when is_binary(client), do: "thing:#{client}"
 
-  # Unsorted, the keys of a map can have another order on each node.
+  # Unsorted, a map can print differently on each node. A struct shown as `#Name<...>` hides fields.
   defp name(client) do
     whole = [limit: :infinity, printable_limit: :infinity, charlists: :as_lists]
-    name(inspect(client, [custom_options: [sort_maps: true]] ++ whole))
+    plain? = not (inspect(client, whole) =~ ~r/#(?!DateTime<|Decimal<)[\w.]+</)
+    name(inspect(client, [structs: plain?, custom_options: [sort_maps: true]] ++ whole))
   end
 
   # The timeout of older Redix versions does not cover connecting and sending. Unlike a `Task`,

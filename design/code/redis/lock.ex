@@ -5,7 +5,7 @@ defmodule MyApp.Thing do
       MyApp.Thing.run("account-1", fn -> settle("account-1") end)
 
   A Redis failover or a paused VM can produce two holders, and there is no fencing token: guard what
-  the work writes with a version or a unique index.
+  the work writes with a version or a unique index. OS commands can outlive the lock (`Watchdog`).
 
   Calls may nest. The work runs in another process, outside any transaction of the caller.
   """

@@ -6,9 +6,13 @@ defmodule MyApp.Thing do
   """
 
   @expiry 60
-  @seen "redis.call('ZADD', KEYS[1], ARGV[1], ARGV[2]) return redis.call('EXPIRE', KEYS[1], ARGV[3])"
+  @seen """
+  redis.call('ZREMRANGEBYSCORE', KEYS[1], '-inf', ARGV[1] - ARGV[3])
+  redis.call('ZADD', KEYS[1], ARGV[1], ARGV[2])
+  return redis.call('EXPIRE', KEYS[1], ARGV[3])
+  """
 
-  def seen(topic, user_id) do
+  def seen(topic, user_id) when user_id != nil do
     command = ["EVAL", @seen, 1, name(topic), System.os_time(:second), user_id, @expiry]
     Redix.command!(MyApp.Redix, command)
     :ok
@@ -22,9 +26,8 @@ defmodule MyApp.Thing do
   @doc "The ids of those who were seen in the last minute, as strings."
   def online(topic) do
     over = System.os_time(:second) - @expiry
-    Redix.command!(MyApp.Redix, ["ZREMRANGEBYSCORE", name(topic), "-inf", over])
-    Redix.command!(MyApp.Redix, ["ZRANGE", name(topic), 0, -1])
+    Redix.command!(MyApp.Redix, ["ZRANGEBYSCORE", name(topic), "(#{over}", "+inf"])
   end
 
-  defp name(topic), do: "thing:#{topic}"
+  defp name(topic) when topic != nil, do: "thing:#{topic}"
 end

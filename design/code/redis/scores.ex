@@ -25,9 +25,7 @@ defmodule MyApp.Thing do
 
   @doc "The rank from 1, which equal scores share, or `nil` for a player without a score."
   @spec rank(id, id) :: pos_integer | nil
-  def rank(board, player) do
-    redis(["EVAL", @rank, 1, name(board), text(player)])
-  end
+  def rank(board, player), do: redis(["EVAL", @rank, 1, name(board), text(player)])
 
   defp redis(command), do: Redix.command!(MyApp.Redix, command)
   defp whole(score), do: score |> Float.parse() |> elem(0) |> round()

@@ -1,6 +1,6 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  A cluster-wide concurrency limit for each client, with slots stored in Redis.
+  A cluster-wide concurrency limit for each client, in Redis. `1` and `"1"` are one client.
 
   `id` must be unique to one connection or job. Its slot expires after a minute, so that a crash
   frees it: call `take/3` again every 20 seconds, and stop if that fails.
@@ -30,10 +30,11 @@ defmodule MyApp.Thing do
 
   defp text(id) when is_binary(id), do: id
 
-  # Unsorted, the keys of a map can have another order on each node.
+  # Unsorted, a map can print differently on each node. A struct shown as `#Name<...>` hides fields.
   defp text(id) do
     whole = [limit: :infinity, printable_limit: :infinity, charlists: :as_lists]
-    text = inspect(id, [custom_options: [sort_maps: true]] ++ whole)
+    plain? = not (inspect(id, whole) =~ ~r/#(?!DateTime<|Decimal<)[\w.]+</)
+    text = inspect(id, [structs: plain?, custom_options: [sort_maps: true]] ++ whole)
     # The local pids of different nodes look alike.
     {:ok, host} = :inet.gethostname()
     String.replace(text, "#PID<0.", "#PID<#{node()} #{host} #{System.pid()} ")

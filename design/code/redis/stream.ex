@@ -5,10 +5,10 @@ defmodule MyApp.Thing do
       MyApp.Thing.publish(Jason.encode!(%{id: order.id, type: "paid"}))
       {MyApp.Thing, group: "billing", handle: &MyApp.Billing.handle/1}
 
-  An event is acknowledged when `handle` returns. If it crashes, is killed after `@longest`, or its
-  node dies, the event is delivered again after a minute, so give each event an id and skip
-  duplicates. The nodes of one group work in parallel, in no common order. Beyond `@keep` events
-  the oldest are dropped, read or not.
+  An event is acknowledged when `handle` returns, even with an error. If it crashes, is killed after
+  `@longest`, or its node dies, the event is delivered again after a minute, so give each event an
+  id and skip duplicates. The nodes of one group work in parallel, in no common order. Beyond
+  `@keep` events the oldest are dropped, read or not.
   """
 
   use GenServer
@@ -45,12 +45,13 @@ defmodule MyApp.Thing do
     if !state.cursor,
       do: Redix.command(MyApp.Redix, ["XGROUP", "CREATE", @stream, group, "0", "MKSTREAM"])
 
+    # One at a time: another node would claim the events that wait their turn in a slow batch.
     from = [@stream, group, node(), @retry_after, state.cursor || "0"]
-    [cursor, abandoned | _trimmed] = redis(["XAUTOCLAIM" | from] ++ ["COUNT", 10])
-    read = redis(["XREADGROUP", "GROUP", group, node(), "COUNT", 10, "STREAMS", @stream, ">"])
-    entries = abandoned ++ for [_stream, new] <- read || [], entry <- new, do: entry
-    Enum.each(entries, &deliver(&1, state))
-    Process.send_after(self(), :poll, if(entries == [], do: 250, else: 0))
+    [cursor, abandoned | _trimmed] = redis(["XAUTOCLAIM" | from] ++ ["COUNT", 1])
+    Enum.each(abandoned, &deliver(&1, state))
+    read = redis(["XREADGROUP", "GROUP", group, node(), "COUNT", 1, "STREAMS", @stream, ">"])
+    for [_stream, [entry]] <- read || [], do: deliver(entry, state)
+    Process.send_after(self(), :poll, if(abandoned == [] and read == nil, do: 250, else: 0))
     {:noreply, %{state | cursor: cursor}}
   catch
     kind, reason ->

@@ -55,7 +55,8 @@ defmodule StoresTest do
 
   test "a value cannot replace another key's counter" do
     Values.add("b", 5)
-    assert_raise ArgumentError, fn -> Values.put("b:n", 1) end
+    Values.put("b:n", 1)
+    assert Values.get("b:n") == 1
     assert Values.add("b", 0) == 5
   end
 

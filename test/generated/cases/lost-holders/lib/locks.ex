@@ -1,0 +1,1 @@
+../../locks/lib/locks.ex

@@ -1,0 +1,1 @@
+../../locks-on-servers/lib/relay.ex
