@@ -19,8 +19,8 @@ defmodule MyApp.Thing do
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
   @doc """
-  Updates a value, one update at a time. The function gets nil for a new key, and must not update
-  any key itself. After a timeout this raises, and the update may still be applied.
+  Updates a value, one update at a time. The function gets nil for a new key. It can run twice, so
+  give it no side effects, such as another update. A timeout raises, and the update may still apply.
   """
   def update(key, change) when is_function(change, 1) do
     run = &call_each([&1], {__MODULE__, :update_here, [key, change]}, 15_000)
@@ -28,7 +28,7 @@ defmodule MyApp.Thing do
     # During a deploy, the owner can lack the function's code. The locks make any node safe.
     result =
       with [{_node, {:error, {:exception, error, _stack}}}]
-           when error in [:undef, {:badfun, change}] <- run.(hd(owners(key))),
+           when error == :undef or elem(error, 0) == :badfun <- run.(hd(owners(key))),
            do: run.(node())
 
     case result do

@@ -111,15 +111,19 @@ defmodule Shop.NodesTest do
     [a, b, _without_the_module] = cluster.nodes
 
     for {node, step} <- [{a, 1}, {b, 2}] do
-      add = "def add(key), do: Shop.Values.update(key, &((&1 || 0) + #{step}))"
+      add = "def add, do: &((&1 || 0) + #{step})"
       on(cluster, node, Code.compile_string("defmodule Seats do #{add} end"))
     end
 
-    run = &on(cluster, &1, for(_ <- 1..5, key <- 1..20, do: :ok = Seats.add(key)))
+    # Every node has the outer function's code.
+    wrapped = on(cluster, b, then(Seats.add(), fn add -> fn seats -> add.(seats) end end))
+    on(cluster, b, for(key <- 1..20, do: :ok = Values.update(key, wrapped)))
+
+    run = &on(cluster, &1, for(_ <- 1..5, key <- 1..20, do: Values.update(key, Seats.add())))
     Stream.run(Task.async_stream([a, b], run, timeout: :infinity))
 
     assert on(cluster, a, Enum.map(1..20, fn key -> Values.get(key) end)) ==
-             List.duplicate(15, 20)
+             List.duplicate(17, 20)
   end
 
   test "the tracker lists a process on every node until it exits", %{cluster: cluster} do
