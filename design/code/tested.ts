@@ -1,5 +1,6 @@
 /** Says how each recipe is tested, for the design page, the terminal and the saved evaluation. */
 import type { OptionId } from '../decide/ids';
+import { recipes } from './recipes';
 import suites from './suites.json';
 
 export interface TestCoverage {
@@ -7,7 +8,7 @@ export interface TestCoverage {
    * - `nodes`: CI runs the recipe on real Erlang nodes.
    * - `library`: it is run against its real library or server.
    * - `postgres`: CI runs it against PostgreSQL.
-   * - `compiled`: none of these.
+   * - `compiled`: none of these, or its service is untested.
    */
   readonly level: 'nodes' | 'library' | 'postgres' | 'compiled';
   /** Keep it short: it appears on the first screen. */
@@ -27,7 +28,22 @@ const coverageByList: readonly (readonly [readonly string[], TestCoverage])[] = 
 
 const compiledOnly: TestCoverage = { level: 'compiled', text: 'Netsplit’s CI only compiles it.' };
 
-/** `recipe` is a key of the option's recipes. */
-export function coverageOf(option: OptionId, recipe: string): TestCoverage {
-  return coverageByList.find(([list]) => list.includes(`${option} ${recipe}`))?.[1] ?? compiledOnly;
+/** The clients of services that no suite can start. */
+const untestedByPackage: Readonly<Record<string, string>> = {
+  broadway_kafka: 'Untested on a current Kafka.',
+  ex_aws_dynamo: 'Untested on DynamoDB: it ran only on an emulator.',
+  ex_aws_s3: 'Untested on S3: it ran only on MinIO.',
+};
+
+/** Returns a warning if code that needs these packages has never run on its real service. */
+export function untestedServiceText(packages: readonly string[]): string | undefined {
+  return packages.map((name) => untestedByPackage[name]).find((text) => text !== undefined);
+}
+
+/** `key` is a key of the option's recipes. */
+export function coverageOf(option: OptionId, key: string): TestCoverage {
+  const recipe = recipes[option][key];
+  const untested = typeof recipe === 'object' && untestedServiceText(recipe.needs);
+  if (untested) return { level: 'compiled', text: untested };
+  return coverageByList.find(([list]) => list.includes(`${option} ${key}`))?.[1] ?? compiledOnly;
 }

@@ -104,6 +104,11 @@ export const lock = kindFrom(page, {
       reuseFromKind('place', place, 'postgres', {
         name: 'A row for each holder in Postgres',
         sentence: () => 'Keep a row for the holder of each key in Postgres, as a room with one place, and delete it when they leave.',
+        steps: [
+          'Call `join/3` with the key as the room, a holder id that is unique to this attempt, and a limit of 1.',
+          'On `{:error, :full}`, skip the work or retry later.',
+          'Call `leave/2` when the work ends, and for a holder that has crashed.',
+        ],
         lacks: 'Nothing frees the key of a holder that has crashed.',
       }),
     ],

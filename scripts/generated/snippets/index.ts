@@ -4,6 +4,7 @@ import { groupBy } from '../../../core/elixir/facts';
 import { packageOf } from '../../../core/libraries/functions';
 import { packageOfStrategy } from '../../../core/libraries/libcluster';
 import type { Snippet } from '../../../design/code/snippets';
+import { untestedServiceText } from '../../../design/code/tested';
 import { snippetBodyOf } from './body';
 import type { Draft } from './draft';
 import { sourceDrafts } from './sources';
@@ -28,11 +29,12 @@ function snippetOf({ prefix, title, description, needs: listed, code, folder, se
   const needs = [...new Set([...listed, ...strategies.flatMap((name) => packageOfStrategy(name) ?? [])])];
   const isConfig = code.startsWith('import Config');
   const packages = needs.map((name) => `${name} ${packageOf(name)?.requirement}`).join(', ');
+  const sentences = [isConfig && 'For config/*.exs:', description, packages && `Needs ${packages}.`, untestedServiceText(needs)];
   const snippet = {
     prefix,
     title,
     body: snippetBodyOf(code.replace(/^import Config\n\n/, '')),
-    description: `${isConfig ? 'For config/*.exs: ' : ''}${description}${packages && ` Needs ${packages}.`}`,
+    description: sentences.filter(Boolean).join(' '),
     setup: { ...(needs.length > 0 && { packages: needs }), ...setup },
   };
   if (isConfig) return { ...snippet, include: ['**/config/*.exs'] };

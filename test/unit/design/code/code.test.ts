@@ -16,6 +16,7 @@ import type { OptionId } from '../../../../design/decide/ids';
 import { kinds } from '../../../../design/decide/kinds/index';
 import type { Decision } from '../../../../design/decide/types';
 import { parsedProject } from '../../../support/project';
+import { snippet } from '../../../support/snippets';
 
 const emptyProject: ProjectFacts = { dependencies: [], files: new Map() };
 
@@ -61,8 +62,22 @@ test('code is generated for the chosen option, with its module, repo, test level
 
 test('a recipe is described by the strongest suite that runs it', () => {
   assert.match(coverageOf('horde', 'other').text, /library suite drills it/);
-  assert.equal(coverageOf('yjs', 'other').level, 'postgres');
+  assert.equal(coverageOf('yjs', 'other').level, 'library');
   assert.equal(coverageOf('read-replicas', 'unknown').level, 'compiled');
+});
+
+test('the wizard and the snippet both say that a service is untested', () => {
+  for (const [option, key, prefix] of [
+    ['log', 'other', 'log-events'],
+    ['key-value', 'lock', 'key-value-lock'],
+    ['key-value', 'other', 'key-value-records'],
+    ['key-value', 'files', 'key-value-files'],
+  ] as const) {
+    const { level, text } = coverageOf(option, key);
+    assert.equal(level, 'compiled');
+    assert.match(text, /^Untested on /);
+    assert.ok(snippet(prefix).description.endsWith(text), prefix);
+  }
 });
 
 test('generated code uses a Repo only if the project has a database or the option adds one', () => {
