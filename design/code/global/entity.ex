@@ -1,7 +1,8 @@
 defmodule MyApp.Thing do
   @moduledoc """
   One process for each id, which every node finds by its `:global` name. It starts on the node that
-  calls it first. A process stops after `@idle` without a message.
+  calls it first.
+  A process stops after `@idle` without a message.
 
       MyApp.Thing.call("room-1", {:put, "colour", "red"})
 

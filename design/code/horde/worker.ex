@@ -1,5 +1,7 @@
 defmodule MyApp.Thing.Worker do
-  @moduledoc "A process that Horde runs once in the cluster, and on both sides of a partition."
+  @moduledoc """
+  A process that Horde runs once in the cluster, and on both sides of a partition.
+  """
 
   use GenServer, restart: :transient
   require Logger
