@@ -1,0 +1,2 @@
+config :shop, Shop.Raft, nodes: [node()]
+config :logger, level: :warning

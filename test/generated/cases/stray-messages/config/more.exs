@@ -1,0 +1,2 @@
+config :shop, cluster_nodes: [node()]
+config :logger, level: :warning
