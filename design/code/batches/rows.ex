@@ -53,7 +53,7 @@ defmodule MyApp.Thing do
 
   def handle_info(_other, nil), do: {:noreply, nil}
 
-  # Renamed, so that a late caller raises: its entry would never be written.
+  # Renamed, so that a late caller is refused: its entry would never be written.
   @impl true
   def terminate(_reason, nil), do: write(:ets.rename(__MODULE__, __MODULE__.Closed))
 

@@ -18,7 +18,8 @@ defmodule MyApp.Thing do
     {:ok, nil}
   end
 
-  # Each round has its own process, so a failed one leaves no tasks or sockets behind.
+  # Each round has its own process, so a failed one leaves no tasks behind. Its ETS tables and
+  # sockets end with it: create lasting ones in `init/1`, and make the tables `:public`.
   @impl true
   def handle_info(:work, nil) do
     {:ok, pid} = Task.start_link(&work/0)

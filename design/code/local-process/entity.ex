@@ -136,8 +136,12 @@ defmodule MyApp.Thing do
   def handle_info(:timeout, state), do: {:stop, {:shutdown, :moved}, state}
   def handle_info(_other, state), do: {:noreply, state, @idle}
 
-  # Frees the id for other nodes. If that fails, the next call starts the process here again.
+  # Callers must not wait a second time for a database that is down.
   @impl true
+  def terminate({error, _stack}, _state) when is_struct(error, DBConnection.ConnectionError),
+    do: :ok
+
+  # Frees the id for other nodes. If that fails, the next call starts the process here again.
   def terminate(_reason, state) do
     if is_map(state), do: as_owner(~s|UPDATE "thing" SET owner = '' #{@mine}|, [], state)
   catch

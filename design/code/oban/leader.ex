@@ -4,9 +4,11 @@ defmodule MyApp.Thing do
 
   Nodes with `peer: false` or `plugins: false` never lead. The work is killed once this node learns
   that it no longer leads. A paused or cut-off leader can learn that after the next one has
-  started: guard its writes with a version or a unique index. An OS command that the work started
-  is not killed. Give every node a unique name: nodes that share one all lead.
+  started: guard its writes with a version or a unique index.
   Before Oban 2.23.1, such a leader can stay a second one until it restarts.
+
+  Give every node a unique name: nodes that share one all lead. An OS command that the work started
+  is not killed.
   """
 
   use GenServer

@@ -134,6 +134,13 @@ defmodule BuffersAndCopiesTest do
     end
   end
 
+  test "a process that has lost the database stops without another query" do
+    assert Room.call("outage", {:put, 1, 1}) == :ok
+    GenServer.stop(room("outage"), {%DBConnection.ConnectionError{message: "closed"}, []})
+    assert sql("SELECT owner FROM room WHERE id = 'outage'") == [["#{node()}"]]
+    assert Room.call("outage", {:get, 1}) == 1
+  end
+
   test "a call that reaches a stopping node can be repeated" do
     Enum.each([Room.Supervisor, Room.Registry], &stop/1)
     on_exit(fn -> Enum.each([Room.Registry, Room.Supervisor], &start/1) end)
