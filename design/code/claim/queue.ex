@@ -62,5 +62,5 @@ defmodule MyApp.Thing do
     end
   end
 
-  defp text(id) when id != nil and not is_list(id), do: to_string(id)
+  defp text(id) when id != nil, do: to_string(id)
 end

@@ -2,7 +2,10 @@ defmodule MyApp.Thing do
   @moduledoc """
   Reserves limited stock in Postgres while a customer pays. An unconfirmed reservation expires and
   frees its stock without a cleanup job. Each call reads all orders of its item, so it suits up to
-  a few thousand. Sort the items of one transaction, or two orders can deadlock.
+  a few thousand.
+
+  Reserve or buy an order's items in one transaction, sorted, or two orders can deadlock. On an
+  error call `Repo.rollback/1`: no function cancels a reservation or a purchase.
 
       {:ok, :reserved} = MyApp.Thing.reserve("order-1", "seat-12a", 1, 600)
       {:ok, :bought} = MyApp.Thing.buy("order-1", "seat-12a")

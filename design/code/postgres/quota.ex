@@ -19,7 +19,7 @@ defmodule MyApp.Thing do
 
   @doc "Counts a request: `:ok`, or `{:error, {:retry_after, seconds}}`."
   @spec check(String.t() | integer | atom) :: :ok | {:error, {:retry_after, pos_integer}}
-  def check(client) when client != nil and not is_list(client) do
+  def check(client) when client != nil do
     client = to_string(client)
 
     case Repo.query!(@count, [client, @limit]).num_rows do

@@ -24,6 +24,7 @@ defmodule MyApp.Thing do
   UPDATE "thing" SET expires_at = now() + interval '15 seconds' WHERE key = $1 AND value IS NULL
   """
   @release ~s|DELETE FROM "thing" WHERE key = $1 AND value IS NULL|
+  @clean ~s|DELETE FROM "thing" WHERE expires_at < now()|
   @store """
   INSERT INTO "thing" (key, value, expires_at)
   VALUES ($1, coalesce($2::jsonb, 'null'), now() + make_interval(secs => $3))
@@ -54,7 +55,7 @@ defmodule MyApp.Thing do
 
   @doc "Deletes expired results and returns their number. Once an hour is enough."
   @spec clean() :: non_neg_integer
-  def clean, do: Repo.query!(~s|DELETE FROM "thing" WHERE expires_at < now()|).num_rows
+  def clean, do: Repo.query!(@clean, [], timeout: :timer.hours(1)).num_rows
 
   defp store(key, compute, seconds) do
     caller = self()

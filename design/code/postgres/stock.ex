@@ -6,7 +6,10 @@ defmodule MyApp.Thing do
   two nodes could read the same value.
 
   `order_id` is an idempotency key. Reuse it for a retry: a second `reserve/3` with the same id
-  reserves nothing more. Sort the items of one transaction, or two orders can deadlock.
+  reserves nothing more.
+
+  Reserve or release an order's items in one transaction, sorted, or two orders can deadlock.
+  On an error call `Repo.rollback/1`, or the earlier items stay reserved.
   """
 
   alias MyApp.Repo

@@ -11,6 +11,7 @@ defmodule MyApp.Repo.Replica do
     read_only: true,
     default_dynamic_repo: Application.compile_env(:my_app, :replica, __MODULE__)
 
+  # If the primary's TLS options name its host, configure this repo with its own.
   @shared [:ssl, :ssl_opts, :socket_options, :parameters, :after_connect, :prepare, :types]
 
   def init(_context, config) do

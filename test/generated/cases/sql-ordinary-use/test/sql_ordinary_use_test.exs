@@ -53,6 +53,39 @@ defmodule SqlOrdinaryUseTest do
     assert %{"a" => same, "b" => same} = Cart.items(:ann)
   end
 
+  test "an order of several items is all or nothing, among retries and cancellations" do
+    for table <- ~w(stock seats), do: sql("INSERT INTO #{table} VALUES ('x', 9), ('y', 5)")
+    left = fn -> sql("SELECT available FROM stock WHERE item IN ('x', 'y') ORDER BY item") end
+
+    order = fn call ->
+      Repo.transaction(fn ->
+        for item <- [:x, :y], do: with({:error, why} <- call.(item), do: Repo.rollback(why))
+      end)
+    end
+
+    assert granted(twenty(fn n -> order.(&Stock.reserve(rem(n, 10), &1, 1)) end)) == 10
+    assert left.() == [[4], [0]]
+
+    twenty(fn n ->
+      order.(&Stock.reserve(rem(n + 1, 10), &1, 1))
+      {:ok, _} = order.(&Stock.release(rem(n, 10), &1))
+    end)
+
+    assert left.() == [[9], [5]]
+    assert order.(&Stock.reserve(1, &1, 1)) == {:error, :released}
+
+    assert granted(twenty(fn n -> order.(&Seats.reserve(n, &1, 1, 600)) end)) == 5
+    sql("UPDATE seats_reservations SET held_until = '-infinity' WHERE item = 'y'")
+    assert granted(twenty(fn n -> order.(&Seats.buy(n, &1)) end)) == 0
+    assert sql("SELECT item FROM seats_reservations WHERE held_until = 'infinity'") == []
+  end
+
+  test "a client may be an address as Erlang prints it" do
+    client = :inet.ntoa({127, 0, 0, 1})
+    assert Quota.check(client) == :ok
+    for slots <- [Slots, Queue], do: assert(slots.take(client, 1, 1) == {:ok, :taken})
+  end
+
   test "twenty callers share one result" do
     assert [_] = Enum.uniq(twenty(&Results.fetch(:key, fn -> &1 end)))
     assert [{:ok, _}] = Enum.uniq(twenty(&Once.once("key", "body", fn -> {:ok, &1} end)))

@@ -44,6 +44,21 @@ defmodule DocumentsTest do
     assert text(join("outage")) == "aa"
   end
 
+  test "an edit loads although a compaction put its predecessors behind it" do
+    doc = join("late")
+    client = Yex.Doc.new()
+
+    for {letter, index} <- Enum.with_index(~w(a b c)) do
+      Yex.Text.insert(Yex.Doc.get_text(client, "text"), index, letter)
+      push(doc, client)
+    end
+
+    kill(doc)
+    first = "SELECT min(id) FROM documents WHERE document = 'late'"
+    Repo.query!("UPDATE documents SET id = DEFAULT WHERE id = (#{first})")
+    assert text(join("late")) == "abc"
+  end
+
   test "insertions and deletions load as they were made" do
     :rand.seed(:exsss, 1)
 
