@@ -86,6 +86,7 @@ Beside each recipe, the wizard names the strongest test that runs it. It uses th
 - **Netsplit's CI** is the test suite that needs no packages from Hex. It compiles the recipes, with stubs for the libraries that it lacks. It has the real \`:ra\` 2 and Khepri. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
 - **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. To check its own tests, it removes lines that provide a guarantee, and expects a test to fail.
 - **A drill** runs the code while real nodes are cut apart or stopped. A test without a drill may say nothing about a partition.
+- **Untested** means that we did not have the service: DynamoDB, S3 or a current Kafka. The snippet says so too.
 
 ### Generated drill files
 
