@@ -92,7 +92,11 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
   },
   job: { log: starterCode('events', 'a producer and a consumer', 'Schedules and delayed retries are yours to write.') },
   leader: {
-    etcd: starterCode('lock', 'a lock for each key', 'On every node, call `run/2` in a loop with one key, and lead inside its function.'),
+    etcd: starterCode(
+      'lock',
+      'a lock for each key',
+      'On every node, poll until etcd has no key under the lock’s prefix, then lead inside `run/2`. Each wait that times out keeps a watcher in etcd until the leader stops.',
+    ),
     'key-value': starterCode(
       'lock',
       'a lock without renewal',
@@ -132,7 +136,9 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
       'Put each user on connect and on every heartbeat, and start it with `max_age`, or a crashed node’s users stay.',
     ),
   },
-  counter: { ra: storeStarter('Add to a total by reading it and writing it back with its version. On a conflict, retry with a new request id.') },
+  counter: {
+    ra: storeStarter('Add to a total by reading it and writing it back with its version. On a conflict, retry with a new request id.'),
+  },
   cache: {
     'delta-crdt': mapStarter('Start it with `max_age`, or entries never expire. Loading on a miss is yours to write.'),
     ra: noCode('every entry would be written to disk by a quorum, and never expire', 'a cache on each node'),
@@ -172,7 +178,9 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
   },
   ids: {
     redis: { note: '`add/1` returns the next number. Put a unique index on it: a failover can issue a number twice.' },
-    ra: storeStarter('Issue a number by reading the last one and writing the next with its version. On a conflict, retry with a new request id.'),
+    ra: storeStarter(
+      'Issue a number by reading the last one and writing the next with its version. On a conflict, retry with a new request id.',
+    ),
   },
 };
 

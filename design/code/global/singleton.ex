@@ -16,6 +16,7 @@ defmodule MyApp.Thing do
 
   defp work do
     # Replace this with the work. It runs in its own process, at most once per interval.
+    # Intervals follow the clock, so the first run can come at boot, before the nodes connect.
   end
 
   @doc "Called by `:global` on one node. It must depend only on its arguments."

@@ -7,7 +7,7 @@ defmodule MyApp.Thing do
   Work that takes more than 20 seconds is stopped, ten seconds before another caller can acquire
   the key. A paused VM does not notice the expiry and continues when it resumes. So send the
   fencing token with each write: it increases with each holder, and the resource can reject a
-  smaller one.
+  smaller one. An OS command can outlive the lock: see `Watchdog`.
 
   The table `thing` has the key `id`, a string. Never delete its items: that would reset the
   fencing token.

@@ -7,8 +7,8 @@ defmodule MyApp.Thing.Watchdog do
   `:ok` starts a new period, `:unknown` does not, and `:lost` or an exception kills the work.
 
   The linked processes that the work has started, such as tasks, are killed with it, and also when
-  it raises, throws or exits. On Unix, what they run with `System.cmd/3` gets SIGTERM. If something
-  else kills the work, the processes get only its exit signal, and the commands keep running.
+  it raises, throws or exits. On Unix, what they run with `System.cmd/3` gets SIGTERM, but is not
+  awaited. If something else kills the work, they get only its exit signal, and commands continue.
   """
 
   @type lease :: %{optional(:renew) => function, asked: integer, lasts: non_neg_integer}
@@ -82,7 +82,8 @@ defmodule MyApp.Thing.Watchdog do
     Enum.each(pids, &Process.unlink/1)
     Enum.each(pids, &Process.exit(&1, :kill))
     # A command outlives its port. It leads a process group, which includes its own children.
-    for {:os_pid, id} when is_integer(id) <- commands, do: :os.cmd(~c"kill -TERM -#{id}")
+    groups = for {:os_pid, id} when is_integer(id) and id > 1 <- commands, do: id
+    if match?({:unix, _}, :os.type()), do: Enum.each(groups, &:os.cmd(~c"kill -TERM -#{&1}"))
     Enum.each(pids, &await_exit(Process.monitor(&1)))
   end
 
@@ -109,6 +110,7 @@ defmodule MyApp.Thing.Watchdog do
       {:renewed, asked} -> await_loss(%{lease | asked: asked}, worker, owner, renewer)
       {:DOWN, _monitor, :process, pid, _reason} when pid in [worker, owner] -> :ok
       {:EXIT, ^renewer, _reason} -> :ok
+      _other -> await_loss(lease, worker, owner, renewer)
     after
       left(lease) -> :ok
     end

@@ -7,6 +7,7 @@ defmodule MyApp.Thing do
   Periods follow the database's clock, so restarts do not shift them. Each node checks at least
   once a minute whether the work has run in the current period. A run that fails or loses its node
   is rolled back and retried, so its effects outside the database must be idempotent.
+  An OS command that it has started keeps running, and can overlap the retry.
 
   The work is one transaction. Once it has run a query, `CREATE INDEX CONCURRENTLY` may have to
   wait for it, so hand work that takes minutes to a job queue. A run is rolled back after an hour.

@@ -7,6 +7,7 @@ defmodule MyApp.Thing do
   The lease lasts 30 seconds and is renewed every three. A holder that gets no reply for ten
   seconds stops its child, and kills it after ten more: before another node gets the lease. A node
   whose child keeps crashing gives up the lease, and competes again.
+  An OS command that the child has started is not stopped with it.
 
   A paused VM does not notice the expiry and continues when it resumes. So send `fence/0` with
   each write: it increases with each holder, and the resource can reject a smaller one.

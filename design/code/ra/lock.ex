@@ -6,7 +6,7 @@ defmodule MyApp.Thing do
 
   A lock is released when its work finishes, or expires after 30 seconds if its holder is dead or
   cut off. Work that takes more than 20 seconds is stopped, before another caller can acquire the
-  key.
+  key. An OS command can outlive the lock: see `Watchdog`.
 
   A paused VM does not notice the expiry and continues when it resumes. So send the fencing token
   with each write: it increases with each holder, and the resource can reject a smaller one.

@@ -2,13 +2,15 @@ defmodule MyApp.Thing do
   @moduledoc """
   A cluster-wide rate limit per client and minute, counted in Redis. `1` and `"1"` are one client.
 
-  It fails open: if an outage or overload delays the reply by 50 ms, requests pass with a warning.
+  It fails open: without a reply in `@timeout` ms, a request passes with a warning. Thousands of
+  calls at once can take that long on a healthy Redis: to limit such bursts, raise it.
   """
 
   require Logger
 
   @limit 600
   @window 60
+  @timeout 50
 
   @doc "Counts a request: `:ok`, or `{:error, {:retry_after, seconds}}`."
   def check(client) do
@@ -35,8 +37,8 @@ defmodule MyApp.Thing do
   # The timeout of older Redix versions does not cover connecting and sending. Unlike a `Task`,
   # this sends no message to a caller that traps exits.
   defp in_time(commands) do
-    arguments = [MyApp.Redix, commands, [timeout: 50]]
-    :erpc.call(node(), Redix, :transaction_pipeline, arguments, 50)
+    arguments = [MyApp.Redix, commands, [timeout: @timeout]]
+    :erpc.call(node(), Redix, :transaction_pipeline, arguments, @timeout)
   catch
     _kind, reason -> {:error, reason}
   end

@@ -1,6 +1,7 @@
 import { fullMeshLimit } from '../../../core/libraries/erlang';
 import type { Option } from '../option';
 import { kindFrom } from '../option-page';
+import { ra } from '../options/ra';
 import type { Answers } from '../questions';
 import { etcdLease, redisAsArbiter, redisLease, storeLease } from '../variants';
 import page from './leader.md';
@@ -11,6 +12,10 @@ const statelessRole = { keeps: 'shared' } as const;
 /** Marks a lock as overkill for harmless duplicates, but only if the nodes could fill the role without it. */
 const overkillIfHarmless = ({ network, alone, nodes = 3 }: Answers, does: string): Partial<Option> =>
   alone || (network === 'private' && nodes <= fullMeshLimit) ? { harmless: `It ${does} to prevent duplicates that do no harm.` } : {};
+
+const withCommandWarning = ({ watch = [] }: Partial<Option>): Partial<Option> => ({
+  watch: [...watch, 'An OS command can outlive the role: start it with MuonTrap, which ends it with its caller.'],
+});
 
 const canElect = ({ runs = [], nodes }: Answers): boolean => nodes !== 1 && runs.some((one) => one !== 'embedded' && one !== 'kafka');
 
@@ -33,14 +38,14 @@ export const leader = kindFrom(page, {
     etcd: [
       9,
       'It is made for leases with a fencing token.',
-      (answers) => ({ ...etcdLease, ...overkillIfHarmless(answers, 'renews a lease') }),
+      (answers) => ({ ...etcdLease, ...withCommandWarning(etcdLease), ...overkillIfHarmless(answers, 'renews a lease') }),
     ],
-    ra: [8, 'A quorum grants the role, with a fencing token that stops a former holder.'],
+    ra: [8, 'A quorum grants the role, with a fencing token that stops a former holder.', withCommandWarning(ra)],
     oban: [6, 'If Oban is there, `Oban.Peer.leader?/0` says which node leads, as of its last election.'],
     'key-value': [
       8,
       'A key with an owner and an expiry, written only if it is free or has expired.',
-      (answers) => ({ ...storeLease, ...overkillIfHarmless(answers, 'takes a lease') }),
+      (answers) => ({ ...storeLease, ...withCommandWarning(storeLease), ...overkillIfHarmless(answers, 'takes a lease') }),
     ],
     global: [
       7,
@@ -60,9 +65,10 @@ export const leader = kindFrom(page, {
       'One key with an expiry names the holder, but a failover can grant the role twice.',
       (answers) => ({
         ...redisLease,
+        ...withCommandWarning(redisLease),
         steps: [
           'Start the generated module on every node, with the leader’s process as its child.',
-          'Let that child start quickly: the lease is not renewed meanwhile.',
+          'Let that child stop within five seconds, or it is killed when the lease is lost.',
           'Make its work safe to interrupt: a failed renewal stops it.',
         ],
         ...redisAsArbiter(answers),

@@ -1,7 +1,7 @@
 defmodule HoldersTest do
   use ExUnit.Case
   import Locks, only: [eventually: 1]
-  alias Shop.{Etcd, Events, Long, Online, Redis, Repo, Room, Singleton, Values}
+  alias Shop.{Etcd, Events, Limiter, Long, Online, Redis, Repo, Room, Singleton, Values}
 
   setup_all do: Relay.open_etcd(:etcd) && :ok
 
@@ -53,6 +53,50 @@ defmodule HoldersTest do
     eventually(fn -> ended?(command) end)
     Port.command(earlier, "alive")
     assert_receive {^earlier, {:data, "alive"}}
+  end
+
+  test "work with an open socket ends its command without a kill program" do
+    path = System.fetch_env!("PATH")
+    on_exit(fn -> System.put_env("PATH", path) end)
+
+    work = fn ->
+      {:ok, _socket} = :gen_tcp.listen(0, ip: :loopback)
+      command = start_command()
+      System.put_env("PATH", "/nonexistent")
+      throw(command)
+    end
+
+    command = catch_throw(Redis.run("slim", work))
+    System.put_env("PATH", path)
+    eventually(fn -> ended?(command) end)
+  end
+
+  test "a standby sees by the prefix whether an etcd lock is held" do
+    request = :eetcd_kv.new(:etcd) |> :eetcd_kv.with_key("etcd/role/") |> :eetcd_kv.with_prefix()
+    assert {:ok, {:ok, %{kvs: [_holder]}}} = Etcd.run("role", fn -> :eetcd_kv.get(request) end)
+    assert {:ok, %{kvs: []}} = :eetcd_kv.get(request)
+  end
+
+  test "a limiter with a raised timeout holds in a burst" do
+    calls = for _call <- 1..3_000, do: Task.async(fn -> Limiter.check("burst") end)
+    assert Enum.count(Task.await_many(calls, :infinity), &(&1 == :ok)) == 600
+  end
+
+  test "the upgrade step moves what was stored under a struct that prints as #Name<...>" do
+    key = %Ecto.Association.NotLoaded{__field__: :user}
+    stored = "values:1:#Ecto.Association.NotLoaded<association :user is not loaded>"
+    redis(["MSET", stored, :erlang.term_to_binary("red"), "#{stored}:n", 5])
+    assert Values.add(key, 2) == 2
+
+    for _run <- 1..2 do
+      whole = [limit: :infinity, printable_limit: :infinity, charlists: :as_lists]
+      old = inspect(key, [custom_options: [sort_maps: true]] ++ whole)
+      {value, count} = {Values.get(old), Values.add(old, 0)}
+      Values.delete(old)
+      Values.add(key, count)
+      if value != nil and Values.get(key) == nil, do: Values.put(key, value)
+      assert {Values.get(key), Values.add(key, 0)} == {"red", 7}
+    end
   end
 
   test "an entity starts again at once after it or its registry was killed" do
