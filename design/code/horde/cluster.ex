@@ -18,8 +18,14 @@ defmodule MyApp.Thing do
 
   def start_link(_options), do: Supervisor.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "A cluster-wide name. Keep maps out of keys: Horde unregisters every key that one matches."
-  def via(key), do: {:via, Horde.Registry, {@registry, key}}
+  @doc "A cluster-wide name. The key is escaped, because Horde uses it as an ETS pattern."
+  def via(key), do: {:via, Horde.Registry, {@registry, escape(key)}}
+
+  defp escape(atom) when atom == :_ or (atom > :"$" and atom < :%), do: {:"$atom", "#{atom}"}
+  defp escape(map) when is_map(map), do: {:%{}, escape(Enum.sort(Map.to_list(map)))}
+  defp escape(tuple) when is_tuple(tuple), do: List.to_tuple(escape(Tuple.to_list(tuple)))
+  defp escape([head | tail]), do: [escape(head) | escape(tail)]
+  defp escape(other), do: other
 
   @doc "Calls a process. Waits two seconds for a missing name: a new one arrives with the next sync."
   def call(key, request, retries \\ 20) do

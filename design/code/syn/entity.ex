@@ -4,8 +4,8 @@ defmodule MyApp.Thing do
 
       MyApp.Thing.call("room-1", {:put, "colour", "red"})
 
-  Two nodes can each start one: in a partition, before a new node has synced, and when both get an
-  id's first call at once. The process on the node that sorts first survives. The other one stops
+  Two nodes can each start one: in a partition, while a node joins or leaves, and when a start takes
+  over five seconds. The process on the node that sorts first survives. The other one stops
   and loses writes that it has acknowledged, so persist important state elsewhere.
   If it traps exits, its `terminate/2` runs, and must not overwrite what the survivor has saved.
   """
@@ -24,7 +24,7 @@ defmodule MyApp.Thing do
   end
 
   @doc """
-  Calls the process for an id, and starts it here if no node runs it. If its node is silent and the
+  Calls the process for an id, and starts it here if no node runs it. If a node is silent and its
   link is full, the call outlasts its timeout, until that node is declared down.
   """
   def call(id, request, retries \\ 3) do
@@ -36,21 +36,43 @@ defmodule MyApp.Thing do
       call(id, request, retries - 1)
   end
 
-  # Look it up first: the supervisor does not answer while another id's `init/1` runs.
+  # `:syn` lets two nodes register one name at once, so the node that the id hashes to decides.
   defp start(id) do
-    if pid = GenServer.whereis(name(id)), do: {:ok, pid}, else: start_child(id)
+    with nil <- lookup(id) do
+      nodes = [node() | :syn.subcluster_nodes(:registry, @scope)]
+      arbiter = Enum.max_by(nodes, &{:erlang.phash2({id, &1}), &1})
+      :erpc.call(arbiter, __MODULE__, :arbitrate, [id, node()], 5_000)
+    end
+  catch
+    _kind, _no_decision -> start_child(id, node())
   end
 
-  defp start_child(id) do
-    case DynamicSupervisor.start_child(__MODULE__.Supervisor, {__MODULE__, id}) do
-      {:error, {:already_started, pid}} -> {:ok, pid}
-      started_or_failed -> started_or_failed
+  # The lock is local. It ends with this process, once the new name has arrived here.
+  @doc false
+  def arbitrate(id, node) do
+    if :global.set_lock({name(id), self()}, [node()], 0) do
+      with {:ok, pid} <- lookup(id) || start_child(id, node), do: await_name(id, pid)
+    else
+      Process.sleep(10)
+      lookup(id) || arbitrate(id, node)
     end
+  end
+
+  defp await_name(id, pid) do
+    Process.sleep(1)
+    pending? = lookup(id) == nil and :erpc.call(node(pid), Process, :alive?, [pid], 5_000)
+    if pending?, do: await_name(id, pid), else: {:ok, pid}
+  end
+
+  defp start_child(id, node) do
+    result = DynamicSupervisor.start_child({__MODULE__.Supervisor, node}, {__MODULE__, id})
+    with {:error, {:already_started, pid}} <- result, do: {:ok, pid}
   end
 
   def start_link(id), do: GenServer.start_link(__MODULE__, id, name: name(id))
 
   defp name(id), do: {:via, :syn, {@scope, id}}
+  defp lookup(id), do: if(pid = GenServer.whereis(name(id)), do: {:ok, pid})
 
   # A node starts one process at a time, so load state in `handle_continue/2`.
   @impl GenServer

@@ -93,6 +93,14 @@ const pinnedSynOverrides = {
   ],
 } satisfies Partial<Option>;
 
+const onDemandSynOverrides = {
+  watch: [
+    'A start waits for the node that the id hashes to, which can be in any region. After five seconds it proceeds alone.',
+    'While a node joins, leaves or is silent, an id can start twice, and one process loses the writes that it has acknowledged.',
+    'An idle process keeps running until your code stops it.',
+  ],
+} satisfies Partial<Option>;
+
 const multiRegionSynOverrides = {
   far: undefined,
   why: 'Names replicate to every region in the background, so a lookup is local and each process can run near its users.',
@@ -193,7 +201,7 @@ export const entity = kindFrom(page, {
       'Every node looks up names locally, and one of two duplicates is stopped when nodes meet.',
       (answers) => ({
         ...lacksRestart(answers),
-        ...(answers.lives === 'pinned' && pinnedSynOverrides),
+        ...(answers.lives === 'pinned' ? pinnedSynOverrides : onDemandSynOverrides),
         ...(answers.regions && (answers.count ?? 0) < 100_000 && multiRegionSynOverrides),
       }),
     ],

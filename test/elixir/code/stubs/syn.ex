@@ -10,5 +10,6 @@ defmodule :syn do
   def register(scope, _name, pid, _meta) when is_atom(scope) and is_pid(pid), do: :ok
   def lookup(scope, _name) when is_atom(scope), do: Process.get(:unknown, :undefined)
   def members(scope, _group) when is_atom(scope), do: Process.get(:unknown, [])
+  def subcluster_nodes(:registry, scope) when is_atom(scope), do: Process.get(:unknown, [])
   def add_node_to_scopes([scope]) when is_atom(scope), do: :ok
 end
