@@ -63,6 +63,10 @@ export function redisAsArbiter({ twice, runs }: Answers): Partial<Option> {
   return runs?.includes('redis') ? {} : { against: [3, 'It is a new service, for a guarantee that a failover can break.'] };
 }
 
+export const withCommandWarning = ({ watch = [] }: Partial<Option>): Partial<Option> => ({
+  watch: [...watch, 'An OS command can outlive the lock or lease: start it with MuonTrap, which ends it with its caller.'],
+});
+
 export const redisLease: Partial<Option> = {
   watch: [
     'A failover can grant it twice: where that does harm, guard the writes with a version or a unique index.',

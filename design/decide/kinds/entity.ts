@@ -148,10 +148,17 @@ export const entity = kindFrom(page, {
         ...(stopsWhenIdle('entity', lives) && {
           watch: [...localProcess.watch, 'A process stops after five idle minutes (`@idle`), and loses what it has not saved.'],
         }),
-        ...(lives === 'always' && withKeeperStep(localProcess)),
+        ...(lives === 'always' && {
+          ...withKeeperStep(localProcess),
+          watch: [
+            ...localProcess.watch,
+            'The keeper checks each process with a query. One whose check fails stops until the database is back.',
+          ],
+        }),
         ...(lives === 'pinned' && {
           watch: [
             '`call/2` would start a process for someone offline: call `start/1` only where the connection arrives, and stop the process with it.',
+            'On `:moved`, free the id with `call(id, :stop)`, and start again. At a disconnect, stop only that connection’s own process.',
             ...localProcess.watch.slice(0, 2),
           ],
         }),

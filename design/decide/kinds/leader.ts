@@ -3,7 +3,7 @@ import type { Option } from '../option';
 import { kindFrom } from '../option-page';
 import { ra } from '../options/ra';
 import type { Answers } from '../questions';
-import { etcdLease, redisAsArbiter, redisLease, storeLease } from '../variants';
+import { etcdLease, redisAsArbiter, redisLease, storeLease, withCommandWarning } from '../variants';
 import page from './leader.md';
 
 /** A leader role has no data to lose in a deploy: another node takes over. */
@@ -12,10 +12,6 @@ const statelessRole = { keeps: 'shared' } as const;
 /** Marks a lock as overkill for harmless duplicates, but only if the nodes could fill the role without it. */
 const overkillIfHarmless = ({ network, alone, nodes = 3 }: Answers, does: string): Partial<Option> =>
   alone || (network === 'private' && nodes <= fullMeshLimit) ? { harmless: `It ${does} to prevent duplicates that do no harm.` } : {};
-
-const withCommandWarning = ({ watch = [] }: Partial<Option>): Partial<Option> => ({
-  watch: [...watch, 'An OS command can outlive the role: start it with MuonTrap, which ends it with its caller.'],
-});
 
 const canElect = ({ runs = [], nodes }: Answers): boolean => nodes !== 1 && runs.some((one) => one !== 'embedded' && one !== 'kafka');
 

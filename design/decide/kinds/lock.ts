@@ -2,7 +2,7 @@ import { fullMeshLimit } from '../../../core/libraries/erlang';
 import type { Option } from '../option';
 import { kindFrom } from '../option-page';
 import type { Answers } from '../questions';
-import { etcdLease, redisAsArbiter, redisLease, reuseFromKind, storeLease } from '../variants';
+import { etcdLease, redisAsArbiter, redisLease, reuseFromKind, storeLease, withCommandWarning } from '../variants';
 import page from './lock.md';
 import { place } from './place';
 
@@ -16,7 +16,7 @@ const heldByJobOverrides: Partial<Option> = {
     'Call it outside any transaction, from a process that may be killed when the lock is lost.',
   ],
   watch: [
-    'A job can outlive its lock: guard its writes with a version or a unique index.',
+    'A job or its OS command can outlive the lock: guard its writes with a version or a unique index.',
     'Each key in use takes a connection per node: mind `max_connections`. For hundreds, use claims with an expiry.',
     'PgBouncer in transaction mode gives the lock to others: connect directly.',
   ],
@@ -115,12 +115,12 @@ export const lock = kindFrom(page, {
     etcd: [
       9,
       'A key with a lease for each, and its revision as a fencing token.',
-      (answers) => ({ ...etcdLease, ...leaseOverrides(answers, true) }),
+      (answers) => ({ ...etcdLease, ...withCommandWarning(etcdLease), ...leaseOverrides(answers, true) }),
     ],
     'key-value': [
       8,
       'The item has an owner and an expiry, and a conditional write rejects the second holder.',
-      (answers) => ({ ...storeLease, ...leaseOverrides(answers, false) }),
+      (answers) => ({ ...storeLease, ...withCommandWarning(storeLease), ...leaseOverrides(answers, false) }),
     ],
     log: [8, 'Commands for one key share a partition, which one node reads at a time.', serializedByWorker],
     ra: [
@@ -132,7 +132,7 @@ export const lock = kindFrom(page, {
     redis: [
       9,
       'One command takes a key, and it expires by itself, but a failover can grant it twice.',
-      (answers) => ({ ...redisLease, ...leaseOverrides(answers, true), ...redisAsArbiter(answers) }),
+      (answers) => ({ ...redisLease, ...withCommandWarning(redisLease), ...leaseOverrides(answers, true), ...redisAsArbiter(answers) }),
     ],
     global: [
       8,

@@ -16,6 +16,7 @@ import { answerMarkdown } from '../../../../design/show/answer';
 import { codeForSelection, reportOf } from '../../../../design/show/report';
 import { scenarioOfDecision } from '../../../../design/simulate/scenario-for';
 import { randomFrom } from '../../../support/random-changes';
+import { missingNames } from '../../../support/step-names';
 
 const project = { dependencies: [], files: new Map<string, string>() };
 const random = randomFrom(7);
@@ -235,15 +236,13 @@ test('steps mention only code that is generated, or that they first tell the use
       const steps = selected.steps.join(' ');
       const base = /^Generate .*?`kind: (.*?)`/.exec(steps)?.[1];
       // Drop the random `held` answer: it does not apply to a leader, but would select another recipe for the underlying lock.
-      const { files } = base
+      const generated = base
         ? codeForSelection(decide({ ...situation, held: undefined, kind: base, option: ranked.option }), project)
         : code;
-      const source = files.map(({ text }) => text).join();
       const toWrite = /^Write `.*?` yourself.*?\./.exec(steps)?.[0] ?? '';
       const lacks = (what: string) => faults.add(`${use.kind}, ${ranked.option}: ${what}`);
-      if (files.length === 0 && /\bgenerated\b|^Generate /.test(steps)) lacks('code');
-      for (const [name] of steps.matchAll(/(?<=`)(?:[a-z_]+[?!]?(?=\/\d`)|@\w+)/g))
-        if (!toWrite.includes(name) && ![`${name}(`, `def ${name}`, `\n  ${name} `].some((text) => source.includes(text))) lacks(name);
+      if (generated.files.length === 0 && /\bgenerated\b|^Generate /.test(steps)) lacks('code');
+      for (const name of missingNames(selected.steps, generated)) if (!toWrite.includes(name)) lacks(name);
     }
   }
   assert.deepEqual([...faults], []);

@@ -22,6 +22,7 @@ defmodule Keys do
   Fails unless each key has its own entry or is refused. `add` makes an entry, in a process that
   stays alive, and `has?` looks it up. Options:
 
+    * `:except` - keys that the template's documentation rules out.
     * `:remove` - removes an entry, in the process that added it.
     * `:fill` - makes the entries that a lookup must not scan, if `add` is too slow for that.
       `false` where reductions cannot show a scan, as in a server outside the VM.
@@ -34,7 +35,11 @@ defmodule Keys do
     fill = Keyword.get(options, :fill, add)
 
     scanning = if fill, do: scanning(as_owner.(fill), has?), else: []
-    tried = for key <- keys(), do: {key, has?.(key), as_owner.(add).(key)}
+
+    tried =
+      for key <- keys() -- Keyword.get(options, :except, []),
+          do: {key, has?.(key), as_owner.(add).(key)}
+
     added = for {key, _found, {:ok, _result}} <- tried, do: key
     assert "plain" in added, inspect(hd(tried))
 

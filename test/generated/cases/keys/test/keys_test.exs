@@ -4,6 +4,7 @@ defmodule KeysTest do
   import Keys
 
   @hour :timer.hours(1)
+  @printed ["1", "nil"]
 
   test "the check finds each fault of a key that is used as a pattern" do
     table = :ets.new(:patterns, [:ordered_set, :public])
@@ -130,12 +131,13 @@ defmodule KeysTest do
   end
 
   test "redis/limiter" do
-    limiter(Shop.RedisLimiter, fill: false)
+    limiter(Shop.RedisLimiter, except: @printed, fill: false)
   end
 
   test "redis/slots" do
     # With a limit of 0, only the holder of a slot succeeds.
     check(&Shop.RedisSlots.take(&1, &1, 1), &(Shop.RedisSlots.take(&1, &1, 0) == :ok),
+      except: @printed,
       remove: &Shop.RedisSlots.release(&1, &1),
       fill: false
     )
@@ -143,6 +145,7 @@ defmodule KeysTest do
 
   test "redis/values" do
     check(&Shop.RedisValues.put(&1, 1), &(Shop.RedisValues.get(&1) == 1),
+      except: @printed,
       remove: &Shop.RedisValues.delete/1,
       fill: false
     )
@@ -182,7 +185,7 @@ defmodule KeysTest do
 
   test "causal-delivery" do
     deliver = &Shop.Causal.deliver(&1, elem(Shop.Causal.publish(Shop.Causal.new(&2), :event), 0))
-    data(Shop.Causal.new(:reader), &elem(deliver.(&1, &2), 1), &match?({[], _}, deliver.(&1, &2)))
+    data(Shop.Causal.new(:reader), &elem(deliver.(&1, &2), 1), &(&1.clock[&2] == 1))
   end
 
   test "crdt-g-counter" do
