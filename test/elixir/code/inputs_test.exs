@@ -52,7 +52,8 @@ defmodule InputsTest do
           {MyApp.PubsubCache, "pubsub_cache"},
           {MyApp.CountersPerNodeOther, "counters_per_node_other"}
         ] do
-      pid = start_supervised!(module)
+      start_supervised!(module)
+      pid = Process.whereis(module)
       assert Registry.keys(MyApp.PubSub, pid) == [topic]
       Phoenix.PubSub.broadcast(MyApp.PubSub, topic, {:created, 1})
       survives!(pid)
