@@ -43,7 +43,8 @@ defmodule MyApp.Thing.Ring do
 
   @impl true
   def init(nil) do
-    {:ok, _pid} = :pg.start_link(@scope)
+    # After a restart, the earlier scope may still run.
+    with {:error, {:already_started, pid}} <- :pg.start_link(@scope), do: Process.link(pid)
     {ref, _members} = :pg.monitor(@scope, :ready)
     :ok = :pg.join(@scope, :ready, self())
     {:ok, ref}

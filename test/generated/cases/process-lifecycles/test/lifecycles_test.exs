@@ -31,6 +31,14 @@ defmodule LifecyclesTest do
     end
   end
 
+  test "a ring restarts while its earlier scope still runs" do
+    {ref, _members} = :pg.monitor(Room.Ring.Scope, :ready)
+    GenServer.stop(Room.Ring)
+    assert_receive {^ref, :join, :ready, [ring]}, 5_000
+    assert Process.whereis(Room.Ring.Scope) in elem(Process.info(ring, :links), 1)
+    assert Room.call(1, {:put, :a, 1}) == :ok
+  end
+
   test "a connection that has closed is offline before syn has removed it" do
     {:ok, pid} = Agent.start(Device, :register, [{"tenant", 1}])
     # Nodes with earlier code look it up by this name.
