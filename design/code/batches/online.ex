@@ -20,7 +20,7 @@ defmodule MyApp.Thing do
   """
   @beat """
   INSERT INTO "thing_nodes" (node, alive_until) VALUES ($1, now() + interval '15 seconds')
-  ON CONFLICT (node) DO UPDATE SET alive_until = excluded.alive_until
+  ON CONFLICT (node) DO UPDATE SET alive_until = excluded.alive_until RETURNING xmax = 0 AS new
   """
   @came ~s|INSERT INTO "thing" (node, id) SELECT $1, unnest($2::text[]) ON CONFLICT DO NOTHING|
   @left ~s|DELETE FROM "thing" WHERE node = $1 AND id = ANY($2)|
@@ -79,6 +79,10 @@ defmodule MyApp.Thing do
     {:noreply, state}
   end
 
+  # After a day without a heartbeat, another node has deleted this one's rows.
+  def handle_info(:relist, state),
+    do: {:noreply, %{state | changed: MapSet.new(Map.keys(state.counts))}}
+
   def handle_info(_other, state), do: {:noreply, state}
 
   defp drop(state, pid) when not is_map_key(state.ids, pid), do: state
@@ -99,7 +103,7 @@ defmodule MyApp.Thing do
 
   defp write(state) do
     {came, left} = Enum.split_with(state.changed, &(state.counts[&1] > 0))
-    Repo.query!(@beat, [state.node])
+    if Repo.query!(@beat, [state.node]).rows == [[true]], do: send(self(), :relist)
     Repo.query!(@came, [state.node, came])
     Repo.query!(@left, [state.node, left])
     Repo.query!(@clean)

@@ -19,9 +19,12 @@ defmodule MyApp.Thing.Outbox do
   @spec post(t, [node], (node -> term)) :: t
   def post(outbox, nodes, deliver) do
     connected = Node.list()
+    # The link alone would let a sender outlive a server that stops normally.
+    server = self()
+    watch = fn -> :erlang.monitor(:process, server, tag: :server_down) end
 
     for node <- nodes, node in connected, into: outbox do
-      sender = outbox[node] || spawn_link(__MODULE__, :run, [node])
+      sender = outbox[node] || spawn_link(fn -> watch.() && run(node) end)
       {:message_queue_len, waiting} = Process.info(sender, :message_queue_len)
       if waiting < @backlog, do: send(sender, {:deliver, deliver})
       {node, sender}
@@ -44,6 +47,7 @@ defmodule MyApp.Thing.Outbox do
   def run(node) do
     receive do
       {:deliver, deliver} -> deliver.(node)
+      {:server_down, _ref, :process, _server, _reason} -> exit(:normal)
     end
 
     __MODULE__.run(node)

@@ -57,7 +57,8 @@ defmodule MyApp.Thing do
   @impl GenServer
   def init(nil) do
     # At the debug level, Partisan logs every message with its content.
-    Logger.put_application_level(:partisan, :info)
+    level = if Logger.level() in [:all, :debug], do: :info, else: Logger.level()
+    Logger.put_application_level(:partisan, level)
     :ets.new(__MODULE__, [:named_table, :public, write_concurrency: true])
     :timer.send_interval(div(@keep, 10), :expire)
     {:ok, nil}

@@ -79,6 +79,14 @@ defmodule BuffersAndCopiesTest do
     assert_receive {:DOWN, ^monitor, _, _, _}
   end
 
+  test "a node whose rows were cleaned up lists its users again" do
+    Online.enter(3)
+    for _ <- 1..2, do: flush(Online)
+    sql("WITH dead AS (DELETE FROM online_nodes) DELETE FROM online")
+    for _ <- 1..2, do: flush(Online)
+    assert Online.online?(3)
+  end
+
   test "a load that overlaps a put is not kept" do
     Settings.put(:key, 1)
 

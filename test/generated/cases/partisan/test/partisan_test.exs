@@ -11,6 +11,7 @@ defmodule PartisanTest do
     env = certificates(folder)
     [first | others] = nodes = for host <- @hosts, do: start_node(host, env, dns)
     assert_broadcasts(nodes, :before)
+    assert :peer.call(first, Logger, :get_module_level, [:partisan]) == [partisan: :error]
 
     :peer.call(first, :init, :stop, [])
     await(fn -> not Process.alive?(first) end)

@@ -107,6 +107,14 @@ defmodule Shop.NodesTest do
     everywhere(cluster, map_size(Cart.items("anna")) == 300 and Likes.total(:post) == 300)
   end
 
+  test "senders stop with a server that stops normally", %{cluster: cluster} do
+    a = hd(cluster.nodes)
+    :ok = on(cluster, a, Table.put(:key, 1))
+    assert [_, _] = senders = on(cluster, a, Map.values(:sys.get_state(Table)))
+    :ok = on(cluster, a, GenServer.stop(Table))
+    PeerCluster.eventually!(fn -> on(cluster, a, not Enum.any?(senders, &Process.alive?/1)) end)
+  end
+
   test "an update works while the nodes run different code", %{cluster: cluster} do
     [a, b, _without_the_module] = cluster.nodes
 
