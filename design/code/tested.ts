@@ -2,18 +2,7 @@
 import type { OptionId } from '../decide/ids';
 import { recipes } from './recipes';
 import suites from './suites.json';
-
-export interface TestCoverage {
-  /**
-   * - `nodes`: CI runs the recipe on real Erlang nodes.
-   * - `library`: it is run against its real library or server.
-   * - `postgres`: CI runs it against PostgreSQL.
-   * - `compiled`: none of these, or its service is untested.
-   */
-  readonly level: 'nodes' | 'library' | 'postgres' | 'compiled';
-  /** Keep it short: it appears on the first screen. */
-  readonly text: string;
-}
+import type { TestCoverage } from './types';
 
 /** What the suites' lists of `suites.json` mean, the strongest first. `npm run generate` writes them from the tests. */
 const coverageByList: readonly (readonly [readonly string[], TestCoverage])[] = [

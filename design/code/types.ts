@@ -3,7 +3,6 @@
 import type { ElixirPin, ReleaseSetup } from '../../core/libraries/release-setup';
 import type { Database } from '../decide/project';
 import type { Platform } from '../decide/questions';
-import type { TestCoverage } from './tested';
 
 export interface GeneratedCode {
   /** The name of the main generated module, such as `Shop.SeatReservations`. Set even if there are no files. */
@@ -118,4 +117,16 @@ export interface MixProjectReader {
   /** Doctor's reading of the project. Without it, no workload is identified. */
   setup?(): Promise<ReleaseSetup | undefined>;
   readonly now: number;
+}
+
+export interface TestCoverage {
+  /**
+   * - `nodes`: CI runs the recipe on real Erlang nodes.
+   * - `library`: it is run against its real library or server.
+   * - `postgres`: CI runs it against PostgreSQL.
+   * - `compiled`: none of these, or its service is untested.
+   */
+  readonly level: 'nodes' | 'library' | 'postgres' | 'compiled';
+  /** Keep it short: it appears on the first screen. */
+  readonly text: string;
 }
