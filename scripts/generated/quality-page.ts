@@ -5,11 +5,8 @@ import { isErrorOrWarning, readScore } from '../quality/tables';
 import { root } from '../root';
 import { corpusFolder, readTsv, type TsvRow, verdicts } from './corpus';
 
-const editVerdicts = ['merge', 'needless', 'incomplete', 'harmful'];
-
 export function qualityPage(): string {
-  const findings = randomDraw('blind-findings.tsv');
-  const edits = randomDraw('blind-edits.tsv');
+  const findings = readTsv('unseen-findings.tsv');
   const decided = latestSampleRows('decisions.tsv', 'round');
   const share = (rows: readonly TsvRow[], column: string, value: string) => `${rowsWith(rows, column, value).length} of ${rows.length}`;
   const heldBack = readTsv('incidents.tsv').filter(({ half }) => half === 'held back');
@@ -23,8 +20,6 @@ export function qualityPage(): string {
     plantedWarnings: planted.filter(isErrorOrWarning).length,
     heldBack: recall(heldBack),
     audited: recall(readTsv('audit.tsv')),
-    fixes: verdictCells(rowsWith(edits, 'class', 'fix'), editVerdicts),
-    templates: verdictCells(rowsWith(edits, 'class', 'template'), editVerdicts),
     decidedRight: share(decided, 'right', 'yes'),
     expressible: share(decided, 'expressible', 'yes'),
     reviews: reviews.length,
@@ -38,7 +33,6 @@ export function qualityPage(): string {
 
 const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
 const rowsWith = (rows: readonly TsvRow[], column: string, value: string) => rows.filter((one) => one[column] === value);
-const randomDraw = (name: string) => rowsWith(readTsv(name), 'draw', 'random');
 
 const recall = (bugs: readonly TsvRow[]): string => `${bugs.filter(({ rule }) => rule).length} of ${bugs.length}`;
 
@@ -48,8 +42,8 @@ function latestSampleRows(name: string, column: string): readonly TsvRow[] {
   return rows.filter((row) => row[column] === rows.at(-1)?.[column]);
 }
 
-function verdictCells(rows: readonly TsvRow[], labels: readonly string[] = verdicts): string {
-  const shares = labels.map((verdict) => {
+function verdictCells(rows: readonly TsvRow[]): string {
+  const shares = verdicts.map((verdict) => {
     const count = rowsWith(rows, 'verdict', verdict).length;
     return `${count} (${Math.round((count / Math.max(rows.length, 1)) * 100)} %)`;
   });

@@ -7,15 +7,15 @@ export function recipesSection(): string {
   const items = (Object.keys(recipes) as OptionId[]).flatMap(optionListItem);
   return `## Generated code
 
-\`netsplit decide --option ID\` has code for these options. An option can have several variants of its code, called *recipes*. Your use case and answers select one. Some combinations have no code.
+\`netsplit decide --option ID\` has code for these options. Your use case and answers select a variant, called a *recipe*. Some combinations have no code.
 
 ${items.join('\n')}
 
 ### Deployment
 
-Code that uses distributed Erlang needs nodes that find each other. For such code, and for the option \`libcluster\`, the wizard also writes what your project lacks of these:
+For code that uses distributed Erlang, and for the option \`libcluster\`, the wizard also writes what your project lacks of these:
 
-- A libcluster topology, which finds the other nodes.
+- A libcluster topology.
 - The start script \`rel/env.sh.eex\`, which names the node.
 - On Kubernetes, a headless Service, and a Deployment or StatefulSet.
 
@@ -44,8 +44,7 @@ In a project that already has such files:
 - It keeps a node name, cookie or topology that works for the design.
 - It keeps \`DNSCluster\`, which finds nodes by IP address. If your nodes need stable names, libcluster normally has to replace it.
 
-The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from
-\`CLUSTER_NODES\`, as in the snippets. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
+The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
 On Fly.io and Kubernetes, the script's lines apply only where a variable of that platform is set, such as
 \`FLY_APP_NAME\`. So the same image still starts elsewhere, though a Kubernetes topology logs failed lookups there. A
@@ -58,7 +57,7 @@ warnings, and doctor's contradictions. That check does not include the lines tha
 
 The wizard writes no cookie to a file. Set \`RELEASE_COOKIE\` from a secret. If you set \`CLUSTER_NODES\` outside the repository, doctor [cannot tell](doctor-reference.md#cannot-tell) from the files whether the nodes connect.
 
-To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The generated settings for libcluster, Raft and Mnesia read that variable. A comment in \`config/runtime.exs\` has the commands for three nodes. A node that you start without a name runs alone, and needs no epmd.
+The generated settings for libcluster, Raft and Mnesia read the members from \`CLUSTER_NODES\`, also in development. \`config/runtime.exs\` has the commands in a comment. A node that you start without a name runs alone, and needs no epmd.
 
 ### Settings and start order
 
@@ -77,11 +76,11 @@ The StatefulSet's \`startupProbe\` holds a rollout until the restarted member ha
 - A member that restarts without a majority stays unready, and keeps running.
 - A member that has lost its disk stays unready until you restore it. The probe learns of that loss only from connected peers.
 
-The library suite runs the probe's command on real releases. Kubernetes itself was not run.
+The probe's command was tested on real releases, but not on Kubernetes.
 
 ### How the code was tested
 
-Beside each recipe, the wizard names the strongest test that runs it. It uses these terms:
+Beside each recipe, the wizard names the strongest test that runs it.
 
 - **Netsplit's CI** is the test suite that needs no packages from Hex. It compiles the recipes, with stubs for the libraries that it lacks. It has the real \`:ra\` 2 and Khepri. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
 - **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. To check its own tests, it removes lines that provide a guarantee, and expects a test to fail.
@@ -90,25 +89,23 @@ Beside each recipe, the wizard names the strongest test that runs it. It uses th
 
 ### Generated drill files
 
-Most code that keeps state or roles in the cluster comes with a [drill file](drill.md), which checks what the design promises. The library suite runs these files. Some recipes have none, for example in these cases:
+Most code that keeps state or roles in the cluster comes with a [drill file](drill.md), which checks what the design promises. The library suite runs them. A recipe may have none if:
 
 - The guarantee comes entirely from a database transaction or another server.
 - The code promises nothing across nodes.
 - The code sets up discovery or Partisan, which a drill cannot test.
 
-Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or \`test\`. There the drill's nodes become its members. In other environments, a node needs the absolute path of its data directory to boot. The variable for that is \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\`.
+Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or \`test\`. There the drill's nodes become its members. Elsewhere, a node needs an absolute path in \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\`.
 
 ### Test it on real nodes
 
-After you apply *Create the files*, the wizard offers *Test it on real nodes* for code that has a drill file. Run
-\`mix deps.get\` first. The button runs all drills in that file, which can take a few minutes. It asks for confirmation and reads your settings like [a run from the Testing view](editors.md#races-and-drills). It needs a trusted workspace, and cannot run in a browser.
+Run \`mix deps.get\` first. The button runs the generated drill file, which can take a few minutes. It works like [a run from the Testing view](editors.md#races-and-drills). It needs a trusted workspace, and cannot run in a browser.
 
-The wizard then lists each drill's result. Click a drill's name to see its timeline.
+Click a drill's name in the results to see its timeline.
 
 A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. Unless the design relies on a service such as a database, the wizard's picture then shows what was measured:
 
 - If a measurement contradicts the design's promise, the picture shows both. Reads that were up to date do not contradict "may be stale".
-- If a side made too few calls to judge, the picture says so.
 - If no partition was measured, the picture keeps showing the design's promise.
 
 The result stays until the next test or a reload of the window. Test again after you edit the code.

@@ -76,12 +76,14 @@ test('the README has the figures of the quality page', () => {
   const countsIn = (label: string) => (rows.find((row) => row.startsWith(`| ${label} |`))?.match(/(?<= )\d+/g) ?? []).map(Number);
   const [found, incidents] = countsIn('Reported incidents');
   const [warnings, right, minor, wrong] = countsIn('Errors and warnings');
-  const [fixes, good, needless = 0, incomplete = 0, harmful] = countsIn('Fixes');
+  const [foundSmall, small] = countsIn('Small bugs, written without sight of the rules');
+  const [edits, good, needless, harmful] = countsIn('Edits');
   const readme = proseOf('README.md').replace(/\s+/g, ' ');
   for (const figures of [
     `${found} of ${incidents} reported incidents`,
     `Of ${warnings} errors and warnings, ${right} were worth fixing, ${minor} minor and ${wrong} wrong`,
-    `Of ${fixes}, ${good} were good, ${needless + incomplete} needless or incomplete, and ${harmful} harmful`,
+    `${foundSmall} of ${small} small bugs`,
+    `Of ${edits} edits, ${good} were good, ${needless} needless or incomplete, and ${harmful || 'none'} harmful`,
   ])
     assert.ok(readme.includes(figures), figures);
 });
