@@ -10,7 +10,8 @@ import { recentPath, skipRecent } from '../support/recent-elixir';
 
 test('a new user sees a race, applies the fix and sees it pass', () => {
   const [, section = ''] = /^### See a race.*\n([\s\S]*?)^#+ /m.exec(readFileSync('docs/lab.md', 'utf8')) ?? [];
-  const blocks = (language: string) => [...section.matchAll(new RegExp(`^\`{3}${language}\n([^\`]*)`, 'gm'))].map(([, text = '']) => text);
+  const blocks = (language: string) =>
+    [...section.matchAll(new RegExp(`^\`{3}${language}\n(.*?)^\`{3}$`, 'gms'))].map(([, text = '']) => text);
   const [enter, ...commands] = blocks('sh').join('').trim().split('\n');
   const [failure = '', pass = ''] = blocks('text');
 
