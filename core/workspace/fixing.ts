@@ -4,7 +4,7 @@ import { refusalOf } from '../lint/gate/gate';
 import type { LintFinding } from '../lint/linter';
 import type { Safety } from '../lint/rule';
 import { type PreparedSuggestion, wrapLongLines } from '../lint/suggestion';
-import { codeOf } from '../text/livebook';
+import { codeOf, staysInCells } from '../text/livebook';
 import { applyEdits, editsConflict, minimalEditBetween, type TextEdit } from '../text/positions';
 import type { LintedFile } from './linting';
 import type { SuggestionFormatting } from './suggestions';
@@ -51,9 +51,10 @@ export function withCheckedFixes(linted: LintedFile, formatting: SuggestionForma
   };
   const formatted = result.findings.map((finding) => {
     const { fix } = finding;
-    return fix && subject === 'elixir'
-      ? { ...finding, fix: { ...fix, edits: wrapLongLines(codeOf(path, text), fix.edits, formatting) } }
-      : finding;
+    if (!fix || subject !== 'elixir') return finding;
+    const edits = wrapLongLines(codeOf(path, text), fix.edits, formatting);
+    // The formatter sees a notebook's Markdown as blank lines, which it may remove.
+    return staysInCells(path, text, edits) ? { ...finding, fix: { ...fix, edits } } : finding;
   });
   const { fixed, edits } = nonConflictingFixes(formatted);
   const passed = new Set(fixed.length > 1 && !refusalFor('', edits) ? fixed : []);

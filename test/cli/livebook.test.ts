@@ -27,6 +27,16 @@ test('only executable Elixir cells are checked and fixed, with LF or CRLF', asyn
   }
 });
 
+test('a fix that makes a line too long keeps the Markdown between the cells', async (t) => {
+  const notebook = (clock: string) =>
+    [`t = System.${clock}(:millisecond)\nwork()\nreport("${'x'.repeat(54)}", System.${clock}(:millisecond) - t)\n`, 'b = 2\n']
+      .map((code) => `Some prose.\n\n${cell(code)}`)
+      .join('');
+  const cwd = directory(t, { 'a.livemd': notebook('os_time') });
+  await netsplit(['check', '--fix'], { cwd });
+  assert.equal(read(cwd, 'a.livemd'), notebook('monotonic_time'));
+});
+
 test('notebooks support aliases across cells, nested code fences and disable comments', async (t) => {
   const aliased = elapsedSource.replaceAll('Time.', 'T.');
   const suppressed = aliased.replace('    T.diff', '    # netsplit:disable-for-next-line clock-wall-elapsed -- for a log\n$&');
