@@ -23,16 +23,18 @@ test('a call is stopped when it reads a setting of the test helper that its node
       end
     end`,
     'test/test_helper.exs': `alias Shop.Fake
-      app = :shop
+      {app, keys} = {:shop, [:sms]}
       Application.put_env(app, :bank, Fake)
-      for key <- [:sms], do: :shop |> Application.put_env(key, Fake)
+      for key <- keys, do: :shop |> Application.put_env(key, Fake)
       Application.put_all_env(shop: [post: Fake])
-      Application.put_env(:shop, :same, Fake)`,
+      Application.put_env(:shop, :same, Fake)
+      limit = Application.get_env(:shop, :limit)`,
     'test/netsplit/pay.race.exs': [
       race('variable', ':bank'),
       race('loop', ':sms'),
       race('one node', ':post', 'Application.put_env(:shop, :post, Shop.Fake)'),
       race('configured', ':same'),
+      'race "only writes it" do\na Application.put_env(:shop, :sms, Application.get_env(:shop, :limit))\nnodes 1\nend\n',
       race('both nodes', ':bank', ':erpc.multicall([node() | Node.list()], Application, :put_env, [:shop, :bank, Shop.Fake])'),
     ].join(''),
   });
@@ -40,10 +42,11 @@ test('a call is stopped when it reads a setting of the test helper that its node
   const { scenarios }: { scenarios: { status: string; reason?: string }[] } = JSON.parse(stdout || assert.fail(stderr));
   assert.deepEqual(
     scenarios.map(({ status, reason = '' }) => /skips test\/test_helper\.exs:(\d)/.exec(reason)?.[1] ?? status),
-    ['3', '4', '5', 'passed', 'passed'],
+    ['3', '4', '5', 'passed', 'passed', 'passed'],
     stdout,
   );
-  assert.deepEqual([...new Set(stderr.match(/(?<=The lab skips test\/test_helper\.exs:)\d/g))], ['3', '4', '5']);
+  // Like every notice of the lab, each is printed when it arises, and is part of the closing report.
+  assert.deepEqual(stderr.match(/(?<=The lab skips test\/test_helper\.exs:)\d/g), ['3', '4', '5', '3', '4', '5']);
   assert.equal(status, 2);
   assert.equal(existsSync(charged), false);
 });

@@ -65,16 +65,10 @@ defmodule Netsplit.Result do
   def unwrap(result), do: result
 
   defp outage_tag?(result) do
-    case classify(result) do
-      %{kind: :tag, cause: cause} when cause in [:undelivered, :unavailable] ->
-        name = Enum.join(tags(result), "_")
-
-        String.contains?(name, @undelivered ++ (@unavailable -- @neutral)) or
-          Enum.any?(String.split(name, "_"), &(&1 in @negations))
-
-      _other ->
-        false
-    end
+    name = Enum.join(tags(result), "_")
+    negated? = Enum.any?(String.split(name, "_"), &(&1 in @negations))
+    outages = if negated?, do: @unavailable, else: @unavailable -- @neutral
+    classify(result).kind == :tag and String.contains?(name, @undelivered ++ outages)
   end
 
   # Leaves out data, as in `{:queued, %{timeout: 5}}`.

@@ -75,6 +75,7 @@ defmodule Netsplit.ResultTest do
       :replicated,
       :has_quorum,
       :not_modified,
+      {:not_modified, %{replicas: 3}},
       {:queued, %{timeout: 5}},
       {:ok, :no_quorum}
     ]

@@ -95,8 +95,9 @@ defmodule Netsplit.Race.Hooks do
   defp remember_original(module, _function, arguments)
        when module in [Application, :application] do
     for {app, key} <- Settings.written(arguments) do
-      case Settings.unpaused(fn -> Application.fetch_env(app, key) end) do
-        :error -> remember({app, key}, {Application, :delete_env, [app, key]})
+      # A read through `Application` would count as the call's own in `SkippedSettings`.
+      case Settings.unpaused(fn -> :application.get_env(app, key) end) do
+        :undefined -> remember({app, key}, {Application, :delete_env, [app, key]})
         {:ok, value} -> remember({app, key}, {Application, :put_env, [app, key, value]})
       end
     end

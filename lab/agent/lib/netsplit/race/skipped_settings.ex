@@ -2,6 +2,8 @@ defmodule Netsplit.Race.SkippedSettings do
   @moduledoc """
   Stops a written race at its first read of a setting that the test helper makes and this node
   lacks. Such a setting often replaces a real provider.
+
+  Unlike `Netsplit.Race.Settings`, it wraps `Application`: it must not raise in OTP's own servers.
   """
 
   alias Netsplit.Race.Pause

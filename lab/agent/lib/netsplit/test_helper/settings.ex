@@ -3,7 +3,7 @@ defmodule Netsplit.TestHelper.Settings do
 
   @typedoc """
   `app` is nil if it is computed. For a computed key, `keys` has the atoms of its statement and of
-  the file's assignments. `value` is known if it is a literal.
+  the assignments that it uses. `value` is known if it is a literal.
   """
   @type t :: %{place: String.t(), app: atom, keys: [term], value: {:ok, term} | :unknown}
 
@@ -19,7 +19,7 @@ defmodule Netsplit.TestHelper.Settings do
       %{
         place: "#{file}:#{meta[:line]}",
         app: if(is_atom(app), do: app),
-        keys: if(is_atom(key), do: [key], else: atoms([form | assignments])),
+        keys: if(is_atom(key), do: [key], else: atoms(with_inputs(form, assignments))),
         value: literal(value)
       }
     end
@@ -70,6 +70,14 @@ defmodule Netsplit.TestHelper.Settings do
   defp entries(_name, _arguments), do: []
 
   defp pairs(code), do: if(Keyword.keyword?(code), do: code, else: [{code, code}])
+
+  defp with_inputs(form, assignments) do
+    List.foldr(assignments, [form], fn {:=, _, [pattern, _]} = assignment, used ->
+      if Enum.any?(names(pattern), &(&1 in names(used))), do: [assignment | used], else: used
+    end)
+  end
+
+  defp names(code), do: for({name, _, nil} <- Macro.prewalker(code), name != :_, do: name)
 
   defp atoms(code),
     do: for(atom <- Macro.prewalker(code), is_atom(atom), uniq: true, do: atom)
