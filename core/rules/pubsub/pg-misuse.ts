@@ -60,8 +60,10 @@ export default {
 function* namedScopeFindings(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   for (const [scope, [first]] of groupBy(callsTo(file, namedScopeFunctions), ({ args }) => constantOf(file, args[0]))) {
     if (!scope || !first) continue;
-    // A scope in another namespace, such as `Phoenix.PubSub`, belongs to a library.
-    const isOwn = /^:\w+$/.test(scope) || moduleOf(file, first)?.name.startsWith(scope.replace(/\..*/, ''));
+    // A scope that is named after a dependency, or in another namespace such as `Phoenix.PubSub`, belongs to a library.
+    const isOwn = /^:\w+$/.test(scope)
+      ? !project.dependencies.has(scope.slice(1))
+      : namespaceOf(scope) === namespaceOf(moduleOf(file, first)?.name ?? '');
     if (!isOwn || mayStartScope(project, scope)) continue;
     yield {
       range: first.callee,
@@ -71,6 +73,8 @@ function* namedScopeFindings(file: FileFacts, project: ProjectFacts): Iterable<F
     };
   }
 }
+
+const namespaceOf = (module: string): string | undefined => module.split('.')[0]?.replace(/Web$/, '');
 
 /** Whether the project starts this scope or an unknown one, or gives its name to a dependency, which may start it. */
 function mayStartScope(project: ProjectFacts, scope: string): boolean {

@@ -112,7 +112,9 @@ function breakTies(file: FileFacts, { expr, left, right }: TimeOperation, writes
 function copyCodeOf(file: FileFacts, time: Expr): string | undefined {
   if (time.kind === 'field') return textOf(file, time.subject.range);
   const bound = bindingOf(file, time)?.at;
-  return nameInPattern(bound && enclosing(file, bound, 'match', 'clause'));
+  const copy = bound && enclosing(file, bound, 'map', 'tuple');
+  const match = copy && parentOf(file, copy);
+  return match?.kind === 'match' ? nameInPattern(match) : undefined;
 }
 
 /** Returns `value` for the `time` of the parameter `{value, time}`. Undefined unless every item has a name. */

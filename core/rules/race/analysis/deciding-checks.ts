@@ -27,7 +27,7 @@ export function followsStoredCheck(code: Code, file: FileFacts, e: Expr): boolea
     return site !== undefined && querySearch(code, site) !== undefined;
   };
   const tests = [...conditionsOf(file, e), ...testOutcomesAt(file, e)];
-  return tests.some(([test]) => !isLookup(file, test) && !comparesTenants(test) && [...dependenciesOf(file, test)].some(readsRows));
+  return tests.some(([test]) => !isLookup(file, test) && [...dependenciesOf(file, test)].some(readsRows));
 }
 
 /** Whether some caller runs the function of `e` only after a check of stored data. */
@@ -38,12 +38,6 @@ export function isDecidedByCaller(code: Code, file: FileFacts, e: Expr, hops = m
   return referencesTo(code, file, def).some(
     ([use, home]) => followsStoredCheck(code, home, use) || isDecidedByCaller(code, home, use, hops - 1),
   );
-}
-
-/** Whether the test is like `user.company_id == actor.company_id`. That decides who may make a change, not how often. */
-function comparesTenants(test: Expr): boolean {
-  if (test.kind !== 'binary' || !/^===?$/.test(test.operator)) return false;
-  return [test.left, test.right].every((side) => side.kind === 'field' && /^(?:company|org|organi[sz]ation|tenant)_id$/.test(side.name));
 }
 
 /** A lookup such as that of a pending payment also checks that the step is still to do. */

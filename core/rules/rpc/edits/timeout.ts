@@ -7,7 +7,18 @@ import { isLogging } from '../../../analysis/values/logging';
 import { clauseMatches, mayMatch, patternHasTag, type Shape } from '../../../analysis/values/pattern-matching';
 import { isStatement, resultOccurrencesOf, usesOfValue } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Case, type Clause, type Expr, isAtom, isUnderscored, tupleItems } from '../../../elixir/ir';
+import {
+  atomOrTagOf,
+  type Call,
+  type Case,
+  type Clause,
+  type Expr,
+  hasPart,
+  isAtom,
+  isUnderscored,
+  labelOf,
+  tupleItems,
+} from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
 import {
@@ -52,11 +63,15 @@ function hasDynamicRemoteFunction(call: Call): boolean {
   return call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn';
 }
 
-/** Whether the remote function's last argument looks like a timeout of its own, which the default would cut short. */
+/** Whether the remote work seems to have a timeout of its own, which the default may cut short. */
 function mayWaitLonger(file: FileFacts, call: Call): boolean {
-  const args = argsWithoutOptions(call).at(-1);
-  const last = args?.kind === 'list' ? args.items.at(-1) : undefined;
-  return last !== undefined && (isAtom(last, 'infinity') || (numberOf(file, last) ?? 0) >= 5_000);
+  const isLong = (e: Expr): boolean => {
+    const milliseconds = numberOf(file, e);
+    if (milliseconds !== undefined) return milliseconds >= 5_000;
+    return isAtom(e, 'infinity') || ('name' in e && /timeout/.test(labelOf(e)));
+  };
+  const work = argsWithoutOptions(call).at(-1);
+  return work !== undefined && hasPart(work, isLong);
 }
 
 /** Replaces the `:infinity` of a `GenServer.call/3`. */

@@ -5,6 +5,7 @@ import { textOf } from '../../../analysis/values/evaluation/value';
 import { callsTo, type FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { environmentsOfPath, runsInProduction } from '../../../project/environment';
+import { nodesOf } from '../../../project/formation/formation';
 import { isDevOrSamplePath } from '../../../project/manifests';
 import { readMix } from '../../../project/mix';
 import type { ProjectFacts } from '../../../project/project';
@@ -61,7 +62,9 @@ const distributionModesOf = ({ release }: ProjectFacts): readonly string[] =>
 /** Whether the release never starts distribution, so that its cookie opens nothing. */
 function isDistributionOff(project: ProjectFacts): boolean {
   const modes = distributionModesOf(project);
-  return modes.length > 0 && modes.every((mode) => mode === 'none') && !showsDistribution(project);
+  if (modes.length === 0 || modes.some((mode) => mode !== 'none') || showsDistribution(project)) return false;
+  // A container that sets no mode starts distribution.
+  return nodesOf(project).every(({ distribution }) => distribution.value === 'none');
 }
 
 /** Whether the release runs without distribution in some deployment, or by default. */

@@ -174,3 +174,27 @@ end
     texts: [],
   });
 });
+
+const mixWith = (options: string): string =>
+  `defmodule Chat.MixProject do\n  use Mix.Project\n  def project, do: [app: :chat, ${options}]\nend\n`;
+
+test("a library's :pg scope is not reported, since a second start would stop the boot", () => {
+  const isReported = (scope: string): boolean =>
+    lintAndFix({
+      'lib/status.ex': `defmodule PhoenixChatWeb.Status do\n  def groups, do: :pg.which_groups(${scope})\nend\n`,
+      'mix.exs': mixWith('deps: [{:fleet, "~> 1.0"}]'),
+    }).rules.includes('pg-misuse');
+  assert.deepEqual(['Phoenix.PubSub', ':fleet', 'PhoenixChat.Rooms', ':rooms'].filter(isReported), ['PhoenixChat.Rooms', ':rooms']);
+});
+
+test('a cookie is not reported only if every container runs without distribution', () => {
+  const off = '    environment:\n      RELEASE_DISTRIBUTION: none\n';
+  const isReported = (web: string): boolean =>
+    lintAndFix({
+      'mix.exs': mixWith('releases: [chat: [cookie: "s3cr3tcookievalue"]]'),
+      'docker-compose.prod.yml': `services:
+  web:\n    build: .\n    command: bin/chat start\n${web}
+  migrate:\n    build: .\n    command: bin/chat eval Chat.migrate\n${off}`,
+    }).rules.includes('cluster-secrets');
+  assert.deepEqual(['', off].map(isReported), [true, false]);
+});

@@ -48,10 +48,8 @@ test('a lock or an increment is not offered to users if the deciding check stays
     assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
   for (const check of ['Repo.get_by(Turn, id: id, state: :open)', 'Turn |> where([t], t.status == "pending") |> Repo.one()'])
     assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
-  const same = (field: string) => `Repo.get!(Match, id).${field} == Repo.get!(Player, id).${field}`;
-  for (const check of [same('question_id'), `${same('org_id')} and ${same('phase')}`, 'Repo.get!(Match, id).org_id == nil'])
-    assert.deepEqual(classesAfter(check), ['lab', 'lab'], check);
-  for (const check of ['id > 0', 'Repo.get(Match, id)', same('org_id')]) assert.deepEqual(classesAfter(check), ['fix', 'fix'], check);
+  assert.deepEqual(classesAfter('Repo.get!(Match, id).org_id == Repo.get!(Player, id).org_id'), ['lab', 'lab']);
+  for (const check of ['id > 0', 'Repo.get(Match, id)']) assert.deepEqual(classesAfter(check), ['fix', 'fix'], check);
 });
 
 test('a lock is offered for a debit whose changeset checks the balance again', () => {
@@ -75,4 +73,29 @@ test('a lock is offered for a debit whose changeset checks the balance again', (
   assert.deepEqual(classesWith('-', 'balance'), ['fix']);
   assert.deepEqual(classesWith('+', 'balance'), ['lab']);
   assert.deepEqual(classesWith('-', 'limit'), ['lab']);
+});
+
+const suggestionCounts = (rule: string, code: string): readonly number[] =>
+  findingsOf(rule, moduleFile('Depot.Peers', `def peers, do: Node.list()\n${code}`)).map(({ suggestions }) => suggestions?.().length ?? 0);
+
+test('a tie-breaker is offered only if the map that holds the timestamp has a name', () => {
+  const countsWith = (patterns: string) =>
+    suggestionCounts(
+      'clock-wall-conflict-winner',
+      `def stamp(meta), do: %{meta | at: System.os_time(), node: node()}
+       def merge(${patterns}), do: if(a > b, do: ours, else: theirs)`,
+    );
+  assert.deepEqual(countsWith('%{at: a} = ours, %{at: b} = theirs'), [1]);
+  assert.deepEqual(countsWith('%{meta: %{at: a}} = ours, %{meta: %{at: b}} = theirs'), [0]);
+});
+
+test('a timeout is not offered if the remote work may have a longer one', () => {
+  const countsWith = (work: string) =>
+    suggestionCounts(
+      'rpc-infinite-timeout',
+      `def handle_call({node, timeout}, _from, state), do: {:reply, :erpc.call(node, ${work}), state}`,
+    );
+  assert.deepEqual(countsWith('Reports, :build, [[timeout: 1_000]]'), [1]);
+  for (const work of ['Reports, :build, [[timeout: 60_000]]', 'Reports, :build, [timeout]', 'fn -> Reports.build(:infinity) end'])
+    assert.deepEqual(countsWith(work), [0], work);
 });
