@@ -52,6 +52,7 @@ export async function outlookAt(
   rules: readonly Rule[],
   folder: string,
   files: readonly { readonly path: string; readonly text: string }[],
+  betweenFiles?: () => Promise<void>,
 ): Promise<ChangeOutlook | undefined> {
   const opened = await open(workspace, folder);
   if (!opened) return undefined;
@@ -81,6 +82,7 @@ export async function outlookAt(
   const findings: string[] = [];
   for (const path of new Set(texts.size > 0 ? [...texts.keys(), ...workspace.projects.pathsOf(root)] : [])) {
     if (path.startsWith('../')) continue;
+    await betweenFiles?.();
     const settings = await workspace.settingsOf(placeIn(root, path));
     const found = after(settings).filter(({ rule }) => !contradictions.some((one) => one.rule === rule.id && one.place.path === path));
     const known = found.length > 0 ? before(settings).map(keyOf) : [];

@@ -280,7 +280,8 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   );
   connection.onRequest(
     outlookRequest,
-    async ({ uri, files }: OutlookParams) => (await outlookAt(workspace, rules, normalizedPathOf(URI.parse(uri)), files)) ?? null,
+    async ({ uri, files: changed }: OutlookParams) =>
+      (await outlookAt(workspace, rules, normalizedPathOf(URI.parse(uri)), changed, files.yieldIfDue)) ?? null,
   );
   connection.onShutdown(() => diagnostics.stop());
 

@@ -1,5 +1,5 @@
 /** Asks the language server what the wizard cannot read itself. Without an answer, the wizard works on, and says what was not checked. */
-import type { Uri } from 'vscode';
+import { ProgressLocation, type Uri, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { ChangeOutlook, ReleaseSetup } from '../../../core/libraries/release-setup';
 import { type FileParams, type OutlookParams, outlookRequest, releaseSetupRequest } from '../../../core/workspace/protocol';
@@ -16,5 +16,7 @@ async function ask<Answer>(request: string, params: FileParams | OutlookParams):
 
 export const releaseSetupIn = (folder: Uri): Promise<ReleaseSetup | undefined> => ask(releaseSetupRequest, { uri: `${folder}` });
 
-export const outlookIn = (folder: Uri, files: OutlookParams['files']): Promise<ChangeOutlook | undefined> =>
-  ask(outlookRequest, { uri: `${folder}`, files });
+export const outlookIn = (folder: Uri, files: OutlookParams['files']): Thenable<ChangeOutlook | undefined> =>
+  window.withProgress({ location: ProgressLocation.Window, title: 'Checking the project with this change' }, () =>
+    ask<ChangeOutlook>(outlookRequest, { uri: `${folder}`, files }),
+  );

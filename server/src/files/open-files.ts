@@ -10,6 +10,8 @@ import { clientFiles, noFiles } from './client-files';
 export interface OverlayFileSystem extends FileSystem {
   /** Looks up an open document by normalised path, because editors encode the same URI in different ways. */
   document(place: string): TextDocument | undefined;
+  /** Lets other messages be handled, as file access does. For long work that reads no files. */
+  yieldIfDue(): Promise<void>;
 }
 
 export interface OverlayFileSystemOptions {
@@ -45,6 +47,7 @@ export function createOverlayFileSystem({ connection, documents, disk, hasClient
 
   return {
     document,
+    yieldIfDue,
     ignoresCase: disk?.ignoresCase ?? false,
     async list(directory) {
       await yieldIfDue();
