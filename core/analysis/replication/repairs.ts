@@ -207,4 +207,15 @@ const expiringStoresIn = (file: FileFacts): readonly string[] =>
   });
 
 /** An expiry alone restores no missed write. It repairs a copy whose entries are loaded again, which evictions imply. */
-export const healsByExpiry = (code: Code, copy: Copy): boolean => expires(code, copy) && (copy.onlyRemoves || isFilledOnMiss(code, copy));
+export const healsByExpiry = (code: Code, copy: Copy): boolean =>
+  expires(code, copy) && !isExpiryOfOtherKey(code, copy) && (copy.onlyRemoves || isFilledOnMiss(code, copy));
+
+/** Whether the expiry is set on one fixed key that the change does not name, such as a token that shares the cache. */
+function isExpiryOfOtherKey(code: Code, { cache, work }: Copy): boolean {
+  const expiring = cache === undefined ? undefined : cacheContentsOf(code, cache).expiring;
+  const entry = expiring && libraryEntryOf(code, stepAt(expiring));
+  if (!expiring || entry?.does !== 'fills cache') return false;
+  const key = stepAt(expiring).args[(entry.store ?? -1) + 1];
+  if (key?.constant === undefined || key.size !== undefined) return false;
+  return !work.sites.some((site) => stepAt(site).args.some(({ constant }) => constant === key.constant));
+}

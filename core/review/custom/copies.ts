@@ -13,6 +13,7 @@ import type { PartKind } from '../../libraries/part';
 import { backtickedName as quoted } from '../../text/markdown';
 import type { CustomComponent } from './component';
 import { drillOf, drillTemplate } from './copy-drill';
+import { protocolsOf } from './protocols';
 
 const syncedCopy: PartKind = {
   id: 'synced-copy',
@@ -68,7 +69,10 @@ const countsRateLimitHit = (site: CallSite): boolean =>
 export function syncedCachesOf(code: Code): readonly CustomComponent[] {
   const files = [...new Set([...filesWithRemoteCalls(code), ...code.filesWith([/handle_(?:info|cast|call)|Node\.list/])])];
   const hits = files.flatMap((file) => remoteMessagesIn(code, file)).flatMap(({ handler }) => handler.sites.filter(countsRateLimitHit));
-  const copies = files.flatMap((file) => copiesIn(code, file)).filter((copy) => !onlyListens(code, copy));
+  // The state that Raft or Paxos sends to its members is no cache, and must not expire.
+  const consensus = protocolsOf(code).filter(({ kind }) => kind.id === 'own-consensus');
+  const isAgreed = ({ fields, at }: Copy): boolean => fields.length > 0 && consensus.some(({ path }) => path === at.path);
+  const copies = files.flatMap((file) => copiesIn(code, file)).filter((copy) => !onlyListens(code, copy) && !isAgreed(copy));
   return [
     ...[...groupBy(copies, ({ name }) => name).values()].flatMap((same) => {
       // One store is listed once, by the change that is repaired least.

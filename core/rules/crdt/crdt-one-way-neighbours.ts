@@ -15,7 +15,9 @@ export default {
   triggers: { words: ['DeltaCrdt'] },
 
   *check(file, { project }) {
-    if (project && !project.code.mentions('set_neighbours')) yield* replicasWithoutNeighbours(file);
+    // Early versions of DeltaCrdt have `add_neighbours/2`.
+    if (project && !['set_neighbours', 'add_neighbours'].some((name) => project.code.mentions(name)))
+      yield* replicasWithoutNeighbours(file);
     const all = setNeighboursCallsIn(file);
     const received = neighbourPairsIn(file, all);
     const byReplica = groupBy(all, (set) => localReplicaId(file, set.crdt));

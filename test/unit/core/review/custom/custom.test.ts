@@ -187,6 +187,20 @@ const cases: readonly (readonly [title: string, modules: Modules, ...found: stri
       ),
     },
   ],
+  ...[
+    ['"token"', 'synced'],
+    ['id', 'expiring'],
+  ].map(
+    ([key, kind]) =>
+      [
+        `a cache with an expiry on the key ${key}`,
+        {
+          A: `def drop(id), do: :erpc.multicall(${visible}, Cachex, :del, [:users, id])`,
+          B: `def get(id), do: Cachex.get!(:users, ${key}) || Cachex.put(:users, ${key}, load(id), ttl: 60_000)`,
+        },
+        `${kind}-copy :users`,
+      ] as const,
+  ),
   ['a call on all nodes', { A: `def f(k), do: :erpc.multicall(${visible}, Cachex, :del, [:users, k])` }, 'synced-copy :users'],
   [
     'a call on all nodes through a wrapper',
@@ -253,6 +267,18 @@ def handle_info({:put, row}, s), do: {:ets.insert(:rows, row), s}`,
   ],
   ['Raft of its own', { A: 'def f({:request_vote, term}, s), do: %{s | term: term, role: :follower}' }, 'own-consensus A.f/2'],
   ['Paxos of its own', { A: 'def f({:prepare, ballot}, s), do: tell(s.peers, {:promise, ballot, s.accepted})' }, 'own-consensus A.f/2'],
+  [
+    'the state of a Paxos acceptor',
+    {
+      A: `def f({:prepare, ballot}, s), do: tell(s.peers, {:promise, ballot, s.accepted})
+def commit(value), do: GenServer.multi_call(${visible}, B, {:commit, value})`,
+      B: `use GenServer
+def start_link(_), do: GenServer.start_link(B, %{value: nil}, name: B)
+def handle_call({:commit, value}, _, s), do: {:reply, :ok, %{s | value: value}}
+def handle_call(:get, _, s), do: {:reply, s.value, s}`,
+    },
+    'own-consensus A.f/2',
+  ],
   ['an election by messages', { A: 'def f(s), do: for(n <- Node.list(), do: send({A, n}, {:election, s.leader}))' }, 'own-election A.f/1'],
   ['an election of people', { A: 'def f(election, user), do: {election.leader, user.voted_for}' }],
   ['an election that :ra holds', { A: 'def f(leader), do: {:ra.trigger_election(leader), :erpc.call(leader, A, :g, [])}' }],
