@@ -283,3 +283,11 @@ test('the steps name a deploy strategy that replaces the members, and Boundary',
   assert.match(await notesFor('{:boundary, "~> 0.10"}', 'bluegreen'), /strategy = "rolling".*uses Boundary/);
   assert.doesNotMatch(await notesFor('', 'rolling'), /strategy =|Boundary/);
 });
+
+test('a later run keeps ECTO_IPV6 in the start script, also once the app is launched', async (t) => {
+  const settings = 'import Config\nconfig :shop, ipv6: System.get_env("ECTO_IPV6")\n';
+  const cwd = await generated(t, { ...fresh, [runtime]: settings }, ['libcluster'], 'fly');
+  write(cwd, { 'fly.toml': 'app = "shop"\n' });
+  assert.ok((await generate(cwd, 'ra')).paths.includes(script));
+  assert.match(read(cwd, script), /export ECTO_IPV6=/);
+});

@@ -150,10 +150,7 @@ function launchOf(
   const commands = [...ofImage, own, container?.command, plain].flatMap((each) => each ?? []);
   const entrypoint = own ? (own.place === container?.command?.place ? undefined : own) : ofImage.find((each) => each.isEntrypoint);
   const executed = container?.command || own ? [entrypoint, container?.command].flatMap((each) => each ?? []) : plain ? [plain] : ofImage;
-  const called = new Set(commands.flatMap(({ words }) => words.join(' ').split(/[\s/]/)));
-  const wrappers = files.filter(
-    ({ path, kind }) => isOneOf(kind, 'script', 'shell') && called.has(path.slice(path.lastIndexOf('/') + 1).replace(/\.eex$/, '')),
-  );
+  const wrappers = scriptsCalledBy(commands, files);
   const mixStart = isMixForProduction() ? unnamedMixStart(executed, wrappers) : undefined;
   const readsTemplates = isCopied && !mixStart;
   const script = readsTemplates ? template('env.sh') : undefined;
@@ -286,7 +283,7 @@ function launchOf(
     container,
     image,
     script,
-    wrappers,
+    wrappers: scriptsCalledBy(executed, wrappers),
     ignoredScript: isCopied ? undefined : template('env.sh'),
     ignoredTemplates: isCopied ? [] : ['env.sh', 'vm.args'].flatMap((name) => template(name) ?? []),
     mixStart,
@@ -321,4 +318,11 @@ function flagsIn(holder: string, variable: Variable | undefined, files: readonly
     const exact = written.find((each) => each.name === name && each.value === literalOf(parts) && contains(range, each.range));
     return [name, { value: parts, holder, place: { path, range: exact?.range ?? range } }];
   });
+}
+
+function scriptsCalledBy(commands: readonly { readonly words: readonly string[] }[], files: readonly TextFile[]): readonly TextFile[] {
+  const called = new Set(commands.flatMap(({ words }) => words.join(' ').split(/[\s/]/)));
+  return files.filter(
+    ({ path, kind }) => isOneOf(kind, 'script', 'shell') && called.has(path.slice(path.lastIndexOf('/') + 1).replace(/\.eex$/, '')),
+  );
 }

@@ -130,7 +130,7 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
   const earlier = draft.read(facts.script);
   const lacksIpv6 = platform === 'fly' && productionCodeOf(project).includes('"ECTO_IPV6"') && !isSet(cluster, 'ECTO_IPV6');
   // An app that is launched reaches its database already, perhaps over IPv4.
-  const setsIpv6 = lacksIpv6 && (!container || /^export ECTO_IPV6/m.test(earlier ?? ''));
+  const setsIpv6 = lacksIpv6 && (!container || /^ *export ECTO_IPV6/m.test(earlier ?? ''));
   const script = scriptLines(cluster, layout, platform, setsIpv6);
   if (script) put({ path: facts.script, text: script, what: 'Sets the node up for discovery.' }, 'Add these lines at the end.');
   if (script && earlier === undefined) draft.notes.push('If anyone builds on Windows, add `*.sh.eex text eol=lf` to `.gitattributes`.');

@@ -1147,3 +1147,13 @@ test('`hostname -i` gives an address, also with a redirection and a fallback', (
   const [first] = formationIn({ ...base, ...longNameScript('shop@$(hostname -i 2>/dev/null || hostname -I | cut -f1)') }).deployments;
   assert.equal(first?.nodeName.kind === 'known' && first.nodeName.value.text, 'shop@<IP address>');
 });
+
+test('a migration is not a node if its command replaces the start script of the image', () => {
+  const { deployments } = formationIn({
+    ...base,
+    Dockerfile: 'FROM elixir\nCOPY . .\nRUN mix release\nCMD ["./entrypoint.sh"]\n',
+    'entrypoint.sh': '#!/bin/sh\nexec bin/shop start\n',
+    'compose.yaml': 'services:\n  web: {build: ., scale: 3}\n  setup: {build: ., command: bin/shop eval Shop.migrate}\n',
+  });
+  assert.equal(deployments.length, 1);
+});
