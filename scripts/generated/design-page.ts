@@ -11,12 +11,12 @@ The guide is [Design](design.md).
 
 ## The CAP switch
 
-The switch chooses whether a node that is cut off refuses writes (CP) or goes on (AP).
+The wizard's CAP switch chooses what a node does when a partition cuts it off: it refuses writes to stay consistent (CP), or goes on to stay available (AP).
 
 Until you flip the switch, it shows what the selected design does, and is marked *Assumed*. If that design is neither
 CP nor AP, no side is marked, and choosing one may change the winner. *Reset* takes your choice back. The use cases \`cache\`, \`files\`, \`ids\` and \`cluster\` have no switch, because their nodes make no conflicting writes.
 
-The wizard has four answers:
+The wizard answers your choice in one of four ways:
 
 - **It names a design on that side, and what the design gives up.** The best one wins if it scores at least 5. For
   example, feature flags can go on in a CRDT, but return to their defaults if all nodes stop.

@@ -44,7 +44,7 @@ In a project that already has such files:
 - It keeps a node name, cookie or topology that works for the design.
 - It keeps \`DNSCluster\`, which finds nodes by IP address. If your nodes need stable names, libcluster normally has to replace it.
 
-The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
+The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from \`CLUSTER_NODES\`, as in the snippets. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
 On Fly.io and Kubernetes, the script's lines apply only where a variable of that platform is set, such as
 \`FLY_APP_NAME\`. So the same image still starts elsewhere, though a Kubernetes topology logs failed lookups there. A
@@ -57,7 +57,7 @@ warnings, and doctor's contradictions. That check does not include the lines tha
 
 The wizard writes no cookie to a file. Set \`RELEASE_COOKIE\` from a secret. If you set \`CLUSTER_NODES\` outside the repository, doctor [cannot tell](doctor-reference.md#cannot-tell) from the files whether the nodes connect.
 
-The generated settings for libcluster, Raft and Mnesia read the members from \`CLUSTER_NODES\`, also in development. \`config/runtime.exs\` has the commands in a comment. A node that you start without a name runs alone, and needs no epmd.
+To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The generated settings for libcluster, Raft and Mnesia read that variable. A comment in \`config/runtime.exs\` has the commands that start three nodes. A node that you start without a name runs alone, and needs no epmd.
 
 ### Settings and start order
 
@@ -89,17 +89,17 @@ Beside each recipe, the wizard names the strongest test that runs it.
 
 ### Generated drill files
 
-Most code that keeps state or roles in the cluster comes with a [drill file](drill.md), which checks what the design promises. The library suite runs them. A recipe may have none if:
+Most code that keeps state or roles in the cluster comes with a [drill file](drill.md), which checks what the design promises. The library suite runs these files. Some recipes have none, for example if:
 
 - The guarantee comes entirely from a database transaction or another server.
 - The code promises nothing across nodes.
 - The code sets up discovery or Partisan, which a drill cannot test.
 
-Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or \`test\`. There the drill's nodes become its members. Elsewhere, a node needs an absolute path in \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\`.
+Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or \`test\`. There the drill's nodes become its members. In other environments, a node boots only with the absolute path of its data directory in \`RA_DATA_DIR\`, \`KHEPRI_DATA_DIR\` or \`MNESIA_DIR\`.
 
 ### Test it on real nodes
 
-Run \`mix deps.get\` first. The button runs the generated drill file, which can take a few minutes. It works like [a run from the Testing view](editors.md#races-and-drills). It needs a trusted workspace, and cannot run in a browser.
+After you apply *Create the files*, the wizard offers *Test it on real nodes* for code that has a drill file. Run \`mix deps.get\` first. The button runs all drills in that file, which can take a few minutes. It asks for confirmation and reads your settings like [a run from the Testing view](editors.md#races-and-drills). It needs a trusted workspace, and cannot run in a browser.
 
 Click a drill's name in the results to see its timeline.
 

@@ -63,7 +63,7 @@ export function snippetsSection(snippets: Snippets): string {
   const items = [...families.values()].map((members) => `- ${members.map(({ prefix }) => `\`${prefix}\``).join(', ')}`);
   return `## Snippets
 
-In VS Code, type a prefix such as \`ra-cluster\`, accept the completion, and Tab through the names and values.
+In VS Code, type a prefix such as \`ra-cluster\` in an Elixir file, accept the completion, and press Tab to move through the names and values.
 
 Or run *Netsplit: Try a Snippet*. It puts \`ra-cluster\` in a new \`lib/my_app/raft.ex\`, or a topology at the end of \`config/runtime.exs\`, which it creates if necessary. Without a Mix project, it uses an untitled file.
 
@@ -91,7 +91,7 @@ You can also run the action later from the light bulb, as long as most of the sn
 
 \`:ra\` needs node names that survive a deploy. The snippets \`libcluster-epmd\` and \`libcluster-kubernetes-dns-srv\` connect nodes with such names. So does \`libcluster-topology\`, if you set \`CLUSTER_NODES\`. Avoid a snippet that finds nodes by IP address, such as \`libcluster-dns-poll\`.
 
-1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Run *Add what ra-cluster needs*.
+1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Run *Add what ra-cluster needs*, which adds the package, its configuration and the child in your supervision tree.
 2. Set the environment variable \`CLUSTER_NODES\` to the members' node names, separated by commas. Without it, a node in development or tests runs alone.
    In production, also set \`RA_DATA_DIR\` to an absolute path on a persistent disk.
 3. Start the nodes. A comment in \`config/runtime.exs\` has the commands for development.
@@ -102,7 +102,7 @@ You can also run the action later from the light bulb, as long as most of the sn
 {:ok, :green} = MyApp.Raft.get(:colour)
 \`\`\`
 
-To build it from smaller snippets, insert \`ra-machine\` in \`lib/my_app/machine.ex\`. Then insert \`ra-start-cluster\`, \`ra-restart\`, \`ra-command\` and \`ra-query\` in a module of your own. The snippets \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` work both in that module and in the one from \`ra-cluster\`.
+To build the module from smaller snippets, insert \`ra-machine\` in \`lib/my_app/machine.ex\`. Then insert \`ra-start-cluster\`, \`ra-restart\`, \`ra-command\` and \`ra-query\` in a module of your own. The snippets \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` work both in that module and in the one from \`ra-cluster\`.
 
 ### Connect nodes with libcluster
 
