@@ -23,17 +23,18 @@ drill "the lock has one holder, also during a cut" do
   end
 end
 
+# Full links to the old leader block the election in `:ra`, until its node is declared down.
 drill "a holder behind full links stops before the next one starts" do
   setup do
     Thing.Raft.form()
   end
 
-  steps do
+  steps timeout: "5m" do
     wait_until(on(:a, free?("ready")))
     on(:a, spawn(fn -> hold() end))
     wait_until(on(:a, working?()))
     cut(:a, traffic: true)
-    wait_until(on(:b, free?("held")), timeout: "60s")
+    wait_until(on(:b, free?("held")), timeout: "2m")
     refute on(:a, working?())
     heal()
   end
