@@ -63,6 +63,9 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
   }
 
   return function* (rule, context) {
+    const isQuick = options.expandFor?.has(rule.id) === false;
+    // Such a rule follows calls through the project, which is too slow for each keystroke.
+    if (isQuick && rule.readsSummaries) return;
     if (rule.last || rule.readsSummaries) return yield* rule.check(written, context);
     const check = onceFor((file: FileFacts) => [...rule.check(file, context)]);
     const findingsIn = (file: FileFacts) => check(operationsOf(file).file());
@@ -70,7 +73,6 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
     const found: Finding[] = [];
     let findings: readonly Finding[] = found;
     try {
-      const isQuick = options.expandFor?.has(rule.id) === false;
       if (isQuick && run.asWritten().every(({ silencedBy }) => silencedBy)) return yield* run.asWritten();
       const placed = unlessTooComplex(() => (operationsOf(written).file() === written ? undefined : findingsMappedToSource(run)));
       for (const finding of placed ?? (isQuick ? run.asWritten() : rule.check(written, context))) found.push(finding);

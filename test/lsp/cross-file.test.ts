@@ -122,6 +122,23 @@ test('in a long file, a finding through a wrapper appears after a typing pause a
   assert.deepEqual(await found(), []);
 });
 
+test('in a long file, a rule that follows calls reports after a typing pause, and keeps its finding', async (t) => {
+  const { editor, uri } = await openProject(t, inMemory, [], {}, { 'lib/shop/long.ex': '' });
+  const filler = Array.from({ length: 1_000 }, (_, n) => `  def label_${n}, do: "label number ${n}"\n`).join('');
+  const reader = '  def banned?(id), do: :ets.member(:bans, id)\n  def setup, do: :ets.new(:bans, [:named_table, :public])\n';
+  const long = (body: string) => `defmodule Shop.Long do\n${filler}${reader}  def ban(id), do: ${body}\nend\n`;
+  const sent = ':erpc.multicast([node() | Node.list()], :ets, :insert, [:bans, {id}])';
+  const file = uri('lib/shop/long.ex');
+  const isFound = async () => (await editor.diagnostics(file)).some(({ code }) => code === 'replica-never-repaired');
+  await editor.open(file, long('id'));
+  assert.equal(await isFound(), false);
+
+  await editor.change(file, long(sent));
+  for (let refreshed = editor.refresh(); !(await isFound()); refreshed = editor.refresh()) await refreshed;
+  await editor.change(file, long(`${sent}\n`));
+  assert.equal(await isFound(), true);
+});
+
 test('a push client gets updated diagnostics for other files without a save', async (t) => {
   const [app, leader] = ['lib/shop/application.ex', 'lib/shop/leader.ex'] as const;
   const { editor, uri } = await openProject(t, inMemory, [app, leader], { capabilities: pushCapabilities });
