@@ -62,7 +62,7 @@ export function copiesIn(code: Code, file: FileSummary): readonly Copy[] {
       }),
     );
   const called = new Set(calls.map(({ work }) => work.handlers[0]));
-  const messages = remoteMessagesIn(code, file)
+  const messages = remoteMessagesIn(code, file, (handler) => changesLocalData(code, handler))
     .filter(({ handler }) => !called.has(handler))
     .map(
       ({ handler, sender }): Delivery => ({
@@ -77,6 +77,19 @@ export function copiesIn(code: Code, file: FileSummary): readonly Copy[] {
     const stores = storesChangedBy(code, delivery);
     return stores.length > 0 ? stores : statesChangedBy(code, delivery);
   });
+}
+
+function changesLocalData(code: Code, handler: Handler): boolean {
+  const work = workFrom(code, { handlers: [handler] });
+  return (
+    storeChangesIn(code, work, handler.module).length > 0 ||
+    work.handlers.some(({ module, changes }) => changes.length > 0 && isOnePerNode(code, module))
+  );
+}
+
+function isOnePerNode(code: Code, server: string): boolean {
+  const instances = instancesOf(code, server);
+  return instances !== undefined && instances.per !== 'cluster' && !instances.isKeyed;
 }
 
 const isToNamedServer = (site: CallSite): boolean => stepAt(site).args[0]?.size === 2;
@@ -102,11 +115,10 @@ function statesChangedBy(code: Code, delivery: Delivery): readonly Copy[] {
   const { module: owner, changes, sites } = handler;
   const fields = changes.filter((field) => handlersOf(code, owner).some(({ returns }) => fieldsOverlap(returns, [field])));
   if (fields.length === 0) return [];
-  const instances = instancesOf(code, owner);
   const isAddressed = workFrom(code, { sites: [delivery.sender] }).sites.some(
     (site) => libraryEntryOf(code, stepAt(site))?.callback && passesTag(site, [owner]),
   );
-  if (!isAddressed && (!instances || instances.per === 'cluster' || instances.isKeyed)) return [];
+  if (!isAddressed && !isOnePerNode(code, owner)) return [];
   const effects = sites.map((site) => libraryEntryOf(code, stepAt(site))?.does);
   const onlyRemoves = effects.includes('clears cache') && !effects.includes('fills cache');
   return [
@@ -131,8 +143,11 @@ interface RemoteMessage {
   readonly sender: CallSite | undefined;
 }
 
-/** Returns the clauses of the file's servers that handle a message that may come from another node. */
-export function remoteMessagesIn(code: Code, file: FileSummary): readonly RemoteMessage[] {
+/**
+ * Returns the clauses of the file's servers that handle a message that may come from another node. A search for a sender in other files
+ * parses them, so it is made only for a clause that `matters`.
+ */
+export function remoteMessagesIn(code: Code, file: FileSummary, matters: (handler: Handler) => boolean): readonly RemoteMessage[] {
   return file.functions
     .filter((fn) => /^handle_(?:info|cast|call)$/.test(fn.name) && isLongLived(fn))
     .flatMap((fn) => {
@@ -144,10 +159,8 @@ export function remoteMessagesIn(code: Code, file: FileSummary): readonly Remote
         );
       const isHeard = (site: CallSite): boolean => subscribes || !leadsToEffect(code, stepAt(site), broadcastEffects);
       return fn.heads.flatMap(([tag], clause) => {
-        const sentBy = (sender: CallSite | undefined): readonly RemoteMessage[] =>
-          handlersOf(code, fn.module).flatMap((handler) =>
-            handler.name === fn.name && handler.clause === clause ? { handler, sender } : [],
-          );
+        const handlers = () => handlersOf(code, fn.module).filter((handler) => handler.name === fn.name && handler.clause === clause);
+        const sentBy = (sender: CallSite | undefined): readonly RemoteMessage[] => handlers().map((handler) => ({ handler, sender }));
         if (tag === ':notification') return subscribes ? sentBy(undefined) : [];
         if (tag === undefined) {
           const isOpen = subscribes && code.gatherIn(fn.path, untaggedInfoClausesIn).includes(`${fn.module} ${clause}`);
@@ -157,7 +170,8 @@ export function remoteMessagesIn(code: Code, file: FileSummary): readonly Remote
           passesTag(site, [tag]) && (libraryEntryOf(code, stepAt(site))?.callback ?? fn.name) === fn.name && isHeard(site);
         const near = own.filter(sends);
         const isOwn = near.some((site) => sendsToAllNodes(code, site));
-        const files = subscribes && !isOwn ? code.filesWith([lastPart(tag), /broadcast|publish|notify|PubSub|members|Node\.list/]) : [];
+        const searches = subscribes && !isOwn && handlers().some(matters);
+        const files = searches ? code.filesWith([lastPart(tag), /broadcast|publish|notify|PubSub|members|Node\.list/]) : [];
         const all = [...near, ...files.flatMap(({ functions }) => functions.flatMap((each) => callSitesInFunction(each).filter(sends)))];
         const sender = all.find((site) => sendsToAllNodes(code, site));
         return sender || (fn.name !== 'handle_call' && all.some((site) => mayLeaveNode(code, site))) ? sentBy(sender) : [];

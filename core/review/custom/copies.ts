@@ -68,7 +68,9 @@ const countsRateLimitHit = (site: CallSite): boolean =>
 
 export function syncedCachesOf(code: Code): readonly CustomComponent[] {
   const files = [...new Set([...filesWithRemoteCalls(code), ...code.filesWith([/handle_(?:info|cast|call)|Node\.list/])])];
-  const hits = files.flatMap((file) => remoteMessagesIn(code, file)).flatMap(({ handler }) => handler.sites.filter(countsRateLimitHit));
+  const hits = files
+    .flatMap((file) => remoteMessagesIn(code, file, ({ sites }) => sites.some(countsRateLimitHit)))
+    .flatMap(({ handler }) => handler.sites.filter(countsRateLimitHit));
   // The state that Raft or Paxos sends to its members is no cache, and must not expire.
   const consensus = protocolsOf(code).filter(({ kind }) => kind.id === 'own-consensus');
   const isAgreed = ({ fields, at }: Copy): boolean => fields.length > 0 && consensus.some(({ path }) => path === at.path);

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
+import { copiesIn } from '../../../../core/analysis/replication/copies';
 import { emptySources, type Sources } from '../../../../core/analysis/sources/project-sources';
 import { codeOf } from '../../../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../../../core/elixir/extract';
@@ -349,4 +350,28 @@ test('a thousand `use`s do not read their macro a thousand times', () => {
     sources.of('lib/a.ex', `defmodule A do\n${uses}\nend`).facts();
     assert.ok(read < 50, `${read} times`);
   }
+});
+
+test('other files are searched for the sender of a message only if its handler changes a copy', () => {
+  const parsesSender = (body: string): boolean => {
+    const parsed = new Set<string>();
+    const sources = edited(
+      emptySources((path, ...rest) => parsed.add(path) && extract(path, ...rest)),
+      {
+        'lib/prices.ex': 'defmodule Prices do\n  def set(row), do: Phoenix.PubSub.broadcast(Bus, "prices", {:priced, row})\nend',
+        'lib/cart.ex': `defmodule Cart do
+  use GenServer
+  def init(state), do: {Phoenix.PubSub.subscribe(Bus, "prices"), state}
+  def handle_info({:priced, row}, state) do
+    ${body}
+    {:noreply, Map.put(state, :last, row)}
+  end
+end`,
+      },
+    );
+    const code = codeOf(sources);
+    for (const file of code.filesWith(['GenServer'])) copiesIn(code, file);
+    return parsed.has('lib/prices.ex');
+  };
+  assert.deepEqual([':ets.insert(:prices, row)', 'IO.inspect(row)'].map(parsesSender), [true, false]);
 });
