@@ -263,6 +263,8 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   );
   connection.onRequest<WorkspaceSummary, void>(lintWorkspace, async (request: WorkDoneProgressParams | null, token: CancellationToken) => {
     if (!support.dynamicPull) return new ResponseError(LSPErrorCodes.RequestFailed, 'The client does not support workspace diagnostics.');
+    // A token that is cancelled already never calls its listeners.
+    if (token.isCancellationRequested) return { files: 0, findings: 0, ended: 'cancelled' };
     workspaceFiles.askForAll();
     const [summary] = await Promise.all([diagnostics.workspace.next(token, request?.workDoneToken), registerPull()]);
     return summary;

@@ -234,6 +234,14 @@ test("lintWorkspace reports to the request's progress token, and cancelling the 
   assert.deepEqual(told, []);
 });
 
+test('lintWorkspace can be cancelled before it starts', async (t) => {
+  const { editor } = await startEditorWithProgress(t, temporaryFolder(t, 'shop'), { workspaceDiagnostics: 'off' });
+  const cancellation = new CancellationTokenSource();
+  const asked = editor.connection.sendRequest<WorkspaceSummary>(lintWorkspace, {}, cancellation.token);
+  cancellation.cancel();
+  assert.deepEqual(await asked, { files: 0, findings: 0, ended: 'cancelled' });
+});
+
 test('lintWorkspace stops at maxFiles', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const { editor, lint } = await startEditorWithProgress(t, folder, { workspaceDiagnostics: 'off', maxFiles: 3 });
