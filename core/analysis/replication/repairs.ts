@@ -178,8 +178,13 @@ export function expires(code: Code, { cache, owner, fields, work }: Copy): boole
   // A table has no expiry of its own: a time in an entry is one only if some code compares it.
   const compares = ({ function: fn }: CallSite): boolean => code.gatherIn(fn.path, comparisonsIn).length > 0;
   if (cache.startsWith(':') && !cacheContentsOf(code, cache).touches.some(compares)) return false;
+  return expiresOrIsShared(code, cache).holds || expiryCountOf(code, cache) > 0;
+}
+
+/** Counts the calls and child specs that name the cache together with an option for expiry. */
+function expiryCountOf(code: Code, cache: string): number {
   const name = cache.slice(cache.indexOf(' ') + 1);
-  return expiresOrIsShared(code, cache).holds || code.gather([lastPart(name), /ttl|expir/], expiringStoresIn).includes(name);
+  return code.gather([lastPart(name), /ttl|expir/], expiringStoresIn).filter((each) => each === name).length;
 }
 
 const comparisonsIn = (file: FileFacts): readonly number[] =>
@@ -208,14 +213,19 @@ const expiringStoresIn = (file: FileFacts): readonly string[] =>
 
 /** An expiry alone restores no missed write. It repairs a copy whose entries are loaded again, which evictions imply. */
 export const healsByExpiry = (code: Code, copy: Copy): boolean =>
-  expires(code, copy) && !isExpiryOfOtherKey(code, copy) && (copy.onlyRemoves || isFilledOnMiss(code, copy));
+  expires(code, copy) && !expiresOnlyOtherKeys(code, copy) && (copy.onlyRemoves || isFilledOnMiss(code, copy));
 
-/** Whether the expiry is set on one fixed key that the change does not name, such as a token that shares the cache. */
-function isExpiryOfOtherKey(code: Code, { cache, work }: Copy): boolean {
-  const expiring = cache === undefined ? undefined : cacheContentsOf(code, cache).expiring;
-  const entry = expiring && libraryEntryOf(code, stepAt(expiring));
-  if (!expiring || entry?.does !== 'fills cache') return false;
-  const key = stepAt(expiring).args[(entry.store ?? -1) + 1];
-  if (key?.constant === undefined || key.size !== undefined) return false;
-  return !work.sites.some((site) => stepAt(site).args.some(({ constant }) => constant === key.constant));
+/** Whether every expiry is set on a fixed key that the change does not name, such as a token that shares the cache. */
+function expiresOnlyOtherKeys(code: Code, { cache, work }: Copy): boolean {
+  if (cache === undefined) return false;
+  const setsExpiry = (site: CallSite): boolean =>
+    stepAt(site).args.some(({ options = {} }) => Object.keys(options).some((name) => expiryOptionPattern.test(name)));
+  const hasOtherKey = (fill: CallSite): boolean => {
+    const key = stepAt(fill).args[(libraryEntryOf(code, stepAt(fill))?.store ?? -1) + 1];
+    if (key?.constant === undefined || key.size !== undefined) return false;
+    return !work.sites.some((site) => stepAt(site).args.some(({ constant }) => constant === key.constant));
+  };
+  const { touches, expiring } = cacheContentsOf(code, cache);
+  const fills = touches.filter((touch) => touch.does === 'fills cache' && (isSameSite(touch, expiring) || setsExpiry(touch)));
+  return fills.some((fill) => isSameSite(fill, expiring)) && fills.every(hasOtherKey) && expiryCountOf(code, cache) <= fills.length;
 }

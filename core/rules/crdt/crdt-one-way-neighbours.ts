@@ -16,7 +16,7 @@ export default {
 
   *check(file, { project }) {
     // Early versions of DeltaCrdt have `add_neighbours/2`.
-    if (project && !['set_neighbours', 'add_neighbours'].some((name) => project.code.mentions(name)))
+    if (project && !project.code.mentions('set_neighbours') && project.code.filesWith(['DeltaCrdt', 'add_neighbours']).length === 0)
       yield* replicasWithoutNeighbours(file);
     const all = setNeighboursCallsIn(file);
     const received = neighbourPairsIn(file, all);

@@ -187,6 +187,15 @@ test("a library's :pg scope is not reported, since a second start would stop the
   assert.deepEqual(['Phoenix.PubSub', ':fleet', 'PhoenixChat.Rooms', ':rooms'].filter(isReported), ['PhoenixChat.Rooms', ':rooms']);
 });
 
+test('an `add_neighbours` that is not that of DeltaCrdt connects no replica', () => {
+  const { rules } = lintAndFix({
+    'lib/bans.ex': 'defmodule Bans do\n  def start, do: DeltaCrdt.start_link(DeltaCrdt.AWLWWMap, name: Bans)\nend\n',
+    'lib/graph.ex': 'defmodule Graph do\n  def add_neighbours(graph), do: graph ++ Node.list()\nend\n',
+    'mix.exs': mixWith('deps: [{:libcluster, "~> 3.3"}]'),
+  });
+  assert.ok(rules.includes('crdt-one-way-neighbours'));
+});
+
 test('a cookie is not reported only if every container runs without distribution', () => {
   const off = '    environment:\n      RELEASE_DISTRIBUTION: none\n';
   const isReported = (web: string): boolean =>

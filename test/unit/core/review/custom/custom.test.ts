@@ -201,6 +201,21 @@ const cases: readonly (readonly [title: string, modules: Modules, ...found: stri
         `${kind}-copy :users`,
       ] as const,
   ),
+  ...[
+    'def put(id), do: Cachex.put(:users, id, load(id), ttl: 60_000)',
+    'def put(id), do: Cachex.put(:users, id, load(id), ttl: 86_400_000)',
+    'def children, do: [{Cachex, name: :users, expiration: expiration(default: 60_000)}]',
+  ].map(
+    (other) =>
+      [
+        `a cache with an expiry on a fixed key, and ${other}`,
+        {
+          A: `def drop(id), do: :erpc.multicall(${visible}, Cachex, :del, [:users, id])`,
+          B: `def keep(token), do: Cachex.put(:users, "token", token, ttl: 60_000)\n${other}`,
+        },
+        'expiring-copy :users',
+      ] as const,
+  ),
   ['a call on all nodes', { A: `def f(k), do: :erpc.multicall(${visible}, Cachex, :del, [:users, k])` }, 'synced-copy :users'],
   [
     'a call on all nodes through a wrapper',
