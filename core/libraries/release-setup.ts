@@ -4,6 +4,8 @@ export interface ReleaseSetup {
   readonly nodes: readonly ReleaseNode[];
   /** The paths of all deployment files. */
   readonly paths: readonly string[];
+  /** The manifests that doctor leaves out because it cannot parse them. */
+  readonly unparsedPaths?: readonly string[];
   /** Whether any file has a Kubernetes workload, whatever it runs. */
   readonly hasWorkloads: boolean;
   /** Doctor's contradictions, and what it cannot tell. Empty if the files show that the nodes meet. */

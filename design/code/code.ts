@@ -83,6 +83,7 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const collision = collisionOf(installed.files, project.defined, isNamed);
   const keepsCluster = !plan && !isCutOff;
   const doubts = needsMesh && (keepsCluster || installed.files.length === 0) ? (project.deployment?.doubts ?? []) : [];
+  const unparsed = plan ? (project.deployment?.unparsedPaths ?? []).map(unparsedNote) : [];
   const complete = installed.manual
     ? 'Only changes by hand are left.'
     : doubts.length > 0
@@ -92,7 +93,7 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
     ...empty,
     ...installed,
     ...(collision && !collision.inPlace && { refused: collision.text }),
-    notes: [...(collision ? [collision.text] : []), ...installed.notes, ...doubts, ...(isCutOff ? [unconnectedNote] : [])],
+    notes: [...(collision ? [collision.text] : []), ...unparsed, ...installed.notes, ...doubts, ...(isCutOff ? [unconnectedNote] : [])],
     ...(needsMesh && { needsMesh }),
     tested: coverageOf(option, key),
     ...(installed.files.length === 0 && { exists: true, none: complete }),
@@ -101,6 +102,9 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
 }
 
 const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';
+
+const unparsedNote = (path: string): string =>
+  `\`${path}\` could not be parsed, so the code and steps ignore it. If it deploys this project, correct it, answer “Where do the nodes run?”, and generate the code again.`;
 
 function noCode(name: string, project: ProjectFacts): GeneratedCode {
   const { module, repo } = namesOf(project);

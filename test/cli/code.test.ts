@@ -113,3 +113,14 @@ test('--apply rejects a non-UTF-8 file only if it has to edit it', async (t) => 
     assert.deepEqual([readFileSync(path.join(cwd, file)), existsSync(path.join(cwd, 'lib/shop/inventory.ex'))], [bytes, expected === 0]);
   }
 });
+
+test('the steps name a manifest that cannot be parsed', async (t) => {
+  const manifests = {
+    'k8s/app.yaml': 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n\tname: shop\n',
+    'compose.yaml': 'services:\n\tweb: {build: .}\n',
+    'fly.toml': 'app = "shop\n',
+  };
+  const cwd = directory(t, { ...project, ...manifests, 'compose.db.yaml': 'services:\n  db: {image: postgres}\n' });
+  const { stderr } = await netsplit(args, { cwd });
+  assert.deepEqual(stderr.match(/[^`]+(?=` could not be parsed)/g)?.sort(), Object.keys(manifests).sort());
+});

@@ -17,7 +17,7 @@ import { displayText, literalOf, type SymbolicText, unknownPartsIn, withDefaults
 import { type Pod, resolvePath, variablesIn } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
 import { isForDevelopment } from './deployed-nodes';
-import { nodesOf, projectDiscoverySites } from './formation';
+import { formationOf, nodesOf, projectDiscoverySites } from './formation';
 import { selectorMatches, selectorOf } from './kubernetes-selectors';
 import type { HostKind } from './model';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
@@ -181,9 +181,11 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
   const forCompose = files.filter(({ kind, text }) => kind === 'image' || (kind === 'yaml' && /^services:/m.test(text)));
   const names = [...project.releases, ...project.apps].map(({ name }) => name);
   const services = containersIn(forCompose, names, project.root.slice(project.root.lastIndexOf('/') + 1));
+  const leftOut = formationOf(project).deployments[0]?.leftOut ?? [];
   return {
     nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
     paths: files.map(({ path }) => relative(path)),
+    unparsedPaths: leftOut.filter(({ reason }) => reason === 'unreadable').map(({ path }) => relative(path)),
     elixirPins: elixirPinsOf(project, nodes).map((pin) => ({ ...pin, path: relative(pin.path) })),
     composePaths: services.map(({ place }) => relative(place.path)),
     hasWorkloads:
