@@ -42,7 +42,9 @@ describe('a cluster in development', withNamespaces, () => {
   before(async () => {
     libraries = prepareLibraries();
     root = mixNew();
-    for (const [, file = '', prefix = ''] of clusterStep.matchAll(/`(\S+)`, insert `(\S+)`/g)) {
+    const insertions = [...clusterStep.matchAll(/^\d\. .*`(\S+)`.* goes .*`(\S+)`/gm)];
+    assert.equal(insertions.length, 2, 'The tutorial must name each snippet, and the file where it goes.');
+    for (const [, prefix = '', file = ''] of insertions) {
       const text = `${read(file)}\n${expand(snippet(prefix), file, {}, '/src/shop/')}\n`.trimStart();
       writeProject({ [file]: text }, root);
       for (const added of snippetNeeds(snippets, { path: file, text }, await mixProjectAt(root)).files)
