@@ -13,7 +13,7 @@ ${items.join('\n')}
 
 ### Deployment
 
-For code that uses distributed Erlang, and for the option \`libcluster\`, the wizard also writes what your project lacks of these:
+For code that uses distributed Erlang, and for the option \`libcluster\`, the wizard also writes these, if missing:
 
 - A libcluster topology.
 - The start script \`rel/env.sh.eex\`, which names the node.
@@ -44,7 +44,7 @@ In a project that already has such files:
 - It keeps a node name, cookie or topology that works for the design.
 - It keeps \`DNSCluster\`, which finds nodes by IP address. If your nodes need stable names, libcluster normally has to replace it.
 
-The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from \`CLUSTER_NODES\`, as in the snippets. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
+The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from \`CLUSTER_NODES\`. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
 On Fly.io and Kubernetes, the script's lines apply only where a variable of that platform is set, such as
 \`FLY_APP_NAME\`. So the same image still starts elsewhere, though a Kubernetes topology logs failed lookups there. A
@@ -72,7 +72,7 @@ New children start before the endpoint. If the source shows no safe place for th
 The StatefulSet's \`startupProbe\` holds a rollout until the restarted member has caught up with its Raft leader, or has loaded its Mnesia tables. Check the release's path in its command.
 
 - Before you call \`form/0\`, it passes as soon as the application runs.
-- Once it has passed, it does not run again. So a running pod stays ready without a majority.
+- Once it has passed, it does not run again, so a running pod stays ready without a majority.
 - A member that restarts without a majority stays unready, and keeps running.
 - A member that has lost its disk stays unready until you restore it. The probe learns of that loss only from connected peers.
 
@@ -99,7 +99,7 @@ Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or
 
 ### Test it on real nodes
 
-After you apply *Create the files*, the wizard offers *Test it on real nodes* for code that has a drill file. Run \`mix deps.get\` first. The button runs all drills in that file, which can take a few minutes. It asks for confirmation and reads your settings like [a run from the Testing view](editors.md#races-and-drills). It needs a trusted workspace, and cannot run in a browser.
+After you apply *Create the files*, the wizard offers this for code that has a drill file. Run \`mix deps.get\` first. The button runs all drills in that file, which can take a few minutes. It asks for confirmation and reads your settings like [a run from the Testing view](editors.md#races-and-drills). It needs a trusted workspace, and cannot run in a browser.
 
 Click a drill's name in the results to see its timeline.
 

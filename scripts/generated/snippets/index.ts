@@ -75,9 +75,9 @@ Completion fills in your project's names. VS Code's command *Snippets: Insert Sn
 
 ### What a snippet needs
 
-If your project lacks a snippet's packages or settings, *Add what … needs* appears above the inserted code. Fill in the tab stops first, because the action uses the names that you typed. The action shows a preview, and writes nothing until you choose *Apply*, which also saves the snippet. To revert it, use *Undo* in one of the files that it changed. If only manual steps are left, the action is *Show what … needs*.
+If your project lacks a snippet's packages or settings, *Add what … needs* appears above the inserted code. Fill in the tab stops first, because the action uses the names that you typed. It opens [a preview](editors.md#previews), whose *Apply* also saves the snippet. *Undo* in any changed file reverts it. If only manual steps are left, the action is *Show what … needs*.
 
-It adds what is missing of these:
+It adds these, if missing:
 
 - The packages in \`mix.exs\`. If a package is too old, it raises the requirement or asks you to upgrade.
   \`delta_crdt\` is pinned to the tested version. If you have another, it stays, and you are asked to pin or test it.
@@ -89,9 +89,9 @@ You can also run the action later from the light bulb, as long as most of the sn
 
 ### Start a \`:ra\` cluster
 
-\`:ra\` needs node names that survive a deploy. The snippets \`libcluster-epmd\` and \`libcluster-kubernetes-dns-srv\` connect nodes with such names. So does \`libcluster-topology\`, if you set \`CLUSTER_NODES\`. Avoid a snippet that finds nodes by IP address, such as \`libcluster-dns-poll\`.
+\`:ra\` needs node names that survive a deploy. \`libcluster-epmd\` and \`libcluster-kubernetes-dns-srv\` connect nodes with such names. So does \`libcluster-topology\`, if you set \`CLUSTER_NODES\`. Avoid a snippet that finds nodes by IP address, such as \`libcluster-dns-poll\`.
 
-1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Run *Add what ra-cluster needs*, which adds the package, its configuration and the child in your supervision tree.
+1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Run [*Add what ra-cluster needs*](#what-a-snippet-needs).
 2. Set the environment variable \`CLUSTER_NODES\` to the members' node names, separated by commas. Without it, a node in development or tests runs alone.
    In production, also set \`RA_DATA_DIR\` to an absolute path on a persistent disk.
 3. Start the nodes. A comment in \`config/runtime.exs\` has the commands for development.
@@ -102,7 +102,7 @@ You can also run the action later from the light bulb, as long as most of the sn
 {:ok, :green} = MyApp.Raft.get(:colour)
 \`\`\`
 
-To build the module from smaller snippets, insert \`ra-machine\` in \`lib/my_app/machine.ex\`. Then insert \`ra-start-cluster\`, \`ra-restart\`, \`ra-command\` and \`ra-query\` in a module of your own. The snippets \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` work both in that module and in the one from \`ra-cluster\`.
+To build the module from smaller snippets, insert \`ra-machine\` in \`lib/my_app/machine.ex\`. Then insert \`ra-start-cluster\`, \`ra-restart\`, \`ra-command\` and \`ra-query\` in a module of your own. \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` work both in that module and in the one from \`ra-cluster\`.
 
 ### Connect nodes with libcluster
 
