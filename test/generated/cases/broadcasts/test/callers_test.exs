@@ -64,6 +64,7 @@ defmodule Shop.CallersTest do
     Phoenix.PubSub.broadcast(Shop.PubSub, "counter", {:counts, [{{:sockets, :gone@host}, 5}]})
     :sys.get_state(Counter)
     assert Counter.total(:sockets) == 1
+    assert :ets.lookup(Counter, {:sockets, :gone@host}) == []
   end
 
   test "a client gets no more slots than its share" do
