@@ -11,7 +11,17 @@ import type { FileSummary } from '../summaries/summary';
 import { isFannedOutByWrapper, mayLeaveNode, runsOnAllNodes, sendsToAllNodes } from './fan-out';
 import { isLongLived } from './occasions';
 import { fieldsOverlap } from './state-changes';
-import { type Handler, handlersOf, passesTag, placeOfHandler, stateNameOf, storeChangesIn, type Work, workFrom } from './work';
+import {
+  type Handler,
+  handlersOf,
+  passesTag,
+  placeOfHandler,
+  type StoreChange,
+  stateNameOf,
+  storeChangesIn,
+  type Work,
+  workFrom,
+} from './work';
 
 /** Code that every node runs when one of them makes a change. */
 interface Delivery {
@@ -39,8 +49,13 @@ export interface Copy extends Delivery {
   readonly onlyRemoves: boolean;
 }
 
-/** Returns the copies that are changed by the file's calls to all nodes, and by the messages that its servers handle. */
-export function copiesIn(code: Code, file: FileSummary): readonly Copy[] {
+type StoreFilter = (change: StoreChange) => boolean;
+
+/**
+ * Returns the copies that are changed by the file's calls to all nodes, and by the messages that its servers handle. It may leave out a
+ * store that is not `wanted`, to save a search of other files.
+ */
+export function copiesIn(code: Code, file: FileSummary, wanted: StoreFilter = () => true): readonly Copy[] {
   // A function that repeats a call changes the same copy.
   const seen = new Set<string>();
   const calls = file.functions
@@ -62,7 +77,7 @@ export function copiesIn(code: Code, file: FileSummary): readonly Copy[] {
       }),
     );
   const called = new Set(calls.map(({ work }) => work.handlers[0]));
-  const messages = remoteMessagesIn(code, file, (handler) => changesLocalData(code, handler))
+  const messages = remoteMessagesIn(code, file, (handler) => changesLocalData(code, handler, wanted))
     .filter(({ handler }) => !called.has(handler))
     .map(
       ({ handler, sender }): Delivery => ({
@@ -79,12 +94,11 @@ export function copiesIn(code: Code, file: FileSummary): readonly Copy[] {
   });
 }
 
-function changesLocalData(code: Code, handler: Handler): boolean {
+function changesLocalData(code: Code, handler: Handler, wanted: StoreFilter): boolean {
   const work = workFrom(code, { handlers: [handler] });
-  return (
-    storeChangesIn(code, work, handler.module).length > 0 ||
-    work.handlers.some(({ module, changes }) => changes.length > 0 && isOnePerNode(code, module))
-  );
+  const stores = storeChangesIn(code, work, handler.module);
+  if (stores.length > 0) return stores.some(wanted);
+  return work.handlers.some(({ module, changes }) => changes.length > 0 && isOnePerNode(code, module));
 }
 
 function isOnePerNode(code: Code, server: string): boolean {
@@ -96,13 +110,13 @@ const isToNamedServer = (site: CallSite): boolean => stepAt(site).args[0]?.size 
 
 const storesChangedBy = (code: Code, delivery: Delivery): readonly Copy[] =>
   [...groupBy(storeChangesIn(code, delivery.work, delivery.module), ({ name }) => name).values()].flatMap((changes) =>
-    changes.slice(0, 1).map(({ name, cache, site }) => ({
+    changes.slice(0, 1).map(({ name, cache, site, isIdentified }) => ({
       ...delivery,
       name,
       cache,
       owner: site.function.module,
       changedAt: placeOf(site),
-      isIdentified: cache !== undefined || stepAt(site).calls.startsWith('Agent.'),
+      isIdentified,
       fields: [],
       onlyRemoves: changes.every(({ removes }) => removes),
     })),

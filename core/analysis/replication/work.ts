@@ -122,6 +122,8 @@ export interface StoreChange {
   readonly name: string;
   /** The store's id in `local-caches.ts`, if it has one. */
   readonly cache: string | undefined;
+  /** False if the store's name is computed. */
+  readonly isIdentified: boolean;
   readonly site: CallSite;
   readonly removes: boolean;
 }
@@ -134,7 +136,7 @@ export const storeChangesIn = (code: Code, { sites }: Work, ...modules: readonly
     if (/^Agent\.(?:update|cast|get_and_update)$/.test(calls))
       return first === undefined || first === ':global' || first === ':via'
         ? []
-        : { name: stateNameOf(first), cache: undefined, site, removes: false };
+        : { name: stateNameOf(first), cache: undefined, isIdentified: true, site, removes: false };
     const known = libraryEntryOf(code, stepAt(site));
     const isTableChange = /^:ets\.(?:update_(?:counter|element)|select_replace)$/.test(calls);
     if (!isTableChange && (!known || !/^(?:fills|clears) cache$/.test(known.does) || known.onMiss)) return [];
@@ -145,7 +147,7 @@ export const storeChangesIn = (code: Code, { sites }: Work, ...modules: readonly
     const written = cache?.split(' ').at(-1);
     const prefix = calls.startsWith(':persistent_term') ? 'persistent terms under ' : '';
     const name = written === undefined ? `a table or cache of ${quoted(site.function.module)}` : `${prefix}${quoted(written)}`;
-    return { name, cache, site, removes: known?.does === 'clears cache' };
+    return { name, cache, isIdentified: cache !== undefined, site, removes: known?.does === 'clears cache' };
   });
 
 /** Whether the call removes every entry of a store. */

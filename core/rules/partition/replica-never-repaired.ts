@@ -27,7 +27,7 @@ export default {
   *check(file, { project }) {
     if (file.broken) return;
     const code = codeAround(file, project);
-    for (const copy of copiesIn(code, summaryOf(file))) {
+    for (const copy of copiesIn(code, summaryOf(file), (store) => store.isIdentified)) {
       const contents = withSeparateBudget(() => lastingContentsOf(code, copy));
       if (!contents || !copy.sender) continue;
       const sent = { ...placeOf(copy.sender), message: 'The change is sent here, to connected nodes only.' };

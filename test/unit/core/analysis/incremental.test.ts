@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { copiesIn } from '../../../../core/analysis/replication/copies';
 import { emptySources, type Sources } from '../../../../core/analysis/sources/project-sources';
 import { codeOf } from '../../../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../../../core/elixir/extract';
@@ -12,6 +11,7 @@ import { lint } from '../../../../core/lint/linter';
 import { applicableRulesIn, createPrefilter } from '../../../../core/lint/prefilter';
 import { buildProject } from '../../../../core/project/build';
 import { rules } from '../../../../core/rules/index';
+import replicaNeverRepaired from '../../../../core/rules/partition/replica-never-repaired';
 import { isLinear } from '../../../support/linear';
 import { randomFrom } from '../../../support/random-changes';
 
@@ -352,13 +352,22 @@ test('a thousand `use`s do not read their macro a thousand times', () => {
   }
 });
 
-test('other files are searched for the sender of a message only if its handler changes a copy', () => {
+test('other files are searched for the sender of a message only if its handler changes a copy that can be reported', () => {
   const parsesSender = (body: string): boolean => {
     const parsed = new Set<string>();
     const sources = edited(
       emptySources((path, ...rest) => parsed.add(path) && extract(path, ...rest)),
       {
         'lib/prices.ex': 'defmodule Prices do\n  def set(row), do: Phoenix.PubSub.broadcast(Bus, "prices", {:priced, row})\nend',
+        'lib/storage.ex': `defmodule Storage do
+  use GenServer
+  def start_link(state), do: GenServer.start_link(__MODULE__, state, name: __MODULE__)
+  def put(table, row), do: GenServer.cast(__MODULE__, {:put, table, row})
+  def handle_cast({:put, table, row}, state) do
+    :ets.insert(table, row)
+    {:noreply, Map.put(state, :last, row)}
+  end
+end`,
         'lib/cart.ex': `defmodule Cart do
   use GenServer
   def init(state), do: {Phoenix.PubSub.subscribe(Bus, "prices"), state}
@@ -369,9 +378,13 @@ test('other files are searched for the sender of a message only if its handler c
 end`,
       },
     );
-    const code = codeOf(sources);
-    for (const file of code.filesWith(['GenServer'])) copiesIn(code, file);
+    const project = buildProject({ root: '', texts: new Map(), sources });
+    Array.from(replicaNeverRepaired.check(sources.at('lib/cart.ex')?.facts() ?? assert.fail(), { project, rpcWrappers: [] }));
     return parsed.has('lib/prices.ex');
   };
-  assert.deepEqual([':ets.insert(:prices, row)', 'IO.inspect(row)'].map(parsesSender), [true, false]);
+  assert.deepEqual([':ets.insert(:prices, row)', 'IO.inspect(row)', 'Storage.put(state.table, row)'].map(parsesSender), [
+    true,
+    false,
+    false,
+  ]);
 });
