@@ -40,6 +40,9 @@ const folded = incrementalFold(
         isLate,
         isOk: false,
         failure: undefined,
+        // Set here, since fields that the spread below adds make V8 read every call several times slower.
+        answer: undefined,
+        isMissing: undefined,
         start: position,
         end: Infinity,
         since,
