@@ -36,7 +36,7 @@ defmodule Netsplit.Race.Settings do
     if watched != [] and id(arguments) in watched and !Process.get(__MODULE__) do
       # In some versions of OTP, `get_env/3` calls `get_env/2`.
       unpaused(fn ->
-        Pause.pause(fn -> Map.put(@read, :arguments, id(arguments)) end)
+        pause(arguments)
         apply(original, arguments)
       end)
     else
@@ -52,6 +52,8 @@ defmodule Netsplit.Race.Settings do
   after
     Process.delete(__MODULE__)
   end
+
+  defp pause(arguments), do: Pause.pause(fn -> Map.put(@read, :arguments, id(arguments)) end)
 
   defp id(arguments), do: :erlang.phash2(Enum.take(arguments, 2))
 end

@@ -6,8 +6,8 @@ defmodule Netsplit.Race.SkippedSettings do
   Unlike `Netsplit.Race.Settings`, it wraps `Application`: it must not raise in OTP's own servers.
   """
 
-  alias Netsplit.Race.Pause
   alias Netsplit.{Fence, Patch, TestHelper}
+  alias Netsplit.Race.Pause
 
   @functions [get_env: 3, fetch_env: 2, get_all_env: 1, put_env: 4, put_all_env: 2, delete_env: 3]
 
