@@ -40,7 +40,7 @@ const folded = incrementalFold(
         isLate,
         isOk: false,
         failure: undefined,
-        // Set here, since fields that the spread below adds make V8 read every call several times slower.
+        // A call has the fields of its reply from the start: V8 reads objects several times slower if a spread adds fields to them.
         answer: undefined,
         isMissing: undefined,
         start: position,
