@@ -39,6 +39,7 @@ import { registerWalkthrough } from './help/walkthrough';
 import type { LabCli } from './lab/cli';
 import { registerLab } from './lab/lab';
 import { configureLanguage } from './language/language';
+import { detectPastedModules } from './language/pasted-module';
 import { provideSemanticTokens } from './language/semantic-tokens';
 import { registerPreview } from './preview/preview';
 import { registerReview } from './review';
@@ -119,6 +120,7 @@ export async function activate(
     trace,
     linted,
     configureLanguage(),
+    detectPastedModules(),
     provideSemanticTokens(started, context.extensionUri),
     showStatus(started, linted.event),
     provideSnippets(context),

@@ -1,4 +1,4 @@
-/** The snippets that *Try a Snippet* offers, and where in a project they go. */
+/** The snippets that *Insert a Snippet* offers, and where in a project they go. */
 import { namesOf } from './names';
 import { runtimeConfigOf } from './release-config';
 import { usualPrefixes } from './snippet-completion';

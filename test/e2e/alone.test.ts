@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { FrameLocator } from 'playwright-core';
+import { labChoices } from '../../client/src/lab/choices';
 import { packageGrammarExtension } from './host/neighbour';
 import { folder, install, story, workbench } from './window';
 
@@ -118,10 +119,10 @@ step('the second step fixes the example once, opens it if it is closed, and expl
 
 step('the third step offers both kinds of snippet', async () => {
   await openWalkthroughStep('snippets');
-  await press('Try a Snippet');
+  await press('Insert a snippet');
   for (const hasText of ['ra-cluster', 'libcluster-topology'])
     await workbench.page.locator('.quick-input-list .monaco-list-row', { hasText }).waitFor();
-  await workbench.picture('walkthrough Try a Snippet');
+  await workbench.picture('walkthrough Insert a snippet');
   await workbench.page.keyboard.press('Escape');
 });
 
@@ -160,6 +161,65 @@ step('the example on the extension page is underlined, and its quick fix works',
   await workbench.line('length(acks) >= quorum').click();
   await workbench.quickFix('Require one more than half');
   await workbench.line('quorum = div(cluster_size, 2) + 1').waitFor();
+});
+
+step('a module that is pasted into an untitled file is underlined, also behind a comment', async () => {
+  await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  for (const text of [example, `# Counts the votes\n\n${example}`]) {
+    await workbench.run('File: New Untitled Text File');
+    await untitled().click();
+    await workbench.page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(text)})`);
+    await workbench.page.keyboard.press('Control+V');
+    await untitled().locator('.squiggly-error').first().waitFor();
+    await closeUntitled();
+  }
+});
+
+const listed = () => workbench.page.locator('.quick-input-list .monaco-list-row');
+
+async function searchPalette(query: string): Promise<void> {
+  await workbench.page.keyboard.press('F1');
+  await workbench.page.locator('.quick-input-widget:visible input').first().fill(`>${query}`);
+}
+
+step('the palette finds the snippets by their libraries, and has at most eleven entries until a file is open', async () => {
+  await workbench.open('example.ex');
+  await searchPalette('Netsplit: ');
+  for (const hasText of ['Record a Lesson', 'Copy the Prompt']) await listed().filter({ hasText }).waitFor();
+  await workbench.run('File: Save All Files');
+  await workbench.run('View: Close All Editors');
+  await workbench.editor.waitFor({ state: 'hidden' });
+  await searchPalette('Netsplit: ');
+  await listed().filter({ hasText: 'Test on Real Nodes' }).waitFor();
+  await workbench.picture('palette');
+  assert.ok((await listed().filter({ hasText: 'Netsplit: ' }).count()) <= 11);
+  for (const query of ['libcluster', 'raft', ':ra', 'ra cluster']) {
+    await searchPalette(query);
+    const highlight = listed().filter({ hasText: 'Netsplit: Insert a Snippet' }).locator('.highlight');
+    await highlight
+      .filter({ hasText: query.split(' ').at(-1) ?? '' })
+      .first()
+      .waitFor();
+  }
+  await workbench.page.keyboard.press('Escape');
+});
+
+step('Test on Real Nodes shows each sentence in full, and starts the chosen command', async () => {
+  await workbench.run('Netsplit: Test on Real Nodes');
+  for (const { detail } of labChoices) await listed().filter({ hasText: detail }).waitFor();
+  await workbench.picture('test on real nodes');
+  const widths = await listed()
+    .locator('.quick-input-list-label-meta .monaco-icon-label-container')
+    .evaluateAll((all) => all.map((each) => each.scrollWidth - each.clientWidth));
+  assert.deepEqual(
+    widths,
+    labChoices.map(() => 0),
+  );
+  await workbench.page.keyboard.press('Escape');
+  await workbench.runInLab('Drill for Split Brain and Lost Writes');
+  const dialog = workbench.page.locator('.monaco-dialog-box');
+  await dialog.getByText('Run your application on real nodes, and inject faults?').waitFor();
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
 });
 
 /** Locates the syntax token with exactly this text. */

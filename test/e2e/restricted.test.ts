@@ -43,7 +43,9 @@ test('in Restricted Mode diagnostics and quick fixes work, but races are refused
   assert.equal(await workbench.messages().count(), 0);
   await workbench.picture('restricted');
 
-  await workbench.run('Netsplit: Find Races from the Tests');
+  await workbench.run('Netsplit: Test on Real Nodes');
+  await page.getByPlaceholder('they need a trusted workspace').waitFor();
+  await workbench.pick('Find Races from the Tests');
   await workbench.messages().filter({ hasText: 'they need a trusted workspace' }).waitFor();
   assert.equal(await page.locator('.monaco-dialog-box').count(), 0);
 

@@ -130,12 +130,12 @@ async function answer(question: string, choice: string): Promise<void> {
   await workbench.pick(choice);
 }
 
-umbrellaStep('Try a Snippet puts the cluster in the chosen application', async () => {
+umbrellaStep('Insert a Snippet puts the cluster in the chosen application', async () => {
   await workbench.open('store.ex');
   await netsplitIsRunning();
   await workbench.run('View: Close All Editors');
   await workbench.page.locator('.tab').first().waitFor({ state: 'hidden' });
-  await workbench.run('Netsplit: Try a Snippet');
+  await workbench.run('Netsplit: Insert a Snippet');
   await answer('Choose a snippet', 'ra-cluster');
   await answer('Which application starts it?', 'apps/store');
   await lens('ra-cluster').click();
@@ -145,7 +145,7 @@ umbrellaStep('Try a Snippet puts the cluster in the chosen application', async (
 });
 
 umbrellaStep("a topology goes in the root's configuration, and asks which application starts it", async () => {
-  await workbench.run('Netsplit: Try a Snippet');
+  await workbench.run('Netsplit: Insert a Snippet');
   await answer('Choose a snippet', 'libcluster-topology');
   await lens('libcluster-topology').waitFor();
   await workbench.picture('snippet-needs umbrella');

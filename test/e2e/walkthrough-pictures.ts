@@ -73,9 +73,9 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await page.setViewportSize({ width: 980, height: 640 });
     await openWizard(page, run);
   },
-  async drill({ page, run }) {
+  async drill({ page, run, runInLab }) {
     await run('View: Close All Editors');
-    await run('Netsplit: Open a Drill History');
+    await runInLab('Open a Drill History');
     await page.locator('.quick-input-list').getByText('history.json').click();
     await webview(page).getByRole('heading', { level: 1, name: 'Two leaders' }).waitFor();
   },

@@ -11,6 +11,8 @@ export interface Workbench {
   open(name: string): Promise<void>;
   /** Runs a command by its title. */
   run(title: string): Promise<void>;
+  /** Runs an entry of *Test on Real Nodes…* by its title. */
+  runInLab(title: string): Promise<void>;
   /** Selects an entry of the open quick pick. */
   pick(choice: string): Promise<void>;
   /** A line of the editor with this text. */
@@ -132,6 +134,11 @@ export function workbenchOf(page: Page): Workbench {
       await page.locator(`.monaco-editor.focused[data-uri$="/${name}"]`).waitFor();
     },
     run: (title) => search(`>${title}`, title),
+    runInLab: async (title) => {
+      await search('>Netsplit: Test on Real Nodes', 'Netsplit: Test on Real Nodes');
+      await page.locator('.quick-input-title', { hasText: 'Test on Real Nodes' }).waitFor();
+      await take(title, title);
+    },
     pick: (choice) => take(choice, choice),
     underlined: (severity) => editor.locator(`.squiggly-${severity}`).first(),
     hover,

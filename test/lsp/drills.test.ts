@@ -56,3 +56,23 @@ test("an election's drill calls leader? on the public interface module", async (
   const [draft] = actions.find(({ title }) => title === 'Run this on real nodes')?.command?.arguments ?? [];
   assert.match(draft.text, /at_most_one "leader", Election\.leader\?\(\)/);
 });
+
+test('the action for a drill with a TODO says that it writes the file, and not that it runs', async (t) => {
+  const folder = temporaryFolder(t);
+  writeFileSync(path.join(folder, 'mix.exs'), 'defmodule A.MixProject do\n  use Mix.Project\nend\n');
+  const uri = uriOf(folder, 'lib/standby.ex');
+  const text = `defmodule Shop.Standby do
+  def check(state) do
+    if Node.ping(state.leader) == :pang, do: become_leader(state), else: state
+  end
+
+  defp become_leader(state), do: %{state | leader: node()}
+end
+`;
+  const editor = await startEditor(t, inMemory, { initializationOptions: { commands: ['netsplit.runOnRealNodes'] } });
+  await editor.open(uri, text);
+  const actions = await editor.codeActions(uri, rangeOf(text, 'Node.ping(state.leader) == :pang, do: become_leader(state)'));
+  const action = actions.find(({ command }) => command?.command === 'netsplit.runOnRealNodes');
+  assert.match(action?.command?.arguments?.[0].text, /raise\("TODO/);
+  assert.equal(action?.title, 'Write a drill for this');
+});

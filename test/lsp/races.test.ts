@@ -14,14 +14,16 @@ const hits = `defmodule Hits do
 end
 `;
 
-test('a race finding offers Reproduce this race only to a client with that command, and race files have no diagnostics', async (t) => {
+test('a race finding offers Write a race file for this only to a client with that command, and race files have no diagnostics', async (t) => {
   const folder = temporaryFolder(t);
   writeFileSync(path.join(folder, 'mix.exs'), 'defmodule A.MixProject do\n  use Mix.Project\nend\n');
   const uri = uriOf(folder, 'lib/hits.ex');
   for (const commands of [[], ['netsplit.reproduceRace']]) {
     const editor = await startEditor(t, inMemory, { initializationOptions: { commands }, settings: { profile: 'strict' } });
     await editor.open(uri, hits);
-    const actions = (await editor.codeActions(uri, rangeOf(hits, ':ets.insert'))).filter(({ title }) => title === 'Reproduce this race');
+    const actions = (await editor.codeActions(uri, rangeOf(hits, ':ets.insert'))).filter(
+      ({ title }) => title === 'Write a race file for this',
+    );
     assert.deepEqual(
       actions.map(({ command }) => command?.command),
       commands,

@@ -66,19 +66,23 @@ async function pickWizardStart(context: ExtensionContext): Promise<WizardStart |
       detail: 'Answers from the step-by-step wizard of an earlier version',
     })),
   ];
-  return askBySearch(`${kindQuestion.text} For example: inventory, offline, singleton, cron, Raft`, (query) => {
-    const offered = offeredKinds(query);
-    const kinds = offered.map(
-      ({ id, text, detail }): PickItem<WizardStart> => ({ label: text, detail, value: { situation: { kind: id } } }),
-    );
-    const matching = saved.filter(({ value: { situation } }) =>
-      `${situation.design ?? ''} ${titleOf(situation)}`.toLowerCase().includes(query.trim().toLowerCase()),
-    );
-    if (matching.length === 0) return kinds;
-    const useCases =
-      offered.includes(fallbackKind) && query.trim() !== '' ? [] : [separator<WizardStart>('New decision', { situation: {} }), ...kinds];
-    return [separator<WizardStart>('Saved decisions', { situation: {} }), ...matching, ...useCases];
-  });
+  return askBySearch(
+    'CAP Design Wizard: Choose a Use Case',
+    `${kindQuestion.text} For example: inventory, offline, singleton, cron, Raft`,
+    (query) => {
+      const offered = offeredKinds(query);
+      const kinds = offered.map(
+        ({ id, text, detail }): PickItem<WizardStart> => ({ label: text, detail, value: { situation: { kind: id } } }),
+      );
+      const matching = saved.filter(({ value: { situation } }) =>
+        `${situation.design ?? ''} ${titleOf(situation)}`.toLowerCase().includes(query.trim().toLowerCase()),
+      );
+      if (matching.length === 0) return kinds;
+      const useCases =
+        offered.includes(fallbackKind) && query.trim() !== '' ? [] : [separator<WizardStart>('New decision', { situation: {} }), ...kinds];
+      return [separator<WizardStart>('Saved decisions', { situation: {} }), ...matching, ...useCases];
+    },
+  );
 }
 
 async function savedDecisionStarts(): Promise<readonly WizardStart[]> {

@@ -7,22 +7,32 @@ import type { Invocation, LabCli } from './cli';
 import { type Settings, settingsOf } from './settings';
 import { type RunKind, type Tool, type ToolName, tools } from './tools';
 
-/** Whether races and drills can run in this window. If not, shows the reason; `tool` only affects its wording. */
-export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
+interface Refusal {
+  readonly message: string;
+  /** Whether trusting the workspace removes the obstacle. */
+  readonly needsTrust?: true;
+}
+
+/** Why races and drills cannot run in this window, or undefined if they can. `tool` only affects the wording. */
+export function refusalOf(cli: LabCli | undefined, tool?: RunKind): Refusal | undefined {
   const subject = tool ? tools[tool].plural : 'Races and drills';
   const folders = workspace.workspaceFolders ?? [];
-  const refuse = (why: string): false => {
-    void window.showErrorMessage(`${subject} run your application with Elixir, ${why}`);
-    return false;
-  };
+  const refuse = (why: string): Refusal => ({ message: `${subject} run your application with Elixir, ${why}` });
   if (!cli) return refuse('which a browser cannot start. Open the project on a desktop or in a codespace.');
   if (cli.isOnWindows) return refuse('and do not support Windows. Open the project in WSL.');
   if (folders.length === 0) return refuse('so they need a Mix project. Open its folder.');
   if (folders.every(({ uri }) => uri.scheme !== 'file'))
     return refuse('which cannot read a virtual workspace. Clone the project, and open its folder.');
-  if (workspace.isTrusted) return true;
+  if (workspace.isTrusted) return undefined;
+  return { message: `${subject} run your application, so they need a trusted workspace.`, needsTrust: true };
+}
+
+/** Whether races and drills can run in this window. If not, shows the reason. */
+export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
+  const refusal = refusalOf(cli, tool);
+  if (!refusal) return true;
   void window
-    .showErrorMessage(`${subject} run your application, so they need a trusted workspace.`, 'Manage Workspace Trust')
+    .showErrorMessage(refusal.message, ...(refusal.needsTrust ? ['Manage Workspace Trust'] : []))
     .then((choice) => choice && commands.executeCommand('workbench.trust.manage'));
   return false;
 }

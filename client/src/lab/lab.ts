@@ -13,8 +13,9 @@ import type { ConfirmedFindingFilter } from '../findings/confirmed';
 import { findFixAction, registerFixes } from '../race/fix';
 import { createRacePresenter, showRaceCommand } from '../race/presenter';
 import { registerVerify } from '../verify/verify';
+import { labChoices } from './choices';
 import type { LabCli } from './cli';
-import { canRun } from './consent';
+import { canRun, refusalOf } from './consent';
 import { verifyCommand } from './panel';
 import type { RunAgain } from './presenter';
 import { createRunner, type Runner } from './runner';
@@ -47,10 +48,18 @@ export function registerLab(
   confirmed: ConfirmedFindingFilter,
 ): Lab {
   const reproducing = commands.registerCommand(reproduceCommand, async (file: ReproduceArguments) => void (await saveForFinding(file)));
+  const choosing = commands.registerCommand('netsplit.testOnRealNodes', () => chooseLabCommand(cli));
   const { parts, runDrillFile } = cli
     ? registerRuns(context, client, cli, confirmed)
     : { parts: registerBrowserStubs(), runDrillFile: async () => void canRun(undefined, 'drill') };
-  return { runDrillFile, dispose: () => Disposable.from(reproducing, ...parts).dispose() };
+  return { runDrillFile, dispose: () => Disposable.from(reproducing, choosing, ...parts).dispose() };
+}
+
+/** *Test on Real Nodes…*. Where nothing can run, the list says why before the user chooses. */
+async function chooseLabCommand(cli: LabCli | undefined): Promise<void> {
+  const placeHolder = refusalOf(cli)?.message ?? 'Choose a test. Netsplit needs Elixir, and asks before it first runs your code.';
+  const chosen = await window.showQuickPick(labChoices, { title: 'Test on Real Nodes', placeHolder, matchOnDetail: true });
+  if (chosen) await commands.executeCommand(chosen.command);
 }
 
 /** Registers the commands for the browser, where they explain that nothing can run. Race and drill files can still be written. */

@@ -22,7 +22,7 @@ export interface Tool {
   readonly question: string;
   /** Completes the consent dialog's sentence "Netsplit will compile the Mix project …". */
   readonly effect: string;
-  /** The built-in item that the tool's palette command runs. */
+  /** The built-in item that the tool's entry in *Test on Real Nodes…* runs. */
   readonly unwritten: BuiltInItem;
   /** CLI arguments passed on every run. */
   readonly args: readonly string[];
@@ -42,8 +42,8 @@ export const tools: Readonly<Record<ToolName, Tool> & { twoNodes: Omit<Tool, 'wi
     unwritten: { kind: 'tests', label: 'Race the calls from the tests', argument: '--from-tests' },
     // A generated race file may contain secrets from test data. The editor writes and opens it only when the user asks to save it.
     args: ['--reveal-race-files'],
-    withoutFiles: 'Run “Race the calls from the tests”, or use “Reproduce this race” on a finding.',
-    instead: 'Name the calls in a race file in test/netsplit, or use “Reproduce this race” on a finding.',
+    withoutFiles: 'Run “Race the calls from the tests”, or use “Write a race file for this” on a finding.',
+    instead: 'Name the calls in a race file in test/netsplit, or use “Write a race file for this” on a finding.',
   },
   drill: {
     plural: 'Drills',
@@ -53,7 +53,7 @@ export const tools: Readonly<Record<ToolName, Tool> & { twoNodes: Omit<Tool, 'wi
     effect: 'start it on several local nodes, and cut, freeze, kill and restart those. They join no other cluster.',
     unwritten: { kind: 'application', label: 'Drill the application', argument: '--no-files' },
     args: [],
-    withoutFiles: 'Run “Drill the application”, or use “Run this on real nodes” on a finding.',
+    withoutFiles: 'Run “Drill the application”, or draft one from the light bulb of a finding.',
     instead: 'Start its processes in the setup of a drill file in test/netsplit.',
   },
   twoNodes: {

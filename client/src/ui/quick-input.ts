@@ -17,13 +17,17 @@ export async function askOne<Value>(placeHolder: string, items: readonly PickIte
 }
 
 /** Like `askOne`, but calls `search` for the items whenever the query changes, and keeps their order. */
-export function askBySearch<Value>(placeholder: string, search: (query: string) => readonly PickItem<Value>[]): Promise<Value | undefined> {
+export function askBySearch<Value>(
+  title: string,
+  placeholder: string,
+  search: (query: string) => readonly PickItem<Value>[],
+): Promise<Value | undefined> {
   const pick = window.createQuickPick<PickItem<Value>>();
   const list = (query: string) => {
     pick.items = search(query).map((item) => ({ ...item, alwaysShow: true }));
   };
   // By default VS Code puts the shortest matching label first. `sortByLabel` is missing from its stable typings.
-  Object.assign(pick, { placeholder, sortByLabel: false, matchOnDescription: true, ignoreFocusOut: true });
+  Object.assign(pick, { title, placeholder, sortByLabel: false, matchOnDescription: true, ignoreFocusOut: true });
   list('');
   return new Promise((resolve) => {
     pick.onDidChangeValue(list);

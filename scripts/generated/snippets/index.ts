@@ -65,7 +65,7 @@ export function snippetsSection(snippets: Snippets): string {
 
 In VS Code, type a prefix such as \`ra-cluster\` in an Elixir file, accept the completion, and press Tab to move through the names and values.
 
-Or run *Netsplit: Try a Snippet*. It puts \`ra-cluster\` in a new \`lib/my_app/raft.ex\`, or a topology at the end of \`config/runtime.exs\`, which it creates if necessary. Without a Mix project, it uses an untitled file.
+Or run *Netsplit: Insert a Snippet*. It puts \`ra-cluster\` in a new \`lib/my_app/raft.ex\`, or a topology at the end of \`config/runtime.exs\`, which it creates if necessary. Without a Mix project, it uses an untitled file.
 
 To stay out of the way of ordinary code, snippets appear once you have typed a prefix up to its first hyphen, such as \`oban-\`, at the start of a line. Outside functions, \`ra\` and \`libcluster\` work without the hyphen. The prefixes \`presence\`, \`relay\` and \`shards\` have no hyphen, and complete outside modules.
 

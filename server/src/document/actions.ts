@@ -12,10 +12,11 @@ import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
 import { fixAll, nonConflictingFixes, safetyOf, withCheckedFixes } from '../../../core/workspace/fixing';
 import type { LintedFile } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
-import type { ConfigureArguments, DesignArguments, ReproduceArguments } from '../../../core/workspace/protocol';
+import type { ConfigureArguments, DesignArguments, LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
 import type { SuggestionFormatting } from '../../../core/workspace/suggestions';
 import { modelIdOfRule } from '../../../design/simulate/rule-presets';
 import { draftDrillFile } from '../lab-files/drill-draft';
+import { hasTodo } from '../lab-files/placeholders';
 import { draftRaceFile } from '../lab-files/race-draft';
 import { uriOf } from '../protocol/uris';
 import type { LintText } from './linting';
@@ -131,15 +132,16 @@ function explainAction(finding: LintFinding): Action {
 }
 
 const labActions = {
-  reproduce: { title: 'Reproduce this race', draftOf: draftRaceFile },
-  drill: { title: 'Run this on real nodes', draftOf: draftDrillFile },
+  reproduce: { titleOf: () => 'Write a race file for this', draftOf: draftRaceFile },
+  // The client runs a drill only if nothing is left to fill in.
+  drill: { titleOf: ({ text }: LabFile) => (hasTodo(text) ? 'Write a drill for this' : 'Run this on real nodes'), draftOf: draftDrillFile },
 };
 
 /** Returns one action per distinct race or drill file. If there are several drills, each title includes its rule. */
 function reproduceActions(linted: LintedFile, findings: readonly LintFinding[], name: keyof typeof labActions): readonly Action[] {
   const { root, file } = linted.settings;
   if (root === undefined || isNotebook(file)) return [];
-  const { title, draftOf } = labActions[name];
+  const { titleOf, draftOf } = labActions[name];
   const drafts = findings.flatMap((finding) => {
     const draft = draftOf(linted.facts(), finding, linted.project?.code);
     return draft ? [{ finding, draft }] : [];
@@ -149,7 +151,7 @@ function reproduceActions(linted: LintedFile, findings: readonly LintFinding[], 
   return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(
       ({ finding, draft }): Action => ({
-        title: name === 'drill' && groups.size > 1 ? `${title}: ${finding.rule.id}` : title,
+        title: name === 'drill' && groups.size > 1 ? `${titleOf(draft)}: ${finding.rule.id}` : titleOf(draft),
         kind: 'fix',
         findings: group.map(({ finding }) => finding),
         command: { name, file: { ...draft, uri: uriOf(file).toString() } },

@@ -1,5 +1,5 @@
 /**
- * *Run this on real nodes*: generates a drill file that tries to reproduce a finding. Parts that cannot be inferred from the code become
+ * Generates a drill file that tries to reproduce a finding. Parts that cannot be inferred from the code become
  * TODO placeholders.
  */
 import type { Code } from '../../../core/analysis/summaries/project-code';

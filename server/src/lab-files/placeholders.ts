@@ -4,6 +4,8 @@ import { elixirString } from '../../../core/text/elixir';
 /** A placeholder that fails loudly. The editor selects the first one. */
 export const todo = (what: string): string => `raise(${elixirString(`TODO: ${what}`)})`;
 
+export const hasTodo = (text: string): boolean => text.includes('raise("TODO');
+
 /** Whether the module name is a literal alias. False if a macro computes it. */
 export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module);
 
@@ -14,7 +16,7 @@ export function fileHeaderLines(
   lines: readonly string[],
   version = command === 'race' ? 2 : 1,
 ): readonly string[] {
-  const next = lines.some((line) => line.includes('raise("TODO')) ? 'Replace each TODO, then run it' : 'Run it';
+  const next = lines.some(hasTodo) ? 'Replace each TODO, then run it' : 'Run it';
   return [
     `# Reproduces a finding of ${rule}.`,
     `# ${next} from the Testing view or with \`netsplit ${command}\`.`,

@@ -1,5 +1,5 @@
 /**
- * *Reproduce this race*: generates a race file for the function that contains a finding. Parts that cannot be inferred from the code become
+ * Generates a race file for the function that contains a finding. Parts that cannot be inferred from the code become
  * `raise "TODO: …"`.
  */
 import { callsIn, callsTo, type FileFacts, type FunctionClause, type FunctionDef, findFunction, textOf } from '../../../core/elixir/facts';

@@ -33,6 +33,7 @@ step('common search words find the wizard in the palette and the use case in its
   }
   await rows.filter({ hasText: 'Netsplit: CAP Design Wizard' }).click();
   await rows.filter({ hasText: 'Stock, seats, quotas' }).waitFor();
+  await page.locator('.quick-input-title', { hasText: 'CAP Design Wizard' }).waitFor();
   await workbench.picture('design-picker');
   for (const [word, kind] of [
     ['offline', 'Shopping cart'],

@@ -91,7 +91,7 @@ step('saving the drill file showed a notification with the test filter that mix.
 
 step('a saved drill history opens the result page', async () => {
   await closeDrillPage();
-  await workbench.run('Netsplit: Open a Drill History');
+  await workbench.runInLab('Open a Drill History');
   const input = workbench.page.locator('.quick-input-widget:visible input').first();
   await workbench.page.locator('.quick-input-list').getByText('mix.exs').waitFor();
   await input.fill(history);

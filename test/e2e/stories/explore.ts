@@ -139,7 +139,7 @@ step('rerunning a drill removes “survived” from its label', async () => {
 });
 
 step('the palette command runs the drill file, and its progress page can cancel the run', async () => {
-  await workbench.run('Netsplit: Drill for Split Brain and Lost Writes');
+  await workbench.runInLab('Drill for Split Brain and Lost Writes');
   await row(/poll\.drill\.exs.*(?:Queued|Running)/).waitFor();
   await shown().getByRole('heading', { name: 'Drills in inventory' }).waitFor();
   await workbench.picture('drill-running');

@@ -19,7 +19,7 @@ const step = story('offers', {
 const fromTests = () => row('Race the calls from the tests');
 
 step('a library has no Testing view entry, and the drill command explains why', async () => {
-  await workbench.run('Netsplit: Drill for Split Brain and Lost Writes');
+  await workbench.runInLab('Drill for Split Brain and Lost Writes');
   await workbench.messages().filter({ hasText: 'inventory starts no application' }).waitFor();
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
   await workbench.page.getByText('No tests have been found').waitFor();
@@ -62,7 +62,7 @@ step('Run All Tests starts no drill and asks nothing', async () => {
 });
 
 step('Run Anyway adds the hidden entry and asks for confirmation', async () => {
-  await workbench.run('Netsplit: Find Races from the Tests');
+  await workbench.runInLab('Find Races from the Tests');
   await workbench.messages().filter({ hasText: 'inventory has no tests' }).getByRole('button', { name: 'Run Anyway' }).click();
   await dialog().getByRole('button', { name: 'Cancel' }).click();
   await fromTests().waitFor();

@@ -101,11 +101,11 @@ step('races are listed without running any code, and a declined run runs none', 
   await dialog().waitFor({ state: 'hidden' });
 });
 
-step('Reproduce this race writes a second race file, and the Testing view tracks edits to it', async () => {
+step('Write a race file for this writes a second race file, and the Testing view tracks edits to it', async () => {
   await workbench.open('hits.ex');
   await workbench.underlined('warning').waitFor();
   await workbench.line('count + 1').getByText('insert').click();
-  await workbench.quickFix('Reproduce this race');
+  await workbench.quickFix('Write a race file for this');
   await workbench.line('page = raise("TODO: a value for page")').waitFor();
   await expand('hits_hit_2.race.exs');
   await row('Hits.hit/1 with itself').waitFor();
@@ -267,7 +267,7 @@ step('Verify my fix needs git, can be cancelled, and finds a committed fix again
     writeProject({ 'lib/shelves.ex': text }, folder);
     for (const args of ['add .', 'commit -qm Shelves']) git(args);
   }
-  await workbench.run('Netsplit: Verify My Fix Removes the Bug');
+  await workbench.runInLab('Verify My Fix Removes the Bug');
   await shown().getByRole('button', { name: 'Cancel' }).click();
   await shown()
     .locator('.run-status')

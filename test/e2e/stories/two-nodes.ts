@@ -28,7 +28,7 @@ step('a failing run adds a diagnostic and opens a page with the steps of each no
   await setFolderSettings('with the settings for two nodes', settings);
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
   await expand('inventory');
-  await workbench.run('Netsplit: Find Node-Local State on Two Nodes');
+  await workbench.runInLab('Find Node-Local State on Two Nodes');
   await dialog().getByText('MIX_ENV=test').waitFor();
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   const ended = row(/Run the tests on two nodes.*(?:Failed|Errored|Passed|Skipped)/);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import test from 'node:test';
+import { labChoices } from '../../../client/src/lab/choices';
 import { declaredSettings, settingGroups } from '../../support/settings';
 
 interface Step {
@@ -15,8 +16,9 @@ interface Manifest {
   readonly activationEvents: readonly string[];
   readonly capabilities: { readonly untrustedWorkspaces: { readonly supported: unknown }; readonly virtualWorkspaces: unknown };
   readonly contributes: {
-    readonly commands: readonly { readonly command: string; readonly title: string }[];
-    readonly menus: Readonly<Record<string, readonly { readonly command: string }[]>>;
+    readonly commands: readonly { readonly command: string; readonly title: string; readonly enablement?: string }[];
+    readonly languages: readonly { readonly id: string; readonly firstLine?: string }[];
+    readonly menus: Readonly<Record<string, readonly { readonly command: string; readonly when?: string }[]>>;
     readonly walkthroughs: readonly { readonly steps: readonly Step[] }[];
   };
 }
@@ -89,14 +91,39 @@ test('the settings are shown in the order of the manifest, with the everyday one
     );
 });
 
-test('the palette has at most eighteen entries, and the manual says where each command is', () => {
-  const { commands, menus } = manifest.contributes;
-  const hidden = commands.filter(({ command }) => menus.commandPalette?.some((entry) => entry.command === command));
-  const shown = commands.filter((command) => !hidden.includes(command));
-  assert.ok(shown.length <= 18);
-  assert.ok(shown.some(({ command }) => command === 'netsplit.showLog'));
-  for (const { title } of commands) assert.doesNotMatch(title, /\(/);
+const { commands, menus, languages } = manifest.contributes;
+
+/** The palette's entries with a folder open, but no file or page. */
+const inEmptyWindow = commands.filter(
+  ({ command, enablement = '' }) =>
+    !enablement.startsWith('editorLangId') && !menus.commandPalette?.some((entry) => entry.command === command),
+);
+
+test('with no file open, the palette has at most eleven entries', () => {
+  for (const { when = '' } of menus.commandPalette ?? [])
+    for (const alternative of when.split(' || '))
+      assert.match(alternative, /^false$|editorLangId|activeWebviewPanelId|netsplit\.hasProposedChanges/);
+  assert.ok(inEmptyWindow.length <= 11, inEmptyWindow.map(({ title }) => title).join('\n'));
+});
+
+test('the manual says where each command is', () => {
   const manual = readFileSync('docs/editors.md', 'utf8');
-  for (const { title } of shown) assert.ok(manual.includes(`| *${title}* |`), title);
-  for (const { command } of hidden) assert.ok(manual.includes(`\`${command}\``), command);
+  for (const entry of commands) {
+    assert.doesNotMatch(entry.title, /\(/);
+    assert.ok(manual.includes(inEmptyWindow.includes(entry) ? `| *${entry.title}* |` : `\`${entry.command}\``), entry.command);
+  }
+});
+
+test('Test on Real Nodes lists commands by their titles, each with one short sentence that says what it needs', () => {
+  for (const { command, label, detail } of labChoices) {
+    assert.equal(commands.find((entry) => entry.command === command)?.title, label);
+    assert.match(detail, /^[^.]+ needs [^.]+\.$/);
+    assert.ok(detail.length <= 90, detail);
+  }
+});
+
+test('a first line that opens a module or names Elixir as the interpreter makes a file Elixir', () => {
+  const firstLine = new RegExp(languages.find(({ id }) => id === 'elixir')?.firstLine ?? assert.fail());
+  for (const line of ['defmodule MyApp.Quorum do', '  defmodule A do # note', '#!/usr/bin/env elixir']) assert.match(line, firstLine);
+  for (const line of ['defmodule is a macro', 'Use defmodule A do', '# A heading', 'module A']) assert.doesNotMatch(line, firstLine);
 });

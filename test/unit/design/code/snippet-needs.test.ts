@@ -230,7 +230,7 @@ test('the steps after ra-cluster lead to the first write', async () => {
   assert.match(notes.join(), /mix deps\.get.*three nodes.*config\/runtime\.exs.*Shop\.Raft\.form\(\)/);
 });
 
-test('Try a Snippet starts a missing configuration, avoids a file with other code, and inserts nothing twice', async () => {
+test('Insert a Snippet starts a missing configuration, avoids a file with other code, and inserts nothing twice', async () => {
   const placeOf = async (prefix: string, files: Files) =>
     placeOfStarter(snippet(prefix), snippets, await factsOf(files), async (path) => files[path]);
   const [cluster, ...topologies] = starterSnippets(snippets).map(({ prefix }) => prefix);
