@@ -541,6 +541,19 @@ test('in an 800 px window, with or without the side bar, the picture is on the f
   }
 });
 
+test('in an 800 px window with the side bar, the open question shows its first answer, and the sides keep clear of their frame', async () => {
+  for (const answers of [{ kind: 'cart' }, seats, fiveNodes]) {
+    const design = await openPage({ theme: 'Dark Modern', ...editorSize, width: 450 });
+    await show(design, answers);
+    await design.page.evaluate(() => new Promise(requestAnimationFrame));
+    await design.picture(`design 450 question ${Object.keys(answers).length}`);
+    const box = async (selector: string) => (await design.page.locator(selector).first().boundingBox()) ?? assert.fail(selector);
+    const [aside, legend, choice] = [await box('aside'), await box('.question legend'), await box('.question .choices > *')];
+    assert.ok(legend.y >= aside.y && choice.y + choice.height <= aside.y + aside.height, JSON.stringify(answers));
+    assert.ok((await box('.side')).x - (await box('.cut > .frame')).x >= 8);
+  }
+});
+
 test('the CAP switch keeps the focus and its place on a scrolled page, between a design and a lesson', async () => {
   for (const [width, scroll] of [
     [915, 20],

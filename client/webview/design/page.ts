@@ -56,6 +56,7 @@ export function startDesignPage(root: HTMLElement): void {
   let projectRoot = textOrNothing(kept.root);
   let trials: readonly Trial[] = [];
   let tabName: string | undefined;
+  let shownQuestion: string | undefined;
 
   function update(next: Situation, change: ViewState): void {
     view = { ...view, ...(next !== situation && { notice: undefined, saved: undefined }), ...change };
@@ -126,6 +127,16 @@ export function startDesignPage(root: HTMLElement): void {
       </div>`,
       root,
     );
+    if (page.question?.id !== shownQuestion) requestAnimationFrame(revealQuestion);
+    shownQuestion = page.question?.id;
+  }
+
+  /** Scrolls the questions until the open one shows its answers, but not past its start. `scrollIntoView` would scroll the page too. */
+  function revealQuestion(): void {
+    const [aside, question] = [root.querySelector('aside'), root.querySelector('.question')];
+    if (!aside || !question) return;
+    const [frame, card] = [aside.getBoundingClientRect(), question.getBoundingClientRect()];
+    aside.scrollTop += Math.min(card.top - frame.top, Math.max(0, card.bottom - frame.bottom + 8));
   }
 
   /** Focuses the open question, in its field if it has one, or the answer just given if no question is left. */
