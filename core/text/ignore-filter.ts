@@ -1,6 +1,7 @@
 /** From Elixir 1.19, `mix test` warns about each `.exs` file in `test` that it does not load, unless `mix.exs` ignores it. */
 
-export const testIgnoreFiltersOption = 'test_ignore_filters: [&String.ends_with?(&1, [".race.exs", ".drill.exs"])]';
+export const testIgnoreFilter = '&String.ends_with?(&1, [".race.exs", ".drill.exs"])';
+export const testIgnoreFiltersOption = `test_ignore_filters: [${testIgnoreFilter}]`;
 
 /**
  * Returns advice to add `testIgnoreFiltersOption` to `mix.exs`, shown after saving a race or drill file. Undefined if `mix.exs` already

@@ -3,9 +3,9 @@ import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/
 import { Configuration } from './config-file';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
-import { discoveryChild } from './libcluster/discovery';
+import { discoveryChildFor } from './libcluster/discovery';
 import { migrationPath } from './migrations';
-import { type ApplicationsKey, callbackModuleOf, withApplication, withCallbackModule } from './mix-file';
+import { type ApplicationsKey, callbackModuleOf, withApplication, withCallbackModule, withTestIgnoreFilter } from './mix-file';
 import { addPackages } from './packages';
 import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
 import { completeRuntimeSettings, runtimeConfigOf } from './release-config';
@@ -74,6 +74,7 @@ export function install(
   const dependencies = addPackages(draft, needs, project, recipe.requirements);
   for (const name of recipe.applications ?? []) addApplication('extra_applications', name, draft);
   for (const name of recipe.includedApplications ?? []) addApplication('included_applications', name, draft);
+  if (recipe.pieces.some(([path]) => path === drillPath)) ignoreDrillFiles(draft);
 
   addNotes(recipe, services, children, target);
   return {
@@ -156,11 +157,6 @@ function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readon
     note('Replace `{Agent, fn -> :the_work end}` in the supervision tree with your own child.');
   if (children.length > 0 && project.dependencies.includes('boundary'))
     note('Your project uses Boundary. Add the new children and libraries to the `exports` and `deps` that `mix compile` warns about.');
-  const advice = recipe.pieces.some(([path]) => path === drillPath) && ignoreFilterAdviceFor(draft.read('mix.exs') ?? '', 'drill');
-  if (advice && hasMixFile(project))
-    note(
-      `On Elixir 1.19 and later, add \`${testIgnoreFiltersOption}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`,
-    );
   for (const text of recipe.notes ?? []) note(text.replace('config/runtime.exs', () => runtimeConfigOf(project)));
 }
 
@@ -215,13 +211,13 @@ function withMissingChildren(
   children: readonly string[],
   paths: readonly string[],
   { usesRepo, usesPubSub }: RepoAndPubSubNeeds,
-  { draft, starts, write }: InstallTarget,
+  { project, draft, starts, write }: InstallTarget,
 ): string | undefined {
   const missing = children.filter((child) => !starts(child)).map(write);
   const shared = ['MyApp.Repo', pubsubChild].map(write);
   const after = [...shared, ...children.map(write)];
   const used = [...(usesRepo ? ['MyApp.Repo'] : []), ...(usesPubSub ? [pubsubChild] : []), ...children];
-  const required = used.filter((child) => child !== discoveryChild && starts(child)).map(write);
+  const required = used.filter((child) => child !== discoveryChildFor(project) && starts(child)).map(write);
   const supervisors = paths.map((path) => draft.read(path) ?? '');
   const early = withChildrenBeforeServer(text, missing, { after, shared, required, supervisors: supervisors.slice(1) });
   const edited = early ?? withChildren(text, missing, after);
@@ -230,6 +226,17 @@ function withMissingChildren(
       `In \`${paths[0]}\`, start the new children, and those that they use, before the endpoint. Otherwise requests arrive before they run.`,
     );
   return edited;
+}
+
+function ignoreDrillFiles(draft: Draft): void {
+  const mix = draft.read('mix.exs');
+  if (mix === undefined || !ignoreFilterAdviceFor(mix, 'drill')) return;
+  const edited = withTestIgnoreFilter(mix);
+  if (edited !== undefined) draft.edit('mix.exs', edited, 'Keeps `mix test` from warning about drill files.');
+  else
+    draft.notes.push(
+      `On Elixir 1.19 and later, add \`${testIgnoreFiltersOption}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`,
+    );
 }
 
 function addApplication(key: ApplicationsKey, name: string, draft: Draft): void {

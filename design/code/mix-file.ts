@@ -1,6 +1,7 @@
 /** Reads the application and dependencies from a mix.exs, and makes the edits that generated code needs. */
+import { testIgnoreFilter, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { applyEdits, indentationAt, lineEnding, minimalEditBetween, type Range, type TextEdit } from '../../core/text/positions';
-import { closingOffset, keywordIn, type List, listAt, maskLiterals, slice, withItems } from './source';
+import { asList, closingOffset, keywordIn, type List, listAt, maskLiterals, slice, withItems } from './source';
 import type { GeneratedCode } from './types';
 
 export interface DependenciesEdit {
@@ -87,6 +88,21 @@ export function withApplication(text: string, key: ApplicationsKey, name: string
   const list = listAfter(code, new RegExp(`\\b${key}:\\s*\\[`));
   // Keywords such as `wx: :optional` must stay last.
   return list && withItems(text, list, [`:${name}`], list.items.filter(({ start }) => !/\w/.test(code.charAt(start))).length);
+}
+
+/**
+ * Adds the filter for race and drill files to `project/0`, after the filters that it has. Returns undefined unless the function returns
+ * only a list literal, and any filters are one too: a computed part may set the option, and Mix reads only its first value.
+ */
+export function withTestIgnoreFilter(text: string): string | undefined {
+  const code = maskLiterals(text);
+  const isClosed = (list: List) => !list.items.some((item) => /(?<!\|)\|(?![|>])/.test(slice(code, item)));
+  const project = returnedList(text, 'project');
+  if (!project || !isClosed(project) || !/^\s*(?:end|defp?)\b|^\s*@/.test(code.slice(project.end))) return undefined;
+  if (!code.includes('test_ignore_filters')) return withItems(text, project, [testIgnoreFiltersOption]);
+  const value = keywordIn(code, project.items, 'test_ignore_filters');
+  const filters = value && asList(code, value);
+  return filters && isClosed(filters) ? withItems(text, filters, [testIgnoreFilter]) : undefined;
 }
 
 function withApplicationKey(text: string, entry: string): string | undefined {

@@ -4,9 +4,11 @@ import { readLockedVersions } from '../../core/libraries/versions';
 import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
 import { readDefinedNames } from './defined';
-import { deploymentOf } from './deployment/existing';
+import { deploymentOf, prefersListedNodes } from './deployment/existing';
+import { developmentSettings, productionSettings, topologyNameIn } from './deployment/topology';
 import { buildpackPins } from './elixir-version';
 import { mentionsLibrary } from './in-use';
+import { withLineBreaks } from './line-breaks';
 import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
 import { obanFiles } from './oban/instance';
@@ -74,6 +76,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(maskLiterals(text))?.[1] ?? [])[0];
   const releases = files.has('mix.exs') ? await reading.setup?.() : undefined;
   const elixirPins = [...(releases?.elixirPins ?? []), ...(await buildpackPins(root, read))];
+  const umbrellaDependencies = root === '' ? undefined : await umbrellaDependenciesOf(root, reading);
   return {
     ...(elixirPins.length > 0 && { elixirPins }),
     deployment: await deploymentOf(releases, app, root, keep),
@@ -86,6 +89,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     phoenix: dependencies.includes('phoenix'),
     ...(namedByAddress !== undefined && { namedByAddress }),
     dependencies,
+    ...(umbrellaDependencies && { umbrellaDependencies }),
     locked: Object.fromEntries([...lock].map(([name, version]) => [name, version ?? ''])),
     configFolder,
     ...(runtimeConfigPath !== undefined && { runtimeConfigPath }),
@@ -99,16 +103,29 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
 
 /**
  * Returns the discovery strategy, with its file, if it names nodes by IP address. Skips projects that already run Raft, since their member
- * names are settled.
+ * names are settled. `libcluster-topology` and what the wizard writes without a platform say nothing about the deployment, and do not count.
  */
 function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: readonly string[]): string | undefined {
-  if (dependencies.includes('ra') || dependencies.includes('khepri')) return undefined;
-  const sources = [...setup].map(([path, text]) => ({ path, code: withoutAliases(maskLiterals(text)) }));
+  if (dependencies.includes('ra') || dependencies.includes('khepri') || [...setup.values()].some(prefersListedNodes)) return undefined;
+  const sources = [...setup].map(([path, text]) => ({ path, code: withoutAliases(maskLiterals(withoutDefaultTopologies(text))) }));
   const find = (pattern: RegExp) => sources.flatMap(({ path, code }) => (code.match(pattern) ?? []).map((name) => ({ path, name })));
   if (find(/\bKubernetes\.DNSSRV\b|\bmode:\s*:hostname\b/g).length > 0) return undefined;
   const strategies = find(/\bCluster\.Strategy\.[\w.]+/g);
   const [found] = strategies.length > 0 ? strategies.filter(({ name }) => byAddress.test(name)) : find(/\bDNSCluster\b/g);
   return found && `\`${found.name.replace('Cluster.Strategy.', '')}\` in \`${found.path}\``;
+}
+
+function withoutDefaultTopologies(text: string): string {
+  const app = topologyNameIn(text);
+  const blocks = app === undefined ? [] : [productionSettings(app, undefined), developmentSettings(app)];
+  return blocks.reduce((rest, block) => rest.replace(withLineBreaks(block), ''), text.replaceAll('\r\n', '\n'));
+}
+
+/** Returns undefined if the folder of the applications cannot be listed. */
+async function umbrellaDependenciesOf(root: string, { read, peek = read, list }: MixProjectReader): Promise<readonly string[] | undefined> {
+  const applications = await list('..');
+  const texts = await Promise.all([root, ...applications.map((name) => `../${name}/`)].map((folder) => peek(`${folder}mix.exs`)));
+  return applications.length > 0 ? texts.flatMap((text) => mixDependenciesIn(text ?? '').map(({ name }) => name)) : undefined;
 }
 
 /** Reads the application module and the supervisors below it. Finds only modules at their conventional paths. */

@@ -134,7 +134,10 @@ export function withItems(text: string, list: List, added: readonly string[], in
     items.splice(index, 0, ...added);
     const flat = edited(list.start, list.end, `[${items.join(', ')}]`);
     const line = flat.slice(flat.lastIndexOf('\n', list.start) + 1).split('\n', 1)[0] ?? '';
-    return first && line.length <= lineLength ? flat : edited(list.start, list.end, `[${lines(items, `${outer}  `)}\n${outer}]`);
+    if (first && line.length <= lineLength) return flat;
+    const body = /\bdefp? .*,( do: )$/.exec(text.slice(text.lastIndexOf('\n', list.start) + 1, list.start))?.[1];
+    if (body) return edited(list.start - body.length, list.end, `\n${outer} ${body}[${lines(items, `${outer}    `)}\n${outer}  ]`);
+    return edited(list.start, list.end, `[${lines(items, `${outer}  `)}\n${outer}]`);
   }
   if (!first) {
     const comments = text.slice(list.start + 1, list.end - 1).trimEnd();

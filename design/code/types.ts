@@ -89,6 +89,8 @@ export interface ProjectFacts {
   readonly appsPath?: string;
   /** Names of the packages that mix.exs lists. */
   readonly dependencies: readonly string[];
+  /** Those that the mix.exs files of its umbrella list, if it has one and they could be read. */
+  readonly umbrellaDependencies?: readonly string[];
   /** The version of every package in mix.lock, including transitive ones. An empty string for a Git dependency without a version. */
   readonly locked?: Readonly<Record<string, string>>;
   /** The folder of `config_path` in mix.exs, which an umbrella's applications set. Defaults to `config`. */

@@ -35,7 +35,7 @@ says what such a workload needs.
 | Compose | Nodes are named by their service's host name. Replicas of one service are found with \`DNSPoll\`. | Each member has its own service and volume. |
 | Not known | \`DNSPoll\` looks up the DNS name in \`CLUSTER_DNS\`. | You list the members in \`CLUSTER_NODES\`, and the \`Epmd\` strategy can connect them. |
 
-If the platform is not known, the wizard writes no start script or manifest. It then adds libcluster only for the option \`libcluster\`.
+If the platform is not known, the wizard still adds libcluster, but writes no start script or manifest. When you answer \`platform\` later, it replaces its topology.
 
 In a project that already has such files:
 
@@ -43,6 +43,8 @@ In a project that already has such files:
 - It may update what it generated earlier, unless you have edited that. For example, if you add Raft later, it switches its topology to stable node names.
 - It keeps a node name, cookie or topology that works for the design.
 - It keeps \`DNSCluster\`, which finds nodes by IP address. If your nodes need stable names, libcluster normally has to replace it.
+- \`DNSCluster\` connects nothing without a DNS query. So, as in a new Phoenix project, the wizard adds libcluster with a topology for development only. It does not if your files already name the nodes of a release.
+- If you have a topology for development, it adds only the one for production.
 
 The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from \`CLUSTER_NODES\`. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
@@ -64,6 +66,8 @@ To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The genera
 Runtime settings go in the file that your release loads: its \`runtime_config_path\`, \`config/runtime.exs\`, or an existing \`config/releases.exs\`. If only a release loads that file, development and tests get a copy in \`config/dev_and_test.exs\`.
 
 A migration that you run with \`bin/my_app eval\` needs none of a node's new variables, such as \`RA_DATA_DIR\`. If it starts your whole application, the Raft, Khepri or Mnesia member stays off, so the task cannot use that store. Other children then need their variables, and so does a migration that you run with Mix. A store never starts without its directory.
+
+With a drill file, the wizard adds [\`test_ignore_filters\`](lab.md#keep-it) to \`mix.exs\`, after any filters that you have. Elixir before 1.19 ignores that option. If \`project/0\` or the filters are computed, a step asks you to add it.
 
 New children start before the endpoint. If the source shows no safe place for that, a step asks you to move them.
 

@@ -5,8 +5,10 @@ import { execFileSync } from 'node:child_process';
 import test, { type TestContext } from 'node:test';
 import { checkedCode, mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
+import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import type { Platform } from '../../design/decide/questions';
+import { withNeeds, withSnippet } from '../support/snippet-needs';
 import { directory, netsplit, read, write } from './netsplit';
 
 type Files = Readonly<Record<string, string>>;
@@ -124,14 +126,100 @@ test('a store and discovery agree in either order, with or without a platform', 
     }
 });
 
-test('without a platform, other code gets no package, and discovery dials the members that the user named', async (t) => {
+test('without a platform, discovery dials the members that the user named', async (t) => {
   const cwd = await generated(t, { ...fresh, 'compose.yaml': 'services:\n  app:\n    build: .\n    command: mix phx.server\n' }, [
     'mnesia',
   ]);
-  assert.doesNotMatch(read(cwd, 'mix.exs'), /libcluster/);
   write(cwd, { [runtime]: read(cwd, runtime).replace(/mnesia_nodes: Enum.*/, 'mnesia_nodes: [:db@x, :db@y, :db@z]') });
   assert.ok(!(await generate(cwd, 'libcluster')).paths.includes(script));
   assert.match(read(cwd, runtime), /hosts: \[:db@x, :db@y, :db@z\]/);
+});
+
+const supervisor = 'lib/shop/application.ex';
+const strategiesIn = (cwd: string) => read(cwd, runtime).match(/(?<=Cluster\.Strategy\.)[\w.]+/g);
+const supervisorCount = (cwd: string, path = supervisor) => read(cwd, path).split('Cluster.Supervisor').length - 1;
+
+test('without a platform, exactly the code that needs connected nodes gets libcluster', async (t) => {
+  const project = await mixProjectAt(directory(t, fresh));
+  for (const option of Object.keys(recipes) as OptionId[])
+    for (const kind of Object.keys(recipes[option])) {
+      const { needsMesh = false, files } = codeForOption(option, kind, 'orders', project);
+      const has = (file: string, part: string) => files.some(({ path, text }) => path === file && text.includes(part));
+      const parts = [has('mix.exs', '{:libcluster,'), has(runtime, 'config :libcluster'), has(supervisor, 'Cluster.Supervisor')];
+      assert.deepEqual(parts, [needsMesh, needsMesh, needsMesh], `${option} ${kind}`);
+    }
+  assert.doesNotMatch(JSON.stringify(codeForOption('delta-crdt', 'other', 'cart', project, { network: 'none' }).files), /libcluster/);
+});
+
+const withTopology = async () => withNeeds(await withSnippet(fresh, 'libcluster-topology', runtime), runtime);
+const withOwnDevelopment = {
+  ...fresh,
+  'config/dev.exs': 'import Config\nconfig :libcluster, topologies: [shop: [strategy: Cluster.Strategy.Gossip]]\n',
+};
+
+for (const [name, files, ...expected] of [
+  ['a new project', async () => fresh, 'DNSPoll Epmd', 'Epmd Epmd', 'Kubernetes.DNSSRV Epmd'],
+  ['a Phoenix project', async () => phoenix, 'Epmd', 'Epmd Epmd', 'Epmd Kubernetes.DNSSRV'],
+  ['a project with a topology for development', async () => withOwnDevelopment, 'DNSPoll', 'Epmd', 'Kubernetes.DNSSRV'],
+  ['a project with the snippet', withTopology, 'Epmd DNSPoll LocalEpmd', 'Epmd DNSPoll LocalEpmd', 'Epmd DNSPoll LocalEpmd'],
+] as const)
+  test(`${name} has one discovery after a CRDT, after Raft, and after the platform is answered`, async (t) => {
+    const cwd = directory(t, await files());
+    for (const [index, [option, platform]] of ([['delta-crdt'], ['ra'], ['ra', 'kubernetes']] as const).entries()) {
+      const { lines } = await generate(cwd, option, platform);
+      assert.deepEqual([strategiesIn(cwd)?.join(' '), supervisorCount(cwd), lines(runtime)], [expected[index], 1, '']);
+      assert.deepEqual(
+        (await generate(cwd, option)).files.filter(({ edit }) => edit),
+        [],
+      );
+      assert.deepEqual(JSON.parse((await netsplit(['check', '--no-cache', '--format', 'json'], { cwd })).stdout).findings, []);
+      // Only `DNSCluster` may rule Raft out for the next design.
+      if (index === 0)
+        assert.equal((await mixProjectAt(cwd)).namedByAddress?.split(' ')[0], name.includes('Phoenix') ? '`DNSCluster`' : undefined);
+    }
+  });
+
+test('a platform that is answered later replaces the topology of a CRDT', async (t) => {
+  const cwd = await generated(t, fresh, ['delta-crdt']);
+  await generate(cwd, 'delta-crdt', 'kubernetes');
+  assert.deepEqual([strategiesIn(cwd), supervisorCount(cwd)], [['Kubernetes.DNS', 'Epmd'], 1]);
+});
+
+test('DNSCluster stays the only discovery in production, and a project that names its nodes gets no libcluster', async (t) => {
+  const cwd = directory(t, phoenix);
+  assert.match((await generate(cwd, 'delta-crdt')).notes.join(), /Production keeps `DNSCluster`.*set `DNS_CLUSTER_QUERY`/);
+  assert.ok(read(cwd, runtime).startsWith(`${phoenix[runtime]}\nif config_env() == :dev and Node.alive?() do\n`));
+  const named = await generated(t, { ...phoenix, [script]: 'export RELEASE_NODE="shop@$(hostname -i)"\n' }, ['delta-crdt']);
+  assert.doesNotMatch(read(named, 'mix.exs'), /libcluster/);
+});
+
+test('one application of an umbrella starts discovery', async (t) => {
+  for (const base of [fresh, phoenix]) {
+    const member = (app: string, files: Files) =>
+      ['mix.exs', supervisor].map((path) => [
+        `apps/${app}/${path.replace('shop', app)}`,
+        (files[path] ?? '')
+          .replace('app: :shop,', `app: :${app}, config_path: "../../config/config.exs",`)
+          .replaceAll('Shop.', app === 'shop' ? '$&' : 'Web.'),
+      ]);
+    const cwd = directory(t, {
+      'mix.exs': 'defmodule All.MixProject do\n  use Mix.Project\n  def project, do: [apps_path: "apps"]\nend\n',
+      'config/config.exs': 'import Config\n',
+      ...(base === phoenix && { [runtime]: phoenix[runtime] }),
+      ...Object.fromEntries([...member('shop', base), ...member('web', fresh)]),
+    });
+    // Without `--apply`, only the new files are written: the topology is there before its package.
+    await netsplit(['decide', '--kind', 'cart', '--option', 'delta-crdt', '--code', 'apps/shop'], { cwd });
+    await generate(`${cwd}/apps/shop`, 'delta-crdt');
+    for (const option of ['gossip', 'ra'] as const) await generate(`${cwd}/apps/web`, option);
+    assert.deepEqual(strategiesIn(cwd), ['Epmd', 'Epmd']);
+    assert.deepEqual([supervisorCount(cwd, `apps/shop/${supervisor}`), supervisorCount(cwd, 'apps/web/lib/web/application.ex')], [1, 0]);
+  }
+});
+
+test('discovery does not take the name of a module', async (t) => {
+  const cwd = await generated(t, { ...fresh, 'lib/shop/cluster.ex': 'defmodule Shop.Cluster do\nend\n' }, ['gossip']);
+  assert.match(read(cwd, supervisor), /name: Shop\.Cluster\.Discovery\]/);
 });
 
 test('the Service fits an existing Deployment, which a store asks to become a StatefulSet', async (t) => {
@@ -213,7 +301,7 @@ test('a cookie in the start script stays, and a project has everything only if d
   const own = { 'compose.yaml': compose, Dockerfile: image, [script]: 'export RELEASE_COOKIE="$(cat /run/secrets/cookie)"\n' };
   const { notes, manual } = await generate(directory(t, { ...fresh, ...own }), 'libcluster');
   assert.doesNotMatch(JSON.stringify([notes, manual]), /cookie/i);
-  assert.match((await generate(directory(t, phoenix), 'libcluster')).none ?? '', /do not show that the nodes meet/);
+  assert.match((await generate(await generated(t, phoenix, ['libcluster']), 'libcluster')).none ?? '', /do not show that the nodes meet/);
   assert.match((await generate(await generated(t, phoenix, ['libcluster'], 'kubernetes'), 'libcluster')).none ?? '', /has everything/);
 });
 

@@ -9,6 +9,7 @@ import type { OptionId } from '../../design/decide/ids';
 import { directory, netsplit, read, write } from '../cli/netsplit';
 import { startDrill } from '../support/lab-cli';
 import { fetchRa, raPath, withRa } from '../support/ra';
+import { fetchStandIn } from '../support/stand-ins';
 import { run } from './beam';
 
 const mix = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, { TMPDIR: path.dirname(cwd) });
@@ -38,10 +39,11 @@ function usage(body: string): Record<string, string> {
   return { 'test/usage_test.exs': `defmodule UsageTest do\n  use ExUnit.Case\n\n  test "it runs" do\n${body}\n  end\nend\n` };
 }
 
-test('every recipe without a package runs in a project that had no application module', async (t) => {
+test('every recipe without a package of its own runs in a project that had no application module', async (t) => {
   const cwd = newProject(t);
   assert.ok((await addRecipes(cwd, [])) >= 10);
   mix(cwd, 'format', '--check-formatted', 'mix.exs', 'config/*.exs', 'lib/shop/application.ex');
+  fetchStandIn(cwd, 'libcluster');
   mix(cwd, 'compile', '--warnings-as-errors');
   write(cwd, usage('assert {:ok, 1} = Shop.MnesiaOther.update(:a, &((&1 || 0) + 1))\nassert Process.whereis(Shop.GossipOther)'));
   // Run twice, to check that the first run leaves no state behind.
@@ -54,6 +56,7 @@ test('every recipe on :ra is usable on one unnamed node, and keeps its data in d
   assert.ok((await addRecipes(cwd, ['ra'], 'ra inventory')) >= 6);
   mix(cwd, 'format', '--check-formatted', 'mix.exs', 'config/*.exs', 'lib/shop/application.ex');
   fetchRa(cwd);
+  fetchStandIn(cwd, 'libcluster');
   mixOnRa(cwd, 'compile', '--warnings-as-errors');
   write(
     cwd,
@@ -81,6 +84,7 @@ test('decide --code --apply generates an inventory whose drill passes a cut of f
   assert.equal(status, 0, stderr);
   mix(cwd, 'format', '--check-formatted');
   fetchRa(cwd);
+  fetchStandIn(cwd, 'libcluster');
   write(
     cwd,
     usage(`alias Shop.Seats

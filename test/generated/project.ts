@@ -55,7 +55,9 @@ export async function createProject(one: Case): Promise<Project> {
     const [option, kind] = id.split(' ') as [OptionId, string];
     const recipe = recipes[option]?.[kind];
     assert.ok(typeof recipe === 'object', `There is no recipe "${id}".`);
-    const { files, dependencies } = codeForOption(option, kind, name, await mixProjectAt(root));
+    // The cases connect their nodes themselves. With a package for discovery, the project gets no libcluster.
+    const project = await mixProjectAt(root);
+    const { files, dependencies } = codeForOption(option, kind, name, { ...project, dependencies: [...project.dependencies, 'peerage'] });
     for (const file of files) if (one.generatedDrills || !file.path.startsWith('test/')) writeProject({ [file.path]: file.text }, root);
     for (const { name } of dependencies) applications.add(name);
     included.push(...(recipe.includedApplications ?? []).filter((name) => !applications.has(name)));

@@ -9,6 +9,7 @@ import type { DrillEvent, HistoryFile, Label, ScenarioName } from '../../lab/his
 import { bundle, outcomeOf } from '../cli/netsplit';
 import { labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { fetchRa, raPath, withRa } from '../support/ra';
+import { fetchStandIn } from '../support/stand-ins';
 
 /** A project into which `fetchRa` has copied `:ra` runs on the Elixir that can load it. */
 async function netsplit(cwd: string, status: number, ...args: readonly string[]): Promise<string> {
@@ -126,6 +127,7 @@ describe('drills of suggested and generated code', { concurrency: 2 }, () => {
     const cwd = writeProject({ 'answers.yaml': 'kind: inventory\nname: seats\nnodes: 3\n' }, path.join(parent, 'shop'));
     await netsplit(cwd, 0, 'decide', '--answers', 'answers.yaml', '--option', 'ra', '--code', '.', '--apply');
     fetchRa(cwd);
+    fetchStandIn(cwd, 'libcluster');
 
     const runs = [await drill(cwd, 0), await drill(cwd, 0, 'test/netsplit/seats.drill.exs:6', '--scenario', 'kill-in-cut')];
     const statuses = runs.flatMap(({ outcomes }) => outcomes.map(({ scenario, status }) => [scenario, status]));

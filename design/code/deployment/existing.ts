@@ -3,6 +3,7 @@ import { packageOf } from '../../../core/libraries/functions';
 import type { Discovery, HostForm, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
 import type { Platform } from '../../decide/questions';
 import { configPathsOf } from '../config-file';
+import { maskLiterals } from '../source';
 import { isStarted } from '../supervision';
 import type { DeploymentFacts, ProjectFacts } from '../types';
 import { isUnedited, stampedPlatformOf } from './stamp';
@@ -61,10 +62,30 @@ export function productionCodeOf(project: ProjectFacts): string {
     .replace(/^if config_env\(\) (?:== :dev|== :test|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm, '');
 }
 
+export const setsTopologies = /\bconfig[ (]:libcluster,\s+:?topologies/;
+
+/** Whether a topology applies only in development, apart from the one in the text `except`. */
+export function hasDevelopmentTopology(project: ProjectFacts, except = ''): boolean {
+  return configPathsOf(project).some((path) => {
+    const code = maskLiterals((project.files.get(path) ?? '').replaceAll('\r\n', '\n').replace(except, ''));
+    const blocks = code.match(/^if config_env\(\) (?:== :dev|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm) ?? [];
+    return (path.endsWith('/dev.exs') ? [code] : blocks).some((block) => setsTopologies.test(block));
+  });
+}
+
+/** Whether the settings connect the nodes in `CLUSTER_NODES`, and use DNS only without that list, as `libcluster-topology` does. */
+export function prefersListedNodes(code: string): boolean {
+  const [, listed = ''] = /^(\w+) = .*"CLUSTER_NODES".*\s+if \1 != \[\] do\r?\n((?: .*\r?\n|\r?\n)*)else\b/m.exec(code)?.slice(1) ?? [];
+  return /\bstrategy: Cluster\.Strategy\.Epmd\b/.test(listed);
+}
+
 /** Whether a topology would have no effect. In an umbrella, another application may start it. */
 export function lacksLibcluster(project: ProjectFacts): boolean {
-  const hasPackage = project.dependencies.some((name) => name.startsWith('libcluster'));
-  return !hasPackage && !project.deployment?.root && !isStarted([productionCodeOf(project)], 'Cluster.Supervisor');
+  const { dependencies, umbrellaDependencies, deployment, locked } = project;
+  if (deployment?.root && !umbrellaDependencies) return false;
+  if ([...dependencies, ...(umbrellaDependencies ?? [])].some((name) => name.startsWith('libcluster'))) return false;
+  // Another package may bring it.
+  return locked?.libcluster === undefined || (!deployment?.root && !isStarted([productionCodeOf(project)], 'Cluster.Supervisor'));
 }
 
 /** The discovery that asks most of the names. A topology that doctor cannot read still counts, so that none is added beside it. */
@@ -76,8 +97,7 @@ export function discoveryOf(project: ProjectFacts, known: readonly Discovery[] =
     known.filter(({ library, dials }) => library === 'libcluster' && dials === form),
   );
   const hasOwnTopologies = isStarted([code], 'Cluster.Supervisor') && !/:libcluster,\s+:topologies/.test(code);
-  if (topology || hasOwnTopologies || /\bconfig[ (]:libcluster,\s+:?topologies/.test(code))
-    return topology ?? { library: 'libcluster', dials: 'unknown' };
+  if (topology || hasOwnTopologies || setsTopologies.test(code)) return topology ?? { library: 'libcluster', dials: 'unknown' };
   if (known[0] || isStarted([code], 'DNSCluster')) return known[0] ?? { library: 'dns_cluster', dials: 'address' };
   const hasOther = project.dependencies.some((name) => packageOf(name)?.discovery && !/^(?:libcluster|dns_cluster)/.test(name));
   return hasOther ? { library: 'other', dials: 'unknown' } : undefined;

@@ -8,12 +8,24 @@ import { namesOf } from '../names';
 import type { Recipe } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
 import type { DeploymentFacts, ProjectFacts } from '../types';
-import { discoveryOf, diskVariablesIn, hasNamedStore, lacksLibcluster, listedNodesIn, nodesOn, productionCodeOf, unread } from './existing';
+import {
+  discoveryOf,
+  diskVariablesIn,
+  hasDevelopmentTopology,
+  hasNamedStore,
+  lacksLibcluster,
+  listedNodesIn,
+  nodesOn,
+  prefersListedNodes,
+  productionCodeOf,
+  setsTopologies,
+  unread,
+} from './existing';
 import { fly } from './fly';
 import { hosts } from './hosts';
 import { kubernetes } from './kubernetes';
 import type { Cluster, Layout } from './layout';
-import { addressStrategy, discoverySettings, listStrategy, portableSettings, requiredCountIn } from './topology';
+import { addressStrategy, developmentSettings, listStrategy, productionSettings, requiredCountIn, topologyNameIn } from './topology';
 
 export interface Plan {
   readonly cluster: Cluster;
@@ -24,6 +36,8 @@ export interface Plan {
   readonly earlier: string | undefined;
   /** The project's own discovery, if it cannot find nodes with stable names. */
   readonly unsuitable: Discovery | undefined;
+  /** Whether the project keeps `DNSCluster` for production, and gets a topology for development, where that connects nothing. */
+  readonly addsDevelopment: boolean;
   /** Whether the user asked for discovery itself, and not for code that needs it. */
   readonly isRequested: boolean;
 }
@@ -47,10 +61,19 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const isStable = disks.length > 0 || hasNamedStore(project);
   const deployed = nodesOn(platform, project);
   const { name, discovery, container, listedCount, variables } = deployed[0] ?? {};
-  const found = discoveryOf(project, discovery);
+  // A store needs `CLUSTER_NODES`, so the topology for a cluster without that list never applies.
+  const found: Discovery | undefined =
+    isStable && prefersListedNodes(code) ? { library: 'libcluster', dials: 'list' } : discoveryOf(project, discovery);
   const isRequested = recipe.needs.includes('libcluster');
   const isDead = found?.library === 'libcluster' && lacksLibcluster(project);
-  if (found && !isDead && !isRequested && !addsStore && (name || isStable || !platform)) return undefined;
+  // Phoenix generates `DNSCluster`. A project that also names its nodes has a cluster, and gets no second package for it.
+  const lacksDevelopment =
+    found?.library === 'dns_cluster' &&
+    !name &&
+    !setsTopologies.test(code) &&
+    (!hasDevelopmentTopology(project) || lacksLibcluster(project));
+  const isSettled = platform ? name !== undefined || isStable : sampleSizeIn(templates) === 0;
+  if (found && isSettled && !isDead && !lacksDevelopment && !isRequested && !addsStore) return undefined;
 
   const listed = listedNodesIn(code, (nodes) => isSampleList(nodes) || isLocal(nodes));
   const listsMembers = hasNamedStore(project) || variables?.some(([variable]) => variable === 'CLUSTER_NODES');
@@ -73,7 +96,10 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   };
   const written = listed ?? listedNodesIn(code, isLocal);
   const runtime = project.files.get(runtimeConfigOf(project))?.replaceAll('\r\n', '\n') ?? '';
-  const earlier = found && possibleSettings(base, written).flatMap((settings) => blockIn(runtime, settings) ?? [])[0];
+  const authors = [...new Set([app, topologyNameIn(runtime) ?? app])];
+  const earlier =
+    found &&
+    authors.flatMap((one) => possibleSettings({ ...base, app: one }, written)).flatMap((settings) => blockIn(runtime, settings) ?? [])[0];
   // Who has named the nodes has probably set the query too. Doctor says that it cannot tell.
   const own = earlier ? undefined : name && found?.mayBeSet ? { ...found, variable: undefined } : found;
   // A fixed host keeps its address, so members may be named after it.
@@ -86,10 +112,14 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
     (own?.dials === 'list' && code.includes('CLUSTER_NODES'));
   const cluster = { ...base, readsNodes, kept: unsuitable ? undefined : own };
   const target = platform && { platform, layout: layouts[platform](cluster) };
-  return { cluster, target, settings: withLineBreaks(settingsFor(cluster, target?.layout, written)), earlier, unsuitable, isRequested };
+  const production = productionSettingsFor(cluster, target?.layout, written);
+  const settings = withLineBreaks(hasDevelopmentTopology(project, earlier) ? production : withDevelopment(production, app));
+  return { cluster, target, settings, earlier, unsuitable, addsDevelopment: lacksDevelopment && !unsuitable, isRequested };
 }
 
-function settingsFor(
+const withDevelopment = (production: string, app: string): string => `${production}\n\n${developmentSettings(app)}`;
+
+function productionSettingsFor(
   { app, basename, isStable, name }: Cluster,
   layout: Layout | undefined,
   members: readonly string[] | undefined,
@@ -98,7 +128,7 @@ function settingsFor(
   const polling = (query = '') => addressStrategy(query.replace(/\$\{(\w+)\}/, '#{System.fetch_env!("$1")}'), own, layout?.isService);
   const isNamed = isStable || name?.host === 'long' || name?.host === 'short';
   const portable = isNamed ? listStrategy(members) : undefined;
-  const settings = discoverySettings(app, layout ? (layout.strategy ?? polling(layout.query)) : portable);
+  const settings = productionSettings(app, layout ? (layout.strategy ?? polling(layout.query)) : portable);
   return settings.replace(`node_basename: "${app}"`, `node_basename: "${basename}"`);
 }
 
@@ -112,14 +142,14 @@ function blockIn(text: string, block: string): string | undefined {
 /** Everything that an earlier run can have written, on any platform and with or without a store. */
 function possibleSettings(cluster: Cluster, members: readonly string[] | undefined): readonly string[] {
   const variants = [cluster, { ...cluster, listed: undefined }, { ...cluster, isStable: false, members: 0, listed: undefined }];
-  return [
-    ...variants.flatMap((one) => [
-      ...Object.values(layouts).map((layout) => settingsFor(one, layout(one), members)),
-      settingsFor(one, undefined, members),
-      settingsFor(one, undefined, undefined),
-    ]),
-    portableSettings(cluster.app),
-  ].flatMap((text) => [withLineBreaks(text), withLineBreaks(asReleasedBefore(text))]);
+  const blocks = variants.flatMap((one) => [
+    ...Object.values(layouts).map((layout) => productionSettingsFor(one, layout(one), members)),
+    productionSettingsFor(one, undefined, members),
+    productionSettingsFor(one, undefined, undefined),
+  ]);
+  return [...blocks.map((block) => withDevelopment(block, cluster.app)), ...blocks, productionSettings(cluster.app, undefined)].flatMap(
+    (text) => [withLineBreaks(text), withLineBreaks(asReleasedBefore(text))],
+  );
 }
 
 const asReleasedBefore = (text: string): string =>

@@ -70,20 +70,20 @@ function topology(app: string, { module, setup = [], options }: Strategy): strin
 }
 
 /** Discovery by the DNS name in `CLUSTER_DNS`, for an unknown platform. */
-export function portableSettings(app: string): string {
+function portableSettings(app: string): string {
   return fillPlaceholders(dnsPoll, app, '', '').replace('import Config', '').trim();
 }
 
-/** One block for config/runtime.exs. A strategy that needs a platform's variable applies only where that is set. */
-export function discoverySettings(app: string, strategy: Strategy | undefined): string {
-  const variable = /fetch_env!\(("\w+")\)/.exec(strategy?.options ?? '')?.[1];
+/** A block for config/runtime.exs. A strategy that needs a platform's variable applies only where that is set. */
+export function productionSettings(app: string, strategy: Strategy | undefined): string {
+  if (!strategy) return portableSettings(app);
+  const variable = /fetch_env!\(("\w+")\)/.exec(strategy.options)?.[1];
   const guard = variable ? ` and System.get_env(${variable})` : '';
-  const production = strategy
-    ? `# ${strategy.comment}\nif config_env() not in [:dev, :test]${guard} do\n${topology(app, strategy)}\nend`
-    : portableSettings(app);
-  return `${production}
+  return `# ${strategy.comment}\nif config_env() not in [:dev, :test]${guard} do\n${topology(app, strategy)}\nend`;
+}
 
-if config_env() == :dev and Node.alive?() do
+export function developmentSettings(app: string): string {
+  return `if config_env() == :dev and Node.alive?() do
   # For three nodes, export CLUSTER_NODES=a@127.0.0.1,b@127.0.0.1,c@127.0.0.1 in three terminals:
   #   iex --name a@127.0.0.1 -S mix
   #   iex --name b@127.0.0.1 -S mix
@@ -91,3 +91,6 @@ if config_env() == :dev and Node.alive?() do
 ${topology(app, listStrategy())}
 end`;
 }
+
+/** The name of the first topology. In an umbrella, the wizard may have written it for another application. */
+export const topologyNameIn = (text: string): string | undefined => /\btopologies: \[\s*(\w+): \[/.exec(text)?.[1];

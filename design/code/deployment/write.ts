@@ -2,16 +2,17 @@
 import { joinWithAnd } from '../../../core/text/words';
 import type { Platform } from '../../decide/questions';
 import { sampleSizeIn, withNamedMembers } from '../cluster-size';
-import { addKeeper, discoveryChild, needsKeeper } from '../libcluster/discovery';
+import { addKeeper, discoveryChildFor, needsKeeper } from '../libcluster/discovery';
+import { withLineBreaks } from '../line-breaks';
 import type { Addition, InstallTarget } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
 import type { CodeFile } from '../types';
-import { lacksLibcluster, productionCodeOf } from './existing';
+import { hasDevelopmentTopology, lacksLibcluster, productionCodeOf, setsTopologies } from './existing';
 import { type Cluster, isSet, type Layout } from './layout';
 import type { Plan } from './plan';
 import { keepsName, scriptLines } from './script';
 import { isUnedited, stamped } from './stamp';
-import { literalNodes, nodesFromEnvironment, requiredCountIn, requiredNodes } from './topology';
+import { developmentSettings, literalNodes, nodesFromEnvironment, requiredCountIn, requiredNodes } from './topology';
 
 const purpose = 'How the nodes find each other.';
 
@@ -42,8 +43,7 @@ export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
     );
   if (!plan.isRequested && project.files.has('mix.exs')) draft.notes.push(...notesForWorkloads(cluster.disks));
   if (
-    !cluster.kept &&
-    plan.settings.includes('Without the timeout') &&
+    addition.configuration.some(({ text }) => text.includes('Cluster.Strategy.Epmd')) &&
     /^(?:[0-2]\.|3\.[0-2]\.|3\.3\.[0-2]$)/.test(project.locked?.libcluster ?? '')
   )
     draft.notes.push('Update libcluster to 3.3.3 or later. Before that, the `Epmd` strategy does not reconnect.');
@@ -62,18 +62,30 @@ export function notesForWorkloads(disks: readonly string[]): readonly string[] {
 }
 
 function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addition {
-  const { cluster, settings, earlier, unsuitable, isRequested, target } = plan;
+  const { cluster, settings, earlier, unsuitable, addsDevelopment, isRequested, target } = plan;
   const { draft, project } = install;
   const { kept } = cluster;
   const text = `${settings}\n`;
   const nothing: Addition = { pieces: [], children: [], needs: [], configuration: [] };
   // In an umbrella, the shared settings may be for the supervisor of another application.
-  const isElsewhere = cluster.facts.root !== '' && (kept ?? earlier) !== undefined;
-  const mayAdd = isRequested || target !== undefined;
+  const isElsewhere =
+    cluster.facts.root !== '' &&
+    !lacksLibcluster(project) &&
+    (hasDevelopmentTopology(project) || (!addsDevelopment && (kept ?? earlier) !== undefined));
+  const mayAdd = isRequested || target !== undefined || project.files.has('mix.exs');
   const library = {
     ...nothing,
-    ...(mayAdd && { needs: ['libcluster'], children: isElsewhere ? [] : [discoveryChild] }),
+    ...(mayAdd && { needs: ['libcluster'], children: isElsewhere ? [] : [discoveryChildFor(project)] }),
   };
+  const append = (block: string) => `${draft.read(path)?.trimEnd() || 'import Config'}\n\n${block}`;
+  if (addsDevelopment) {
+    const development = `${withLineBreaks(developmentSettings(cluster.app))}\n`;
+    if (!hasDevelopmentTopology(project)) draft.edit(path, append(development), 'How the nodes find each other in development.');
+    draft.notes.push(
+      'Production keeps `DNSCluster`, which connects nothing without a DNS query. So libcluster connects the nodes in `CLUSTER_NODES` in development, and has no topology elsewhere.',
+    );
+    return { ...library, configuration: [{ path, text: development }] };
+  }
   if (kept) {
     if (isRequested) draft.notes.push(`The project’s ${kept.library === 'dns_cluster' ? '`DNSCluster`' : 'own discovery'} was kept.`);
     if (cluster.isStable && (kept.dials === 'unknown' || (kept.dials === 'list' && !cluster.listed)))
@@ -103,10 +115,9 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
   }
   if (!mayAdd && !earlier) return nothing;
   if (earlier && earlier !== settings) draft.notes.push(`The new topology in \`${path}\` replaces the one that was generated before.`);
-  if (!earlier && /\bconfig[ (]:libcluster,\s+:?topologies/.test(productionCodeOf(project)))
+  if (!earlier && setsTopologies.test(productionCodeOf(project)))
     draft.notes.push('Remove your unused `:libcluster` topology, or the new `Cluster.Supervisor` starts it too.');
-  const before = draft.read(path) ?? 'import Config\n';
-  draft.edit(path, earlier ? before.replace(earlier, () => settings) : `${before.trimEnd() || 'import Config'}\n\n${text}`, purpose);
+  draft.edit(path, earlier ? (draft.read(path) ?? '').replace(earlier, () => settings) : append(text), purpose);
   return { ...library, configuration: [{ path, text }] };
 }
 
@@ -174,12 +185,11 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
   return Boolean(isRenamed || (script && scriptIgnoredBy) || layout.notes.some((note) => note.includes('CLUSTER_NODES')));
 }
 
-function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan, path: string, install: InstallTarget): readonly string[] {
+function notesWithoutPlatform({ cluster, settings, isRequested }: Plan, path: string, install: InstallTarget): readonly string[] {
   const [runtime, isProject] = [install.draft.read(path) ?? '', install.project.files.has('mix.exs')];
   const answer = 'answer “Where do the nodes run?” (`platform`)';
-  if (!isRequested && !cluster.isStable)
-    return isProject ? [`Nothing connects the nodes yet, so each works alone on its own data. To get discovery, ${answer}.`] : [];
-  const production = cluster.kept || !(isRequested || earlier) ? '' : settings.slice(0, settings.indexOf('\nend'));
+  if (!isRequested && !cluster.isStable && !isProject) return [];
+  const production = cluster.kept || !(isRequested || isProject) ? '' : settings.slice(0, settings.indexOf('\nend'));
   const mixStart = cluster.deployed[0]?.mixStart;
   const naming = mixStart
     ? [`a name in \`${mixStart}\` (\`elixir --name ${cluster.basename}@ADDRESS --cookie COOKIE -S mix …\`)`]
@@ -193,8 +203,13 @@ function notesWithoutPlatform({ cluster, settings, isRequested, earlier }: Plan,
       (cluster.name?.host ?? 'short') === 'short' &&
       `make sure that each node has ${joinWithAnd(naming)}, which your discovery dials`,
     cluster.isStable && cluster.listed && `check the members, which come from your configuration (\`${cluster.listed.join(', ')}\`)`,
+    cluster.kept?.dials === 'address' &&
+      cluster.kept.variable !== undefined &&
+      !isSet(cluster, cluster.kept.variable) &&
+      `set \`${cluster.kept.variable}\` to a DNS name that has the address of every node`,
     production.includes('CLUSTER_DNS') && `set ${joinWithAnd(['`CLUSTER_DNS`', ...naming])}`,
     ...cluster.disks.map((disk) => `set \`${disk}\` to a persistent disk`),
   ].flatMap((step) => step || []);
-  return [`${steps.length > 0 ? `For production, ${joinWithAnd(steps)}. ` : ''}To get the deployment’s files, ${answer}.`];
+  const until = cluster.isStable ? '' : 'Until then, each deployed node works alone on its own data. ';
+  return [`${steps.length > 0 ? `For production, ${joinWithAnd(steps)}. ${until}` : ''}To get the deployment’s files, ${answer}.`];
 }

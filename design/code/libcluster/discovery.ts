@@ -1,11 +1,19 @@
 /** The part of a recipe that starts libcluster: its plain supervisor, or a keeper around it for a strategy that crashes in an outage. */
 
 import { applyEdits, indentationAt, type Range } from '../../../core/text/positions';
+import { namesOf } from '../names';
 import type { Addition, InstallTarget, RecipeFile } from '../recipe';
 import { listAt, maskLiterals, slice } from '../source';
+import type { ProjectFacts } from '../types';
 import keeper from './keeper.ex';
 
 export const discoveryChild = '{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies, []), [name: MyApp.Cluster]]}';
+
+/** A module of the project may register its own name, so the supervisor does not take that name. */
+export function discoveryChildFor(project: ProjectFacts): string {
+  const isTaken = project.defined?.modules[`${namesOf(project).module}.Cluster`] !== undefined;
+  return isTaken ? discoveryChild.replace('MyApp.Cluster', 'MyApp.Cluster.Discovery') : discoveryChild;
+}
 
 export const keeperModule = 'MyApp.ClusterKeeper';
 /** It counts as started wherever `Cluster.Supervisor` is. */

@@ -2,7 +2,7 @@ defmodule LocalPackages do
   @moduledoc """
   Takes the place of Hex, so that Mix resolves an unchanged `mix.exs` without a network.
 
-  `:ra` is RabbitMQ's build, from `ERL_LIBS`. `:delta_crdt` is the stand-in beside this file.
+  `:ra` is RabbitMQ's build, from `ERL_LIBS`. The others are the stand-ins beside this file.
   """
 
   @behaviour Mix.SCM
@@ -14,8 +14,8 @@ defmodule LocalPackages do
   def accepts_options(:ra, options),
     do: Keyword.merge(options, dest: @ra, compile: "true")
 
-  def accepts_options(:delta_crdt, options),
-    do: Keyword.put(options, :dest, Path.join(__DIR__, "delta_crdt"))
+  def accepts_options(app, options) when app in [:delta_crdt, :libcluster],
+    do: Keyword.put(options, :dest, Path.join(__DIR__, "#{app}"))
 
   def accepts_options(_app, _options), do: nil
 

@@ -119,7 +119,7 @@ function stories(): void {
 
   step("the inventory's generated code is applied, with a drill of five nodes", async () => {
     await createAndApply('lib/shop/stock.ex');
-    await waitForFileText('mix.exs', '{:ra, ');
+    for (const part of ['{:ra, ', '{:libcluster, ', 'test_ignore_filters: ']) await waitForFileText('mix.exs', part);
     await waitForFileText('lib/shop/application.ex', 'Shop.Stock.Raft');
     await waitForFileText('test/netsplit/stock.drill.exs', 'nodes(5)');
   });

@@ -1,9 +1,10 @@
 /** Tests *Test it on real nodes*: from the wizard's generated cart to the measured sides in its partition picture. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { labEnv, writeProject } from '../../support/lab';
+import { fetchStandIn } from '../../support/stand-ins';
 import { chooseKind, designPage, previewButton, waitForFileText } from '../design-window';
 import { dialog, labTimeout } from '../testing-view';
 import { folder, setFolderSettings, story, workbench } from '../window';
@@ -45,9 +46,8 @@ step('the test is offered once the files exist, asks for consent, and says that 
 });
 
 step('a test can be cancelled, and the next one draws the measured sides', async () => {
-  cpSync('test/e2e/mix/delta_crdt', path.join(folder, 'vendor/delta_crdt'), { recursive: true });
-  const mix = await waitForFileText('mix.exs', '{:delta_crdt, ');
-  writeFileSync(path.join(folder, 'mix.exs'), mix.replace(/\{:delta_crdt, "[^"]+"\}/, '{:delta_crdt, path: "vendor/delta_crdt"}'));
+  await waitForFileText('mix.exs', '{:delta_crdt, ');
+  for (const name of ['delta_crdt', 'libcluster'] as const) fetchStandIn(folder, name);
   // The file's other drills take minutes, and the library suite runs them.
   const drills = await waitForFileText(drillFile, 'consistency(');
   const measuring = drills.replace(/^drill [\s\S]*?^end\n/gm, (drill) => (drill.includes('consistency(') ? drill : ''));

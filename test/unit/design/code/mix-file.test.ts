@@ -1,8 +1,9 @@
-/** Tests adding dependencies to mix.exs. */
+/** Tests the edits to mix.exs. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { testIgnoreFilter, testIgnoreFiltersOption } from '../../../../core/text/ignore-filter';
 import { applyEdits } from '../../../../core/text/positions';
-import { dependenciesEdit } from '../../../../design/code/mix-file';
+import { dependenciesEdit, withTestIgnoreFilter } from '../../../../design/code/mix-file';
 
 const ra = { name: 'ra', requirement: '~> 3.1' };
 const telemetry = { name: 'telemetry', requirement: '~> 1.0' };
@@ -75,4 +76,33 @@ test('an inline `deps:` list is edited, but a missing, computed or unclosed list
   for (const text of ['', 'defp deps do\n  base() ++ []\nend', 'defp deps do\n  [{:plug, "1.0"}', 'defp deps_of(x) do\n []\nend']) {
     assert.equal(dependenciesEdit(text, [ra]), undefined, text);
   }
+});
+
+const projectWith = (body: string) => `defmodule Shop.MixProject do\n  def project do\n    ${body}\n  end\nend\n`;
+
+test('the filter for drill files is added to project/0, after the filters that it has', () => {
+  const options = (last: string) => projectWith(`[\n      app: :shop,\n      ${last}\n    ]`);
+  assert.equal(withTestIgnoreFilter(projectWith('[app: :shop]')), projectWith(`[app: :shop, ${testIgnoreFiltersOption}]`));
+  assert.equal(
+    withTestIgnoreFilter(options('test_ignore_filters: [~r/a|b/]')),
+    options(`test_ignore_filters: [~r/a|b/, ${testIgnoreFilter}]`),
+  );
+  assert.equal(
+    withTestIgnoreFilter('  def project, do: [app: :shop, version: "1.0.0"]\nend\n'),
+    `  def project,\n    do: [\n      app: :shop,\n      version: "1.0.0",\n      ${testIgnoreFiltersOption}\n    ]\nend\n`,
+  );
+});
+
+test('computed options and filters are not edited', () => {
+  for (const body of [
+    '[app: :shop] ++ shared()',
+    '[app: :shop]\n    |> Keyword.merge(shared())',
+    '[{:app, :shop} | shared()]',
+    'shared()',
+    '[test_ignore_filters: filters()]',
+    '[test_ignore_filters: ["a.exs"] ++ filters()]',
+    '[test_ignore_filters: ["a.exs" | filters()]]',
+    '[{:test_ignore_filters, []}]',
+  ])
+    assert.equal(withTestIgnoreFilter(projectWith(body)), undefined, body);
 });

@@ -547,7 +547,7 @@ test('Mnesia is included, so that it does not start by itself, unless the projec
   assert.match((await generate(bareMixProject, 'mnesia', 'other')).text('mix.exs'), /\[:logger\].*included_applications: \[:mnesia\]/s);
   const started = mix().replace('[:logger]', '[:logger] ++ [:mnesia]');
   const { text, notes } = await generate({ ...bareMixProject, 'mix.exs': started }, 'mnesia', 'other');
-  assert.equal(text('mix.exs'), started);
+  assert.equal(/def application.*/.exec(text('mix.exs'))?.[0], /def application.*/.exec(started)?.[0]);
   assert.match(notes, /start such a node last/);
 });
 
@@ -605,4 +605,14 @@ test('a new child starts before the endpoint on every node, or a step says so', 
   const roles = project('children = all(role())', '  defp all(:web), do: [Shop.Repo, ShopWeb.Endpoint]\n  defp all(_), do: [Shop.Repo]');
   assert.match((await generate(roles, 'ra', 'other')).notes, /before the endpoint/);
   assert.match((await generate(project('children = [ShopWeb.Endpoint, Shop.Repo]'), 'oban', 'other')).notes, /before the endpoint/);
+});
+
+test('mix.exs ignores the drill file, and a note is left only where it cannot be edited', async () => {
+  const { text, notes } = await generate(bareMixProject, 'gossip', 'other');
+  assert.deepEqual([text('mix.exs').includes('test_ignore_filters'), notes.includes('test_ignore_filters')], [true, false]);
+  const computed = await generate({ ...bareMixProject, 'mix.exs': mix().replace('deps()]', '$& ++ shared()') }, 'gossip', 'other');
+  assert.deepEqual(
+    [computed.text('mix.exs').includes('test_ignore_filters'), computed.notes.includes('test_ignore_filters')],
+    [false, true],
+  );
 });
