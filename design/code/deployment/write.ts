@@ -201,7 +201,7 @@ function notesWithoutPlatform({ cluster, settings, isRequested }: Plan, path: st
     cluster.isStable && !cluster.name && !mixStart && 'give each node its name with `RELEASE_NODE` and `RELEASE_DISTRIBUTION`',
     cluster.kept?.dials === 'address' &&
       (cluster.name?.host ?? 'short') === 'short' &&
-      `make sure that each node has ${joinWithAnd(naming)}, which your discovery dials`,
+      `give each node the name that your discovery dials (${joinWithAnd(naming)})`,
     cluster.isStable && cluster.listed && `check the members, which come from your configuration (\`${cluster.listed.join(', ')}\`)`,
     cluster.kept?.dials === 'address' &&
       cluster.kept.variable !== undefined &&
