@@ -213,6 +213,7 @@ test('one application of an umbrella starts discovery', async (t) => {
     await generate(`${cwd}/apps/shop`, 'delta-crdt');
     for (const option of ['gossip', 'ra'] as const) await generate(`${cwd}/apps/web`, option);
     assert.deepEqual(strategiesIn(cwd), ['Epmd', 'Epmd']);
+    assert.doesNotMatch(read(cwd, 'apps/web/mix.exs'), /libcluster/);
     assert.deepEqual([supervisorCount(cwd, `apps/shop/${supervisor}`), supervisorCount(cwd, 'apps/web/lib/web/application.ex')], [1, 0]);
   }
 });

@@ -75,7 +75,7 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
   const mayAdd = isRequested || target !== undefined || project.files.has('mix.exs');
   const library = {
     ...nothing,
-    ...(mayAdd && { needs: ['libcluster'], children: isElsewhere ? [] : [discoveryChildFor(project)] }),
+    ...(mayAdd && !isElsewhere && { needs: ['libcluster'], children: [discoveryChildFor(project)] }),
   };
   const append = (block: string) => `${draft.read(path)?.trimEnd() || 'import Config'}\n\n${block}`;
   if (addsDevelopment) {
