@@ -8,7 +8,7 @@ import { visibleCandidatesIn } from './analysis/election';
 import { loopbackClusterOf } from './analysis/electorate';
 import { guardOfClaim, guardOfRole, guardOfTakeover } from './analysis/guarded-elections';
 import { type GuardScope, guardOfStep, guardOfValue } from './analysis/guards';
-import { nameRacesIn, uncheckedRegistrationsIn } from './analysis/name-races';
+import { electsByGlobalName, nameRacesIn, uncheckedRegistrationsIn } from './analysis/name-races';
 import { takeoversIn } from './analysis/takeovers';
 import { nameRaceSuggestions } from './edits/name-race';
 import { takeoverSuggestions } from './edits/takeover';
@@ -53,13 +53,15 @@ export default {
         related: [{ message: 'This runs whether or not the name was taken.', range: claim.range }],
       };
     }
+    const besidesName: GuardScope = { ...scope, except: ['name registration'] };
     const takeovers = takeoversIn(file);
     for (const takeover of takeovers) {
       const { reason, site, claim } = takeover;
       yield {
         range: reason.range,
         cause: electionKeyOf(file, claim),
-        silencedBy: guardOfTakeover(scope, takeover) ?? loopbackClusterOf(project),
+        silencedBy:
+          guardOfTakeover(electsByGlobalName(scope.code, file, takeover) ? besidesName : scope, takeover) ?? loopbackClusterOf(project),
         message:
           'Leader election without a quorum check: a partition can produce two leaders. Require replies from a majority of all nodes, a lease or consensus.',
         related: [{ message: 'This node makes itself the leader.', range: site.range }],

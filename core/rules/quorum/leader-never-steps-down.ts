@@ -5,6 +5,7 @@ import { type FileFacts, firstFound } from '../../elixir/facts';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { guardOfClaim, guardOfRole } from './analysis/guarded-elections';
 import { type GuardScope, guardAmong, guardFlow, runsSelector } from './analysis/guards';
+import { isRunByProcess } from './analysis/runners';
 import { findStepDown, guardedClaimsWithoutStepDown, stopsProcess } from './analysis/step-downs';
 import { stepDownSuggestions } from './edits/takeover';
 
@@ -29,15 +30,27 @@ export default {
       const [first] = gates;
       if (!first) continue;
       const resignation = findStepDown(file, module, gates);
+      const isRun = gates.some(({ check, claim }) => [check, claim].some((e) => isRunByProcess(scope.code, file, e)));
       yield {
         silencedBy: resignation
           ? { message: 'The leader can step down here.', range: resignation.range }
           : (guardOfClaim(locks, first.claim) ?? guardOfRole(locks, module) ?? findExternalGuard(scope, [module.name, 'this node'])),
         ...(!resignation && findExternalGuard(scope, ['some process']) && { severity: 'info' }),
+        ...(!isRun && { severity: 'hint' }),
         range: first.check.range,
         message:
           'Leader never steps down: the quorum is checked only at takeover, so a cut-off leader goes on beside the new one. Count replies on a timer, too.',
-        related: [{ message: 'This node makes itself the leader.', range: first.claim.range }],
+        related: [
+          { message: 'This node makes itself the leader.', range: first.claim.range },
+          ...(isRun
+            ? []
+            : [
+                {
+                  message: 'No process or timer is known to run this election, so nothing shows how long a node leads.',
+                  range: first.check.range,
+                },
+              ]),
+        ],
         suggestions: () => stepDownSuggestions(file, gates, project),
       };
     }

@@ -12,16 +12,20 @@ import { storageWritesOf } from '../../../analysis/values/flow/places';
 import { hasWord, splitIntoWords, wordsOfExprs } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { atomsIn, type FileFacts, functionClauseOf, isProcess, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, isVariable, tagOf } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, type Expr, isVariable, tagOf } from '../../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf, serviceClientModules } from '../../../libraries/functions';
 import { type Field, fieldsSetBy, stateVariableNamesOf, storeWriteOf, type Write, writesIn } from './state-writes';
 
 export const leaderRolePattern = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
+/** Leaves out `coordinator`, which is also a usual name for a singleton. */
+export const electedRolePattern = /^(?:leader(?:ship)?|master|primary)$/;
 const claimVerbPattern =
   /^(?:become|promote|assume|announce|register|take|takeover|claim|declare|seize)(?:_|$)|^(?:make|elect)_(?:self|me|myself)/;
 /** Matches function names such as `take_over` or `failover`, which do not mention a role. */
 const takeoverNamePattern = /^(?:do_)?(?:take_?over|fail_?over|promote(?:_self)?|elect_self)!?$/;
 const leaderLoopPattern = /^(?:lead|start_leading|(?:leader|master|primary)_loop|\w+_as_(?:leader|master|primary))$/;
+
+export const registersGlobalName = (callee: string): boolean => /^:global\.(?:re_)?register_name$/.test(callee);
 
 /** Whether an identifier denotes the leader, such as `current_leader` or `master_node`. */
 export function isLeaderName(name: string): boolean {
@@ -154,6 +158,9 @@ function isClaimingCall(file: FileFacts, call: Call): boolean {
   if (takeoverNamePattern.test(name) && isAboutRoles(file, call)) return true;
   const written = call.replaces ?? call;
   if (written.local && leaderLoopPattern.test(written.name) && functionClauseOf(file, call)?.def.name !== written.name) return true;
+  // An inlined `become_leader` is a claim, whatever name it registers.
+  if (registersGlobalName(calledName(call)) && claimVerbPattern.test(written.name) && hasWord(written.name, electedRolePattern))
+    return true;
   const namesRole = args.some((arg) => isLeaderRole(file, arg));
   if (/^(?:set|put|change|switch|transition)_(?:role|to|mode|status)$/.test(name)) return namesRole;
   if (!namesRole && !hasWord(name, leaderRolePattern)) return false;

@@ -1,14 +1,34 @@
 /** Finds elections in which the first process to register a `:global` name becomes the leader. */
 
+import { defineCallSearch, findInExpr } from '../../../analysis/calls/call-graph';
+import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { bodiesOf, dependenciesInFileOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
-import { wordsOfExprs } from '../../../analysis/values/name-words';
+import { hasWord, wordsOfExprs } from '../../../analysis/values/name-words';
 import { isDiscarded, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { callsTo, type FileFacts, findFunction, firstFound, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
-import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
+import {
+  callsTo,
+  type FileFacts,
+  findFunction,
+  firstFound,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+} from '../../../elixir/facts';
+import { type Call, descendants, type Expr, tupleItems } from '../../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf } from '../../../libraries/functions';
 import { registrationsIn } from '../../../project/usage/cluster-names';
-import { claimedField, claimsRunBy, isLeaderRole, leadershipClaimsIn, mentionsLeaderRole } from './claims';
+import {
+  claimedField,
+  claimsRunBy,
+  electedRolePattern,
+  isLeaderRole,
+  leadershipClaimsIn,
+  mentionsLeaderRole,
+  registersGlobalName,
+} from './claims';
+import type { Takeover } from './takeovers';
 
 export interface NameRace {
   readonly module: ModuleDef;
@@ -36,6 +56,22 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
     const isSingleton = registration.args.length === 3 && claims.every((e) => wordsOfExprs(e).has('active'));
     return (claim && !isSingleton) || name.has('leader') || name.has('master') ? { module, registration, claim } : [];
   });
+}
+
+const globalRegistrationSearch = defineCallSearch(/register_name/, (_, { calls }) => registersGlobalName(calls));
+
+/**
+ * Whether the takeover registers a `:global` name, and its own functions call that an election: `leader_dead?`, `become_leader`. A bare
+ * lookup and registration is how any singleton starts. False in a module that `nameRacesIn` already covers.
+ */
+export function electsByGlobalName(code: Code, file: FileFacts, { reason, site, claim }: Takeover): boolean {
+  const namesRole = (e: Expr): boolean => e.kind === 'call' && hasWord((e.replaces ?? e).name, electedRolePattern);
+  const isPredicate = (e: Expr): boolean => e.kind === 'call' && e.name.endsWith('?');
+  return (
+    [site, claim, ...[...descendants(reason)].filter(isPredicate)].some(namesRole) &&
+    findInExpr(globalRegistrationSearch, code, file, site) !== undefined &&
+    !nameRacesIn(file).some(({ module }) => module === moduleOf(file, site))
+  );
 }
 
 const exprsRunByStatement = onceFor((statement: Expr, file: FileFacts) => exprsRunBy(file, [statement]));
