@@ -6,7 +6,7 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { directPatternsMatching, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { ancestorsOf, enclosing, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { ancestorsOf, enclosing, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -18,15 +18,18 @@ import { tabStop } from '../../../lint/suggestion';
 import { type Label, labelOf } from '../../../text/labels';
 import { isOneOf } from '../../../text/one-of';
 import { contains, type TextEdit } from '../../../text/positions';
+import { versionedPairOf } from '../analysis/versioned-pair';
 
 export interface CompareAndSet extends Label {
   readonly class: EditClass;
   /** Returns the code or comment to place before the conditional write. */
-  before(expected: string): string;
+  before?(expected: string): string;
   /** Returns the code of the conditional write. `edits` are to be applied inside the original write call. */
   attempt(expected: string, edits: readonly TextEdit[]): string | undefined;
   /** The pattern that matches the write's result on a conflict. */
   readonly conflict: string;
+  /** Returns a statement that replaces the read, and binds `value`. Without it the read stays. */
+  read?(value: string): string;
 }
 
 /** Suggests a compare-and-set using the store's function named `defined` or, if there is none, a function that the user must add. */
@@ -55,6 +58,33 @@ export function namedCompareAndSet(
   });
 }
 
+/** Suggests the store's versioned read and write. It is a template unless the store's code proves how they are used. */
+export function versionedCompareAndSet(code: Code, file: FileFacts, update: AccessorUpdate): Suggestion | undefined {
+  const { reading, writing, write, place } = update;
+  const isPlain = [reading, writing].every(({ via, call }) => via === 'function' && !call.piped && !call.applied);
+  if (!isPlain || reading.args.length !== place.length || writing.args.at(-1) !== write.value) return undefined;
+  const pair = versionedPairOf(code, file, update);
+  // An imported `get` does not show that the pair is imported too.
+  if (!pair || [reading, writing].some(({ call }) => call.local && call.module !== moduleOf(file, call)?.name)) return undefined;
+  const version = freshName(file, write.call, 'version');
+  const toCheck = (text: string): string => (pair.isProven ? text : tabStop(text));
+  const { start, end } = write.value.range;
+  const argument = pair.isVersionFirst ? insertAt(start, `${version}, `) : insertAt(end, `, ${version}`);
+  return compareAndSetSuggestion(code, file, update, {
+    class: pair.isProven ? 'fix' : 'template',
+    title: 'Write only if the version is unchanged, and retry',
+    ...(!pair.isProven && {
+      caveat: `Check what \`${pair.read}\` returns, also for a missing key, and the arguments and results of \`${pair.write}\`. It must compare and write in one step.`,
+    }),
+    read(value) {
+      const items = pair.items.map((item) => (item === 'value' ? value : item === 'version' ? version : item));
+      return assignmentCode(toCheck(`{${items.join(', ')}}`), codeOf(file, reading.call.range, [renameCall(reading.call, pair.read)]));
+    },
+    attempt: (_, edits) => codeOf(file, write.call.range, [renameCall(write.call, pair.write), ...edits, argument]),
+    conflict: toCheck(pair.conflict),
+  });
+}
+
 export function compareAndSetSuggestion(code: Code, file: FileFacts, update: LostUpdate, how: CompareAndSet): Suggestion | undefined {
   const { read, write } = update;
   const clause = functionClauseOf(file, write.call);
@@ -77,9 +107,12 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
     (e) => isOneOf(e.kind, 'call', 'binary') || (e.kind === 'match' && e.value !== read.call) || e.kind === 'block',
   );
   if (!retry || (bound ? isBoundTwice(file, clause, bound) : !isHoistable)) return undefined;
+  const assignment = parentOf(file, read.call);
+  if (bound && how.read && (assignment !== reads || reads.kind !== 'match')) return undefined;
+  const reread = bound && how.read ? [replaceCode(file, reads.range, how.read(bound))] : [];
   if (chain) {
     const edit = bound && rest.length === 0 && retryInElse(file, chain, write.call, how, bound, retry);
-    return edit ? { ...labelOf(how), class: how.class, edits: [edit] } : undefined;
+    return edit ? { ...labelOf(how), class: how.class, edits: [...reread, edit] } : undefined;
   }
 
   const hoisted = bound ? [] : [replace(read.call.range, expected)];
@@ -94,15 +127,17 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
     rest.length > 0 ? `${pattern ?? '_'} ->\n  ${indented(after, '  ')}` : `${pattern ? `${pattern} = ` : ''}${result} -> ${result}`;
   const computed = piped ? `${assignmentCode(updated, codeOf(file, piped.value.range, reads === statement ? hoisted : []))}\n\n` : '';
   const clauses = `${how.conflict} ->${rest.length > 0 ? `\n  ${retry}\n` : ` ${retry}`}\n${success}`;
-  const written = `${computed}${how.before(expected)}\n${doBlock(`case ${attempt}`, clauses)}`;
-  const binding = bound ? '' : `${assignmentCode(expected, codeOf(file, read.call.range))}\n`;
+  const written = `${computed}${linesBefore(how, expected)}${doBlock(`case ${attempt}`, clauses)}`;
+  const binding = bound ? '' : `${how.read?.(expected) ?? assignmentCode(expected, codeOf(file, read.call.range))}\n`;
   const holders = statementsAfter(file, reads).flatMap(({ range }) => (contains(range, statement.range) ? range.end : []));
   const inner = replaceCode(file, { start: statement.range.start, end: last.range.end }, written);
   const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
   const rewritten = () => (reads === statement ? written : codeOf(file, whole, [inner, ...hoisted]));
-  const edits = [bound ? inner : replaceCode(file, whole, binding + rewritten())];
+  const edits = [...reread, bound ? inner : replaceCode(file, whole, binding + rewritten())];
   return { ...labelOf(how), class: how.class, edits };
 }
+
+const linesBefore = (how: CompareAndSet, expected: string): string => (how.before ? `${how.before(expected)}\n` : '');
 
 /** Rewrites a write in the last step of a `with`, adding the retry as the first `else` clause. */
 function retryInElse(file: FileFacts, chain: Expr, write: Call, how: CompareAndSet, expected: string, retry: string): TextEdit | undefined {
@@ -116,7 +151,7 @@ function retryInElse(file: FileFacts, chain: Expr, write: Call, how: CompareAndS
   const code = codeOf(file, chain.range, [replaceCode(file, write.range, attempt), ...added]);
   if (!code.endsWith('\nend')) return undefined;
   const whole = first ? code : `${code.slice(0, -'end'.length)}else\n  ${conflict}\n  other -> other\nend`;
-  return replaceCode(file, chain.range, `${how.before(expected)}\n${whole}`);
+  return replaceCode(file, chain.range, `${linesBefore(how, expected)}${whole}`);
 }
 
 /** Matches a write of the form `value |> then(&Store.put(key, &1))`. */

@@ -23,7 +23,7 @@ import { isOneOf } from '../../../text/one-of';
 import { isCounter, isRate } from '../analysis/ets-counters';
 import { hasOtherWriter } from '../analysis/other-writers';
 import { atomicAdviceOf } from '../analysis/stores';
-import { namedCompareAndSet } from './compare-and-set';
+import { namedCompareAndSet, versionedCompareAndSet } from './compare-and-set';
 import { lockSuggestion } from './critical-section';
 import { incrementSuggestion } from './increment';
 import { oneRequestSuggestion } from './one-request';
@@ -58,7 +58,8 @@ export function lostUpdateSuggestions(
   if (own && !own.caveat) return [own];
   const counted = updateCounterSuggestion(code, file, update, all);
   const swap = counted && !counted.caveat ? undefined : selectReplaceSuggestion(code, file, update);
-  const atomic = [own, counted, swap, oneRequestSuggestion(subject, together)].flatMap((each) => each ?? []);
+  const versioned = isAlone && !isWrapped && isAccessorUpdate(update) ? versionedCompareAndSet(code, file, update) : undefined;
+  const atomic = [versioned, own, counted, swap, oneRequestSuggestion(subject, together)].flatMap((each) => each ?? []);
   // Suggest no lock if the store has an atomic operation, even if no edit for it can be generated here.
   const { call } = update.write;
   const hasAtomicStep = call.module === ':ets' ? isCounter(file, update) : atomicAdviceOf(file, update) || requestOf(code, file, call);
