@@ -1,6 +1,6 @@
 import { codeAround } from '../../analysis/summaries/project-code';
-import { exprsRunBy } from '../../analysis/values/data-flow';
-import { type FileFacts, firstFound, moduleOf } from '../../elixir/facts';
+import { bodiesOf, calledFunction, exprsRunBy } from '../../analysis/values/data-flow';
+import { type FileFacts, type FunctionDef, firstFound, moduleOf, onceFor } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { claimedField, leadershipClaimsIn } from './analysis/claims';
@@ -81,8 +81,14 @@ export default {
   },
 } satisfies Rule;
 
+const fieldClaimedBy = (file: FileFacts, code: readonly Expr[]): string =>
+  firstFound(exprsRunBy(file, code), (e) => claimedField(file, e))?.key ?? '';
+
+const fieldClaimedByFunction = onceFor((def: FunctionDef, file: FileFacts) => fieldClaimedBy(file, bodiesOf(def)));
+
 /** Returns a key for the claim's election, one per module and role: `db_leader` and `cache_leader` are separate. */
 function electionKeyOf(file: FileFacts, claim: Expr): string {
-  const key = firstFound(exprsRunBy(file, [claim]), (e) => claimedField(file, e))?.key ?? '';
+  const helper = claim.kind === 'call' && claim.args.length === 0 ? calledFunction(file, claim) : undefined;
+  const key = helper ? fieldClaimedByFunction(helper, file) : fieldClaimedBy(file, [claim]);
   return `${moduleOf(file, claim)?.name} ${/^(?!is_|am_|i_am_|current_)(\w+)_(?:leader|master|primary|coordinator)/.exec(key)?.[1] ?? ''}`;
 }

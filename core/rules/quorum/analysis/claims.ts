@@ -72,7 +72,8 @@ function isReturnedOrStored(file: FileFacts, e: Expr): boolean {
 export function isClaimInNameOnly(file: FileFacts, claim: Expr, code: Code): boolean {
   if (claim.kind !== 'call' || claim.args.some((arg) => isLeaderRole(file, arg) || isThisNode(file, arg))) return false;
   const effectsOfCall = (callee: Callee) => lookUpDefinitionData(file, code, callee, leadershipEffectsByFunction);
-  const own = calledFunction(file, claim) ? leadershipEffectsOf(file, [claim]) : effectsOfCall(calleeOf(claim));
+  // Only arguments make one call's effects differ from another's, so calls without them share the cached ones.
+  const own = claim.args.length > 0 && calledFunction(file, claim) ? leadershipEffectsOf(file, [claim]) : effectsOfCall(calleeOf(claim));
   const { answer } = someCallPath(own, {
     callers: (effects) => effects?.delegates.map(effectsOfCall) ?? [],
     // Treat a state change in a function that the callee delegates to as taking leadership: it may set a flag that enables leader-only

@@ -1,7 +1,7 @@
 /** Finds the guards of an election: at the takeover, or wherever the role is read or given up. */
 
 import { callPathsTo } from '../../../analysis/solver/call-paths';
-import { calledFunction } from '../../../analysis/values/data-flow';
+import { calledFunction, exprsRunBy } from '../../../analysis/values/data-flow';
 import { isLogged } from '../../../analysis/values/logging';
 import {
   callsTo,
@@ -55,6 +55,17 @@ const roleGuardsIn = onceFor((scope: GuardScope) => onceFor((module: ModuleDef) 
 
 const leadsToClaim = onceFor(({ clause }: FunctionClause, file: FileFacts): boolean => claimsRunBy(file, clause).length > 0);
 
+/** The code that decides that the leader is gone. It belongs to the election, even in a helper that makes no claim. */
+const exprsOfReasonsIn = onceFor(
+  (file: FileFacts) =>
+    new Set(
+      exprsRunBy(
+        file,
+        takeoverPathsIn(file).map(({ reason }) => reason),
+      ),
+    ),
+);
+
 function findGuardOfRole(scope: GuardScope, module: ModuleDef): RelatedPlace | undefined {
   const { file } = scope;
   const writes = writesIn(module, file);
@@ -70,7 +81,7 @@ function findGuardOfRole(scope: GuardScope, module: ModuleDef): RelatedPlace | u
   ];
   const reads = [
     ...exprsIn(file, module).filter((e) => places.some((place) => place.kind !== 'whole' && readsPlace(file, e, place))),
-    ...callsTo(file, [':global.whereis_name'], module),
+    ...callsTo(file, [':global.whereis_name'], module).filter((lookup) => !exprsOfReasonsIn(file).has(lookup)),
   ];
   return (
     firstFound(stepDowns.filter(isOutsideElection), (e) => guardOfStep(scope, e)) ??

@@ -58,6 +58,8 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
   });
 }
 
+const modulesWithNameRace = onceFor((file: FileFacts) => new Set<ModuleDef | undefined>(nameRacesIn(file).map(({ module }) => module)));
+
 const globalRegistrationSearch = defineCallSearch(/register_name/, (_, { calls }) => registersGlobalName(calls));
 
 /**
@@ -70,7 +72,7 @@ export function electsByGlobalName(code: Code, file: FileFacts, { reason, site, 
   return (
     [site, claim, ...[...descendants(reason)].filter(isPredicate)].some(namesRole) &&
     findInExpr(globalRegistrationSearch, code, file, site) !== undefined &&
-    !nameRacesIn(file).some(({ module }) => module === moduleOf(file, site))
+    !modulesWithNameRace(file).has(moduleOf(file, site))
   );
 }
 
