@@ -1,14 +1,16 @@
 import { functionsNamedBy } from '../../analysis/values/known-functions';
 import { callsTo, type FileFacts } from '../../elixir/facts';
+import { packageOf } from '../../libraries/functions';
 import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
-import { isDependencyOlderThan, isUnreleased, type ProjectFacts } from '../../project/project';
+import { dependenciesLacking } from '../../project/missing-packages';
+import { type Dependency, isDependencyOlderThan, isUnreleased, type ProjectFacts } from '../../project/project';
 import { callsInProject, isScriptOrTestPath, serverStartFunctions } from './analysis/ra';
 import { keepRunningSuggestions, startSystemSuggestions } from './edits/ra-startup';
 
 export default {
   id: 'ra-start-without-system',
-  summary: 'A `:ra` server is started without a `:ra` system, or `:ra.start/0` restarts the whole application.',
+  summary: 'A `:ra` server is started without the package or a `:ra` system, or `:ra.start/0` restarts the whole application.',
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
@@ -26,7 +28,15 @@ export default {
       };
     }
     const [first] = callsTo(file, serverStartFunctions);
-    if (!first || !project || isScriptOrTestPath(file.path) || startsSystem(project)) return;
+    if (!first || !project || isScriptOrTestPath(file.path)) return;
+    if (lacksRa(project))
+      yield {
+        range: first.callee,
+        about: 'ra',
+        severity: 'warning',
+        message: `Missing dependency \`ra\`: this call raises, so no Raft member starts. Add \`{:ra, "${packageOf('ra')?.requirement}"}\` to mix.exs.`,
+      };
+    if (startsSystem(project)) return;
     if (callsInProject(project, serverStartFunctions).some(({ path }) => path < file.path)) return;
     yield {
       range: first.callee,
@@ -36,6 +46,12 @@ export default {
     };
   },
 } satisfies Rule;
+
+/** The lock file shows what a package depends on. Until it is locked, any package may bring `:ra`, except a discovery library. */
+function lacksRa(project: ProjectFacts): boolean {
+  const mayBringRa = ({ name, locked }: Dependency) => locked === undefined && !packageOf(name)?.discovery;
+  return !project.package && dependenciesLacking(project, 'ra') !== undefined && ![...project.dependencies.values()].some(mayBringRa);
+}
 
 function startsSystem(project: ProjectFacts): boolean {
   if (project.code.names('ra_system') || systems.some((name) => project.code.mayCall(name))) return true;
