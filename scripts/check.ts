@@ -13,7 +13,12 @@ const elixirFormat = (folder: string, ...files: string[]): Step => [
   ['format', '--check-formatted', ...files],
   folder,
 ];
-const elixirSteps = [elixirFormat('lab/agent'), elixirFormat('mix'), elixirFormat('doctor/probe', 'probe.exs')];
+const elixirSteps = [
+  elixirFormat('lab/agent'),
+  elixirFormat('mix'),
+  elixirFormat('doctor/probe', 'probe.exs'),
+  elixirFormat('client', 'local-node.exs'),
+];
 
 const unitTests: Step = ['unit tests', process.execPath, ['scripts/run.mjs', 'scripts/test.ts', 'unit']];
 const steps: readonly Step[] = [

@@ -16,6 +16,7 @@ import {
   simulateCommand,
 } from '../../core/workspace/protocol';
 import { registerChat } from './chat/investigate';
+import { localClusterCommand } from './cluster/offer';
 import { writeBaseline } from './configuration/baseline';
 import { createConfiguration } from './configuration/configuration';
 import { configure } from './configuration/configure';
@@ -37,6 +38,7 @@ import { lintWorkspace } from './findings/workspace';
 import { explainRule, ruleDocsFolder } from './help/pages';
 import { registerWalkthrough } from './help/walkthrough';
 import type { LabCli } from './lab/cli';
+import { canRunApplication } from './lab/consent';
 import { registerLab } from './lab/lab';
 import { configureLanguage } from './language/language';
 import { detectPastedModules } from './language/pasted-module';
@@ -62,6 +64,7 @@ export async function activate(
   createClient: CreateClient,
   streamFile?: StreamFile,
   labCli?: LabCli,
+  startLocalCluster?: (folder: unknown) => Promise<void>,
 ): Promise<void> {
   const log = window.createOutputChannel('Netsplit', { log: true });
   const trace = createTrace(log);
@@ -135,6 +138,10 @@ export async function activate(
     registerDiagnose(started, diagnosisPanel, streamFile),
     commands.registerCommand('netsplit.learn', (argument?: unknown) => learn(context, started, argument)),
     commands.registerCommand('netsplit.explainRule', (rule?: unknown, heading?: unknown) => explainRule(context, rule, heading)),
+    commands.registerCommand(
+      localClusterCommand,
+      (folder?: unknown) => canRunApplication(labCli, 'Local nodes') && startLocalCluster?.(folder),
+    ),
     registerWalkthrough(started),
     registerFixAll(started),
     registerActionPreview(started),

@@ -1,8 +1,11 @@
 /** The edits that add what the snippets of a document need and the project lacks: packages, `import Config`, settings and children. */
+import { packageOf } from '../../core/libraries/functions';
 import { lineEnding } from '../../core/text/positions';
+import type { OptionId } from '../decide/ids';
+import { options } from '../decide/options';
 import { Configuration, settingsIn } from './config-file';
 import { collisionOf } from './defined';
-import { diskVariablesIn, productionCodeOf } from './deployment/existing';
+import { discoveryOf, diskVariablesIn, productionCodeOf } from './deployment/existing';
 import { notesForWorkloads } from './deployment/write';
 import { Draft } from './draft';
 import { install } from './install';
@@ -11,7 +14,7 @@ import type { Recipe, RecipeFile } from './recipe';
 import { runtimeConfigOf } from './release-config';
 import { belongsIn } from './snippet-completion';
 import { ownModuleOf, type SnippetMatch, sampleOf, snippetsIn } from './snippet-match';
-import { blocksOf, recipeAround } from './snippet-recipe';
+import { blocksOf, recipeAround, withTopology } from './snippet-recipe';
 import { isConfiguration, type Snippet } from './snippets';
 import { maskLiterals } from './source';
 import { isStarted } from './supervision';
@@ -30,6 +33,8 @@ export interface SnippetNeeds {
   readonly files: readonly CodeFile[];
   /** The steps that are left to the user. */
   readonly notes: readonly string[];
+  /** Set if a snippet is made for connected nodes. */
+  readonly needsMesh?: true;
 }
 
 export interface Application {
@@ -110,25 +115,38 @@ function needsOf(
       steps.set(match, ['This folder has no application of its own. Add the packages and children to the application that needs them.']);
       continue;
     }
-    const installed = installAround(match, snippets, current);
+    const addsTopology = lacksDiscovery(match, current, applications);
+    const installed = installAround(match, snippets, current, addsTopology);
     add(match, installed.files);
     for (const { path } of installed.files) if (/(?:^|\/)config\//.test(path)) add(match, importConfig(path, current));
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
     const firstRun = matches.has(match) ? firstRunNotes(match, current) : [];
-    steps.set(match, [...installed.notes, ...discoveryNotes(match, applications), ...firstRun]);
+    const discovery = addsTopology || match.snippet.prefix.startsWith('libcluster-') ? discoveryNotes(applications) : [];
+    steps.set(match, [...installed.notes, ...discovery, ...firstRun]);
   }
   const offered = matches.size > 0 ? [...matches] : found.filter((match) => steps.get(match)?.length);
   const notes = offered.flatMap((match) => steps.get(match) ?? []);
   const known = diskVariablesIn(productionCodeOf({ ...project, files: before }));
   notes.push(...notesForWorkloads(diskVariablesIn(productionCodeOf(current)).filter((disk) => !known.includes(disk))));
-  return { matches: offered, files: [...files.values()], notes: [...new Set(notes)] };
+  const needsMesh = offered.some(({ snippet }) => needsSeveralNodes(snippet));
+  return { matches: offered, files: [...files.values()], notes: [...new Set(notes)], ...(needsMesh && { needsMesh }) };
+}
+
+function needsSeveralNodes({ setup: { recipe, packages = [] } = {} }: Snippet): boolean {
+  return recipe ? options[recipe[0] as OptionId].connected !== undefined : packages.some((name) => packageOf(name)?.cluster);
+}
+
+/** Whether a new `ra-cluster` has nothing that connects its members. `DNSCluster` cannot find their stable names. */
+function lacksDiscovery({ snippet }: SnippetMatch, project: ProjectFacts, applications: readonly ProjectFacts[]): boolean {
+  if (snippet.prefix !== 'ra-cluster' || project.dependencies.includes('ra')) return false;
+  return [project, ...applications].every((one) => (discoveryOf(one)?.library ?? 'dns_cluster') === 'dns_cluster');
 }
 
 const supervisorTextsOf = ({ supervisors = [], files }: ProjectFacts): readonly string[] =>
   supervisors.map((path) => files.get(path) ?? '');
 
-function discoveryNotes({ snippet }: SnippetMatch, applications: readonly ProjectFacts[]): readonly string[] {
-  const owner = snippet.prefix.startsWith('libcluster-') && applications.find((one) => isStarted(supervisorTextsOf(one), 'DNSCluster'));
+function discoveryNotes(applications: readonly ProjectFacts[]): readonly string[] {
+  const owner = applications.find((one) => isStarted(supervisorTextsOf(one), 'DNSCluster'));
   if (!owner) return [];
   return [`The project already has discovery: \`:${owner.app}\` starts \`DNSCluster\`. If libcluster replaces it, remove that child.`];
 }
@@ -139,7 +157,7 @@ function firstRunNotes({ snippet, names }: SnippetMatch, project: ProjectFacts):
   const path = runtimeConfigOf(project);
   if (snippet.prefix !== 'ra-cluster' || !own || !project.files.get(path)?.includes('# To start three nodes')) return [];
   return [
-    `Start three nodes with the commands in \`${path.replace(/^(?:\.\.\/)+/, '')}\`.`,
+    `Run “Netsplit: Start a Local Cluster”, or start three nodes with the commands in \`${path.replace(/^(?:\.\.\/)+/, '')}\`.`,
     `On one of them, call \`${own}.form()\` once. Then write and read, as the top of \`${own}\` shows. A value survives the loss of one node.`,
   ];
 }
@@ -150,7 +168,12 @@ function importConfig(path: string, { files }: ProjectFacts): readonly CodeFile[
   return [{ path, text: `import Config${lineEnding(text).repeat(2)}${text.replace(/^\s*\n/, '')}`, what: 'Imports `Config`.' }];
 }
 
-function installAround(match: SnippetMatch, snippets: readonly Snippet[], facts: ProjectFacts): ReturnType<typeof install> {
+function installAround(
+  match: SnippetMatch,
+  snippets: readonly Snippet[],
+  facts: ProjectFacts,
+  addsTopology: boolean,
+): ReturnType<typeof install> {
   const { snippet, names } = match;
   const { app, repo } = namesOf(facts);
   const typedRepo = names.get('MyApp.Repo') ?? repo;
@@ -162,7 +185,9 @@ function installAround(match: SnippetMatch, snippets: readonly Snippet[], facts:
   const code = maskLiterals(sampleOf(snippet));
   // The settings belong to the application that the code reads them from.
   const reads = (/_env!?\(:my_app\b/.test(code) && names.get('my_app')) || app;
-  const recipe = isUnnamed ? { needs: whole.needs, pieces: [] } : withApplication(whole, reads === app ? 'my_app' : reads);
+  const named = withApplication(whole, reads === app ? 'my_app' : reads);
+  const connected = addsTopology ? withTopology(named, snippets) : named;
+  const recipe = isUnnamed ? { needs: whole.needs, pieces: [] } : connected;
   const adapt: Recipe['adapt'] = (general, target) => {
     const adapted = recipe.adapt?.(general, target) ?? general;
     const missing = adapted.pieces.flatMap((piece) => missingPartOf(piece, project, write));

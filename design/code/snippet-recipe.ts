@@ -27,6 +27,19 @@ export function recipeAround(snippet: Snippet, snippets: readonly Snippet[], sta
   return { needs, pieces: isConfiguration(snippet) ? [] : settingsReadBy(code, ownModuleOf(snippet), snippets), ...childOf(code) };
 }
 
+/** Adds `libcluster-topology`, without the start commands that the recipe's own settings have. */
+export function withTopology(recipe: Recipe, snippets: readonly Snippet[]): Recipe {
+  const topology = snippets.find(({ prefix }) => prefix === 'libcluster-topology');
+  if (!topology) return recipe;
+  const settings = sampleOf(topology).replace(/^# To start three nodes.*\n(?:#.*\n)*/m, '');
+  return {
+    ...recipe,
+    needs: [...recipe.needs, 'libcluster'],
+    pieces: [...recipe.pieces, ['config/runtime.exs', `import Config\n\n${settings}\n`, `${topology.title}.`]],
+    children: [discoveryChild, ...(recipe.children ?? [])],
+  };
+}
+
 /** Settings need their library to run, but none of the recipe's modules. */
 function aroundSettings({ needs, pieces, children = [] }: Recipe): Recipe {
   const hasTables = pieces.some(([path, template]) => path.includes('/migrations/') && !template.includes('Thing'));

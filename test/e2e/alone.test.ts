@@ -124,6 +124,8 @@ step('the third step offers both kinds of snippet', async () => {
     await workbench.page.locator('.quick-input-list .monaco-list-row', { hasText }).waitFor();
   await workbench.picture('walkthrough Insert a snippet');
   await workbench.page.keyboard.press('Escape');
+  await press('Start a Local Cluster');
+  await message('needs a Mix project').waitFor();
 });
 
 step('the fourth step opens the wizard with its use cases', async () => {

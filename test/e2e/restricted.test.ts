@@ -48,6 +48,9 @@ test('in Restricted Mode diagnostics and quick fixes work, but races are refused
   await workbench.pick('Find Races from the Tests');
   await workbench.messages().filter({ hasText: 'they need a trusted workspace' }).waitFor();
   assert.equal(await page.locator('.monaco-dialog-box').count(), 0);
+  await workbench.run('Netsplit: Start a Local Cluster');
+  await workbench.messages().filter({ hasText: 'Local nodes run your application, so they need a trusted workspace' }).waitFor();
+  assert.equal(await page.locator('.xterm').count(), 0);
 
   await page.getByRole('tab', { name: /^Testing/ }).click();
   await page.getByText('No tests have been found').waitFor();

@@ -1,4 +1,4 @@
-/** From two snippets in a new Mix project to the files of a cluster, which test/hex runs on three nodes. */
+/** From a snippet in a new Mix project to the files of a cluster, which test/hex runs on three nodes. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -56,6 +56,7 @@ step('the offer after ra-cluster leaves the focus, the tab stops and the other f
   await workbench.open('consensus.ex');
   await complete('ra-', 'ra-cluster');
   await lens('ra-cluster').waitFor();
+  await workbench.page.locator('[id="status.problems"][aria-label*="Warnings: 1"]').waitFor();
   await workbench.picture('snippet-needs offer');
   await keyboard.type('Shop.Raft');
   await keyboard.press('Tab');
@@ -89,18 +90,18 @@ step('one undo restores the changed files on disk and deletes the new one', asyn
   await apply('consensus.ex');
 });
 
-step('libcluster-topology gets the rest from the light bulb', async () => {
-  const { page } = workbench;
-  await workbench.open('runtime.exs');
-  await page.keyboard.press('Control+End');
-  await page.keyboard.press('Enter');
-  await complete('libcluster-', 'libcluster-topology');
-  await lens('libcluster-topology').waitFor();
-  await workbench.quickFix('Add what libcluster-topology needs');
-  await apply('runtime.exs');
+step('the project then has the topology too, and another one gets the rest from the light bulb', async () => {
   for (const [name, text] of Object.entries(await withClusterSnippets(fresh)))
     assert.equal(await waitForFileText(name.replace('raft.ex', 'consensus.ex'), text), text);
-  await lens('libcluster-topology').waitFor({ state: 'hidden' });
+  await workbench.open('runtime.exs');
+  await workbench.page.keyboard.press('Control+End');
+  await workbench.page.keyboard.press('Enter');
+  await complete('libcluster-post', 'libcluster-postgres');
+  await lens('libcluster-postgres').waitFor();
+  await workbench.quickFix('Add what libcluster-postgres needs');
+  await apply('runtime.exs');
+  await waitForFileText('mix.exs', ':libcluster_postgres');
+  await lens('libcluster-postgres').waitFor({ state: 'hidden' });
 });
 
 step('Insert Snippet brings the offer too, and Discard changes nothing', async () => {
@@ -130,32 +131,28 @@ async function answer(question: string, choice: string): Promise<void> {
   await workbench.pick(choice);
 }
 
-umbrellaStep('Insert a Snippet puts the cluster in the chosen application', async () => {
+umbrellaStep("a topology goes in the root's configuration, and asks which application starts it", async () => {
   await workbench.open('store.ex');
   await netsplitIsRunning();
   await workbench.run('View: Close All Editors');
   await workbench.page.locator('.tab').first().waitFor({ state: 'hidden' });
   await workbench.run('Netsplit: Insert a Snippet');
-  await answer('Choose a snippet', 'ra-cluster');
-  await answer('Which application starts it?', 'apps/store');
-  await lens('ra-cluster').click();
-  await apply('raft.ex');
-  await waitForFileText('apps/store/lib/store/raft.ex', 'defmodule Store.Raft do');
-  await waitForFileText('apps/store/lib/store/application.ex', 'Store.Raft');
-});
-
-umbrellaStep("a topology goes in the root's configuration, and asks which application starts it", async () => {
-  await workbench.run('Netsplit: Insert a Snippet');
   await answer('Choose a snippet', 'libcluster-topology');
-  await lens('libcluster-topology').waitFor();
-  await workbench.picture('snippet-needs umbrella');
-  await lens('libcluster-topology').click();
   await answer('Which application starts it?', 'apps/web');
   await apply('runtime.exs');
   await waitForFileText('config/runtime.exs', 'Cluster.Strategy.Epmd');
   await waitForFileText('apps/web/lib/web/application.ex', 'Cluster.Supervisor');
   assert.doesNotMatch(await waitForFileText('apps/web/mix.exs', ':libcluster'), /:ra\b/);
   await lens('libcluster-topology').waitFor({ state: 'hidden' });
+});
+
+umbrellaStep('Insert a Snippet puts the cluster in the chosen application', async () => {
+  await workbench.run('Netsplit: Insert a Snippet');
+  await answer('Choose a snippet', 'ra-cluster');
+  await answer('Which application starts it?', 'apps/store');
+  await apply('raft.ex');
+  await waitForFileText('apps/store/lib/store/raft.ex', 'defmodule Store.Raft do');
+  await waitForFileText('apps/store/lib/store/application.ex', 'Store.Raft');
 });
 
 umbrellaStep('the wizard asks for an application too', async () => {

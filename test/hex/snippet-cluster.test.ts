@@ -1,4 +1,4 @@
-/** The tutorial's last step: two snippets and what they need run unedited, on a host of their own that has no epmd at first. */
+/** The tutorial's last step: a snippet and what it needs run unedited, on a host of their own that has no epmd at first. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -14,9 +14,7 @@ import type { Terminal } from './namespaces/terminal';
 import { prepareLibraries } from './project';
 
 const [, clusterStep = ''] = readFileSync('docs/tutorial.md', 'utf8').split(/^## \d+\. Start three nodes/m);
-const [commands = [], writes = [], reads = []] = [...clusterStep.matchAll(/^```\w+\n(.*?)\n```/gms)].map(([, text = '']) =>
-  text.split('\n'),
-);
+const [writes = [], reads = []] = [...clusterStep.matchAll(/^```\w+\n(.*?)\n```/gms)].map(([, text = '']) => text.split('\n'));
 
 /** In place of ~/.erlang.cookie, which nodes that start at the same moment race to create. */
 const cookie = { ERL_FLAGS: '-setcookie test' };
@@ -43,7 +41,7 @@ describe('a cluster in development', withNamespaces, () => {
     libraries = prepareLibraries();
     root = mixNew();
     const insertions = [...clusterStep.matchAll(/^\d\. .*`(\S+)`.* goes .*`(\S+)`/gm)];
-    assert.equal(insertions.length, 2, 'The tutorial must name each snippet, and the file where it goes.');
+    assert.equal(insertions.length, 1, 'The tutorial must name the snippet, and the file where it goes.');
     for (const [, prefix = '', file = ''] of insertions) {
       const text = `${read(file)}\n${expand(snippet(prefix), file, {}, '/src/shop/')}\n`.trimStart();
       writeProject({ [file]: text }, root);
@@ -66,7 +64,8 @@ describe('a cluster in development', withNamespaces, () => {
   });
 
   test("with the comment's commands, a write on one node survives its death", async (t) => {
-    assert.deepEqual([...new Set(read('config/runtime.exs').match(/(?<=^# {3}).* -S mix$/gm))], commands);
+    const commands = read('config/runtime.exs').match(/(?<=^# {3}).* -S mix$/gm) ?? [];
+    assert.equal(commands.length, 3);
     const network = await startNetwork(t);
     await network.start(1, 'mix compile', root).succeeds();
     const nodes = commands.map((command) => network.start(1, command, root, cookie)) as [Terminal, Terminal];

@@ -27,8 +27,7 @@ export async function withSnippet(files: Files, prefix: string, path: string): P
   return { ...files, [path]: (files[path] ? `${files[path]}\n` : '') + expand({ ...snippet(prefix), body: [body] }, path) };
 }
 
-/** The files of `mix new shop --sup` after `ra-cluster` and `libcluster-topology`. test/e2e checks that the editor writes exactly these. */
+/** The files of `mix new shop --sup` after `ra-cluster`, which brings `libcluster-topology`. test/e2e checks that the editor writes exactly these. */
 export async function withClusterSnippets(fresh: Files): Promise<Files> {
-  const raft = await withNeeds(await withSnippet(fresh, 'ra-cluster', 'lib/shop/raft.ex'), 'lib/shop/raft.ex');
-  return withNeeds(await withSnippet(raft, 'libcluster-topology', 'config/runtime.exs'), 'config/runtime.exs');
+  return withNeeds(await withSnippet(fresh, 'ra-cluster', 'lib/shop/raft.ex'), 'lib/shop/raft.ex');
 }

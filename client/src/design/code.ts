@@ -11,6 +11,7 @@ import { manualEditLines } from '../../../design/show/code';
 import { section } from '../../../design/show/evaluation';
 import { reportOf } from '../../../design/show/report';
 import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-state';
+import { localClusterButton } from '../cluster/offer';
 import { showPreview } from '../preview/preview';
 import { chooseFolder } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
@@ -78,6 +79,7 @@ export async function previewGeneratedFiles(
     if (trial) await offer.add(folder, trial);
     if (edits.length === 0) await window.showTextDocument(uriOf(first.path), { preview: false });
     const buttons = [
+      ...(code.needsMesh && project.files.has('mix.exs') ? [localClusterButton(folder)] : []),
       { title: 'Show Next Steps', run: () => showNextSteps(steps) },
       ...(trial ? [{ title: 'Test It on Real Nodes', run: () => offer.accept(folder, trial.path) }] : []),
     ];
@@ -108,5 +110,8 @@ function localRunSteps({ files }: GeneratedCode): readonly string[] {
   if (!settings) return [];
   const path = codeSpan(settings.path.replace(/^(?:\.\.\/)+/, ''));
   const folder = settings.path.startsWith('../') ? 'the umbrella’s root' : 'the project’s folder';
-  return [`In ${folder}, start three nodes with the commands in ${path}. Let each one boot before you start the next.`];
+  return [
+    'Run *Netsplit: Start a Local Cluster*.',
+    `Or, in ${folder}, start three nodes with the commands in ${path}. Let each one boot before you start the next.`,
+  ];
 }

@@ -13,9 +13,8 @@ interface Refusal {
   readonly needsTrust?: true;
 }
 
-/** Why races and drills cannot run in this window, or undefined if they can. `tool` only affects the wording. */
-export function refusalOf(cli: LabCli | undefined, tool?: RunKind): Refusal | undefined {
-  const subject = tool ? tools[tool].plural : 'Races and drills';
+/** Why this window cannot run the project's code, or undefined if it can. The message starts with `subject`, a plural. */
+export function refusalOf(cli: LabCli | undefined, subject = 'Races and drills'): Refusal | undefined {
   const folders = workspace.workspaceFolders ?? [];
   const refuse = (why: string): Refusal => ({ message: `${subject} run your application with Elixir, ${why}` });
   if (!cli) return refuse('which a browser cannot start. Open the project on a desktop or in a codespace.');
@@ -29,7 +28,11 @@ export function refusalOf(cli: LabCli | undefined, tool?: RunKind): Refusal | un
 
 /** Whether races and drills can run in this window. If not, shows the reason. */
 export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
-  const refusal = refusalOf(cli, tool);
+  return canRunApplication(cli, tool && tools[tool].plural);
+}
+
+export function canRunApplication(cli: LabCli | undefined, subject: string | undefined): boolean {
+  const refusal = refusalOf(cli, subject);
   if (!refusal) return true;
   void window
     .showErrorMessage(refusal.message, ...(refusal.needsTrust ? ['Manage Workspace Trust'] : []))

@@ -27,6 +27,7 @@ import { withOutlook } from '../../../design/code/outlook';
 import { type SnippetOffer, snippetOffers, snippetsInDocument } from '../../../design/code/snippet-needs';
 import type { Snippet } from '../../../design/code/snippets';
 import { section } from '../../../design/show/evaluation';
+import { localClusterButton } from '../cluster/offer';
 import { outlookIn } from '../design/analysis';
 import { showNextSteps } from '../design/next-steps';
 import { hasDecodingErrors, textOf } from '../design/project';
@@ -36,7 +37,7 @@ import { pathWithin } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
 import { applicationsIn, chooseApplication, mixFolderOf, projectIn } from './snippet-project';
 
-const command = 'netsplit.addSnippetNeeds';
+export const snippetNeedsCommand = 'netsplit.addSnippetNeeds';
 const refreshDelayMs = 300;
 
 /** No snippet is shorter, so most edits need no search. */
@@ -128,7 +129,7 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
     window.onDidChangeActiveTextEditor(refresh),
     languages.registerCodeActionsProvider('elixir', { provideCodeActions }, { providedCodeActionKinds: [CodeActionKind.QuickFix] }),
     languages.registerCodeLensProvider('elixir', { provideCodeLenses, onDidChangeCodeLenses: lensesChanged.event }),
-    commands.registerCommand(command, async (uri?: unknown) => {
+    commands.registerCommand(snippetNeedsCommand, async (uri?: unknown) => {
       migrations.clear();
       const document = uri instanceof Uri ? await workspace.openTextDocument(uri) : window.activeTextEditor?.document;
       const offers = document ? await offersFor(document, true) : [];
@@ -143,7 +144,7 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
 
 function commandFor({ document, matches, files }: Offer): Command {
   return {
-    command,
+    command: snippetNeedsCommand,
     title: `${files.length > 0 ? 'Add' : 'Show'} what ${matches.length === 1 ? `${matches[0]?.snippet.prefix} needs` : 'the snippets need'}…`,
     arguments: [document.uri],
   };
@@ -158,7 +159,7 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
     if (await hasDecodingErrors(Uri.joinPath(folder, path), before))
       return { done: false, text: `Nothing was added: ${path} is not UTF-8. Save it as UTF-8.` };
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
-  const { notes } = edits.length > 0 ? withOutlook(offer, await outlookIn(folder, edits)) : offer;
+  const { notes } = edits.length > 0 ? withOutlook({ notes: offer.notes }, await outlookIn(folder, edits)) : offer;
   const steps = [...changes.differing.map(({ path }) => `Kept your version of ${path}.`), ...notes];
   if (document.isUntitled) steps.unshift('Save the snippet in the project.');
   const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));
@@ -180,8 +181,11 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
       const saved = [`Saved ${countWithNoun(edits.length + Number(isUnsaved), 'file')}.`, ...steps.slice(0, 1)]
         .join(' ')
         .replaceAll('`', '');
-      if (steps.length <= 1) return { done: true, text: saved };
-      void window.showInformationMessage(saved, 'Show Next Steps').then((choice) => choice && showNextSteps(page));
+      const buttons = [
+        ...(offer.needsMesh ? [localClusterButton(folder)] : []),
+        ...(steps.length > 1 ? [{ title: 'Show Next Steps', run: () => showNextSteps(page) }] : []),
+      ];
+      void window.showInformationMessage(saved, ...buttons).then((choice) => choice?.run());
       return undefined;
     },
   });

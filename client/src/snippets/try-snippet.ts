@@ -1,9 +1,10 @@
-/** *Try a Snippet*: inserts the user's choice in the project. Without a project, or with a prefix as argument, it uses an untitled file. */
-import { Range, SnippetString, Uri, ViewColumn, window, workspace } from 'vscode';
+/** *Insert a Snippet*: inserts the user's choice in the project. Without a project, or with a prefix as argument, it uses an untitled file. */
+import { commands, Range, SnippetString, Uri, ViewColumn, window, workspace } from 'vscode';
 import { placeOfStarter, starterSnippets } from '../../../design/code/snippet-starters';
 import { isConfiguration, type Snippet } from '../../../design/code/snippets';
 import { mixFolder, textOf } from '../design/project';
 import { exists } from '../workspace/folders';
+import { snippetNeedsCommand } from './snippet-needs';
 import { applicationsIn, chooseApplication, mixFolderOf, projectIn } from './snippet-project';
 
 export async function trySnippet(snippets: readonly Snippet[], prefix: unknown): Promise<void> {
@@ -41,4 +42,5 @@ async function insertInProject(snippet: Snippet, snippets: readonly Snippet[], r
   if (!(await exists(file))) await workspace.fs.writeFile(file, new Uint8Array());
   const editor = await window.showTextDocument(file, { preview: false });
   await editor.insertSnippet(new SnippetString(place.body), editor.document.lineAt(editor.document.lineCount - 1).range.end);
+  await commands.executeCommand(snippetNeedsCommand, file);
 }

@@ -65,7 +65,7 @@ export function snippetsSection(snippets: Snippets): string {
 
 In VS Code, type a prefix such as \`ra-cluster\` in an Elixir file, accept the completion, and press Tab to move through the names and values.
 
-Or run *Netsplit: Insert a Snippet*. It puts \`ra-cluster\` in a new \`lib/my_app/raft.ex\`, or a topology at the end of \`config/runtime.exs\`, which it creates if necessary. Without a Mix project, it uses an untitled file.
+Or run *Netsplit: Insert a Snippet*. It puts \`ra-cluster\` in a new \`lib/my_app/raft.ex\`, or a topology at the end of \`config/runtime.exs\`, which it creates if necessary. It then opens the preview of [what the snippet needs](#what-a-snippet-needs). Without a Mix project, it uses an untitled file.
 
 To stay out of the way of ordinary code, snippets appear once you have typed a prefix up to its first hyphen, such as \`oban-\`, at the start of a line. Outside functions, \`ra\` and \`libcluster\` work without the hyphen. The prefixes \`presence\`, \`relay\` and \`shards\` have no hyphen, and complete outside modules.
 
@@ -91,10 +91,10 @@ You can also run the action later from the light bulb, as long as most of the sn
 
 \`:ra\` needs node names that survive a deploy. \`libcluster-epmd\` and \`libcluster-kubernetes-dns-srv\` connect nodes with such names. So does \`libcluster-topology\`, if you set \`CLUSTER_NODES\`. Avoid a snippet that finds nodes by IP address, such as \`libcluster-dns-poll\`.
 
-1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Run [*Add what ra-cluster needs*](#what-a-snippet-needs).
+1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Run [*Add what ra-cluster needs*](#what-a-snippet-needs). If the project has neither \`:ra\` nor a discovery other than \`DNSCluster\`, that also adds \`libcluster-topology\`.
 2. Set the environment variable \`CLUSTER_NODES\` to the members' node names, separated by commas. Without it, a node in development or tests runs alone.
    In production, also set \`RA_DATA_DIR\` to an absolute path on a persistent disk.
-3. Start the nodes. A comment in \`config/runtime.exs\` has the commands for development.
+3. Start the nodes. In development, run [*Start a Local Cluster*](editors.md#start-a-local-cluster), or the commands in \`config/runtime.exs\`.
 4. Call \`MyApp.Raft.form()\` once, on one node. You can then write and read:
 
 \`\`\`elixir

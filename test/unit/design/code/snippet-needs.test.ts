@@ -61,11 +61,31 @@ test('handwritten modules are not taken for snippets', () => {
   assert.deepEqual(paths.filter(isTaken), []);
 });
 
-test('ra-cluster and libcluster-topology get their packages, settings and children', async () => {
+test('ra-cluster brings libcluster-topology, and both get their packages, settings and children', async () => {
   const files = await withClusterSnippets(fresh);
   assert.match(files['mix.exs'] ?? '', /\{:ra, .*\{:libcluster, /s);
   assert.match(files[runtime] ?? '', /^import Config\n.*config :ra, data_dir.*config :shop, Shop\.Raft,/s);
   for (const child of ['Shop.Raft', 'Cluster.Supervisor']) assert.equal(count(files[application], child), 1);
+  assert.equal(count(files[runtime], 'To start three nodes'), 1);
+  const found = snippetsInDocument(snippets, { path: runtime, text: files[runtime] ?? '' });
+  assert.ok(found.some((match) => match.snippet === snippet('libcluster-topology')));
+});
+
+test('ra-cluster brings no second topology, and none to a project that has :ra already', async () => {
+  const withGossip = await accept('libcluster-gossip', runtime);
+  assert.equal(count((await accept('ra-cluster', raft, withGossip))[runtime], 'config :libcluster'), 1);
+  for (const name of ['ra', 'peerage']) {
+    const files = await accept('ra-cluster', raft, { ...fresh, 'mix.exs': mix.replace('do: []', `do: [{:${name}, "~> 2.16"}]`) });
+    assert.doesNotMatch(Object.values(files).join(), /:libcluster|Cluster\.Supervisor/, name);
+  }
+  assert.match((await accept('ra-cluster', raft, withDnsCluster))[runtime] ?? '', /Cluster\.Strategy\.Epmd/);
+});
+
+test('only a snippet for connected nodes leads to a local cluster', async () => {
+  const needsMesh = async (prefix: string, path = raft) => (await needsOf(await withSnippet(fresh, prefix, path), path)).needsMesh === true;
+  for (const prefix of ['ra-cluster', 'crdt-map', 'mnesia-heal']) assert.ok(await needsMesh(prefix), prefix);
+  assert.ok(await needsMesh('libcluster-gossip', runtime));
+  assert.equal(await needsMesh('oban-worker'), false);
 });
 
 const keeper = 'lib/shop/cluster_keeper.ex';
@@ -157,7 +177,7 @@ test('settings and children that the project has are kept', async () => {
   assert.doesNotMatch(partly[runtime] ?? '', /ra_dir/);
   assert.match(partly[runtime] ?? '', /config :shop, Shop\.Raft,/);
   const whole = await accept('ra-cluster', raft, { ...fresh, 'config/config.exs': `${own}config :shop, Shop.Raft, nodes: []\n` });
-  assert.equal(whole[runtime], undefined);
+  assert.doesNotMatch(whole[runtime] ?? '', /config :ra|Shop\.Raft/);
   const started = { ...fresh, [application]: applicationModule('Shop').replace('[]', '[{Cluster.Supervisor, [topologies()]}]') };
   const { files } = await needsOf(await withSnippet(started, 'libcluster-gossip', runtime), runtime);
   assert.deepEqual(

@@ -1,0 +1,178 @@
+/** From `mix new --sup` to a Raft cluster that survives the loss of a node, without a shell command. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { freePort } from '../support/free-port';
+import { raEnv } from '../support/ra';
+import { folder, setFolderSettings, story, workbench } from './window';
+
+/** The home of a new user, which has no cookie yet. */
+const home = path.join(folder, '../home');
+const terminalEnv = {
+  ...raEnv,
+  PATH: `${home}${path.delimiter}${raEnv.PATH}`,
+  HOME: home,
+  ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none',
+};
+
+const step = story('local cluster', {
+  settings: {
+    'workbench.colorTheme': 'Dark Modern',
+    'files.autoSave': 'off',
+    // The text is then in the page.
+    'terminal.integrated.gpuAcceleration': 'off',
+    'terminal.integrated.confirmOnKill': 'never',
+    'terminal.integrated.env.linux': terminalEnv,
+  },
+  viewport: { width: 1400, height: 1000 },
+  empty: true,
+  async prepare() {
+    execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder });
+    mkdirSync(path.join(folder, '.vscode'));
+    writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
+    mkdirSync(home);
+    const packages = JSON.stringify(path.resolve('test/e2e/mix/local_packages.exs'));
+    writeFileSync(path.join(home, 'mix'), `#!/usr/bin/env elixir\nCode.require_file(${packages})\nMix.CLI.main()\n`, { mode: 0o755 });
+    // Other tests use the same node names. VS Code inherits this variable.
+    process.env.ERL_EPMD_PORT = String(await freePort());
+  },
+});
+
+const start = () => workbench.run('Netsplit: Start a Local Cluster');
+const tab = (name: string) => workbench.page.locator('.terminal-tabs-entry', { hasText: `${name}@127.0.0.1` });
+const screenOf = (name: string) => workbench.page.locator('.xterm-rows:visible', { hasText: `iex(${name}@127.0.0.1)` });
+
+async function shows(name: string, text = ''): Promise<void> {
+  await tab(name).click();
+  await screenOf(name).filter({ hasText: text }).waitFor();
+}
+
+async function message(text: string): Promise<void> {
+  await workbench.messages().filter({ hasText: text }).waitFor();
+  await workbench.run('Notifications: Clear All Notifications');
+}
+
+async function enter(name: string, code: string, result: string): Promise<void> {
+  await shows(name);
+  await screenOf(name).click({ force: true });
+  await workbench.page.keyboard.type(code);
+  await workbench.page.keyboard.press('Enter');
+  await shows(name, result);
+}
+
+async function close(name: string): Promise<void> {
+  await shows(name);
+  await workbench.run('Terminal: Kill the Active Terminal Instance');
+  await tab(name).waitFor({ state: 'hidden' });
+}
+
+/** A listener on all addresses would also accept at 127.0.0.2. */
+async function accepts(host: string, port: number): Promise<boolean> {
+  const socket = connect(port, host);
+  return once(socket, 'connect')
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
+}
+
+const epmd = (flag: string) => execFileSync('epmd', [flag], { encoding: 'utf8' });
+const portsOfNodes = (): Record<string, number> =>
+  Object.fromEntries([...epmd('-names').matchAll(/name (\w+) at port (\d+)/g)].map(([, name, port]) => [name, Number(port)]));
+
+async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
+  const signal = AbortSignal.timeout(60_000);
+  while (!(await isTrue())) await delay(100, undefined, { signal });
+}
+
+/** A read times out until the remaining nodes have a leader. */
+const readColour = '{:read, Enum.find(Stream.repeatedly(fn -> Shop.Raft.get(:colour) end), &match?({:ok, _}, &1))}';
+
+step('a missing Elixir and a compile error each stop it, with their cause', async () => {
+  await workbench.open('shop.ex');
+  await workbench.status.waitFor();
+  await setFolderSettings('without Elixir', { 'terminal.integrated.env.linux': { PATH: folder } });
+  await start();
+  await message('Elixir is not on the terminal’s PATH');
+  await setFolderSettings('with Elixir', {});
+  writeFileSync(path.join(folder, 'lib/broken.ex'), 'defmodule Broken do');
+  await start();
+  await message('No node was started');
+  await workbench.page.locator('.xterm-rows:visible', { hasText: 'lib/broken.ex' }).waitFor();
+  assert.equal(await accepts('127.0.0.1', Number(process.env.ERL_EPMD_PORT)), false);
+  rmSync(path.join(folder, 'lib/broken.ex'));
+  await workbench.run('Terminal: Kill All Terminals');
+});
+
+step('ra-cluster opens its preview at once, and Apply offers a cluster, whose nodes find each other', async () => {
+  const busy = createServer().listen(4002, '127.0.0.1');
+  await once(busy, 'listening').catch(() => undefined);
+  try {
+    await workbench.run('Netsplit: Insert a Snippet');
+    await workbench.page.getByPlaceholder('Choose a snippet').waitFor();
+    await workbench.pick('ra-cluster');
+    await workbench.endPreview('Apply');
+    await workbench.messages().getByRole('button', { name: 'Start a Local Cluster' }).click();
+    await workbench.messages().filter({ hasText: 'development configuration' }).waitFor();
+    await message('Another program uses port 4002');
+  } finally {
+    busy.close();
+  }
+  await workbench.run('View: Toggle Maximized Panel');
+  await screenOf('a').filter({ hasText: 'call this here, once: Shop.Raft.form()' }).waitFor();
+  await workbench.picture('local cluster');
+  for (const name of ['a', 'b']) await shows(name, 'c@127.0.0.1 joined.');
+  for (const port of [...Object.values(portsOfNodes()), Number(process.env.ERL_EPMD_PORT)])
+    assert.deepEqual([await accepts('127.0.0.1', port), await accepts('127.0.0.2', port)], [true, false]);
+});
+
+step('a value is read after the terminal of the node that wrote it is closed', async () => {
+  await enter('a', '{:ok, members, []} = Shop.Raft.form(); {:formed, length(members)}', '{:formed, 3}');
+  await enter('a', 'Shop.Raft.command("1", {:put, :colour, :green})', '{:ok, :ok}');
+  await close('a');
+  await shows('b', 'a@127.0.0.1 left.');
+  await enter('b', readColour, '{:read, {:ok, :green}}');
+});
+
+step('a name in use stops it', async () => {
+  const other = spawn('erl', [
+    '-name',
+    'a@127.0.0.1',
+    '-setcookie',
+    'other',
+    '-noshell',
+    '-kernel',
+    'inet_dist_use_interface',
+    '{127,0,0,1}',
+  ]);
+  try {
+    await until(() => 'a' in portsOfNodes());
+    await start();
+    await message('Another node on this machine has the name a.');
+  } finally {
+    other.kill();
+  }
+  await until(() => !('a' in portsOfNodes()));
+});
+
+step('the command then starts only the missing node, with its data', async () => {
+  const before = portsOfNodes();
+  await start();
+  await enter('a', '{:kept, Keyword.keys(:ra_directory.list_registered(:default))}', '{:kept, [:my_cluster]}');
+  await enter('a', readColour, '{:read, {:ok, :green}}');
+  assert.doesNotMatch(await screenOf('a').innerText(), /not formed/);
+  const { a, ...others } = portsOfNodes();
+  assert.deepEqual(others, before);
+  await start();
+  await message('All three nodes are running');
+});
+
+step('closing the terminals leaves no node and no epmd', async () => {
+  await workbench.run('Terminal: Kill All Terminals');
+  await until(async () => !(await accepts('127.0.0.1', Number(process.env.ERL_EPMD_PORT))));
+});
