@@ -56,7 +56,7 @@ defmodule Netsplit.LocalNode do
         say("#{peer} joined.")
 
       {:nodedown, peer} ->
-        say("#{peer} left.")
+        say("#{peer} left. If it has stopped, run Start a Local Cluster to bring it back.")
 
       :alone ->
         say("#{node()} is alone. #{advice()}")

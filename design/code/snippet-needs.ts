@@ -185,15 +185,14 @@ function installAround(
   const code = maskLiterals(sampleOf(snippet));
   // The settings belong to the application that the code reads them from.
   const reads = (/_env!?\(:my_app\b/.test(code) && names.get('my_app')) || app;
-  const named = withApplication(whole, reads === app ? 'my_app' : reads);
-  const connected = addsTopology ? withTopology(named, snippets) : named;
-  const recipe = isUnnamed ? { needs: whole.needs, pieces: [] } : connected;
+  const recipe = isUnnamed ? { needs: whole.needs, pieces: [] } : withApplication(whole, reads === app ? 'my_app' : reads);
   const adapt: Recipe['adapt'] = (general, target) => {
     const adapted = recipe.adapt?.(general, target) ?? general;
     const missing = adapted.pieces.flatMap((piece) => missingPartOf(piece, project, write));
     // The overrides for a drill come only with the settings that they override.
     const overrides = missing.some(isRuntime) ? adapted.pieces.filter((piece) => isRuntime(piece) && blocksOf(piece[1]).length === 0) : [];
-    return { ...adapted, pieces: [...missing, ...overrides, [snippetPath, code, '']] };
+    const own: Recipe = { ...adapted, pieces: [...missing, ...overrides, [snippetPath, code, '']] };
+    return addsTopology && !isUnnamed ? withTopology(own, snippets, project) : own;
   };
   const installed = install({ ...recipe, adapt }, project, app, write);
   return { ...installed, files: installed.files.filter(({ path, edit }) => path !== snippetPath && (edit || !project.files.has(path))) };

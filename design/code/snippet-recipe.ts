@@ -1,12 +1,13 @@
 /** Derives from a snippet's code, and from the wizard's recipe for it, what must be set up around it. All names are sample names. */
 import type { OptionId } from '../decide/ids';
 import { settingsIn } from './config-file';
-import { addKeeper, discoveryChild, keeperModule, needsKeeper } from './libcluster/discovery';
+import { addKeeper, discoveryChild, discoveryChildFor, keeperModule, needsKeeper } from './libcluster/discovery';
 import { mainModulePath, type Recipe, type RecipeFile } from './recipe';
 import { recipes } from './recipes';
 import { ownModuleOf, sampleOf } from './snippet-match';
 import { isConfiguration, type Snippet } from './snippets';
 import { maskLiterals } from './source';
+import type { ProjectFacts } from './types';
 
 const modulesOf = (code: string): readonly string[] => code.match(/(?<=^defmodule )\S+/gm) ?? [];
 const namesIn = (code: string): readonly string[] => code.match(/\bMyApp(?:\.[A-Z]\w*)+/g) ?? [];
@@ -28,7 +29,7 @@ export function recipeAround(snippet: Snippet, snippets: readonly Snippet[], sta
 }
 
 /** Adds `libcluster-topology`, without the start commands that the recipe's own settings have. */
-export function withTopology(recipe: Recipe, snippets: readonly Snippet[]): Recipe {
+export function withTopology(recipe: Recipe, snippets: readonly Snippet[], project: ProjectFacts): Recipe {
   const topology = snippets.find(({ prefix }) => prefix === 'libcluster-topology');
   if (!topology) return recipe;
   const settings = sampleOf(topology).replace(/^# To start three nodes.*\n(?:#.*\n)*/m, '');
@@ -36,7 +37,7 @@ export function withTopology(recipe: Recipe, snippets: readonly Snippet[]): Reci
     ...recipe,
     needs: [...recipe.needs, 'libcluster'],
     pieces: [...recipe.pieces, ['config/runtime.exs', `import Config\n\n${settings}\n`, `${topology.title}.`]],
-    children: [discoveryChild, ...(recipe.children ?? [])],
+    children: [discoveryChildFor(project), ...(recipe.children ?? [])],
   };
 }
 

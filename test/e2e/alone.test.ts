@@ -18,7 +18,7 @@ end
 const example = /```elixir\n([^`]+)```/.exec(readFileSync('client/extension-page.md', 'utf8'))?.[1] ?? '';
 
 const step = story('alone', {
-  settings: {},
+  settings: { 'terminal.integrated.env.linux': { PATH: folder } },
   viewport: { width: 1400, height: 900 },
   prepare() {
     writeFileSync(path.join(folder, 'lib/votes.ex'), votes);
@@ -117,7 +117,7 @@ step('the second step fixes the example once, opens it if it is closed, and expl
   await closeTab('quorum-half');
 });
 
-step('the third step offers both kinds of snippet', async () => {
+step('the third step offers both kinds of snippet, and a local cluster', async () => {
   await openWalkthroughStep('snippets');
   await press('Insert a snippet');
   for (const hasText of ['ra-cluster', 'libcluster-topology'])
@@ -125,7 +125,8 @@ step('the third step offers both kinds of snippet', async () => {
   await workbench.picture('walkthrough Insert a snippet');
   await workbench.page.keyboard.press('Escape');
   await press('Start a Local Cluster');
-  await message('needs a Mix project').waitFor();
+  await message('Elixir is not on the terminal’s PATH').waitFor();
+  await workbench.run('Terminal: Kill All Terminals');
 });
 
 step('the fourth step opens the wizard with its use cases', async () => {

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '../support/free-port';
 import { raEnv } from '../support/ra';
-import { folder, setFolderSettings, story, workbench } from './window';
+import { folder, story, workbench } from './window';
 
 /** The home of a new user, which has no cookie yet. */
 const home = path.join(folder, '../home');
@@ -32,8 +32,6 @@ const step = story('local cluster', {
   empty: true,
   async prepare() {
     execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder });
-    mkdirSync(path.join(folder, '.vscode'));
-    writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
     mkdirSync(home);
     const packages = JSON.stringify(path.resolve('test/e2e/mix/local_packages.exs'));
     writeFileSync(path.join(home, 'mix'), `#!/usr/bin/env elixir\nCode.require_file(${packages})\nMix.CLI.main()\n`, { mode: 0o755 });
@@ -93,13 +91,9 @@ async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
 /** A read times out until the remaining nodes have a leader. */
 const readColour = '{:read, Enum.find(Stream.repeatedly(fn -> Shop.Raft.get(:colour) end), &match?({:ok, _}, &1))}';
 
-step('a missing Elixir and a compile error each stop it, with their cause', async () => {
+step('a compile error stops it, and stays on the screen', async () => {
   await workbench.open('shop.ex');
   await workbench.status.waitFor();
-  await setFolderSettings('without Elixir', { 'terminal.integrated.env.linux': { PATH: folder } });
-  await start();
-  await message('Elixir is not on the terminal’s PATH');
-  await setFolderSettings('with Elixir', {});
   writeFileSync(path.join(folder, 'lib/broken.ex'), 'defmodule Broken do');
   await start();
   await message('No node was started');
@@ -168,8 +162,15 @@ step('the command then starts only the missing node, with its data', async () =>
   assert.doesNotMatch(await screenOf('a').innerText(), /not formed/);
   const { a, ...others } = portsOfNodes();
   assert.deepEqual(others, before);
+});
+
+step('when all nodes run, it offers to restart them, and the value survives that too', async () => {
+  const before = portsOfNodes();
   await start();
-  await message('All three nodes are running');
+  await workbench.messages().getByRole('button', { name: 'Restart All' }).click();
+  await until(() => Object.entries(portsOfNodes()).filter(([name, port]) => port !== before[name]).length === 3);
+  await workbench.messages().filter({ hasText: 'Starting' }).waitFor({ state: 'hidden' });
+  await enter('c', readColour, '{:read, {:ok, :green}}');
 });
 
 step('closing the terminals leaves no node and no epmd', async () => {

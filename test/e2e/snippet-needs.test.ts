@@ -41,7 +41,10 @@ async function complete(typed: string, prefix: string): Promise<void> {
 /** Applies the preview, and expects to be back in the snippet's file with everything saved. */
 async function apply(name: string): Promise<void> {
   await workbench.endPreview('Apply');
-  await workbench.messages().filter({ hasText: 'mix deps.get' }).waitFor();
+  await workbench
+    .messages()
+    .filter({ hasText: /Saved \d files/ })
+    .waitFor();
   await workbench.page.locator('.tab.active', { hasText: name }).waitFor();
   await workbench.page.locator('.tab.dirty').first().waitFor({ state: 'hidden' });
   await workbench.picture(`snippet-needs applied ${name}`);
@@ -120,6 +123,7 @@ const umbrellaStep = story('snippet-needs in an umbrella', {
   settings: { 'files.autoSave': 'off' },
   viewport: { width: 1280, height: 800 },
   empty: true,
+  newWindow: true,
   prepare() {
     execFileSync('mix', ['new', '.', '--app', 'mall', '--umbrella'], { cwd: folder });
     for (const app of ['store', 'web']) execFileSync('mix', ['new', app, '--sup'], { cwd: path.join(folder, 'apps') });

@@ -57,34 +57,48 @@ export function createLocalCluster({ extensionUri, subscriptions }: ExtensionCon
       throw new Error(
         `Another node on this machine has the name ${joinWithAnd(taken)}. Stop it, and try again. “epmd -names” lists the nodes.`,
       );
-    if (missing.length === 0) {
-      terminalOf(root, 'a')?.show();
-      return void window.showInformationMessage('All three nodes are running. To restart one, close its terminal first.');
-    }
-    await compile(root);
-    for (const name of missing) {
-      terminalOf(root, name)?.dispose();
-      const terminal = openTerminal(root, name, await portFor(name), script);
-      terminal.show();
-      // One at a time: on a new machine, the first node creates the cookie file.
-      for (let tries = 0; !(await registeredNames())?.includes(name); tries++) {
-        if (terminal.exitStatus || tries === 600) throw new Error(`${nodeOf(name)} did not start. Its terminal shows why.`);
-        await delay(100);
+    if (missing.length === 0) return void offerRestart(root);
+    const title = `Starting ${joinWithAnd(missing)} with the development configuration, which may reach real services`;
+    await window.withProgress({ location: ProgressLocation.Notification, title }, async () => {
+      await compile(root);
+      for (const name of missing) {
+        terminalOf(root, name)?.dispose();
+        const terminal = openTerminal(root, name, await portFor(name), script);
+        terminal.show();
+        // One at a time: on a new machine, the first node creates the cookie file.
+        if (!(await waitForNames((running) => running.includes(name), terminal)))
+          throw new Error(`${nodeOf(name)} did not start. Its terminal shows why.`);
       }
-    }
+    });
     terminalOf(root, missing[0] ?? 'a')?.show();
   }
 
-  return async (folder) => {
-    const root = await chooseProject(folder);
+  async function offerRestart(root: Uri): Promise<void> {
+    const message = 'All three nodes run, with the code that they started with. A restart of all loses what is only in memory.';
+    if (await window.showInformationMessage(message, 'Restart All')) await run(root, names);
+  }
+
+  /** Stops the nodes in `stopped`, and starts all that are missing. */
+  async function run(root: Uri | undefined, stopped: readonly string[] = []): Promise<void> {
     if (!root || isStarting) return;
     isStarting = true;
-    const title = 'Starting three nodes with the development configuration, and so with its database and services';
-    await window
-      .withProgress({ location: ProgressLocation.Notification, title }, () => start(root))
-      .then(undefined, (error: Error) => void window.showErrorMessage(error.message));
+    const own = stopped.filter((name) => terminalOf(root, name));
+    for (const name of own) terminalOf(root, name)?.dispose();
+    await waitForNames((running) => !own.some((name) => running.includes(name)));
+    await start(root).catch((error: Error) => void window.showErrorMessage(error.message));
     isStarting = false;
-  };
+  }
+
+  return async (folder) => run(await chooseProject(folder));
+}
+
+/** Returns false after a minute, or when the terminal closes. */
+async function waitForNames(fits: (running: readonly string[]) => boolean, terminal?: Terminal): Promise<boolean> {
+  for (let tries = 0; tries < 600 && !terminal?.exitStatus; tries++) {
+    if (fits((await registeredNames()) ?? [])) return true;
+    await delay(100);
+  }
+  return false;
 }
 
 /** An application of an umbrella starts from the umbrella's root. */

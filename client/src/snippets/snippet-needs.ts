@@ -178,12 +178,12 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
       const isUnsaved = own.isDirty && !own.isUntitled;
       if (isUnsaved && !(await own.save()))
         throw new Error(`Applied the changes, but could not save ${workspace.asRelativePath(own.uri)}.`);
-      const saved = [`Saved ${countWithNoun(edits.length + Number(isUnsaved), 'file')}.`, ...steps.slice(0, 1)]
-        .join(' ')
-        .replaceAll('`', '');
+      // A local cluster fetches the packages itself.
+      const shownSteps = offer.needsMesh ? [] : steps.slice(0, 1);
+      const saved = [`Saved ${countWithNoun(edits.length + Number(isUnsaved), 'file')}.`, ...shownSteps].join(' ').replaceAll('`', '');
       const buttons = [
         ...(offer.needsMesh ? [localClusterButton(folder)] : []),
-        ...(steps.length > 1 ? [{ title: 'Show Next Steps', run: () => showNextSteps(page) }] : []),
+        ...(steps.length > shownSteps.length ? [{ title: 'Show Next Steps', run: () => showNextSteps(page) }] : []),
       ];
       void window.showInformationMessage(saved, ...buttons).then((choice) => choice?.run());
       return undefined;

@@ -81,6 +81,14 @@ test('ra-cluster brings no second topology, and none to a project that has :ra a
   assert.match((await accept('ra-cluster', raft, withDnsCluster))[runtime] ?? '', /Cluster\.Strategy\.Epmd/);
 });
 
+test('ra-cluster gets a topology for production where the cart has one only for development', async () => {
+  const cart = codeForOption('delta-crdt', 'cart', 'cart', await factsOf(withDnsCluster)).files;
+  const before = { ...withDnsCluster, ...Object.fromEntries(cart.map(({ path, text }) => [path, text])) };
+  const files = await accept('ra-cluster', raft, before);
+  assert.match(files[runtime] ?? '', /if config_env\(\) == :prod or .*\n +config :libcluster/);
+  assert.equal(count(files[application], 'Cluster.Supervisor'), 1);
+});
+
 test('only a snippet for connected nodes leads to a local cluster', async () => {
   const needsMesh = async (prefix: string, path = raft) => (await needsOf(await withSnippet(fresh, prefix, path), path)).needsMesh === true;
   for (const prefix of ['ra-cluster', 'crdt-map', 'mnesia-heal']) assert.ok(await needsMesh(prefix), prefix);
