@@ -5,7 +5,7 @@ import type { OptionId } from '../decide/ids';
 import { options } from '../decide/options';
 import { Configuration, settingsIn } from './config-file';
 import { collisionOf } from './defined';
-import { discoveryOf, diskVariablesIn, productionCodeOf } from './deployment/existing';
+import { discoveryOf, diskVariablesIn, hasDevelopmentTopology, productionCodeOf } from './deployment/existing';
 import { notesForWorkloads } from './deployment/write';
 import { Draft } from './draft';
 import { install } from './install';
@@ -115,14 +115,15 @@ function needsOf(
       steps.set(match, ['This folder has no application of its own. Add the packages and children to the application that needs them.']);
       continue;
     }
-    const addsTopology = lacksDiscovery(match, current, applications);
+    const needsTopology = lacksDiscovery(match, current, applications);
+    const addsTopology = needsTopology && !hasDevelopmentTopology(current);
     const installed = installAround(match, snippets, current, addsTopology);
     add(match, installed.files);
     for (const { path } of installed.files) if (/(?:^|\/)config\//.test(path)) add(match, importConfig(path, current));
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
     const firstRun = matches.has(match) ? firstRunNotes(match, current) : [];
     const discovery = addsTopology || match.snippet.prefix.startsWith('libcluster-') ? discoveryNotes(applications) : [];
-    steps.set(match, [...installed.notes, ...discovery, ...firstRun]);
+    steps.set(match, [...installed.notes, ...discovery, ...(needsTopology && !addsTopology ? [productionTopologyNote] : []), ...firstRun]);
   }
   const offered = matches.size > 0 ? [...matches] : found.filter((match) => steps.get(match)?.length);
   const notes = offered.flatMap((match) => steps.get(match) ?? []);
@@ -131,6 +132,9 @@ function needsOf(
   const needsMesh = offered.some(({ snippet }) => needsSeveralNodes(snippet));
   return { matches: offered, files: [...files.values()], notes: [...new Set(notes)], ...(needsMesh && { needsMesh }) };
 }
+
+const productionTopologyNote =
+  'libcluster has a topology only for development, so nothing connects the members in production. Insert `libcluster-topology` in its place.';
 
 function needsSeveralNodes({ setup: { recipe, packages = [] } = {} }: Snippet): boolean {
   return recipe ? options[recipe[0] as OptionId].connected !== undefined : packages.some((name) => packageOf(name)?.cluster);

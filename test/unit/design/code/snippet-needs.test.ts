@@ -81,12 +81,12 @@ test('ra-cluster brings no second topology, and none to a project that has :ra a
   assert.match((await accept('ra-cluster', raft, withDnsCluster))[runtime] ?? '', /Cluster\.Strategy\.Epmd/);
 });
 
-test('ra-cluster gets a topology for production where the cart has one only for development', async () => {
+test('ra-cluster asks for a topology for production where the cart has one only for development', async () => {
   const cart = codeForOption('delta-crdt', 'cart', 'cart', await factsOf(withDnsCluster)).files;
   const before = { ...withDnsCluster, ...Object.fromEntries(cart.map(({ path, text }) => [path, text])) };
-  const files = await accept('ra-cluster', raft, before);
-  assert.match(files[runtime] ?? '', /if config_env\(\) == :prod or .*\n +config :libcluster/);
-  assert.equal(count(files[application], 'Cluster.Supervisor'), 1);
+  const { notes } = await needsOf(await withSnippet(before, 'ra-cluster', raft), raft);
+  assert.match(notes.join(), /nothing connects the members in production/);
+  assert.doesNotMatch(notes.join(), /remove that child/);
 });
 
 test('only a snippet for connected nodes leads to a local cluster', async () => {
