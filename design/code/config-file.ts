@@ -4,6 +4,7 @@ import type { Draft } from './draft';
 import { withLineBreaks } from './line-breaks';
 import { drillVariable } from './names';
 import { runtimeConfigOf } from './release-config';
+import { canStopBoot, guarded, indented, otherGuardsIn } from './release-guard';
 import { asList, listAt, maskLiterals, slice, splitTopLevel, statementFrom, withoutAliases } from './source';
 import type { ProjectFacts } from './types';
 
@@ -75,20 +76,27 @@ export class Configuration {
   constructor(
     private readonly draft: Draft,
     private readonly project: ProjectFacts,
+    /** In an umbrella, the module that only a release with this application has. */
+    private readonly guard?: string,
   ) {
     this.folder = project.configFolder ?? 'config';
   }
 
-  /** Returns every setting of this application and key in the files of `configPathsOf`. */
+  /** Returns every setting of this application and key in the files of `configPathsOf`, unless another application guards it. */
   find(app: string, key: string): readonly Setting[] {
     return configPathsOf(this.project)
-      .flatMap((path) => settingsIn(path, this.draft.read(path) ?? ''))
+      .flatMap((path) => {
+        const text = this.draft.read(path) ?? '';
+        const elsewhere = otherGuardsIn(text, this.guard);
+        return settingsIn(path, text).filter(({ value }) => !elsewhere.some(({ start, end }) => start < value.start && value.start < end));
+      })
       .filter((setting) => setting.app === app && setting.key === key);
   }
 
   /**
    * Adds each block of the template to the config file `name`, unless the project already has that setting. A block starts with a comment
-   * or `config` after an empty line. Returns the file's path, and the blocks that were added or already present verbatim.
+   * or `config` after an empty line. Returns the file's path, and the blocks that were added or already present verbatim. In an
+   * umbrella, runtime settings that need a variable get a guard.
    */
   add(name: string, template: string, what: string): { readonly path: string; readonly text: string } {
     const forTests = name === 'test.exs';
@@ -105,13 +113,22 @@ export class Configuration {
       withLineBreaks(
         (isInline ? `if config_env() == :test do\n${block.replace(/^(?=.)/gm, '  ')}\nend` : block).replaceAll('config_env()', environment),
       );
-    const own = blocks.filter((block) => existing.includes(placed(block)) || !this.has(block, forTests)).map(placed);
-    const missing = own.filter((block) => !existing.includes(block));
+    const guard = name === 'runtime.exs' && canStopBoot(template) ? this.guard : undefined;
+    const applying = otherGuardsIn(existing, guard).reduce((rest, range) => rest.replace(slice(existing, range), ''), existing);
+    const isPresent = (block: string) => (guard ? [block, indented(block)] : [block]).some((form) => applying.includes(placed(form)));
+    const written = (some: readonly string[]) => (guard && some.length > 0 ? [guarded(some.join('\n\n'), guard)] : some).map(placed);
+    const own = blocks.filter((block) => isPresent(block) || !this.has(block, forTests));
+    const missing = written(own.filter((block) => !isPresent(block)));
     // Insert before `import_config`, which must stay last so that imported settings override these.
     const end = /(?:^#.*\n)*^import_config\b/m.exec(existing)?.index ?? existing.length;
     const parts = [existing.slice(0, end), ...missing, existing.slice(end)].map((part) => part.trim()).filter((part) => part !== '');
     if (missing.length > 0) this.draft.edit(path, `${parts.join('\n\n')}\n`, what);
-    return { path, text: own.map((block) => `${block}\n`).join('\n') };
+    return {
+      path,
+      text: written(own)
+        .map((block) => `${block}\n`)
+        .join('\n'),
+    };
   }
 
   /**

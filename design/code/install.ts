@@ -9,6 +9,7 @@ import { type ApplicationsKey, callbackModuleOf, withApplication, withCallbackMo
 import { addPackages } from './packages';
 import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
 import { completeRuntimeSettings, runtimeConfigOf } from './release-config';
+import { guardModuleOf, isInUmbrella } from './release-guard';
 import { applicationModule, isStarted, startsServer, withChildren, withChildrenBeforeServer } from './supervision';
 import type { GeneratedCode, ProjectFacts } from './types';
 
@@ -47,7 +48,7 @@ export function install(
   deploy?: (target: InstallTarget) => Addition,
 ): InstallResult {
   const draft = new Draft(project.files);
-  const settings = new Configuration(draft, project);
+  const settings = new Configuration(draft, project, guardModuleOf(project, (general.children ?? []).length > 0 || mentionsRepo(general)));
   const paths = project.supervisors ?? [`lib/${app}/application.ex`].filter((path) => project.files.has(path));
   const starts = (child: string) =>
     isStarted(
@@ -88,6 +89,7 @@ export function install(
 }
 
 const anyTemplateMatches = ({ pieces }: Recipe, pattern: RegExp): boolean => pieces.some(([, template]) => pattern.test(template));
+const mentionsRepo = (recipe: Recipe): boolean => recipe.needs.includes('oban') || anyTemplateMatches(recipe, /\bMyApp\.Repo\b/);
 const hasMixFile = ({ files }: ProjectFacts): boolean => files.has('mix.exs');
 const isOnPostgres = ({ database }: ProjectFacts): boolean => (database ?? 'PostgreSQL') === 'PostgreSQL';
 
@@ -101,11 +103,12 @@ interface RepoAndPubSubNeeds {
 }
 
 function repoAndPubSubNeedsOf(recipe: Recipe, { project, app, draft, starts, write }: InstallTarget): RepoAndPubSubNeeds {
-  const usesRepo = recipe.needs.includes('oban') || anyTemplateMatches(recipe, /\bMyApp\.Repo\b/);
+  const usesRepo = mentionsRepo(recipe);
   const usesPubSub = anyTemplateMatches(recipe, /\bMyApp\.PubSub\b/);
   // A generated repo that nothing starts does not count: an earlier run created its file but skipped the edits.
   const hasOwnRepo = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
   const lacksRepo = usesRepo && hasMixFile(project) && !hasOwnRepo && isOnPostgres(project);
+  // In an umbrella, a sibling application may start it.
   const lacksPubSub = usesPubSub && hasMixFile(project) && !starts(pubsubChild) && !(isInUmbrella(project) && project.pubsub !== undefined);
   return { usesRepo, usesPubSub, hasOwnRepo, lacksRepo, lacksPubSub };
 }
@@ -158,11 +161,6 @@ function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readon
   if (children.length > 0 && project.dependencies.includes('boundary'))
     note('Your project uses Boundary. Add the new children and libraries to the `exports` and `deps` that `mix compile` warns about.');
   for (const text of recipe.notes ?? []) note(text.replace('config/runtime.exs', () => runtimeConfigOf(project)));
-}
-
-/** Whether the project is part of an umbrella, where a sibling application may start the repo and the PubSub. */
-function isInUmbrella({ configFolder }: ProjectFacts): boolean {
-  return configFolder?.startsWith('../') === true;
 }
 
 /** Adds one template to the draft. Returns its settings if it is a config template, otherwise nothing. */

@@ -13,7 +13,9 @@ import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
 import { obanFiles } from './oban/instance';
 import { localConfigName, runtimeConfigPathIn } from './release-config';
+import { withoutGuards } from './release-guard';
 import { maskLiterals, slice, withoutAliases } from './source';
+import { probePathOf } from './startup-probe/probe';
 import { pubsubIn } from './supervision';
 import type { MixProjectReader, ProjectFacts } from './types';
 
@@ -71,6 +73,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const setup = new Map([...files].filter(([path]) => !path.startsWith(`${migrationsFolder}/`)));
   const namedByAddress = discoveryByAddress(setup, dependencies);
   if (app !== undefined) for (const [path, text] of await obanFiles(app, [...setup.values()], { read, list })) files.set(path, text);
+  if (app !== undefined) await keep(probePathOf(app));
   const pubsub =
     [...supervisors.values()].flatMap((text) => pubsubIn(text) ?? [])[0] ??
     settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(maskLiterals(text))?.[1] ?? [])[0];
@@ -106,7 +109,8 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
  * names are settled. `libcluster-topology` and what the wizard writes without a platform say nothing about the deployment, and do not count.
  */
 function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: readonly string[]): string | undefined {
-  if (dependencies.includes('ra') || dependencies.includes('khepri') || [...setup.values()].some(prefersListedNodes)) return undefined;
+  if (dependencies.includes('ra') || dependencies.includes('khepri') || [...setup.values()].map(withoutGuards).some(prefersListedNodes))
+    return undefined;
   const sources = [...setup].map(([path, text]) => ({ path, code: withoutAliases(maskLiterals(withoutDefaultTopologies(text))) }));
   const find = (pattern: RegExp) => sources.flatMap(({ path, code }) => (code.match(pattern) ?? []).map((name) => ({ path, name })));
   if (find(/\bKubernetes\.DNSSRV\b|\bmode:\s*:hostname\b/g).length > 0) return undefined;

@@ -1,5 +1,6 @@
 /** Which file a release loads its settings from, and how development and tests get them if Mix does not load that file. */
 import type { Draft } from './draft';
+import { withoutGuards } from './release-guard';
 import { listAt, maskLiterals, slice } from './source';
 import type { GeneratedCode, ProjectFacts } from './types';
 
@@ -43,8 +44,9 @@ export function completeRuntimeSettings(added: GeneratedCode['configuration'], p
 
   const [local, main] = [`${configFolder}/${localConfigName}`, `${configFolder}/config.exs`];
   const before = draft.read(local) ?? `# Only a release loads ${runtime}. These settings are for development and tests.\nimport Config\n`;
+  // Mix reads the copy before it compiles, when a guard's module does not exist yet.
   const blocks = added
-    .flatMap(({ path, text }) => (path === runtime ? text.replace(productionOnly, '').trim() : []))
+    .flatMap(({ path, text }) => (path === runtime ? withoutGuards(text).replace(productionOnly, '').trim() : []))
     .filter((block) => !before.includes(block));
   draft.notes.push(`The new settings are in \`${runtime}\`, which your release loads. They need Elixir 1.11 or later.`);
   if (blocks.length === 0) return;

@@ -12,6 +12,7 @@ import { install } from './install';
 import { fillProjectNames, namesOf, snakeCase, underscored } from './names';
 import type { Recipe, RecipeFile } from './recipe';
 import { runtimeConfigOf } from './release-config';
+import { canStopBoot, guardModuleOf } from './release-guard';
 import { belongsIn } from './snippet-completion';
 import { ownModuleOf, type SnippetMatch, sampleOf, snippetsIn } from './snippet-match';
 import { blocksOf, recipeAround, withTopology } from './snippet-recipe';
@@ -121,7 +122,7 @@ function needsOf(
     add(match, installed.files);
     for (const { path } of installed.files) if (/(?:^|\/)config\//.test(path)) add(match, importConfig(path, current));
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
-    const firstRun = matches.has(match) ? firstRunNotes(match, current) : [];
+    const firstRun = matches.has(match) ? [...guardNotes(match, current), ...firstRunNotes(match, current)] : [];
     const discovery = addsTopology || match.snippet.prefix.startsWith('libcluster-') ? discoveryNotes(applications) : [];
     steps.set(match, [...installed.notes, ...discovery, ...(needsTopology && !addsTopology ? [productionTopologyNote] : []), ...firstRun]);
   }
@@ -153,6 +154,15 @@ function discoveryNotes(applications: readonly ProjectFacts[]): readonly string[
   const owner = applications.find((one) => isStarted(supervisorTextsOf(one), 'DNSCluster'));
   if (!owner) return [];
   return [`The project already has discovery: \`:${owner.app}\` starts \`DNSCluster\`. If libcluster replaces it, remove that child.`];
+}
+
+/** Where inserted settings end is only an estimate, so the user adds their guard. */
+function guardNotes({ snippet }: SnippetMatch, project: ProjectFacts): readonly string[] {
+  const module = guardModuleOf(project, false);
+  if (!module || !isConfiguration(snippet) || !canStopBoot(sampleOf(snippet))) return [];
+  return [
+    `Every release of the umbrella loads these settings, and does not boot without their variables. If a release lacks \`:${project.app}\`, put them inside \`if Code.ensure_loaded?(${module}) do\`.`,
+  ];
 }
 
 /** Leads from a new `:ra` cluster to its first write, if the configuration has the comment with the start commands. */
@@ -231,7 +241,7 @@ function missingPartOf(piece: RecipeFile, project: ProjectFacts, write: (templat
   const [path, template, what] = piece;
   if (path === 'config/test.exs') return [piece];
   if (!path.startsWith('config/')) return collisionOf([{ path, text: write(template), what }], project.defined, () => false) ? [] : [piece];
-  const settings = new Configuration(new Draft(project.files), project);
+  const settings = new Configuration(new Draft(project.files), project, guardModuleOf(project, true));
   const isSet = (block: string) =>
     settingsIn('', write(block)).some(({ app, key }) => settings.find(app, key).some(({ inTest }) => !inTest));
   const missing = blocksOf(template).filter((block) => !isSet(block));

@@ -65,6 +65,8 @@ To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The genera
 
 Runtime settings go in the file that your release loads: its \`runtime_config_path\`, \`config/runtime.exs\`, or an existing \`config/releases.exs\`. If only a release loads that file, development and tests get a copy in \`config/dev_and_test.exs\`.
 
+All releases of an umbrella load the same file. So there, settings that need a variable, such as \`RA_DATA_DIR\`, \`REDIS_URL\` or \`DATABASE_URL\`, go inside \`if Code.ensure_loaded?(MyApp.Application)\`. A release without that application boots without them. If you rename the module, change that line too.
+
 A migration that you run with \`bin/my_app eval\` needs none of a node's new variables, such as \`RA_DATA_DIR\`. If it starts your whole application, the Raft, Khepri or Mnesia member stays off, so the task cannot use that store. Other children then need their variables, and so does a migration that you run with Mix. A store never starts without its directory.
 
 With a drill file, the wizard adds [\`test_ignore_filters\`](lab.md#keep-it) to \`mix.exs\`, after any filters that you have. Elixir before 1.19 ignores that option. If \`project/0\` or the filters are computed, a step asks you to add it.
@@ -73,7 +75,9 @@ New children start before the endpoint. If the source shows no safe place for th
 
 ### Rollouts on Kubernetes
 
-The StatefulSet's \`startupProbe\` holds a rollout until the restarted member has caught up with its Raft leader, or has loaded its Mnesia tables. Check the release's path in its command.
+The StatefulSet's \`startupProbe\` holds a rollout until the restarted member has caught up with its Raft leader, or has loaded its Mnesia tables. It calls \`MyApp.StartupProbe.check!/0\`, which the wizard writes to \`lib/my_app/startup_probe.ex\`. Check the release's path in its command, and deploy it with an image that has this module.
+
+That one function covers all stores of the project, also those that an earlier version generated. The wizard adds each further store to it. If you have edited the module, a step gives you the lines to add.
 
 - Before you call \`form/0\`, it passes as soon as the application runs.
 - Once it has passed, it does not run again, so a running pod stays ready without a majority.

@@ -3,6 +3,7 @@ import { packageOf } from '../../../core/libraries/functions';
 import type { Discovery, HostForm, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
 import type { Platform } from '../../decide/questions';
 import { configPathsOf } from '../config-file';
+import { withoutGuards } from '../release-guard';
 import { maskLiterals } from '../source';
 import { isStarted } from '../supervision';
 import type { DeploymentFacts, ProjectFacts } from '../types';
@@ -56,7 +57,7 @@ export function productionCodeOf(project: ProjectFacts): string {
   const { files, supervisors = [] } = project;
   const paths = [...configPathsOf(project).filter((path) => !/\/(?:dev|test)\.exs$/.test(path)), ...supervisors];
   return paths
-    .map((path) => files.get(path) ?? '')
+    .map((path) => withoutGuards(files.get(path) ?? ''))
     .join('\n')
     .replace(/^[ \t]*#.*|\r/gm, '')
     .replace(/^if config_env\(\) (?:== :dev|== :test|in \[:dev, :test\])[\s\S]*?^(?:else|end)$/gm, '');

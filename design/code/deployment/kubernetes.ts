@@ -1,6 +1,6 @@
 /** Kubernetes: a headless Service, with a Deployment whose nodes are named by address, or a StatefulSet whose nodes keep their names. */
 
-import { probeFor } from '../ra/probe';
+import { hasGeneratedProbe, probeFor } from '../startup-probe/probe';
 import type { CodeFile, ManualEdit } from '../types';
 import { block, type Cluster, directoryFor, firstAddress, isSet, type Layout, lines } from './layout';
 import { isUnedited } from './stamp';
@@ -130,7 +130,7 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
     notes.push(`Once the StatefulSet runs, delete the Deployment \`${name}\`: applying the one does not remove the other.`);
   if (isUsers && workload?.kind === 'StatefulSet' && spec.includes('volumeClaimTemplates'))
     notes.push('Kubernetes cannot add a claim to a running StatefulSet. Delete it with `--cascade=orphan`, and apply it again.');
-  if (isUsers && cluster.isStable && workload?.keys.includes('startupProbe') && !cluster.manifest.includes('started_applications'))
+  if (isUsers && cluster.isStable && workload?.keys.includes('startupProbe') && !hasGeneratedProbe(cluster.manifest))
     notes.push('Make your `startupProbe` wait until the member has rejoined, or a rollout can cost the majority.');
   if (isStateful && isUsers && !workload?.name)
     notes.push(
@@ -160,7 +160,7 @@ function workloadSpec(cluster: Cluster, { workload, isUsers, name, service, isSt
       ...cluster.disks.map((disk) => variable(disk, `value: ${directoryFor(disk, volume)}`)),
     ),
     addsDisk && block('volumeMounts', `- name: ${claim}\n  mountPath: ${volume}`),
-    cluster.isStable && lacks('startupProbe') && probeFor(cluster.app, release, cluster.disks, executable),
+    cluster.isStable && lacks('startupProbe') && probeFor(cluster.module, release, executable),
   );
   const containerName = isUsers ? (workload?.container ?? 'NAME # The container that runs the release.') : name;
   const replicas = Math.max(workload?.replicas ?? cluster.nodes, cluster.members);

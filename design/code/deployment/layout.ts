@@ -6,6 +6,8 @@ import type { Strategy } from './topology';
 
 export interface Cluster {
   readonly app: string;
+  /** The namespace of the project's modules. */
+  readonly module: string;
   /** The part of the node names before the `@`. */
   readonly basename: string;
   /** Whether a store ties its data to the node's name. */

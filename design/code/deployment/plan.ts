@@ -51,7 +51,7 @@ const noDeployment: DeploymentFacts = { ...unread, root: '', script: 'rel/env.sh
  * already, and the recipe asks nothing new of it.
  */
 export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers, sample: readonly string[]): Plan | undefined {
-  const { app } = namesOf(project);
+  const { app, module } = namesOf(project);
   const { deployment: facts = noDeployment } = project;
   const platform = answers.platform ?? facts.platform;
   const code = productionCodeOf(project);
@@ -79,6 +79,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const listsMembers = hasNamedStore(project) || variables?.some(([variable]) => variable === 'CLUSTER_NODES');
   const base: Cluster = {
     app,
+    module,
     basename: listed?.[0]?.split('@')[0] ?? found?.basename ?? name?.basename ?? app,
     isStable,
     disks,

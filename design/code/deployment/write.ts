@@ -6,6 +6,7 @@ import { addKeeper, discoveryChildFor, needsKeeper } from '../libcluster/discove
 import { withLineBreaks } from '../line-breaks';
 import type { Addition, InstallTarget } from '../recipe';
 import { runtimeConfigOf } from '../release-config';
+import { addProbeModule, probePathOf } from '../startup-probe/probe';
 import type { CodeFile } from '../types';
 import { hasDevelopmentTopology, lacksLibcluster, productionCodeOf, setsTopologies } from './existing';
 import { type Cluster, isSet, type Layout } from './layout';
@@ -32,6 +33,8 @@ export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
   const addition = writeDiscovery(plan, runtime, install);
   const text = draft.read(runtime);
   if (text !== undefined && target) draft.edit(runtime, withPlannedMembers(text, plan), 'The names of the members.');
+  if (cluster.isStable && (target?.platform === 'kubernetes' || project.files.has(probePathOf(cluster.app))))
+    addProbeModule(cluster.disks, install);
   let isPending = !target && project.files.has('mix.exs') && !cluster.listed && (cluster.isStable || (plan.isRequested && !cluster.kept));
   if (!target) draft.notes.push(...notesWithoutPlatform(plan, runtime, install));
   else if (cluster.kept?.dials === 'unknown' && !cluster.isStable)

@@ -13,13 +13,16 @@ const titles: Readonly<Record<string, string>> = JSON.parse(
   readFileSync(path.join(repository, 'snippets/source/template-titles.json'), 'utf8'),
 );
 
+/** The wizard cuts this template down to a project's stores, so it is no snippet. */
+const probeTemplate = 'startup-probe/probe.ex';
+
 const peerClusterImport = /^Code\.require_file\(.*peer_cluster\.exs.*\n\n/;
 
 /** One snippet for each template that is not a drill file. Its path is the prefix: `postgres/stock.ex` is `postgres-stock`. */
 export function templateDrafts(root: string): readonly Draft[] {
   const files = readdirSync(path.join(root, 'design/code'), { recursive: true, encoding: 'utf8' })
     .map((file) => file.split(path.sep).join('/'))
-    .filter((file) => /\.exs?$/.test(file) && !file.endsWith('.drill.exs'));
+    .filter((file) => /\.exs?$/.test(file) && !file.endsWith('.drill.exs') && file !== probeTemplate);
   const texts = new Map(files.map((file) => [file, readTemplate(root, file)]));
 
   return [...texts].map(([file, text]) => {

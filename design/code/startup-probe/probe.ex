@@ -1,0 +1,53 @@
+defmodule MyApp.StartupProbe do
+  @moduledoc """
+  Holds the rollout of a StatefulSet until this node is back. The pod's `startupProbe` runs:
+
+      bin/RELEASE rpc "MyApp.StartupProbe.check!()"
+
+  Do not use it as a readiness or liveness probe: every pod would fail without a majority.
+  """
+
+  @doc """
+  Returns `:ok` once the application runs, and this node's member of each store has caught up.
+  Until then it raises or exits. Before a store is formed, it does not wait for that store.
+
+  A member that has lost its disk fails until you restore it, if a connected peer knows of it.
+  """
+  @spec check!() :: :ok
+  def check! do
+    true = List.keymember?(Application.started_applications(), :my_app, 0)
+    check_raft!()
+    check_mnesia!()
+    :ok
+  end
+
+  # The peers know of a member that has lost its disk. Khepri runs on `:ra`, in a system of its own.
+  defp check_raft! do
+    systems = Enum.filter([:default, :khepri], &is_map(:ra_system.fetch(&1)))
+    stored = for system <- systems, {name, _} <- :ra_directory.list_registered(system), do: name
+    views = :erpc.multicall(Node.list(), :ra_leaderboard, :overview, [], 2_000)
+    known = for {:ok, groups} <- views, {_, _, members} <- groups, member <- members, do: member
+    expected = for {name, at} <- known, at == node(), do: name
+
+    commits =
+      for name <- Enum.uniq(stored ++ expected) do
+        {:ok, _, leader} = :ra.consistent_query({name, node()}, {:erlang, :is_map, []})
+        {name, :ra.key_metrics(leader).commit_index}
+      end
+
+    # A follower learns of a commit a moment after its leader.
+    Process.sleep(500)
+    for {name, index} <- commits, do: true = :ra.key_metrics({name, node()}).last_applied >= index
+  end
+
+  # The peers know of a replica that has lost its disk.
+  defp check_mnesia! do
+    views = :erpc.multicall(Node.list(), :mnesia, :system_info, [:db_nodes], 2_000)
+    expected = for {:ok, nodes} <- views, member <- nodes, do: member
+
+    if :mnesia.system_info(:use_dir) or node() in expected do
+      [_schema, _ | _] = tables = :mnesia.system_info(:local_tables)
+      for table <- tables, do: true = :mnesia.table_info(table, :where_to_read) == node()
+    end
+  end
+end
