@@ -114,3 +114,7 @@ export function multiRaftPenalty({ writesPerSecond = 0, gigabytes = 0 }: Answers
   const isEnough = writesPerSecond <= singleRaftGroupLimits.writesPerSecond && gigabytes <= singleRaftGroupLimits.gigabytes;
   return isEnough ? { against: [3, 'One Raft group handles this load, without routing or rebalancing.'] } : {};
 }
+
+/** For an option that suits “up to a few hundred a second”, beside one that writes in batches. */
+export const statementForEachWrite = ({ writesPerSecond = 0 }: Answers): Partial<Option> =>
+  writesPerSecond > 500 ? { against: [2, 'Each write is a statement of its own, and here there are more than 500 a second.'] } : {};

@@ -6,7 +6,7 @@ import { etcdLease, redisAsArbiter, redisLease, reuseFromKind, storeLease, withC
 import page from './lock.md';
 import { place } from './place';
 
-const heldByJobOverrides: Partial<Option> = {
+const ownConnectionOverrides = ({ count = 0 }: Answers): Partial<Option> => ({
   recipe: 'long',
   why: 'Others wait for it, and a crash frees it: nothing has to be renewed.',
   sentence: () => 'Take an advisory lock in Postgres for each key, on a connection that its holder keeps until it ends.',
@@ -20,10 +20,6 @@ const heldByJobOverrides: Partial<Option> = {
     'Each key in use takes a connection per node: mind `max_connections`. For hundreds, use claims with an expiry.',
     'PgBouncer in transaction mode gives the lock to others: connect directly.',
   ],
-};
-
-const heldByProcessOverrides = ({ count = 0 }: Answers): Partial<Option> => ({
-  ...heldByJobOverrides,
   ...(count > 100 && { against: [5, 'Each key keeps a connection open, and here there are more than a hundred.'] }),
 });
 
@@ -80,18 +76,14 @@ export const lock = kindFrom(page, {
     held: 'moment',
     writesPerSecond: 100,
   },
-  implied: ({ held }) => (held === 'process' ? { count: 10, writesPerSecond: 1 } : {}),
+  implied: ({ held }) => (held === 'process' ? { count: 10, writesPerSecond: 1 } : held === 'job' ? { count: 10 } : {}),
   obvious: ['global'],
   fits: {
     'postgres-lock': [
       10,
       'The lock ends with the transaction, also when the node dies, and keys do not wait for each other.',
       (answers) =>
-        answers.held === 'process'
-          ? heldByProcessOverrides(answers)
-          : answers.held === 'job'
-            ? heldByJobOverrides
-            : transactionScopedLock(answers),
+        answers.held === 'process' || answers.held === 'job' ? ownConnectionOverrides(answers) : transactionScopedLock(answers),
     ],
     claim: [
       10,

@@ -1,5 +1,6 @@
 import { kindFrom } from '../option-page';
 import { batches } from '../options/batches';
+import { statementForEachWrite } from '../variants';
 import page from './measurements.md';
 
 export const measurements = kindFrom(page, {
@@ -23,9 +24,10 @@ export const measurements = kindFrom(page, {
     postgres: [
       8,
       'An insert for each row is the simplest, up to a few hundred a second.',
-      {
+      (answers) => ({
+        ...statementForEachWrite(answers),
         most: { writesPerSecond: [5_000, 'each row is a transaction on one primary'] },
-      },
+      }),
     ],
     shards: [6, 'Only worth it when one database is full even with batches.'],
     'counters-per-node': [5, 'Enough where only sums are needed, and a restart may lose them.'],

@@ -212,6 +212,12 @@ const expectedRecommendations: Readonly<Record<string, readonly (readonly [Situa
     [{ kind: 'messaging', survives: false, regions: true, nodes: 20 }, 'pubsub'],
   ],
   'a lock held for a whole job gets a Postgres lock': [[{ kind: 'lock', held: 'job' }, 'postgres-lock']],
+  'more than a hundred long-held keys get claims, not a connection each': [
+    [{ kind: 'lock', held: 'job', count: 100 }, 'postgres-lock'],
+    [{ kind: 'lock', held: 'job', count: 2_000 }, 'claim'],
+    [{ kind: 'lock', held: 'process', count: 2_000 }, 'claim'],
+    [{ kind: 'lock', held: 'moment', count: 2_000 }, 'postgres-lock'],
+  ],
   'a concurrency limit uses a shared store if there is one, and a share per node otherwise': [
     [{ kind: 'concurrency' }, 'claim'],
     [{ kind: 'concurrency', runs: ['redis'] }, 'redis'],
@@ -488,4 +494,15 @@ test('a job is assumed to do damage if it runs twice, and that is asked first wh
     const { next, others } = decide({ kind: 'job' }, { runs: [runs] });
     assert.deepEqual([next?.id, others.find(({ option }) => option === 'global')?.ruledOut], ['twice', true], runs);
   }
+});
+
+test('an option loses points beyond the limit that its own text states', () => {
+  const scoreOf = (situation: Situation, option: string) => decide(situation).others.find((one) => one.option === option)?.score;
+  assert.equal(scoreOf({ kind: 'lock', held: 'job', count: 2_000 }, 'postgres-lock'), 5);
+  for (const kind of ['last-seen', 'measurements'])
+    assert.deepEqual(
+      [300, 2_000].map((writesPerSecond) => scoreOf({ kind, writesPerSecond }, 'postgres')),
+      [8, 6],
+      kind,
+    );
 });
