@@ -12,7 +12,7 @@ export type Files = Readonly<Record<string, string>>;
 
 const extract = await createExtractor();
 
-const projectOf = onceFor((files: Files) => {
+export const projectOf = onceFor((files: Files) => {
   const all = Object.entries(files);
   const sources = emptySources(extract).with(new Map(all.filter(([path]) => isElixir(path))));
   return buildProject({

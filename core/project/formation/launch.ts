@@ -10,6 +10,7 @@ import { contains } from '../../text/positions';
 import { isDevOrSamplePath } from '../manifests';
 import { containersIn, type OwnContainer } from '../platforms/containers';
 import { flyVariables } from '../platforms/fly';
+import { referencedValueOf, withReferencesResolved } from '../platforms/kubernetes-command';
 import { readFlags } from '../platforms/release';
 import { commandFlagsVariable, runShell, type ShellSnapshot } from '../platforms/shell';
 import { expandWord, releaseVersion, withoutEex } from '../platforms/shell-words';
@@ -210,7 +211,8 @@ function launchOf(
   }
 
   const isOnFly = container?.platform === 'fly' || (container?.isSure ? false : undefined);
-  const around = { release: releaseName, hostname, isOnFly, outside: externalValueOf };
+  const referenced = (variable: string) => container && referencedValueOf(container, variable);
+  const around = { release: releaseName, hostname, isOnFly, referenced, outside: externalValueOf };
   const run = (shell: ShellSnapshot, { path, text }: TextFile): ShellSnapshot =>
     runShell(text, (range) => ({ path, range }), shell, around);
 
@@ -229,7 +231,10 @@ function launchOf(
     let shell: ShellSnapshot = { variables };
     // `rpc` is run through `docker exec` or similar, which skips the entry point and the command.
     if (name === 'start') {
-      for (const { words, place } of executed) for (const line of scriptsIn(words)) shell = runShell(line, () => place, shell, around);
+      for (const command of executed) {
+        const words = container?.pod && command === container.command ? withReferencesResolved(command.words, container) : command.words;
+        for (const line of scriptsIn(words)) shell = runShell(line, () => command.place, shell, around);
+      }
       shell = wrappers.reduce(run, shell);
     }
     if (script) {

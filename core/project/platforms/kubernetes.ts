@@ -11,6 +11,7 @@ import {
   textsAt,
   textWithTemplateHoles,
 } from './documents';
+import { referencedValueOf } from './kubernetes-command';
 import { interpolate, type SymbolicText, secretOf, type UnknownPart, type UnreadSource, unreadPart, type Variable } from './values';
 import { type Container, deploymentEnvironmentOfPath, type Pod, type ResourceBundle, type TextsByPath, variablesIn } from './workload';
 
@@ -140,8 +141,9 @@ function podVariablesOf({ bundle, workload, container }: Pod): Pick<Container, '
   }
   const written = variablesIn(nodeAtPath(container, 'env'));
   const expanded = (text: string, place: Place): SymbolicText =>
-    interpolate(text, /\$\((\w+)\)|\$\{?(\w+)\}?|\uE000+/g, ([whole, reference, other]) => {
-      if (reference !== undefined) return variables.get(reference)?.value ?? (unread ? [{ label: `\${${reference}}`, unread }] : [whole]);
+    interpolate(text, /\$\$|\$\(([\w.-]+)\)|\$\{?(\w+)\}?|\uE000+/g, ([whole, reference, other]) => {
+      if (whole === '$$') return ['$'];
+      if (reference !== undefined) return referencedValueOf({ variables, ...(unread && { unread }) }, reference) ?? [whole];
       // Kubernetes expands only `$(POD_IP)`, so `${POD_IP}` stays literal. Other `${…}` references may be filled in by `envsubst`.
       return written.some(({ name, item }) => name === other && nodeAtPath(item, 'valueFrom', 'fieldRef'))
         ? [whole]

@@ -18,11 +18,16 @@ export interface ExpansionContext {
   readonly hostname: string | UnknownPart;
   /** Whether the node runs on Fly.io, where `/etc/hosts` has a `fly-local-6pn` line. Undefined if the platform is unknown. */
   readonly isOnFly: boolean | undefined;
+  /** The value of a `markedReference`. */
+  readonly referenced?: (name: string) => SymbolicText | undefined;
   lookUp(name: string): SymbolicText;
   assign(name: string, value: SymbolicText): void;
 }
 
-const [nameMark, versionMark] = ['\uE001', '\uE002'];
+const [nameMark, versionMark, referenceMark] = ['\uE001', '\uE002', '\uE003'];
+
+/** Stands for a variable that the platform puts into a command before the shell runs, and so also within single quotes. */
+export const markedReference = (name: string): string => referenceMark + name + referenceMark;
 
 /** Replaces EEx output tags with marker characters, and EEx conditionals with shell `if`s whose condition is unknown. Preserves offsets. */
 export function withoutEex(text: string): string {
@@ -38,7 +43,7 @@ export function withoutEex(text: string): string {
 
 export const releaseVersion: UnknownPart = { label: '<version>', isSet: true, hasDot: true, changes: true };
 
-const simpleWordPartPattern = /\uE000+|\uE001+|\uE002+|\$(?:[A-Za-z_]\w*|[\d@*#?$!])|[^\\'"`$\uE000-\uE002]+/y;
+const simpleWordPartPattern = /\uE000+|\uE001+|\uE002+|\uE003[\w.-]+\uE003|\$(?:[A-Za-z_]\w*|[\d@*#?$!])|[^\\'"`$\uE000-\uE003]+/y;
 
 export function expandWord(word: string, context: ExpansionContext, depth = 0): SymbolicText {
   if (depth > 10) return [opaquePart];
@@ -74,6 +79,7 @@ function expandPartAt(expansion: Expansion, at: number): number {
   if (character === nameMark) append(parts, ...context.release);
   else if (character === versionMark) append(parts, releaseVersion);
   else if (character === unknownMark) append(parts, opaquePart);
+  else if (character === referenceMark) append(parts, ...(context.referenced?.(simple?.slice(1, -1) ?? '') ?? [opaquePart]));
   else if (character === quote) expansion.quote = '';
   else if (quote === "'") append(parts, simple ?? character);
   else if (simple !== undefined) append(parts, ...expandTextOrVariable(simple, context));
