@@ -83,6 +83,8 @@ export interface ReleaseContainer {
   /** Its own `RELEASE_NODE`, which the start script may override. */
   readonly nodeName: string | undefined;
   readonly replicas: number | undefined;
+  /** Differs from `replicas` under an autoscaler. */
+  readonly maxReplicas?: number | undefined;
   /** The file of the autoscaler that targets the workload. */
   readonly autoscaler: string | undefined;
   /** A directory that outlives the container. In a pod, only one from a claim template. */

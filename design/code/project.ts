@@ -11,6 +11,7 @@ import { mentionsLibrary } from './in-use';
 import { withLineBreaks } from './line-breaks';
 import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
+import { nodeCountOf } from './node-count';
 import { obanFiles } from './oban/instance';
 import { localConfigName, runtimeConfigPathIn } from './release-config';
 import { withoutGuards } from './release-guard';
@@ -80,7 +81,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const releases = files.has('mix.exs') ? await reading.setup?.() : undefined;
   const elixirPins = [...(releases?.elixirPins ?? []), ...(await buildpackPins(root, read))];
   const umbrellaDependencies = root === '' ? undefined : await umbrellaDependenciesOf(root, reading);
-  return {
+  const facts: ProjectFacts = {
     ...(elixirPins.length > 0 && { elixirPins }),
     deployment: await deploymentOf(releases, app, root, keep),
     ...(app !== undefined && { app }),
@@ -102,6 +103,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     now,
     files,
   };
+  return { ...facts, ...nodeCountOf(facts) };
 }
 
 /**

@@ -83,6 +83,10 @@ export interface ProjectFacts {
   readonly phoenix?: boolean;
   /** The discovery strategy and its file, if it names nodes `app@<ip>`. A node's name then changes with its address. */
   readonly namedByAddress?: string;
+  /** The largest number of nodes that its files state. */
+  readonly nodes?: number;
+  /** Where that number is, as a phrase. */
+  readonly nodesSource?: string;
   readonly elixirPins?: readonly ElixirPin[];
   readonly deployment?: DeploymentFacts;
   /** `apps_path`, set only at an umbrella root, which has no code of its own. */

@@ -12,6 +12,7 @@ interface Project {
   readonly dependencies: Iterable<string>;
   readonly app?: string;
   readonly nodes?: number;
+  readonly nodesSource?: string;
   readonly database?: Database;
   readonly namedByAddress?: string;
 }
@@ -37,7 +38,7 @@ export function situationFromProject(project: Project): Situation {
 export type AnswerSources = Readonly<Partial<Record<QuestionId, string>>>;
 
 /**
- * Returns the evidence for the inferred `runs`, `network` and `disks` answers. Saved answers do not record their origin, so an answer
+ * Returns the evidence for the inferred `runs`, `network`, `nodes` and `disks` answers. Saved answers do not record their origin, so an answer
  * counts as inferred if it equals the one inferred now.
  */
 export function inferredAnswerSourcesOf(situation: Situation, project: Project): AnswerSources {
@@ -46,6 +47,7 @@ export function inferredAnswerSourcesOf(situation: Situation, project: Project):
   const sources: AnswerSources = {
     runs: 'the dependencies',
     network: `\`${discovery}\` in \`mix.exs\``,
+    ...(project.nodesSource && { nodes: project.nodesSource }),
     disks: `${project.namedByAddress}, which names nodes by IP address; disks were not checked`,
   };
   return Object.fromEntries(Object.entries(sources).filter(([id]) => id in inferred && String(inferred[id]) === String(situation[id])));

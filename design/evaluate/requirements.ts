@@ -65,7 +65,7 @@ export function requirementsOf(use: UseCase, situation: Situation, sources: Answ
     { label: 'Partition tolerance', text: toleranceOf(use) },
     {
       label: 'Scale',
-      text: `${[given.nodes === undefined ? marked('nodes', size) : `Up to ${size}, growth included`, ...amounts].join('; ')}.`,
+      text: `${[given.nodes === undefined || sources.nodes ? marked('nodes', size) : `Up to ${size}, growth included`, ...amounts].join('; ')}.`,
     },
     { label: 'Given', text: clauses(true) },
     {

@@ -100,6 +100,9 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (chosenFormat || !knowledgeBase) host.stdout.write(renderReports([first, ...others], design, format, host));
   if (given && !knowledgeBase) noteOpenQuestions(reports, design, host);
   noteIrrelevantAnswers(given, set, host);
+  const isCountGiven = set.nodes !== undefined || given?.situations.every(({ nodes }) => nodes !== undefined);
+  if (project.nodesSource && !isCountGiven)
+    host.note(`the number of nodes, ${project.nodes}, comes from ${project.nodesSource}. To change it, pass \`--set nodes=N\`.`);
   if (host.stdout.isTTY && format === 'text' && !design && directory === undefined && first.verbatim === undefined)
     host.stdout.write(
       terminalFooter(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host),

@@ -133,6 +133,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       hostname: plainValue([hostname]),
       nodeName: plainValue(variables.get('RELEASE_NODE')?.value),
       replicas: replicas?.min,
+      maxReplicas: replicas?.max,
       autoscaler: pathOf(pod && autoscalerOf(pod.bundle, pod.workload)?.place),
       volume: plain(pod ? textAt(mount, 'mountPath') : volumes[0]?.directory),
       pod: pod && podOf(pod, place),

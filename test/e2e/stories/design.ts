@@ -106,6 +106,7 @@ step('a decision is saved to project-learnings.md or as a numbered decision reco
   const text = await waitForFileText('project-learnings.md', 'netsplit:end decision/seat-reservations');
   assert.deepEqual(storedAnswers(text)[0]?.answers, {
     app: 'inventory',
+    nodes: 5,
     network: 'private',
     kind: 'inventory',
     name: 'seat reservations',
