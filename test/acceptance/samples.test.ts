@@ -11,6 +11,8 @@ import { agentStore } from '../support/versioned-stores';
 
 interface Sample {
   readonly rule: string;
+  /** A package whose absence is a warning of its own. */
+  readonly dependency?: string;
   readonly faulty: string;
   readonly corrected: readonly string[];
   readonly file?: string;
@@ -160,6 +162,7 @@ const samples: Readonly<Record<string, Sample>> = {
     corrected: [basket('DeltaCrdt.start_link(AWLWWMap, max_sync_size: :infinite)', 'DeltaCrdt.put(state.items, sku, count)', joinReplicas)],
   },
   'a Raft cluster': {
+    dependency: '{:ra, "~> 3.1"}',
     leftInProject: ['info ra-start-without-system'],
     rule: 'ra-start-cluster-signature',
     faulty: inModule(`
@@ -261,8 +264,10 @@ async function findAndFix(t: TestContext, files: Readonly<Record<string, string>
   return cwd;
 }
 
-for (const [name, { rule, faulty, corrected, left = [], leftInProject = [], file = 'lib/sample.ex' }] of Object.entries(samples)) {
-  for (const [where, others] of Object.entries({ 'a lone file': {}, 'a new project': newProject() })) {
+for (const [name, { rule, faulty, corrected, dependency, left = [], leftInProject = [], file = 'lib/sample.ex' }] of Object.entries(
+  samples,
+)) {
+  for (const [where, others] of Object.entries({ 'a lone file': {}, 'a new project': newProject(dependency) })) {
     test(`${name} in ${where} is reported, and its edit fixes it`, async (t) => {
       const expected = 'mix.exs' in others ? [...leftInProject, ...left] : left;
       await assertQuiet(await findAndFix(t, { ...others, [file]: faulty }, rule), file, expected);

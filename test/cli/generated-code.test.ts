@@ -72,6 +72,7 @@ test('every snippet has the name of the project, and passes check', async (t) =>
   const projects = new Map<string, Files>();
   for (const one of snippets) {
     const needs = [...one.description.matchAll(/(\w+) (~> [\d.]*\d)/g)].map(([, name, version]) => `{:${name}, "${version}"}`);
+    if (one.setup?.packages?.includes('ra') && !needs.join().includes('{:ra,')) needs.push('{:ra, "~> 3.1"}');
     // A snippet edits only one file, so the test adds the supervisor child, as a user would.
     const supervisor = one.description.includes('`libcluster-supervisor`')
       ? [expand(snippet('libcluster-supervisor'), 'lib/shop/application.ex')]
