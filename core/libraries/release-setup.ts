@@ -8,8 +8,8 @@ export interface ReleaseSetup {
   readonly unparsedPaths?: readonly string[];
   /** Whether any file has a Kubernetes workload, whatever it runs. */
   readonly hasWorkloads: boolean;
-  /** Doctor's contradictions, and what it cannot tell. Empty if the files show that the nodes meet. */
-  readonly doubts: readonly string[];
+  /** The names of all Kubernetes Services. */
+  readonly services?: readonly string[];
   /** The Compose files that run the project, also beside another platform. */
   readonly composePaths?: readonly string[];
   /** From `.tool-versions` and the images that build the release. */
@@ -21,6 +21,19 @@ export interface ElixirPin {
   readonly version: string;
 }
 
+export interface FilePlace {
+  readonly path: string;
+  readonly line: number;
+}
+
+/** A contradiction or a manual check of doctor's. Only a check has `confirm`. */
+export interface FormationRemark {
+  readonly id: string;
+  readonly text: string;
+  readonly place: FilePlace;
+  readonly confirm?: { readonly command: string; readonly expect: string };
+}
+
 export type HostForm = 'address' | 'long' | 'short' | 'unknown';
 
 /** One release in one environment. Here and below, a value is undefined if it is missing, computed, or comes from a template. */
@@ -30,33 +43,48 @@ export interface ReleaseNode {
   readonly script: string;
   /** The file that keeps that script from running: it starts Mix, or builds the release without `rel`. */
   readonly scriptIgnoredBy: string | undefined;
-  /** The file that starts the application with Mix, which ignores the `RELEASE_` variables. */
-  readonly mixStart: string | undefined;
+  /** Only `mix release` reads `env.sh.eex` and the `RELEASE_` variables. */
+  readonly startedBy: 'release' | 'mix' | 'distillery';
+  /** Whether the files show all of the node's environment, so that a variable which they lack is unset. */
+  readonly isComplete: boolean;
   /** The path of `bin/RELEASE` in the container, if its command shows it. */
   readonly executable: string | undefined;
+  /** The name that a file gives to the node. */
   readonly name: NodeName | undefined;
+  readonly identity: NodeIdentity;
   readonly distribution: { readonly path: string; readonly mode: string | undefined } | undefined;
   /** The file that selects IPv6. */
   readonly ipv6: string | undefined;
-  /** The file that sets the cookie, or names a source that may. */
-  readonly cookie: { readonly path: string; readonly isSure: boolean } | undefined;
+  /** The place that sets the cookie, or names a source that may. */
+  readonly cookie: FilePlace | undefined;
+  /** `secret` and `literal` only if all nodes of the environment have that one. `build` is the cookie that `mix release` generates. */
+  readonly cookieSource: 'secret' | 'literal' | 'build' | undefined;
   readonly variables: readonly (readonly [name: string, path: string])[];
-  /** How many nodes `CLUSTER_NODES` lists. */
-  readonly listedCount: number;
+  /** The absolute paths in variables that end in `_DIR`. No other value is exposed, since it may be a secret. */
+  readonly directories: Readonly<Record<string, string>>;
+  /** The nodes in `CLUSTER_NODES`, as doctor shows them. */
+  readonly listed: readonly string[];
+  readonly remarks: readonly FormationRemark[];
   readonly discovery: readonly Discovery[];
   /** Only a container that the files show to run the release. */
   readonly container: ReleaseContainer | undefined;
 }
 
-export interface NodeName {
-  readonly path: string;
-  /** The lines that assign `RELEASE_NODE`, if that file is a script. */
-  readonly lines: readonly number[];
+/** The name that the node has when it runs, also by default. */
+export interface NodeIdentity {
+  /** As doctor shows it, such as `shop@<pod IP>`. */
+  readonly text: string | undefined;
+  /** Whether the part before the `@` stays the same from one deploy to the next. */
+  readonly base: 'fixed' | 'changing' | 'unknown';
+  /** `pod` is the DNS name of a StatefulSet's pod, and `machine` that of a Machine on Fly.io. */
+  readonly host: 'fixed' | 'pod' | 'machine' | 'address' | 'changing' | 'unknown';
+}
+
+export interface NodeName extends FilePlace {
+  /** Whether that file is a shell script which starts the release, such as an entry point. */
+  readonly isInWrapper: boolean;
   readonly basename: string | undefined;
   readonly host: HostForm;
-  /** As doctor shows it, such as `<pod IP>`. */
-  readonly hostText: string;
-  readonly literal: string | undefined;
 }
 
 export interface Discovery {
@@ -64,6 +92,7 @@ export interface Discovery {
   /** `address` is `app@<IP address>`, and `pod` a StatefulSet's DNS name. `any` lets nodes announce their names. */
   readonly dials: 'address' | 'pod' | 'list' | 'any' | 'unknown';
   readonly path?: string;
+  readonly line?: number;
   readonly basename?: string | undefined;
   /** The Kubernetes Service that it looks up. */
   readonly service?: string | undefined;
@@ -71,25 +100,48 @@ export interface Discovery {
   readonly variable?: string | undefined;
   /** Whether a source that cannot be read, such as a Secret, may set that variable. */
   readonly mayBeSet?: boolean;
+  /** The nodes that it dials, if the files list them. */
+  readonly hosts?: readonly string[] | undefined;
+  /** The variables that it needs and that no file sets, with the option that each is for. */
+  readonly unset?: readonly (readonly [variable: string, option: 'query' | 'basename' | 'namespace' | 'hosts'])[];
+  /** Whether the files show that it runs on this node. */
+  readonly runs?: boolean;
+  /** Whether the files show that its lookup returns this deployment's nodes, and that it dials the names which they have. */
+  readonly findsPeers?: boolean;
 }
 
-export interface ReleaseContainer {
+export interface ReleaseContainer extends FilePlace {
   readonly platform: 'kubernetes' | 'compose' | 'fly' | 'ecs';
   readonly environment: string;
-  readonly path: string;
   /** Of the workload, or of the Compose service. */
   readonly name: string | undefined;
   readonly hostname: string | undefined;
-  /** Its own `RELEASE_NODE`, which the start script may override. */
-  readonly nodeName: string | undefined;
+  /** Whether a template or a patch that was not read may add settings, so that no default is certain. */
+  readonly isOpen: boolean;
+  /** The least number. On Fly.io it is `min_machines_running`. */
   readonly replicas: number | undefined;
   /** Differs from `replicas` under an autoscaler. */
   readonly maxReplicas?: number | undefined;
-  /** The file of the autoscaler that targets the workload. */
-  readonly autoscaler: string | undefined;
-  /** A directory that outlives the container. In a pod, only one from a claim template. */
-  readonly volume: string | undefined;
+  readonly autoscaler: FilePlace | undefined;
+  /** The setting with which Fly.io stops idle Machines. */
+  readonly idleStop: FilePlace | undefined;
+  readonly rollout: Rollout;
+  /** The directories that outlive the container, and that no other node has. */
+  readonly volumes: readonly string[];
   readonly pod: ReleasePod | undefined;
+  readonly service: { readonly networks: readonly string[]; readonly listsVariables: boolean } | undefined;
+}
+
+/** How a deploy replaces the nodes, in the platform's own words. A value that a template supplies is `?`. */
+export interface Rollout {
+  readonly place: FilePlace;
+  readonly strategy?: string | undefined;
+  /** `maxUnavailable`, Fly.io's `max_unavailable`, or Swarm's `parallelism`. */
+  readonly unavailable?: string | undefined;
+  readonly surge?: string | undefined;
+  readonly minReadySeconds?: string | undefined;
+  /** The command of each probe or health check that can hold a deploy. Empty for one that runs no command. */
+  readonly probes: readonly string[];
 }
 
 export interface ReleasePod {
@@ -98,8 +150,6 @@ export interface ReleasePod {
   readonly namespace: string | undefined;
   readonly serviceName: string | undefined;
   readonly labels: Readonly<Record<string, string>> | undefined;
-  /** The keys of the container and of the pod's `securityContext`. */
-  readonly keys: readonly string[];
   /** The variable that passes each field of the pod, such as `status.podIP`. */
   readonly fields: Readonly<Record<string, string>>;
   readonly headless: { readonly path: string; readonly name: string; readonly isEarly: boolean; readonly hasPorts: boolean } | undefined;

@@ -222,11 +222,14 @@ export interface Evidence {
   readonly findings: readonly (Omit<FindingFacts, 'rule'> & { readonly rule: string; readonly uri: string })[];
 }
 
-/** Request to the server: how the Mix project in the folder `{ uri }` is deployed. `FileParams` → `ReleaseSetup`, or null. */
+/** Request to the server: how the Mix project in the folder `{ uri }` is deployed. `ReleaseSetupParams` → `ReleaseSetup`, or null. */
 export const releaseSetupRequest = 'netsplit/releaseSetup';
 
 /** Request to the server: checks the Mix project in a folder as it would be after a change. `OutlookParams` → `ChangeOutlook`, or null. */
 export const outlookRequest = 'netsplit/outlook';
+
+/** With `files`, the answer is for the project as it would be after that change. */
+export type ReleaseSetupParams = FileParams & Partial<OutlookParams>;
 
 export interface OutlookParams extends FileParams {
   /** The new and changed files, relative to the folder. */

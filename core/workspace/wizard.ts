@@ -5,7 +5,7 @@ import { type LintFinding, lintManifest, lintProject } from '../lint/linter';
 import type { Rule } from '../lint/rule';
 import { withClusterSetting } from '../project/evidence';
 import { formationOf } from '../project/formation/formation';
-import type { Contradiction, Formation } from '../project/formation/model';
+import type { Contradiction } from '../project/formation/model';
 import { releaseSetupOf } from '../project/formation/release-setup';
 import { resolvePath } from '../project/platforms/workload';
 import type { ProjectFacts } from '../project/project';
@@ -27,37 +27,31 @@ async function open({ projects }: Workspace, folder: string) {
   return { root, project, inner, relative, describe };
 }
 
-/** `whatIsMissing` is doctor's list of what the files leave open. */
-export async function releaseSetupAt(
-  workspace: Workspace,
-  folder: string,
-  whatIsMissing: (formation: Formation) => { readonly missing: readonly string[] } | undefined,
-): Promise<ReleaseSetup | undefined> {
+/** The paths are relative to the folder. */
+type ChangedFiles = readonly { readonly path: string; readonly text: string }[];
+
+const textsOf = (inner: string, files: ChangedFiles) => new Map(files.map(({ path, text }) => [resolvePath(inner, path), text]));
+
+/** Reads the deployment as it would be with these files. Runs no rule, and writes nothing. */
+export async function releaseSetupAt(workspace: Workspace, folder: string, files: ChangedFiles = []): Promise<ReleaseSetup | undefined> {
   const opened = await open(workspace, folder);
   if (!opened) return undefined;
-  const formation = formationOf(opened.project);
-  const missing = (formation.contradictions.length === 0 && whatIsMissing(formation)?.missing) || [];
-  const doubts = [...formation.contradictions.map(opened.describe), ...missing.map((gap) => `Doctor cannot tell. ${gap}`)];
-  const setup = releaseSetupOf(opened.project, opened.relative);
-  // Doctor calls this a contradiction only once it knows that the discovery runs.
-  const short = setup.nodes.find((node) => node.distribution?.mode === 'short' && node.discovery.some(({ dials }) => dials === 'address'));
-  if (short && missing.length > 0)
-    doubts.push(`\`${short.distribution?.path}\` sets short names, but discovery by address needs long ones.`);
-  return { ...setup, doubts };
+  const { project, inner, relative } = opened;
+  return releaseSetupOf(files.length > 0 ? project.supposing(textsOf(inner, files)) : project, relative);
 }
 
-/** Checks the whole project as it would be with these files, whose paths are relative to the folder. Writes nothing. */
+/** Checks the whole project as it would be with these files. Writes nothing. */
 export async function outlookAt(
   workspace: Workspace,
   rules: readonly Rule[],
   folder: string,
-  files: readonly { readonly path: string; readonly text: string }[],
+  files: ChangedFiles,
   betweenFiles?: () => Promise<void>,
 ): Promise<ChangeOutlook | undefined> {
   const opened = await open(workspace, folder);
   if (!opened) return undefined;
   const { root, project, inner, describe } = opened;
-  const texts = new Map(files.map(({ path, text }) => [resolvePath(inner, path), text]));
+  const texts = textsOf(inner, files);
   const supposed = project.supposing(texts);
   const { contradictions } = formationOf(supposed);
   const linter = createLinter(rules, workspace);

@@ -18,8 +18,10 @@ import { install } from './install';
 import { recipeLimitationOf } from './limits';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
 import { recipes } from './recipes';
+import { runtimeConfigOf } from './release-config';
+import { needsOf, withRequirements } from './requirements/needs';
 import { coverageOf } from './tested';
-import type { GeneratedCode, ProjectFacts } from './types';
+import type { CodeFile, GeneratedCode, ProjectFacts } from './types';
 
 /** The files for the option that the user chose, or else for the recommended one. */
 export function codeForDecision({ situation, recommended, chosen = recommended }: Decision, project: ProjectFacts): GeneratedCode {
@@ -78,27 +80,51 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const write = (template: string) => placed(withMembers(rename(withSafeAliases(sized(fitted(template)), rename)), members));
   // The plan decides which discovery the project gets, if any.
   const own = plan?.isRequested ? { pieces: [], needs: [] } : recipe;
-  const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target)));
+  const deploymentSteps: string[] = [];
+  const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target, deploymentSteps)));
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
   const collision = collisionOf(installed.files, project.defined, isNamed);
-  const keepsCluster = !plan && !isCutOff;
-  const doubts = needsMesh && (keepsCluster || installed.files.length === 0) ? (project.deployment?.doubts ?? []) : [];
-  const unparsed = plan ? (project.deployment?.unparsedPaths ?? []).map(unparsedNote) : [];
-  const complete = installed.manual
-    ? 'Only changes by hand are left.'
-    : doubts.length > 0
-      ? 'The project has the code, but its files do not show that the nodes meet. Run `netsplit doctor`.'
-      : 'The project already has everything that this design needs.';
-  const code: GeneratedCode = {
-    ...empty,
-    ...installed,
-    ...(collision && !collision.inPlace && { refused: collision.text }),
-    notes: [...(collision ? [collision.text] : []), ...unparsed, ...installed.notes, ...doubts, ...(isCutOff ? [unconnectedNote] : [])],
-    ...(needsMesh && { needsMesh }),
-    tested: coverageOf(option, key),
-    ...(installed.files.length === 0 && { exists: true, none: complete }),
-  };
-  return withElixirChecked(code, project.elixirPins);
+  const unparsed = needsMesh ? (project.deployment?.unparsedPaths ?? []).map(unparsedNote) : [];
+  const needs = needsMesh && !isCutOff ? { ...needsOf(option, recipe, plan, project, answers, installed), deploymentSteps } : undefined;
+  const ignored = unloadedSettingsOf(installed.files, project);
+  if (ignored) return { ...empty, none: ignored };
+  // An earlier run may have added a package that is still not in mix.lock.
+  const isUnfetched = (name: string) => project.dependencies.includes(name) && project.locked && project.locked[name] === undefined;
+  const unfetched = needs && [...recipe.needs, 'libcluster'].some(isUnfetched) ? ['Run `mix deps.get`.'] : [];
+  const isUnchanged = installed.files.length === 0;
+  const code = withRequirements(
+    {
+      ...empty,
+      ...installed,
+      ...(collision && !collision.inPlace && { refused: collision.text }),
+      notes: [
+        ...(collision ? [collision.text] : []),
+        ...unparsed,
+        ...new Set([...unfetched, ...installed.notes]),
+        ...(isCutOff ? [unconnectedNote] : []),
+      ],
+      ...(needsMesh && { needsMesh }),
+      ...(needs && { needs }),
+      tested: coverageOf(option, key),
+    },
+    isUnchanged ? project.deployment : undefined,
+  );
+  return withElixirChecked(isUnchanged ? { ...code, exists: true, none: whatIsLeft(code) } : code, project.elixirPins);
+}
+
+function whatIsLeft({ manual, requirements = [] }: GeneratedCode): string {
+  if (manual) return 'Only changes by hand are left.';
+  return requirements.every(({ status }) => status === 'met')
+    ? 'The project already has everything that this design needs.'
+    : 'The project has the code, but its files do not show that the deployment meets every requirement.';
+}
+
+/** Says why there is no code, if it needs a new runtime.exs that the release would not load. */
+function unloadedSettingsOf(files: readonly CodeFile[], project: ProjectFacts): string | undefined {
+  const path = runtimeConfigOf(project);
+  const isDistillery = project.deployment?.nodes.some(({ startedBy }) => startedBy === 'distillery');
+  if (!isDistillery || !files.some((file) => file.path === path && !file.edit)) return undefined;
+  return `Distillery builds this release, and does not load \`${path}\`, where the settings of this code belong. Move to \`mix release\`, and generate the code again.`;
 }
 
 const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';

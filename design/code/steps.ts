@@ -1,4 +1,4 @@
-/** Adapts an option's implementation steps, which assume generated code, for designs that have none. */
+/** The steps after a design: those that its code leaves to the user, and the option's own, adapted for a design that has no code. */
 import { joinWithAnd } from '../../core/text/words';
 import type { KindId, OptionId } from '../decide/ids';
 import type { Recommendation } from '../decide/types';
@@ -24,4 +24,35 @@ export function withStepsFor(code: GeneratedCode, kind: KindId, selected: Recomm
   const [first, ...rest] = selected.steps.map(yours);
   const write = `Write \`${code.module}\` yourself${names.length > 0 ? `, with ${joinWithAnd(names)}` : ''}.`;
   return { ...selected, steps: [`${write} ${first}`, ...rest], watch: selected.watch.map(yours) };
+}
+
+const fetchesPackages = (note: string): boolean => /`mix deps\.(?:get|update)\b/.test(note);
+/** A group is formed only once its members run. */
+const formsGroup = (note: string): boolean => note.includes('.form()`');
+
+/**
+ * The notes and the pending requirements, in the order in which to do them. `local` are the host's steps for a trial on this machine, and
+ * `howToAnswer` says how to give the platform where no page asks for it.
+ */
+export function remainingSteps(
+  { notes, needs, manual = [], requirements = [] }: GeneratedCode,
+  { local = [], howToAnswer = '' }: { readonly local?: readonly string[]; readonly howToAnswer?: string } = {},
+): readonly string[] {
+  const has = (status: string) => requirements.some((one) => one.status === status);
+  const asksPlatform = needs !== undefined && !needs.platform && (has('unknown') || has('not-met'));
+  return [
+    ...notes.filter(fetchesPackages),
+    ...notes.filter((note) => !fetchesPackages(note) && !formsGroup(note) && !needs?.deploymentSteps.includes(note)),
+    ...[...new Set(manual.map(({ path }) => path))].map((path) => `Make the change by hand that the wizard shows for \`${path}\`.`),
+    ...local,
+    ...(asksPlatform
+      ? [
+          `For files and examples that fit Kubernetes, Fly.io or fixed hosts, answer “Where do the nodes run?”${howToAnswer}, and generate the code again.`,
+        ]
+      : []),
+    ...notes.filter((note) => needs?.deploymentSteps.includes(note)),
+    ...(has('not-met') ? ['Before you deploy, make the change under each requirement that is not met.'] : []),
+    ...(has('unknown') ? ['Check each unknown requirement with its command, in staging before production.'] : []),
+    ...notes.filter((note) => formsGroup(note) && !fetchesPackages(note)),
+  ];
 }

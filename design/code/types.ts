@@ -3,6 +3,7 @@
 import type { ElixirPin, ReleaseSetup } from '../../core/libraries/release-setup';
 import type { Database } from '../decide/project';
 import type { Platform } from '../decide/questions';
+import type { DeploymentNeeds, RequirementResult } from './requirements/types';
 
 export interface GeneratedCode {
   /** The name of the main generated module, such as `Shop.SeatReservations`. Set even if there are no files. */
@@ -23,12 +24,16 @@ export interface GeneratedCode {
   readonly configuration: readonly { readonly path: string; readonly text: string }[];
   /** Manual steps, and edits that could not be made: sentences with code in backticks. */
   readonly notes: readonly string[];
-  /** Lines for files that are never edited, such as the user's start script and manifests. */
+  /** Lines for Elixir code that is never edited, such as the user's own topology. */
   readonly manual?: readonly ManualEdit[];
   /** Why the files must not be written: the project has one of their modules or tables, or too old an Elixir. Repeated in `notes`. */
   readonly refused?: string;
   /** Set if the code needs connected nodes. */
   readonly needsMesh?: true;
+  /** What such code requires of the deployment. */
+  readonly needs?: DeploymentNeeds;
+  /** The result for each of `needs`. While there are files to write, each is unknown until the host calls `withRequirements`. */
+  readonly requirements?: readonly RequirementResult[];
   /** Whether the recipe was run or only compiled; absent where there is no code. */
   readonly tested?: TestCoverage;
 }

@@ -3,6 +3,7 @@
  */
 import { testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { bullets, codeSpan, fencedCodeLines, languageOf, links, numberedList, proseMarkdown } from '../../core/text/markdown';
+import { remainingSteps } from '../code/steps';
 import { capChoiceText } from '../decide/cap-choice';
 import { isGoodFit, maxQuestionsAsked, rivalIn } from '../decide/decide';
 import { evaluationSummaryOf } from '../evaluate/brief';
@@ -13,6 +14,7 @@ import { loadQuestions } from '../evaluate/requirements';
 import type { ComparedOption, Evaluation, Listing } from '../evaluate/types';
 import type { LabelledText } from '../shared/labelled';
 import { unmigratedAnswersExplanation, unmigratedAnswersTitle } from './answer';
+import { requirementLines, requirementsTitle } from './deployment';
 import type { Report } from './report';
 
 type Lines = readonly string[];
@@ -150,6 +152,7 @@ export function operationsSections({ decision, code, evaluation }: Report, level
   const subject = subjectOf(decision, code);
   const brief = evaluationSummaryOf(subject, code);
   const { design, quorum, cluster, plan, configuration, operations } = evaluation;
+  const steps = remainingSteps(code).filter((step) => !step.includes(testIgnoreFiltersOption));
   const failures = subject.assessment.failures.slice(0, 3).map(({ when, result }) => ({ label: when, text: result }));
   const signals = plan.monitoring.slice(0, 2).map(({ signal, alert }) => `${proseMarkdown(signal)}. **Alert**: ${proseMarkdown(alert)}`);
   return [
@@ -159,10 +162,9 @@ export function operationsSections({ decision, code, evaluation }: Report, level
     ...section(level, 'Testing', proseBullets(brief.testing)),
     ...section(level, 'Monitoring', bullets(signals)),
     ...section(level, 'Rollback', numberedList(plan.rollback.map(proseMarkdown))),
-    ...section(level, 'Configuration', [
-      ...mergeListingsByFile(configuration).flatMap(listing),
-      ...proseBullets(code.notes.filter((note) => !note.includes(testIgnoreFiltersOption))),
-    ]),
+    ...section(level, 'Configuration', mergeListingsByFile(configuration).flatMap(listing)),
+    ...section(level, requirementsTitle, requirementLines(code)),
+    ...section(level, 'Remaining steps', numberedList(steps.map(proseMarkdown))),
     ...section(level, 'Common operations', [
       ...(operations ? listing(operations) : []),
       ...[code.none ?? code.tested?.text].flatMap((text) => (text === undefined ? [] : [proseMarkdown(text), ''])),

@@ -2,7 +2,7 @@
 
 import { capitalize } from '../../core/text/words';
 import { codeForDecision } from '../code/code';
-import { withStepsFor } from '../code/steps';
+import { remainingSteps, withStepsFor } from '../code/steps';
 import type { GeneratedCode, ProjectFacts } from '../code/types';
 import { isUndecided, kindQuestion, optionFor, selectedOptionOf, useCaseOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
@@ -59,5 +59,12 @@ export function titleOf({ name, kind }: Situation): string {
 
 /** A report as `--format json` prints it. */
 export function reportJson({ decision, evaluation, code, verbatim }: Report): object {
-  return { ...decision, evaluation, tested: code.tested, savedText: verbatim };
+  return {
+    ...decision,
+    evaluation,
+    tested: code.tested,
+    deployment: code.requirements,
+    remainingSteps: remainingSteps(code),
+    savedText: verbatim,
+  };
 }

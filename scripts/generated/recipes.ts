@@ -13,38 +13,40 @@ ${items.join('\n')}
 
 ### Deployment
 
-For code that uses distributed Erlang, and for the option \`libcluster\`, the wizard also writes these, if missing:
+A design that needs connected nodes lists what it requires of any deployment:
 
-- A libcluster topology.
-- The start script \`rel/env.sh.eex\`, which names the node.
+| Design | Requirements |
+| --- | --- |
+| Any | The nodes find each other, and share a cookie that outlives a build. |
+| \`:global\`, Horde, syn, hash ring | New nodes also meet old ones during a deploy. |
+| State only in memory | They meet, a deploy stops one node at a time and lets its successor sync, and some node always runs. |
+| \`:ra\`, Khepri, Mnesia | Each member keeps its name and its disk, is listed, and keeps running. A deploy stops one at a time, and waits for it. |
+
+The wizard reads your files as [doctor](doctor.md) does, with its own change applied. Each requirement is:
+
+- **Not met**, with the place, the consequence and an example for your platform.
+- **Unknown**, with a command that tells. A variable's name is no evidence of its value.
+- **Met**, with the place, if the files show it for every node.
+
+It adds a libcluster topology, unless you have one. It keeps \`DNSCluster\` for production, unless the nodes need stable
+names. If the platform is known, it also creates these, where your project has no such setting or resource:
+
+- The start script \`rel/env.sh.eex\`, which names the node, if your release would read it.
 - On Kubernetes, a headless Service, and a Deployment or StatefulSet.
 
-**These files have not been tried on a real platform.** The [library suite](#how-the-code-was-tested) boots releases with them in network namespaces that imitate Kubernetes, Fly.io and fixed hosts.
+It updates these until you edit them, and changes no other script or manifest.
+**They have not been tried on a real platform.** The [library suite](#how-the-code-was-tested) boots releases
+with them in network namespaces that imitate Kubernetes, Fly.io and fixed hosts.
 
-Name your platform with \`--set platform=kubernetes\`, \`fly\` or \`hosts\`. Compose counts as \`hosts\`. Without this answer, the wizard looks for a Kubernetes workload, a \`fly.toml\`, or a Compose file that runs the release. It reads them as
-[doctor](doctor.md) does, and names only a workload and container that the files show to run the release. Otherwise it
-says what such a workload needs.
+Name your platform with \`--set platform=kubernetes\`, \`fly\` or \`hosts\`. Otherwise the wizard looks for a Kubernetes
+workload, a \`fly.toml\`, or a Compose file with several nodes, which counts as \`hosts\`.
 
-\`:ra\`, Khepri and Mnesia tie their data to the node's name. So they get names and disks that survive a deploy:
-
-| Platform | Usual setup | Setup for \`:ra\`, Khepri or Mnesia |
+| Platform | Usual names and discovery | For \`:ra\`, Khepri or Mnesia |
 | --- | --- | --- |
-| Kubernetes | Nodes are named by pod address, and found with \`Kubernetes.DNS\`. | Nodes run in a StatefulSet with disks, and are found with \`Kubernetes.DNSSRV\`. |
-| Fly.io | Nodes are named by private IPv6 address, and found with \`DNSPoll\`. | Each node has the host name \`ID.vm.APP.internal\` and a volume. You list the nodes in \`CLUSTER_NODES\`. |
-| Fixed hosts | Nodes are named by host name. You list them in \`CLUSTER_NODES\`. | The names are the same. You also choose a data directory. |
-| Compose | Nodes are named by their service's host name. Replicas of one service are found with \`DNSPoll\`. | Each member has its own service and volume. |
-| Not known | \`DNSPoll\` looks up the DNS name in \`CLUSTER_DNS\`. | You list the members in \`CLUSTER_NODES\`, and the \`Epmd\` strategy can connect them. |
-
-If the platform is not known, the wizard still adds libcluster, but writes no start script or manifest. When you answer \`platform\` later, it replaces its topology.
-
-In a project that already has such files:
-
-- The wizard does not change a start script, manifest or topology that you wrote. It shows the lines for you to add.
-- It may update what it generated earlier, unless you have edited that. For example, if you add Raft later, it switches its topology to stable node names.
-- It keeps a node name, cookie or topology that works for the design.
-- It keeps \`DNSCluster\`, which finds nodes by IP address. If your nodes need stable names, libcluster normally has to replace it.
-- \`DNSCluster\` connects nothing without a DNS query. So, as in a new Phoenix project, the wizard adds libcluster with a topology for development only. It does not if your files already name the nodes of a release.
-- If you have a topology for development, it adds only the one for production.
+| Kubernetes | Pod address, \`Kubernetes.DNS\` | A StatefulSet's pod names, \`Kubernetes.DNSSRV\` |
+| Fly.io | Private IPv6 address, \`DNSPoll\` | \`ID.vm.APP.internal\`, listed in \`CLUSTER_NODES\` |
+| Fixed hosts, Compose services | Host names, listed in \`CLUSTER_NODES\` | The same |
+| Compose replicas, or not known | \`DNSPoll\` on the DNS name in \`CLUSTER_DNS\` | Your names, listed in \`CLUSTER_NODES\` |
 
 The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from \`CLUSTER_NODES\`. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
@@ -52,12 +54,11 @@ On Fly.io and Kubernetes, the script's lines apply only where a variable of that
 \`FLY_APP_NAME\`. So the same image still starts elsewhere, though a Kubernetes topology logs failed lookups there. A
 store needs its members and its directory on every platform.
 
-The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.11.
+The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.11,
+or if the code needs a new \`config/runtime.exs\` under Distillery.
 
-Before it previews or writes a change, the wizard checks the project as it would be afterwards. It lists new errors and
-warnings, and doctor's contradictions. That check does not include the lines that you add by hand.
-
-The wizard writes no cookie to a file. Set \`RELEASE_COOKIE\` from a secret. If you set \`CLUSTER_NODES\` outside the repository, doctor [cannot tell](doctor-reference.md#cannot-tell) from the files whether the nodes connect.
+Before it previews or writes a change, it checks the project as it would be afterwards, and lists new errors and
+warnings. It writes no cookie to a file.
 
 To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The generated settings for libcluster, Raft and Mnesia read that variable. A comment in \`config/runtime.exs\` has the commands that start three nodes. A node that you start without a name runs alone, and needs no epmd.
 

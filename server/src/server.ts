@@ -45,6 +45,7 @@ import {
   type OutlookParams,
   outlookRequest,
   type ProjectReview,
+  type ReleaseSetupParams,
   racesInFile,
   releaseSetupRequest,
   reviewOfProject,
@@ -52,7 +53,6 @@ import {
 } from '../../core/workspace/protocol';
 import { outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
 import { createWorkspace } from '../../core/workspace/workspace';
-import { whatIsMissing } from '../../doctor/cannot-tell';
 import type { createCachedPasses } from '../../host/cache/passes';
 import { createConfigurationErrorPublisher } from './diagnostics/configuration-errors';
 import { createDiagnosticsService } from './diagnostics/open-documents';
@@ -278,7 +278,8 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   );
   connection.onRequest(
     releaseSetupRequest,
-    async ({ uri }: FileParams) => (await releaseSetupAt(workspace, normalizedPathOf(URI.parse(uri)), whatIsMissing)) ?? null,
+    async ({ uri, files: changed }: ReleaseSetupParams) =>
+      (await releaseSetupAt(workspace, normalizedPathOf(URI.parse(uri)), changed)) ?? null,
   );
   connection.onRequest(
     outlookRequest,

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test, { type TestContext } from 'node:test';
-import { checkedCode, mixProjectAt } from '../../cli/src/design/mix-project';
+import { checkedCode, judgedCode, mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
@@ -68,10 +68,12 @@ const image = 'FROM elixir\nCOPY . .\nRUN mix release\nCMD ["bin/shop", "start"]
 const compose = `x-node: &node\n  build: .\nservices:\n  db:\n    image: postgres\n${['one', 'two', 'three'].map((name) => `  ${name}:\n    <<: *node\n    hostname: ${name}\n`).join('')}`;
 
 async function generate(cwd: string, option: OptionId, platform?: Platform) {
-  const code = codeForOption(option, 'other', option, await mixProjectAt(cwd), platform && { platform });
+  const code = await judgedCode(codeForOption(option, 'other', option, await mixProjectAt(cwd), platform && { platform }), cwd);
   write(cwd, Object.fromEntries(code.files.map(({ path, text }) => [path, text])));
-  const lines = (file: string) => code.manual?.find(({ path }) => path === file)?.text ?? '';
-  return { ...code, paths: code.files.map(({ path }) => path), lines };
+  const pending = code.requirements?.filter(({ status }) => status !== 'met') ?? [];
+  const shown = [...(code.manual ?? []), ...pending.flatMap(({ examples = [] }) => examples)];
+  const lines = (file: string) => shown.flatMap(({ path, text }) => (path === file ? text : [])).join('');
+  return { ...code, paths: code.files.map(({ path }) => path), lines, pending: JSON.stringify(pending) };
 }
 
 async function generated(t: TestContext, files: Files, options: readonly OptionId[], platform?: Platform): Promise<string> {
@@ -104,12 +106,12 @@ for (const [name, files, platform] of targets)
           findings.map(({ message }: { message: string }) => message),
           [],
         );
-        // Only the user knows the names of hosts and Machines, so the wizard asks for them in a note.
-        const host = name === 'hosts' ? 'shop.test' : 'vm.shop-prod.internal';
-        const values = { CLUSTER_NODES: `shop@a.${host},shop@b.${host},shop@c.${host}`, DNS_CLUSTER_QUERY: host };
-        const notes = (await generate(cwd, 'libcluster')).notes.join();
+        // Only the user knows the names of hosts and Machines, so a requirement asks for them.
+        const domain = { hosts: '.shop.test', Compose: '' }[name] ?? '.vm.shop-prod.internal';
+        const values = { CLUSTER_NODES: `shop@one${domain},shop@two${domain},shop@three${domain}`, DNS_CLUSTER_QUERY: 'shop.test' };
+        const { pending } = await generate(cwd, 'libcluster');
         for (const [variable, value] of Object.entries(values))
-          if (notes.includes(variable)) write(cwd, { [script]: `${read(cwd, script)}export ${variable}="${value}"\n` });
+          if (pending.includes(variable)) write(cwd, { [script]: `${read(cwd, script)}export ${variable}="${value}"\n` });
         assert.match((await netsplit(['doctor'], { cwd })).stdout, /No contradiction found/);
       });
 
@@ -187,7 +189,7 @@ test('a platform that is answered later replaces the topology of a CRDT', async 
 
 test('DNSCluster stays the only discovery in production, and a project that names its nodes gets no libcluster', async (t) => {
   const cwd = directory(t, phoenix);
-  assert.match((await generate(cwd, 'delta-crdt')).notes.join(), /Production keeps `DNSCluster`.*set `DNS_CLUSTER_QUERY`/);
+  assert.match((await generate(cwd, 'delta-crdt')).pending, /Discovery needs `DNS_CLUSTER_QUERY`/);
   assert.ok(read(cwd, runtime).startsWith(`${phoenix[runtime]}\nif config_env() == :dev and Node.alive?() do\n`));
   const named = await generated(t, { ...phoenix, [script]: 'export RELEASE_NODE="shop@$(hostname -i)"\n' }, ['delta-crdt']);
   assert.doesNotMatch(read(named, 'mix.exs'), /libcluster/);
@@ -247,7 +249,7 @@ export RELEASE_NODE="\${FLY_APP_NAME}-\${FLY_IMAGE_REF##*-}@\${FLY_PRIVATE_IP}"
   const { stderr } = await netsplit(['decide', '--kind', 'inventory', '--option', 'ra', '--code', '.', '--apply'], { cwd });
   assert.match(
     stderr,
-    /change rel\/env.sh.eex by hand.*\n.*FLY_APP_NAME.*\n +export RELEASE_NODE="\$\{RELEASE_NODE:-shop@\$\{FLY_MACHINE_ID\}/,
+    /Not met: Each member keeps its node name \(`rel\/env.sh.eex:4`\)[\s\S]*export RELEASE_NODE="shop@\$\{FLY_MACHINE_ID\}/,
   );
   assert.match(stderr, /libcluster replaces it/);
   assert.equal(read(cwd, script), own);
@@ -274,12 +276,12 @@ test('a topology of the user’s gives the names, and is never edited', async (t
 test('only a workload and container that run the release are named', async (t) => {
   const other = deployment.replaceAll(/store|shop/g, 'reports');
   const unknown = await generate(directory(t, { ...fresh, 'k8s/other.yaml': other }), 'ra', 'kubernetes');
-  assert.doesNotMatch(JSON.stringify([unknown.notes, unknown.manual]), /reports|other\.yaml|delete/);
-  assert.match(unknown.notes.join(), /do not show which workload/);
+  assert.doesNotMatch(JSON.stringify([unknown.notes, unknown.pending]), /reports|other\.yaml|delete/);
+  assert.ok(unknown.requirements?.every(({ status }) => status !== 'met'));
   const sidecar = deployment.replace('containers:\n', '$&        - name: proxy\n          image: example.org/proxy:1\n');
   const { lines, notes } = await generate(directory(t, { ...fresh, 'k8s/app.yaml': sidecar }), 'ra');
   assert.match(lines('k8s/app.yaml'), /containers:\n +- name: web\n[\s\S]*startupProbe/);
-  assert.match(notes.join(), /cannot meet until[\s\S]*Every workload/);
+  assert.match(notes.join(), /Every workload/);
 });
 
 test('the environment overrides the start script, and a host with two addresses gets one', async (t) => {
@@ -293,16 +295,19 @@ test('the environment overrides the start script, and a host with two addresses 
   assert.equal(value('RELEASE_NODE'), 'shop@192.0.2.2');
   assert.equal(value('DNS_CLUSTER_QUERY'), 'store-headless');
   assert.equal(value('DNS_CLUSTER_QUERY', 'DNS_CLUSTER_QUERY=staging'), 'staging');
-  await generate(cwd, 'ra');
-  assert.match(value('CLUSTER_NODES'), /^shop@store-0\./);
-  assert.equal(value('CLUSTER_NODES', 'CLUSTER_NODES=shop@staging'), 'shop@staging');
+  write(cwd, { [script]: read(await generated(t, fresh, ['ra'], 'kubernetes'), script) });
+  assert.match(value('CLUSTER_NODES', 'POD_NAME=shop-0'), /^shop@shop-0\./);
+  assert.equal(value('CLUSTER_NODES', 'POD_NAME=shop-0 CLUSTER_NODES=shop@staging'), 'shop@staging');
 });
 
-test('a cookie in the start script stays, and a project has everything only if doctor agrees', async (t) => {
+test('a cookie in the start script stays, and a project has everything only if it meets every requirement', async (t) => {
   const own = { 'compose.yaml': compose, Dockerfile: image, [script]: 'export RELEASE_COOKIE="$(cat /run/secrets/cookie)"\n' };
-  const { notes, manual } = await generate(directory(t, { ...fresh, ...own }), 'libcluster');
-  assert.doesNotMatch(JSON.stringify([notes, manual]), /cookie/i);
-  assert.match((await generate(await generated(t, phoenix, ['libcluster']), 'libcluster')).none ?? '', /do not show that the nodes meet/);
+  const { notes, pending } = await generate(directory(t, { ...fresh, ...own }), 'libcluster');
+  assert.doesNotMatch(JSON.stringify([notes, pending]), /RELEASE_COOKIE/);
+  assert.match(
+    (await generate(await generated(t, phoenix, ['libcluster']), 'libcluster')).none ?? '',
+    /do not show that the deployment meets/,
+  );
   assert.match((await generate(await generated(t, phoenix, ['libcluster'], 'kubernetes'), 'libcluster')).none ?? '', /has everything/);
 });
 
@@ -315,7 +320,7 @@ test('the project is checked as it would be afterwards, and only new findings ar
   ];
   const notes = (await checkedCode({ ...(await generate(cwd, 'libcluster')), files }, cwd)).notes.join('\n');
   assert.match(notes, /reports `lib\/new.ex:2`/);
-  assert.match(notes, /Doctor reports.*release-with-short-names/);
+  assert.match(notes, /`netsplit doctor` reports.*release-with-short-names/);
   assert.doesNotMatch(notes, /old\.ex/);
 });
 
@@ -337,40 +342,40 @@ test('an old Elixir refuses the code, and Mix is not given the variables of a re
   };
   for (const [path, text] of Object.entries(pins))
     assert.ok((await codeWith({ [path]: text })).refused?.includes(`${path}\` pins Elixir 1.9.1`), path);
-  const { refused, notes } = await codeWith({ '.tool-versions': 'elixir 1.11.0\n', Procfile: 'web: MIX_ENV=prod mix run --no-halt\n' });
+  const { refused, lines, pending } = await codeWith({
+    '.tool-versions': 'elixir 1.11.0\n',
+    Procfile: 'web: MIX_ENV=prod mix run --no-halt\n',
+  });
   assert.equal(refused, undefined);
-  assert.match(notes.join(), /`Procfile` \(`elixir --name/);
-  assert.doesNotMatch(notes.join(), /RELEASE_NODE/);
+  assert.match(lines('Procfile'), /elixir --name/);
+  assert.doesNotMatch(pending, /RELEASE_NODE/);
 });
 
-test('an unused topology is not started beside DNSCluster, and doctor’s doubts are shown', async (t) => {
+test('an unused topology is not started beside DNSCluster, and the names that it needs are shown', async (t) => {
   const unused = 'import Config\nconfig :libcluster, topologies: [g: [strategy: Cluster.Strategy.Gossip]]\n';
   const cwd = directory(t, { ...phoenix, 'config/config.exs': unused, [script]: 'export RELEASE_DISTRIBUTION=sname\n' });
   assert.deepEqual((await generate(cwd, 'libcluster')).paths, []);
-  assert.match((await generate(cwd, 'delta-crdt')).notes.join(), /Doctor cannot tell.*sets short names/);
+  assert.match((await generate(cwd, 'delta-crdt')).lines(script), /RELEASE_DISTRIBUTION=name/);
 });
 
-test('the steps for a store cite each node name, the autoscaler, other platforms and the path of the release', async (t) => {
+test('a store cites the autoscaler, other platforms and the path of the release', async (t) => {
   const cwd = directory(t, {
     ...fresh,
     Dockerfile: image.replace('bin/', '/opt/shop/bin/'),
     'compose.prod.yaml': compose,
     'k8s/app.yaml': deployment,
     'k8s/hpa.yaml': 'apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: store}, maxReplicas: 9}\n',
-    [script]: 'export RELEASE_NODE=shop@a\nexport RELEASE_NODE=shop@b\n',
   });
   const { notes, lines } = await generate(cwd, 'ra');
-  assert.match(notes.join(), /lines 1 and 2.*autoscaler in `k8s\/hpa.yaml`.*also runs in `compose.prod.yaml`/);
+  assert.match(notes.join(), /a service in `compose.prod.yaml`/);
+  assert.match(lines('k8s/hpa.yaml'), /minReplicas/);
   assert.match(lines('k8s/app.yaml'), /- \/opt\/shop\/bin\/shop\n/);
 });
 
-test('the steps name a deploy strategy that replaces the members, and Boundary', async (t) => {
-  const notesFor = async (dependency: string, strategy: string) => {
-    const files = { ...application(dependency, ''), Dockerfile: image, 'fly.toml': `app = "shop"\n[deploy]\nstrategy = "${strategy}"\n` };
-    return (await generate(directory(t, files), 'ra')).notes.join();
-  };
-  assert.match(await notesFor('{:boundary, "~> 0.10"}', 'bluegreen'), /strategy = "rolling".*uses Boundary/);
-  assert.doesNotMatch(await notesFor('', 'rolling'), /strategy =|Boundary/);
+test('the steps name Boundary', async (t) => {
+  const notesFor = async (dependency: string) => (await generate(directory(t, application(dependency, '')), 'ra')).notes.join();
+  assert.match(await notesFor('{:boundary, "~> 0.10"}'), /uses Boundary/);
+  assert.doesNotMatch(await notesFor(''), /Boundary/);
 });
 
 test('a later run keeps ECTO_IPV6 in the start script, also once the app is launched', async (t) => {

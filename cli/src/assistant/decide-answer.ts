@@ -1,8 +1,9 @@
 /** The parts of the MCP tool `decide`'s answer that concern generated code and missing services. */
-import { bullets, fencedCodeLines, languageOf } from '../../../core/text/markdown';
+import { fencedCodeLines, languageOf, numberedList } from '../../../core/text/markdown';
 import { childrenToStartText } from '../../../design/code/code';
 import { isUnedited } from '../../../design/code/deployment/stamp';
 import { dependencyText } from '../../../design/code/mix-file';
+import { remainingSteps } from '../../../design/code/steps';
 import type { GeneratedCode } from '../../../design/code/types';
 import { optionFor, useCaseOf } from '../../../design/decide/decide';
 import type { OptionId } from '../../../design/decide/ids';
@@ -10,6 +11,7 @@ import { kinds } from '../../../design/decide/kinds/index';
 import { minFitScore, needsNewService } from '../../../design/decide/rank';
 import type { ConsideredOption } from '../../../design/decide/types';
 import { manualEditLines } from '../../../design/show/code';
+import { requirementLines, requirementsTitle } from '../../../design/show/deployment';
 import type { Report } from '../../../design/show/report';
 
 /** If the selected option needs a service that the user does not run, names the best option that needs none. */
@@ -26,8 +28,10 @@ export function newServiceLines({ decision, selected }: Report): readonly string
 /** Lists the new files and what to add to existing ones. Edited files are not quoted, because a configuration can hold secrets. */
 export function codeMarkdown(code: GeneratedCode): string {
   if (code.refused) return code.refused;
+  const requirements = code.requirements ? [`${requirementsTitle}:`, ...requirementLines(code)] : [];
+  const steps = numberedList([childrenToStartText(code) ?? [], remainingSteps(code, { howToAnswer: ' (`platform`)' })].flat());
   if (code.files.length === 0 && !code.manual)
-    return [`There is no code for this decision. ${code.none ?? ''}`.trimEnd(), ...code.notes].join(' ');
+    return [`There is no code for this decision. ${code.none ?? ''}`.trimEnd(), ...requirements, ...steps].join('\n').trimEnd();
   const block = (title: string, path: string, text: string) => [`${title} \`${path}\`:`, ...fencedCodeLines(languageOf(path), text)];
   const settingsPaths = code.configuration.map(({ path }) => path);
   return [
@@ -37,6 +41,7 @@ export function codeMarkdown(code: GeneratedCode): string {
     ...code.configuration.flatMap(({ path, text }) => block('Add to', path, text)),
     ...(code.dependencies.length > 0 ? block('Add to `deps` in', 'mix.exs', code.dependencies.map(dependencyText).join(',\n')) : []),
     ...manualEditLines(code),
-    ...bullets([childrenToStartText(code) ?? [], code.notes].flat()),
+    ...requirements,
+    ...steps,
   ].join('\n');
 }

@@ -18,13 +18,14 @@ import { optionError } from '../../../design/decide/situation';
 import type { Question, Situation } from '../../../design/decide/types';
 import { capLabel, sidesOf } from '../../../design/evaluate/guarantee';
 import { nothingFitsMarkdown } from '../../../design/show/answer';
+import { requirementIdLines } from '../../../design/show/deployment';
 import { documentMarkdown } from '../../../design/show/document';
 import { reopen } from '../../../design/show/reopen';
 import { type Report, reportOf } from '../../../design/show/report';
 import { withForwardSlashes } from '../../../host/disk';
 import { reviewOf } from '../commands/review';
 import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
-import { checkedCode, mixProjectAt } from '../design/mix-project';
+import { checkedCode, judgedCode, mixProjectAt } from '../design/mix-project';
 import { Failure } from '../failure';
 import { suggestionDiff } from '../format/suggestion-diff';
 import { readMergeBaseSnapshot } from '../git/files-at-commit';
@@ -151,7 +152,8 @@ function validateSituation(situation: Situation): Situation {
   return situation;
 }
 
-async function decisionText(report: Report, { full = false, code = false }: DecisionExtras, cwd: string): Promise<string> {
+async function decisionText(decided: Report, { full = false, code = false }: DecisionExtras, cwd: string): Promise<string> {
+  const report = { ...decided, code: await judgedCode(decided.code, cwd) };
   if (report.verbatim !== undefined) return printableLines(documentMarkdown(report));
   const text = rewordForTool(full ? printableLines(documentMarkdown(report)) : briefDecision(report, code), 'decide');
   return code ? `${text}\n\n${printableLines(codeMarkdown(await checkedCode(report.code, cwd)))}` : text;
@@ -176,6 +178,7 @@ function briefDecision(report: Report, includesCode: boolean): string {
     ...sidesOf(selected).map(([side, happens]) => `- ${side}: ${happens}`),
     '',
     ...steps.map((step, index) => `${index + 1}. ${step}`),
+    ...(includesCode ? [] : requirementIdLines(report.code)),
     ...(includesCode || report.code.files.length === 0 ? [] : ['Generated code: pass `code: true`.']),
     ...(next
       ? ['', `Ask next: ${formatQuestion(next)} ${assumed.find(({ question }) => question === next.id)?.otherwise ?? ''}`.trimEnd()]

@@ -12,6 +12,7 @@ import { situationFromProject } from '../../../design/decide/project';
 import { allQuestions, nameField, optionError, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
 import { answerMarkdown } from '../../../design/show/answer';
+import { requirementHeadlines, requirementsTitle } from '../../../design/show/deployment';
 import { decisionRecord, documentMarkdown, partMarkdown } from '../../../design/show/document';
 import { format1Json } from '../../../design/show/format1-json';
 import { reopen } from '../../../design/show/reopen';
@@ -19,7 +20,7 @@ import { codeForSelection, type Report, reportJson, titleOf } from '../../../des
 import { planSaveAll, planSaveOne } from '../../../design/show/saved';
 import { type GivenAnswers, loadAnswers } from '../design/answers-file';
 import { type KnowledgeBase, knowledgeBaseFlag, knowledgeBaseOf } from '../design/knowledge-base';
-import { mixProjectAt } from '../design/mix-project';
+import { judgedCode, mixProjectAt } from '../design/mix-project';
 import { askDecision } from '../design/prompts';
 import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
@@ -87,8 +88,11 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const set = readSetFlags(parsed);
   const known = { ...situationFromProject(project), ...set };
   const asked = given ? given.situations.map((one) => ({ ...known, ...one, ...set })) : [(await askDecision(known, host)).situation];
-  const reports = asked.map((one, index) =>
-    reopen(withNameAndOption(one, named, parsed.value('option')), given?.choices?.[index], project),
+  const reports = await Promise.all(
+    asked.map(async (one, index) => {
+      const report = reopen(withNameAndOption(one, named, parsed.value('option')), given?.choices?.[index], project);
+      return { ...report, code: await judgedCode(report.code, root) };
+    }),
   );
   const [first, ...others] = reports;
   if (!first) throw new Failure('the answers contain no component to decide on.');
@@ -98,6 +102,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (knowledgeBase) saveDecisions(knowledgeBase, [first, ...others], design, project, host);
   const format = chosenFormat ?? defaultFormatFor(given);
   if (chosenFormat || !knowledgeBase) host.stdout.write(renderReports([first, ...others], design, format, host));
+  if (format === 'text' && (chosenFormat || !knowledgeBase) && directory === undefined) printRequirements(reports, host);
   if (given && !knowledgeBase) noteOpenQuestions(reports, design, host);
   noteIrrelevantAnswers(given, set, host);
   const isCountGiven = set.nodes !== undefined || given?.situations.every(({ nodes }) => nodes !== undefined);
@@ -136,6 +141,21 @@ function noteInputProblems(design: Format1 | undefined, reports: readonly Return
   for (const { notice } of reports) if (notice !== undefined) host.note(printableLines(notice));
 }
 
+/** The summary has one line for each requirement. `--code` and the other formats have the reasons and examples. */
+function printRequirements(reports: readonly Report[], host: Host): void {
+  for (const { code, verbatim } of reports) {
+    if (!code.requirements || verbatim !== undefined) continue;
+    const lines = [
+      `\n**${requirementsTitle}**`,
+      '',
+      ...requirementHeadlines(code).map((line) => `- ${line}`),
+      '',
+      '`--format markdown` says why, and what to do.\n',
+    ];
+    host.stdout.write(markdownForTerminal(printableLines(lines.join('\n')), coloursFor(host.stdout, host.env)));
+  }
+}
+
 function rejectOptionsWithoutCode(reports: readonly Report[]): void {
   if (reports.some(({ verbatim }) => verbatim !== undefined))
     throw new Failure('there is no code for the saved option. Decide again with `--kind` and `--name`, or pick another with `--option`.');
@@ -170,7 +190,8 @@ async function writeAllCode([first, ...others]: Reports, root: string, directory
   const created = new Set<string>();
   await writeCode(first.code, directory, host, apply, created);
   // Read the project again for each decision, so that its code builds on the files written so far.
-  for (const { decision } of others) await writeCode(codeForSelection(decision, await mixProjectAt(root)), directory, host, apply, created);
+  for (const { decision } of others)
+    await writeCode(await judgedCode(codeForSelection(decision, await mixProjectAt(root)), root), directory, host, apply, created);
 }
 
 /** Returns a footer that repeats the decision and gives the next step, because a terminal shows only the end of a long report. */

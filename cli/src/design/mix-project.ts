@@ -5,17 +5,24 @@ import path from 'node:path';
 import { rules } from '../../../core/rules/index';
 import { decodeLossy } from '../../../core/text/encoding';
 import { outlookAt, releaseSetupAt } from '../../../core/workspace/wizard';
+import type { Workspace } from '../../../core/workspace/workspace';
 import { withOutlook } from '../../../design/code/outlook';
 import { projectFacts } from '../../../design/code/project';
+import { withRequirements } from '../../../design/code/requirements/needs';
 import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
-import { whatIsMissing } from '../../../doctor/cannot-tell';
 import { disk, readRegularFile, withForwardSlashes } from '../../../host/disk';
 import { openWorkspace } from '../lint/open-workspace';
+
+/** An umbrella's releases are built two folders above its applications, also where no repository shows that they belong together. */
+async function workspaceAround(root: string): Promise<Workspace> {
+  const umbrella = path.resolve(root, '../..');
+  return (await openWorkspace(existsSync(path.join(umbrella, 'mix.exs')) ? umbrella : root, [])).workspace;
+}
 
 export function mixProjectAt(root: string): Promise<ProjectFacts> {
   return projectFacts({
     now: Date.now(),
-    setup: async () => releaseSetupAt((await openWorkspace(root, [])).workspace, withForwardSlashes(root), whatIsMissing),
+    setup: async () => releaseSetupAt(await workspaceAround(root), withForwardSlashes(root)),
     async read(file) {
       const bytes = readRegularFile(path.join(root, file));
       if ('kind' in bytes) return undefined;
@@ -29,10 +36,20 @@ export function mixProjectAt(root: string): Promise<ProjectFacts> {
   });
 }
 
+const filesToWrite = ({ files }: GeneratedCode, root: string) =>
+  files.filter((file) => file.edit || !existsSync(path.join(root, file.path)));
+
+/** Judges the code's requirements on the project as it is once the code is written. */
+export async function judgedCode(code: GeneratedCode, root: string): Promise<GeneratedCode> {
+  if (!code.needs || !existsSync(path.join(root, 'mix.exs'))) return code;
+  const workspace = await workspaceAround(root);
+  return withRequirements(code, await releaseSetupAt(workspace, withForwardSlashes(root), filesToWrite(code, root)));
+}
+
 /** Adds to the code's notes what `check` and doctor would say once it is written. */
 export async function checkedCode(code: GeneratedCode, root: string): Promise<GeneratedCode> {
-  const files = code.files.filter((file) => file.edit || !existsSync(path.join(root, file.path)));
+  const files = filesToWrite(code, root);
   if (files.length === 0 || !existsSync(path.join(root, 'mix.exs'))) return code;
-  const { workspace } = await openWorkspace(root, []);
+  const workspace = await workspaceAround(root);
   return withOutlook(code, await outlookAt(workspace, rules, withForwardSlashes(root), files));
 }

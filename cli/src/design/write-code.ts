@@ -4,11 +4,13 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
-import { countWithNoun } from '../../../core/text/words';
+import { countWithNoun, lowercaseFirst } from '../../../core/text/words';
 import { type Change, type Changes, changesFor, conflictIn } from '../../../design/code/changes';
 import { childrenToStartText } from '../../../design/code/code';
 import { dependencyText } from '../../../design/code/mix-file';
+import { remainingSteps } from '../../../design/code/steps';
 import type { CodeFile, GeneratedCode } from '../../../design/code/types';
+import { requirementsText, requirementsTitle } from '../../../design/show/deployment';
 import { disk, reasonOf } from '../../../host/disk';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
@@ -40,7 +42,7 @@ export async function writeCode(
   const conflict = conflictIn(changes);
   const created = conflict ? [] : [...changes.created, ...changes.edited.filter((file) => own.has(file.path))];
   if (apply && conflict) throw new Failure(`nothing was written: ${conflict}`);
-  const { notes } = await checkedCode(code, root);
+  const steps = remainingSteps(await checkedCode(code, root), { howToAnswer: ' with `--set platform=kubernetes`, `fly` or `hosts`' });
   writeAll([...created, ...(apply ? edited : [])], root, host);
   for (const file of created) own.add(file.path);
 
@@ -57,9 +59,10 @@ export async function writeCode(
   if (apply && edited.length > 0) host.note([`changed ${countWithNoun(edited.length, 'file')}.`, ...listed(edited)].join('\n'));
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
     host.note(`add to \`deps\` in mix.exs:\n${code.dependencies.map(dependencyText).join(',\n')}`);
-  if (notes.length > 0) host.note(`remaining steps:\n${notes.map((note) => `* ${note}`).join('\n')}`);
   for (const edit of code.manual ?? [])
     host.note(printableLines(`change ${shown(edit)} by hand. ${edit.what}\n${edit.text.trimEnd().replace(/^(?=.)/gm, '  ')}`));
+  if (code.requirements) host.note(printableLines(`${lowercaseFirst(requirementsTitle)}:\n${requirementsText(code)}`));
+  if (steps.length > 0) host.note(`remaining steps:\n${steps.map((step, index) => `${index + 1}. ${step}`).join('\n')}`);
   if (apply && differing.length > 0) host.note(`kept your version of ${differing.map(shown).join(', ')}.`);
   if (apply || edited.length + differing.length === 0) return;
 

@@ -2,7 +2,9 @@
 import { ProgressLocation, type Uri, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { ChangeOutlook, ReleaseSetup } from '../../../core/libraries/release-setup';
-import { type FileParams, type OutlookParams, outlookRequest, releaseSetupRequest } from '../../../core/workspace/protocol';
+import { type OutlookParams, outlookRequest, type ReleaseSetupParams, releaseSetupRequest } from '../../../core/workspace/protocol';
+import { withRequirements } from '../../../design/code/requirements/needs';
+import type { GeneratedCode } from '../../../design/code/types';
 
 let server: BaseLanguageClient | undefined;
 
@@ -10,11 +12,16 @@ export function connectWizard(client: BaseLanguageClient): void {
   server = client;
 }
 
-async function ask<Answer>(request: string, params: FileParams | OutlookParams): Promise<Answer | undefined> {
+async function ask<Answer>(request: string, params: ReleaseSetupParams): Promise<Answer | undefined> {
   return (await server?.sendRequest<Answer | null>(request, params).catch(() => undefined)) ?? undefined;
 }
 
 export const releaseSetupIn = (folder: Uri): Promise<ReleaseSetup | undefined> => ask(releaseSetupRequest, { uri: `${folder}` });
+
+/** Judges the code's requirements on the project as it is once these files are written. */
+export async function judgedIn(folder: Uri, code: GeneratedCode, files: OutlookParams['files']): Promise<GeneratedCode> {
+  return code.needs ? withRequirements(code, await ask(releaseSetupRequest, { uri: `${folder}`, files })) : code;
+}
 
 export const outlookIn = (folder: Uri, files: OutlookParams['files']): Thenable<ChangeOutlook | undefined> =>
   window.withProgress({ location: ProgressLocation.Window, title: 'Checking the project with this change' }, () =>

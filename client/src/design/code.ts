@@ -5,9 +5,11 @@ import { countWithNoun, joinWithAnd } from '../../../core/text/words';
 import { changesFor, conflictIn } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
 import { withOutlook } from '../../../design/code/outlook';
+import { remainingSteps } from '../../../design/code/steps';
 import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
 import type { Decision } from '../../../design/decide/types';
 import { manualEditLines } from '../../../design/show/code';
+import { requirementLines, requirementsTitle } from '../../../design/show/deployment';
 import { section } from '../../../design/show/evaluation';
 import { reportOf } from '../../../design/show/report';
 import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-state';
@@ -15,7 +17,7 @@ import { localClusterButton } from '../cluster/offer';
 import { showPreview } from '../preview/preview';
 import { chooseFolder } from '../workspace/folders';
 import type { Outcome } from '../workspace/knowledge-base';
-import { outlookIn } from './analysis';
+import { judgedIn, outlookIn } from './analysis';
 import { showNextSteps } from './next-steps';
 import { hasDecodingErrors, mixFolder, projectOf, textOf } from './project';
 
@@ -45,7 +47,8 @@ export async function previewGeneratedFiles(
   const project = await projectOf(folder);
   const { code, selected, evaluation } = reportOf(decision, project);
   const [first] = code.files;
-  if (!first && !code.manual) return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes].join(' ') };
+  if (!first && !code.manual && !code.requirements)
+    return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes].join(' ') };
   if (code.refused) return { done: false, text: `Nothing was created. ${code.refused}` };
   const changes = await changesFor(code, (path) => textOf(uriOf(path)));
   const conflict = conflictIn(changes);
@@ -57,29 +60,31 @@ export async function previewGeneratedFiles(
       return { done: false, text: `Nothing was created: ${path} is not UTF-8. Save it as UTF-8.` };
   const paths = (files: readonly { readonly path: string }[]) => [...new Set(files.map(({ path }) => path))].join(', ');
   const unlisted = project.files.has('mix.exs') ? [] : code.dependencies;
-  const checked = first && project.files.has('mix.exs') ? withOutlook(code, await outlookIn(folder, [...created, ...edited])) : code;
-  const notes = [
-    ...(differing.length > 0 ? [`Kept your version of ${paths(differing)}.`] : []),
-    ...(unlisted.length > 0 ? [`The code needs ${unlisted.map(dependencyText).join(', ')}.`] : []),
-    ...checked.notes,
+  const hasMixFile = project.files.has('mix.exs');
+  const judged = hasMixFile ? await judgedIn(folder, code, [...created, ...edited]) : code;
+  const checked = first && hasMixFile ? withOutlook(judged, await outlookIn(folder, [...created, ...edited])) : judged;
+  const remaining = [
+    ...(differing.length > 0 ? [`Your version of ${paths(differing)} was kept. Compare it with the wizard’s.`] : []),
+    ...(unlisted.length > 0 ? [`Add ${unlisted.map(dependencyText).join(', ')} to your dependencies.`] : []),
+    ...remainingSteps(checked, { local: hasMixFile ? localRunSteps(code) : [] }),
   ];
   const edits = [...created.map((file) => ({ ...file, before: undefined })), ...edited];
   const steps = joinLines([
-    ...section(1, 'Next steps', [proseMarkdown(selected.sentence), '']),
-    ...section(2, 'Before you run it', bullets(notes.map(proseMarkdown))),
+    ...section(1, 'Next steps', [proseMarkdown([selected.sentence, first ? [] : (code.none ?? [])].flat().join(' ')), '']),
+    ...section(2, 'Remaining steps', numberedList(remaining.map(proseMarkdown))),
     ...section(2, 'Change by hand', manualEditLines(code)),
-    ...section(2, 'Try it locally', bullets(localRunSteps(code))),
+    ...section(2, requirementsTitle, requirementLines(checked)),
     ...section(2, 'Implementation', numberedList(selected.steps.map(proseMarkdown))),
     ...section(2, 'Files', bullets(code.files.map(({ path, what }) => `${codeSpan(shown(path))}: ${proseMarkdown(what)}`))),
   ]);
   if (!first) return void (await showNextSteps(steps));
   const left = code.manual ? ` Change ${paths(code.manual)} by hand.` : '';
-  const trial = project.files.has('mix.exs') ? trialSubjectOf(decision, { code, selected }) : undefined;
+  const trial = hasMixFile ? trialSubjectOf(decision, { code, selected }) : undefined;
   const finish = async (text: string): Promise<undefined> => {
     if (trial) await offer.add(folder, trial);
     if (edits.length === 0) await window.showTextDocument(uriOf(first.path), { preview: false });
     const buttons = [
-      ...(code.needsMesh && project.files.has('mix.exs') ? [localClusterButton(folder)] : []),
+      ...(code.needsMesh && hasMixFile ? [localClusterButton(folder)] : []),
       { title: 'Show Next Steps', run: () => showNextSteps(steps) },
       ...(trial ? [{ title: 'Test It on Real Nodes', run: () => offer.accept(folder, trial.path) }] : []),
     ];
@@ -92,7 +97,9 @@ export async function previewGeneratedFiles(
   ]);
   await showPreview({
     title: `Create the files for ${code.module}`,
-    caveats: [...(left ? [left.trim()] : []), ...notes],
+    caveats: left ? [left.trim()] : [],
+    steps: remaining,
+    requirements: checked.requirements ?? [],
     files: edits.map(({ path, before, text }) => ({ uri: uriOf(path), before, text })),
     saves: true,
     again: 'Create the files',
@@ -104,14 +111,11 @@ export async function previewGeneratedFiles(
   return undefined;
 }
 
-/** Points to the comment with the start commands, if the settings have it. */
-function localRunSteps({ files }: GeneratedCode): readonly string[] {
+/** Also points to the comment with the start commands, if the settings have it. */
+function localRunSteps({ files, needsMesh }: GeneratedCode): readonly string[] {
   const settings = files.find(({ text }) => text.includes('# For three nodes'));
-  if (!settings) return [];
-  const path = codeSpan(settings.path.replace(/^(?:\.\.\/)+/, ''));
-  const folder = settings.path.startsWith('../') ? 'the umbrella’s root' : 'the project’s folder';
-  return [
-    'Run *Netsplit: Start a Local Cluster*.',
-    `Or, in ${folder}, start three nodes with the commands in ${path}. Let each one boot before you start the next.`,
-  ];
+  const path = settings?.path.replace(/^(?:\.\.\/)+/, '');
+  const folder = settings?.path.startsWith('../') ? 'the umbrella’s root' : 'the project’s folder';
+  const byHand = path ? ` Or, in ${folder}, start three nodes with the commands in \`${path}\`, one after the other.` : '';
+  return needsMesh ? [`Try it on this machine: run the command “Netsplit: Start a Local Cluster”.${byHand}`] : [];
 }

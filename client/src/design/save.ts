@@ -1,5 +1,6 @@
 /** Saves a decision as a section of the knowledge base or as a separate decision record. */
 import { FileType, type Memento, Range, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
+import { changesFor } from '../../../design/code/changes';
 import type { Decision } from '../../../design/decide/types';
 import { decisionRecord } from '../../../design/show/document';
 import { reportOf } from '../../../design/show/report';
@@ -7,8 +8,9 @@ import { planSaveOne } from '../../../design/show/saved';
 import { askOne } from '../ui/quick-input';
 import { chooseFolder, exists } from '../workspace/folders';
 import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../workspace/knowledge-base';
+import { judgedIn } from './analysis';
 import { stateBeforeCodeKey } from './code';
-import { projectOf } from './project';
+import { projectOf, textOf } from './project';
 
 /** Conventional folders for decision records. The first is the default. */
 const recordFolders = ['docs/decisions', 'docs/adr', 'doc/adr', 'doc/decisions', 'adr', 'decisions'];
@@ -22,7 +24,10 @@ export async function saveDecision(decision: Decision, memory: Memento, root?: U
   const project = await projectOf(root ?? folder.uri);
   const current = reportOf(decision, project);
   const currentState = memory.get(stateBeforeCodeKey(project, current.code), current.evaluation.currentState);
-  const report = { ...current, evaluation: { ...current.evaluation, currentState } };
+  const home = root ?? folder.uri;
+  const { created, edited } = await changesFor(current.code, (path) => textOf(Uri.joinPath(home, path)));
+  const code = project.files.has('mix.exs') ? await judgedIn(home, current.code, [...created, ...edited]) : current.code;
+  const report = { ...current, code, evaluation: { ...current.evaluation, currentState } };
   const record = decisionRecord(report);
   const [base, file] = await Promise.all([knowledgeBaseOf(folder), decisionRecordUri(folder, record.fileName)]);
   const name = (uri: Uri) => workspace.asRelativePath(uri, false);

@@ -10,7 +10,7 @@ import { tabsView } from './tabs';
 
 export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
   const { code } = page;
-  const { files, none, notes, tested, manual = [] } = code;
+  const { files, none, notes, tested, manual = [], requirements = [] } = code;
   if (files.length + manual.length === 0) return none === undefined ? nothing : section('Code', html`<p>${prose(none)}</p>`);
   const start = files.some(({ path }) => path.endsWith('/application.ex')) ? undefined : childrenToStartText(code);
   const tabs = [
@@ -26,6 +26,12 @@ export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
     ${tested ? html`<p class="tested">${toneIcon(tested.level === 'compiled' ? 'caution' : 'good')} ${prose(tested.text)}</p>` : nothing}
     ${tabsView({ name: 'files', label: 'Files', open: page.view.file, select: (file) => page.setView({ file }) }, tabs)}
     ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes]) : nothing}
+    ${
+      requirements.length > 0
+        ? html`<p>The deployment must meet these requirements. The preview of the files checks each against your project.</p>
+            ${bullets(requirements.map(({ requirement }) => requirement))}`
+        : nothing
+    }
   </section>`;
 }
 

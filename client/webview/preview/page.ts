@@ -3,6 +3,8 @@ import { structuredPatch } from 'diff';
 import { pageDocument, proseToHtml, sharedPageCss } from '../../../core/picture/look';
 import { escapeXml } from '../../../core/text/svg';
 import { countWithNoun } from '../../../core/text/words';
+import type { RequirementResult } from '../../../design/code/requirements/types';
+import { detailsOf, exampleTitleOf, headlineOf, requirementsTitle } from '../../../design/show/deployment';
 import { tokensOf } from '../tokens';
 import tokensStyle from '../tokens.css';
 import style from './preview.css';
@@ -13,6 +15,9 @@ export interface PreviewText {
   readonly title: string;
   /** What to know before applying. */
   readonly caveats: readonly string[];
+  /** What to do after applying, in order. */
+  readonly steps?: readonly string[];
+  readonly requirements?: readonly RequirementResult[];
   /** Whether applying also saves the files. */
   readonly saves: boolean;
 }
@@ -32,7 +37,11 @@ new ResizeObserver(() => document.documentElement.style.setProperty('--header', 
 scrollTo(0, api.getState()?.top ?? 0);
 onscroll = () => api.setState({ top: scrollY });`;
 
-export function previewPage({ title, caveats, saves }: PreviewText, files: readonly PreviewFile[], nonce: string): string {
+export function previewPage(
+  { title, caveats, steps = [], requirements = [], saves }: PreviewText,
+  files: readonly PreviewFile[],
+  nonce: string,
+): string {
   const created = files.filter(({ before }) => before === undefined).length;
   const amounts = [
     ...(created < files.length ? [countWithNoun(files.length - created, 'changed file')] : []),
@@ -49,8 +58,27 @@ export function previewPage({ title, caveats, saves }: PreviewText, files: reado
 ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</div>`}
 <div class="actions"><button id="apply">Apply <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
 <span class="quiet">${amounts.join(', ')}. ${saves ? 'Apply also saves.' : 'Apply does not save.'}</span></div></header>
-<main>${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
+<main>${stepsSection(steps)}${requirementsSection(requirements)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
   });
+}
+
+function stepsSection(steps: readonly string[]): string {
+  const items = steps.map((step) => `<li>${proseToHtml(step)}</li>`).join('');
+  return items && `<section class="after"><h2>After you apply</h2><ol>${items}</ol></section>`;
+}
+
+/** A requirement takes one line, until it is opened, so that the diffs stay in sight. */
+function requirementsSection(results: readonly RequirementResult[]): string {
+  const items = results.map((result) => {
+    const headline = proseToHtml(headlineOf(result));
+    if (result.status === 'met') return `<p>${headline}</p>`;
+    const examples = (result.examples ?? []).map(
+      ({ path, text }) => `<p>${proseToHtml(exampleTitleOf(path))}</p><pre><code>${escapeXml(text.trimEnd())}</code></pre>`,
+    );
+    const details = `<p>${proseToHtml(detailsOf(result).join(' '))}</p>${examples.join('')}`;
+    return `<details><summary>${headline}</summary>${details}</details>`;
+  });
+  return items.length > 0 ? `<section class="after"><h2>${requirementsTitle}</h2>${items.join('')}</section>` : '';
 }
 
 function fileSection({ path, before, text }: PreviewFile): string {

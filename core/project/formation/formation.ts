@@ -201,7 +201,7 @@ function mergeFixes({ fix }: Problem, other: Problem): Pick<Problem, 'fix'> {
   return { fix: { ...fix, edits: [...fix.edits, ...added] } };
 }
 
-const startsCluster = ({ children, code }: ProjectFacts): boolean =>
+export const startsCluster = ({ children, code }: ProjectFacts): boolean =>
   children.has(supervisor) ||
   code.mayCall(`${supervisor}.start_link`) ||
   code.mayCall(`${supervisor}.child_spec`) ||

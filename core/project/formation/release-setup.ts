@@ -2,6 +2,7 @@
 import type {
   Discovery,
   ElixirPin,
+  FilePlace,
   HostForm,
   ReleaseContainer,
   ReleaseNode,
@@ -9,10 +10,12 @@ import type {
   ReleaseSetup,
 } from '../../libraries/release-setup';
 import { lineAt, lineStarts, type Place } from '../../text/positions';
+import { replicaCountsOf } from '../platforms/compose';
 import { containersIn } from '../platforms/containers';
-import { type DocumentNode, entriesAt, itemsAt, nodeAtPath, textAt } from '../platforms/documents';
+import { type DocumentNode, entriesAt, itemsAt, nodeAtPath, textAt, textsAt } from '../platforms/documents';
 import { autoscalerOf, kindOfResource, nameOfResource, podTemplateOf, resourcesOfFile, resourcesOfKind } from '../platforms/kubernetes';
 import { readToolVersions } from '../platforms/release';
+import { commandFlagsVariable } from '../platforms/shell';
 import { displayText, literalOf, type SymbolicText, unknownPartsIn, withDefaults } from '../platforms/values';
 import { type Pod, resolvePath, variablesIn } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
@@ -22,6 +25,8 @@ import { selectorMatches, selectorOf } from './kubernetes-selectors';
 import type { HostKind } from './model';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
 import { runsOneOffCommand } from './problem';
+import { findsPeers, identityOf, isShownToRun, unsetVariablesOf } from './release-evidence';
+import { idleStopOf, ownVolumesOf, rolloutOf } from './release-rollout';
 
 const hostForms: Partial<Record<HostKind, HostForm>> = {
   ipv4: 'address',
@@ -43,11 +48,33 @@ function executableOf({ container, image, release }: Node): string | undefined {
   return release && path && (path.startsWith('/') || !words.includes('cd')) ? path.replace(/\/server$/, `/${release.name}`) : undefined;
 }
 
-function linesNaming({ script, wrappers, name, start }: Node): readonly number[] {
-  const place = name.value ? name.place : start.variable('RELEASE_NODE')?.place;
-  const file = [script, ...wrappers].find((one) => one?.path === place?.path);
-  const starts = lineStarts(file?.text ?? '');
-  return file?.facts.settings.filter((one) => one.name === 'RELEASE_NODE').map(({ range }) => lineAt(starts, range.start) + 1) ?? [];
+/** A script's last assignment may only keep an earlier one. The one that counts reads the variables that are in the name. */
+function assignmentOf({ script, name }: Node, last: Place): Place {
+  const variables = unknownPartsIn([...(name.value?.base ?? []), ...(name.value?.host ?? [])]).flatMap(({ variable }) => variable ?? []);
+  const settings = script?.path === last.path ? script.facts.settings.filter((one) => one.name === 'RELEASE_NODE') : [];
+  const [reading, another] = settings.filter(({ value }) => variables.some((variable) => value.includes(variable)));
+  return reading && !another ? { path: last.path, range: reading.range } : last;
+}
+
+function starterOf({ dependencies }: ProjectFacts, { mixStart, script, start }: Node): ReleaseNode['startedBy'] {
+  if (mixStart || ['-name', '-sname'].some((flag) => start.flag(flag)?.holder === commandFlagsVariable)) return 'mix';
+  return dependencies.has('distillery') && !script ? 'distillery' : 'release';
+}
+
+/** Doctor's best guess counts too if it is a workload that names an Erlang node. A lone Compose service may be for a laptop. */
+function isProduction(node: Node): boolean {
+  const { container, name } = node;
+  if (container?.platform === 'compose') return container.isSure && !isForDevelopment(node);
+  return container !== undefined && (container.isSure || (container.pod !== undefined && name.place?.path === container.place.path));
+}
+
+function cookieSourceOf(node: Node, peers: readonly Node[], startedBy: ReleaseNode['startedBy']): ReleaseNode['cookieSource'] {
+  const { cookie, container, start } = node;
+  if (!cookie.value || cookie.value === 'variable' || start.loaded) return undefined;
+  if (startedBy !== 'release' && (startedBy !== 'mix' || cookie.origin !== '`-setcookie`')) return undefined;
+  if (!isProduction(node) && container?.variables.has('RELEASE_COOKIE')) return undefined;
+  const keyOf = (one: Node) => `${one.cookie.value === 'secret' && one.cookie.origin} ${displayText(withDefaults(one.cookieText))}`;
+  return cookie.value === 'build' || peers.every((peer) => keyOf(peer) === keyOf(node)) ? cookie.value : undefined;
 }
 
 function elixirPinsOf(project: ProjectFacts, nodes: readonly Node[]): readonly ElixirPin[] {
@@ -59,15 +86,27 @@ function elixirPinsOf(project: ProjectFacts, nodes: readonly Node[]): readonly E
 }
 
 /** `relative` converts a path of the project to one from the wizard's folder. */
-export function releaseSetupOf(project: ProjectFacts, relative: (path: string) => string): Omit<ReleaseSetup, 'doubts'> {
+export function releaseSetupOf(project: ProjectFacts, relative: (path: string) => string): ReleaseSetup {
   const pathOf = (place: Pick<Place, 'path'> | undefined) => place && relative(place.path);
+  const locate = ({ path, range }: Place): FilePlace => ({
+    path: relative(path),
+    line: lineAt(lineStarts(project.textOf(path) ?? ''), range.start) + 1,
+  });
+  const [nodes, files, formation] = [nodesOf(project), project.deploymentFiles, formationOf(project)];
+  const peersOf = ({ environment, container, release }: Node) =>
+    nodes.filter(
+      (one) =>
+        one.environment === environment &&
+        one.release === release &&
+        one.container?.platform === container?.platform &&
+        !runsOneOffCommand(one.container),
+    );
 
   function releaseNodeOf(node: Node): ReleaseNode {
     const { release, start, name, distribution, family, cookie, image, container } = node;
-    const named = pathOf(name.value ? (distribution.value === 'none' ? undefined : name.place) : start.variable('RELEASE_NODE')?.place);
+    const named = name.value ? (distribution.value === 'none' ? undefined : name.place) : start.variable('RELEASE_NODE')?.place;
     const moded = pathOf(distribution.value && !node.mixStart ? distribution.place : start.variable('RELEASE_DISTRIBUTION')?.place);
-    const [basename, host] = [plainValue(name.value?.base), plainValue(name.value?.host)];
-    const hostText = displayText(name.value?.host ?? []);
+    const startedBy = starterOf(project, node);
     // Doctor fills in the name of the Fly app, but staging has another.
     const isPerApp = /FLY_APP_NAME[^@\n]{0,80}@/.test(project.textOf(name.place?.path ?? '') ?? '');
     // A topology that nothing starts yet counts, since the wizard adds its supervisor.
@@ -79,38 +118,54 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       release: release?.name,
       script: relative(resolvePath(release?.templates ?? 'rel', 'env.sh.eex')),
       scriptIgnoredBy: pathOf(node.mixStart ?? (image?.facts.withoutRel && !node.script ? image : undefined)),
-      mixStart: pathOf(node.mixStart),
+      startedBy,
+      isComplete: node.isComplete,
       executable: executableOf(node),
-      name: named
-        ? {
-            path: named,
-            lines: linesNaming(node),
-            basename: isPerApp ? undefined : basename,
-            host: form,
-            hostText,
-            literal: basename && host && `${basename}@${host}`,
-          }
-        : undefined,
+      name: named && {
+        ...locate(assignmentOf(node, named)),
+        isInWrapper: node.wrappers.some(({ path }) => path === named.path),
+        basename: isPerApp ? undefined : plainValue(name.value?.base),
+        host: form,
+      },
+      identity: identityOf(node),
       distribution: moded ? { path: moded, mode: distribution.value } : undefined,
       ipv6: pathOf(family.value === 'ipv6' ? family.place : mayBeIpv6 ? node.script : undefined),
-      cookie: cookie.place && { path: relative(cookie.place.path), isSure: cookie.value !== undefined },
+      cookie: cookie.place && locate(cookie.place),
+      cookieSource: cookieSourceOf(node, peersOf(node), startedBy),
       variables: start.names.flatMap((key) =>
         [start.variable(key), container?.variables.get(key)].flatMap((one) => (one ? [[key, relative(one.place.path)] as const] : [])),
       ),
-      listedCount: displayText(start.lookUp('CLUSTER_NODES')).split('@').length - 1,
+      directories: Object.fromEntries(
+        start.names.flatMap((key) => {
+          const value = key.endsWith('_DIR') ? plainValue(start.lookUp(key)) : undefined;
+          return value?.startsWith('/') ? [[key, value]] : [];
+        }),
+      ),
+      listed: displayText(withDefaults(start.lookUp('CLUSTER_NODES')))
+        .split(/[\s,]/)
+        .filter((one) => one.includes('@')),
+      remarks: [...formation.contradictions, ...formation.checks]
+        .filter(({ deployments }) => deployments.includes(nodes.indexOf(node)))
+        .map((one) => ({ id: one.id, text: one.message, place: locate(one.place), ...('confirm' in one && { confirm: one.confirm }) })),
       discovery: dialers.filter(({ finder }) => finder.mechanism !== 'runners').map((dialer) => discoveryOf(node, dialer)),
       container: containerOf(node),
     };
   }
 
-  function discoveryOf({ start }: Node, { site, finder, host, basename, query, option }: DiscoveryDialer): Discovery {
+  function discoveryOf(node: Node, dialer: DiscoveryDialer): Discovery {
+    const { start } = node;
+    const { site, finder, host, basename, query, option } = dialer;
     const unset = { ...start, lookUp: (variable: string) => [{ label: variable, variable }] };
     const source = resolveSymbolicValue(project, unset, site.options.query?.value ?? []);
     const byHost = host?.host === 'address' ? 'address' : host?.label.startsWith('<pod>') ? 'pod' : 'unknown';
     return {
       library: site.topology ? 'libcluster' : finder.library === 'dns_cluster' ? 'dns_cluster' : 'other',
       dials: finder.isAnnounced ? 'any' : finder.mechanism === 'hosts' ? 'list' : byHost,
-      path: relative(site.path),
+      ...locate(site),
+      hosts: dialer.hosts,
+      unset: unsetVariablesOf(project, node, dialer),
+      runs: isShownToRun(project, node, dialer),
+      findsPeers: findsPeers(node, dialer),
       basename: plainValue(basename),
       service: /^[a-z\d-]+(?=$|\..*\bsvc\b)/.exec(displayText(withDefaults(option('kubernetes_service_name') ?? query ?? [])))?.[0],
       mayBeSet: unknownPartsIn(query ?? []).some(({ unread, fallback }) => unread && !fallback),
@@ -120,23 +175,34 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
 
   function containerOf(node: Node): ReleaseContainer | undefined {
     const { container } = node;
-    // A lone Compose service is identified too. Doctor doubts only that it is production.
-    if (!container || (container.platform === 'compose' ? isForDevelopment(node) : !container.isSure)) return undefined;
-    const { platform, environment, place, names, hostname, variables, replicas, volumes, pod } = container;
-    const claims = itemsAt(pod?.workload, 'spec', 'volumeClaimTemplates').map(nameOfResource);
-    const mount = itemsAt(pod?.container, 'volumeMounts').find((one) => claims.includes(textAt(one, 'name') ?? ''));
+    if (!container || !isProduction(node)) return undefined;
+    const { platform, environment, place, names, hostname, replicas, pod, service } = container;
+    const autoscaler = pod && autoscalerOf(pod.bundle, pod.workload);
+    const idleStop = idleStopOf(project, container);
+    const { place: ofRollout = place, ...rollout } = rolloutOf(project, container);
+    const networks = [...textsAt(service, 'networks'), ...entriesAt(service, 'networks').map(([name]) => name)];
+    const isScaled = service !== undefined && replicaCountsOf(service).length > 0;
     return {
       platform,
       environment,
-      path: relative(place.path),
+      ...locate(place),
       name: pod ? writtenIn(place, nodeAtPath(pod.workload, 'metadata', 'name')) : plain(names[0]),
       hostname: plainValue([hostname]),
-      nodeName: plainValue(variables.get('RELEASE_NODE')?.value),
-      replicas: replicas?.min,
+      isOpen: pod?.bundle.unread !== undefined || nodeAtPath(service, 'extends') !== undefined,
+      replicas: replicas?.min ?? (service && !isScaled ? 1 : undefined),
       maxReplicas: replicas?.max,
-      autoscaler: pathOf(pod && autoscalerOf(pod.bundle, pod.workload)?.place),
-      volume: plain(pod ? textAt(mount, 'mountPath') : volumes[0]?.directory),
+      autoscaler: autoscaler && locate(autoscaler.place),
+      idleStop: idleStop && locate(idleStop),
+      rollout: { ...rollout, place: locate(ofRollout) },
+      volumes: ownVolumesOf(
+        container,
+        nodes.flatMap((one) => (one.environment === environment && one.container) || []),
+      ).flatMap((directory) => plain(directory) ?? []),
       pod: pod && podOf(pod, place),
+      service: service && {
+        networks: nodeAtPath(service, 'network_mode') ? [] : networks.length > 0 ? networks : ['default'],
+        listsVariables: nodeAtPath(service, 'environment')?.items !== undefined,
+      },
     };
   }
 
@@ -146,7 +212,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     return source === textAt(value) ? plain(source) : undefined;
   }
 
-  function podOf({ bundle, workload, spec, labels, container }: Pod, place: Place): ReleasePod {
+  function podOf({ bundle, workload, labels, container }: Pod, place: Place): ReleasePod {
     const serviceName = plain(textAt(workload, 'spec', 'serviceName'));
     const selector = entriesAt(nodeAtPath(workload, 'spec', 'selector', 'matchLabels') ?? labels).map(([key, value]) => [
       plain(key),
@@ -167,7 +233,6 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       namespace: writtenIn(place, nodeAtPath(workload, 'metadata', 'namespace')),
       serviceName,
       labels: selector.length > 0 && selector.flat().every(Boolean) ? Object.fromEntries(selector) : undefined,
-      keys: [...entriesAt(container), ...entriesAt(spec, 'securityContext')].map(([key]) => key),
       fields: Object.fromEntries(fields.filter((entry) => entry.every(Boolean))),
       headless: headless && {
         path: relative(headless.place.path),
@@ -178,19 +243,19 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     };
   }
 
-  const [nodes, files] = [nodesOf(project), project.deploymentFiles];
+  const resources = files.flatMap(({ kind, path, text }) => (kind === 'yaml' ? resourcesOfFile(path, text) : []));
+  const bundled = nodes.flatMap(({ container }) => container?.pod?.bundle.resources ?? []);
   const forCompose = files.filter(({ kind, text }) => kind === 'image' || (kind === 'yaml' && /^services:/m.test(text)));
   const names = [...project.releases, ...project.apps].map(({ name }) => name);
   const services = containersIn(forCompose, names, project.root.slice(project.root.lastIndexOf('/') + 1));
-  const leftOut = formationOf(project).deployments[0]?.leftOut ?? [];
+  const leftOut = formation.deployments[0]?.leftOut ?? [];
   return {
     nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
     paths: files.map(({ path }) => relative(path)),
     unparsedPaths: leftOut.filter(({ reason }) => reason === 'unreadable').map(({ path }) => relative(path)),
     elixirPins: elixirPinsOf(project, nodes).map((pin) => ({ ...pin, path: relative(pin.path) })),
     composePaths: services.map(({ place }) => relative(place.path)),
-    hasWorkloads:
-      nodes.some(({ container }) => container?.pod) ||
-      files.some(({ kind, path, text }) => kind === 'yaml' && resourcesOfFile(path, text).some(podTemplateOf)),
+    hasWorkloads: [...bundled, ...resources].some(podTemplateOf),
+    services: [...new Set([...bundled, ...resources].filter((one) => kindOfResource(one) === 'Service').map(nameOfResource))],
   };
 }

@@ -18,8 +18,10 @@ interface Entry {
 
 const machineCountKeys = /^(?:(?:http_service|services)\.min_machines_running|(?:vm|scale)\.count)$/;
 
+const scalarKeys = /(?:kill_timeout|auto_stop_machines|max_unavailable)$/;
+
 export interface FlyFacts extends DeploymentFacts {
-  /** All string values with their dotted paths, plus `kill_timeout` converted to a string. The path of an array item ends in `[]`. */
+  /** All string values with their dotted paths, plus those of `scalarKeys` as strings. The path of an array item ends in `[]`. */
   readonly strings?: readonly { readonly path: string; readonly value: string; readonly range: Range; readonly valueRange: Range }[];
 }
 
@@ -46,7 +48,7 @@ export function readFly(text: string): FlyFacts {
     const [start, end] = value.range;
     if (value.kind === 'integer' && value.value >= 0 && machineCountKeys.test(path))
       workloads.push({ count: value.value, kind: 'fly', images: [], range: { start, end }, ...named });
-    if (value.kind === 'integer' && path.endsWith('kill_timeout'))
+    if (value.kind !== 'string' && scalarKeys.test(path))
       strings.push({ path, value: String(value.value), range: { start: pair.range[0], end }, valueRange: { start, end } });
     if (value.kind !== 'string') continue;
     const quotes = value.multiline ? 3 : 1;

@@ -1,6 +1,6 @@
 /** What a project has decided already about its cluster: discovery, node names, members and disks. */
 import { packageOf } from '../../../core/libraries/functions';
-import type { Discovery, HostForm, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
+import type { Discovery, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
 import type { Platform } from '../../decide/questions';
 import { configPathsOf } from '../config-file';
 import { withoutGuards } from '../release-guard';
@@ -9,7 +9,18 @@ import { isStarted } from '../supervision';
 import type { DeploymentFacts, ProjectFacts } from '../types';
 import { isUnedited, stampedPlatformOf } from './stamp';
 
-export const unread: ReleaseSetup = { nodes: [], paths: [], hasWorkloads: false, doubts: ['The deployment’s files were not read.'] };
+export const unread: ReleaseSetup = { nodes: [], paths: [], hasWorkloads: false };
+
+export function nodesOfApp(nodes: readonly ReleaseNode[], app: string | undefined, root: string): readonly ReleaseNode[] {
+  const named = nodes.filter(({ release }) => release === app);
+  // Of an umbrella's several releases, any may lack this application.
+  const isOpen = root !== '' && new Set(nodes.map(({ release }) => release)).size > 1;
+  return named.length > 0 ? named : nodes.map((node) => (isOpen ? { ...node, container: undefined, isComplete: false } : node));
+}
+
+/** Without a platform, every node counts. */
+export const isOn = (platform: Platform | undefined, { container }: ReleaseNode): boolean =>
+  !platform || container?.platform === (platform === 'hosts' ? 'compose' : platform);
 
 /** Narrows doctor's reading to the release of this application. `keep` reads a file that the wizard may have written. */
 export async function deploymentOf(
@@ -18,10 +29,7 @@ export async function deploymentOf(
   root: string,
   keep: (path: string) => Promise<string | undefined>,
 ): Promise<DeploymentFacts> {
-  const named = setup.nodes.filter(({ release }) => release === app);
-  // Of an umbrella's several releases, any may lack this application.
-  const isOpen = root !== '' && new Set(setup.nodes.map(({ release }) => release)).size > 1;
-  const nodes = named.length > 0 ? named : setup.nodes.map((node) => (isOpen ? { ...node, container: undefined } : node));
+  const nodes = nodesOfApp(setup.nodes, app, root);
   const script = nodes[0]?.script ?? `${root}rel/env.sh.eex`;
   const start = (await keep(script)) ?? '';
   for (const path of new Set(nodes.flatMap(({ container }) => container?.path ?? []))) await keep(path);
@@ -35,7 +43,7 @@ export async function deploymentOf(
 /** The nodes on a platform, with production's main workload first. Leaves out what the wizard's own unedited files set. */
 export function nodesOn(platform: Platform | undefined, { files, deployment, app }: ProjectFacts): readonly ReleaseNode[] {
   const all = deployment?.nodes ?? [];
-  const here = all.filter(({ container }) => !platform || container?.platform === (platform === 'hosts' ? 'compose' : platform));
+  const here = all.filter((node) => isOn(platform, node));
   const rank = ({ container: one }: ReleaseNode) =>
     2 * Number(/prod/.test(one?.environment ?? '')) + Number(one?.name?.replaceAll('-', '_').replace(/_web$/, '') === app);
   return (here.length > 0 ? here.sort((a, b) => rank(b) - rank(a)) : all.slice(0, 1)).map((node) => {
@@ -118,12 +126,4 @@ export function diskVariablesIn(code: string): readonly string[] {
 
 export function hasNamedStore({ dependencies, files }: ProjectFacts): boolean {
   return dependencies.includes('ra') || dependencies.includes('khepri') || /^[^#\n]*:mnesia\b/m.test(files.get('mix.exs') ?? '');
-}
-
-/** The form of a listed host, or of one that the wizard writes. */
-export function hostFormOf(host: string): HostForm {
-  if (/^(?:127\.|localhost)/.test(host)) return 'unknown';
-  if (/\.[a-z$]|hostname (?:-f|--fqdn)/i.test(host)) return 'long';
-  if (/(?<![a-z])(?:ip|addr)|hostname -i|^[\d.]+$/i.test(host)) return 'address';
-  return /^[\w-]*$|hostname/i.test(host) ? 'short' : 'unknown';
 }

@@ -1,7 +1,7 @@
-/** What each platform is asked for, and what it returns. */
+/** What each platform is asked for, what it returns, and the lines that both its files and the requirements' examples have. */
 
 import type { Discovery, NodeName, ReleaseNode } from '../../../core/libraries/release-setup';
-import type { CodeFile, DeploymentFacts, ManualEdit } from '../types';
+import type { CodeFile, DeploymentFacts } from '../types';
 import type { Strategy } from './topology';
 
 export interface Cluster {
@@ -35,23 +35,21 @@ export interface Cluster {
 export interface Layout {
   /** The node's host, as shell text. */
   readonly host: string;
+  /** Set if that host has no dot, and so needs short names. */
+  readonly isShort?: true;
   /** A variable that only this platform sets. The start script's lines apply only where it is set. */
   readonly marker?: string;
-  /** Matches the hosts that the platform can give to a node with a stable name. */
-  readonly stableHosts?: RegExp | undefined;
   /** The DNS name that lists the addresses of all nodes, as shell text. */
   readonly query?: string | undefined;
   /** Whether `query` names a Kubernetes Service. */
   readonly isService?: true;
-  /** Absent where the nodes are found by `query`. */
+  /** Absent where the nodes are found by `query`, or else by the DNS name in `CLUSTER_DNS`. */
   readonly strategy?: Strategy | undefined;
   /** The names of the members as shell text, if they are known before the first deploy. */
   readonly names?: readonly string[] | undefined;
-  readonly manifests: readonly CodeFile[];
-  readonly manual: readonly ManualEdit[];
-  readonly notes: readonly string[];
-  /** How to set `RELEASE_COOKIE`. */
-  readonly cookie: string;
+  readonly manifests?: readonly CodeFile[];
+  /** The steps that complete those manifests. */
+  readonly notes?: readonly string[];
 }
 
 /** Where a store's directory is on the volume: `/data/ra` for `RA_DATA_DIR`. */
@@ -59,8 +57,8 @@ export function directoryFor(variable: string, volume = '/data'): string {
   return `${volume}/${variable.replace(/_.*/, '').toLowerCase()}`;
 }
 
-export function isSet({ deployed }: Cluster, variable: string, node = deployed[0]): boolean {
-  return node?.variables.some(([name]) => name === variable) ?? false;
+export function isSet({ deployed }: Cluster, variable: string): boolean {
+  return deployed[0]?.variables.some(([name]) => name === variable) ?? false;
 }
 
 /** A container on two networks has two addresses. */
@@ -75,4 +73,46 @@ export function lines(...parts: readonly (string | false | undefined)[]): string
 export function block(key: string, ...parts: readonly (string | false | undefined)[]): string {
   const value = lines(...parts);
   return value && `${key}:\n${value.replace(/^(?=.)/gm, '  ')}`;
+}
+
+export const ipv6Line = `# The private network of Fly.io has only IPv6.\nexport ERL_AFLAGS="-proto_dist inet6_tcp \${ERL_AFLAGS:-}"`;
+
+export const newCookie = '"$(openssl rand -hex 32)"';
+
+export const createCookieSecret = (workload: string, namespaceFlag = ''): string =>
+  `kubectl create secret generic ${workload}-cookie${namespaceFlag} --from-literal=cookie=${newCookie}`;
+
+/** How long a rollout pauses after each new pod. */
+export const syncSeconds = 30;
+
+export const statefulSetLines = (service: string): string =>
+  `serviceName: ${service}\n# A member that waits for a majority must not hold back the others.\npodManagementPolicy: Parallel`;
+
+export const diskOwner = block('securityContext', '# Lets a user other than root write to the disk.', 'fsGroup: 65534');
+
+export const volumeClaim = (name: string): string => `volumeClaimTemplates:
+  - metadata:
+      name: ${name}
+    spec:
+      accessModes: [ReadWriteOnce]
+      resources:
+        requests:
+          storage: 10Gi`;
+
+export function headlessService(name: string, namespace: string | undefined, labels: Readonly<Record<string, string>>): string {
+  const selector = Object.entries(labels).map(
+    ([key, value]) => `${key}: ${/^(?:[\d.]|(?:true|false|yes|no|on|off|null)$)/i.test(value) ? `"${value}"` : value}`,
+  );
+  return lines(
+    'apiVersion: v1',
+    'kind: Service',
+    block('metadata', `name: ${name}`, namespace && `namespace: ${namespace}`),
+    block(
+      'spec',
+      'clusterIP: None',
+      '# Nodes must find each other before they are ready.\npublishNotReadyAddresses: true',
+      block('selector', ...selector),
+      block('ports', '- name: epmd\n  port: 4369'),
+    ),
+  );
 }

@@ -60,7 +60,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const disks = diskVariablesIn(code + templates);
   const isStable = disks.length > 0 || hasNamedStore(project);
   const deployed = nodesOn(platform, project);
-  const { name, discovery, container, listedCount, variables } = deployed[0] ?? {};
+  const { name, discovery, container, variables } = deployed[0] ?? {};
   // A store needs `CLUSTER_NODES`, so the topology for a cluster without that list never applies.
   const found: Discovery | undefined =
     isStable && prefersListedNodes(code) ? { library: 'libcluster', dials: 'list' } : discoveryOf(project, discovery);
@@ -85,7 +85,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
     disks,
     nodes: Math.ceil(answers.nodes ?? 3),
     members:
-      (isStable && ((listsMembers && listedCount) || requiredCountIn(code))) ||
+      (isStable && ((listsMembers && deployed[0]?.listed.length) || requiredCountIn(code))) ||
       Math.max(addsStore ? sample.length : 0, sampleSizeIn(code), isStable ? (listed?.length ?? 0) : 0) ||
       (isStable ? 3 : 0),
     listed,
@@ -126,10 +126,11 @@ function productionSettingsFor(
   members: readonly string[] | undefined,
 ): string {
   const own = (name?.host === 'address' || name?.host === 'unknown') && name.basename === undefined ? undefined : basename;
-  const polling = (query = '') => addressStrategy(query.replace(/\$\{(\w+)\}/, '#{System.fetch_env!("$1")}'), own, layout?.isService);
+  const query = layout?.query?.replace(/\$\{(\w+)\}/, '#{System.fetch_env!("$1")}');
+  const polling = query === undefined ? undefined : addressStrategy(query, own, layout?.isService);
   const isNamed = isStable || name?.host === 'long' || name?.host === 'short';
   const portable = isNamed ? listStrategy(members) : undefined;
-  const settings = productionSettings(app, layout ? (layout.strategy ?? polling(layout.query)) : portable);
+  const settings = productionSettings(app, layout ? (layout.strategy ?? polling) : portable);
   return settings.replace(`node_basename: "${app}"`, `node_basename: "${basename}"`);
 }
 

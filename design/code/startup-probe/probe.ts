@@ -13,8 +13,7 @@ type Check = (typeof checks)[number];
 
 export const probePathOf = (app: string): string => `lib/${app}/startup_probe.ex`;
 
-/** Whether a manifest has the wizard's probe, also in the form of 0.3.0, which held the checks itself. */
-export const hasGeneratedProbe = (manifest: string): boolean => /\.StartupProbe\.check!|started_applications/.test(manifest);
+export const probeCallOf = (module: string): string => `${module}.StartupProbe.check!()`;
 
 /**
  * The `startupProbe` key of the container, as YAML. `module` is the project's namespace. Offer it only together with `addProbeModule`.
@@ -31,7 +30,7 @@ startupProbe:
     command:
       - ${executable}
       - rpc
-      - ${module}.StartupProbe.check!()
+      - ${probeCallOf(module)}
 `;
 }
 

@@ -6,6 +6,7 @@ import { kinds } from '../../../../design/decide/kinds/index';
 import type { Situation } from '../../../../design/decide/types';
 import { tradeOffPosition } from '../../../../design/evaluate/guarantee';
 import { answerMarkdown } from '../../../../design/show/answer';
+import { requirementLines } from '../../../../design/show/deployment';
 import { decisionRecord, documentMarkdown } from '../../../../design/show/document';
 import { reportOf } from '../../../../design/show/report';
 
@@ -183,10 +184,12 @@ test('the rationale says when an option is weaker than the requirement', () => {
   assert.match(opening('read-replicas'), /^Strong consistency is required, and this option does not provide it \(/);
 });
 
-test('a saved decision has at most 1,650 words, with Consistency, Gotchas and Debugging sections', () => {
+test('a saved decision has at most 1,650 words and 700 on its deployment, with Consistency, Gotchas and Debugging sections', () => {
   for (const report of reports) {
-    const text = documentMarkdown(report);
+    const deployment = requirementLines(report.code).join('\n');
+    const text = documentMarkdown({ ...report, code: { ...report.code, requirements: [] } });
     const where = JSON.stringify(report.decision.situation);
+    assert.ok(deployment.split(/\s+/).length <= 700, where);
     assert.ok(text.split(/\s+/).length <= 1650, `${where}: ${text.split(/\s+/).length} words`);
     for (const title of ['Consistency', 'Gotchas', 'Debugging']) assert.ok(text.includes(`## ${title}\n`), `${where}: ${title}`);
   }

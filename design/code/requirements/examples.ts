@@ -1,0 +1,114 @@
+/** Lines that meet a requirement, in the syntax of the node's platform. */
+import { block, firstAddress, lines } from '../deployment/layout';
+import type { Example, Subject } from './types';
+
+/** A value, or the YAML below Kubernetes' `valueFrom`. */
+export type Variables = Readonly<Record<string, string | { readonly from: string }>>;
+
+const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
+
+/** The file that describes the node on its platform. */
+export function inManifest({ node, needs, platform }: Subject, text: string): Example {
+  return { path: node.container?.path ?? (platform === 'fly' ? `${needs.root}fly.toml` : undefined), text };
+}
+
+/** The `template` of a workload, with these lines in the release's container. */
+export function podTemplate({ node }: Subject, container: string): string {
+  return block(
+    'template',
+    block('spec', block('containers', `- name: ${node.container?.pod?.container ?? 'CONTAINER'}`, indented(container))),
+  );
+}
+
+export const inService = ({ node }: Subject, ...parts: readonly (string | false)[]): string =>
+  block('services', block(node.container?.name ?? 'SERVICE', ...parts));
+
+/** The variables as the platform's manifest has them. Compose has two forms, which cannot be mixed. */
+export function variableLines({ node, platform }: Subject, variables: Variables): string {
+  const each = (write: (name: string, value: Variables[string]) => string) => Object.entries(variables).map((entry) => write(...entry));
+  if (platform === 'kubernetes')
+    return block(
+      'env',
+      ...each(
+        (name, value) => `- name: ${name}\n${indented(typeof value === 'string' ? `value: ${value}` : block('valueFrom', value.from))}`,
+      ),
+    );
+  if (platform === 'compose')
+    return block(
+      'environment',
+      ...each((name, value) => (node.container?.service?.listsVariables ? `- ${name}=${value}` : `${name}: ${value}`)),
+    );
+  if (platform === 'fly') return lines('[env]', ...each((name, value) => `  ${name} = "${value}"`));
+  if (platform === 'ecs') return lines(...each((name, value) => `{ "name": "${name}", "value": "${value}" }`));
+  return lines(...each((name, value) => `${name}=${value}`));
+}
+
+export function variablesExample(subject: Subject, variables: Variables, ofService: string | false = false): Example {
+  const text = variableLines(subject, variables);
+  if (subject.platform === 'kubernetes') return inManifest(subject, block('spec', podTemplate(subject, text)));
+  return inManifest(subject, subject.platform === 'compose' ? inService(subject, text, ofService) : text);
+}
+
+export const namespaceField = { from: block('fieldRef', 'fieldPath: metadata.namespace') };
+
+export function headlessServiceOf({ node: { container, discovery }, needs }: Subject): string {
+  const asked = discovery.find(({ dials }) => dials === 'pod')?.service;
+  const fresh = `${container?.name ?? needs.app.replaceAll('_', '-')}-headless`;
+  return container?.pod?.serviceName ?? asked ?? container?.pod?.headless?.name ?? fresh;
+}
+
+/** Erlang rejects a long name whose host has no dot. */
+const composeHostOf = ({ node }: Subject, service: string): string =>
+  node.distribution?.mode === 'long' ? `${service}.internal` : service;
+
+/** The names that the nodes have once each has a stable one. */
+export function stableNamesOf(subject: Subject): string {
+  const { needs, node, peers, platform } = subject;
+  const { name = platform === 'fly' ? 'APP' : 'NAME', pod } = node.container ?? {};
+  return Array.from({ length: needs.members || (platform === 'compose' ? Math.max(2, peers.length) : 3) }, (_, index) => {
+    const peer = platform === 'compose' ? peers[index] : undefined;
+    if (peer?.identity.host === 'fixed' && peer.identity.base === 'fixed') return peer.identity.text;
+    const hosts: Partial<Record<NonNullable<Subject['platform']>, string>> = {
+      kubernetes: `${name}-${index}.${headlessServiceOf(subject)}.${pod?.namespace ?? 'NAMESPACE'}.svc.cluster.local`,
+      fly: `ID${index + 1}.vm.${name}.internal`,
+      compose: peer?.container?.hostname ?? composeHostOf(subject, peer?.container?.name ?? `${name}-${index + 1}`),
+    };
+    return `${needs.basename}@${hosts[platform ?? 'hosts'] ?? `host${index + 1}${node.name?.host === 'short' ? '' : '.example.com'}`}`;
+  }).join();
+}
+
+/** Names the node after its address, or with a name that outlasts a deploy. */
+export function nameExamples(subject: Subject, form: 'address' | 'stable'): readonly Example[] {
+  const { needs, node, platform } = subject;
+  const { container, identity, startedBy, scriptIgnoredBy } = node;
+  const isInCompose = platform === 'compose' && form === 'stable';
+  const onFly = form === 'address' ? `\${FLY_PRIVATE_IP}` : `\${FLY_MACHINE_ID}.vm.\${FLY_APP_NAME}.internal`;
+  const host = platform === 'fly' ? onFly : form === 'address' ? firstAddress : isInCompose ? '$(hostname)' : '$(hostname -f)';
+  const hostname = container?.hostname ?? composeHostOf(subject, container?.name ?? 'SERVICE');
+  const ofService = isInCompose && !container?.hostname ? [inManifest(subject, inService(subject, `hostname: ${hostname}`))] : [];
+  if (identity.base === 'fixed' && identity.text?.endsWith(isInCompose ? '@<container id>' : '@<FQDN>') && form === 'stable')
+    return ofService;
+  const name = `${needs.basename}@${host}`;
+  const path = node.name?.path ?? scriptIgnoredBy;
+  if (startedBy === 'mix')
+    return [...ofService, { path, text: `# A shell must expand the name. Keep the other arguments.\nelixir --name "${name}" …` }];
+  if (startedBy === 'distillery')
+    return [
+      ...ofService,
+      {
+        path: path ?? `${needs.root}rel/vm.args`,
+        text: `# Set NODE_HOST to ${host} before the release starts.\n-name ${needs.basename}@\${NODE_HOST}`,
+      },
+    ];
+  const text = lines(
+    !isInCompose && node.distribution?.mode !== 'long' && 'export RELEASE_DISTRIBUTION=name',
+    `export RELEASE_NODE="${name}"`,
+  );
+  return [...ofService, ...(node.name?.isInWrapper ? [{ path, text }] : scriptExamples(subject, text))];
+}
+
+/** Lines for the start script, and the line without which the image does not have that script. */
+export function scriptExamples({ node: { script, scriptIgnoredBy, startedBy } }: Subject, text: string): readonly Example[] {
+  if (startedBy !== 'release') return [{ text }];
+  return [{ path: script, text }, ...(scriptIgnoredBy ? [{ path: scriptIgnoredBy, text: '# Before `mix release`:\nCOPY rel rel' }] : [])];
+}

@@ -1,0 +1,78 @@
+/** Two requirements on how many nodes the platform keeps running. */
+import { block } from '../deployment/layout';
+import { evaluating, workloadOf } from './commands';
+import { inManifest, inService } from './examples';
+import type { Requirement, Subject, Verdict } from './types';
+
+export const neverAllStopped: Requirement = {
+  text: 'The platform never stops all nodes.',
+  judge: (subject) => keepsRunning(subject, 2, 'one stop can lose all the data'),
+};
+
+export const membersKeepRunning: Requirement = {
+  text: 'The platform keeps every member running.',
+  isForMembers: true,
+  judge(subject) {
+    const { autoscaler, replicas = 0 } = subject.node.container ?? {};
+    const { members } = subject.needs;
+    if (!autoscaler || replicas >= members)
+      return keepsRunning(subject, members, 'the members can lack a majority, and then accept no writes');
+    return {
+      status: 'not-met',
+      place: autoscaler,
+      reason: `The autoscaler may run fewer than ${members} pods, so the members can lack a majority.`,
+      advice: 'Raise its minimum.',
+      examples: [{ path: autoscaler.path, text: block('spec', `minReplicas: ${members}`) }],
+    };
+  },
+};
+
+function keepsRunning(subject: Subject, least: number, consequence: string): Verdict {
+  const { node, peers, platform } = subject;
+  const { container } = node;
+  const count = peers.reduce((sum, peer) => sum + (peer.container?.replicas ?? Number.NaN), 0);
+  if (container?.idleStop && !(count >= least))
+    return {
+      status: 'not-met',
+      place: container.idleStop,
+      reason: `Fly.io stops idle Machines until ${count ? `only ${count} of them run${count === 1 ? 's' : ''}` : 'none runs'}, so ${consequence}.`,
+      advice: 'Keep the Machines running.',
+      examples: [inManifest(subject, 'auto_stop_machines = "off"')],
+    };
+  const isForMembers = subject.needs.ids.includes('own-disk');
+  if (platform === 'fly' && count >= least && !isForMembers)
+    return { status: 'met', place: container?.idleStop ?? container, reason: `\`min_machines_running\` is ${count}.` };
+  if (platform === 'fly' && container)
+    return {
+      status: 'unknown',
+      reason: `The files do not show how many Machines there are. With fewer than ${least}, ${consequence}.`,
+      check: { command: 'fly scale show', expect: `The count must be at least ${least}.` },
+      advice: `Run \`fly scale count ${least}\`.`,
+    };
+  if (container && count >= least && !container.isOpen)
+    return { status: 'met', place: container.autoscaler ?? container, reason: `At least ${count} nodes run.` };
+  if (container && count < least && !container.isOpen && platform !== 'ecs') {
+    const ofPods = {
+      path: container.autoscaler?.path ?? container.path,
+      text: block('spec', `${container.autoscaler ? 'minReplicas' : 'replicas'}: ${least}`),
+    };
+    const ofService = inManifest(subject, inService(subject, block('deploy', `replicas: ${least}`)));
+    return {
+      status: 'not-met',
+      place: container.autoscaler ?? container,
+      reason: `The design needs ${least} running nodes, and the files keep only ${count}. So ${consequence}.`,
+      advice: `Run at least ${least}${platform === 'compose' && isForMembers ? ', each as a service of its own' : ''}.`,
+      examples: container.pod ? [ofPods] : isForMembers ? [] : [ofService],
+    };
+  }
+  const checks: Partial<Record<NonNullable<Subject['platform']>, Verdict['check']>> = {
+    kubernetes: { command: `kubectl get ${workloadOf(subject)}`, expect: `It must have at least ${least} pods, also when idle.` },
+    fly: { command: 'fly config show', expect: `\`auto_stop_machines\` must be off, or \`min_machines_running\` at least ${least}.` },
+  };
+  return {
+    status: 'unknown',
+    reason: `The files do not show how many nodes keep running. With fewer than ${least}, ${consequence}.`,
+    check:
+      checks[platform ?? 'hosts'] ?? evaluating(subject, 'length(Node.list()) + 1', `It must print at least ${least}, also when idle.`),
+  };
+}

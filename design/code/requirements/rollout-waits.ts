@@ -1,0 +1,81 @@
+/** Two requirements on what a deploy waits for before it stops the next node. */
+import { block, syncSeconds } from '../deployment/layout';
+import { probeCallOf, probeFor } from '../startup-probe/probe';
+import { startTimes, workloadOf } from './commands';
+import { inManifest, podTemplate } from './examples';
+import type { Requirement, Subject, Verdict } from './types';
+
+/** Discovery looks for new nodes every five seconds, and the copies sync after that. */
+const leastSyncSeconds = 15;
+
+export const timeToSync: Requirement = {
+  text: 'A deploy gives each new node time to copy the data.',
+  judge(subject) {
+    const { container } = subject.node;
+    const seconds = Number(container?.rollout.minReadySeconds);
+    if (seconds >= leastSyncSeconds)
+      return { status: 'met', place: container, reason: `Kubernetes waits ${seconds} seconds for each new pod.` };
+    const onKubernetes = {
+      advice: 'Let the rollout pause.',
+      examples: [inManifest(subject, block('spec', `minReadySeconds: ${syncSeconds}`))],
+    };
+    return waitsFor(
+      subject,
+      'has copied the data',
+      'the last copy can stop before that',
+      subject.platform === 'kubernetes' && onKubernetes,
+    );
+  },
+};
+
+export const rolloutWaits: Requirement = {
+  text: 'A deploy waits for each restarted member.',
+  isForMembers: true,
+  judge(subject) {
+    const { node, needs } = subject;
+    const { container, release = needs.app, executable } = node;
+    const call = probeCallOf(needs.module);
+    if (container?.rollout.probes.some((command) => command.endsWith(` rpc ${call}`)))
+      return { status: 'met', place: container, reason: `The probe calls \`${call}\`.` };
+    // The wizard writes the probe's module only for Kubernetes, and only a release has `rpc`.
+    const probe = needs.platform === 'kubernetes' &&
+      node.startedBy === 'release' && {
+        advice: `Add this probe${executable ? '' : ', with the path that the release has in your image'}.`,
+        examples: [inManifest(subject, block('spec', podTemplate(subject, probeFor(needs.module, release, executable))))],
+      };
+    return waitsFor(subject, 'has rejoined the others', 'two members can be away together, and the rest can lack a majority', probe);
+  },
+};
+
+const flyCheck = '[checks.ready]\n  type = "http"\n  port = 8080\n  path = "/ready"\n  interval = "5s"\n  timeout = "2s"';
+
+function waitsFor(subject: Subject, event: string, consequence: string, remedy: Pick<Verdict, 'advice' | 'examples'> | false): Verdict {
+  const { node, platform } = subject;
+  const { container } = node;
+  const { probes = [], minReadySeconds = '0', strategy } = container?.rollout ?? {};
+  const general = {
+    advice: `Let the deploy wait for a health check that passes only once the node ${event}.`,
+    examples: platform === 'fly' && probes.length === 0 ? [inManifest(subject, `# With your own port and path.\n${flyCheck}`)] : [],
+  };
+  const isAutomatic = (platform === 'kubernetes' && strategy !== 'OnDelete') || platform === 'fly';
+  if (container && isAutomatic && !container.isOpen && probes.length === 0 && minReadySeconds === '0')
+    return {
+      status: 'not-met',
+      place: container,
+      reason: `Without a ${platform === 'fly' ? 'health check' : 'probe'}, a deploy goes on before the new node ${event}. So ${consequence}.`,
+      ...(remedy || general),
+    };
+  const expect = `A probe or health check must pass only once the node ${event}.`;
+  const commands: Partial<Record<NonNullable<Subject['platform']>, string>> = {
+    kubernetes: `kubectl describe ${workloadOf(subject)}`,
+    fly: 'fly checks list',
+  };
+  const command = commands[platform ?? 'hosts'];
+  return {
+    status: 'unknown',
+    place: container,
+    reason: `The files do not show that a deploy waits until the new node ${event}. If it does not, ${consequence}.`,
+    check: command ? { command, expect } : startTimes(subject, `Each gap between them must be longer than it takes until a node ${event}.`),
+    ...(remedy || general),
+  };
+}

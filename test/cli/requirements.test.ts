@@ -1,0 +1,395 @@
+/** Tests each requirement's results on each platform, from doctor's reading of real files. Most rows are near misses of one that is met. */
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { parse } from 'yaml';
+import { judgedCode, mixProjectAt } from '../../cli/src/design/mix-project';
+import { codeForOption } from '../../design/code/code';
+import { recipes } from '../../design/code/recipes';
+import type { RequirementId, Verdict } from '../../design/code/requirements/types';
+import type { OptionId } from '../../design/decide/ids';
+import type { Platform } from '../../design/decide/questions';
+import { directory, netsplit, read } from './netsplit';
+
+type Files = Readonly<Record<string, string>>;
+/** Replaces a text in whichever file has it. */
+type Edit = readonly [from: string, to: string];
+type Row = readonly [RequirementId, Verdict['status'], what: string, ...Edit[]];
+
+const script = 'rel/env.sh.eex';
+const base: Files = {
+  'mix.exs': `defmodule Shop.MixProject do
+  use Mix.Project
+  def project, do: [app: :shop, version: "1.0.0", deps: deps()]
+  def application, do: [mod: {Shop.Application, []}]
+
+  defp deps do
+    []
+  end
+end
+`,
+  'lib/shop/application.ex': `defmodule Shop.Application do
+  use Application
+
+  def start(_type, _args) do
+    children = []
+    Supervisor.start_link(children, strategy: :one_for_one)
+  end
+end
+`,
+  Dockerfile: 'FROM elixir\nCOPY . .\nRUN mix release\nCMD ["/app/bin/shop", "start"]\n',
+};
+const named = (name: string) => `export RELEASE_DISTRIBUTION=name\nexport RELEASE_NODE="${name}"\n`;
+
+async function codeIn(t: TestContext, files: Files, option: OptionId, platform?: Platform) {
+  const cwd = directory(t, files);
+  const code = await judgedCode(codeForOption(option, 'other', 'cart', await mixProjectAt(cwd), platform && { platform }), cwd);
+  const result = (id: RequirementId) => code.requirements?.find((one) => one.id === id) ?? assert.fail(id);
+  return { ...code, result, paths: code.files.map(({ path }) => path) };
+}
+
+function edited(files: Files, edits: readonly Edit[]): Files {
+  const result = { ...files };
+  for (const [from, to] of edits) {
+    const [path, text] = Object.entries(result).find(([, one]) => one.includes(from)) ?? assert.fail(`no file has ${from}`);
+    result[path] = text.replace(from, () => to);
+  }
+  return result;
+}
+
+/** `met` are the requirements that the unedited files meet. The others are unknown. */
+function table(
+  name: string,
+  option: OptionId,
+  files: Files,
+  met: readonly RequirementId[] | 'all',
+  rows: readonly Row[],
+  platform?: Platform,
+) {
+  test(name, async (t) => {
+    const { requirements = [] } = await codeIn(t, { ...base, ...files }, option, platform);
+    assert.ok(requirements.length > 0);
+    for (const { id, status, reason } of requirements)
+      assert.equal(status, met === 'all' || met.includes(id) ? 'met' : 'unknown', `${id}: ${reason}`);
+    const faults: string[] = [];
+    for (const [id, status, what, ...edits] of rows) {
+      const result = (await codeIn(t, edited({ ...base, ...files }, edits), option, platform)).result(id);
+      if (result.status !== status) faults.push(`${id} with ${what} is ${result.status}: ${result.reason}`);
+      assert.ok(result.status === 'unknown' ? result.check : result.place, `${id} with ${what}`);
+      for (const { path, text } of result.examples ?? []) if (path?.endsWith('.yaml')) assert.equal(typeof parse(text), 'object');
+    }
+    assert.deepEqual(faults, []);
+  });
+}
+
+const secret = 'valueFrom: {secretKeyRef: {name: shop, key: cookie}}';
+const workload = (kind: string, spec: string, container: string) => `apiVersion: v1
+kind: Service
+metadata: {name: peers}
+spec:
+  clusterIP: None
+  selector: {app: shop}
+  ports: [{name: epmd, port: 4369}]
+---
+apiVersion: apps/v1
+kind: ${kind}
+metadata:
+  name: shop
+spec:
+  replicas: 3
+  ${spec}
+  selector:
+    matchLabels:
+      app: shop
+  template:
+    metadata:
+      labels:
+        app: shop
+    spec:
+      containers:
+        - name: shop
+          image: shop:1
+          env:
+            - name: RELEASE_COOKIE
+              ${secret}
+            ${container}
+`;
+const podAddress = '- {name: HOSTNAME, valueFrom: {fieldRef: {fieldPath: status.podIP}}}';
+const deployment = { 'k8s/app.yaml': workload('Deployment', 'minReadySeconds: 20', podAddress), [script]: named('shop@$HOSTNAME') };
+const noCookie: Edit = ['RELEASE_COOKIE', 'OTHER'];
+const fromSecret: Edit = ['image: shop:1', 'image: shop:1\n          envFrom: [{secretRef: {name: all}}]'];
+const strategy = (text: string): Edit => ['replicas: 3', `replicas: 3\n  ${text}`];
+
+table('state in memory on Kubernetes', 'delta-crdt', deployment, 'all', [
+  ['nodes-connect', 'not-met', 'HOSTNAME as the pod’s name', [podAddress, '']],
+  ['nodes-connect', 'unknown', 'a variable that is only named POD_IP', ['$HOSTNAME', '$POD_IP'], fromSecret],
+  ['nodes-connect', 'not-met', 'short names', ['DISTRIBUTION=name', 'DISTRIBUTION=sname']],
+  ['nodes-connect', 'unknown', 'a script that is not read', ['@$HOSTNAME"', '@$HOSTNAME"\n. /etc/shop.sh']],
+  ['shared-cookie', 'not-met', 'no cookie', noCookie],
+  ['shared-cookie', 'unknown', 'a Secret that may have it', noCookie, fromSecret],
+  ['shared-cookie', 'unknown', 'a computed cookie', ['export RELEASE_NODE', 'export RELEASE_COOKIE=$(cat /cookie)\nexport RELEASE_NODE']],
+  [
+    'shared-cookie',
+    'unknown',
+    'Mix, which ignores the variable',
+    ['image: shop:1', 'image: shop:1\n          command: [elixir, --name, shop, -S, mix]'],
+  ],
+  ['old-meets-new', 'not-met', 'the version in the name', ['"shop@', '"shop-$RELEASE_VSN@']],
+  ['old-meets-new', 'not-met', 'no cookie', noCookie],
+  ['old-meets-new', 'unknown', 'Recreate', strategy('strategy: {type: Recreate}')],
+  ['one-at-a-time', 'not-met', 'Recreate', strategy('strategy: {type: Recreate}')],
+  ['one-at-a-time', 'not-met', 'the default for four pods', ['replicas: 3', 'replicas: 4']],
+  ['one-at-a-time', 'not-met', 'two extra pods', strategy('strategy: {rollingUpdate: {maxSurge: 2, maxUnavailable: 0}}')],
+  [
+    'one-at-a-time',
+    'met',
+    'one extra pod of many',
+    ['replicas: 3', 'replicas: 9\n  strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}'],
+  ],
+  ['one-at-a-time', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
+  ['time-to-sync', 'not-met', 'no pause', ['minReadySeconds: 20', '']],
+  ['time-to-sync', 'unknown', 'a short pause', ['minReadySeconds: 20', 'minReadySeconds: 2']],
+  [
+    'time-to-sync',
+    'unknown',
+    'some probe',
+    ['minReadySeconds: 20', ''],
+    ['image: shop:1', 'image: shop:1\n          readinessProbe: {httpGet: {path: /ready}}'],
+  ],
+  ['never-all-stopped', 'not-met', 'one pod', ['replicas: 3', 'replicas: 1']],
+  ['never-all-stopped', 'unknown', 'no number', ['replicas: 3', '']],
+]);
+
+const pods = [0, 1, 2].map((index) => `shop@shop-${index}.peers.$(NS).svc.cluster.local`).join();
+const statefulSet = {
+  [script]: named('shop@$(hostname -f)'),
+  'k8s/app.yaml': workload(
+    'StatefulSet',
+    'serviceName: peers\n  volumeClaimTemplates: [{metadata: {name: data}}]',
+    `- {name: NS, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            - {name: RA_DATA_DIR, value: /data/ra}
+            - {name: CLUSTER_NODES, value: "${pods}"}
+          volumeMounts: [{name: data, mountPath: /data}]
+          startupProbe: {exec: {command: [bin/shop, rpc, "Shop.StartupProbe.check!()"]}}`,
+  ),
+};
+const autoscaler = 'apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: shop}, maxReplicas: 9}\n---\n';
+
+table('a store on Kubernetes', 'ra', statefulSet, 'all', [
+  ['stable-name', 'not-met', 'a Deployment', ['kind: StatefulSet', 'kind: Deployment']],
+  ['stable-name', 'not-met', 'the pod’s address', ['hostname -f', 'hostname -i']],
+  ['stable-name', 'not-met', 'the version in the name', ['"shop@$(h', '"shop-$RELEASE_VSN@$(h']],
+  ['stable-name', 'unknown', 'a variable that is only named POD_NAME', ['$(hostname -f)', '$POD_NAME'], fromSecret],
+  ['own-disk', 'not-met', 'a directory beside the volume', ['/data/ra', '/database']],
+  ['own-disk', 'not-met', 'no claim template', ['volumeClaimTemplates: [{metadata: {name: data}}]', '']],
+  ['own-disk', 'not-met', 'no variable', ['RA_DATA_DIR', 'OTHER']],
+  ['own-disk', 'unknown', 'a Secret that may have it', ['RA_DATA_DIR', 'OTHER'], fromSecret],
+  ['member-list', 'not-met', 'a pod that never runs', ['shop-2.', 'shop-3.']],
+  ['member-list', 'not-met', 'no variable', ['CLUSTER_NODES', 'OTHER']],
+  ['member-list', 'unknown', 'a namespace that may be another', ['shop-2.peers.$(NS)', 'shop-2.peers.sales']],
+  ['nodes-connect', 'not-met', 'a Service that is not headless', ['clusterIP: None', 'type: NodePort']],
+  ['nodes-connect', 'not-met', 'no namespace', ['metadata.namespace', 'metadata.uid']],
+  ['members-keep-running', 'not-met', 'two pods', ['replicas: 3', 'replicas: 2']],
+  ['members-keep-running', 'not-met', 'an autoscaler', ['apiVersion: v1', `${autoscaler}apiVersion: v1`]],
+  ['members-keep-running', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
+  ['one-at-a-time', 'not-met', 'two unavailable pods', strategy('updateStrategy: {rollingUpdate: {maxUnavailable: 2}}')],
+  ['one-at-a-time', 'unknown', 'OnDelete', strategy('updateStrategy: {type: OnDelete}')],
+  ['rollout-waits', 'not-met', 'only a liveness probe', ['startupProbe', 'livenessProbe']],
+  ['rollout-waits', 'unknown', 'a probe of the application alone', ['Shop.StartupProbe.check!()', 'Application.started_applications()']],
+]);
+
+const flyToml = `app = "shop"
+[deploy]
+max_unavailable = 1
+[env]
+RELEASE_COOKIE = "abc"
+RA_DATA_DIR = "/data/ra"
+[mounts]
+destination = "/data"
+[http_service]
+auto_stop_machines = true
+min_machines_running = 3
+[checks.up]
+type = "tcp"
+`;
+const onFly = (host: string) => ({ 'fly.toml': flyToml, [script]: `export ERL_AFLAGS="-proto_dist inet6_tcp"\n${named(`shop@${host}`)}` });
+const deploy = (text: string): Edit => ['max_unavailable = 1', text];
+const noCheck: Edit = ['[checks.up]\ntype = "tcp"', ''];
+
+table(
+  'state in memory on Fly.io',
+  'delta-crdt',
+  onFly('$FLY_PRIVATE_IP'),
+  ['nodes-connect', 'shared-cookie', 'old-meets-new', 'one-at-a-time', 'never-all-stopped'],
+  [
+    ['nodes-connect', 'not-met', 'IPv4', ['-proto_dist inet6_tcp', '']],
+    ['nodes-connect', 'unknown', 'a variable that Fly.io does not set', ['$FLY_PRIVATE_IP', '$PRIVATE_IP']],
+    ['shared-cookie', 'unknown', 'no cookie', noCookie],
+    ['shared-cookie', 'not-met', 'a random cookie', ['export RELEASE_NODE', 'export RELEASE_COOKIE=$(uuidgen)\nexport RELEASE_NODE']],
+    ['old-meets-new', 'not-met', 'the image in the name', ['"shop@', `"shop-\${FLY_IMAGE_REF##*-}@`]],
+    ['old-meets-new', 'unknown', 'no cookie', noCookie],
+    ['one-at-a-time', 'not-met', 'bluegreen', deploy('strategy = "bluegreen"')],
+    ['one-at-a-time', 'not-met', 'two Machines', deploy('max_unavailable = 2')],
+    ['one-at-a-time', 'unknown', 'the default', deploy('')],
+    ['time-to-sync', 'not-met', 'no check', noCheck],
+    ['never-all-stopped', 'not-met', 'one Machine left', ['running = 3', 'running = 1']],
+    ['never-all-stopped', 'not-met', 'suspended Machines', ['running = 3', 'running = 0'], ['= true', '= "suspend"']],
+    ['never-all-stopped', 'unknown', 'any number of Machines', ['running = 3', 'running = 0'], ['= true', '= "off"']],
+  ],
+);
+
+table(
+  'a store on Fly.io',
+  'ra',
+  onFly('$FLY_MACHINE_ID.vm.$FLY_APP_NAME.internal'),
+  ['stable-name', 'own-disk', 'shared-cookie', 'one-at-a-time'],
+  [
+    ['stable-name', 'not-met', 'the address', ['$FLY_MACHINE_ID.vm.$FLY_APP_NAME.internal', '$FLY_PRIVATE_IP']],
+    ['stable-name', 'unknown', 'the region', ['$FLY_MACHINE_ID.vm', '$FLY_REGION']],
+    ['own-disk', 'not-met', 'no volume', ['destination', 'other']],
+    ['own-disk', 'unknown', 'a secret that may have it', ['RA_DATA_DIR', 'OTHER']],
+    [
+      'member-list',
+      'not-met',
+      'names by address',
+      ['$FLY_MACHINE_ID.vm.$FLY_APP_NAME.internal', '$FLY_PRIVATE_IP'],
+      ['[env]', '[env]\nCLUSTER_NODES = "shop@a.internal"'],
+    ],
+    ['members-keep-running', 'not-met', 'two Machines left', ['running = 3', 'running = 2']],
+    ['one-at-a-time', 'not-met', 'canary', deploy('strategy = "canary"')],
+    ['rollout-waits', 'not-met', 'no check', noCheck],
+  ],
+);
+
+const service = (name: string) => `  ${name}:
+    build: .
+    hostname: ${name}
+    environment: [RELEASE_COOKIE=abc, RA_DATA_DIR=/data/ra, "CLUSTER_NODES=shop@one,shop@two,shop@three"]
+    volumes: ["${name}-data:/data"]
+`;
+const services = { 'compose.yaml': `services:\n${['one', 'two', 'three'].map(service).join('')}` };
+
+table(
+  'a store in Compose',
+  'ra',
+  services,
+  ['stable-name', 'own-disk', 'member-list', 'nodes-connect', 'shared-cookie', 'members-keep-running'],
+  [
+    ['stable-name', 'not-met', 'no hostname', ['hostname: two', '']],
+    ['stable-name', 'not-met', 'one hostname twice', ['hostname: two', 'hostname: one']],
+    ['stable-name', 'unknown', 'a hostname from the shell', ['hostname: two', 'hostname: $NAME']],
+    ['own-disk', 'not-met', 'a shared volume', ['two-data', 'one-data']],
+    ['own-disk', 'unknown', 'a directory from the shell', ['=/data/ra', '=$DIR']],
+    ['member-list', 'not-met', 'different lists', [',shop@three"', '"']],
+    ['member-list', 'unknown', 'a list from the shell', ['=shop@one,shop@two,shop@three', '=$NODES']],
+    ['nodes-connect', 'not-met', 'no hostname', ['hostname: two', '']],
+    ['nodes-connect', 'unknown', 'separate networks', ['hostname: two', 'hostname: two\n    networks: [other]']],
+    ['shared-cookie', 'not-met', 'different cookies', ['=abc', '=xyz']],
+    ['shared-cookie', 'unknown', 'a cookie from the shell', ['=abc', '=$COOKIE']],
+    ['members-keep-running', 'not-met', 'two services', [service('three'), '']],
+  ],
+);
+
+const replicas = {
+  'compose.yaml':
+    'services:\n  web:\n    build: .\n    deploy: {replicas: 3}\n    environment:\n      - CLUSTER_DNS=web\n      - RELEASE_COOKIE=abc\n',
+};
+
+table(
+  'state in memory in Compose',
+  'delta-crdt',
+  replicas,
+  ['nodes-connect', 'shared-cookie', 'never-all-stopped'],
+  [
+    ['nodes-connect', 'not-met', 'no query', ['CLUSTER_DNS', 'OTHER']],
+    ['nodes-connect', 'unknown', 'another name', ['DNS=web', 'DNS=db']],
+    ['old-meets-new', 'not-met', 'no cookie', noCookie],
+    ['one-at-a-time', 'not-met', 'all at once', ['replicas: 3', 'replicas: 3, update_config: {parallelism: 0}']],
+  ],
+);
+
+for (const platform of ['hosts', undefined] as const)
+  for (const option of ['delta-crdt', 'ra'] as const)
+    table(
+      `${option} on ${platform ?? 'a platform that is not known'}`,
+      option,
+      { [script]: named('shop@$(hostname -i)') },
+      [],
+      [
+        option === 'ra'
+          ? ['stable-name', 'not-met', 'the version in the name', ['"shop@', '"shop-$RELEASE_VSN@']]
+          : ['old-meets-new', 'not-met', 'the version in the name', ['"shop@', '"shop-$RELEASE_VSN@']],
+        ['shared-cookie', 'met', 'a cookie in the script', ['export RELEASE_NODE', 'export RELEASE_COOKIE=abc\nexport RELEASE_NODE']],
+      ],
+      platform,
+    );
+
+test('the wizard’s own manifests meet every requirement, with or without a Dockerfile', async (t) => {
+  const { Dockerfile: _image, ...bare } = base;
+  for (const files of [base, bare])
+    for (const option of ['libcluster', 'delta-crdt', 'ra', 'khepri', 'mnesia'] as const) {
+      const { requirements = [] } = await codeIn(t, files, option, 'kubernetes');
+      assert.deepEqual([requirements.length > 0, requirements.filter(({ status }) => status !== 'met')], [true, []], option);
+    }
+});
+
+test('exactly the code that needs connected nodes has requirements', async (t) => {
+  const project = await mixProjectAt(directory(t, base));
+  for (const option of Object.keys(recipes) as OptionId[])
+    for (const kind of Object.keys(recipes[option])) {
+      const { needsMesh = false, requirements = [] } = codeForOption(option, kind, 'orders', project);
+      assert.equal(requirements.length > 0, needsMesh, `${option} ${kind}`);
+    }
+});
+
+test('an example has the form of the user’s environment, and the names of a Compose file stay out of the project', async (t) => {
+  const files = edited({ ...base, ...replicas }, [['- CLUSTER_DNS=web\n      - RELEASE_COOKIE=abc', '- PORT=1']]);
+  const listed = await codeIn(t, files, 'libcluster');
+  assert.match(listed.result('nodes-connect').examples?.[0]?.text ?? '', /environment:\n +- CLUSTER_DNS=web\n/);
+  assert.doesNotMatch(JSON.stringify(listed.files), /\bweb\b/);
+  const mapped = await codeIn(t, edited(files, [['- PORT=1', 'PORT: 1']]), 'libcluster');
+  assert.match(mapped.result('shared-cookie').examples?.[0]?.text ?? '', /environment:\n +RELEASE_COOKIE: /);
+  const lone = await codeIn(t, edited({ ...base, ...replicas }, [['deploy: {replicas: 3}', '']]), 'libcluster');
+  assert.deepEqual([lone.paths.includes(script), lone.requirements?.map(({ status }) => status)], [false, ['unknown', 'unknown']]);
+});
+
+test('no file is written that takes a used name, or that the release does not read', async (t) => {
+  const taken = await codeIn(t, edited({ ...base, ...statefulSet }, [['clusterIP: None', 'type: NodePort']]), 'ra');
+  assert.ok(!taken.paths.some((path) => path.startsWith('k8s/')));
+  const withoutRel = await codeIn(t, edited(base, [['COPY . .', 'COPY mix.exs .\nCOPY lib lib']]), 'libcluster', 'kubernetes');
+  assert.ok(!withoutRel.paths.includes(script));
+  assert.match(JSON.stringify(withoutRel.result('nodes-connect').examples), /RELEASE_NODE.*COPY rel rel/);
+  const distillery = await codeIn(t, edited(base, [['    []', '    [{:distillery, "~> 2.1"}]']]), 'ra', 'kubernetes');
+  assert.deepEqual(distillery.paths, []);
+  assert.match(distillery.none ?? '', /^Distillery builds this release/);
+});
+
+test('an application of an umbrella is judged by the umbrella’s release', async (t) => {
+  const cwd = directory(t, {
+    'mix.exs':
+      'defmodule All.MixProject do\n  use Mix.Project\n  def project, do: [apps_path: "apps", releases: [all: [cookie: "abc"]]]\nend\n',
+    'apps/shop/mix.exs': base['mix.exs']?.replace('app: :shop,', '$& config_path: "../../config/config.exs",') ?? '',
+  });
+  const { stdout } = await netsplit(['decide', '--kind', 'cluster'], { cwd: `${cwd}/apps/shop` });
+  assert.match(stdout, /Met: All nodes share a cookie.*`\.\.\/\.\.\/mix\.exs:3`/);
+});
+
+test('the terminal, the JSON and the saved decision have the list, also in a second run', async (t) => {
+  const cwd = directory(
+    t,
+    edited({ ...base, ...statefulSet }, [
+      ['startupProbe', 'livenessProbe'],
+      ['replicas: 3', 'replicas: $COUNT'],
+    ]),
+  );
+  const decide = (...flags: string[]) => netsplit(['decide', '--kind', 'state', '--name', 'Tally', '--option', 'ra', ...flags], { cwd });
+  const order = /Not met\W+A deploy waits[\s\S]*Unknown\W[\s\S]*Met\W+The nodes find each other \(`config\/runtime\.exs:\d+`\)/;
+  assert.match((await decide()).stdout, order);
+  const { deployment: results, remainingSteps } = JSON.parse((await decide('--format', 'json', '--write')).stdout);
+  assert.deepEqual([results[0].id, results[0].status, remainingSteps[0]], ['rollout-waits', 'not-met', 'Run `mix deps.get`.']);
+  assert.match(read(cwd, 'project-learnings.md'), order);
+  for (const run of ['first', 'second']) {
+    const { stderr } = await decide('--code', '.', '--apply');
+    assert.match(stderr, order, run);
+    assert.match(stderr, /^1\. Run `mix deps\.get`[\s\S]*^\d\. Before you deploy[\s\S]*^\d\. Check each unknown.*\n\d\. .*form\(\)/m, run);
+  }
+});
