@@ -56,8 +56,11 @@ async function save(slug: string): Promise<string> {
 
 async function createAndApply(file: string): Promise<void> {
   await designPage().getByRole('button', { name: 'Create the files' }).click();
+  await workbench.preview.locator('ol li', { hasText: 'Start a Local Cluster' }).waitFor();
+  await workbench.preview.locator('summary', { hasText: 'The nodes find each other' }).click();
+  await workbench.picture(`story-requirements ${path.basename(file)}`);
   await previewButton('Apply').click();
-  await workbench.messages().filter({ hasText: 'Show Next Steps' }).waitFor();
+  await workbench.messages().filter({ hasText: 'Show Next Steps' }).getByRole('button', { name: 'Start a Local Cluster' }).waitFor();
   await waitForFileText(file, 'defmodule');
   await workbench.run('Notifications: Clear All Notifications');
   await workbench.run('View: Close All Editors');
