@@ -6,6 +6,8 @@ export interface ReleaseSetup {
   readonly paths: readonly string[];
   /** The manifests that doctor leaves out because it cannot parse them. */
   readonly unparsedPaths?: readonly string[];
+  /** The deployment files that doctor does not read, or cannot tie to a release. */
+  readonly unusedPaths?: readonly string[];
   /** Whether any file has a Kubernetes workload, whatever it runs. */
   readonly hasWorkloads: boolean;
   /** The names of all Kubernetes Services. */
@@ -149,6 +151,8 @@ export interface ReleasePod {
   readonly container: string | undefined;
   readonly namespace: string | undefined;
   readonly serviceName: string | undefined;
+  /** Whether `podManagementPolicy` is `Parallel`. */
+  readonly isParallel: boolean;
   readonly labels: Readonly<Record<string, string>> | undefined;
   /** The variable that passes each field of the pod, such as `status.podIP`. */
   readonly fields: Readonly<Record<string, string>>;

@@ -265,8 +265,9 @@ function addTopology(to: Collector, name: TopologyName, options: ListValue, reac
   const pairOf = (key: string): Pair | undefined => pairs.find((p) => isAtom(p.key, key));
   const strategy = pairOf('strategy');
   const module = strategy && evaluate(to.file, strategy.value);
-  const inside = environmentsAt(to.file, options.expr) & reached & to.named;
-  const environment = singleEnvironmentOf(inside || to.named);
+  const branch = environmentsAt(to.file, options.expr);
+  // A branch for development stays out of production, also in a file that only production loads.
+  const environment = singleEnvironmentOf(branch & reached & to.named || branch & to.named || branch || to.named);
 
   to.topologies.set(id, {
     ...name,

@@ -1,5 +1,6 @@
 /** Generates the code for a decision from the Elixir templates in the subfolders. */
 import { recommendedVoters } from '../../core/libraries/quorum';
+import { joinWithAnd } from '../../core/text/words';
 import { optionFor, withAssumedAnswers } from '../decide/decide';
 import { stopsWhenIdle } from '../decide/facts';
 import type { KindId, OptionId } from '../decide/ids';
@@ -20,6 +21,7 @@ import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingN
 import { recipes } from './recipes';
 import { runtimeConfigOf } from './release-config';
 import { needsOf, withRequirements } from './requirements/needs';
+import type { DeploymentNeeds } from './requirements/types';
 import { coverageOf } from './tested';
 import type { CodeFile, GeneratedCode, ProjectFacts } from './types';
 
@@ -86,6 +88,8 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const collision = collisionOf(installed.files, project.defined, isNamed);
   const unparsed = needsMesh ? (project.deployment?.unparsedPaths ?? []).map(unparsedNote) : [];
   const needs = needsMesh && !isCutOff ? { ...needsOf(option, recipe, plan, project, answers, installed), deploymentSteps } : undefined;
+  const runners = needs && option !== 'libcluster' && project.dependencies.includes('flame') ? [flameNote(needs)] : [];
+  deploymentSteps.push(...runners);
   const ignored = unloadedSettingsOf(installed.files, project);
   if (ignored) return { ...empty, none: ignored };
   // An earlier run may have added a package that is still not in mix.lock.
@@ -101,6 +105,7 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
         ...(collision ? [collision.text] : []),
         ...unparsed,
         ...new Set([...unfetched, ...installed.notes]),
+        ...runners,
         ...(isCutOff ? [unconnectedNote] : []),
       ],
       ...(needsMesh && { needsMesh }),
@@ -116,7 +121,7 @@ function whatIsLeft({ manual, requirements = [] }: GeneratedCode): string {
   if (manual) return 'Only changes by hand are left.';
   return requirements.every(({ status }) => status === 'met')
     ? 'The project already has everything that this design needs.'
-    : 'The project has the code, but its files do not show that the deployment meets every requirement.';
+    : 'The project has the code, but Netsplit could not confirm that the deployment meets every requirement.';
 }
 
 /** Says why there is no code, if it needs a new runtime.exs that the release would not load. */
@@ -128,6 +133,12 @@ function unloadedSettingsOf(files: readonly CodeFile[], project: ProjectFacts): 
 }
 
 const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';
+
+function flameNote({ disks, requiresList }: Pick<DeploymentNeeds, 'disks' | 'requiresList'>): string {
+  const variables = [...disks, ...(requiresList ? ['CLUSTER_NODES'] : [])].map((name) => `\`${name}\``);
+  const settings = ` Put the runtime settings that require ${joinWithAnd(variables)} under the same condition, or the runners no longer boot.`;
+  return `FLAME runners start this release too, and would take part in this design. Before you deploy, start its children only if \`FLAME.Parent.get()\` is \`nil\`.${variables.length > 0 ? settings : ''}`;
+}
 
 const unparsedNote = (path: string): string =>
   `\`${path}\` could not be parsed, so the code and steps ignore it. If it deploys this project, correct it, answer “Where do the nodes run?”, and generate the code again.`;

@@ -40,6 +40,9 @@ export function remainingSteps(
 ): readonly string[] {
   const has = (status: string) => requirements.some((one) => one.status === status);
   const asksPlatform = needs !== undefined && !needs.platform && (has('unknown') || has('not-met'));
+  const unused = (needs?.unusedPaths ?? []).slice(0, 5).map((path) => `\`${path}\``);
+  const elsewhere =
+    unused.length > 0 ? ` The answer may be in ${joinWithAnd(unused)}, which Netsplit does not read or could not tie to this release.` : '';
   return [
     ...notes.filter(fetchesPackages),
     ...notes.filter((note) => !fetchesPackages(note) && !formsGroup(note) && !needs?.deploymentSteps.includes(note)),
@@ -52,7 +55,7 @@ export function remainingSteps(
       : []),
     ...notes.filter((note) => needs?.deploymentSteps.includes(note)),
     ...(has('not-met') ? ['Before you deploy, make the change under each requirement that is not met.'] : []),
-    ...(has('unknown') ? ['Check each unknown requirement with its command, in staging before production.'] : []),
+    ...(has('unknown') ? [`Check each unknown requirement with its command, in staging before production.${elsewhere}`] : []),
     ...notes.filter((note) => formsGroup(note) && !fetchesPackages(note)),
   ];
 }

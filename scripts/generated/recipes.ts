@@ -24,8 +24,9 @@ A design that needs connected nodes lists what it requires of any deployment:
 
 The wizard reads your files as [doctor](doctor.md) does, with its own change applied. Each requirement is:
 
-- **Not met**, with the place, the consequence and an example for your platform.
-- **Unknown**, with a command that tells. A variable's name is no evidence of its value.
+- **Not met**, with the place and the consequence, and an example if your platform and workload are known.
+- **Unknown**, with a command that tells. A variable's name is no evidence of its value. A step names the deployment
+  files that the wizard does not read or could not tie to the release.
 - **Met**, with the place, if the files show it for every node.
 
 It adds a libcluster topology, unless you have one. It keeps \`DNSCluster\` for production, unless the nodes need stable
@@ -52,7 +53,8 @@ The start script holds only defaults, so staging can set its own \`RELEASE_NODE\
 
 On Fly.io and Kubernetes, the script's lines apply only where a variable of that platform is set, such as
 \`FLY_APP_NAME\`. So the same image still starts elsewhere, though a Kubernetes topology logs failed lookups there. A
-store needs its members and its directory on every platform.
+store needs its members and its directory on every platform. FLAME runners start the same release, so a step says what
+to guard with \`FLAME.Parent.get()\`.
 
 The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.11,
 or if the code needs a new \`config/runtime.exs\` under Distillery.
@@ -77,6 +79,9 @@ New children start before the endpoint. If the source shows no safe place for th
 ### Rollouts on Kubernetes
 
 The StatefulSet's \`startupProbe\` holds a rollout until the restarted member has caught up with its Raft leader, or has loaded its Mnesia tables. It calls \`MyApp.StartupProbe.check!/0\`, which the wizard writes to \`lib/my_app/startup_probe.ex\`. Check the release's path in its command, and deploy it with an image that has this module.
+
+The probe needs \`publishNotReadyAddresses: true\` in the headless Service, and \`podManagementPolicy: Parallel\` in the
+StatefulSet. Otherwise no pod becomes ready after a full restart. \`Kubernetes.DNSSRV\` also needs a port in that Service.
 
 That one function covers all stores of the project, also those that an earlier version generated. The wizard adds each further store to it. If you have edited the module, a step gives you the lines to add.
 

@@ -306,7 +306,7 @@ test('a cookie in the start script stays, and a project has everything only if i
   assert.doesNotMatch(JSON.stringify([notes, pending]), /RELEASE_COOKIE/);
   assert.match(
     (await generate(await generated(t, phoenix, ['libcluster']), 'libcluster')).none ?? '',
-    /do not show that the deployment meets/,
+    /could not confirm that the deployment meets/,
   );
   assert.match((await generate(await generated(t, phoenix, ['libcluster'], 'kubernetes'), 'libcluster')).none ?? '', /has everything/);
 });
@@ -342,12 +342,12 @@ test('an old Elixir refuses the code, and Mix is not given the variables of a re
   };
   for (const [path, text] of Object.entries(pins))
     assert.ok((await codeWith({ [path]: text })).refused?.includes(`${path}\` pins Elixir 1.9.1`), path);
-  const { refused, lines, pending } = await codeWith({
+  const { refused, pending } = await codeWith({
     '.tool-versions': 'elixir 1.11.0\n',
     Procfile: 'web: MIX_ENV=prod mix run --no-halt\n',
   });
   assert.equal(refused, undefined);
-  assert.match(lines('Procfile'), /elixir --name/);
+  assert.match(pending, /node name|--name/);
   assert.doesNotMatch(pending, /RELEASE_NODE/);
 });
 
@@ -355,7 +355,7 @@ test('an unused topology is not started beside DNSCluster, and the names that it
   const unused = 'import Config\nconfig :libcluster, topologies: [g: [strategy: Cluster.Strategy.Gossip]]\n';
   const cwd = directory(t, { ...phoenix, 'config/config.exs': unused, [script]: 'export RELEASE_DISTRIBUTION=sname\n' });
   assert.deepEqual((await generate(cwd, 'libcluster')).paths, []);
-  assert.match((await generate(cwd, 'delta-crdt')).lines(script), /RELEASE_DISTRIBUTION=name/);
+  assert.match((await generate(cwd, 'delta-crdt')).pending, /RELEASE_DISTRIBUTION=name/);
 });
 
 test('a store cites the autoscaler, other platforms and the path of the release', async (t) => {

@@ -6,6 +6,7 @@ import { judgedCode, mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import type { RequirementId, Verdict } from '../../design/code/requirements/types';
+import { remainingSteps as stepsOf } from '../../design/code/steps';
 import type { OptionId } from '../../design/decide/ids';
 import type { Platform } from '../../design/decide/questions';
 import { directory, netsplit, read } from './netsplit';
@@ -87,6 +88,7 @@ kind: Service
 metadata: {name: peers}
 spec:
   clusterIP: None
+  publishNotReadyAddresses: true
   selector: {app: shop}
   ports: [{name: epmd, port: 4369}]
 ---
@@ -124,6 +126,13 @@ table('state in memory on Kubernetes', 'delta-crdt', deployment, 'all', [
   ['nodes-connect', 'unknown', 'a variable that is only named POD_IP', ['$HOSTNAME', '$POD_IP'], fromSecret],
   ['nodes-connect', 'not-met', 'short names', ['DISTRIBUTION=name', 'DISTRIBUTION=sname']],
   ['nodes-connect', 'unknown', 'a script that is not read', ['@$HOSTNAME"', '@$HOSTNAME"\n. /etc/shop.sh']],
+  [
+    'nodes-connect',
+    'met',
+    'the address in a flag',
+    ['image: shop:1', 'image: shop:1\n          command: [elixir, --name, "shop@$(HOSTNAME)", -S, mix]'],
+  ],
+  ['nodes-connect', 'unknown', 'flags from a Secret', fromSecret],
   ['shared-cookie', 'not-met', 'no cookie', noCookie],
   ['shared-cookie', 'unknown', 'a Secret that may have it', noCookie, fromSecret],
   ['shared-cookie', 'unknown', 'a computed cookie', ['export RELEASE_NODE', 'export RELEASE_COOKIE=$(cat /cookie)\nexport RELEASE_NODE']],
@@ -164,7 +173,7 @@ const statefulSet = {
   [script]: named('shop@$(hostname -f)'),
   'k8s/app.yaml': workload(
     'StatefulSet',
-    'serviceName: peers\n  volumeClaimTemplates: [{metadata: {name: data}}]',
+    'serviceName: peers\n  podManagementPolicy: Parallel\n  volumeClaimTemplates: [{metadata: {name: data}}]',
     `- {name: NS, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: RA_DATA_DIR, value: /data/ra}
             - {name: CLUSTER_NODES, value: "${pods}"}
@@ -193,6 +202,10 @@ table('a store on Kubernetes', 'ra', statefulSet, 'all', [
   ['members-keep-running', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
   ['one-at-a-time', 'not-met', 'two unavailable pods', strategy('updateStrategy: {rollingUpdate: {maxUnavailable: 2}}')],
   ['one-at-a-time', 'unknown', 'OnDelete', strategy('updateStrategy: {type: OnDelete}')],
+  ['rollout-waits', 'not-met', 'a Service of ready pods', ['publishNotReadyAddresses: true', '']],
+  ['rollout-waits', 'not-met', 'a Service without a port', ['ports: [{name: epmd, port: 4369}]', '']],
+  ['rollout-waits', 'not-met', 'pods that start in order', ['podManagementPolicy: Parallel', '']],
+  ['rollout-waits', 'unknown', 'no headless Service', ['clusterIP: None', 'type: NodePort']],
   ['rollout-waits', 'not-met', 'only a liveness probe', ['startupProbe', 'livenessProbe']],
   ['rollout-waits', 'unknown', 'a probe of the application alone', ['Shop.StartupProbe.check!()', 'Application.started_applications()']],
 ]);
@@ -392,4 +405,91 @@ test('the terminal, the JSON and the saved decision have the list, also in a sec
     assert.match(stderr, order, run);
     assert.match(stderr, /^1\. Run `mix deps\.get`[\s\S]*^\d\. Before you deploy[\s\S]*^\d\. Check each unknown.*\n\d\. .*form\(\)/m, run);
   }
+});
+
+const configOf = (text: string, path = 'config/runtime.exs'): Files => ({ [path]: `import Config\n\n${text}\n` });
+const withLibcluster: Edit[] = [
+  ['    []', '    [{:libcluster, "~> 3.5"}]'],
+  ['children = []', 'children = [{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies, [])]}]'],
+];
+
+test('a probe is advised only with the settings that let all members restart', async (t) => {
+  const adviceFor = async (files: Files) => (await codeIn(t, files, 'ra')).result('rollout-waits').advice ?? '';
+  const noProbe = edited({ ...base, ...statefulSet }, [['startupProbe', 'livenessProbe']]);
+  assert.match(await adviceFor(noProbe), /^Add this probe/);
+  const ordered = edited(noProbe, [
+    ['podManagementPolicy: Parallel', ''],
+    ['publishNotReadyAddresses: true', ''],
+  ]);
+  assert.match(await adviceFor(ordered), /publishNotReadyAddresses: true.*`peers`.*Parallel.*--cascade=orphan.*Add this probe/);
+  assert.match(await adviceFor(base), /publishNotReadyAddresses: true.*Parallel.*health check/);
+});
+
+test('no example renames a node blindly, or copies a Compose service', async (t) => {
+  const unknown = await codeIn(t, { ...base, [script]: named('shop@$NAME') }, 'ra');
+  assert.deepEqual(
+    unknown.requirements?.flatMap(({ examples = [] }) => examples),
+    [],
+  );
+  assert.match(unknown.result('stable-name').advice ?? '', /Change discovery/);
+  assert.match(unknown.result('member-list').reason, /raises at boot/);
+  const lone = 'services:\n  shop:\n    build: .\n    ports: ["4000:4000"]\n  worker:\n    build: .\n    deploy: {replicas: 0}\n';
+  const { status, advice = '', examples } = (await codeIn(t, { ...base, 'compose.yaml': lone }, 'delta-crdt')).result('never-all-stopped');
+  assert.deepEqual([status, examples], ['not-met', []]);
+  assert.match(advice, /own node name, hostname and host ports/);
+});
+
+test('a step says what FLAME runners must skip', async (t) => {
+  const files = edited(base, [['    []', '    [{:flame, "~> 0.5"}]']]);
+  assert.match(stepsOf(await codeIn(t, files, 'ra')).join('\n'), /FLAME\.Parent\.get\(\).*RA_DATA_DIR.*CLUSTER_NODES/);
+  assert.match(stepsOf(await codeIn(t, files, 'delta-crdt')).join('\n'), /FLAME\.Parent\.get\(\)` is `nil`\.$/m);
+  assert.doesNotMatch(stepsOf(await codeIn(t, base, 'ra')).join(), /FLAME/);
+});
+
+test('the settings for development in releases.exs are not judged', async (t) => {
+  const code = await codeIn(t, { ...base, ...configOf('config :shop, a: 1', 'config/releases.exs') }, 'libcluster');
+  assert.match(code.result('nodes-connect').reason, /^Discovery needs `CLUSTER_DNS`, a `RELEASE_NODE`.*this discovery connects no nodes/);
+});
+
+test('only a list of the cluster becomes the members', async (t) => {
+  const listedIn = async (text: string) => (await codeIn(t, { ...base, ...configOf(text) }, 'ra')).needs?.listed;
+  const topology = (hosts: string) => `config :libcluster, topologies: [a: [strategy: Cluster.Strategy.Epmd, config: [hosts: ${hosts}]]]`;
+  assert.equal(await listedIn('config :shop, master_nodes: [:db@x, :db@y]'), undefined);
+  assert.equal(await listedIn(topology('[:db@x]')), undefined);
+  assert.deepEqual(await listedIn(topology('[:db@x, :db@y, :db@z]')), ['db@x', 'db@y', 'db@z']);
+});
+
+test('the steps create and apply the headless Service', async (t) => {
+  const files = edited({ ...base, ...deployment }, [['clusterIP: None', 'type: NodePort']]);
+  assert.match(stepsOf(await codeIn(t, files, 'libcluster')).join('\n'), /apply `k8s\/shop-headless\.yaml`/);
+  const templated = edited(files, [['matchLabels:\n      app: shop', 'matchLabels:\n      app: $APP']]);
+  assert.match(stepsOf(await codeIn(t, templated, 'libcluster')).join('\n'), /needs the Service `shop-headless`/);
+});
+
+test('of two topologies, the one that finds the pods is judged', async (t) => {
+  const config = configOf(`config :libcluster, topologies: [local: [strategy: Cluster.Strategy.Gossip]]
+
+if System.get_env("IN_CLUSTER") do
+  config :libcluster, topologies: [pods: [strategy: Cluster.Strategy.Kubernetes.DNS, config: [service: "peers", application_name: "shop"]]]
+end`);
+  const code = await codeIn(t, edited({ ...base, ...deployment, ...config }, withLibcluster), 'libcluster');
+  const { status, place, reason } = code.result('nodes-connect');
+  assert.deepEqual([status, place?.line], ['unknown', 6], reason);
+});
+
+test('a workload counts if discovery selects its pods, and a step names a file that does not count', async (t) => {
+  const files = (label: string) => ({
+    ...edited(base, withLibcluster),
+    'k8s/app.yaml': workload('Deployment', '', '')
+      .replaceAll('shop', 'site')
+      .replace('RELEASE_COOKIE', 'OTHER')
+      .replace('replicas: 3', 'replicas: 1'),
+    ...configOf(
+      `config :libcluster, topologies: [a: [strategy: Cluster.Strategy.Kubernetes, config: [kubernetes_selector: "app=${label}", kubernetes_node_basename: "shop"]]]`,
+    ),
+  });
+  assert.equal((await codeIn(t, files('site'), 'delta-crdt')).result('never-all-stopped').status, 'not-met');
+  const untied = await codeIn(t, { ...files('other'), 'config/deploy.yml': 'service: shop\nservers: [10.0.0.1]\n' }, 'delta-crdt');
+  assert.equal(untied.result('never-all-stopped').status, 'unknown');
+  assert.match(stepsOf(untied).join('\n'), /may be in `config\/deploy\.yml` and `k8s\/app\.yaml`/);
 });

@@ -271,7 +271,11 @@ function launchOf(
           if (place && holder === 'RELEASE_VM_ARGS') return { reason: '`RELEASE_VM_ARGS` names another file', place };
           for (const hole of unknownPartsIn(lookUp(holder))) {
             if (hole.unread) return hole.unread;
-            const isHarmless = hole.isEmpty || (hole.isFree && hole.variable === holder) || (hole.options && !hole.label.includes(word));
+            const isHarmless =
+              hole.isEmpty ||
+              hole.host !== undefined ||
+              (hole.isFree && hole.variable === holder) ||
+              (hole.options && !hole.label.includes(word));
             if (place && !isHarmless) return { reason: `\`${holder}\` is computed at run time`, place };
           }
         }

@@ -7,6 +7,7 @@ import { displayText, isEmpty, literalOf, type SymbolicText, unknownPartsIn, wit
 import type { Pod } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
 import { startsCluster } from './formation';
+import { selectsOwnPods } from './kubernetes-discovery';
 import { type DiscoveryDialer, hostKindOf, type Node, resolveSymbolicValue } from './node';
 import { queriesOwnContainers } from './own-nodes';
 import { isDiscoveryEnabled } from './problem';
@@ -112,5 +113,5 @@ export function findsPeers(node: Node, written: DiscoveryDialer): boolean {
   if (family.value !== 'ipv4') return false;
   if (!container?.pod) return container?.platform === 'compose' && displayText(query) === container.names[0];
   const service = [displayText(query).replace(/\..*/, '')];
-  return asksHeadlessService(container.pod, dialer) && queriesOwnContainers(node, { ...dialer, query: service });
+  return asksHeadlessService(container.pod, dialer) && selectsOwnPods(container.pod, { ...dialer, query: service });
 }

@@ -21,6 +21,7 @@ import { type Pod, resolvePath, variablesIn } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
 import { isForDevelopment } from './deployed-nodes';
 import { formationOf, nodesOf, projectDiscoverySites } from './formation';
+import { selectsOwnPods } from './kubernetes-discovery';
 import { selectorMatches, selectorOf } from './kubernetes-selectors';
 import type { HostKind } from './model';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
@@ -61,11 +62,16 @@ function starterOf({ dependencies }: ProjectFacts, { mixStart, script, start }: 
   return dependencies.has('distillery') && !script ? 'distillery' : 'release';
 }
 
-/** Doctor's best guess counts too if it is a workload that names an Erlang node. A lone Compose service may be for a laptop. */
+/**
+ * Doctor's best guess counts too if it is a workload that names an Erlang node, or whose pods discovery selects. A lone Compose service may
+ * be for a laptop.
+ */
 function isProduction(node: Node): boolean {
-  const { container, name } = node;
+  const { container, name, dialers } = node;
   if (container?.platform === 'compose') return container.isSure && !isForDevelopment(node);
-  return container !== undefined && (container.isSure || (container.pod !== undefined && name.place?.path === container.place.path));
+  if (!container?.pod || container.isSure) return container?.isSure ?? false;
+  const { pod, place } = container;
+  return name.place?.path === place.path || dialers.some((dialer) => literalOf(dialer.query ?? []) && selectsOwnPods(pod, dialer));
 }
 
 function cookieSourceOf(node: Node, peers: readonly Node[], startedBy: ReleaseNode['startedBy']): ReleaseNode['cookieSource'] {
@@ -232,6 +238,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       container: plain(textAt(container, 'name')),
       namespace: writtenIn(place, nodeAtPath(workload, 'metadata', 'namespace')),
       serviceName,
+      isParallel: textAt(workload, 'spec', 'podManagementPolicy') === 'Parallel',
       labels: selector.length > 0 && selector.flat().every(Boolean) ? Object.fromEntries(selector) : undefined,
       fields: Object.fromEntries(fields.filter((entry) => entry.every(Boolean))),
       headless: headless && {
@@ -249,10 +256,16 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
   const names = [...project.releases, ...project.apps].map(({ name }) => name);
   const services = containersIn(forCompose, names, project.root.slice(project.root.lastIndexOf('/') + 1));
   const leftOut = formation.deployments[0]?.leftOut ?? [];
+  const isTied = nodes.some(isProduction);
+  const unused = [
+    ...leftOut.filter(({ reason }) => reason === 'format' || (reason === 'unmatched' && !isTied)),
+    ...nodes.flatMap(({ container }) => (isTied ? [] : (container?.place ?? []))),
+  ];
   return {
     nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
     paths: files.map(({ path }) => relative(path)),
     unparsedPaths: leftOut.filter(({ reason }) => reason === 'unreadable').map(({ path }) => relative(path)),
+    unusedPaths: [...new Set(unused.map(({ path }) => relative(path)))],
     elixirPins: elixirPinsOf(project, nodes).map((pin) => ({ ...pin, path: relative(pin.path) })),
     composePaths: services.map(({ place }) => relative(place.path)),
     hasWorkloads: [...bundled, ...resources].some(podTemplateOf),

@@ -112,11 +112,11 @@ export function discoveryOf(project: ProjectFacts, known: readonly Discovery[] =
   return hasOther ? { library: 'other', dials: 'unknown' } : undefined;
 }
 
-/** The nodes of the first literal list of members or hosts, other than the templates' sample. */
+/** The first literal list of a store's members or a topology's hosts, other than the templates' sample. One node is no cluster. */
 export function listedNodesIn(code: string, isSample: (nodes: readonly string[]) => boolean): readonly string[] | undefined {
-  return [...code.matchAll(/\[(?:\s*:"?[\w-]+@[\w.:-]+"?,?)+\s*\]/g)]
+  return [...code.matchAll(/\b(?:hosts|members|(?:cluster_|mnesia_)?nodes):\s*\[(?:\s*:"?[\w-]+@[\w.:-]+"?,?)+\s*\]/g)]
     .map(([list]) => list.match(/[\w-]+@[\w.:-]+/g) ?? [])
-    .find((nodes) => !isSample(nodes));
+    .find((nodes) => nodes.length > 1 && !isSample(nodes));
 }
 
 /** The environment variables that hold the directories of `:ra`, Khepri and Mnesia. */

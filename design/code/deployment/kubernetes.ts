@@ -85,7 +85,12 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
   const labels = isUsers ? workload?.name && workload.labels : { app: name };
   const folder = workload?.path.replace(/[^/]*$/, '') ?? `${root}k8s/`;
   const [manifests, notes]: [CodeFile[], string[]] = [[], []];
-  if (needsService && labels && !services.includes(service)) {
+  const lacksService = needsService && !services.includes(service);
+  if (lacksService && !labels && !workload?.headless)
+    notes.push(
+      `Discovery needs the Service \`${service}\`. Unless it exists, create it with \`clusterIP: None\`, \`publishNotReadyAddresses: true\`, port 4369 and the selector of your pods.`,
+    );
+  if (lacksService && labels) {
     const file = `${service.replace(/(?:-headless)?$/, '-headless')}.yaml`;
     manifests.push({ path: folder + file, text: headlessService(service, workload?.namespace, labels), what: 'Lists the pods in DNS.' });
     const kustomization = paths.find((one) => one.startsWith(`${folder}kustomization.`));

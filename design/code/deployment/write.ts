@@ -148,4 +148,7 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
   }
   for (const manifest of layout.manifests ?? []) put(manifest);
   draft.notes.push(...(layout.notes ?? []));
+  const written = (layout.manifests ?? []).filter(({ path }) => draft.read(path) !== project.files.get(path));
+  if (written.length > 0)
+    draft.notes.push(`When you deploy, apply ${joinWithAnd(written.map(({ path }) => `\`${path}\``))} to the cluster.`);
 }

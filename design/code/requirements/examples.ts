@@ -77,6 +77,11 @@ export function stableNamesOf(subject: Subject): string {
   }).join();
 }
 
+export const withDiscovery = 'Change discovery in the same deploy, so that it dials the new names.';
+
+export const recreating = (change: string): string =>
+  `Kubernetes cannot change ${change} of a running StatefulSet: delete it with \`--cascade=orphan\`, and apply it again.`;
+
 /** Names the node after its address, or with a name that outlasts a deploy. */
 export function nameExamples(subject: Subject, form: 'address' | 'stable'): readonly Example[] {
   const { needs, node, platform } = subject;

@@ -39,10 +39,18 @@ export function judged(needs: DeploymentNeeds, setup: ReleaseSetup | undefined):
   return needs.ids
     .flatMap((id) => {
       const { text, isForMembers, judge } = requirements[id];
-      const [worst] = (isForMembers && needs.members > 0 ? members : subjects).map(judge).sort(worstFirst);
+      const [worst] = (isForMembers && needs.members > 0 ? members : subjects)
+        .map((subject) => verdictFor(subject, judge))
+        .sort(worstFirst);
       return worst ? { id, requirement: text, ...worst } : [];
     })
     .sort(worstFirst);
+}
+
+/** An example for a platform or a workload that is not identified could break a deployment that works. */
+function verdictFor(subject: Subject, judge: Requirement['judge']): Verdict {
+  const isIdentified = subject.node.container || subject.platform === 'hosts' || subject.platform === 'fly';
+  return { ...judge(subject), ...(!isIdentified && { examples: [] }) };
 }
 
 function subjectsOf(needs: DeploymentNeeds, all: readonly ReleaseNode[]): readonly Subject[] {

@@ -1,7 +1,7 @@
 /** Two requirements on how many nodes the platform keeps running. */
 import { block } from '../deployment/layout';
 import { evaluating, workloadOf } from './commands';
-import { inManifest, inService } from './examples';
+import { inManifest } from './examples';
 import type { Requirement, Subject, Verdict } from './types';
 
 export const neverAllStopped: Requirement = {
@@ -45,7 +45,7 @@ function keepsRunning(subject: Subject, least: number, consequence: string): Ver
   if (platform === 'fly' && container)
     return {
       status: 'unknown',
-      reason: `The files do not show how many Machines there are. With fewer than ${least}, ${consequence}.`,
+      reason: `Netsplit cannot tell from the files that it reads how many Machines there are. With fewer than ${least}, ${consequence}.`,
       check: { command: 'fly scale show', expect: `The count must be at least ${least}.` },
       advice: `Run \`fly scale count ${least}\`.`,
     };
@@ -56,13 +56,12 @@ function keepsRunning(subject: Subject, least: number, consequence: string): Ver
       path: container.autoscaler?.path ?? container.path,
       text: block('spec', `${container.autoscaler ? 'minReplicas' : 'replicas'}: ${least}`),
     };
-    const ofService = inManifest(subject, inService(subject, block('deploy', `replicas: ${least}`)));
     return {
       status: 'not-met',
       place: container.autoscaler ?? container,
       reason: `The design needs ${least} running nodes, and the files keep only ${count}. So ${consequence}.`,
-      advice: `Run at least ${least}${platform === 'compose' && isForMembers ? ', each as a service of its own' : ''}.`,
-      examples: container.pod ? [ofPods] : isForMembers ? [] : [ofService],
+      advice: `Run at least ${least}${platform === 'compose' ? ', each as a service with its own node name, hostname and host ports. Discovery must find them all' : ''}.`,
+      examples: container.pod ? [ofPods] : [],
     };
   }
   const checks: Partial<Record<NonNullable<Subject['platform']>, Verdict['check']>> = {
@@ -71,7 +70,7 @@ function keepsRunning(subject: Subject, least: number, consequence: string): Ver
   };
   return {
     status: 'unknown',
-    reason: `The files do not show how many nodes keep running. With fewer than ${least}, ${consequence}.`,
+    reason: `Netsplit cannot tell from the files that it reads how many nodes keep running. With fewer than ${least}, ${consequence}.`,
     check:
       checks[platform ?? 'hosts'] ?? evaluating(subject, 'length(Node.list()) + 1', `It must print at least ${least}, also when idle.`),
   };

@@ -20,7 +20,8 @@ export const memberList: Requirement = {
         };
     const fails = (reason: string) => ({ status: 'not-met', place: container, reason, ...remedy }) as const;
     const isUnset = !needs.listed && !node.variables.some(([name]) => name === 'CLUSTER_NODES');
-    if (isUnset && node.isComplete) return fails('No file sets `CLUSTER_NODES`, so the members cannot form a group.');
+    const consequence = needs.requiresList ? 'the release raises at boot' : 'the members cannot form a group';
+    if (isUnset && node.isComplete) return fails(`No file sets \`CLUSTER_NODES\`, so ${consequence}.`);
     const isOwn = listsOwnNodes(list, subject);
     if (isOwn === false)
       return fails(`${source} lists \`${list.join(', ')}\`, but the node is named \`${identity.text}\`, so some members never run.`);
@@ -32,8 +33,8 @@ export const memberList: Requirement = {
     return {
       status: 'unknown',
       reason: isUnset
-        ? 'The files do not show that `CLUSTER_NODES` is set. Without it, the members cannot form a group.'
-        : `The files do not show that the list has the names of ${needs.members} nodes.`,
+        ? `Netsplit found no \`CLUSTER_NODES\` in the files that it reads. Without it, ${consequence}.`
+        : `Netsplit cannot tell from the files that it reads whether the list has the names of ${needs.members} nodes.`,
       check: evaluating(
         subject,
         needs.listed ? 'node()' : '{node(), System.get_env("CLUSTER_NODES")}',

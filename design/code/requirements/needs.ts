@@ -4,6 +4,7 @@ import type { OptionId } from '../../decide/ids';
 import type { Answers } from '../../decide/questions';
 import { diskVariablesIn, nodesOn, productionCodeOf } from '../deployment/existing';
 import type { Plan } from '../deployment/plan';
+import { requiredCountIn } from '../deployment/topology';
 import { namesOf } from '../names';
 import type { Recipe } from '../recipe';
 import type { GeneratedCode, ProjectFacts } from '../types';
@@ -27,8 +28,21 @@ export function needsOf(
   const own = diskVariablesIn(recipe.pieces.map(([, template]) => template).join('\n'));
   // The project may have its own setting for the directory, which the wizard keeps.
   const disks = own.filter((disk) => diskVariablesIn(settings).includes(disk));
-  const root = project.deployment?.root ?? '';
-  return { ids: requirementsByOption[option] ?? [], app, module, root, platform, basename, members, listed, disks };
+  const { root = '', unusedPaths = [] } = project.deployment ?? {};
+  const requiresList = requiredCountIn(settings) > 0;
+  return {
+    ids: requirementsByOption[option] ?? [],
+    app,
+    module,
+    root,
+    platform,
+    basename,
+    members,
+    listed,
+    requiresList,
+    unusedPaths,
+    disks,
+  };
 }
 
 /** `setup` is doctor's reading of the project with this code in it. */

@@ -6,10 +6,12 @@ import {
   headlessServiceOf,
   nameExamples,
   namespaceField,
+  recreating,
   scriptExamples,
   stableNamesOf,
   type Variables,
   variablesExample,
+  withDiscovery,
 } from './examples';
 import { listsOwnNodes } from './listed-nodes';
 import type { Example, Requirement, Subject, Verdict } from './types';
@@ -25,14 +27,12 @@ export const nodesConnect: Requirement = {
   judge(subject) {
     const { node, needs } = subject;
     const check = evaluating(subject, 'Node.list()', 'It must list the other nodes.');
-    // Discovery by address finds no member once the members have stable names.
-    const byName = node.discovery.filter(({ dials }) => dials !== 'address');
-    const discoveries = needs.members > 0 && byName.length > 0 ? byName : node.discovery;
+    const discoveries = decisiveOf(subject);
     const isOfOther = ({ place }: FormationRemark) =>
       node.discovery.some((one) => !discoveries.includes(one) && one.path === place.path && one.line === place.line);
     const remarks = node.remarks.filter((remark) => !unrelated.test(remark.id) && !isOfOther(remark));
     const main = discoveries.find(({ runs }) => runs) ?? discoveries.find(({ library }) => library === 'libcluster') ?? discoveries[0];
-    if (!main) return { status: 'unknown', reason: 'The files do not show what connects the nodes.', check };
+    if (!main) return { status: 'unknown', reason: 'Netsplit found no discovery in the files that it reads.', check };
     const place = placeOf(main);
     if (needs.members > 0 && main.dials === 'address' && node.container)
       return {
@@ -42,7 +42,11 @@ export const nodesConnect: Requirement = {
         advice: `Replace it with the topology for stable names, which the wizard shows as a change by hand.`,
       };
     const fault = remarks.find(({ confirm, id }) => !confirm || id === 'not-distributed');
-    if (fault) return { status: 'not-met', place: fault.place, reason: fault.text, examples: examplesFor(fault, main, subject) };
+    if (fault) {
+      const service = remarks.find((one) => one !== fault && one.id === 'service-not-found');
+      const examples = [fault, service].flatMap((one) => (one ? examplesFor(one, main, subject) : []));
+      return { status: 'not-met', place: fault.place, reason: fault.text, ...(service && { advice: service.text }), examples };
+    }
     const working = discoveries.find((one) => connects(one, subject));
     const [doubt] = remarks;
     if (working && !doubt) return { status: 'met', place: placeOf(working), reason: 'Discovery dials the names that the nodes have.' };
@@ -53,7 +57,7 @@ export const nodesConnect: Requirement = {
         status: 'not-met',
         place,
         reason: `Discovery dials \`${main.hosts?.[0]}\`, but the node is named \`${node.identity.text}\`, so the nodes never connect.`,
-        advice: 'Give each node a stable name, and list those names.',
+        advice: `Give each node a stable name. ${withDiscovery}`,
         examples: node.identity.host === 'fixed' || node.identity.host === 'pod' ? [] : nameExamples(subject, 'stable'),
       };
     if (doubt)
@@ -67,9 +71,21 @@ export const nodesConnect: Requirement = {
     const open = main.runs
       ? `this discovery reaches ${node.identity.text ? `\`${node.identity.text}\`` : 'the nodes'}`
       : 'this discovery runs in production';
-    return { status: 'unknown', place, reason: `The files do not show that ${open}.`, check };
+    return { status: 'unknown', place, reason: `Netsplit cannot tell from the files that it reads whether ${open}.`, check };
   },
 };
+
+/** Of several discoveries, those that are meant for this deployment. */
+function decisiveOf({ node: { discovery, container }, needs }: Subject): readonly Discovery[] {
+  // Discovery by address finds no member once the members have stable names.
+  const byName = discovery.filter(({ dials }) => needs.members > 0 && dials !== 'address' && dials !== 'any');
+  const fitting = discovery.filter(
+    ({ findsPeers, service, library }) =>
+      (findsPeers || (service && service === container?.pod?.headless?.name)) && (needs.members === 0 || library === 'libcluster'),
+  );
+  const announced = discovery.filter(({ dials }) => needs.members > 0 && dials === 'any');
+  return [byName, fitting, announced].find((some) => some.length > 0) ?? discovery;
+}
 
 function connects({ runs, findsPeers, dials, hosts = [] }: Discovery, subject: Subject): boolean {
   const { node, peers, platform } = subject;
@@ -89,10 +105,13 @@ function lackOf(discovery: Discovery, subject: Subject): Verdict | undefined {
   const hasUsableDefault =
     dials === 'any' || dials === 'unknown' || (dials === 'list' && (node.identity.host === 'fixed' || discovery.hosts !== undefined));
   const isUnnamed = !node.name && !hasUsableDefault;
+  const nameForm = formFor(subject, discovery) === 'address' ? 'with the node’s IP address' : 'that it can dial';
+  const needsLongNames = dials !== 'list' && node.startedBy === 'release' && node.distribution?.mode !== 'long';
   const lacksIpv6 = platform === 'fly' && !node.ipv6;
   const missing = [
     ...unset.map(([variable]) => `\`${variable}\``),
-    ...(isUnnamed ? ['a node name that it can dial'] : []),
+    ...(isUnnamed ? [`a ${node.startedBy === 'release' ? '`RELEASE_NODE`' : 'node name'} ${nameForm}`] : []),
+    ...(isUnnamed && needsLongNames ? ['`RELEASE_DISTRIBUTION=name`'] : []),
     ...(lacksIpv6 ? ['IPv6'] : []),
   ];
   if (missing.length === 0) return undefined;
@@ -113,7 +132,7 @@ function lackOf(discovery: Discovery, subject: Subject): Verdict | undefined {
   const variables: Variables = Object.fromEntries(unset.map(([variable, option]) => [variable, values[option]]));
   const network = node.container?.service?.networks[0] ?? 'default';
   const one = missing.length === 1 ? 'it' : 'them';
-  const lacking = node.isComplete ? `No file sets ${one}, so` : `The files do not show ${one}. Without ${one},`;
+  const lacking = node.isComplete ? `No file sets ${one}, so` : `Netsplit did not find ${one} in the files that it reads. Without ${one},`;
   // The examples for a store's names and members are under those requirements.
   const isShown = needs.ids.includes('member-list') && unset.every(([variable]) => variable === 'CLUSTER_NODES');
   const examples = [
@@ -125,8 +144,8 @@ function lackOf(discovery: Discovery, subject: Subject): Verdict | undefined {
   ];
   return {
     status: node.isComplete ? 'not-met' : 'unknown',
-    reason: `Discovery needs ${joinWithAnd(missing)}. ${lacking} each node runs alone, on its own data.`,
-    advice: examples.length > 0 ? 'Add these settings for every node.' : 'Meet the requirements on the members’ names and their list.',
+    reason: `Discovery needs ${joinWithAnd(missing)}. ${lacking} this discovery connects no nodes.`,
+    advice: examples.length > 0 ? `Set ${one} for every node.` : 'Meet the requirements on the members’ names and their list.',
     examples,
   };
 }
@@ -140,6 +159,8 @@ function examplesFor({ id }: FormationRemark, discovery: Discovery, subject: Sub
   const { pod, name = 'NAME', path } = container;
   const service = id === 'service-not-found' ? (discovery.service ?? headlessServiceOf(subject)) : `${name}-headless`;
   const comment =
-    id === 'service-not-found' ? '' : `# Let discovery${pod.serviceName ? ' and `serviceName`' : ''} name this second Service.\n`;
+    id === 'service-not-found'
+      ? ''
+      : `# Let discovery name this second Service.\n${pod.serviceName ? `# If \`serviceName\` must name it too:\n# ${recreating('that field')}\n` : ''}`;
   return [{ path, text: `---\n${comment}${headlessService(service, pod.namespace, pod.labels ?? { LABEL: 'OF_THE_PODS' })}` }];
 }

@@ -1,5 +1,5 @@
 import { evaluating } from './commands';
-import { nameExamples } from './examples';
+import { nameExamples, withDiscovery } from './examples';
 import { nodesConnect } from './nodes-connect';
 import { oneAtATime } from './one-at-a-time';
 import { sharedCookie } from './shared-cookie';
@@ -17,7 +17,7 @@ export const oldMeetsNew: Requirement = {
         status: 'not-met',
         place: name,
         reason: `The node is named \`${identity.text}\`. The part before the \`@\` changes with each deploy, and discovery dials only one such name. So ${consequence}.`,
-        advice: 'Use a fixed name before the `@`.',
+        advice: `Use a fixed name before the \`@\`. ${withDiscovery}`,
         examples: nameExamples(subject, identity.host === 'address' ? 'address' : 'stable'),
       };
     const [found, cookie] = [nodesConnect.judge(subject), sharedCookie.judge(subject)];
@@ -37,7 +37,7 @@ export const oldMeetsNew: Requirement = {
       return { status: 'met', place: name, reason: 'A deploy changes neither the cookie nor the name before the `@`.' };
     return {
       status: 'unknown',
-      reason: `The files do not show it. If they do not meet, ${consequence}.`,
+      reason: `Netsplit cannot tell that from the files that it reads. If they do not meet, ${consequence}.`,
       check: evaluating(subject, 'Node.list()', 'On the first new node of a deploy, it must list an old one.'),
     };
   },

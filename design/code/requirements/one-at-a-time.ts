@@ -22,14 +22,15 @@ export const oneAtATime: Requirement = {
     if (platform !== 'compose')
       return {
         status: 'unknown',
-        reason: 'The files do not show how a deploy replaces the nodes.',
+        reason: 'Netsplit cannot tell from the files that it reads how a deploy replaces the nodes.',
         check,
         advice: 'Stop the next node only once the last one is back.',
       };
     return {
       status: 'unknown',
       place,
-      reason: 'The files do not show how you deploy. A plain `docker compose up` replaces all changed containers together.',
+      reason:
+        'Netsplit cannot tell from the files that it reads how you deploy. A plain `docker compose up` replaces all changed containers together.',
       check,
       advice: 'Give each node its own service, and run `docker compose up -d --no-deps --wait SERVICE` for one after the other.',
     };
@@ -79,7 +80,7 @@ function onKubernetes(subject: Subject, container: ReleaseContainer | undefined)
   return {
     status: 'unknown',
     place,
-    reason: 'The files do not show how many pods a rollout replaces at once.',
+    reason: 'Netsplit cannot tell from the files that it reads how many pods a rollout replaces at once.',
     check: { command: `kubectl get ${workloadOf(subject)} -o jsonpath='{.spec.replicas} {.spec.strategy}{.spec.updateStrategy}'`, expect },
   };
 }
@@ -100,7 +101,7 @@ function onFly(subject: Subject): Verdict {
   return {
     status: 'unknown',
     place,
-    reason: `${unavailable ? 'A deploy' : 'By the default of Fly.io, a deploy'} replaces ${Math.round(share * 100)}% of the Machines at once, and the files do not show how many there are.`,
+    reason: `${unavailable ? 'A deploy' : 'By the default of Fly.io, a deploy'} replaces ${Math.round(share * 100)}% of the Machines at once, and \`fly.toml\` does not say how many there are.`,
     check: { command: 'fly scale show', expect: `The count must be at most ${Math.floor(1 / share)}.` },
     advice: 'Replace one Machine at a time.',
     examples: [inManifest(subject, example)],

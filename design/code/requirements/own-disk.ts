@@ -1,7 +1,7 @@
 import { joinWithAnd } from '../../../core/text/words';
 import { block, directoryFor, diskOwner, lines, volumeClaim } from '../deployment/layout';
 import { onNode } from './commands';
-import { inManifest, inService, podTemplate, variableLines } from './examples';
+import { inManifest, inService, podTemplate, recreating, variableLines } from './examples';
 import type { Requirement, Subject, Verdict } from './types';
 
 const isBelow = (directory: string, volume: string): boolean =>
@@ -33,7 +33,7 @@ export const ownDisk: Requirement = {
     return {
       status: 'unknown',
       place: container,
-      reason: `The files do not show where a member keeps its data.${withoutVariable}`,
+      reason: `Netsplit cannot tell from the files that it reads where a member keeps its data.${withoutVariable}`,
       check: {
         command: onNode(subject, `df ${directories[open[0] ?? ''] ?? 'DIRECTORY'}`),
         expect: `For the directory in ${names || 'the store’s settings'}, it must show a persistent disk that no other member has.`,
@@ -59,9 +59,7 @@ function remedyFor(subject: Subject, disks: readonly string[], names: string): P
       own ? key : `${diskOwner.replace(/^(?=.)/gm, '    ')}${key}`,
     );
     const isRunning = !own && pod?.kind === 'StatefulSet';
-    const recreate = isRunning
-      ? ' Kubernetes cannot add a claim to a running StatefulSet: delete it with `--cascade=orphan`, and apply it again.'
-      : '';
+    const recreate = isRunning ? ` ${recreating('the claims')}` : '';
     return remedy(onVolume + recreate, block('spec', template, !own && volumeClaim('member-data')));
   }
   if (platform === 'fly')

@@ -1,8 +1,9 @@
 /** Two requirements on what a deploy waits for before it stops the next node. */
+import { joinWithAnd } from '../../../core/text/words';
 import { block, syncSeconds } from '../deployment/layout';
 import { probeCallOf, probeFor } from '../startup-probe/probe';
 import { startTimes, workloadOf } from './commands';
-import { inManifest, podTemplate } from './examples';
+import { headlessServiceOf, inManifest, podTemplate, recreating } from './examples';
 import type { Requirement, Subject, Verdict } from './types';
 
 /** Discovery looks for new nodes every five seconds, and the copies sync after that. */
@@ -35,17 +36,47 @@ export const rolloutWaits: Requirement = {
     const { node, needs } = subject;
     const { container, release = needs.app, executable } = node;
     const call = probeCallOf(needs.module);
-    if (container?.rollout.probes.some((command) => command.endsWith(` rpc ${call}`)))
-      return { status: 'met', place: container, reason: `The probe calls \`${call}\`.` };
+    const first = restartAdviceFor(subject);
+    if (container?.rollout.probes.some((command) => command.endsWith(` rpc ${call}`))) {
+      const reason = `The probe calls \`${call}\`.`;
+      if (!first) return { status: 'met', place: container, reason };
+      const open = { place: container, reason: `${reason} Netsplit did not find every setting that this probe needs.`, advice: first };
+      if (container.pod?.headless && !container.isOpen) return { status: 'not-met', ...open };
+      const command = `kubectl get service/${headlessServiceOf(subject)} ${workloadOf(subject)} -o yaml`;
+      const expect = 'It must show `publishNotReadyAddresses: true`, a port of the Service, and `podManagementPolicy: Parallel`.';
+      return { status: 'unknown', check: { command, expect }, ...open };
+    }
     // The wizard writes the probe's module only for Kubernetes, and only a release has `rpc`.
     const probe = needs.platform === 'kubernetes' &&
       node.startedBy === 'release' && {
         advice: `Add this probe${executable ? '' : ', with the path that the release has in your image'}.`,
         examples: [inManifest(subject, block('spec', podTemplate(subject, probeFor(needs.module, release, executable))))],
       };
-    return waitsFor(subject, 'has rejoined the others', 'two members can be away together, and the rest can lack a majority', probe);
+    const verdict = waitsFor(
+      subject,
+      'has rejoined the others',
+      'two members can be away together, and the rest can lack a majority',
+      probe,
+    );
+    return first ? { ...verdict, advice: `${first} ${verdict.advice}` } : verdict;
   },
 };
+
+/** What Kubernetes needs so that members who wait for each other can all start again. Undefined if the files have it, or elsewhere. */
+function restartAdviceFor({ node: { container, discovery }, platform }: Subject): string | undefined {
+  if (platform && platform !== 'kubernetes') return undefined;
+  const { headless, isParallel, kind } = container?.pod ?? {};
+  const needsPort = !discovery.some(({ dials }) => dials === 'list') || discovery.some(({ dials }) => dials === 'pod');
+  const service = `the headless Service${headless ? ` \`${headless.name}\`` : ''}`;
+  const missing = [
+    ...(headless?.isEarly ? [] : [`\`publishNotReadyAddresses: true\` in ${service}`]),
+    ...(headless?.hasPorts || !needsPort ? [] : ['a named port in the Service for `Kubernetes.DNSSRV`']),
+    ...(isParallel ? [] : ['`podManagementPolicy: Parallel` in the StatefulSet']),
+  ];
+  if (missing.length === 0) return undefined;
+  const recreate = kind === 'StatefulSet' && !isParallel ? ` ${recreating('that policy')}` : '';
+  return `On Kubernetes, first set ${joinWithAnd(missing)}. Otherwise a probe that waits for other members keeps every pod unready after a full restart.${recreate}`;
+}
 
 const flyCheck = '[checks.ready]\n  type = "http"\n  port = 8080\n  path = "/ready"\n  interval = "5s"\n  timeout = "2s"';
 
@@ -74,7 +105,7 @@ function waitsFor(subject: Subject, event: string, consequence: string, remedy: 
   return {
     status: 'unknown',
     place: container,
-    reason: `The files do not show that a deploy waits until the new node ${event}. If it does not, ${consequence}.`,
+    reason: `Netsplit cannot tell from the files that it reads whether a deploy waits until the new node ${event}. If it does not, ${consequence}.`,
     check: command ? { command, expect } : startTimes(subject, `Each gap between them must be longer than it takes until a node ${event}.`),
     ...(remedy || general),
   };

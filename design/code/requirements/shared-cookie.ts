@@ -24,10 +24,10 @@ export const sharedCookie: Requirement = {
     // On Fly.io, doctor cites the app for a cookie that may be among its secrets.
     const isSet = place !== undefined && !(platform === 'fly' && place.path === container?.path);
     if (isSet || startedBy !== 'release')
-      return { status: 'unknown', place, reason: 'The files do not show which cookie each node gets.', check };
+      return { status: 'unknown', place, reason: 'Netsplit cannot tell from the files that it reads which cookie each node gets.', check };
     return {
       status: 'unknown',
-      reason: `The files do not show that \`RELEASE_COOKIE\` is set. Without it, ${consequence}.`,
+      reason: `Netsplit found no \`RELEASE_COOKIE\` in the files that it reads. Without it, ${consequence}.`,
       check: platform === 'fly' ? { command: 'fly secrets list', expect: 'It must list `RELEASE_COOKIE`.' } : check,
       ...remedyFor(subject),
     };

@@ -1,6 +1,6 @@
 import { block, statefulSetLines } from '../deployment/layout';
 import { evaluating } from './commands';
-import { headlessServiceOf, inManifest, nameExamples, namespaceField, podTemplate, variableLines } from './examples';
+import { headlessServiceOf, inManifest, nameExamples, namespaceField, podTemplate, variableLines, withDiscovery } from './examples';
 import type { Requirement } from './types';
 
 const consequence = 'a node that restarts is no longer a member, and does not find its data';
@@ -22,7 +22,7 @@ export const stableName: Requirement = {
         status: 'not-met',
         place: container,
         reason: `A ${kind} gives each new pod another name and address, so ${consequence}.`,
-        advice: `Run the members in a StatefulSet, which has no \`strategy\`, and name each node after its pod. Once it runs, delete the ${kind}.`,
+        advice: `Run the members in a StatefulSet, which has no \`strategy\`, and name each node after its pod. ${withDiscovery} \`Kubernetes.DNSSRV\` does. Once the StatefulSet runs, delete the ${kind}.`,
         examples: [
           inManifest(subject, `kind: StatefulSet\n${block('spec', statefulSetLines(headlessServiceOf(subject)), namespace)}`),
           ...examples,
@@ -31,7 +31,7 @@ export const stableName: Requirement = {
     }
     const isShared =
       host === 'fixed' && ((container?.replicas ?? 1) > 1 || peers.some((peer) => peer !== node && peer.identity.text === text));
-    const advice = `Give each member a name that outlasts a deploy${platform === 'compose' ? ', and a service of its own' : ''}.`;
+    const advice = `Give each member a name that outlasts a deploy${platform === 'compose' ? ', and a service of its own' : ''}. ${withDiscovery}`;
     // A server can keep its address. A container does not.
     const isInContainer = platform !== undefined && platform !== 'hosts';
     if (base === 'changing' || host === 'changing' || (host === 'address' && isInContainer))
@@ -59,15 +59,16 @@ export const stableName: Requirement = {
       name?.host === 'address'
         ? 'The node is named after its IP address, which changes in a container'
         : name
-          ? 'The files do not show that this name stays the same'
-          : 'The files do not show the node’s name';
+          ? 'Netsplit cannot tell from the files that it reads whether this name stays the same'
+          : 'Netsplit found no node name in the files that it reads';
     return {
       status: 'unknown',
       place,
       reason: `${open}. If the name changes, ${consequence}.`,
       check: evaluating(subject, 'node()', 'Each member must print a name of its own, and the same one after a deploy.'),
       advice,
-      examples,
+      // Discovery may dial the present name.
+      examples: name ? [] : examples,
     };
   },
 };

@@ -32,6 +32,10 @@ export interface DeploymentNeeds {
   readonly members: number;
   /** The members, if the configuration names them and does not read `CLUSTER_NODES`. */
   readonly listed: readonly string[] | undefined;
+  /** Whether the settings raise at boot without `CLUSTER_NODES`. */
+  readonly requiresList: boolean;
+  /** The deployment files that no result takes into account. */
+  readonly unusedPaths: readonly string[];
   /** The variables of the stores' directories. */
   readonly disks: readonly string[];
   /** Those of the code's notes that concern only production. */
