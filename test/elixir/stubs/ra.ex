@@ -53,6 +53,7 @@ defmodule :ra do
   def trigger_election({_, _}, _timeout \\ 5_000), do: :ok
   def transfer_leadership(_server, {_, _}), do: unreachable()
   def aux_command(_server, _command), do: unreachable()
+  def key_metrics({_, _}), do: %{state: :noproc, commit_index: 0, last_applied: 0}
 
   defp not_formed, do: {:error, :cluster_not_formed}
   defp unreachable, do: {:error, :noproc}
@@ -61,11 +62,13 @@ end
 defmodule :ra_system do
   def start_default, do: start(default_config())
   def start(%{name: _, data_dir: _}), do: {:ok, self()}
+  def fetch(system) when is_atom(system), do: :undefined
   def default_config, do: %{name: :default, data_dir: ~c"."}
 end
 
 defmodule :ra_directory do
   def uid_of(system, _name) when is_atom(system), do: :undefined
+  def list_registered(system) when is_atom(system), do: []
 end
 
 defmodule :ra_leaderboard do
