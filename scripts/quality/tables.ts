@@ -12,6 +12,7 @@ const labelTables = [
   'blind-findings.tsv',
   'unseen-findings.tsv',
   'replication-findings.tsv',
+  'clustered-findings.tsv',
 ];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 
