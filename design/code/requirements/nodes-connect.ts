@@ -105,7 +105,8 @@ function lackOf(discovery: Discovery, subject: Subject): Verdict | undefined {
   const hasUsableDefault =
     dials === 'any' || dials === 'unknown' || (dials === 'list' && (node.identity.host === 'fixed' || discovery.hosts !== undefined));
   const isUnnamed = !node.name && !hasUsableDefault;
-  const nameForm = formFor(subject, discovery) === 'address' ? 'with the node’s IP address' : 'that it can dial';
+  const byAddress = discovery.basename ? `of the form \`${discovery.basename}@IP_ADDRESS\`` : 'with the node’s IP address';
+  const nameForm = formFor(subject, discovery) === 'address' ? byAddress : 'that it can dial';
   const needsLongNames = dials !== 'list' && node.startedBy === 'release' && node.distribution?.mode !== 'long';
   const lacksIpv6 = platform === 'fly' && !node.ipv6;
   const missing = [
@@ -161,6 +162,6 @@ function examplesFor({ id }: FormationRemark, discovery: Discovery, subject: Sub
   const comment =
     id === 'service-not-found'
       ? ''
-      : `# Let discovery name this second Service.\n${pod.serviceName ? `# If \`serviceName\` must name it too:\n# ${recreating('that field')}\n` : ''}`;
+      : `# Let discovery name this second Service.\n${pod.serviceName && discovery.dials === 'pod' ? `# Change \`serviceName\` to it too.\n# ${recreating('that field')}\n` : ''}`;
   return [{ path, text: `---\n${comment}${headlessService(service, pod.namespace, pod.labels ?? { LABEL: 'OF_THE_PODS' })}` }];
 }

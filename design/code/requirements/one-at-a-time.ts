@@ -101,7 +101,7 @@ function onFly(subject: Subject): Verdict {
   return {
     status: 'unknown',
     place,
-    reason: `${unavailable ? 'A deploy' : 'By the default of Fly.io, a deploy'} replaces ${Math.round(share * 100)}% of the Machines at once, and \`fly.toml\` does not say how many there are.`,
+    reason: `${unavailable ? 'A deploy' : 'By the default of Fly.io, a deploy'} replaces ${Math.round(share * 100)}% of the Machines at once, and only Fly.io knows how many there are.`,
     check: { command: 'fly scale show', expect: `The count must be at most ${Math.floor(1 / share)}.` },
     advice: 'Replace one Machine at a time.',
     examples: [inManifest(subject, example)],
