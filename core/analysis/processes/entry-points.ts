@@ -73,9 +73,11 @@ export function lifetimeOf({ kind, function: fn }: ProcessEntryPoint): string | 
 
 /** Whether several processes are known to run the call concurrently. */
 export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
-  entryPointsOf(code, callSiteOf(file, call)).some(
-    (entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.function)?.per === 'pool',
-  );
+  entryPointsOf(code, callSiteOf(file, call)).some(runsConcurrently);
+
+/** Whether several processes run the entry point at once: requests, jobs or the workers of a pool. */
+export const runsConcurrently = (entry: ProcessEntryPoint): boolean =>
+  lifetimeOf(entry) !== undefined || behaviourOf(entry.function)?.per === 'pool';
 
 /** Whether `e` is in a callback of a process, or in a private function that only such callbacks reach through private functions. */
 export function isInOwnProcess(file: FileFacts, e: Expr): boolean {

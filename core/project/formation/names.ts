@@ -67,17 +67,35 @@ function needsLongNames(dialer: DiscoveryDialer): boolean {
   );
 }
 
+/** Whether no file of the project sets the distribution mode. A source outside it, such as an `env_file` or a Secret, still may. */
+const isDistributionUnset = ({ distribution, container }: Node): boolean =>
+  distribution.place ? distribution.place === container?.unread?.place : distribution.value === 'short';
+
 function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): Problem | undefined {
   const { node, peers } = subject;
   const { distribution, image, ignoredScript, container, script } = node;
   const isRelease = !node.mixStart && (image?.facts.release !== undefined || (container?.isSure === true && script !== undefined));
   // If a peer has long names, this node may be a worker that deliberately stays out of the cluster.
-  if (!isRelease || !isIntendedToRun(dialer) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
+  if (!isRelease || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
   // A `RELEASE_DISTRIBUTION` in a Compose file is irrelevant to a Kubernetes strategy, and to an optional discovery on a lone node.
   const isForOthers = dialer.finder.isForKubernetes || (!isDiscoveryEnabled(dialer) && peers.length === 1 && !hasSeveralReplicas(node));
   if (isForOthers && container?.platform === 'compose' && container.variables.has('RELEASE_DISTRIBUTION')) return undefined;
   const place = placeOf(dialer.site);
   const built = relatedLocation(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
+  const ignored = ignoredScript?.facts.settings.find(({ name, value }) => name === 'RELEASE_DISTRIBUTION' && /\bname\b/.test(value));
+  const leftOut = relatedLocation(
+    ignoredScript && ignored && { path: ignoredScript.path, range: ignored.range },
+    'This is not in the release.',
+  );
+  if (!isIntendedToRun(dialer) || distribution.value === undefined) {
+    // A script that names the node shows that a cluster is wanted, even if the environment is not in the repository.
+    const namesNode = ignored && ignoredScript?.facts.settings.some(({ name }) => name === 'RELEASE_NODE');
+    if (!namesNode || dialer.enabled.value === false || !isDistributionUnset(node) || !needsLongNames(dialer)) return undefined;
+    // There is no edit: a node that runs today may lack the variables that the script reads, and then fail to boot.
+    const message =
+      'The image does not copy `rel/` before `mix release`, so `env.sh.eex` never names the node. Unless the platform does, no cluster forms. Add `COPY rel rel`.';
+    return { id: 'rel-not-copied', message, place, others: [...built, ...leftOut] };
+  }
   if (
     distribution.value === 'none' &&
     hasSeveralReplicas(node) &&
@@ -94,8 +112,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
     };
   }
   if (distribution.value !== 'short' || !needsLongNames(dialer)) return undefined;
-  const ignored = ignoredScript?.facts.settings.find(({ name, value }) => name === 'RELEASE_DISTRIBUTION' && /\bname\b/.test(value));
-  if (ignoredScript && ignored && image?.facts.withoutRel) {
+  if (ignored && image?.facts.withoutRel) {
     const { end } = image.facts.withoutRel;
     const source = /(?:^|\s)(\S{0,200}?)mix\.(?:exs|\*)/.exec(image.text)?.[1]?.replace(/^\["|^\.\//, '') ?? '';
     return {
@@ -103,7 +120,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
       message:
         'The image does not copy `rel/` before `mix release`, so the release has short names and no cluster forms. Add `COPY rel rel`.',
       place,
-      others: [...built, ...relatedLocation({ path: ignoredScript.path, range: ignored.range }, 'This is not in the release.')],
+      others: [...built, ...leftOut],
       fix: {
         title: 'Copy rel/ before the release is built',
         edits: [{ path: image.path, range: { start: end, end }, newText: `\nCOPY ${source}rel rel` }],

@@ -1,5 +1,5 @@
-import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt } from '../../analysis/calls/call-graph';
-import { isRunByMany } from '../../analysis/processes/entry-points';
+import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt, summaryAround } from '../../analysis/calls/call-graph';
+import { entryPointsOfFunction, isRunByMany, runsConcurrently } from '../../analysis/processes/entry-points';
 import { findOnSomeCallPath } from '../../analysis/solver/call-paths';
 import { lockProtecting } from '../../analysis/stores/guards';
 import { productionEntryPointsOf } from '../../analysis/stores/single-writer';
@@ -35,10 +35,13 @@ export default {
     for (const { call, rows, target, conflict } of upsertsIn(file).slice(0, maxUpsertsPerFile)) {
       const site = callSiteOf(file, call);
       const parts = rowInputsOf(file, rows);
-      if (!site || isOrdered(file, code, site, parts, target) || areBatchesDisjoint(parts)) continue;
-      const parallel = findOnSomeCallPath(code, site, (way) => runsInParallel(code, way) || undefined);
+      if (!site || isOrdered(file, code, site, parts, target)) continue;
+      // Disjoint chunks cannot deadlock with each other, only with those of another caller that has the same keys.
+      const chunking = disjointChunkingOf(parts);
+      if (chunking && (hasConstantKeyColumn(file, parts, target) || !hasConcurrentCallers(code, file, chunking))) continue;
+      const parallel = chunking ? undefined : findOnSomeCallPath(code, site, (way) => runsInParallel(code, way) || undefined);
       const isOneJob = productionEntryPointsOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
-      if (!parallel && (isOneJob || !isRunByMany(code, file, call))) continue;
+      if (!parallel && !chunking && (isOneJob || !isRunByMany(code, file, call))) continue;
       // Deduplicating a batch or incrementing on conflict suggests that the same keys recur.
       const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || hasPart(conflict, isIncrement);
       yield {
@@ -138,10 +141,18 @@ function isOrdered(file: FileFacts, code: Code, site: CallSite, parts: readonly 
   return parts.some(orders) || findOnSomeCallPath(code, site, sortsFirst) !== undefined;
 }
 
-/** Whether the batches are chunks of a deduplicated list, and so share no rows. */
-function areBatchesDisjoint(parts: readonly Expr[]): boolean {
+/** Returns the call that splits a deduplicated list into the batches, which therefore share no rows. */
+function disjointChunkingOf(parts: readonly Expr[]): Expr | undefined {
   const at = (name: RegExp): number => parts.findIndex((e) => name.test(calledName(e)));
-  return at(/\.chunk_every$/) >= 0 && at(/\.chunk_every$/) < at(/\.uniq(?:_by)?$/);
+  const chunking = at(/\.chunk_every$/);
+  return chunking < at(/\.uniq(?:_by)?$/) ? parts[chunking] : undefined;
+}
+
+/** Whether several requests or jobs can run the function around `e` at once. */
+function hasConcurrentCallers(code: Code, file: FileFacts, e: Expr): boolean {
+  const fn = summaryAround(file, e);
+  const entries = fn ? entryPointsOfFunction(code, fn) : [];
+  return entries.some((entry) => runsConcurrently(entry) && !isUniqueWorker(code, entry.function.module));
 }
 
 /** Whether a conflict target column, such as an owner id, has one value for the whole batch. Different batches may then share no rows. */

@@ -1,21 +1,17 @@
+import { callSiteOf, placeOf } from '../../analysis/calls/call-graph';
 import { ownProcessGuardOf } from '../../analysis/ranking';
-import { alreadyStartedResult, outcomesAcrossFiles, outcomesOf } from '../../analysis/solver/outcomes';
+import { alreadyStartedResult, outcomesAcrossFiles, outcomesOf, type TrackedResult } from '../../analysis/solver/outcomes';
 import { lockLikeCallAround, lockProtecting } from '../../analysis/stores/guards';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { branchesOf, calledFunction, clausesCalledBy, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import {
-  branchesMatchingResultOf,
-  isDiscarded,
-  isErrorPattern,
-  patternsMatching,
-  resultOccurrencesOf,
-} from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, functionClauseOf, groupBy, lowerBoundIndex, onceFor, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, descendants, type Expr, isAtom } from '../../elixir/ir';
+import { branchesMatchingResultOf, isDiscarded, isErrorPattern, resultOccurrencesOf } from '../../analysis/values/result-branches';
+import { callsTo, type FileFacts, firstFound, functionClauseOf, groupBy, lowerBoundIndex, onceFor, parentOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, calledName, type Expr } from '../../elixir/ir';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { nameOfStart, placeOfClusterName, registrationsIn, starterOf } from '../../project/usage/cluster-names';
+import { type LostStart, lostStartBehind, matchesAlreadyStarted } from './analysis/indirect-starts';
 import { allLookups, isLookup, missedLookupsIn } from './analysis/missed-lookups';
 import { startRaceSuggestions } from './edits/start-race';
 
@@ -34,9 +30,10 @@ export default {
       const starts = [...lookup.calls].filter((each) => isStart(code, file, each));
       // After the first start, ignore starts in helper functions, which are assumed to be for other processes.
       const isHere = (each: Call): boolean => functionClauseOf(file, each) === functionClauseOf(file, call);
-      const start = starts.find((each, at) => (at === 0 || isHere(each)) && harmsRaceLoser(code, file, lookup, each));
+      const indirect = starts.length === 0 ? harmfulIndirectStartOf(code, file, lookup) : undefined;
+      const start = indirect?.call ?? starts.find((each, at) => (at === 0 || isHere(each)) && harmsRaceLoser(code, file, lookup, each));
       if (!start) continue;
-      const isDirect = isLookup(call) && isHere(start);
+      const isDirect = !indirect && isLookup(call) && isHere(start);
       // With a node-local registry, there is no race if a single process does the starting.
       const alone = lookup.registry === undefined ? ownProcessGuardOf(file, start) : undefined;
       const who = lookup.registry === undefined ? 'callers' : 'nodes';
@@ -53,12 +50,14 @@ export default {
         about: String(start.id),
         silencedBy:
           alone ??
-          silencingReasonOf(code, file, start) ??
+          (indirect ? handlingCallerOf(code, file, start, indirect.result) : silencingReasonOf(code, file, start)) ??
           lockProtecting(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
         message: `Check-then-act race: two ${who} can both find no process and both start one. ${advice}${lookup.registry === ':global' ? ', or take a lock' : ''}.`,
         ...(lookup.registry === ':global' && isDirect && !isMild && !lockLikeCallAround(file, start) && { severity: 'warning' as const }),
         ...(lookup.registry !== undefined && { designKind: 'entity' as const }),
-        related: [{ message: 'The process is started here, after the lookup.', range: start.callee }],
+        related: [
+          { message: 'The process is started here, after the lookup.', ...(indirect ? placeOf(indirect.start) : { range: start.callee }) },
+        ],
         suggestions: () => (isDirect ? startRaceSuggestions(file, { lookup: call, start, registration }) : []),
       };
     }
@@ -80,8 +79,25 @@ const lookupsByClause = onceFor((file: FileFacts) =>
 
 type Lookup = ReturnType<typeof missedLookupsIn>[number];
 
+/** Returns the first call after the miss that starts the process in another module, and fails for the caller that loses the race. */
+function harmfulIndirectStartOf(code: Code, file: FileFacts, lookup: Lookup): (LostStart & { readonly call: Call }) | undefined {
+  return firstFound(lookup.calls, (call) => {
+    const site = calledFunction(file, call) ? undefined : callSiteOf(file, call);
+    const lost = site && lostStartBehind(code, site, lookup.registry);
+    if (!lost) return undefined;
+    const isHarmful = lost.result === 'raises' || (!isDiscarded(file, call) && harmsRaceLoser(code, file, lookup, call, lost.result));
+    return isHarmful ? { ...lost, call } : undefined;
+  });
+}
+
 /** Whether the caller that loses the race crashes, gives up or keeps a duplicate. */
-function harmsRaceLoser(code: Code, file: FileFacts, { call, registry, branches }: Lookup, start: Call): boolean {
+function harmsRaceLoser(
+  code: Code,
+  file: FileFacts,
+  { call, registry, branches }: Lookup,
+  start: Call,
+  result = alreadyStartedResult,
+): boolean {
   // An unnamed process always starts, so check how the result of its registration is handled.
   const registration = isRegistration(start) ? start : registrationAfter(file, start);
   if (
@@ -89,10 +105,8 @@ function harmsRaceLoser(code: Code, file: FileFacts, { call, registry, branches 
     (isTested(file, registration) || !branchesMatchingResultOf(file, registration).every(({ pattern }) => isSuccess(pattern)))
   )
     return false;
-  const outcomes = outcomesOf(file, start, alreadyStartedResult);
-  // A supervisor wraps its child's error, so `:already_started` may be nested in the pattern.
-  const isWrapped = patternsMatching(file, start).some((pattern) => [...descendants(pattern)].some((e) => isAtom(e, 'already_started')));
-  if (isWrapped || outcomes.some(({ kind }) => kind === 'named')) return false;
+  const outcomes = outcomesOf(file, start, result);
+  if (matchesAlreadyStarted(file, start) || outcomes.some(({ kind }) => kind === 'named')) return false;
   if (outcomes.some(({ kind }) => kind === 'unmatched')) return true;
   // With `:global`, a second named start just fails. Only a process that is registered after its start remains as a duplicate.
   if (isDiscarded(file, start)) return registry !== undefined && (registry !== ':global' || starterOf(file, start) !== undefined);
@@ -103,8 +117,7 @@ function harmsRaceLoser(code: Code, file: FileFacts, { call, registry, branches 
   const bodies = outcomes.flatMap(({ branch }) => branch?.body ?? []);
   const mayBeRefused =
     !/^start(?:_link)?$/.test(start.name) || !!(nameOfStart(file, start) ?? placeOfClusterName(file, code, start.module ?? ''));
-  if (bodies.length === 0)
-    return mayBeRefused && outcomesAcrossFiles(code, file, start, alreadyStartedResult).some(({ kind }) => kind === 'unmatched');
+  if (bodies.length === 0) return mayBeRefused && outcomesAcrossFiles(code, file, start, result).some(({ kind }) => kind === 'unmatched');
   const own = functionClauseOf(file, call)?.clause;
   const isOwn = (e: Expr): boolean => e === own;
   const looksAgain = exprsRunBy(file, bodies, isOwn).some(
@@ -119,7 +132,11 @@ function silencingReasonOf(code: Code, file: FileFacts, start: Call): RelatedPla
     return { message: 'The caller registers itself, and starts no process.', range: start.callee };
   if (code.mayReach(calledName(start), /already_started/, 2))
     return { message: 'This function deals with `:already_started` itself.', range: start.callee };
-  const fates = outcomesAcrossFiles(code, file, start, alreadyStartedResult);
+  return handlingCallerOf(code, file, start, alreadyStartedResult);
+}
+
+function handlingCallerOf(code: Code, file: FileFacts, start: Call, result: TrackedResult | 'raises'): RelatedPlace | undefined {
+  const fates = result === 'raises' ? [] : outcomesAcrossFiles(code, file, start, result);
   const handler = fates.some(({ kind }) => kind === 'unmatched') ? undefined : fates.find(({ kind }) => kind === 'named');
   return handler && { ...handler, message: 'A caller takes `:already_started` in this clause.' };
 }

@@ -4,13 +4,14 @@ import { calledFunction, exprsRunBy } from '../../analysis/values/data-flow';
 import { textOf } from '../../analysis/values/evaluation/value';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, collect, type FileFacts, type FunctionClause } from '../../elixir/facts';
-import { type Call, type Expr, valueOfPair } from '../../elixir/ir';
+import { type Expr, valueOfPair } from '../../elixir/ir';
 import { clusterRegistryModules } from '../../libraries/functions';
 import { compareVersions } from '../../libraries/versions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { nameOfStart, traceClusterName } from '../../project/usage/cluster-names';
+import { mayStopProcess } from './analysis/resolvers';
 import { conflictResolvers, exprsDecidingResult, possibleResultsOf, raisesWhenGone, stopsOnEveryNode } from './analysis/syn';
 import { tieBreakSuggestions } from './edits/syn';
 
@@ -168,11 +169,4 @@ function soleTimestampComparison(file: FileFacts, clause: FunctionClause, decidi
   const [left, right] = [only.left, only.right];
   const isOfBoth = (isTimeOf(left, 2) && isTimeOf(right, 3)) || (isTimeOf(left, 3) && isTimeOf(right, 2));
   return isOfBoth ? only : undefined;
-}
-
-/** Whether the call may stop a process: it signals, sends or spawns, or is not known to be harmless. */
-function mayStopProcess(call: Call): boolean {
-  if (/^(?:exit|send|spawn)/.test(call.name)) return true;
-  const harmless = /^(?:Kernel|Logger|Map|Keyword|Enum|String|IO|Node|DateTime|System|:telemetry|:erlang|Process)$/;
-  return call.module === undefined || !harmless.test(call.module);
 }
