@@ -101,4 +101,13 @@ export const discoveryFails: Symptom = symptomOf(page, [
     forms: ['einval', 'eaddrnotavail', 'enodev'].map((reason) => `${reason}}…Strategy.Gossip`),
     suggests: () => [likely('gossip-address-unusable')],
   },
+  {
+    origin: 'Postgrex: simple_connection.ex, protocol.ex',
+    causes: ['discovery-lacks-socket-options', 'listener-host-unresolved'],
+    forms: [
+      '(Postgrex.Notifications) failed to connect to Postgres: ** (DBConnection.ConnectionError) tcp connect (<host>:<port>): non-existing domain',
+    ],
+    leavesOpen:
+      'Postgres discovery listens with `Postgrex.Notifications`, but so do Oban and others. The line does not say whose connection failed.',
+  },
 ]);

@@ -6,9 +6,16 @@ import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './distribution-does-not-start.md';
 
-/** Builds the templates of a listen error. Old releases print the raw format string and its arguments at boot. */
+/**
+ * Builds the templates of a listen error. Old releases print the raw format string and its arguments at boot. A container's log can have
+ * the reason on the line before its heading.
+ */
 const listenError = (...reasons: readonly string[]) =>
-  reasons.flatMap((reason) => [`register/listen error: :${reason}`, `register/listen error: ~<word>~n", [<resource>, ${reason}]`]);
+  reasons.flatMap((reason) => [
+    `register/listen error: :${reason}`,
+    `register/listen error: ~<word>~n", [<resource>, ${reason}]`,
+    `^${reason} Protocol 'inet<word>': register/listen error:$`,
+  ]);
 
 /** Narrows down the cause from the rejected name in the report after the error. Returns `otherwise` if the log lacks that report. */
 function causesOfName(seen: LogMatch, log: Log, otherwise: readonly Suspicion[]): readonly Suspicion[] {

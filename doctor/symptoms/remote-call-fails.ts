@@ -14,6 +14,13 @@ const failedCallForms = (reason: 'noproc' | 'timeout', ...targets: readonly stri
     `${reason}, {<word>, :call, [${target}`,
   ]);
 
+/** Builds the templates for a failed connection of gen_rpc, in the original wording and in that of EMQX's fork. */
+const genRpcConnectForms = (...reasons: readonly string[]): readonly string[] =>
+  reasons.flatMap((reason) => [
+    `event=connect_to_remote_server peer=<peer> result=failure reason="${reason}`,
+    `event=connect_to_remote_server, peer=<peer>, port=<port>, reason=${reason}`,
+  ]);
+
 const nameOnNodeTarget = '{<module>, <erlang>}';
 const globalName = ['{:global,', '{:via, :global,'];
 const replicatedName = ['{:via, Horde.Registry,', '{:via, :syn,', '{:via, :swarm,'];
@@ -99,6 +106,18 @@ export const remoteCallFails: Symptom = symptomOf(page, [
     origin: 'OTP: rpc.erl',
     causes: ['called-node-unreachable', 'peer-not-running', 'cookies-differ', 'base-name-differs'],
     forms: ['badrpc, :nodedown}'],
+    suggests: () => [likely('called-node-unreachable')],
+  },
+  {
+    origin: 'gen_rpc: gen_rpc_driver_tcp.erl, gen_rpc_driver_ssl.erl',
+    causes: ['gen-rpc-port-unreachable', 'called-node-unreachable'],
+    forms: genRpcConnectForms('econnrefused', 'timeout', 'etimedout'),
+    suggests: () => [likely('gen-rpc-port-unreachable')],
+  },
+  {
+    origin: 'gen_rpc: gen_rpc_driver_tcp.erl, gen_rpc_driver_ssl.erl',
+    causes: ['called-node-unreachable', 'gen-rpc-port-unreachable'],
+    forms: genRpcConnectForms('ehostunreach', 'enetunreach'),
     suggests: () => [likely('called-node-unreachable')],
   },
   {

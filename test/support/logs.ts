@@ -173,6 +173,19 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
   'a taken port': ["Protocol 'inet6_tcp': register/listen error: eaddrinuse", 'distribution-port-in-use'],
   'a local firewall': ["Protocol 'inet_tcp': register/listen error: etimedout", 'epmd-blocked-locally'],
   'no such address': ["Protocol 'inet_tcp': register/listen error: eaddrnotavail", 'listen-address-unavailable'],
+  'a reason before its heading': [
+    "Setting RLIMIT_NOFILE to 100000\neaddrnotavail\nProtocol 'inet6_tcp': register/listen error:",
+    'listen-address-unavailable',
+  ],
+  'a listener without IPv6': [
+    '#PID<0.4921.0> (Postgrex.Notifications) failed to connect to Postgres: ** (DBConnection.ConnectionError) tcp connect (db.internal:5432): non-existing domain - :nxdomain',
+    'discovery-lacks-socket-options',
+    'listener-host-unresolved',
+  ],
+  'the port of gen_rpc': [
+    '[error] event=connect_to_remote_server peer="shop@10.0.0.7" result=failure reason="econnrefused"',
+    'gen-rpc-port-unreachable',
+  ],
   'no such family': ["Protocol 'inet6_tcp': register/listen error: eafnosupport", 'listen-address-unavailable'],
   'no network': ["Protocol 'inet_tcp': register/listen error: enetunreach", 'network-not-ready'],
   'a taken name': ["Protocol 'inet_tcp': the name shop@web seems to be in use by another Erlang node", 'name-in-use'],
