@@ -14,7 +14,7 @@ import { effectiveSettingOf } from './config';
 import { isInSingletonWrapper } from './single';
 import { constantsOf, gatherInScope, type SearchScope, type Site, type SiteArgument, siteOf, startSitesOfModule, usesOf } from './sites';
 import { type ClusterName, clusterNameOf, nameOfStart, registerFunctions } from './usage/cluster-names';
-import { remotenessOf } from './usage/remote-targets';
+import { messagesOtherNode } from './usage/remote-targets';
 
 /** One occurrence of a distributed component, such as a registered name, a table, a state machine or a scheduler. */
 export interface Part extends Site {
@@ -91,7 +91,7 @@ function sitesOf({ child, use, registry, calls = [], toOtherNode }: DetectionPat
   if (child) return childStartSitesOf(child, around);
   if (use) return usesOf(use, around);
   if (registry) return registrationSitesOf(registry, around);
-  if (toOtherNode) return gatherInScope(around, [/node|Node|:["']?\w+@/, /GenServer|:gen_|send|Agent|Task/], remoteMessagesIn);
+  if (toOtherNode) return gatherInScope(around, [/GenServer|:gen_|send|Agent|Supervisor/], remoteMessagesIn);
   return calls.flatMap((mfa) => callsOf(mfa, around));
 }
 
@@ -146,11 +146,8 @@ function nameGivenBy(file: FileFacts, e: Expr): ClusterName | undefined {
     : nameOfStart(file, e);
 }
 
-const messagingFunctionPattern =
-  /^(?:(?:GenServer|:gen_server|:gen_statem)\.(?:call|cast)|(?:Kernel|Process)\.send|(?:Agent|Task\.Supervisor)\.\w+)$/;
-
 const remoteMessagesIn = (file: FileFacts): readonly Site[] =>
-  [...file.calls]
-    .flatMap(([name, calls]) => (messagingFunctionPattern.test(name) ? calls : []))
-    .filter(({ args: [target] }) => target && !clusterNameOf(file, target) && remotenessOf(file, target) === 'node')
+  [...file.calls.values()]
+    .flat()
+    .filter((call) => messagesOtherNode(file, call) && call.args[0] && !clusterNameOf(file, call.args[0]))
     .map(({ name, callee }) => siteOf(file, name, callee, []));

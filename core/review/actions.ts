@@ -36,7 +36,8 @@ export interface Priority {
 
 const maxActions = 3;
 
-const keepsNodesApart = ({ rule }: ReviewFinding): boolean =>
+const keepsNodesApart = ({ rule, isOnlyRemoteShell }: ReviewFinding): boolean =>
+  !isOnlyRemoteShell &&
   /^(?:release-(?:with-short|cookie-mismatch)|cluster-looks|invalid-node-name|discovery-finds|ipv6-|libcluster-(?:unknown-strategy|supervisor))/.test(
     rule,
   );
@@ -98,6 +99,11 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...withVerdict('bad', 'The files configure discovery, but do not turn distribution on.', ofChecks('not-distributed')),
     ...withVerdict('caution', 'Discovery cannot find the Raft members by their names.', ofChecks('raft-members-not-discovered')),
     ...untold.flatMap(prioritiesForPerNodePart),
+    ...withVerdict(
+      'caution',
+      'Nodes that start together can have different views of the cluster.',
+      parts.flatMap(actionsForMembersSetOnce),
+    ),
     ...fixFirstPriorities(found.filter((finding) => splits.length > 0 || finding.severity === 'error' || ofCluster.includes(finding))),
     ...ofParts('caution', concerns.filter(isOwnProtocol).slice(0, 1)),
     ...withVerdict('caution', partitionEffectSentence(cluster, staleCopies.effect), unrepaired),
@@ -161,6 +167,13 @@ function prioritiesForPerNodePart(part: ReviewedPart): readonly Priority[] {
   return withVerdict('caution', `${part.heading} without \`members\` are local to each node, even without a partition.`, [action]);
 }
 
+function actionsForMembersSetOnce(part: ReviewedPart): readonly Action[] {
+  if (!part.membersSetOnce) return [];
+  const why = `${labelOf(part)}: the members are the nodes that are connected at boot. Found nothing that updates them.`;
+  const fix = 'Pass `members: :auto`, or call `Horde.Cluster.set_members/2` on every `:nodeup` and `:nodedown`.';
+  return [{ title: 'Keep the members of Horde up to date', why, fix, at: part.membersSetOnce }];
+}
+
 function actionsForLargeMesh({ cluster }: ReviewFacts): readonly Action[] {
   if (cluster.evidence !== 'signs' || !cluster.scale || !outgrowsMesh(cluster)) return [];
   const why = `${scaleText(cluster.scale)}, and a full mesh suits up to ${fullMeshLimit}.`;
@@ -189,6 +202,6 @@ function actionsForCheck({ id, message, confirm, ...at }: ReviewedCheck): readon
   const title = checkTitles[id];
   const hasAdvice = id === 'not-distributed' || id === 'raft-members-not-discovered';
   const fix = hasAdvice ? message : `Run this in production. If all is well, ${lowercaseFirst(confirm.expect)}`;
-  const why = id === 'discovery-off' && { why: 'Without it the nodes do not connect, so broadcasts stay on one node.' };
+  const why = id === 'discovery-off' && { why: 'Without it the nodes do not connect, so each runs alone.' };
   return title ? [{ title, ...why, fix, command: confirm.command, at: placeOf(at) }] : [];
 }

@@ -26,6 +26,8 @@ export interface ReviewFinding extends FileLine {
   readonly unused?: UnusedReason;
   /** Whether the duration in a clock finding is used only in logs or metrics. */
   readonly isOnlyLogged?: true;
+  /** Whether a fault in the configuration affects only `rpc` and `remote`, and lets the nodes connect. */
+  readonly isOnlyRemoteShell?: true;
 }
 
 export interface ReviewedPart {
@@ -47,6 +49,8 @@ export interface ReviewedPart {
   readonly unused?: UnusedReason;
   /** Whether each node runs an independent instance, such as Horde without `members`. */
   readonly isPerNode?: true;
+  /** Where the members are set to the nodes that are visible at boot, if nothing updates them. */
+  readonly membersSetOnce?: FileLine;
   readonly partition: PartKind['partition'];
   readonly glance: PartitionSummary;
   readonly sides: Sides;

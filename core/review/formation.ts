@@ -4,7 +4,7 @@ import { formationOf } from '../project/formation/formation';
 import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
 import type { ProjectFacts } from '../project/project';
 import { backtickedName } from '../text/markdown';
-import { contains } from '../text/positions';
+import { contains, type Place } from '../text/positions';
 import { joinWithAnd } from '../text/words';
 import type { AnalysedProject } from './analysed-project';
 import type { FoundDiscovery } from './discovery';
@@ -50,6 +50,12 @@ export function checksOf(project: ProjectFacts): readonly ReviewedCheck[] {
     return { ...placeOf(place), id, message: scoped, confirm };
   });
 }
+
+/** Whether the place has the fault that keeps only `rpc` and `remote` from the node. Its rule also reports one that parts the nodes. */
+export const breaksOnlyRemoteShell = (project: ProjectFacts, { path, range }: Place): boolean =>
+  formationOf(project).contradictions.some(
+    ({ id, place }) => id === 'remote-without-proto-dist' && place.path === path && place.range.start === range.start,
+  );
 
 /** Returns the project's topologies, skipping config entries that only add options to one defined elsewhere. */
 export function topologiesOf({ project, spotOf }: AnalysedProject): ReviewedCluster['topologies'] {

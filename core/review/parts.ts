@@ -11,6 +11,7 @@ import type { AnalysedProject, FileLine } from './analysed-project';
 import { copyKinds } from './custom/copies';
 import { customKinds, findCustomComponents } from './custom/index';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
+import { membersSetOnceAt } from './horde-members';
 import { sortBySeverity } from './points';
 import { sidesOf } from './sides';
 import { isNeverStarted, isOnlyStarted, type UnusedReason, unusedTexts, whyCodeIsUnused } from './unused';
@@ -31,6 +32,7 @@ interface Component {
   /** Whether this occurrence fails its kind's `unproven.unless` condition. */
   readonly isUnproven?: boolean | undefined;
   readonly isPerNode?: true | undefined;
+  readonly membersSetOnce?: FileLine;
   readonly isLocalOnPurpose?: boolean;
   readonly isSetup?: true | undefined;
   readonly unused?: UnusedReason | undefined;
@@ -84,6 +86,7 @@ function componentOf(part: Part, { project, spotOf }: AnalysedProject): Componen
   const definer = (own && 'defines' in own.when && definerOf(own.when.defines, project.code)) || '';
   const purpose = localStoreCommentAt(project.code, part, part.name);
   const intent = purpose && `Local on purpose${purpose.reason ? `: ${purpose.reason}` : ''}`;
+  const setOnce = membersSetOnceAt(part, project);
   return {
     kind: part.kind,
     name: part.name,
@@ -95,8 +98,12 @@ function componentOf(part: Part, { project, spotOf }: AnalysedProject): Componen
     isSetup: part.trace.isSetup,
     isUnproven: part.kind.unproven && !anyConditionHolds(part.kind.unproven.unless, part, { project }),
     heal: own?.heal && [own.heal[0].replace('{definer}', definer), own.heal[1]],
+    ...(setOnce && { membersSetOnce: spotOf(setOnce), note: membersSetOnceNote, isCaveat: true }),
   };
 }
+
+const membersSetOnceNote =
+  'Its members are set once, at boot, so nodes that connect later can each keep their own, also without a partition.';
 
 /** The display text, by kind id, of components that imply a cluster even without a cluster library or `:rpc`. */
 const clusterSignByKind: Readonly<Record<string, string>> = {
@@ -129,6 +136,7 @@ export function partOf(kind: PartKind, components: readonly Component[], finding
   const consistency = unused || unproven?.instead ? undefined : kind.consistency;
   const setups = used.filter(({ isSetup }) => isSetup);
   const isPerNode = setups.length > 0 && setups.every((each) => each.isPerNode);
+  const membersSetOnce = used.find((each) => each.membersSetOnce)?.membersSetOnce;
   return {
     kind: kind.id,
     heading: unproven?.heading ?? kind.heading,
@@ -136,6 +144,7 @@ export function partOf(kind: PartKind, components: readonly Component[], finding
     items: itemsOf(components),
     ...(unproven?.instead ?? partitionBehaviourOf(isPerNode ? asPerNodeKind(kind) : kind, telling)),
     ...(isPerNode && { isPerNode }),
+    ...(membersSetOnce && { membersSetOnce }),
     ...(unused && { unused, glance: [unusedTexts[unused], unusedTexts[unused], 'No effect unless it is used'] }),
     sides: unused ? ['not concerned', 'not concerned'] : sidesOf({ id: kind.id, ...(consistency && { consistency }) }),
     ...(consistency && { consistency }),

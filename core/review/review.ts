@@ -15,7 +15,7 @@ import { type AnalysedProject, createLineLocator, type FileLine } from './analys
 import { type Conclusions, conclusionsOf } from './answers';
 import { clusterOf } from './cluster';
 import type { ReviewedPart, ReviewFacts, ReviewFinding, UncheckedFile } from './facts';
-import { checksOf, deploymentsOf } from './formation';
+import { breaksOnlyRemoteShell, checksOf, deploymentsOf } from './formation';
 import { isOnlyLogged } from './logged';
 import { componentSignsOf, componentsOf, partOf, reviewKinds } from './parts';
 import { sortBySeverity } from './points';
@@ -147,5 +147,6 @@ function toReviewFinding(finding: ProjectFinding, reading: AnalysedProject): Rev
     ...(loweredFrom && { inCluster: loweredFrom }),
     ...(unused && { unused }),
     ...(rule.id.startsWith('clock-wall-elapsed') && isOnlyLogged(finding, reading) && { isOnlyLogged: true }),
+    ...(rule.id.startsWith('ipv6-') && breaksOnlyRemoteShell(reading.project, finding) && { isOnlyRemoteShell: true }),
   };
 }

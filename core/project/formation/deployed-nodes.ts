@@ -6,6 +6,7 @@ import { displayText, literalOf, withDefaults } from '../platforms/values';
 import { type Container, isOneOffCommand } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
 import type { TextFile } from '../text-files';
+import { runsDevelopmentStage } from './development-stage';
 import type { DiscoverySite } from './discovery-sites';
 import { type Launch, launchesOf } from './launch';
 import { type DiscoveryDialer, type Node, nodeOf } from './node';
@@ -81,6 +82,8 @@ export function isForDevelopment({ container, image, start }: Node): boolean {
   const isProd = literalOf(withDefaults(start.lookUp('MIX_ENV'))) === 'prod' || command.includes('MIX_ENV=prod');
   return runsMix && !isProd && !/\bbin\/\w+ (?:start|foreground)/.test(command);
 }
+
+export const isDevelopmentService = (node: Node): boolean => isInCompose(node) && (isForDevelopment(node) || runsDevelopmentStage(node));
 
 /** Whether the project has a release that the Compose services do not stand for: they run Mix, or its discovery needs Kubernetes. */
 function isDeployedElsewhere({ image, script, name, dialers }: Node, services: readonly Node[]): boolean {

@@ -3,6 +3,7 @@ import { backtickedName } from '../../text/markdown';
 import type { Place } from '../../text/positions';
 import { displayText, type SymbolicText, unknownPartsIn } from '../platforms/values';
 import type { Container } from '../platforms/workload';
+import { isDevelopmentService } from './deployed-nodes';
 import type { Deployment, Discovery, Fact, Location, NodeName } from './model';
 import { disconnectsUnlistedNodes } from './network';
 import { type DiscoveryDialer, hostKindOf, type Node, type Setting, type SymbolicNodeName, unknownSetting } from './node';
@@ -106,8 +107,8 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
 }
 
 /**
- * Totals the replicas of the Compose services that run the same image. Returns undefined if there are fewer
- * than two such services.
+ * Totals the replicas of the Compose services that run the same image. Development services are counted apart from the others. Returns
+ * undefined if there are fewer than two such services.
  */
 function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['replicas'] {
   const keyOf = ({ container: each, release, distribution }: Node): string | undefined => {
@@ -118,7 +119,9 @@ function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['repli
   const like = nodes.filter((other) => {
     const isSameImage =
       image !== undefined && other.container?.image === image && other.environment === node.environment && other.release === node.release;
-    return keyOf(other) !== undefined && (keyOf(other) === key || isSameImage);
+    return (
+      keyOf(other) !== undefined && (keyOf(other) === key || isSameImage) && isDevelopmentService(other) === isDevelopmentService(node)
+    );
   });
   const first = like[0]?.container;
   if (key === undefined || !first || like.length < 2) return undefined;

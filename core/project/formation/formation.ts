@@ -15,7 +15,7 @@ import { checkPostgresChannel } from './channel';
 import { startConditionsIn } from './conditions';
 import { ruleIdByProblem } from './contradictions';
 import { checkCookies } from './cookies';
-import { deployedNodesOf, isNode } from './deployed-nodes';
+import { deployedNodesOf, isDevelopmentService, isNode } from './deployed-nodes';
 import { deploymentOf } from './deployment';
 import { type DiscoverySite, discoverySitePattern, discoverySitesIn, withMergedOptions } from './discovery-sites';
 import { checkKubernetesDiscovery } from './kubernetes-discovery';
@@ -149,6 +149,7 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
   const groups = groupBy(nodes, ({ environment, container }) => `${environment} ${container?.platform}`);
   const found = new Map<string, WithAffectedNodes<Problem | ManualCheck>>();
   const isStarted = sites.some(({ topology }) => topology) && startsCluster(project);
+  const hasProduction = !nodes.every(isDevelopmentService);
   for (const peers of groups.values()) {
     for (const node of peers) {
       const configured = node.dialers.filter((dialer) => discoveryAppliesTo(project, node, nodes, dialer));
@@ -164,6 +165,8 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
         connectsWithout: (dialer) => subject.dialers.some((other) => other !== dialer && runsWhenever(other, dialer) && connects(other)),
       };
       for (const each of formationChecks.flatMap((test) => [...test(subject)])) {
+        // A manual check is made in production, so a development service adds none.
+        if ('confirm' in each && hasProduction && isDevelopmentService(node)) continue;
         const item = 'others' in each ? moveToReportableFile(each, subject) : each;
         const key = 'confirm' in item ? item.message : `${item.id} ${item.place.path} ${item.place.range.start}`;
         const before = found.get(key);

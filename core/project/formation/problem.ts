@@ -4,6 +4,7 @@ import type { Place, TextEdit } from '../../text/positions';
 import { displayText, literalOf, type SymbolicText, unknownPartsIn } from '../platforms/values';
 import { isOneOffCommand } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
+import { runsDevelopmentStage } from './development-stage';
 import type { Check, ContradictionId } from './model';
 import type { DiscoveryDialer, Node } from './node';
 
@@ -82,9 +83,11 @@ export function commandOnNode({ container }: Node, command: string): string {
   return container?.platform === 'fly' ? `fly ssh console -C "${command.replaceAll('"', '\\"')}"` : command;
 }
 
-/** Returns a shell command that prints the value of an Elixir expression on the running node. */
-export const rpcCommandFor = (node: Node, code: string): string =>
-  commandOnNode(node, `${node.container?.platform === 'fly' ? '/app/' : ''}bin/${node.release?.name ?? 'APP'} rpc 'IO.inspect(${code})'`);
+/** Returns a shell command that prints the value of an Elixir expression on the running node. It names no container that lacks the release. */
+export function rpcCommandFor(node: Node, code: string): string {
+  const command = `${node.container?.platform === 'fly' ? '/app/' : ''}bin/${node.release?.name ?? 'APP'} rpc 'IO.inspect(${code})'`;
+  return runsDevelopmentStage(node) ? command : commandOnNode(node, command);
+}
 
 /** Returns the text if it is a literal that needs no shell quoting, and the placeholder otherwise. */
 export function shellSafeLiteral(text: SymbolicText | undefined, placeholder: string): string {

@@ -1,9 +1,9 @@
 /** Reads variables, base images and start commands from Dockerfiles. */
-import { Arg, DockerfileParser, Env, From, type Instruction, Keyword, type Property } from 'dockerfile-ast';
+import { Arg, Copy, DockerfileParser, Env, From, type Instruction, Keyword, type Property } from 'dockerfile-ast';
 import { lineStarts, type Range } from '../../text/positions';
 import { type ReadProblem, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
-import { interpolate, opaquePart, type SymbolicText } from './values';
+import { interpolate, literalOf, opaquePart, type SymbolicText } from './values';
 
 export interface ImageFacts {
   readonly settings: readonly ReleaseSetting[];
@@ -19,6 +19,8 @@ export interface ImageFacts {
   readonly variables?: readonly ImageVariable[];
   /** The `ENV` variables of other stages, which `--target` could select. Excludes stages that build the release. */
   readonly otherVariables?: readonly ImageVariable[];
+  /** If the image builds a release: the named stages that do not contain it, and set no `MIX_ENV` for production. */
+  readonly developmentStages?: readonly string[];
   /** The last `COPY` before `mix release`, if the stage copies the project piece by piece and leaves out `rel`. */
   readonly withoutRel?: Range;
   readonly error?: ReadProblem;
@@ -48,9 +50,17 @@ interface Stage {
   lastCopy?: Range;
   hasRel?: boolean;
   buildsRelease?: boolean;
+  copiesRelease?: boolean;
 }
 
 const defaultShell = ['/bin/sh', '-c'];
+
+const hasRelease = (stage: Stage | undefined): boolean => Boolean(stage?.buildsRelease || stage?.copiesRelease);
+
+function isDevelopmentStage(stage: Stage): boolean {
+  const mixEnv = stage.variables?.filter(({ name }) => name === 'MIX_ENV').at(-1);
+  return !hasRelease(stage) && (!mixEnv || /^(?:dev|test)$/.test(literalOf(mixEnv.value) ?? ''));
+}
 
 export function readDockerfile(text: string): ImageFacts {
   const dockerfile = DockerfileParser.parse(text);
@@ -152,17 +162,21 @@ export function readDockerfile(text: string): ImageFacts {
     else if (instruction instanceof Env || instruction instanceof Arg)
       for (const property of instruction.getProperties()) readProperty(property, instruction instanceof Arg);
     else if (written) readArguments(keyword, rangeOf(written));
+    const from = instruction instanceof Copy ? instruction.getFromFlag()?.getValue()?.toLowerCase() : undefined;
+    if (from && (from.includes('$') || hasRelease(stages.get(from) ?? all[Number(from)]))) stage.copiesRelease = true;
   }
   const { base, entrypoint, cmd } = stage;
   const commands = [entrypoint, cmd].flatMap((command) => command ?? []);
   const { variables } = stage;
   const otherVariables = all.flatMap((each) => (each === stage || each.buildsRelease ? [] : (each.variables ?? [])));
+  const developmentStages = release ? [...stages].flatMap(([name, each]) => (isDevelopmentStage(each) ? name : [])) : [];
   return {
     settings,
     versions,
     commands,
     ...(variables && { variables }),
     ...(otherVariables.length > 0 && { otherVariables }),
+    ...(developmentStages.length > 0 && { developmentStages }),
     ...(withoutRel && { withoutRel }),
     ...(base && { base }),
     ...(release && { release }),

@@ -4,7 +4,8 @@ import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { withPath } from '../../analysis/values/flow/parts';
 import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { type Expr, isAtom, isVariable, tupleItems, type Variable } from '../../elixir/ir';
+import { type Call, calledName, type Expr, isAtom, isVariable, tupleItems, type Variable } from '../../elixir/ir';
+import { isOneOf } from '../../text/one-of';
 import { clusterNameOf } from './cluster-names';
 
 /**
@@ -31,6 +32,28 @@ const remoteTargetFlow: Flow<'node' | 'server'> = {
   beyond: (file, { at: { e, path } }) =>
     e.kind === 'variable' && !functionClauseOf(file, e) ? withPath(argumentsPassedFor(file, e), path) : undefined,
 };
+
+/** Functions whose first argument is a process. A pair there can only be `{name, node}` or a cluster-wide name. */
+const messagingFunctionPattern =
+  /^(?:(?:GenServer|:gen_server|:gen_statem)\.(?:call|cast)|(?:Kernel|Process)\.send|(?:Agent|Task\.Supervisor)\.\w+|(?:Dynamic)?Supervisor\.\w+_child(?:ren)?)$/;
+
+/** Whether the call sends a message or a task to a process that may be on another node. */
+export function messagesOtherNode(file: FileFacts, call: Call): boolean {
+  const [target] = call.args;
+  if (!target || !messagingFunctionPattern.test(calledName(call))) return false;
+  return traceBack(file, remoteAddressFlow, [[target, []]]).sources.length > 0;
+}
+
+const remoteAddressFlow: Flow<'node' | 'server'> = {
+  ...remoteTargetFlow,
+  from: (file, e, path) => (isResultTuple(e) ? undefined : remoteTargetFlow.from?.(file, e, path)),
+};
+
+/** A lookup may return such a tuple in a branch that never reaches the call. */
+function isResultTuple(e: Expr): boolean {
+  const [tag] = tupleItems(e, 2);
+  return tag?.kind === 'atom' && isOneOf(tag.value, 'ok', 'error');
+}
 
 function remotenessOfPair(file: FileFacts, name: Expr, node: Expr): Remoteness {
   if (isAtom(name, 'local')) return undefined;

@@ -11,7 +11,7 @@ import { singleHolderLibraries } from '../../libraries/kinds';
 import type { PartKind } from '../../libraries/part';
 import { membership } from '../../libraries/ra';
 import { clusterNameOf } from '../../project/usage/cluster-names';
-import { remotenessOf } from '../../project/usage/remote-targets';
+import { messagesOtherNode, remotenessOf } from '../../project/usage/remote-targets';
 import { type CustomComponent, enclosingNameOf } from './component';
 import { electionsOf } from './elections';
 import { externalLockOf } from './lock-kinds';
@@ -83,6 +83,7 @@ const reachesPeer = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'call' &&
   (hasAnyEffect(e, 'runs on other nodes') ||
     /^(?:abcast|multi_call)$/.test(e.name) ||
+    messagesOtherNode(file, e) ||
     (/^(?:send|cast|call)$/.test(e.name) && e.args[0] !== undefined && remotenessOf(file, e.args[0]) === 'node'));
 
 /** Whether the expression takes a lock or uses a cluster-wide name, which suggests that the leader is not elected by messages. */

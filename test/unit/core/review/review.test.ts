@@ -316,3 +316,58 @@ test('the cookie counts as known if the code sets it unconditionally for its own
   for (const call of ['Node.set_cookie(x)', ':erlang.set_cookie(x, :abc)', 'x && Node.set_cookie(:abc)'])
     assert.equal(kindOf(call), 'unknown', call);
 });
+
+test('a pair in the place of a process is a remote call, whatever its variables are called', () => {
+  for (const body of [
+    'def f(crane), do: {Tasks, crane} |> Task.Supervisor.async_nolink(B, :lift, [])',
+    'def f(peer), do: GenServer.call(server(peer), :get)\ndefp server(at), do: {:store, at}',
+    'def f(state), do: send({A, state.owner}, :hello)',
+    'def f(host), do: DynamicSupervisor.start_child({Workers, host}, B)',
+  ])
+    assert.deepEqual(itemsOf(withBody(body), 'remote-call'), ['`A`'], body);
+  for (const body of [
+    'def f, do: Task.Supervisor.async({Tasks, node()}, B, :lift, [])',
+    'def f(key), do: Task.Supervisor.async({:via, PartitionSupervisor, {Tasks, key}}, B, :lift, [])',
+    'def f(pid, crane), do: send(pid, {Tasks, crane})',
+    'def f(id), do: GenServer.call(find(id), :get)\ndefp find(id), do: Process.whereis(id) || {:error, id}',
+  ])
+    assert.deepEqual(itemsOf(withBody(body), 'remote-call'), [], body);
+});
+
+test('Horde members that are taken from the visible nodes only at boot are an action', () => {
+  const isTold = (options: string, start: string, more = '') =>
+    review(
+      withBody(`use Application
+def start(_, _) do
+  Supervisor.start_link([{Horde.Registry, name: Names, keys: :unique${options}}, {Task, fn -> ${start} end}], strategy: :one_for_one)
+end
+def find(key), do: Horde.Registry.lookup(Names, key)
+defp all, do: Enum.map([node() | Node.list()], &{Names, &1})
+${more}`),
+    ).actions.some(({ title }) => title === 'Keep the members of Horde up to date');
+  const join = 'def join, do: Horde.Cluster.set_members(Names, all())';
+  assert.equal(isTold('', 'join()', join), true);
+  assert.equal(isTold(', members: all()', ':ok'), true);
+  assert.equal(isTold('', 'join()', `${join}\ndef other(list), do: Horde.Cluster.set_members(Others, list)`), true);
+  assert.equal(isTold(', members: :auto', 'join()', join), false);
+  assert.equal(isTold('', 'join()', `${join}\ndef handle_info({:nodeup, _}, state), do: {join(), state}`), false);
+  assert.equal(isTold('', 'poll()', `${join}\ndef poll do\njoin()\nProcess.sleep(1000)\npoll()\nend`), false);
+  assert.equal(isTold('', 'Horde.Cluster.set_members(Names, [{Names, :a@one}, {Names, :a@two}])'), false);
+});
+
+test('a Compose service of a stage without the release is no node of production, and gets no command', () => {
+  const said = (services: Readonly<Record<string, string>>) =>
+    textOf({
+      Dockerfile:
+        'FROM elixir:1.18 AS base\nCOPY . .\nFROM base AS build\nRUN mix release\nFROM debian AS run\nCOPY --from=build /app /app\nCMD ["/app/bin/app", "start"]\n',
+      'lib/a.ex': 'defmodule A do\n  def children, do: [{Cluster.Supervisor, [[lan: [strategy: Cluster.Strategy.Gossip]]]}]\nend\n',
+      'compose.yml': `services:\n${Object.entries(services)
+        .map(([name, target]) => `  ${name}:\n    build: { context: ., target: ${target} }\n`)
+        .join('')}`,
+    });
+  const mixed = said({ one: 'base', two: 'run' });
+  assert.match(mixed, /compose exec two/);
+  assert.doesNotMatch(mixed, /compose exec one|2 nodes in Docker Compose/);
+  assert.doesNotMatch(said({ one: 'base' }), /compose exec one/);
+  assert.match(said({ one: 'run', two: 'run' }), /compose exec one.*2 nodes in Docker Compose/s);
+});
