@@ -6,7 +6,7 @@ import { isLogged } from '../../analysis/values/logging';
 import { isPidOrRefName } from '../../analysis/values/name-words';
 import { mayComeFrom, type Origin, originsOf } from '../../analysis/values/origins';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
-import { type Call, calledName, descendants, type Expr, isEmptyList, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
+import { type Call, calledName, descendants, type Expr, hasPart, isEmptyList, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
 import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -149,8 +149,22 @@ function isGuardedByComparison(file: FileFacts, call: Call): boolean {
     if (branch.kind === 'if') return branch.condition;
     return within.kind === 'clause' ? [...within.patterns, ...(within.guard ? [within.guard] : [])] : [];
   });
-  const compares = (e: Expr): boolean => e.kind === 'integer' || (e.kind === 'binary' && /^(?:[=!]==?|[<>]=?)$/.test(e.operator));
-  return [...asked, ...stepsMatchedBefore(file, call)].some((e) => [...descendants(e)].some(compares)) || runsOnlyIfEmpty(file, call);
+  const steps = stepsMatchedBefore(file, call);
+  const tests = [...asked, ...steps.flatMap(({ pattern, guard }) => (guard ? [pattern, guard] : pattern))];
+  return (
+    tests.some((test) => hasPart(test, (e) => e.kind === 'integer' || isComparison(e))) ||
+    // A number in the value of a step, such as a timeout, compares nothing.
+    steps.some(({ value }) => hasPart(value, (e) => isComparison(e) || matchesNumber(e))) ||
+    runsOnlyIfEmpty(file, call)
+  );
+}
+
+const isComparison = (e: Expr): boolean => e.kind === 'binary' && /^(?:[=!]==?|[<>]=?)$/.test(e.operator);
+
+/** Whether `e` is a test such as `count in [0, 1]` or `match?(0, count)`. */
+function matchesNumber(e: Expr): boolean {
+  const pattern = e.kind === 'binary' && /^(?:not )?in$/.test(e.operator) ? e.right : e.kind === 'call' && e.name === 'match?' && e.args[0];
+  return !!pattern && hasPart(pattern, ({ kind }) => kind === 'integer');
 }
 
 /** Whether the call runs only for an empty list: a step of `with` matches `[]`, or another clause of a `case` matches `[_ | _]`. */

@@ -14,11 +14,12 @@ import type { Code } from '../../analysis/summaries/project-code';
 import { stepsMatchedBefore } from '../../analysis/values/control-dependence';
 import { branchesAround } from '../../analysis/values/data-flow';
 import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
+import { atomOrTagOf, type Call, children, descendants, type Expr, isAtom, isEmptyList } from '../../elixir/ir';
 import { bareFunctionNames, functionsWithEffect, knownBehaviours } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
+import { isOneOf } from '../../text/one-of';
 import { subscribeSearch } from './analysis/broadcasts';
 import { subscribeOnceSuggestions } from './edits/pubsub-subscriber';
 
@@ -153,9 +154,18 @@ function isUnderCondition(file: FileFacts, e: Expr): boolean {
     if (branch.kind === 'cond' && within.kind === 'clause' && !within.patterns.every(isConnectedCheck)) return true;
     if (branch.kind === 'case' && branch.subject.kind !== 'call') return true;
   }
-  return stepsMatchedBefore(file, e).some(({ pattern, value }) =>
-    isAtom(pattern, 'true') || isAtom(pattern, 'false') ? !isConnectedCheck(value) : value.kind !== 'call',
+  return stepsMatchedBefore(file, e).some(({ pattern, guard, value }) =>
+    isAtom(pattern, 'true') || isAtom(pattern, 'false')
+      ? !isConnectedCheck(value)
+      : value.kind !== 'call' && (guard !== undefined || testsValue(pattern)),
   );
+}
+
+/** Whether the pattern tests for a value, such as `nil`, `[]` or a pin. `%{"id" => id}` and `{:ok, id}` only take a value apart. */
+function testsValue(pattern: Expr): boolean {
+  if (pattern.kind === 'pair') return testsValue(pattern.value);
+  if (pattern.kind === 'atom') return pattern.value !== 'ok';
+  return isEmptyList(pattern) || isOneOf(pattern.kind, 'integer', 'string', 'unary') || children(pattern).some(testsValue);
 }
 
 const unconditionalCallsIn = (file: FileFacts) =>

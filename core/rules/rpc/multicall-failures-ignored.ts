@@ -1,8 +1,20 @@
-import { dependenciesInFileOf } from '../../analysis/values/data-flow';
+import { dependenciesInFileOf, resultsOf } from '../../analysis/values/data-flow';
 import { sizeFunctions } from '../../analysis/values/known-functions';
 import { isStatement } from '../../analysis/values/result-branches';
 import { callsTo, collect, type FileFacts, onceFor, parentOf } from '../../elixir/facts';
-import { bothOrders, type Call, calledName, type Expr, type Fn, isAtom, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
+import {
+  atomOrTagOf,
+  type Binary,
+  bothOrders,
+  type Call,
+  calledName,
+  type Expr,
+  type Fn,
+  isAtom,
+  isUnderscored,
+  tagOf,
+  tupleItems,
+} from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { suggestFix } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
@@ -35,18 +47,37 @@ export default {
   },
 } satisfies Rule;
 
-/** The values whose size is compared with a number that does not depend on them, such as a quorum. A missing reply then counts as a refusal. */
+/**
+ * The values whose size must reach a number that does not depend on them, such as a quorum. A missing reply then counts as a refusal. Under
+ * a limit it is the opposite: a missing reply lets the limit be exceeded.
+ */
 const countedAgainstThreshold = onceFor((file: FileFacts): ReadonlySet<Expr> => {
   const comparisons = collect(file.exprs, (e) => (e.kind === 'binary' && /^(?:[<>]=?|[!=]==?)$/.test(e.operator) ? e : []));
   return new Set(
-    comparisons.flatMap(bothOrders).flatMap(([count, threshold]) => {
-      if (threshold.kind === 'integer' && threshold.value < 2) return [];
-      const sizes = dependenciesInFileOf(file, count).filter((e) => sizeFunctions.has(calledName(e)));
-      const shared = new Set(sizes.length > 0 ? dependenciesInFileOf(file, threshold) : []);
-      return sizes.flatMap((size) => dependenciesInFileOf(file, size)).filter((e) => !shared.has(e));
-    }),
+    comparisons.flatMap((comparison) =>
+      bothOrders(comparison).flatMap(([count, threshold]) => {
+        if ((threshold.kind === 'integer' && threshold.value < 2) || failsIfHigh(file, comparison, count)) return [];
+        const sizes = dependenciesInFileOf(file, count).filter((e) => sizeFunctions.has(calledName(e)));
+        const shared = new Set(sizes.length > 0 ? dependenciesInFileOf(file, threshold) : []);
+        return sizes.flatMap((size) => dependenciesInFileOf(file, size, mergesReplies)).filter((e) => !shared.has(e));
+      }),
+    ),
   );
 });
+
+/** After such a call, a size counts the items in the replies, and no longer the nodes that replied. */
+const mergesReplies = (e: Expr): boolean =>
+  /^(?:List\.flatten|(?:Enum|Stream)\.(?:concat|flat_map)|:lists\.(?:append|flatten))$/.test(calledName(e));
+
+/** Whether the comparison is the condition of an `if` that returns an error for a high count, and none for a low one. */
+function failsIfHigh(file: FileFacts, comparison: Binary, count: Expr): boolean {
+  const branch = parentOf(file, comparison);
+  if (branch?.kind !== 'if' || branch.condition !== comparison || !/^[<>]/.test(comparison.operator)) return false;
+  const holdsIfHigh = comparison.operator.startsWith('>') === (count === comparison.left);
+  const [high, low] = holdsIfHigh ? [branch.consequent, branch.alternative] : [branch.alternative, branch.consequent];
+  const fails = (body: Expr | undefined): boolean => body !== undefined && resultsOf(body).every((e) => atomOrTagOf(e) === 'error');
+  return fails(high) && !fails(low);
+}
 
 function findIgnoredFailures(file: FileFacts, call: Call): Range | undefined {
   const parent = parentOf(file, call);

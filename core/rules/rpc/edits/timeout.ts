@@ -33,7 +33,7 @@ import {
 } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { defaultTimeout } from '../../../lint/edits/settings';
+import { defaultTimeout, placeholderValue } from '../../../lint/edits/settings';
 import { addCaseClause } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -63,16 +63,23 @@ function hasDynamicRemoteFunction(call: Call): boolean {
   return call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn';
 }
 
+const isLongNumber = (file: FileFacts, e: Expr): boolean => (numberOf(file, e) ?? 0) >= 5_000;
+
 /** Whether the remote work seems to have a timeout of its own, which the default may cut short. */
 function mayWaitLonger(file: FileFacts, call: Call): boolean {
   const isLong = (e: Expr): boolean => {
-    const milliseconds = numberOf(file, e);
-    if (milliseconds !== undefined) return milliseconds >= 5_000;
-    return isAtom(e, 'infinity') || ('name' in e && /timeout/.test(labelOf(e)));
+    if (numberOf(file, e) === undefined) return isAtom(e, 'infinity') || ('name' in e && /timeout/.test(labelOf(e)));
+    const field = enclosing(file, e, 'pair', 'fn');
+    const isOtherField = field?.kind === 'pair' && contains(call.range, field.range) && !/timeout/.test(labelOf(field.key));
+    return isLongNumber(file, e) && !isOtherField;
   };
-  const work = argsWithoutOptions(call).at(-1);
-  return work !== undefined && hasPart(work, isLong);
+  return hasPartInWork(call, isLong);
 }
+
+const hasPartInWork = (call: Call, test: (e: Expr) => boolean): boolean =>
+  argsWithoutOptions(call)
+    .slice(-1)
+    .some((work) => hasPart(work, test));
 
 /** Replaces the `:infinity` of a `GenServer.call/3`. */
 export function finiteTimeoutSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
@@ -89,7 +96,10 @@ export function finiteTimeoutSuggestions(file: FileFacts, call: Call, project: P
  */
 export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
   if (calls.some((call) => hasDynamicRemoteFunction(call) || mayWaitLonger(file, call))) return [];
-  const { code, request } = defaultTimeout;
+  // A large number under any key may still be a duration, so the template then guesses no timeout.
+  const { code, request } = calls.some((call) => hasPartInWork(call, (e) => isLongNumber(file, e)))
+    ? placeholderValue(file, project, 'rpc_timeout', 'a timeout in milliseconds that is longer than the remote work')
+    : defaultTimeout;
   const [own, ...others] = calls.map((call) => suggestTimeoutForCall(file, call, code, project)[0]);
   if (!own) return [];
   const each = [own, ...others.filter((one) => one !== undefined)];

@@ -89,6 +89,16 @@ test('a tie-breaker is offered only if the map that holds the timestamp has a na
   assert.deepEqual(countsWith('%{meta: %{at: a}} = ours, %{meta: %{at: b}} = theirs'), [0]);
 });
 
+test('a timeout is offered, but not guessed, if an option of the remote work has a large number', () => {
+  const editWith = (options: string): string => {
+    const code = `def handle_call(node, _from, state), do: {:reply, :erpc.call(node, Reports, :build, [${options}]), state}`;
+    const [finding] = findingsOf('rpc-infinite-timeout', moduleFile('Depot.Reports', code));
+    return finding?.suggestions?.()[0]?.edits[0]?.newText ?? '';
+  };
+  assert.match(editWith('[limit: 4_999]'), /5_000/);
+  for (const options of ['[limit: 5_000]', '%{amount: 12_500}', '[wait: 60_000]']) assert.match(editWith(options), /:rpc_timeout/, options);
+});
+
 test('a timeout is not offered if the remote work may have a longer one', () => {
   const countsWith = (work: string) =>
     suggestionCounts(
