@@ -4,12 +4,12 @@
  */
 
 import { type CallSite, callersOfFunction, callSitesInFunction, placeOf, stepAt } from '../analysis/calls/call-graph';
-import { callPathsTo, everyCallPath, sameFileUses } from '../analysis/solver/call-paths';
+import { everyCallPath, sameFileUses, sitesLeadingTo } from '../analysis/solver/call-paths';
 import { lastPart } from '../analysis/sources/project-sources';
 import { type Code, onceInCode } from '../analysis/summaries/project-code';
 import type { Summary } from '../analysis/summaries/summary';
 import { textOf } from '../analysis/values/evaluation/value';
-import { collect, exprsAt, type FileFacts, firstFound, fullNameOf, functionsIn } from '../elixir/facts';
+import { collect, exprsAt, type FileFacts, fullNameOf, functionsIn } from '../elixir/facts';
 import { calledName, children } from '../elixir/ir';
 import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
 import { knownBehaviours } from '../libraries/functions';
@@ -105,17 +105,39 @@ const hasDevOnlyChild = (project: ProjectFacts): boolean =>
  * Returns a non-production branch if one guards every path from the child spec, through variables and private functions, to its supervisor.
  */
 function devOnlyBranchOfChild(code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined {
-  const ways = code.gatherIn(path, childUsePathsIn).filter(({ start }) => start === range.start);
-  const branches = ways.map(({ uses }) => firstFound(uses, (use) => devOnlyBranchAround(code, project, { path, range: use })));
-  return branches.includes(undefined) ? undefined : branches[0];
+  const [graph] = code.gatherIn(path, childUsesIn);
+  const child = graph?.children.get(`${range.start}`);
+  if (!graph || child === undefined) return undefined;
+  const branchAt = (id: number): Place | undefined => {
+    const use = graph.uses.get(`${id}`);
+    return use && devOnlyBranchAround(code, project, { path, range: use.range });
+  };
+  const callers = (id: number): readonly number[] => graph.uses.get(`${id}`)?.next ?? [];
+  const { found } = everyCallPath(child, { callers, stopAt: (id) => branchAt(id) && true, limits: { hops: maxUseHops } });
+  return found === undefined ? undefined : branchAt(found);
 }
 
-const childUsePathsIn = (file: FileFacts) =>
-  childrenIn(file).flatMap(({ range }) =>
-    [...callPathsTo(exprsAt(file, range).slice(-1), { ...sameFileUses(file), limits: { hops: 4 } })].flatMap(({ path, end }) =>
-      end ? { start: range.start, uses: path.map((use) => use.range) } : [],
-    ),
+const maxUseHops = 8;
+
+/** Returns the graph of uses from the file's child specs: `children` has a spec's id by its offset, and `uses` an expression by its id. */
+function childUsesIn(file: FileFacts) {
+  const specs = childrenIn(file).flatMap(({ range }) =>
+    exprsAt(file, range)
+      .slice(-1)
+      .map((spec) => [range.start, spec] as const),
   );
+  const { callers } = sameFileUses(file);
+  const reached = sitesLeadingTo(
+    specs.map(([, spec]) => spec),
+    { callers, limits: { hops: maxUseHops } },
+  );
+  return [
+    {
+      children: new Map(specs.map(([start, { id }]) => [`${start}`, id])),
+      uses: new Map(reached.map((e) => [`${e.id}`, { range: e.range, next: callers(e).map(({ id }) => id) }])),
+    },
+  ];
+}
 
 const devOnlyBranchAround = (code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined =>
   code.gatherIn(path, configDependentBranchesIn).find((branch) => contains(branch.range, range) && isDevOnlyBranch(code, project, branch));

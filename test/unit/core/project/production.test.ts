@@ -160,6 +160,22 @@ testVerdict('a child of a dev-only supervisor', 'off', {
   'lib/demos.ex': module('Demos', 'use Supervisor\ndef init(_), do: Supervisor.init([Demo], [])'),
 });
 testVerdict('a child of production', 'runs', appWithChildren(`[Demo] ++ if(${flag}, do: [Other], else: [])`));
+const appWithBranches = (list: string, added: string, steps: number): Files => ({
+  ...inDevelopment,
+  'lib/app.ex': module(
+    'Shop.App',
+    `use Application
+    def start(_, _) do
+      children = ${list}
+      ${`children = if Mix.env() in [:dev, :test], do: children ++ ${added}, else: children\n`.repeat(steps)}
+      Supervisor.start_link(children, strategy: :one_for_one)
+    end`,
+  ),
+});
+for (const steps of [1, 3, 12]) {
+  testVerdict(`a child of a list that development extends ${steps} times`, 'runs', appWithBranches('[Demo]', '[Other]', steps));
+  testVerdict(`a child that development adds ${steps} times`, 'off', appWithBranches('[Other]', '[Demo]', steps));
+}
 testVerdict('a child that is also started on demand', 'runs', {
   ...inDevelopment,
   'lib/rooms.ex': module('Rooms', 'def open(id), do: DynamicSupervisor.start_child(Rooms, {Demo, id})'),
