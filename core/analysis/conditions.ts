@@ -1,6 +1,7 @@
 /** Conditions that suppress a finding and need the whole project to decide. A rule lists them in `unless`, as plain data. */
 
 import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
+import { noteCap } from '../incremental/caps';
 import type { Place } from '../text/positions';
 import { type CallSite, type ConditionEvidence, placeOf, stepAt, summaryKeyOf } from './calls/call-graph';
 import { isRunByHand } from './processes/entry-points';
@@ -32,8 +33,9 @@ export function checkCondition(code: Code, condition: Condition): ConditionResul
     try {
       return withSeparateBudget(() => toConditionResult(evaluateCondition(code, condition)));
     } catch (error) {
-      if (error instanceof OutOfSteps) return { holds: true, message: 'The project is too complex to analyse this.' };
-      throw error;
+      if (!(error instanceof OutOfSteps)) throw error;
+      noteCap('the project is too complex for it');
+      return { holds: true, message: 'The project is too complex to analyse this.' };
     }
   };
   return conditionMemo(code, keyOfCondition(condition), answer);

@@ -3,6 +3,8 @@
  * uses its value. This works only if all caching across files goes through this module.
  */
 
+import { answerNotingCap, type Capped, withCap } from './caps';
+
 /** A recorded query on one file. */
 export interface FileRead {
   readonly question: string;
@@ -20,8 +22,7 @@ export interface SearchRead {
 /** A nested array holds the reads of one memo, and is shared by all computations that used it. */
 export type Read = FileRead | SearchRead | readonly Read[];
 
-export interface Memo<Answer> {
-  readonly answer: Answer;
+export interface Memo<Answer> extends Capped<Answer> {
   /** The reads that the answer depends on, or undefined if there were none. */
   readonly read: Read | undefined;
 }
@@ -39,18 +40,18 @@ export function memoOf<Answer>(work: () => Answer): Memo<Answer> {
   const start = pendingReads.length;
   runningCount++;
   try {
-    const answer = work();
-    if (pendingReads.length === start) return { answer, read: undefined };
+    const { answer, cap } = withCap(work);
+    if (pendingReads.length === start) return { answer, cap, read: undefined };
     const reads = [...new Set(pendingReads.splice(start))];
-    return { answer, read: reads.length === 1 ? reads[0] : reads };
+    return { answer, cap, read: reads.length === 1 ? reads[0] : reads };
   } finally {
     if (--runningCount === 0) pendingReads.length = 0;
   }
 }
 
-export function answerOf<Answer>({ answer, read }: Memo<Answer>): Answer {
-  noteRead(read);
-  return answer;
+export function answerOf<Answer>(memo: Memo<Answer>): Answer {
+  noteRead(memo.read);
+  return answerNotingCap(memo);
 }
 
 /** Runs `work` without recording its reads. The caller must record a more precise read instead. */

@@ -7,6 +7,7 @@ import { type Code, codeAround } from '../analysis/summaries/project-code';
 import { onlyForwards, type Wrapper, wrapperOf } from '../analysis/summaries/wrappers';
 import { type FileFacts, type FunctionDef, findModule, fullNameOf, functionClauseOf, functionsIn, groupBy, onceFor } from '../elixir/facts';
 import { OutOfSteps, withSeparateBudget } from '../elixir/step-budget';
+import { noteCap } from '../incremental/caps';
 import { once } from '../incremental/reads';
 import { splitName } from '../libraries/functions';
 import { withClusterSetting } from '../project/evidence';
@@ -75,6 +76,7 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
     try {
       if (isQuick && run.asWritten().every(({ silencedBy }) => silencedBy)) return yield* run.asWritten();
       const placed = unlessTooComplex(() => (operationsOf(written).file() === written ? undefined : findingsMappedToSource(run)));
+      if (!placed && operationsOf(written).file() !== written) noteCap('the file is too complex to check the calls of its wrappers');
       for (const finding of placed ?? (isQuick ? run.asWritten() : rule.check(written, context))) found.push(finding);
       findings = unlessTooComplex(() => found.map((finding) => withInlinedEdits(rule, silenceIfCallersAreSafe(run, finding)))) ?? found;
     } finally {

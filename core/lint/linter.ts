@@ -3,6 +3,7 @@
 import { type ConditionResult, checkCondition } from '../analysis/conditions';
 import { addToGroup, callsTo, type FileFacts, groupBy } from '../elixir/facts';
 import { OutOfSteps, withBudget } from '../elixir/step-budget';
+import { withCap } from '../incremental/caps';
 import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import { nearest } from '../text/nearest';
@@ -17,6 +18,7 @@ import { localStoreCommentAt } from './local-on-purpose';
 import { formerRulesOf, retiredRule } from './retired';
 import type { Context, Finding, Rule, Suggestion, SuppressedRule, Suppression } from './rule';
 import { assignSeverity } from './severity';
+import { onePerSharedFault } from './shared-faults';
 import { type Directive, type NamedRule, parseDirectives } from './suppression';
 
 export type { LintFinding };
@@ -26,7 +28,7 @@ export interface LintResult {
   readonly findings: readonly LintFinding[];
   /** Findings that a comment turned off, with the reason that it gives. */
   readonly suppressed: readonly (LintFinding & { readonly reason?: string })[];
-  /** Rules that threw (a bug in the rule) or ran out of steps. Other rules are unaffected. */
+  /** Rules that threw (a bug in the rule), ran out of steps or reached a cap. Other rules are unaffected. */
   readonly failures: readonly RuleFailure[];
   /** Findings that were dropped because of `silencedBy` or an `unless` condition, with the reason in `by`. */
   readonly settled: readonly (Finding & { readonly rule: Rule; readonly by: ConditionResult })[];
@@ -34,6 +36,7 @@ export interface LintResult {
 
 export interface RuleFailure {
   readonly rule: Rule;
+  /** What the rule threw, or the text of the cap that it reached. */
   readonly error: unknown;
 }
 
@@ -102,7 +105,7 @@ export function lintProject(project: ProjectFacts, rules: readonly Rule[]): Proj
   for (const rule of rules) {
     const { found, failure } = collectWithinBudget(rule, () => rule.checkProject?.(project) ?? []);
     if (failure) failures.push(failure);
-    for (const { path, ...finding } of found) {
+    for (const { path, ...finding } of onePerSharedFault(project, rule, found)) {
       const ofFile = findings.get(path) ?? new Map<Rule, Finding[]>();
       findings.set(path, ofFile);
       addToGroup(ofFile, rule, finding);
@@ -131,17 +134,19 @@ export function lintManifest(manifest: Manifest, project: ProjectResult | undefi
   });
 }
 
-/** Runs a rule under the step budget. Partial results are kept if it runs out of steps, and discarded if it throws anything else. */
+/** Runs a rule under the step budget. Partial results are kept if it runs out of steps or reaches a cap, and discarded if it throws. */
 function collectWithinBudget<Answer>(
   rule: Rule,
   ask: () => Iterable<Answer>,
 ): { readonly found: readonly Answer[]; readonly failure?: RuleFailure } {
   const found: Answer[] = [];
   try {
-    withBudget(ruleBudget, () => {
-      for (const answer of ask()) found.push(answer);
-    });
-    return { found };
+    const { cap } = withCap(() =>
+      withBudget(ruleBudget, () => {
+        for (const answer of ask()) found.push(answer);
+      }),
+    );
+    return { found, ...(cap !== undefined && { failure: { rule, error: cap } }) };
   } catch (error) {
     return { found: error instanceof OutOfSteps ? found : [], failure: { rule, error } };
   }

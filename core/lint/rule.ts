@@ -197,6 +197,8 @@ export interface Finding {
 export interface ProjectFinding extends Finding {
   /** The file's path relative to the project's root, with `/` separators. */
   readonly path: string;
+  /** A key for a fault that one edit corrects for several files. It is reported in one of them, with the others as related places. */
+  readonly sharedFault?: string;
 }
 
 /** A secondary location that helps to explain a finding, such as the write that follows a stale read. */

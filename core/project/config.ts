@@ -5,6 +5,7 @@ import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { alternativesOf, type Entry, entriesOf, environmentMark, keyOf, templateOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, type FileFacts, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
+import { noteCap } from '../incremental/caps';
 import { isOneOf } from '../text/one-of';
 import { directoryOf, normalisePath } from '../text/paths';
 import type { Range } from '../text/positions';
@@ -70,6 +71,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
     const set = reached & environmentsOfPath(path) || reached;
     for (const step of configStepsOf(file)) {
       const environments = step.environments & set;
+      if (entries.length >= entryLimit * 4) noteCap(`it reads only the first ${entryLimit * 4} settings`);
       if (environments === 0 || entries.length >= entryLimit * 4) continue;
       if (step.kind === 'setting')
         entries.push(withEnvironment({ ...step.entry, conditions: conditions + step.entry.conditions }, environments));
@@ -83,6 +85,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
     const full = normalisePath(template.startsWith('/') ? template.slice(1) : `${directoryOf(from)}/${template}`).replace(/^\//, '');
     if (!/[*\0]/.test(full)) return [{ path: full, environments }];
     const pattern = ++globs > maxGlobImports ? undefined : globOf(full);
+    if (globs > maxGlobImports) noteCap(`it follows only ${maxGlobImports} config imports with a wildcard`);
     if (!pattern) return [];
     const targets: ImportTarget[] = [];
     for (const path of paths) {
@@ -188,6 +191,7 @@ const configStepsOf = onceFor((file: FileFacts): readonly ConfigStep[] => {
     const conditions = Math.max(0, countEnclosingConditions(file, call) - Number(singleEnvironmentOf(environments) !== undefined));
     if (template !== undefined) made.push({ kind: 'import', template, environments, conditions });
   }
+  if (budget.left <= 0) noteCap(`it reads only the first ${entryLimit} settings of ${file.path}`);
   return made;
 });
 

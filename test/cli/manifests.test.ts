@@ -178,3 +178,58 @@ test('learn --gotcha shows a YAML finding in YAML code blocks', async (t) => {
   assert.match(stdout, /```yaml\n[^`]*value: "pYSQXPnK7mk"/);
   assert.match(stdout, /```yaml\n[^`]*secretKeyRef/);
 });
+
+test('a start script that several Dockerfiles run is one finding, and their comments and baseline entries still apply', async (t) => {
+  const runs = (script: string, comment = '') => `FROM debian:bookworm\n${comment}CMD ["sh", "${script}"]\n`;
+  const disabled = runs('run.sh', '# netsplit:disable-for-next-line shutdown-signal-lost -- known\n');
+  const start = '#!/bin/sh\n/app/bin/app start\n';
+  const cwd = directory(t, { ...files, 'run.sh': start, Dockerfile: runs('run.sh'), 'Dockerfile.arm': runs('run.sh') });
+  const at = (place: string) => `${place}: warning[shutdown-signal-lost]`;
+  assert.deepEqual(await check(cwd), [at('Dockerfile:2:5')]);
+  assert.match((await netsplit(['check', '--why', 'Dockerfile.arm:2'], { cwd })).stdout, /Dockerfile:2: The same fault is reported here/);
+
+  write(cwd, { 'Dockerfile.arm': disabled });
+  assert.deepEqual(await check(cwd), [at('Dockerfile:2:5')]);
+  write(cwd, { Dockerfile: disabled, 'Dockerfile.arm': runs('run.sh') });
+  assert.deepEqual(await check(cwd), [at('Dockerfile.arm:2:5')]);
+
+  // With a script each, both files are reported, so the baseline has an entry for each.
+  write(cwd, { Dockerfile: runs('run.sh'), 'Dockerfile.arm': runs('arm.sh'), 'arm.sh': start });
+  assert.deepEqual(await check(cwd), [at('Dockerfile:2:5'), at('Dockerfile.arm:2:5')]);
+  await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
+  write(cwd, { 'Dockerfile.arm': runs('run.sh') });
+  const { status, stdout } = await netsplit(['check', '--baseline', 'known.json'], { cwd });
+  assert.deepEqual([status, stdout], [0, '']);
+});
+
+test('the cookie of a Compose file for local use is reported only in the strict profile', async (t) => {
+  const service = (name: string, more = '', variable = 'PORT=1') =>
+    `  ${name}:\n    environment: [RELEASE_COOKIE=pYSQXPnK7mk, ${variable}]\n    ${more}\n`;
+  const pair = (more = '', variable?: string) => service('one', more, variable) + service('two', more, variable);
+  const isReported = async (services: string, path = 'compose.yaml', ...flags: readonly string[]) => {
+    const found = await check(directory(t, { ...files, [path]: `services:\n${services}` }), ...flags);
+    return found.some((line) => line.includes('cluster-secrets'));
+  };
+  const local = [
+    pair(),
+    pair('ports: ["127.0.0.1:4369:4369"]'),
+    service('one', 'deploy: {replicas: 3}'),
+    service('one', 'network_mode: host', 'PHX_HOST=localhost'),
+    '  one: &one\n    environment: {RELEASE_COOKIE: pYSQXPnK7mk}\n  two:\n    <<: *one\n',
+  ];
+  for (const services of local) assert.equal(await isReported(services), false, services);
+  assert.ok(await isReported(pair(), 'compose.yaml', '--strict'));
+  assert.ok(await isReported(pair(), 'compose.prod.yaml'));
+  const deployed = [
+    service('one'),
+    pair('restart: always'),
+    pair('network_mode: host'),
+    pair('ports: ["4369:4369"]'),
+    pair('ports: [{published: 443, target: 4000}]'),
+    pair('image: ghcr.io/acme/app:1.4.0'),
+    pair('deploy: {update_config: {order: start-first}}'),
+    pair('', 'PHX_HOST=shop.example.com'),
+    `${pair()}networks:\n  default: {driver: overlay}\n`,
+  ];
+  for (const services of deployed) assert.ok(await isReported(services), services);
+});

@@ -100,3 +100,22 @@ test('a rule that does not finish leaves its file unchecked', async (t) => {
     [['lib/a.ex', 'the rule `clock-wall-elapsed` did not finish']],
   );
 });
+
+test('a cap that drops findings is named in `unchecked` and by `--why`, also with a cache', async (t) => {
+  const rooms = (count: number) => `defmodule Rooms do
+  def start_link(id), do: GenServer.start_link(__MODULE__, id, name: via(id))
+  def via(id), do: {:via, Horde.Registry, {Names, id}}
+  def open_all do
+${Array.from({ length: count }, (_, id) => `Horde.DynamicSupervisor.start_child(Sup, {Rooms, ${id}})\nGenServer.cast(via(${id}), :warm)`).join('\n')}
+  end
+end
+`;
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/rooms.ex': rooms(9), 'lib/few.ex': rooms(8).replaceAll('Rooms', 'Few') });
+  const cap = 'it checks only the first 8 starts of a function';
+  for (const _ of ['cold', 'cached']) {
+    const { unchecked, findings } = JSON.parse((await netsplit(['check', '--format', 'json'], { cwd })).stdout);
+    assert.deepEqual(unchecked, [{ path: 'lib/rooms.ex', cause: `the rule \`horde-cast-after-start\` did not finish: ${cap}` }]);
+    assert.equal(findings.filter(({ rule }: { rule: string }) => rule === 'horde-cast-after-start').length, 16);
+  }
+  for (const line of [6, 22]) assert.match((await netsplit(['check', '--why', `lib/rooms.ex:${line}`], { cwd })).stdout, new RegExp(cap));
+});

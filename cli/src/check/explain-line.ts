@@ -76,7 +76,7 @@ function describeLineResults(
     ]);
   const looked = createLinter(rules, workspace).candidates(target.settings, text, project);
   const explained = new Set([...result.findings, ...result.suppressed, ...result.settled].filter(isHere).map(({ rule }) => rule));
-  const silent = rules.filter((rule) => !explained.has(rule));
+  const silent = rules.filter((rule) => !explained.has(rule) && !result.failures.some((failure) => failure.rule === rule));
   const inquiry = { linted, line: lineRange(documentOf(text), line), rules: silent, ran: looked, parsed: [...lowered] };
   const near = line > starts.length ? [] : nearMissesAt(inquiry);
   const misses = near
@@ -85,7 +85,11 @@ function describeLineResults(
       `${rule.id}: not reported.${finding ? ` The message would be: ${finding.message}` : ''}`,
       `  ${at ? `${place(at)}: ` : ''}${reason}`,
     ]);
-  const all = [...found, ...off, ...settled, ...misses];
+  const unfinished = result.failures.flatMap(({ rule, error }) => [
+    `${rule.id}: findings may be missing.`,
+    `  The rule did not finish on this file: ${error instanceof Error ? error.message : error}.`,
+  ]);
+  const all = [...found, ...off, ...settled, ...unfinished, ...misses];
   const file = facts();
   const here = file.exprs.filter(isHere);
   const [site] = here.flatMap((e) => (e.kind === 'call' && callSiteOf(file, e)) || []);
@@ -110,6 +114,7 @@ function describeLineResults(
       ? 'No rule checks this file: it contains none of the keywords that trigger a rule.'
       : 'No findings on this line. These rules checked the file:',
     ...looked.map(({ id }) => `  ${id}`),
+    ...unfinished,
     ...misses,
     ...hovers,
     ...runners,

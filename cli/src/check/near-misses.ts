@@ -136,12 +136,10 @@ function findingOverlaps({ range, alsoAt = range, related = [] }: Finding, at: R
 
 /**
  * Explains a finding that the linter held back, by running the rule alone, enabled, in the strict profile and ignoring its triggers. Also
- * reports a rule that crashed, or whose finding is on another line.
+ * reports a rule whose finding is on another line.
  */
 function nearMissFromLinter({ linted, line, ran }: NearMissQuery, rule: Rule, scope: Range): NearMiss | undefined {
   const { settings, result, gate } = linted;
-  const failure = result.failures.find((each) => each.rule === rule);
-  if (failure) return { rule, reason: `The rule did not finish on this file: ${String(failure.error)}` };
   const nearest = <Found extends Finding & { readonly rule: Rule }>(all: readonly Found[]): Found | undefined =>
     [line, scope].flatMap((at) => all.filter((each) => each.rule === rule && findingOverlaps(each, at)))[0];
   const elsewhere = nearest([...result.findings, ...result.suppressed]);

@@ -367,5 +367,6 @@ function skippedFileNote(target: Target, { kind, reason }: Exclude<ReadResult, S
 
 function failureNote(shown: string, { rule, error }: LintResult['failures'][number]): ProblemNote {
   const message = `the rule \`${rule.id}\` did not finish, findings may be missing: ${error instanceof Error ? error.message : error}`;
-  return { path: shown, message, cause: `the rule \`${rule.id}\` did not finish`, fatal: false };
+  const cap = typeof error === 'string' ? `: ${error}` : '';
+  return { path: shown, message, cause: `the rule \`${rule.id}\` did not finish${cap}`, fatal: false };
 }

@@ -3,6 +3,7 @@
 import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
+import { noteCap } from '../../incremental/caps';
 import type { LibraryEffect } from '../../libraries/library';
 import {
   type CallSite,
@@ -98,7 +99,8 @@ export function* callPathsTo<Site>(
     if (stop !== undefined) return stop ? 'found' : 'excluded';
     const own = key ? key(site) : site;
     if (followed.has(own)) return undefined;
-    if (followed.add(own).size > functions || path.length > hops) return 'limit';
+    if (followed.add(own).size > functions) noteCap(`it follows the callers of only ${functions} functions`);
+    if (followed.size > functions || path.length > hops) return 'limit';
     const next = callers(site);
     countSteps(path.length * next.length);
     for (const caller of next) if (!paths.has(caller)) paths.set(caller, [caller, ...path]);

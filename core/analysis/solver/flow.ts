@@ -18,6 +18,7 @@
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
+import { noteCap } from '../../incremental/caps';
 import type { Place } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import type { Code, Find } from '../summaries/project-code';
@@ -182,6 +183,7 @@ class CrossFileSearch<Found> {
     if (code && port?.kind === 'result' && flow.enters?.(code, `${port.module}.${port.name}`, path) === false) return;
     const isTooDeep = port?.kind === 'result' && pending.callers.length >= Math.max(maxCrossFileCallDepth, flow.frames ?? 0);
     const isCut = this.queue.length > maxSegments || isTooDeep;
+    if (port && this.queue.length > maxSegments) noteCap(`it follows a value back through only ${maxSegments} calls between files`);
     this.isPartial ||= isCut && port !== undefined;
     if (port && code && !isCut && flow.crosses?.includes(port.kind) !== false) this.crossPort(code, pending, end, port, path);
     else if (!end.isSupplied || isCut) this.ends.add(end.kind);

@@ -18,6 +18,7 @@ import {
 import { type Call, children, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { mapChildren, rewriteFacts } from '../../elixir/rewrite';
 import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
+import { noteCap } from '../../incremental/caps';
 import { once } from '../../incremental/reads';
 import { splitName } from '../../libraries/functions';
 import { isOperation } from '../../libraries/operations';
@@ -51,8 +52,9 @@ export function inlineWrappersIn(file: FileFacts, code: Code | undefined): Inlin
   try {
     return withSeparateBudget(() => buildInlinedFile(file, code));
   } catch (error) {
-    if (error instanceof OutOfSteps) return withoutInlining(file);
-    throw error;
+    if (!(error instanceof OutOfSteps)) throw error;
+    noteCap('the file is too complex to check the calls of its wrappers');
+    return withoutInlining(file);
   }
 }
 

@@ -13,6 +13,7 @@ import {
   tupleItems,
   type With,
 } from '../../elixir/ir';
+import { noteCap } from '../../incremental/caps';
 import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
@@ -58,7 +59,10 @@ export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '
   const { outcomes, notRun, visits } = search;
   visits.set(start, { e: start, by: start, at: start, shape: first, entered: [] });
   for (const visit of visits.values()) {
-    if (visits.size > maxVisits) return [];
+    if (visits.size > maxVisits) {
+      noteCap(`it follows a result through only ${maxVisits} expressions`);
+      return [];
+    }
     visit.by = parentOf(file, visit.e) ?? visit.e;
     followIntoParent(search, visit);
   }

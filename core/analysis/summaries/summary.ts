@@ -3,6 +3,7 @@
 import { collect, exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../../elixir/ir';
 import { OutOfSteps, withSeparateBudget } from '../../elixir/step-budget';
+import { noteCap } from '../../incremental/caps';
 import { functionsWhere, knownBehaviours, libraryModuleOf, modulesWithEffect, splitName } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Range } from '../../text/positions';
@@ -129,8 +130,9 @@ export function summarise(file: FileFacts): FileSummary {
       ],
     }));
   } catch (error) {
-    if (error instanceof OutOfSteps) return { path: file.path, broken: true, modules: [], functions: [] };
-    throw error;
+    if (!(error instanceof OutOfSteps)) throw error;
+    noteCap(`${file.path} is too complex to follow calls into it`);
+    return { path: file.path, broken: true, modules: [], functions: [] };
   }
 }
 

@@ -6,6 +6,7 @@
 import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
 import { type Call, calledName, children, type Expr, type List } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
+import { answerNotingCap, type Capped, noteCap, withCap } from '../../incremental/caps';
 import { isMulti } from '../../libraries/ecto';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
@@ -40,7 +41,7 @@ export type Origin =
   | { readonly kind: 'unknown' };
 
 const unknownOrigins: readonly Origin[] = [{ kind: 'unknown' }];
-const originsMemoFor = onceFor((_: FileFacts) => new Map<Expr, readonly Origin[]>());
+const originsMemoFor = onceFor((_: FileFacts) => new Map<Expr, Capped<readonly Origin[]>>());
 
 /** A value with more origins than this is treated as unknown. */
 const originLimit = 64;
@@ -53,18 +54,20 @@ export function originsOf(file: FileFacts, e: Expr): readonly Origin[] {
   countSteps();
   const memo = originsMemoFor(file);
   const before = memo.get(e);
-  if (before || recursionDepth >= depthLimit) return before ?? unknownOrigins;
+  if (before || recursionDepth >= depthLimit) return before ? answerNotingCap(before) : unknownOrigins;
   // A value that depends on itself (a recursive function) is unknown.
-  memo.set(e, unknownOrigins);
-  let origins: readonly Origin[] | undefined;
+  memo.set(e, { answer: unknownOrigins });
+  let origins: Capped<readonly Origin[]> | undefined;
   recursionDepth++;
   try {
-    const { sources, ends } = traceBack(file, originFlow, [[e, []]]);
-    origins = deduplicateOrigins([
-      ...ends.flatMap((end) => originAtTraceEnd(file, end)),
-      ...sources.flatMap(({ found, at }) => found.map((o) => narrowOrigin(o, at))),
-    ]);
-    return origins;
+    origins = withCap(() => {
+      const { sources, ends } = traceBack(file, originFlow, [[e, []]]);
+      return deduplicateOrigins([
+        ...ends.flatMap((end) => originAtTraceEnd(file, end)),
+        ...sources.flatMap(({ found, at }) => found.map((o) => narrowOrigin(o, at))),
+      ]);
+    });
+    return answerNotingCap(origins);
   } finally {
     recursionDepth--;
     // If the trace threw, drop the placeholder so that it is not mistaken for a result.
@@ -88,7 +91,9 @@ function deduplicateOrigins(origins: readonly Origin[]): readonly Origin[] {
   if (origins.length < 2) return origins.length > 0 ? origins : unknownOrigins;
   const keyOf = (o: Origin) => JSON.stringify({ ...o, at: 'at' in o && o.at.id, clause: 'clause' in o && o.clause.clause.id });
   const found = new Map(origins.map((origin) => [keyOf(origin), origin]));
-  return found.size > originLimit ? unknownOrigins : [...found.values()];
+  if (found.size <= originLimit) return [...found.values()];
+  noteCap(`it does not follow a value with more than ${originLimit} origins`);
+  return unknownOrigins;
 }
 
 /**

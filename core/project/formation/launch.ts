@@ -3,6 +3,7 @@
  * `vm.args`, in that order.
  */
 
+import { firstUpTo } from '../../incremental/caps';
 import { isOneOf } from '../../text/one-of';
 import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
@@ -89,7 +90,7 @@ export function launchesOf(project: ProjectFacts, find: ContainerSearch = produc
   return containers.flatMap((container) => {
     const image = imageOf(deploymentFiles, container, [...names, folder]);
     const chosen = releasesRunBy(project, container, image);
-    return (chosen.length > 0 ? chosen.slice(0, 20) : [undefined]).map((release) => {
+    return (chosen.length > 0 ? firstUpTo(chosen, 20, 'releases') : [undefined]).map((release) => {
       const launch = (isImageKnown: boolean) => launchOf(project, { release, container, image }, mentions, isImageKnown);
       // A Dockerfile cannot know a node's address. So if the name falls back to loopback, trust that result even without a Dockerfile.
       const assumed = launch(true);

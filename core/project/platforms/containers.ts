@@ -1,5 +1,7 @@
 /** Finds the containers that run the project, in the deployment files of all supported platforms. */
+
 import { groupBy } from '../../elixir/facts';
+import { firstUpTo } from '../../incremental/caps';
 import { isOneOf } from '../../text/one-of';
 import { directoryOf } from '../../text/paths';
 import { isDevOrSamplePath } from '../manifests';
@@ -47,7 +49,7 @@ export function composeServicesIn(texts: readonly TextFile[], names: readonly st
   // Compose merges an override file by default, so the file beside it does not run alone.
   const isOverridden = ({ place, names: [name] }: Container): boolean =>
     all.some((other) => other.names[0] === name && other.place.path === place.path.replace(/\.ya?ml$/, '.override$&'));
-  return (isSure ? containers.slice(0, containerLimit) : [])
+  return (isSure ? firstUpTo(containers, containerLimit, 'containers') : [])
     .filter((each) => !isOverridden(each))
     .map((each) => ({ ...each, isSure, understood }));
 }
@@ -100,7 +102,6 @@ export function containersIn(
       .map(({ path }) => path),
     ...platforms.flatMap(({ containers }) => containers.filter(({ platform }) => platform === 'ecs').map(({ place }) => place.path)),
   ]);
-  return platforms
-    .flatMap(({ containers, isSure }) => containers.map((each) => ({ ...each, isSure, understood })))
-    .slice(0, containerLimit);
+  const own = platforms.flatMap(({ containers, isSure }) => containers.map((each) => ({ ...each, isSure, understood })));
+  return firstUpTo(own, containerLimit, 'containers');
 }

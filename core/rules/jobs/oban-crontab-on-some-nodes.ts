@@ -1,8 +1,10 @@
-import { branchesOf, dependenciesInFileOf } from '../../analysis/values/data-flow';
+import { branchesOf, dependenciesInFileOf, directDefinitionsOf, reachedFrom } from '../../analysis/values/data-flow';
 import { type BranchChooser, evaluatorWhere } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { addToGroup, ancestorPairsOf, type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, If } from '../../elixir/ir';
+import { children, containsLabel } from '../../elixir/ir';
+import { firstUpTo } from '../../incremental/caps';
 import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -96,7 +98,11 @@ const maxRoleConditions = 20;
 function nodeRolesIn(file: FileFacts): readonly (readonly BranchChooser[])[] {
   const conditions = new Map<string, If[]>();
   const roles: BranchChooser[][] = [];
+  // Only conditions that Oban's configuration depends on count towards the cap.
+  const settings = (file.script.kind === 'block' ? file.script.body : [file.script]).filter((e) => containsLabel(e, /Oban|crontab/));
+  const inputs = reachedFrom<Expr>(settings, (e) => [...children(e), ...directDefinitionsOf(file, e)]);
   for (const e of file.exprs) {
+    if (!inputs.has(e)) continue;
     if (e.kind === 'if' && readsEnvVariable(file, e.condition)) {
       addToGroup(conditions, textOf(file, e.condition.range), e);
     } else if (e.kind === 'case' && readsEnvVariable(file, e.subject)) {
@@ -109,7 +115,7 @@ function nodeRolesIn(file: FileFacts): readonly (readonly BranchChooser[])[] {
     const among = (e: Expr): e is If => all.has(e);
     roles.push([(e) => (among(e) ? (e.consequent ?? null) : undefined), (e) => (among(e) ? (e.alternative ?? null) : undefined)]);
   }
-  return roles.slice(0, maxRoleConditions);
+  return firstUpTo(roles, maxRoleConditions, 'conditions on environment variables');
 }
 
 const readsEnvVariable = (file: FileFacts, condition: Expr): boolean =>

@@ -18,6 +18,7 @@ import {
   onceFor,
 } from '../../elixir/facts';
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
+import { noteCap } from '../../incremental/caps';
 import { nodeListFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isOneOf } from '../../text/one-of';
@@ -73,6 +74,7 @@ export default {
       const def = functionClauseOf(file, e)?.def;
       const count = (counts.get(def) ?? 0) + 1;
       counts.set(def, count);
+      if (count > maxComparisonsPerFunction) noteCap(`it checks only the first ${maxComparisonsPerFunction} comparisons of a function`);
       if (count > maxComparisonsPerFunction || decidesTakeover(file, e)) continue;
       const leads = isInLeadershipCode(file, e) || (runsOnMessage(file, e, 'nodedown') && picksByName(file, pick) && gatesWork(file, e));
       yield {

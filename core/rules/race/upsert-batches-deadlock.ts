@@ -14,6 +14,7 @@ import { itemKeepingFunctions, returnedBy } from '../../analysis/values/flow/con
 import { everything, withPath } from '../../analysis/values/flow/parts';
 import { ancestorsOf, collect, exprsIn, type FileFacts, fullNameOf, functionsIn } from '../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, hasPart, isAtom, isEnumeration, keywordValue, labelOf } from '../../elixir/ir';
+import { firstUpTo } from '../../incremental/caps';
 import { hasAnyEffect } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
@@ -32,7 +33,7 @@ export default {
     // SQLite has one writer at a time.
     if (project?.dependencies.has('ecto_sqlite3') && !project.dependencies.has('postgrex')) return;
     const code = codeAround(file, project);
-    for (const { call, rows, target, conflict } of upsertsIn(file).slice(0, maxUpsertsPerFile)) {
+    for (const { call, rows, target, conflict } of firstUpTo(upsertsIn(file), maxUpsertsPerFile, 'upserts of a file')) {
       const site = callSiteOf(file, call);
       const parts = rowInputsOf(file, rows);
       if (!site || isOrdered(file, code, site, parts, target)) continue;

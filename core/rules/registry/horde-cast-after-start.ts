@@ -4,6 +4,7 @@ import { clausesCalledBy, exprsRunBy, localCallsOf, precedes } from '../../analy
 import { branchesMatchingResultOf } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { atomOrTagOf, type Call, type Clause, calledName, descendants, type Expr } from '../../elixir/ir';
+import { firstUpTo, noteCap } from '../../incremental/caps';
 import { genServerLikeModules } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
@@ -36,7 +37,9 @@ const maxStartsPerClause = 8;
 const maxExprsAfterStart = 500;
 
 const firstInEachClause = (file: FileFacts, starts: readonly Call[]): readonly Call[] =>
-  [...groupBy(starts, (start) => functionClauseOf(file, start)).values()].flatMap((own) => own.slice(0, maxStartsPerClause));
+  [...groupBy(starts, (start) => functionClauseOf(file, start)).values()].flatMap((own) =>
+    firstUpTo(own, maxStartsPerClause, 'starts of a function'),
+  );
 
 /** Looks for casts after `start` in its function, and then in the file's callers, until the code may wait for the name. */
 function* findingsAfter(file: FileFacts, code: Code, start: Call, spec: Term, hops = 2): Iterable<Finding> {
@@ -64,6 +67,7 @@ function* findingsAfter(file: FileFacts, code: Code, start: Call, spec: Term, ho
       };
     } else if (mayWait(file, e) || code.mayReach(calledName(e), waitPattern, 1)) return;
   }
+  if (name && end < clause.ids.end) noteCap(`it checks only the first ${maxExprsAfterStart} expressions after a start`);
   // Code that was not scanned may wait.
   if (hops === 0 || end < clause.ids.end) return;
   for (const call of firstInEachClause(file, localCallsOf(file, clause.def)))

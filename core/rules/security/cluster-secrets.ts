@@ -3,10 +3,12 @@ import type { Call } from '../../elixir/ir';
 import { descendants } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
+import { manifestKindOf } from '../../project/manifests';
 import type { ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { type Cookie, cookieSetters, cookiesInCode, cookiesInManifests, isDevOrExampleConfig } from './analysis/cookies';
 import { isConditional, isOpenGossip } from './analysis/gossip';
+import { isLocalComposeCookie } from './analysis/local-compose';
 import { untrustedSource } from './analysis/untrusted';
 import { suggestCookieFromEnv } from './edits/cookie';
 
@@ -47,8 +49,11 @@ export default {
 
   *checkProject(project) {
     // Only `info`: people who can read the repository usually cannot reach the distribution port.
-    for (const cookie of cookiesInManifests(project))
-      yield { ...hardCodedCookieFinding(cookie, project), path: cookie.path, severity: 'info' };
+    for (const cookie of cookiesInManifests(project)) {
+      const { path, value } = cookie;
+      const strict = manifestKindOf(path) === 'yaml' && isLocalComposeCookie(path, project.textOf(path) ?? '', value);
+      yield { ...hardCodedCookieFinding(cookie, project), path, severity: 'info', ...(strict && { strict }) };
+    }
   },
 } satisfies Rule;
 

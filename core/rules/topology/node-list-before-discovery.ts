@@ -5,6 +5,7 @@ import { branchesAround, dependenciesInFileOf, precedes } from '../../analysis/v
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, enclosing, exprsAt, exprsIn, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { arrowValuesOf, type Call, conditionOf, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
+import { firstUpTo } from '../../incremental/caps';
 import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import type { ProjectFacts } from '../../project/project';
@@ -56,7 +57,9 @@ function checkConfigReads(file: FileFacts): readonly Finding[] {
  * alternative branches each could be first. Four is a heuristic cap.
  */
 const firstSupervisorCalls = (file: FileFacts): readonly Call[] =>
-  [...groupBy(supervisorCallsIn(file), (call) => functionClauseOf(file, call)).values()].flatMap((calls) => calls.slice(0, 4));
+  [...groupBy(supervisorCallsIn(file), (call) => functionClauseOf(file, call)).values()].flatMap((calls) =>
+    firstUpTo(calls, 4, 'supervisors that a function starts'),
+  );
 
 const childModulesIn = onceFor(
   (file: FileFacts) =>

@@ -113,7 +113,10 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
       const linted = pass?.lint(settings, text) ?? linter.lint(settings, text, project, undefined, undefined, expandFor);
       for (const { rule, error } of linted.result.failures) {
         const detail = error instanceof Error ? (error.stack ?? error.message) : error;
-        once(`The rule ${rule.id} failed on ${spelled}: ${detail}`, `${rule.id} ${spelled}`);
+        once(
+          `The rule ${rule.id} ${typeof error === 'string' ? 'did not finish' : 'failed'} on ${spelled}: ${detail}`,
+          `${rule.id} ${spelled}`,
+        );
       }
       return linted;
     };

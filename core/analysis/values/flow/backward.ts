@@ -12,6 +12,7 @@ import {
 } from '../../../elixir/facts';
 import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
+import { noteCap } from '../../../incremental/caps';
 import { isMulti } from '../../../libraries/ecto';
 import { bindingOf } from '../bindings';
 import {
@@ -196,6 +197,7 @@ class Tracer<Found> {
     for (const [count, at] of visits.entries()) {
       countSteps();
       const { e, path } = at;
+      if (count > this.limit) noteCap(`it follows a value back through only ${this.limit} expressions`);
       if (count > this.limit || path.length > pathLimit) this.end('unknown', at);
       else if (this.hasTooManyPaths(at)) this.widen(at);
       else if (flow.stopAt?.(file, e, path)) this.end('barrier', at);
@@ -206,6 +208,11 @@ class Tracer<Found> {
       }
     }
     return { sources, ends, visits };
+  }
+
+  private endAtTooManyWriters(at: Visit): readonly ValuePart[] {
+    noteCap(`it does not follow a value that is set in more than ${this.writers} places`);
+    return this.end('unknown', at);
   }
 
   private hasTooManyPaths({ e, path }: Visit): boolean {
@@ -362,7 +369,7 @@ class Tracer<Found> {
     const key = `${placeKeyOf(place)} ${path.join()}`;
     if (this.seen.has(key)) return [];
     this.seen.add(key);
-    if (length > this.writers * (place.kind === 'state' ? 5 : 1)) return this.end('unknown', at);
+    if (length > this.writers * (place.kind === 'state' ? 5 : 1)) return this.endAtTooManyWriters(at);
     const kind = place.kind === 'message' ? 'message' : place.kind === 'reply' ? 'call' : 'stored';
     this.end(kind, at, [place, path], length > 0);
     return this.add(valuesPassedIntoPort(this.file, place, path)[0], at, []);
@@ -406,7 +413,7 @@ class Tracer<Found> {
       if (index === def.arity - 1) return this.ofPlace(at, { kind: 'state', module, name: '' }, path);
       return this.ofPlace(at, { kind: 'message', module, name: `${def.name} ${index === 0 ? messageTagOf(at.e) : '?'}` }, path);
     }
-    if (calls.length > this.writers) return this.end('unknown', at);
+    if (calls.length > this.writers) return this.endAtTooManyWriters(at);
     const captures = capturesOf(file, def).filter(({ arity }) => def.minArity <= arity && arity <= def.arity);
     const captured = captures.flatMap((capture) => {
       const position = argumentPositionOf(def, index, capture.arity);
@@ -420,7 +427,7 @@ class Tracer<Found> {
       if (position >= 0) ports.push({ kind: 'argument', module, name: def.name, arity, index: position });
     }
     for (const port of ports) passed.push(...valuesPassedIntoPort(file, port, path)[0]);
-    if (passed.length > this.writers + 1) return this.end('unknown', at);
+    if (passed.length > this.writers + 1) return this.endAtTooManyWriters(at);
     const isSupplied = passed.some(([e]) => functionClauseOf(file, e)?.def !== def || e === def.defaults.get(index));
     for (const port of ports) this.end('parameter', at, [port, path], isSupplied);
     return passed;

@@ -22,6 +22,7 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionDef, groupBy, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
+import { answerNotingCap, type Capped, noteCap, withCap } from '../../../incremental/caps';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
 import { etsSelectResultsOf, matchSpecColumn } from './match-specs';
@@ -58,18 +59,18 @@ const nestingLimit = 20;
 /** Whether the trace reaches a wall-clock reading and has no external or unknown source. Literal defaults are allowed. */
 export const isOwnWallReading = ({ readings, isExternal, isUnknown }: TimeTrace): boolean => readings.size > 0 && !isExternal && !isUnknown;
 
-const traceCacheOf = onceFor((_: FileFacts) => ({ known: new Map<Expr, TimeTrace>(), open: new Set<Expr>() }));
+const traceCacheOf = onceFor((_: FileFacts) => ({ known: new Map<Expr, Capped<TimeTrace>>(), open: new Set<Expr>() }));
 
 export function traceOf(file: FileFacts, e: Expr): TimeTrace {
   const { known, open } = traceCacheOf(file);
   const before = known.get(e);
-  if (before) return before;
+  if (before) return answerNotingCap(before);
   if (open.has(e) || open.size > nestingLimit) return { ...traceAll(file, []), isUnknown: true };
   open.add(e);
   try {
-    const trace = traceAll(file, [[e, []]], maxTracedParts);
+    const trace = withCap(() => traceAll(file, [[e, []]], maxTracedParts));
     known.set(e, trace);
-    return trace;
+    return answerNotingCap(trace);
   } finally {
     open.delete(e);
   }
@@ -208,7 +209,9 @@ class TimeFlow implements Flow<never> {
     const set = module ? withPath([...fieldWritesIn(file, module, name), module.struct?.get(name)], rest) : [];
     const updates = (module && nestedUpdatesByField(module, file).get(field)) ?? [];
     const count = set.length + updates.length;
-    if (count === 0 || (count > writerLimit && this.limit === maxTracedParts)) return this.end('isUnknown');
+    const isTooMany = count > writerLimit && this.limit === maxTracedParts;
+    if (isTooMany) noteCap(`it does not follow a field that is set in more than ${writerLimit} places`);
+    if (count === 0 || isTooMany) return this.end('isUnknown');
     return [...set, ...updates.flatMap(([value, way]) => partWithin(way.slice(1), value, rest))];
   }
 

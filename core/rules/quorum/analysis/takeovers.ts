@@ -44,6 +44,7 @@ import {
   tagOf,
   tupleItems,
 } from '../../../elixir/ir';
+import { firstUpTo } from '../../../incremental/caps';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
 import { assignsLeaderRole, isLeadershipClaim, isThisNode, leaderRolePattern, leadershipClaimsIn, mentionsLeaderRole } from './claims';
@@ -107,7 +108,7 @@ const maxCallersAndSenders = 100;
 /** Returns the code that triggers the clause around `e`: local calls to it, or places where the module sends its message. */
 export function callersAndSendersOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
-  return clause ? callersAndSendersOfClause(clause, file).slice(0, maxCallersAndSenders) : [];
+  return clause ? firstUpTo(callersAndSendersOfClause(clause, file), maxCallersAndSenders, 'callers of a function') : [];
 }
 
 const callersAndSendersOfClause = onceFor((clause: FunctionClause, file: FileFacts): readonly Expr[] => {

@@ -17,6 +17,7 @@ import type { Step, Summary } from '../../../analysis/summaries/summary';
 import { keyOf } from '../../../analysis/values/evaluation/value';
 import { collect, type FileFacts, firstFound } from '../../../elixir/facts';
 import { descendants, keywordValue, tupleItems } from '../../../elixir/ir';
+import { noteCap } from '../../../incremental/caps';
 import { knownBehaviours, splitName } from '../../../libraries/functions';
 import type { LibraryEffect } from '../../../libraries/library';
 import * as web from '../../../libraries/web-servers';
@@ -168,9 +169,11 @@ function firstUseReachedByClient(
   const mayFollow = (fn: Summary): boolean =>
     !followed.has(fn) && followed.add(fn).size <= 4 * maxFunctionsVisited && fn.callback === undefined && fn.name !== '';
   const callers = (fn: Summary) => callersOfFunction(code, fn).flatMap((site) => (isUnprepared(site) ? site.function : []));
-  return uses.find(
+  const use = uses.find(
     ([start]) => someCallPath(start, { callers, stopAt: (fn) => isClient(fn) || (mayFollow(fn) ? undefined : false) }).found,
   )?.[1];
+  if (!use && followed.size > 4 * maxFunctionsVisited) noteCap(`it follows the callers of only ${4 * maxFunctionsVisited} functions`);
+  return use;
 }
 
 const anyFunctionMayReach = (code: Code, module: string, names: readonly string[], word: RegExp, hops = 3): boolean =>

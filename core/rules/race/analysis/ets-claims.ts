@@ -6,6 +6,7 @@ import { definitionOf, dependsOn, precedes, sameValue } from '../../../analysis/
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { bothOrders, type Call, descendants, type Expr, tupleItems } from '../../../elixir/ir';
+import { noteCap } from '../../../incremental/caps';
 import { contains } from '../../../text/positions';
 import { rowWrittenBy } from './ets-columns';
 import { returnsSuccessAndFailure } from './ets-conditional-inserts';
@@ -26,8 +27,8 @@ export function etsRowClaimsIn(code: Code, file: FileFacts): readonly EtsRowClai
     const [clause, [table, given]] = [functionClauseOf(file, write), write.args];
     if (!clause || !table || !given) return [];
     const key = write.name === 'insert' ? tupleItems(definitionOf(file, given))[0] : given;
-    const reads = callsTo(file, etsReadFunctions, { ids: { start: clause.ids.start, end: write.id } }).slice(-maxReads);
-    const asked = reads.find((read) => {
+    const reads = callsTo(file, etsReadFunctions, { ids: { start: clause.ids.start, end: write.id } });
+    const asked = reads.slice(-maxReads).find((read) => {
       const [from, by] = read.args;
       if (!key || !from || !sameValue(file, from, table) || !precedes(file, read, write)) return false;
       if (!(read.name === 'lookup' && by ? sameValue(file, by, key) : dependsOn(file, key, read))) return false;
@@ -40,6 +41,7 @@ export function etsRowClaimsIn(code: Code, file: FileFacts): readonly EtsRowClai
         return at > 0 && value && /^:(?!_$|"?\$)/.test(old ?? '') && constantOf(file, value) !== old && !dependsOn(file, value, read);
       });
     });
+    if (!asked && reads.length > maxReads) noteCap(`it checks only the last ${maxReads} reads before a write`);
     return asked ? { asked, write, table } : [];
   });
 }

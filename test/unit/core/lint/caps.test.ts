@@ -1,0 +1,37 @@
+/** A cap that an analysis reaches is reported for every rule that uses its result. */
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { codeAround } from '../../../../core/analysis/summaries/project-code';
+import { createExtractor } from '../../../../core/elixir/extract';
+import { callsTo, type FileFacts, onceFor } from '../../../../core/elixir/facts';
+import { firstUpTo } from '../../../../core/incremental/caps';
+import { lint } from '../../../../core/lint/linter';
+import type { Rule } from '../../../../core/lint/rule';
+
+const extract = await createExtractor();
+
+const firstBugs = (file: FileFacts) => firstUpTo(callsTo(file, ['Bug.here']), 1, 'bugs').map(({ callee }) => callee);
+const gathered = (file: FileFacts) => codeAround(file, undefined).gatherIn(file.path, firstBugs);
+
+const ruleOf = (id: string, find: typeof gathered): Rule => ({
+  id,
+  summary: 'Reports `Bug.here`.',
+  category: 'correctness',
+  severity: 'info',
+  triggers: { calls: ['Bug.here'] },
+  check: (file) => find(file).map((range) => ({ range, message: 'Bug.' })),
+});
+
+for (const [name, find] of Object.entries({ 'a memo': onceFor(firstBugs), 'gathered data': gathered })) {
+  test(`a cap in ${name} is reported for each reader, and for no other rule`, () => {
+    const rules = [ruleOf('first', find), ruleOf('other', () => []), ruleOf('second', find)];
+    const file = extract('lib/a.ex', 'Bug.here(1)\nBug.here(2)');
+    const { findings, failures } = lint(file, { rules, context: { rpcWrappers: [] }, levelOf: () => 'info' });
+    assert.equal(findings.length, 2);
+    assert.deepEqual(
+      failures.map(({ rule, error }) => `${rule.id}: ${error}`),
+      ['first: it checks only the first 1 bugs', 'second: it checks only the first 1 bugs'],
+    );
+  });
+}
