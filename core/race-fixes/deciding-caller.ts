@@ -52,8 +52,9 @@ function checksAndWritesFirst(scene: RaceProject, file: FileFacts, call: Call, i
   const write = earlier.filter((step) => findInExpr(rowWriteSearch, scene.project.code, file, step)).at(-1);
   const isChecked = usesOf(file, row).some((use) => {
     const taker = parentOf(file, use);
-    const isKey = taker?.kind === 'field' && /(?:^|_)id$/.test(taker.name);
-    return !isKey && earlier.some((step) => write && step.range.end <= write.range.start && contains(step.range, use.range));
+    // The primary key does not change, and a field that is only copied decides nothing.
+    const isUntested = taker?.kind === 'field' && (taker.name === 'id' || parentOf(file, taker)?.kind === 'pair');
+    return !isUntested && earlier.some((step) => write && step.range.end <= write.range.start && contains(step.range, use.range));
   });
   return isChecked && !transactionAround(file, call) && !mayRunInTransaction(scene, file, call);
 }

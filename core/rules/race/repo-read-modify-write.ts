@@ -67,12 +67,10 @@ export default {
           const losesChanges = reloadMayLoseChanges(code, [[row, file]], schema.unloaded);
           // `start` is where the atomic part begins. With a deciding check before it, only a run can tell whether the edit is right.
           const leavesCheckOutside = (start: Expr): boolean => {
-            // For a balance or a stock, the check of the field itself decides, and the edit includes it.
-            if (checks.length > 0) return !isSpendable(first) && isDecidedByCaller(code, file, update);
-            if (!losesChanges && isCheckedByCaller(code, [row, file], field)) return true;
-            if (followsStoredCheck(code, file, start)) return true;
-            const checksItself = isSpendable(first) && isValidatedDebit(scopeAround(file, project), file, first);
-            return !checksItself && isDecidedByCaller(code, file, update);
+            if (checks.length === 0 && !losesChanges && isCheckedByCaller(code, [row, file], field)) return true;
+            // The edit includes this function's own check of the field.
+            const rechecked = checks.length > 0 || isValidatedDebit(scopeAround(file, project), file, first) ? field : undefined;
+            return followsStoredCheck(code, file, start, rechecked) || isDecidedByCaller(code, file, update, rechecked);
           };
           const offered = (edits: readonly Suggestion[], start: Expr): readonly Suggestion[] =>
             edits.map((each) => (leavesCheckOutside(start) ? { ...each, class: 'lab' } : each));

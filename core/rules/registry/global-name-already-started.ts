@@ -7,7 +7,6 @@ import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { everything } from '../../analysis/values/flow/parts';
 import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import { clusterRegistryModules, hasAnyEffect, leavesConflictsToCaller, moduleSearchWords } from '../../libraries/functions';
-import { suggestTemplate, withEditPath } from '../../lint/edits/code';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
 import { hasUnreachableNode, runsMultipleInstances, runsSingleInstance } from '../../project/evidence';
@@ -30,12 +29,11 @@ import { restartModeOf } from './analysis/restarted-children';
 import {
   childrenWithSharedArgumentIn,
   conflictHandlingByModule,
-  countSiblingSingletons,
   findRestartedOnDemandChild,
   simpleOneForOneSpecsIn,
   staticChildren,
 } from './analysis/supervised-starts';
-import { standbySuggestions, standbySuggestionsByModule } from './edits/standby';
+import { standbySuggestions, standbySuggestionsForChild } from './edits/standby';
 
 export default {
   id: 'global-name-already-started',
@@ -78,8 +76,7 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
       ...(start.name.made && { path: start.name.made.path }),
     },
   ];
-  const standby = () =>
-    standbySuggestions(file, start.clause.def.module, start.call, taken.at, countSiblingSingletons(file, children, project));
+  const suggestions = () => standbySuggestions(file, start.clause.def.module, start.call, taken.at, project);
   const condition = project && everywhere && startConditionOf(project, everywhere);
   let silencedBy = silencingReasonOf(file, start, project);
   if (everywhere) related.push({ message: startSiteMessage(condition), range: everywhere.range, path: everywhere.path });
@@ -106,7 +103,6 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
         severity: isSupervised ? 'warning' : 'info',
         message: remotePidMessage,
         related,
-        suggestions: () => (isSupervised ? standby() : []),
       };
     }
     if (shared !== 'same') return undefined;
@@ -120,14 +116,12 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
   // Code that mentions the module without listing it as a child may start it on one node only.
   const isStartedUnseen = !everywhere && project?.code.isNamedElsewhere(module);
   const severity = severityOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project, condition);
-  // Direct callers of `start_link` would mistake the standby task for the process.
-  const suggestions = () => (everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : []);
   if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: remotePidMessage, related, suggestions, silencedBy };
   return {
     range: taken.at === start.call ? start.call.callee : taken.at.range,
     severity,
     message:
-      'Global name conflict: on a second node, `{:already_started, pid}` fails the supervisor. In that case start a standby that monitors `pid` and takes over.',
+      'Global name conflict: on a second node, `{:already_started, pid}` fails the supervisor. If `init/1` is safe to run again, start a standby that monitors `pid`.',
     related,
     suggestions,
     silencedBy,
@@ -227,18 +221,14 @@ function* checkChildSpecsWithClusterName(file: FileFacts, project: ProjectFacts)
       yield { range: value.range, ...describeOnDemandConflict({ kind: 'error' }, started, name.registry), designKind: 'entity' };
     }
     if (!child || shared !== 'same') continue;
-    // If the module is also started elsewhere, those callers would get the standby task.
-    const isOnlyStart = project.children.get(module.name)?.length === 1 && !project.code.mayCall(`${module.name}.start_link`);
-    const standby = isOnlyStart ? lookUpDefinitionData(file, project.code, module.name, standbySuggestionsByModule) : undefined;
-    const edits = standby?.edits.map((edit) => withEditPath(file, standby.path, edit)) ?? [];
     yield {
       range: value.range,
       // If no second node can join, merge the findings for all children into one.
       ...((runsSingleInstance(project) || hasUnreachableNode(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
       severity: name.isConditional ? 'info' : severityOf(name.registry, true, project, startConditionOf(project, child)),
-      suggestions: () => (standby ? suggestTemplate(standby, ...edits) : []),
+      suggestions: () => standbySuggestionsForChild(file, module.name, project),
       message:
-        'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. Make `start_link` monitor the pid and take over.',
+        'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. If `init/1` is safe to rerun, add a standby.',
     };
   }
 }

@@ -33,8 +33,7 @@ export default {
         message:
           'Singleton without failover: when the node that runs it goes down, no other node starts it. Monitor the pid and retry, or use `Highlander`.',
         related: [{ message: 'This name is unique in the cluster.', range: start.name.at.range }],
-        // A caller that retries by itself would start one task after another.
-        suggestions: () => (isCalled ? [] : standbySuggestions(file, start.clause.def.module, start.call, ignored)),
+        suggestions: () => standbySuggestions(file, start.clause.def.module, start.call, ignored, project),
       };
     }
   },

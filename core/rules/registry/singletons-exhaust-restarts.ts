@@ -8,8 +8,7 @@ import { replace } from '../../lint/edits/basic';
 import { suggestFix } from '../../lint/edits/code';
 import { addOption } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
-
-const defaultMaxRestarts = 3;
+import { defaultMaxRestarts } from './analysis/takeover-restarts';
 
 export default {
   id: 'singletons-exhaust-restarts',

@@ -2,8 +2,10 @@
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { calledFunction, clausesCalledBy, exprsRunBy } from '../../../analysis/values/data-flow';
+import { settingReaders } from '../../../analysis/values/known-functions';
 import { type FileFacts, firstFound, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
+import { hasAnyEffect } from '../../../libraries/functions';
 import { contains } from '../../../text/positions';
 import { leadershipClaimsIn } from '../analysis/claims';
 import { storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
@@ -56,7 +58,10 @@ function needsNoUndoing(file: FileFacts, call: Call): boolean {
   return (
     /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|String|Atom|System|DateTime|Node|Process|:erlang|:timer|:telemetry)$/.test(
       call.module ?? '',
-    ) || /^(?:get_env|fetch_env!?)$|cast(?:_from)?!?$|^multi_?call$|^(?:announce|notify|publish|log)/.test(call.name)
+    ) ||
+    settingReaders.has(calledName(call)) ||
+    hasAnyEffect(call, 'tells all nodes', 'tells one node') ||
+    /^(?:GenServer|:gen_server|:e?rpc)\.(?:\w*cast|multi_?call)$/.test(calledName(call))
   );
 }
 

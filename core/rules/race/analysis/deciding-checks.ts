@@ -6,54 +6,77 @@
 import { callSiteOf, defineCallSearch, libraryEntryOf, maxCallDepth } from '../../../analysis/calls/call-graph';
 import { referencesTo } from '../../../analysis/calls/references';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { conditionsOf, testedValuesIn, testOutcomesAt } from '../../../analysis/values/control-dependence';
+import {
+  conditionsOf,
+  statementsBefore,
+  stepsMatchedBefore,
+  testedValuesIn,
+  testOutcomesAt,
+} from '../../../analysis/values/control-dependence';
 import { definitionOf, dependenciesOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { directPatternsMatching } from '../../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
-import { calledName, type Expr, hasPart, isAtom, labelOf, tagOf, tupleItems } from '../../../elixir/ir';
+import { ancestorPairsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { calledName, callsBelow, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
 import { readsOneRow } from './commits';
+import { filtersByState, isSpentByItsFunction } from './lookup-filters';
+import { readsField } from './row-checks';
 
 const querySearch = defineCallSearch(
   /./,
   (code, step) => libraryEntryOf(code, step)?.does === 'reads rows' || /[Rr]epo\.(?:aggregate|exists\?|query!?)$/.test(step.calls),
 );
 
-/** Whether `e` runs only after a check of stored data in its function. */
-export function followsStoredCheck(code: Code, file: FileFacts, e: Expr): boolean {
+/** Whether `e` runs only after a check of stored data in its function. The edit repeats checks of the field `rechecked`, so those pass. */
+export function followsStoredCheck(code: Code, file: FileFacts, e: Expr, rechecked?: string): boolean {
   const readsRows = (part: Expr): boolean => {
     const site = part.kind === 'call' ? callSiteOf(file, part) : undefined;
     return site !== undefined && querySearch(code, site) !== undefined;
   };
   const tests = [...conditionsOf(file, e), ...testOutcomesAt(file, e)];
-  return tests.some(([test]) => !isLookup(file, test) && [...dependenciesOf(file, test)].some(readsRows));
+  const decides = (test: Expr): boolean =>
+    [...dependenciesOf(file, test)].some(readsRows) &&
+    !(rechecked && readsField(file, test, rechecked)) &&
+    (!isLookup(code, file, test) || mayRunIfMissing(file, e, test));
+  // A lookup that raises, such as `get_by!`, checks without a branch.
+  const earlier = statementsBefore(file, e).flatMap(callsBelow);
+  return tests.some(([test]) => decides(test)) || earlier.some((call) => readsRows(call) && isSpentByItsFunction(code, file, call));
 }
 
 /** Whether some caller runs the function of `e` only after a check of stored data. */
-export function isDecidedByCaller(code: Code, file: FileFacts, e: Expr, hops = maxCallDepth): boolean {
+export function isDecidedByCaller(code: Code, file: FileFacts, e: Expr, rechecked?: string, hops = maxCallDepth): boolean {
   countSteps();
   const def = functionClauseOf(file, e)?.def;
   if (!def || hops === 0) return false;
   return referencesTo(code, file, def).some(
-    ([use, home]) => followsStoredCheck(code, home, use) || isDecidedByCaller(code, home, use, hops - 1),
+    ([use, home]) => followsStoredCheck(code, home, use, rechecked) || isDecidedByCaller(code, home, use, rechecked, hops - 1),
   );
 }
 
-/** A lookup such as that of a pending payment also checks that the step is still to do. */
-function filtersByStatus(query: Expr): boolean {
-  return hasPart(query, (part) => (part.kind === 'field' || part.kind === 'atom') && /^(?:status|state)$/.test(labelOf(part)));
+const isMiss = (pattern: Expr | undefined): boolean => isAtom(pattern, 'nil') || isAtom(pattern, 'error') || tagOf(pattern) === 'error';
+
+/** Whether `e` may run because the lookup found nothing, as after a search for an earlier payment. */
+function mayRunIfMissing(file: FileFacts, e: Expr, test: Expr): boolean {
+  if (testOutcomesAt(file, e).some(([each, holds]) => each === test && holds === (calledName(test) === 'Kernel.is_nil'))) return true;
+  if (stepsMatchedBefore(file, e).some(({ pattern, value }) => value === test && isMiss(pattern))) return true;
+  return [...ancestorPairsOf(file, e)].some(([above, own]) => {
+    if (above.kind !== 'case' || above.subject !== test || own.kind !== 'clause') return false;
+    const isMissTaken = above.clauses.slice(0, above.clauses.indexOf(own)).some(({ patterns }) => isMiss(patterns[0]));
+    return isMiss(own.patterns[0]) || (own !== above.clauses[0] && !isMissTaken);
+  });
 }
 
-/** Whether the test only asks if a row was found. */
-function isLookup(file: FileFacts, test: Expr): boolean {
-  if (test.kind === 'unary') return isLookup(file, test.operand);
-  if (test.kind === 'match') return isLookup(file, test.value);
-  if (test.kind === 'call' && calledName(test) === 'Kernel.is_nil') return test.args.every((arg) => isLookup(file, arg));
+/** Whether the test only asks if a row was found, and a second request would find it too. */
+function isLookup(code: Code, file: FileFacts, test: Expr): boolean {
+  if (test.kind === 'unary') return isLookup(code, file, test.operand);
+  if (test.kind === 'match') return isLookup(code, file, test.value);
+  if (test.kind === 'call' && calledName(test) === 'Kernel.is_nil') return test.args.every((arg) => isLookup(code, file, arg));
   const value = definitionOf(file, test);
-  if (value.kind !== 'call' || value.name.endsWith('?') || filtersByStatus(value)) return false;
+  if (value.kind !== 'call' || value.name.endsWith('?')) return false;
   const found = directPatternsMatching(file, test)
-    .filter((pattern) => !isAtom(pattern, 'nil') && !isAtom(pattern, 'error') && tagOf(pattern) !== 'error')
+    .filter((pattern) => !isMiss(pattern))
     .map((pattern) => (tagOf(pattern) === 'ok' && tupleItems(pattern)[1]) || pattern);
-  return found.every((pattern) => testedValuesIn(pattern).length === 0) && (readsOneRow(value) || found.some(nameInPattern));
+  const asksIfFound = found.every((pattern) => testedValuesIn(pattern).length === 0) && (readsOneRow(value) || found.some(nameInPattern));
+  return asksIfFound && !filtersByState(code, file, value) && !isSpentByItsFunction(code, file, value);
 }

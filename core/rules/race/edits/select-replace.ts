@@ -2,7 +2,7 @@
 
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { dependenciesOf, precedes } from '../../../analysis/values/data-flow';
+import { calledFunction, dependenciesOf, precedes } from '../../../analysis/values/data-flow';
 import { endsFunction, statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, findFunction, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, calledName } from '../../../elixir/ir';
@@ -18,6 +18,7 @@ import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 import { columnOf, type EtsReadContext, notFoundClauseOf, rowWrittenBy, type WrittenRow } from '../analysis/ets-columns';
 import { isKeyedSet } from '../analysis/stores';
+import { onlyEnsuresTable } from '../analysis/table-setup';
 
 const swapMissingRowClause = 'defp swap_row(table, [], row), do: :ets.insert_new(table, row)';
 
@@ -38,7 +39,9 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
   const inserts = callsIn(file, clause).filter(
     (call) => call.name === write.call.name || /^:ets\.(?:insert|update_\w+)$/.test(calledName(call)),
   );
-  const effects = effectsIn(clause, code, file).filter((call) => call !== read && !call.name.startsWith('ensure_'));
+  const effects = effectsIn(clause, code, file).filter(
+    (call) => call !== read && !onlyEnsuresTable(code, file, calledFunction(file, call)),
+  );
   const isLookup = calledName(read) === ':ets.lookup';
   const [reads, parent] = [statementOf(file, read), parentOf(file, read)];
   const bound = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? parent.pattern.name : undefined;

@@ -1,20 +1,20 @@
 /** Suggests creating a named ETS table in `Application.start/2`, so that it lives as long as the application. */
 
-import { isPureCall } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isLogging } from '../../../analysis/values/logging';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { callsIn, enclosing, type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
-import { type Call, callsBelow, descendants, statementsOf } from '../../../elixir/ir';
+import { enclosing, type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
+import { type Call, calledName, callsBelow, descendants, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggestFix, withEditPath } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import { isOneOf } from '../../../text/one-of';
 import { indentationAt } from '../../../text/positions';
 import { hasTableOption } from '../analysis/stores';
+import { onlyEnsuresTable } from '../analysis/table-setup';
 
 const createTablePlaceholder = 'create_table()';
 
@@ -34,10 +34,7 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
   // The original `:ets.new` remains, so it must already cope with an existing table.
   if (conditionsOf(file, creation).length === 0 && !enclosing(file, creation, 'try')) return [];
   const [own, second] = def.clauses;
-  const isPlain =
-    def.kind === 'def' ||
-    (own && !own.oneLine && callsIn(file, own).every((call) => call.module === ':ets' || isLogging(call) || isPureCall(code, call)));
-  const isSetup = isPlain && !second && def.minArity === 0 && /^(?:ensure|init|create|setup)/.test(def.name);
+  const isSetup = (def.kind === 'def' || !own?.oneLine) && !second && def.minArity === 0 && onlyEnsuresTable(code, file, def);
   // Code after the original `:ets.new`, such as inserting initial rows, would no longer run.
   const isAlone = statementsAfter(file, statementOf(file, creation)).flatMap(callsBelow).every(isLogging);
   if (!isSetup && !(isLiteral && isAlone)) return [];
@@ -60,7 +57,9 @@ function hasLimitWithoutReset(file: FileFacts): boolean {
   const uses = file.exprs.filter((e) => e.kind === 'call' && e.module === ':ets');
   const all = exprsRunBy(file, [...new Set(uses.flatMap((e) => functionClauseOf(file, e)?.clause ?? []))]);
   const has = (operators: RegExp): boolean => all.some((e) => (e.kind === 'binary' || e.kind === 'unary') && operators.test(e.operator));
-  const resets = all.some((e) => e.kind === 'call' && (clockOf(e) !== undefined || /delete|take|utc_today/.test(e.name)));
+  const resets = all.some(
+    (e) => e.kind === 'call' && (clockOf(e) !== undefined || /^:ets\.\w*(?:delete|take)|^Date\.utc_today$/.test(calledName(e))),
+  );
   const adds = has(/^\+$/) || file.calls.has(':ets.update_counter');
   return adds && has(/^[<>]=?$/) && !has(/^-$/) && !resets;
 }

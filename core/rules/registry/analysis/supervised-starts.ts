@@ -12,7 +12,7 @@ import { childListFunctions, childrenIn } from '../../../project/children';
 import { type StartedChild, startedOnDemand } from '../../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../../project/project';
 import { resultWhenNameTaken } from '../../../project/usage/already-started';
-import { lookupOf, nameSharingOf, placeOfClusterName } from '../../../project/usage/cluster-names';
+import { lookupOf, nameSharingOf } from '../../../project/usage/cluster-names';
 import { contains, type Range } from '../../../text/positions';
 import { restartModeOf } from './restarted-children';
 
@@ -40,14 +40,6 @@ export const childrenWithSharedArgumentIn = (file: FileFacts) =>
   childrenIn(file)
     .flatMap(({ range }) => exprsAt(file, range))
     .flatMap((e) => (e.kind === 'tuple' && e.items[1] && nameSharingOf(file, e.items[1]) === 'same' ? e.range.start : []));
-
-/** Counts the children with a cluster-wide name under the supervisors of `places`. */
-export function countSiblingSingletons(file: FileFacts, places: readonly ChildPlace[], project: ProjectFacts | undefined): number {
-  const isBeside = (other: ChildPlace) => places.some(({ supervisor }) => supervisor === other.supervisor);
-  return [...(project?.children ?? [])].filter(
-    ([child, at]) => project && at.some(isBeside) && placeOfClusterName(file, project.code, child),
-  ).length;
-}
 
 /** Finds an on-demand start of the module whose supervisor would restart the process after it loses a name conflict. */
 export function findRestartedOnDemandChild(

@@ -1,30 +1,39 @@
 /** Edits that make a singleton's `start_link` start a standby task when another node holds the name. */
 
+import { moduleWithFile } from '../../../analysis/calls/callees';
 import { alreadyStartedResult } from '../../../analysis/solver/outcomes';
-import { perModule } from '../../../analysis/summaries/descriptions';
+import { codeAround } from '../../../analysis/summaries/project-code';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { ancestorsOf, type FileFacts, type ModuleDef, parentOf } from '../../../elixir/facts';
 import { type Call, type Clause, calledName, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestTemplate } from '../../../lint/edits/code';
+import { clauseCode, codeOf, elixir, losesComment, replaceCode, suggestTemplate, withEditPath } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOnCallCode, removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
-import { restartModeOf } from '../analysis/restarted-children';
+import { isRepeatableStart } from '../analysis/repeated-start';
 import { startsWithGivenName } from '../analysis/supervised-starts';
+import { isRestartedWithinLimit } from '../analysis/takeover-restarts';
 
 type Edits = readonly (TextEdit | undefined)[];
 
 /**
  * Suggests that `start_link`, when the name is taken, starts a task that exits when the name's owner does. The supervisor then calls
- * `start_link` again, provided that the child is permanent.
+ * `start_link` again. Empty unless the code shows that it does so, and that a second start is harmless.
  * `result` is the expression currently returned for a taken name: the start call itself, or a clause's last expression.
  */
-export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Call, result: Expr, singletons = 1): readonly Suggestion[] {
-  if ((restartModeOf(module) ?? 'permanent') !== 'permanent') return [];
+export function standbySuggestions(
+  file: FileFacts,
+  module: ModuleDef,
+  start: Call,
+  result: Expr,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  if (!project || !isRepeatableStart(codeAround(file, project), file, start) || !isRestartedWithinLimit(file, module, project)) return [];
   const name = freshName(file, start, 'stand_by');
   const helper = elixir`
     # Exits after the running process does, so the supervisor calls start_link again and one node
@@ -38,9 +47,7 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
       end
     end`;
   const edits = alreadyStartedEdits(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`);
-  // By default a supervisor gives up after three restarts, and a node that goes down takes all its singletons with it.
-  const limit = singletons > 3 ? ` Raise the supervisor’s \`max_restarts\` above ${singletons}.` : '';
-  const caveat = `Use it only if a supervisor starts this process on several nodes.${limit}`;
+  const caveat = 'Use it only if a supervisor starts this process on several nodes. A takeover starts with a new state.';
   return suggestTemplate(
     { title: 'Stand by, and take over when the running one exits', caveat },
     ...edits,
@@ -89,10 +96,12 @@ function addClauseForStart(file: FileFacts, start: Call, clause: string): TextEd
   return replaceCode(file, rest.range, caseOnCallCode(file, start, [success, clause, 'other -> other']));
 }
 
-/** For each module whose `start_link` passes on a caller-supplied name, returns the standby suggestion. */
-export const standbySuggestionsByModule = (file: FileFacts) =>
-  perModule(file, (module) => {
-    const [start, other] = startsWithGivenName(file, module);
-    const [found] = start && !other ? standbySuggestions(file, module, start, start) : [];
-    return found && { path: file.path, ...found };
-  });
+/** Suggests the standby in another module, whose `start_link` passes on the name that a child spec in `from` gives it. */
+export function standbySuggestionsForChild(from: FileFacts, child: string, project: ProjectFacts): readonly Suggestion[] {
+  const home = moduleWithFile(project.code, from, child);
+  const [start, other] = home ? startsWithGivenName(home.file, home.module) : [];
+  if (!home || !start || other) return [];
+  return standbySuggestions(home.file, home.module, start, start, project).flatMap((standby) =>
+    suggestTemplate(standby, ...standby.edits.map((edit) => withEditPath(from, home.file.path, edit))),
+  );
+}

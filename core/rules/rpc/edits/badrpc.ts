@@ -123,7 +123,10 @@ function comparedWithTrue(file: FileFacts, call: Call): readonly TextEdit[] {
 /** Returns suggestions for a result that is tested for truthiness. */
 export const truthinessSuggestions = (file: FileFacts, call: Call): readonly Suggestion[] =>
   callsRemotePredicate(call)
-    ? suggestFix('Compare with true', ...comparedWithTrue(file, call))
+    ? suggestFix(
+        { title: 'Compare with true', caveat: 'Check that the remote function returns a boolean.' },
+        ...comparedWithTrue(file, call),
+      )
     : fallbackSuggestions(file, call, needsBoolean(file, call) ? 'false' : 'nil');
 
 /** Whether the fallback must be a boolean: `and`, `or` and `not` raise on `nil`, and so may a predicate's callers. */

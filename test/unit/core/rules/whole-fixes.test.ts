@@ -53,9 +53,9 @@ test('a lock or an increment is not offered to users if the deciding check stays
 });
 
 test('a lock is offered for a debit whose changeset checks the balance again', () => {
-  const classesWith = (operator: string, validated: string) => {
+  const classesWith = (operator: string, validated: string, check = 'Repo.get!(Wallet, id).balance >= price') => {
     const code = `
-      def buy(id, price), do: if(Repo.exists?(Wallet.covering(id, price)), do: book(id, price))
+      def buy(id, price), do: if(${check}, do: book(id, price))
 
       def book(id, price) do
         wallet = Repo.get!(Wallet, id)
@@ -73,6 +73,7 @@ test('a lock is offered for a debit whose changeset checks the balance again', (
   assert.deepEqual(classesWith('-', 'balance'), ['fix']);
   assert.deepEqual(classesWith('+', 'balance'), ['lab']);
   assert.deepEqual(classesWith('-', 'limit'), ['lab']);
+  assert.deepEqual(classesWith('-', 'balance', 'Repo.exists?(Invoice.unpaid(id))'), ['lab']);
 });
 
 const suggestionCounts = (rule: string, code: string): readonly number[] =>
