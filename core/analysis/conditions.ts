@@ -7,13 +7,18 @@ import { type CallSite, type ConditionEvidence, placeOf, stepAt, summaryKeyOf } 
 import { isRunByHand } from './processes/entry-points';
 import { findOnEveryCallPath } from './solver/call-paths';
 import { changesWithoutRowWrite, expiresOrIsShared, holdsNoRows, isRenewedElsewhere } from './stores/local-caches';
+import { isChangedByOwner } from './stores/owned-entries';
 import { isNeededByNoRequest } from './stores/request-state';
 import { isKeyedByCallers, isRunByOneServer, type WriteTarget } from './stores/single-writer';
 import { type Code, onceInCode } from './summaries/project-code';
 
 export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
-  | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: CallSite }
+  | {
+      readonly unless: 'no row is written with it' | 'no other request asks for it' | 'its owner changes it';
+      readonly cache: string;
+      readonly change: CallSite;
+    }
   | { readonly unless: 'only scripts run it'; readonly call: CallSite }
   | ({ readonly unless: 'one server runs it' } & WriteTarget)
   | { readonly unless: 'its callers are the keys'; readonly call: CallSite; readonly parameter: number };
@@ -69,6 +74,8 @@ function evaluateCondition(code: Code, condition: Condition): ConditionEvidence 
       return changesWithoutRowWrite(code, condition.cache, condition.change);
     case 'no other request asks for it':
       return isNeededByNoRequest(code, condition.cache, condition.change);
+    case 'its owner changes it':
+      return isChangedByOwner(code, condition.cache, condition.change);
     case 'one server runs it':
       return isRunByOneServer(code, condition);
     case 'its callers are the keys':

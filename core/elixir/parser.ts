@@ -30,7 +30,7 @@ const reparsedTailLength = 200;
 
 /** Separators that Elixir accepts and the grammar does not: in `%{map | key: 1,}`, a `;` before `end`, a line break after `fn (`. */
 const surplusSeparators = [
-  /,(?<![\s?{,],)(?=\s*(?:#.*\r?\n\s*)?\})/g,
+  /,(?<![\s?{,],)(?=\s*(?:#.*\r?\n\s*){0,200}\})/g,
   /;(?<!\W\?;|[;\\];)(?=[ \t]*[#\r\n])(?=\s*(?:#.*\r?\n\s*){0,20}(?:end|else|rescue|catch|after)\b)/g,
   /(?<=\()(?<=^(?:[^#\n]{0,200}\bfn)?[ \t]{0,80}\()\s+/gm,
 ];

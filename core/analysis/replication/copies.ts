@@ -1,9 +1,10 @@
 /** Finds state that is replicated by hand: a server's state, table or cache that a message or call to every node changes. */
 
 import { type FileFacts, findFunction, groupBy } from '../../elixir/facts';
+import { splitName } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSitesInFunction, leadsToEffect, libraryEntryOf, placeOf, stepAt, stepsIn } from '../calls/call-graph';
+import { type CallSite, callSitesInFunction, leadsToEffect, libraryEntryOf, placeOf, stepAt } from '../calls/call-graph';
 import { instancesOf } from '../processes/instances';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
@@ -11,6 +12,7 @@ import type { FileSummary } from '../summaries/summary';
 import { isFannedOutByWrapper, mayLeaveNode, runsOnAllNodes, sendsToAllNodes } from './fan-out';
 import { isLongLived } from './occasions';
 import { fieldsOverlap } from './state-changes';
+import { missesSubscriptions } from './topics';
 import {
   type Handler,
   handlersOf,
@@ -152,6 +154,13 @@ function statesChangedBy(code: Code, delivery: Delivery): readonly Copy[] {
 const subscribeEffects: ReadonlySet<LibraryEffect> = new Set(['listens']);
 const subscribePattern = /subscribe|listen|:(?:pg|syn)\b/;
 
+/** Whether the call subscribes, itself or in another module. A helper of the same module is left out, since its own calls count. */
+function isSubscription(code: Code, site: CallSite): boolean {
+  const step = stepAt(site);
+  const isFollowed = splitName(step.calls).module !== site.function.module && code.mayReach(step.calls, subscribePattern, 1);
+  return leadsToEffect(code, step, subscribeEffects, isFollowed ? 2 : 0);
+}
+
 interface RemoteMessage {
   readonly handler: Handler;
   readonly sender: CallSite | undefined;
@@ -166,19 +175,17 @@ export function remoteMessagesIn(code: Code, file: FileSummary, matters: (handle
     .filter((fn) => /^handle_(?:info|cast|call)$/.test(fn.name) && isLongLived(fn))
     .flatMap((fn) => {
       const own = code.functionsOf(fn.module).flatMap(callSitesInFunction);
-      const subscribes =
-        fn.name === 'handle_info' &&
-        stepsIn(code, fn.module).some((step) =>
-          leadsToEffect(code, step, subscribeEffects, code.mayReach(step.calls, subscribePattern, 1) ? 2 : 0),
-        );
-      const isHeard = (site: CallSite): boolean => subscribes || !leadsToEffect(code, stepAt(site), broadcastEffects);
+      const subscriptions = fn.name === 'handle_info' ? own.filter((site) => isSubscription(code, site)) : [];
+      const subscribes = subscriptions.length > 0;
+      const isHeard = (site: CallSite): boolean =>
+        subscribes ? !missesSubscriptions(code, site, subscriptions) : !leadsToEffect(code, stepAt(site), broadcastEffects);
       return fn.heads.flatMap(([tag], clause) => {
         const handlers = () => handlersOf(code, fn.module).filter((handler) => handler.name === fn.name && handler.clause === clause);
         const sentBy = (sender: CallSite | undefined): readonly RemoteMessage[] => handlers().map((handler) => ({ handler, sender }));
         if (tag === ':notification') return subscribes ? sentBy(undefined) : [];
         if (tag === undefined) {
           const isOpen = subscribes && code.gatherIn(fn.path, untaggedInfoClausesIn).includes(`${fn.module} ${clause}`);
-          return isOpen ? sentBy(own.find((site) => sendsToAllNodes(code, site, 0))) : [];
+          return isOpen ? sentBy(own.find((site) => sendsToAllNodes(code, site, 0) && isHeard(site))) : [];
         }
         const sends = (site: CallSite): boolean =>
           passesTag(site, [tag]) && (libraryEntryOf(code, stepAt(site))?.callback ?? fn.name) === fn.name && isHeard(site);

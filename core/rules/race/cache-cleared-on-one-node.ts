@@ -33,6 +33,7 @@ export default {
             { unless: 'the cache holds no rows', cache },
             { unless: 'other nodes renew the cache', cache },
             { unless: 'no row is written with it', cache, change: { function: fn, at } },
+            { unless: 'its owner changes it', cache, change: { function: fn, at } },
           ],
         };
       }

@@ -1,4 +1,4 @@
-import { callSitesIn, defineCallSearch, libraryEntryOf, placeOf } from '../../analysis/calls/call-graph';
+import { type CallSite, callSitesIn, defineCallSearch, libraryEntryOf, placeOf } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
@@ -6,6 +6,7 @@ import { functionClauseOf } from '../../elixir/facts';
 import { libraryFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { findOnEveryStart, isContinuedConditionally } from './analysis/cold-start';
+import { refilledWipesIn } from './analysis/replaced-tables';
 
 export default {
   id: 'rows-wiped-at-start',
@@ -42,7 +43,15 @@ export default {
 
 const startCallbackPattern = /^(?:Application\.start\/2|GenServer\.(?:init\/1|handle_continue\/2))$/;
 
-const tableWipeSearch = defineCallSearch(/delete_all|clear_table|truncate|delete\s+from/i, isWipe);
+const tableWipeSearch = defineCallSearch(
+  /delete_all|clear_table|truncate|delete\s+from/i,
+  (code, step, site) => isWipe(code, step) && !isRefilled(code, site),
+);
+
+function isRefilled(code: Code, site: CallSite): boolean {
+  const { path, range } = placeOf(site);
+  return code.gatherIn(path, refilledWipesIn).includes(range.start);
+}
 
 /** Whether the call deletes every row of a table. */
 function isWipe(code: Code, { calls, args }: Step): boolean {

@@ -13,7 +13,7 @@ import { hasUnreachableNode, runsMultipleInstances, runsSingleInstance } from '.
 import { isOnlyNodeOfItsName } from '../../project/node-names';
 import { parseChildSpec, type StartedChild, startedOnDemand } from '../../project/on-demand';
 import { exclusionOf } from '../../project/production';
-import type { ProjectFacts } from '../../project/project';
+import type { ChildPlace, ProjectFacts } from '../../project/project';
 import type { NameTakenResult } from '../../project/usage/already-started';
 import {
   clusterNameSharingOf,
@@ -24,6 +24,7 @@ import {
   placeOfClusterName,
   traceClusterName,
 } from '../../project/usage/cluster-names';
+import { type BootPath, bootPathOf } from './analysis/boot-path';
 import { missedLookupsIn } from './analysis/missed-lookups';
 import { restartModeOf } from './analysis/restarted-children';
 import {
@@ -65,10 +66,11 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
     clusterNameSharingOf(file, start.name) ?? (taken.kind === 'foreign' && !isNodeSpecificName(file, start.name) ? 'given' : undefined);
   if (shared === undefined) return undefined;
   const children = project ? staticChildren(project, module) : [];
-  const [everywhere] =
+  const listed =
     shared === 'same'
       ? children
       : children.filter(({ path, range }) => project?.code.gatherIn(path, childrenWithSharedArgumentIn).includes(range.start));
+  const everywhere = listed.find((place) => project && bootPathOf(project, place) !== 'later') ?? listed[0];
   const related: RelatedPlace[] = [
     {
       message: 'This name is unique in the cluster.',
@@ -77,9 +79,9 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
     },
   ];
   const suggestions = () => standbySuggestions(file, start.clause.def.module, start.call, taken.at, project);
-  const condition = project && everywhere && startConditionOf(project, everywhere);
-  let silencedBy = silencingReasonOf(file, start, project);
-  if (everywhere) related.push({ message: startSiteMessage(condition), range: everywhere.range, path: everywhere.path });
+  const { condition, boot, startedLater } = project && everywhere ? startOfChild(project, everywhere) : {};
+  let silencedBy = silencingReasonOf(file, start, project) ?? startedLater;
+  if (everywhere) related.push({ message: startSiteMessage(condition, boot), range: everywhere.range, path: everywhere.path });
   else {
     if (leavesConflictsToCaller(start.name.registry)) return undefined;
     const started = findRestartedOnDemandChild(file, module, start.name.registry, shared, project);
@@ -126,6 +128,24 @@ function findingForStart(file: FileFacts, start: NamedStart, taken: NameTakenRes
     suggestions,
     silencedBy,
     strict: condition === 'role',
+  };
+}
+
+interface ChildStart {
+  readonly condition: StartCondition | undefined;
+  readonly boot: BootPath;
+  /** Set if the child's supervisor is outside the tree that every node starts. */
+  readonly startedLater: RelatedPlace | undefined;
+}
+
+function startOfChild(project: ProjectFacts, place: ChildPlace): ChildStart {
+  const boot = bootPathOf(project, place);
+  const own = startConditionOf(project, place);
+  const message = 'The application does not start this supervisor at boot, so it may run on one node only.';
+  return {
+    condition: boot === 'conditional' && own !== 'role' ? 'node' : own,
+    boot,
+    startedLater: boot === 'later' ? { message, path: place.path, range: place.range } : undefined,
   };
 }
 
@@ -184,9 +204,10 @@ function severityOf(
   return registry === ':global' && !(project && (runsSingleInstance(project) || isOnlyNodeOfItsName(project))) ? 'warning' : 'info';
 }
 
-function startSiteMessage(condition: StartCondition | undefined): string {
+function startSiteMessage(condition: StartCondition | undefined, boot: BootPath | undefined): string {
   if (condition === 'node' || condition === 'role') return 'It is started here, under a condition that may hold on one node only.';
-  return condition ? 'It is started here, under a condition that is the same on all nodes.' : 'Every node starts it here.';
+  if (condition) return 'It is started here, under a condition that is the same on all nodes.';
+  return boot === 'boot' ? 'Every node starts it here.' : 'A supervisor starts it here.';
 }
 
 const remotePidMessage =
@@ -221,11 +242,13 @@ function* checkChildSpecsWithClusterName(file: FileFacts, project: ProjectFacts)
       yield { range: value.range, ...describeOnDemandConflict({ kind: 'error' }, started, name.registry), designKind: 'entity' };
     }
     if (!child || shared !== 'same') continue;
+    const { condition, startedLater } = startOfChild(project, child);
     yield {
       range: value.range,
+      silencedBy: startedLater,
       // If no second node can join, merge the findings for all children into one.
       ...((runsSingleInstance(project) || hasUnreachableNode(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
-      severity: name.isConditional ? 'info' : severityOf(name.registry, true, project, startConditionOf(project, child)),
+      severity: name.isConditional ? 'info' : severityOf(name.registry, true, project, condition),
       suggestions: () => standbySuggestionsForChild(file, module.name, project),
       message:
         'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. If `init/1` is safe to rerun, add a standby.',

@@ -2,6 +2,7 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { gatherInScope, type SearchScope, type StartSite, siteOf, startSitesOfModule } from '../../project/sites';
+import { childrenUseRegistry } from './analysis/horde-pairs';
 
 export default {
   id: 'horde-members-missing',
@@ -24,7 +25,10 @@ export default {
       // Look for code that sets the members of this name, or of an unknown name.
       const setter = setters.find(({ given }) => !name || (given[0]?.constants[0] ?? name) === name);
       const isRegistry = start.what === 'Horde.Registry';
-      const other = findAutoMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around);
+      const other = findAutoMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around, (partner) => {
+        const [registry, supervisor] = isRegistry ? [start, partner] : [partner, start];
+        return childrenUseRegistry(project.code, nameOf(supervisor), nameOf(registry));
+      });
       yield {
         range: start.range,
         silencedBy: setter && { message: 'The members are set here.', path: setter.path, range: setter.range },
@@ -51,12 +55,13 @@ const partlyClusteredMessages = {
     'Horde supervisor without `members`: the registry spans the cluster, but no node takes over the children of a node that goes down. Pass `members: :auto`.',
 };
 
-/** Finds a start of the Horde module with `members: :auto`. */
-function findAutoMembers(module: string, around: SearchScope): RelatedPlace | undefined {
-  const all = startSitesOfModule(module, around).flatMap(({ given }) => given.members ?? []);
-  const members = all.find(
-    ({ path, constants }) => constants.includes(':auto') && (path === around.file?.path || roleOf(path) === 'production'),
-  );
+const nameOf = ({ given, callback }: StartSite): string | undefined => given.name?.constants[0] ?? callback;
+
+/** Finds a start of the Horde module that has `members: :auto` and serves the same processes. */
+function findAutoMembers(module: string, around: SearchScope, isPartner: (start: StartSite) => boolean): RelatedPlace | undefined {
+  const hasAutoMembers = ({ given: { members } }: StartSite) =>
+    members?.constants.includes(':auto') && (members.path === around.file?.path || roleOf(members.path) === 'production');
+  const members = startSitesOfModule(module, around).filter(hasAutoMembers).find(isPartner)?.given.members;
   return members && { message: 'This Horde process has the other nodes as members.', path: members.path, range: members.range };
 }
 

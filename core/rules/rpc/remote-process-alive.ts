@@ -13,6 +13,7 @@ import type { ProjectFacts } from '../../project/project';
 import { constantsOf, startSitesOfModule } from '../../project/sites';
 import { checksNodeOfPid, ownRegistration } from '../../project/usage/cluster-names';
 import { clusterLookupFlow, comesFromMessage } from './analysis/found-processes';
+import { isStoredWithThisNode } from './analysis/stored-node';
 import { runOnPidNodeSuggestions } from './edits/remote-pid';
 
 /** Functions that raise for a process of another node. */
@@ -53,6 +54,7 @@ export default {
       const [source] = clusterLookupFlow.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
       const evidence = source ? lookupEvidence(source) : use.kind === 'call' && remotePidEvidenceFor(file, given, project);
       if (!evidence || isLocal(source) || (stop && mayBeHordeSupervisor(file, stop, project))) continue;
+      if (isStoredWithThisNode(file, use, given)) continue;
       reported.set(use, {
         range: use.kind === 'call' ? use.callee : use.range,
         message: remotePidMessageFor(use, use.kind === 'call' ? use.args.length : use.arity),

@@ -73,6 +73,13 @@ function* checkGossipSecret(file: FileFacts, context: Context, topology: Topolog
   };
 }
 
+/** Only `info`, like Gossip without a secret: the peer still needs the cookie. */
+const datagramDiscovery = {
+  severity: 'info',
+  message:
+    'Unauthenticated discovery: any datagram can name a node to connect to. Only the cookie keeps that node out, so make it long and random.',
+} as const;
+
 function* checkUntrustedArguments(file: FileFacts, call: Call, indices: readonly number[]): Iterable<Finding> {
   const named = indices.flatMap((index, position) => {
     const argument = call.args[index];
@@ -89,6 +96,7 @@ function* checkUntrustedArguments(file: FileFacts, call: Call, indices: readonly
         ? 'Untrusted node name: a request chooses the node to connect to, which can then run any code here. Connect only to configured nodes.'
         : 'Remote code execution: a request chooses the code that runs on another node. Look it up in an allowlist.',
     severity: 'error',
+    ...(first.what === 'node' && first.source.found === 'datagram' && datagramDiscovery),
     related: [{ message: 'The untrusted value enters here.', range: first.source.at.range }],
     silencedBy: allowListIn(functionClauseOf(file, call) ?? file, file),
   };

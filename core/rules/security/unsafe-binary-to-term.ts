@@ -23,7 +23,7 @@ export default {
       const hasNewAtoms = !isSafe && source.found !== 'request' && exchangesNodeNames(file, context.project?.code);
       yield {
         range: call.callee,
-        message: messageFor(source.found, isSafe, hasNewAtoms),
+        message: messageFor(source.found === 'datagram' ? 'socket' : source.found, isSafe, hasNewAtoms),
         ...(isSafe && { severity: executedOriginsIn(file).has(call) ? 'warning' : 'info' }),
         ...((source.found === 'signed' || source.found === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'The untrusted data enters here.', ...source.at }],

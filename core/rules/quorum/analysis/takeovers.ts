@@ -2,13 +2,14 @@
 
 import { callPathsTo, someCallPath } from '../../../analysis/solver/call-paths';
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { pathInPatternOf } from '../../../analysis/values/bindings';
+import { bindingOf, pathInPatternOf } from '../../../analysis/values/bindings';
 import { enclosingConjunctsOf, stepsMatchedBefore } from '../../../analysis/values/control-dependence';
 import {
   branchesAround,
   clausesCalledBy,
   definitionOf,
   dependenciesInFileOf,
+  dependenciesOf,
   directDefinitionsOf,
   exprsRunBy,
   localCallsOf,
@@ -47,7 +48,16 @@ import {
 import { firstUpTo } from '../../../incremental/caps';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
-import { assignsLeaderRole, isLeadershipClaim, isThisNode, leaderRolePattern, leadershipClaimsIn, mentionsLeaderRole } from './claims';
+import {
+  assignsLeaderRole,
+  isLeaderName,
+  isLeadershipClaim,
+  isThisNode,
+  leaderRolePattern,
+  leadershipClaimsIn,
+  mentionsLeaderRole,
+} from './claims';
+import { fieldsSetBy } from './state-writes';
 
 export interface Takeover {
   readonly claim: Expr;
@@ -72,11 +82,32 @@ export const takeoverPathsIn = onceFor((file: FileFacts): readonly (Takeover & {
     return [...callPathsTo([claim], { callers: (site) => callersAndSendersOf(file, site), stopAt, limits: { hops: hopLimit } })].flatMap(
       ({ site, path, end }) => {
         const reason = end === 'found' && takeoverReasonOf(file, site);
-        return reason ? { claim, site, reason, path } : [];
+        return reason && !(path.some(isDelayedSend) && followsSender(file, site)) ? { claim, site, reason, path } : [];
       },
     );
   }),
 );
+
+const isDelayedSend = (e: Expr): boolean => e.kind === 'call' && e.name === 'send_after';
+
+/**
+ * Whether the branch around the site records a node from the received message as the leader. A timer that it sets then waits for that
+ * leader's silence, and is no takeover.
+ */
+function followsSender(file: FileFacts, site: Expr): boolean {
+  const own = functionClauseOf(file, site);
+  if (!own || lossMessageOf(file, own)) return false;
+  const isReceived = (e: Expr): boolean => {
+    const source = bindingOf(file, e)?.source;
+    return source?.from === 'message' || (source?.from === 'parameter' && source.index === 0 && source.path.length > 0);
+  };
+  return [...descendants(bodyAround(file, site).body)]
+    .flatMap((e) => fieldsSetBy(file, e))
+    .some(({ key, value }) => {
+      const inputs = isLeaderName(key) ? [...dependenciesOf(file, value)] : [];
+      return inputs.some(isReceived) && !inputs.some((e) => isThisNode(file, e));
+    });
+}
 
 /** Whether the code runs only while this node already leads, and so is not a takeover. */
 function runsOnlyAsLeader(file: FileFacts, site: Expr): boolean {

@@ -53,13 +53,24 @@ function readsLastingState(code: Code, process: string, value: ValueComposition)
   );
 }
 
+/** Whether the value comes from both rows and a clock, as in a test of how old the rows are. */
+function readsAgeOfRows(code: Code, value: ValueComposition): boolean {
+  const { calls } = extendAcrossFiles(code, value);
+  const effects = calls.map((name) => libraryEntryOf(code, { calls: name })?.does);
+  const readsRows = effects.includes('reads rows') || calls.some((name) => name.endsWith('Repo.aggregate'));
+  return readsRows && effects.some((does) => does?.endsWith(' clock'));
+}
+
 const mentionsEtsHeirIn = (file: FileFacts): readonly boolean[] => [file.exprs.some((e) => isAtom(e, 'heir'))];
 
 function isSkippedOnRestart(code: Code, process: string, { path, range }: Place, isGivenState = false): boolean {
   return code
     .gatherIn(path, guardsIn)
     .filter((guard) => contains(guard.range, range))
-    .some(({ tested, skipsProduction }) => skipsProduction || (isGivenState && tested.isGiven) || readsLastingState(code, process, tested));
+    .some(
+      ({ tested, skipsProduction }) =>
+        skipsProduction || (isGivenState && tested.isGiven) || readsLastingState(code, process, tested) || readsAgeOfRows(code, tested),
+    );
 }
 
 /**

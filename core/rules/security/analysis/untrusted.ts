@@ -13,7 +13,7 @@ import { cookieReads } from '../../../libraries/phoenix';
 import { isOneOf } from '../../../text/one-of';
 
 /** Where the data comes from. `signed` data was verified or decrypted with a key, so only a holder of the key can have written it. */
-export type InputSourceKind = 'socket' | 'request' | 'queue' | 'signed';
+export type InputSourceKind = 'socket' | 'datagram' | 'request' | 'queue' | 'signed';
 
 const untrustedDataFlow = defineFlow<InputSourceKind>('data from outside', {
   crosses: ['argument', 'result', 'caller'],
@@ -35,10 +35,11 @@ const untrustedDataFlow = defineFlow<InputSourceKind>('data from outside', {
     kind === 'operator' || isOneOf(e.kind, 'string', 'bitstring') ? withPath(children(e), []) : undefined,
 });
 
-/** Returns a source of outside data in the value, preferring unsigned data. Without `code`, searches only the file. */
+/** Returns a source of outside data in the value. Datagrams and signed data come last. Without `code`, searches only the file. */
 export function untrustedSource(file: FileFacts, e: Expr, code?: Code): FlowSource<InputSourceKind> | undefined {
   const { sources } = untrustedDataFlow.into(file, e, code);
-  return sources.find(({ found }) => found !== 'signed') ?? sources[0];
+  const unsigned = sources.filter(({ found }) => found !== 'signed');
+  return unsigned.find(({ found }) => found !== 'datagram') ?? unsigned[0] ?? sources[0];
 }
 
 /** Matches functions that return data after verifying or decrypting it with a key. */
@@ -46,10 +47,10 @@ const verifyCallPattern = /(?:^|\.)Message(?:Verifier\.verify|Encryptor\.(?:veri
 
 const sourceKindByFunction: Readonly<Record<string, InputSourceKind>> = {
   ':gen_tcp.recv': 'socket',
-  ':gen_udp.recv': 'socket',
+  ':gen_udp.recv': 'datagram',
   ':ssl.recv': 'socket',
   ':socket.recv': 'socket',
-  ':socket.recvfrom': 'socket',
+  ':socket.recvfrom': 'datagram',
   ...Object.fromEntries(functionsWithEffect('reads request').map((name) => [name, 'request'])),
 };
 
@@ -78,7 +79,8 @@ function sourceKindOfMessage([part = '']: Selectors): InputSourceKind | undefine
   const [index, size, tag = ''] = part.split(/[/:]/);
   if (tag === 'basic_deliver') return index === '1' ? 'queue' : undefined;
   // The payload is the last element, after the socket and any sender address and port.
-  return /^(?:tcp|udp|ssl|sctp|quic)$/.test(tag) && Number(size) > 2 && Number(index) === Number(size) - 1 ? 'socket' : undefined;
+  if (!(Number(size) > 2 && Number(index) === Number(size) - 1)) return undefined;
+  return tag === 'udp' ? 'datagram' : /^(?:tcp|ssl|sctp|quic)$/.test(tag) ? 'socket' : undefined;
 }
 
 const inputsByCallback = new Map(libraries.flatMap(({ inputs = {} }) => Object.entries(inputs)));

@@ -79,11 +79,13 @@ test('every node kind that lowering uses exists in the grammar', () => {
 test('unusual separators that Elixir accepts are not syntax errors', () => {
   const accepted = [
     'fn x ->\n  a\n  b;\nend',
+    `%{\n  shelf\n  | books: [], # kept\n${'  # maps: [],\n'.repeat(30)}}`,
     'fn x ->\r\n  ok?; # why\r\n  # not\r\nend',
     'case a do\n  1 -> b;\n  2 -> c;\nend\nif a do\n  ?;\nend',
     'fn (\n  a,\n  b\n) when a > b ->\n  1\nend',
     'fn\n  (\n    a,\n    b\n  )\n  when a > b -> 1\n  # fn (\nend',
   ];
   for (const text of accepted) assert.equal(read(text).broken, false, text);
-  for (const text of ['fn x ->\n  [b;\nend', 'f(a;\n)']) assert.equal(read(text).broken, true, text);
+  for (const text of ['fn x ->\n  [b;\nend', 'f(a;\n)', '%{shelf | books: [],,\n  # a\n  # b\n}'])
+    assert.equal(read(text).broken, true, text);
 });

@@ -1,0 +1,77 @@
+/** Follows a child's supervisors, and the calls that start them, up to the application's start. */
+
+import { type CallSite, callersOfFunction, callSitesInFunction, maxCallDepth, placeOf, stepAt } from '../../../analysis/calls/call-graph';
+import { instancesOf } from '../../../analysis/processes/instances';
+import { roleOf } from '../../../analysis/sources/file-role';
+import { messagesToItself } from '../../../analysis/stores/local-caches';
+import { conditionsAt } from '../../../analysis/values/control-dependence';
+import { collect, type FileFacts, parentOf } from '../../../elixir/facts';
+import { countSteps } from '../../../elixir/step-budget';
+import { startedOnDemand } from '../../../project/on-demand';
+import type { ChildPlace, ProjectFacts } from '../../../project/project';
+import { isOneOf } from '../../../text/one-of';
+import { contains, type Range } from '../../../text/positions';
+
+/**
+ * - `boot`: the application's start leads to it.
+ * - `unseen`: the project does not show what starts it, as in a package.
+ * - `conditional`: a call on the way is in a branch, or waits for a message of the process to itself.
+ * - `later`: only code that the application's start does not run starts it, or a process decides so on a message.
+ */
+export type BootPath = (typeof strongestFirst)[number];
+
+const strongestFirst = ['boot', 'unseen', 'conditional', 'later'] as const;
+
+const strongestOf = (paths: readonly BootPath[]): BootPath => strongestFirst.find((path) => paths.includes(path)) ?? 'unseen';
+
+/** Returns how the supervisor that lists the child is started. */
+export const bootPathOf = (project: ProjectFacts, { supervisor }: ChildPlace, hops = 2 * maxCallDepth): BootPath =>
+  supervisor === undefined ? 'unseen' : pathToModule(project, supervisor, hops);
+
+function pathToModule(project: ProjectFacts, module: string, hops: number): BootPath {
+  const { code } = project;
+  if (code.functionsNamed(`${module}.start`).some(({ behaviour }) => behaviour === 'Application')) return 'boot';
+  if (hops <= 0) return 'unseen';
+  const listed = (project.children.get(module) ?? []).filter(({ path, supervisor }) => roleOf(path) !== 'test' && supervisor !== module);
+  if (listed.length > 0) return strongestOf(listed.map((place) => bootPathOf(project, place, hops - 1)));
+  const asChild = startedOnDemand(code)
+    .filter((child) => child.module === module)
+    .flatMap(({ by, range }) =>
+      code
+        .functionsNamed(by)
+        .flatMap(callSitesInFunction)
+        .filter((site) => placeOf(site).range.start === range.start),
+    );
+  const direct = code.functionsNamed(`${module}.start_link`).flatMap((fn) => callersOfFunction(code, fn));
+  return strongestOf([...asChild, ...direct].map((site) => pathToCall(project, site, hops - 1)));
+}
+
+function pathToCall(project: ProjectFacts, site: CallSite, hops: number): BootPath {
+  countSteps();
+  const path = pathToClause(project, site, hops);
+  if (path === 'later') return path;
+  const place = placeOf(site);
+  if (!project.code.gatherIn(place.path, branchesIn).some((range) => contains(range, place.range))) return path;
+  return site.function.name === 'handle_info' ? 'later' : 'conditional';
+}
+
+function pathToClause(project: ProjectFacts, site: CallSite, hops: number): BootPath {
+  const { code } = project;
+  const { module, name, heads, behaviour } = site.function;
+  const ofProcess = () => (instancesOf(code, module)?.per === 'cluster' ? 'later' : pathToModule(project, module, hops));
+  if (isOneOf(name, 'init', 'handle_continue')) return ofProcess();
+  if (name === 'handle_info') {
+    const isOwn = messagesToItself(code, module).has(heads[stepAt(site).clause]?.[0] ?? '');
+    return isOwn && ofProcess() !== 'later' ? 'conditional' : 'later';
+  }
+  const callers =
+    behaviour === undefined ? callersOfFunction(code, site.function).filter((caller) => caller.function !== site.function) : [];
+  if (callers.length === 0) return isOneOf(name, 'start', 'start_link', 'child_spec') ? pathToModule(project, module, hops) : 'later';
+  return hops > 0 ? strongestOf(callers.map((caller) => pathToCall(project, caller, hops - 1))) : 'unseen';
+}
+
+const branchesIn = (file: FileFacts): readonly Range[] =>
+  collect(file.exprs, (e) => {
+    const parent = parentOf(file, e);
+    return parent && conditionsAt(parent, e).length > 0 ? e.range : [];
+  });
