@@ -6,6 +6,7 @@ import { createExtractor } from '../../../../core/elixir/extract';
 import { lint } from '../../../../core/lint/linter';
 import type { Suggestion } from '../../../../core/lint/rule';
 import { rules } from '../../../../core/rules';
+import { transactionAround } from '../../../../core/rules/race/edits/locking/effects';
 import { parsedProject } from '../../../support/project';
 
 const extract = await createExtractor();
@@ -145,4 +146,15 @@ const swapFor = (helper: string) =>
 testEach('the swap with a retry', swapFor, {
   offered: { 'a helper that creates a table': 'if(:ets.whereis(:log) == :undefined, do: :ets.new(:log, [:named_table]))' },
   withheld: { 'a helper that would charge again': 'Billing.charge()' },
+});
+
+test('a function that is only named like a generated helper is no transaction', () => {
+  const isInTransaction = (body: string) => {
+    const file = extract(
+      'lib/a.ex',
+      `defmodule A do\n  def run, do: atomically(fn -> Work.pay() end)\n  defp atomically(fun), do: ${body}\nend\n`,
+    );
+    return transactionAround(file, file.calls.get('Work.pay')?.[0] ?? assert.fail()) !== undefined;
+  };
+  assert.deepEqual(['Shop.Repo.transaction(fun)', 'fun.()'].map(isInTransaction), [true, false]);
 });

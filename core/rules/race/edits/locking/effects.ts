@@ -1,6 +1,6 @@
 /** Finds transactions, and the side effects that a rollback cannot undo: mail, requests, broadcasts and cache invalidations. */
 import { libraryEntryOf } from '../../../../analysis/calls/call-graph';
-import { bodiesOf } from '../../../../analysis/values/data-flow';
+import { bodiesOf, clausesCalledBy } from '../../../../analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, type FunctionDef, onceFor } from '../../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../../../../elixir/ir';
 import { serviceClientModules } from '../../../../libraries/functions';
@@ -14,8 +14,7 @@ export function transactionAround(file: FileFacts, e: Expr): { readonly call: Ca
   for (const call of ancestorsOf(file, e)) {
     if (call.kind !== 'call') continue;
     const [fun] = call.args;
-    const body =
-      call.local && isTransactionHelper(call.name) && fun?.kind === 'fn' ? fun.clauses[0]?.body : transactionOf(file, call)[0]?.body;
+    const body = callsTransactionHelper(file, call) && fun?.kind === 'fn' ? fun.clauses[0]?.body : transactionOf(file, call)[0]?.body;
     if (body && contains(body.range, e.range)) return { call, body };
   }
   return undefined;
@@ -25,6 +24,10 @@ export function transactionAround(file: FileFacts, e: Expr): { readonly call: Ca
 export const transactionHelperNames = { opening: 'atomically', joining: 'within_transaction', keeping: 'holding_locks' } as const;
 
 export const isTransactionHelper = (name: string): boolean => Object.values<string>(transactionHelperNames).includes(name);
+
+/** A function of the project may have such a name too, so its body must open a transaction. */
+export const callsTransactionHelper = (file: FileFacts, call: Call): boolean =>
+  isTransactionHelper(call.name) && clausesCalledBy(file, call).some((clause) => [...descendants(clause)].some(isTransaction));
 
 const maxCallDepth = 4;
 

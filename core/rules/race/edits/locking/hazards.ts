@@ -19,7 +19,14 @@ import { serviceClientModules } from '../../../../libraries/functions';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
 import { isRepoCall } from '../../analysis/commits';
-import { isRaiseThrowOrExit, isSlowCall, isTransaction, isTransactionHelper, transactionAround, transactionHelperNames } from './effects';
+import {
+  callsTransactionHelper,
+  isRaiseThrowOrExit,
+  isSlowCall,
+  isTransaction,
+  transactionAround,
+  transactionHelperNames,
+} from './effects';
 import { isError, resultKindsOf } from './results';
 import { definitionCalled, definitionNamed, type EditScope } from './scope';
 
@@ -170,7 +177,7 @@ export function sequelOfWrites(scene: EditScope, file: FileFacts, moved: readonl
 /** The bodies that a call can run: of a function, of a closure in a variable, or of the module's own server. */
 function bodiesRunBy(scene: EditScope, file: FileFacts, e: Expr): readonly ExprSite[] {
   if (e.kind === 'apply') return [definitionOf(file, e.fun)].flatMap((fun) => (fun.kind === 'fn' ? { file, e: fun } : []));
-  if (e.kind !== 'capture' && (e.kind !== 'call' || isRepoCall(e) || isTransactionHelper(e.name))) return [];
+  if (e.kind !== 'capture' && (e.kind !== 'call' || isRepoCall(e) || callsTransactionHelper(file, e))) return [];
   const isRequest = calledName(e) === 'GenServer.call';
   const callee = isRequest ? definitionNamed(scene, moduleOf(file, e)?.name, 'handle_call', 3) : definitionCalled(scene, e);
   if (!callee || callee.def.kind.startsWith('defmacro')) return [];
