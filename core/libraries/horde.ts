@@ -71,6 +71,15 @@ export const packages: Packages = { horde: { cluster: true, version: '0.10.0', r
 /** Identifiers whose presence in the source suggests that Horde's members are set after startup. */
 export const joining = ['set_members', 'join_hordes', 'NodeListener'];
 
+export const setMembers = 'Horde.Cluster.set_members';
+export const nodeListener = 'Horde.NodeListener';
+
+/** The review's action for members that are set only at boot. */
+export const membersSetOnceAdvice = {
+  title: 'Keep the members of Horde up to date',
+  fix: `Pass \`members: :auto\`, or call \`${setMembers}/2\` on every \`:nodeup\` and \`:nodedown\`.`,
+};
+
 const missingMembersCases: PartKind['cases'] = [
   {
     when: { omits: 'members', orSetBy: joining },

@@ -1,6 +1,7 @@
 /** Picks up to three top-priority actions for the review. */
 
 import { fullMeshLimit } from '../libraries/erlang';
+import { membersSetOnceAdvice } from '../libraries/horde';
 import type { Severity } from '../lint/rule';
 import type { Tone } from '../picture/look';
 import { isInProduction } from '../project/environment';
@@ -170,8 +171,7 @@ function prioritiesForPerNodePart(part: ReviewedPart): readonly Priority[] {
 function actionsForMembersSetOnce(part: ReviewedPart): readonly Action[] {
   if (!part.membersSetOnce) return [];
   const why = `${labelOf(part)}: the members are the nodes that are connected at boot. Found nothing that updates them.`;
-  const fix = 'Pass `members: :auto`, or call `Horde.Cluster.set_members/2` on every `:nodeup` and `:nodedown`.';
-  return [{ title: 'Keep the members of Horde up to date', why, fix, at: part.membersSetOnce }];
+  return [{ ...membersSetOnceAdvice, why, at: part.membersSetOnce }];
 }
 
 function actionsForLargeMesh({ cluster }: ReviewFacts): readonly Action[] {

@@ -5,7 +5,7 @@ import { findOnEveryCallPath } from '../analysis/solver/call-paths';
 import { roleOf } from '../analysis/sources/file-role';
 import type { Code } from '../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../elixir/facts';
-import { hordeRegistry, hordeSupervisors } from '../libraries/horde';
+import { hordeRegistry, hordeSupervisors, nodeListener, setMembers } from '../libraries/horde';
 import type { Part } from '../project/parts';
 import type { ProjectFacts } from '../project/project';
 import { startSitesOfModule } from '../project/sites';
@@ -13,14 +13,12 @@ import { isAtStart } from '../project/usage/startup';
 import type { Place } from '../text/positions';
 import { isMadeOfVisibleNodes } from './custom/visible-lists';
 
-const setMembers = 'Horde.Cluster.set_members';
-
 /** Returns where the part gets the visible nodes as its members. Undefined if it does not, or if any code may set them again later. */
 export function membersSetOnceAt({ trace, given, hasAllOptions }: Part, project: ProjectFacts): Place | undefined {
   if (![hordeRegistry, ...hordeSupervisors].includes(trace.child ?? '') || !hasAllOptions) return undefined;
   // Any other value of `members` may be `:auto`, which starts a listener.
   if (given.members && !given.members.visibleNodes) return undefined;
-  if (startSitesOfModule('Horde.NodeListener', { project }).length > 0) return undefined;
+  if (startSitesOfModule(nodeListener, { project }).length > 0) return undefined;
   const { code } = project;
   const name = given.name?.constants[0];
   const setters = code

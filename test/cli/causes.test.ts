@@ -73,5 +73,6 @@ test('children with global names are separate findings, and are merged only in a
     [7, 8, 9].map((line) => `global-name-already-started ${line}`),
   );
   const alone = directory(t, { ...oneCause, 'lib/zones.ex': named, 'rel/vm.args.eex': '-name zones@127.0.0.1\n' });
-  assert.deepEqual((await checkReport(alone)).lines, [[7, 8, 9]]);
+  const [merged, ...others] = (await checkReport(alone)).findings;
+  assert.deepEqual([others, ...[merged, ...merged.related].map(({ range }: Place) => range.start.line)], [[], 7, 8, 9]);
 });

@@ -39,9 +39,10 @@ test('every released snippet prefix still exists', () => {
 
 test('a snippet expands to its template verbatim, unless snippets/source overrides it', () => {
   const replaced = ['hash-ring/keeper.ex', 'horde/worker.ex', 'ra/config.exs', 'ra/machine.ex'];
+  const withoutSnippet = [...replaced, 'startup-probe/probe.ex'];
   const files = readdirSync('design/code', { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll('\\', '/'));
   // Skip test and drill templates: test snippets inline their helper, and test/elixir compiles them.
-  for (const file of files.filter((one) => /\.exs?$/.test(one) && !/(?:test|drill)\.exs$/.test(one) && !replaced.includes(one))) {
+  for (const file of files.filter((one) => /\.exs?$/.test(one) && !/(?:test|drill)\.exs$/.test(one) && !withoutSnippet.includes(one))) {
     const text = readFileSync(`design/code/${file}`, 'utf8').replace(/^import Config\n\n/, '');
     const [, module = 'Thing'] = /^defmodule (\S+) do$/m.exec(text) ?? [];
     const path = `lib/${module

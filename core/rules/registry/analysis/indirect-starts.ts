@@ -20,6 +20,7 @@ import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { patternsMatching } from '../../../analysis/values/result-branches';
 import { callsAt, type FileFacts, firstFound } from '../../../elixir/facts';
 import { type Call, hasPart, isAtom } from '../../../elixir/ir';
+import { functionsWhere } from '../../../libraries/functions';
 
 /** What a call does for the caller that loses the race for `start`: it returns a result with the error in it, or it raises. */
 export interface LostStart {
@@ -43,11 +44,14 @@ export function lostStartBehind(code: Code, site: CallSite, registry: string | u
 
 type LostStartOfClause = LostStart & { readonly clause: number };
 
+const nameLookups = functionsWhere(({ does, absent }) => does === 'finds processes' && absent);
+const lookupPattern = new RegExp(['whereis', 'Registry.lookup', ...nameLookups].join('|').replaceAll('.', '\\.'));
+
 const lostStartsMemo = onceForSummary<readonly LostStartOfClause[]>();
 
 function lostStartsIn(code: Code, fn: Summary, registry: string | undefined, hops: number): readonly LostStartOfClause[] {
   // A function with a lookup of its own either recovers by it, or is reported at that lookup.
-  if (code.mayReach(`${fn.module}.${fn.name}`, /Registry\.lookup|whereis|:syn\.lookup/, 1)) return [];
+  if (code.mayReach(`${fn.module}.${fn.name}`, lookupPattern, 1)) return [];
   return callSitesInFunction(fn).flatMap((site) => {
     const { clause, under } = stepAt(site);
     const lost = lostStartBehind(code, site, registry, hops);

@@ -86,9 +86,9 @@ function oneTimeHandlersOf(file: FileFacts, module: ModuleDef, tag: string | und
     .map(({ body }) => body);
 }
 
-/** Standard functions that compute a value, or affect only the calling process and what it owns. */
+/** Standard functions that compute or look up a value, or affect only the calling process and what it owns. */
 const ownProcessCallPattern =
-  /^(?:Process\.(?:flag|link|monitor|put|get|sleep)|:ets\.new|:timer\.(?:seconds|minutes|hours)|:(?:queue|maps|lists|sets|gb_trees|gb_sets|math|rand)\.\w+)$/;
+  /^(?:Process\.(?:flag|link|monitor|put|get|sleep|whereis)|:global\.(?:sync|whereis_name)|:ets\.new|:timer\.(?:seconds|minutes|hours)|:(?:queue|maps|lists|sets|gb_trees|gb_sets|math|rand)\.\w+)$/;
 
 function leavesSharedStateAlone(call: Call | Capture): boolean {
   const name = calledName(call);
