@@ -74,5 +74,5 @@ test('children with global names are separate findings, and are merged only in a
   );
   const alone = directory(t, { ...oneCause, 'lib/zones.ex': named, 'rel/vm.args.eex': '-name zones@127.0.0.1\n' });
   const [merged, ...others] = (await checkReport(alone)).findings;
-  assert.deepEqual([others, ...[merged, ...merged.related].map(({ range }: Place) => range.start.line)], [[], 7, 8, 9]);
+  assert.deepEqual([others, ...merged.related.map(({ range }: Place) => range.start.line)], [[], 7, 8, 9]);
 });
