@@ -110,9 +110,11 @@ export function callersOf(code: Code, { function: callee, at }: CallSite): reado
 /** Like `callersOf`, but only within the same module, so no other file is read. */
 export function callersInModule(code: Code, site: CallSite): readonly CallSite[] {
   const { function: fn } = site;
-  return callSitesOfCalleeIn(code, code.filesCalling({ ...fn, isPrivate: true }), fn).filter(
-    (caller) => caller.function.module === fn.module && mayMatchMessage(fn, stepAt(site).clause, stepAt(caller)),
+  const own = callersMemo(code, fn, 'in its module', () =>
+    callSitesOfCalleeIn(code, code.filesCalling({ ...fn, isPrivate: true }), fn).filter((caller) => caller.function.module === fn.module),
   );
+  countSteps(own.length);
+  return own.filter((caller) => mayMatchMessage(fn, stepAt(site).clause, stepAt(caller)));
 }
 
 /** Returns the project's calls that resolve to the function. */

@@ -5,6 +5,7 @@ import type { Step } from '../../analysis/summaries/summary';
 import { functionClauseOf } from '../../elixir/facts';
 import { libraryFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { contains } from '../../text/positions';
 import { findOnEveryStart, isContinuedConditionally } from './analysis/cold-start';
 import { refilledWipesIn } from './analysis/replaced-tables';
 
@@ -29,6 +30,8 @@ export default {
         .find(Boolean);
       if (!wipe || isContinuedConditionally(code, file, e)) continue;
       const place = placeOf(wipe);
+      // A wipe in a callback, as that of a transaction, is reported at its own call.
+      if (place.path === file.path && place.range.start !== e.callee.start && contains(e.range, place.range)) continue;
       yield {
         range: e.callee,
         message:
