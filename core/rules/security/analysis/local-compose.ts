@@ -54,7 +54,7 @@ const mayBeRemote = (host: string): boolean => /[.$]/.test(host) && !isLoopback(
 const isForServer = (service: DocumentNode): boolean =>
   /^(?:always|unless-stopped)$/.test(textAt(service, 'restart') ?? '') ||
   ['placement', 'update_config', 'restart_policy'].some((key) => nodeAtPath(service, 'deploy', key)) ||
-  /^[^/]+\.[^/]+\/[^:]+:(?!latest$)/.test(textAt(service, 'image') ?? '') ||
+  /^[^/.]+\.[^/]+\/[^:]+:(?!latest$)/.test(textAt(service, 'image') ?? '') ||
   hostsOf(service).some(mayBeRemote);
 
 /** Whether the service publishes the port of HTTPS or of epmd beyond the loopback interface. */
