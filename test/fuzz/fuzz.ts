@@ -161,7 +161,9 @@ function defectsOf(text: string, extract: Extract): readonly string[] {
     const { failures, findings } = lint(file, { rules, context: { rpcWrappers: [], project }, levelOf: (rule) => rule.severity });
     for (const finding of findings.slice(0, 5)) finding.suggestions?.();
     reviewProject({ project, name: 'shop', findings: [], textOf: () => text });
+    // A string names a cap that the rule reached on purpose.
     return failures
+      .filter(({ error }) => typeof error !== 'string')
       .filter(({ error }) => text.length < ordinaryTextLength || !(error instanceof OutOfSteps))
       .map(({ rule, error }) => `${rule.id}: ${errorSignature(error)}`);
   } catch (error) {

@@ -1,6 +1,5 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Memo, memoIn } from '../../incremental/reads';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { gatherInScope, type SearchScope, type StartSite, siteOf, startSitesOfModule } from '../../project/sites';
 import { childrenUseRegistry } from './analysis/horde-pairs';
@@ -20,19 +19,21 @@ export default {
       ...gatherInScope(around, ['Horde', /set_members|join_hordes/], setMembersCallsIn),
       ...startSitesOfModule('Horde.NodeListener', around),
     ];
-    const partners = new Map<string, Memo<RelatedPlace | undefined>>();
+    const partners = new Map<string, RelatedPlace | undefined>();
     for (const start of [...startSitesOfModule('Horde.Registry', around), ...startSitesOfModule('Horde.DynamicSupervisor', around)]) {
       if (start.path !== file.path || !start.hasAllOptions || hasOptionsElsewhere(start) || start.given.members) continue;
       const name = start.given.name?.constants[0];
       // Look for code that sets the members of this name, or of an unknown name.
       const setter = setters.find(({ given }) => !name || (given[0]?.constants[0] ?? name) === name);
       const isRegistry = start.what === 'Horde.Registry';
-      const other = memoIn(partners, `${start.what} ${nameOf(start)}`, () =>
-        findAutoMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around, (partner) => {
-          const [registry, supervisor] = isRegistry ? [start, partner] : [partner, start];
-          return childrenUseRegistry(project.code, nameOf(supervisor), nameOf(registry));
-        }),
-      );
+      const isPartner = (partner: StartSite): boolean => {
+        const [registry, supervisor] = isRegistry ? [start, partner] : [partner, start];
+        return childrenUseRegistry(project.code, nameOf(supervisor), nameOf(registry));
+      };
+      const key = `${start.what} ${nameOf(start)}`;
+      if (!partners.has(key))
+        partners.set(key, findAutoMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around, isPartner));
+      const other = partners.get(key);
       yield {
         range: start.range,
         silencedBy: setter && { message: 'The members are set here.', path: setter.path, range: setter.range },
