@@ -40,6 +40,7 @@ export const suites: readonly Suite[] = [
 /** Files that need only Node, but take too long for `npm test`. The longest are first, so that no core waits for one at the end. */
 export const longFiles: readonly string[] = [
   'test/unit/core/rules/growth.test.ts',
+  'test/unit/core/rules/half-typed.test.ts',
   'test/unit/design/decide/decide.test.ts',
   'test/cli/generated-code.test.ts',
   'test/unit/host/cache/cache.test.ts',

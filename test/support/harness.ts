@@ -56,7 +56,7 @@ const hasOverlap = (edits: readonly TextEdit[]): boolean =>
 
 /**
  * Returns one message for each defect of the rule, its page or its cases. `rules` is the full rule set: a fix must not introduce a finding
- * of any of them. Truncated examples are linted only if their length is a multiple of `stride`.
+ * of any of them. `texts` selects the checks of the cases as written, of a sample of their half-typed variants, or of both in full.
  */
 export function defectsOf(
   rule: Rule,
@@ -64,8 +64,11 @@ export function defectsOf(
   cases: readonly RuleTestCase[],
   rules: readonly Rule[],
   extract: Extract,
-  stride = 1,
+  texts: 'written' | 'half-typed' | 'all' = 'all',
 ): readonly string[] {
+  const ofWritten = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfSuggestions];
+  const checks = { written: ofWritten, 'half-typed': [defectsOfPrefixes], all: [...ofWritten, defectsOfPrefixes] }[texts];
+  const stride = texts === 'all' ? 1 : 4;
   const all = ruleSetOf([...rules.filter((other) => other.id !== rule.id), rule]);
   // A `last` rule reports on the results of the other rules, so they must run too.
   const alone = rule.last ? all : ruleSetOf([rule]);
@@ -97,7 +100,6 @@ export function defectsOf(
         lintWithAll: memoizeLint(linter(example, all, rule, extract)),
         lintAmong: (others) => linter({ ...example, project: { ...example.project, ...others } }, all, rule, extract),
       };
-      const checks = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfSuggestions, defectsOfPrefixes];
       const defects = new Set(checks.flatMap((check) => [...check(subject)]));
       return [...defects].map((defect) => `${nameOf(example)}: ${defect}`);
     }),
@@ -115,6 +117,7 @@ interface ExampleUnderTest {
   readonly lint: Lint;
   /** Like `lint`, but not memoized, for texts that only one check uses. */
   readonly lintOnce: Lint;
+  /** A truncated text is linted only if its length is a multiple of this. */
   readonly stride: number;
   /** Truncated texts that already passed with this path and project. They are skipped, since a rule's cases often share a prefix. */
   readonly typed: Set<string>;

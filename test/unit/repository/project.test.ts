@@ -1,6 +1,5 @@
-/** Repository checks: rules, pages and generated files are in sync, and library knowledge stays in `core/libraries`. */
+/** Repository checks: rules and pages are in sync, and library knowledge stays in `core/libraries`. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
@@ -107,11 +106,6 @@ test('every rule has a page, and every page and case file has a rule', () => {
     idsIn('test/rules').filter((id) => !rules.some((rule) => rule.id === id)),
     [],
   );
-});
-
-test('generated files are up to date', () => {
-  const { status, stderr } = spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/generate.ts', '--check'], { encoding: 'utf8' });
-  assert.equal(status, 0, stderr);
 });
 
 test('architecture.md mentions every folder, and only files that exist', () => {

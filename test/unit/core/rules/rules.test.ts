@@ -1,7 +1,4 @@
-/**
- * Runs the examples on each rule's page and its cases in test/rules.
- * `npm run cases -- RULE` runs one rule, with every half-typed variant instead of a sample.
- */
+/** Runs the examples on each rule's page and its cases in test/rules. `npm run cases -- RULE` runs one rule. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../../../core/elixir/extract';
@@ -15,7 +12,7 @@ const extract = await createExtractor();
 
 for (const rule of rules) {
   test(rule.id, () => {
-    const defects = defectsOf(rule, pageOf(rule), casesOf(rule), rules, extract, 4);
+    const defects = defectsOf(rule, pageOf(rule), casesOf(rule), rules, extract, 'written');
     assert.ok(defects.length === 0, `\n${defects.join('\n\n')}`);
   });
 }
