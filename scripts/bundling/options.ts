@@ -65,7 +65,7 @@ export const esmOptions = {
   outExtension: { '.js': '.mjs' },
   sourcemap: 'linked',
   // These packages load files relative to their own location, so they cannot be bundled.
-  external: ['playwright-core', '@vscode/test-electron', '@vscode/vsce', 'esbuild', 'typescript'],
+  external: ['playwright-core', '@vscode/test-electron', 'esbuild', 'typescript'],
   banner: { js: 'import { createRequire as requireOf } from "node:module"; const require = requireOf(import.meta.url);' },
 } satisfies BuildOptions;
 

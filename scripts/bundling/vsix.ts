@@ -6,6 +6,7 @@ import { rewordForEditor } from '../../client/webview/wording';
 import { builtSnippetsFile, committedSnippetsFile } from '../../design/code/snippet-files';
 import { root } from '../root';
 import { copyWithLf, readText } from './text-files';
+import { loadVsce } from './vsce';
 
 /** The bundles that the extension runs. */
 export const extensionBundles = ['dist/client.js', 'dist/lab.js', 'dist/server.js'];
@@ -40,9 +41,7 @@ export async function packageExtension(file: string): Promise<number> {
   for (const part of builtParts) cpSync(path.join(root, part), path.join(stage, part));
   stageAssets(stage);
 
-  // Import vsce lazily: it takes a second to load, and most test runs package nothing.
-  const { createVSIX } = await import('@vscode/vsce');
-  await createVSIX({ cwd: stage, packagePath: file, dependencies: false, allowMissingRepository: true });
+  await loadVsce().createVSIX({ cwd: stage, packagePath: file, dependencies: false, allowMissingRepository: true });
   const { size } = statSync(file);
   if (size > maxVsixBytes) throw new Error(`The extension weighs ${size} bytes compressed; ${maxVsixBytes} are allowed.`);
   return size;

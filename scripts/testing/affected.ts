@@ -10,7 +10,7 @@ const lab = /^(?:lab|mix|examples|core\/race-fixes|cli\/src\/(?:commands\/)?(?:l
 const subjects: readonly (readonly [tests: RegExp, ...subjects: RegExp[]])[] = [
   [/^unit\/(?!repository\/)/, data],
   [/^(?:lsp|cli|releases)\//, product, data],
-  [/^e2e\//, /^(?:client|server|syntaxes|snippets|test\/e2e)\//],
+  [/^e2e\//, /^(?:client|server|syntaxes|snippets|scripts\/packager|test\/e2e)\//],
   [/^page\//, /^(?:client\/webview|core\/picture|design|lab\/drill\/picture)\//],
   [/^(?:generated\/|hex\/generated\.)/, templates],
   [/^hex\/(?:elections|platforms|snippet-cluster|topologies)\./, templates, lab],
