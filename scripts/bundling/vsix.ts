@@ -72,8 +72,11 @@ function rewordPages(folder: string): void {
   }
 }
 
-/** Returns package.json without the fields that only development and npm need. */
+/** Returns package.json without the fields that only development and npm need, and with every rule in `netsplit.rules`. */
 function manifest(): object {
   const { devDependencies, scripts, bin, files, ...rest } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  const schema = JSON.parse(readFileSync(path.join(root, 'client/netsplit.schema.json'), 'utf8'));
+  const { properties, additionalProperties } = schema.definitions.rules;
+  Object.assign(rest.contributes.configuration[0].properties['netsplit.rules'], { additionalProperties, properties });
   return { ...rest, files: [...assets, ...builtParts, 'README.md'] };
 }

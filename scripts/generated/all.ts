@@ -20,7 +20,7 @@ import { knownNamesJson } from './known-names';
 import { indexFiles } from './lists';
 import { qualityPage } from './quality-page';
 import { rulesPage } from './rules-page';
-import { schema, withRulesSetting } from './settings';
+import { schema } from './settings';
 import { readSnippets, snippetFiles } from './snippets/index';
 import { suitesJson } from './suites';
 import { wrapMarkdown } from './wrap';
@@ -47,7 +47,6 @@ const files = new Map<string, string>([
   ['cli/src/lab/file-syntax.json', formatWithBiome('syntax.json', fileSyntaxSource())],
   [committedSnippetsFile, formatWithBiome('snippets.json', snippetFiles(root, snippets).committed)],
   ['design/code/suites.json', formatWithBiome('suites.json', suitesJson())],
-  ['package.json', withRulesSetting(read('package.json') ?? '')],
   ['client/netsplit.schema.json', formatWithBiome('client/netsplit.schema.json', schema())],
 ]);
 

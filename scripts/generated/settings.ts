@@ -1,19 +1,8 @@
-// Generates the list of rules in the `netsplit.rules` setting, and the JSON schema of `.netsplit.json`.
-import { applyEdits, modify } from 'jsonc-parser';
+// Generates the JSON schema of `.netsplit.json`. The `netsplit.rules` setting gets its rules from it when the extension is staged.
 import { baselinePathPattern, levels, profiles } from '../../core/lint/configuration';
 import { labRules } from '../../core/lint/lab-rules';
 import { retiredRules, retirementNoticeOf } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
-import { formatWithBiome } from './formatted';
-
-/** package.json with every rule listed in the setting `netsplit.rules`, which is in the first group of settings. */
-export function withRulesSetting(text: string): string {
-  const place = ['contributes', 'configuration', 0, 'properties', 'netsplit.rules', 'properties'];
-  return formatWithBiome(
-    'package.json',
-    applyEdits(text, modify(text, place, ruleSeveritySchemas(), { formattingOptions: { insertSpaces: true, tabSize: 2 } })),
-  );
-}
 
 function ruleSeveritySchemas(): object {
   const retired = retiredRules.map((rule) => [rule.id, { type: 'string', enum: levels, description: retirementNoticeOf(rule) }]);

@@ -15,10 +15,16 @@ test('in the extension host', async (t) => {
   cpSync('examples/inventory', folder, { recursive: true });
   const results = path.join(scratch, 'results.json');
   const { userData, extensions } = createProfile(scratch);
+  // VS Code gives the tests the extension's own API object only if they are in its folder.
+  const extension = path.resolve('out/test/e2e/extension');
+  const tests = path.join(extension, 'suite.cjs');
+  rmSync(extension, { recursive: true, force: true });
+  cpSync('out/vsix', extension, { recursive: true });
+  cpSync('out/test/e2e/suite.cjs', tests);
   const failure = await runTests({
     vscodeExecutablePath: await executable(),
-    extensionDevelopmentPath: path.resolve('.'),
-    extensionTestsPath: path.resolve('out/test/e2e/suite.cjs'),
+    extensionDevelopmentPath: extension,
+    extensionTestsPath: tests,
     launchArgs: [folder, '--disable-extensions', `--user-data-dir=${userData}`, `--extensions-dir=${extensions}`],
     extensionTestsEnv: {
       NETSPLIT_RESULTS: results,

@@ -47,15 +47,12 @@ for (const release of releases) {
     assert.equal(JSON.parse(stdout).summary.inBaseline, stored.length);
   });
 
-  test(`the JSON schema and the editor setting accept the configurations of ${release}`, () => {
+  test(`the JSON schema accepts the configurations of ${release}`, () => {
     const json = (file: string) => JSON.parse(readFileSync(file, 'utf8').replace(/^\s*\/\/.*$/gm, ''));
     const ajv = new Ajv({ strict: false });
-    const setting = json('package.json').contributes.configuration[0].properties['netsplit.rules'];
     for (const name of ['config-every-rule', 'config-keys']) {
       const configuration = json(`test/releases/${release}/${name}.json`);
-      const { rules } = configuration;
       assert.ok(ajv.validate(json('client/netsplit.schema.json'), configuration), ajv.errorsText());
-      assert.ok(ajv.validate(setting, rules), ajv.errorsText());
     }
   });
 }
