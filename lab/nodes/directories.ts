@@ -35,9 +35,12 @@ const ownerId = () => `${machineId()}-${process.pid}`;
 
 function isOwnerDead(name: string): boolean {
   const [host, pid] = name.split('-');
-  if (host !== machineId()) return false;
+  return host === machineId() && isPidFree(Number(pid));
+}
+
+function isPidFree(pid: number): boolean {
   try {
-    process.kill(Number(pid), 0);
+    process.kill(pid, 0);
     return false;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ESRCH';
@@ -75,6 +78,11 @@ function processStartToken(pid: number): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** On Linux, a zombie counts as exited: a container may have no process that reaps it. */
+export function hasExited(pid: number): boolean {
+  return processStartToken(pid) === 'exited' || isPidFree(pid);
 }
 
 function isLockHeld(holder: string, sinceMs: number): boolean {

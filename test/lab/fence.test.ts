@@ -117,7 +117,8 @@ async function startOtherNode(t: TestContext) {
   return { env, visitors: () => node.output().match(/nodeup.*/g) ?? [] };
 }
 
-const isRunning = (pid: number) => /^\s*[^Z\s]/.test(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout);
+/** A process that has exited is listed as `Z` until it is reaped, and as `X` while that happens. */
+const isRunning = (pid: number) => /^\s*[^XZ\s]/.test(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout);
 
 async function checkSuite(t: TestContext, PATH: string | undefined) {
   const files = ['lib/probe.ex', 'test/test_helper.exs', 'test/suite_test.exs'];
