@@ -1,4 +1,5 @@
 /** The entry point of a diagnosis, for the command line and the editor alike. */
+import { once } from '../core/incremental/reads';
 import { causeOf } from './causes';
 import { inputCoverage } from './checked';
 import type { Cause, Diagnosis } from './diagnosis';
@@ -9,10 +10,11 @@ import { type Suspect, suspectsIn } from './log/suspects';
 import type { Cluster } from './probe/cluster';
 import { diagnoseReports, joinSuspects } from './probe/diagnose';
 import { demoteUnloggedCookieMismatch, isMnesiaFullyJoined, withoutDisproved } from './probe/disproof';
+import { formationClueCauses } from './probe/formation';
 import { createProbeReader } from './probe/output';
 import { cookiesNotCompared } from './probe/views';
 import { commonPort, runsWithoutEpmd, wordingWithoutEpmd } from './probe/without-epmd';
-import { type KnownProject, namesIn, withProjectAdvice, withProjectEvidence } from './project';
+import { doctorRules, type KnownProject, namesIn, withProjectAdvice, withProjectEvidence } from './project';
 import { symptoms } from './symptoms';
 
 export { ProbeOutputError } from './probe/output';
@@ -23,6 +25,8 @@ export interface Doctor {
   /** Begins another input, whose lines count from 1. Not needed for a single input without a name. */
   open(file?: string): void;
   push(chunk: string): void;
+  /** Returns the rules whose findings `finish` uses. Call it after the last chunk. Throws like `finish`. */
+  rules(): readonly string[];
   /** Call it once, after the last chunk. Throws a `ProbeOutputError` if output of the probe is incomplete. */
   finish(project?: KnownProject): Diagnosis;
 }
@@ -46,6 +50,15 @@ function withEpmdPort(cause: Cause, { members }: Cluster): Cause {
 export function createDoctor(): Doctor {
   const scanner = createScanner(allLogLinePatterns);
   const probe = createProbeReader();
+  const input = once(() => ({ log: scanner.finish(), reports: probe.reports() }));
+  function examine(formation: KnownProject['formation']) {
+    const { log, reports } = input();
+    const probed = reports.length > 0 ? diagnoseReports(reports, formation) : undefined;
+    const { suspects: logged, open } = suspectsIn(probed ? { ...log, present: probed.present } : log, symptomLogLines);
+    const standing = (all: readonly Suspect[]) => (probed ? withoutDisproved(all, probed.suspects, probed.cluster) : all);
+    const suspects = probed ? joinSuspects(demoteUnloggedCookieMismatch(probed.suspects, log, probed.cluster), standing(logged)) : logged;
+    return { log, probed, logged, open, standing, suspects };
+  }
   return {
     open(file) {
       scanner.open(file);
@@ -55,13 +68,12 @@ export function createDoctor(): Doctor {
       scanner.push(chunk);
       probe.push(chunk);
     },
+    rules() {
+      const { probed, suspects } = examine(undefined);
+      return doctorRules([...suspects.map(({ id }) => id), ...(probed ? formationClueCauses : [])]);
+    },
     finish(project) {
-      const log = scanner.finish();
-      const reports = probe.reports();
-      const probed = reports.length > 0 ? diagnoseReports(reports, project?.formation) : undefined;
-      const { suspects: logged, open } = suspectsIn(probed ? { ...log, present: probed.present } : log, symptomLogLines);
-      const standing = (all: readonly Suspect[]) => (probed ? withoutDisproved(all, probed.suspects, probed.cluster) : all);
-      const suspects = probed ? joinSuspects(demoteUnloggedCookieMismatch(probed.suspects, log, probed.cluster), standing(logged)) : logged;
+      const { log, probed, logged, open, standing, suspects } = examine(project?.formation);
       const ranked = foldEffects([...(project ? standing(withProjectEvidence(suspects, project)) : suspects)].sort(compareWithEffects));
       const isOpen = (id: string) => ranked.some((suspect) => suspect.id === id && suspect.likelihood !== 'certain');
       const hasRejoined = logged.some(({ id }) => id === 'mnesia-diverged') && probed && isMnesiaFullyJoined(probed.cluster);

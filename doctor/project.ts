@@ -31,8 +31,11 @@ export function namesIn({ names, formation }: Pick<KnownProject, 'names' | 'form
   return { ...names, ...(others.length === 0 && /^[\w-]+$/.test(basename) && { 'my_app@': basename }) };
 }
 
-/** The rules whose findings a diagnosis uses. */
-export const doctorRules: ReadonlySet<string> = new Set([...hypotheses.values()].flatMap(({ hypothesis }) => hypothesis.rules));
+/** Returns the rules whose findings a diagnosis shows: those of the causes that its input suggests, or else those of cluster formation. */
+export function doctorRules(suspected?: readonly string[]): readonly string[] {
+  const obstacles = !suspected || suspected.some(isAboutFormation) ? [...hypotheses.keys()].filter(isAboutFormation) : [];
+  return [...new Set([...(suspected ?? []), ...obstacles].flatMap((cause) => hypotheses.get(cause)?.hypothesis.rules ?? []))];
+}
 
 /** Maps a contradiction in the project's files to the cause that it proves, followed by others that it supports. */
 const causesOfContradiction: Readonly<Record<ContradictionId, readonly [string, ...string[]]>> = {

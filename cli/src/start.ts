@@ -1,4 +1,4 @@
-/** The entry point of the command line. `check` has its own bundle, which loads faster. */
+/** The entry point of the command line. */
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { loadBundle } from './process/bytecode';
@@ -18,7 +18,7 @@ function loadCommand(): (() => void) | undefined {
     // The language server would hold the other commands' code in memory for hours. `commands.js` validates any other arguments.
     if (/^lsp --(?:stdio|node-ipc|socket[= ]\d+)(?: --clientProcessId[= ]\d+)?$/.test(process.argv.slice(2).join(' ')))
       return void createRequire(__filename)('./server.js');
-    return loadBundle(path.join(__dirname, process.argv[2] === 'check' ? 'check.js' : 'commands.js'), !process.argv.includes('--no-cache'));
+    return loadBundle(path.join(__dirname, 'commands.js'), !process.argv.includes('--no-cache'));
   } catch (error) {
     process.stderr.write(`netsplit: cannot load its code: ${(error as Error).message}. Install Netsplit again.\n`);
     process.exitCode = 2;

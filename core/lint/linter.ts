@@ -40,6 +40,12 @@ export interface RuleFailure {
   readonly error: unknown;
 }
 
+export const isCap = ({ error }: RuleFailure): boolean => typeof error === 'string';
+
+/** Says why a file counts as not fully checked. */
+export const causeOfFailure = (failure: RuleFailure): string =>
+  `the rule \`${failure.rule.id}\` did not finish${isCap(failure) ? `: ${failure.error}` : ''}`;
+
 export interface LintOptions extends CheckOptions {
   /** All known rules. The ids in suppression comments are validated against this list. */
   readonly rules: readonly Rule[];

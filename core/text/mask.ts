@@ -42,7 +42,7 @@ const secretPatterns: readonly RegExp[] = [
   /(:\/\/)[^\s"']{1,1024}(?=@)/g,
   /(\w:)[^\s"'@(]{1,1024}(?=@)/g,
   // A URL that was shortened before its `@`
-  /(:\/\/)(?:[^\s"'@/]{1,1024}|[^\s"'@/:]{0,256}:(?!\d{1,5}\/)[^\s"'@]{1,1024})(?=…)/g,
+  /(:\/\/)(?:[^\s"'@/]{1,1024}|[^\s"'@/:]{0,256}:(?!\d{1,5}\/)[^\s"'@]{1,1024})(?=\u2026)/g,
   // JSON Web Tokens, and the keys of AWS, GitHub, Slack, Stripe and Fly
   /()\b(?:eyJ[\w.-]{16,4096}|A[KS]IA[A-Z0-9]{16}|(?:gh[pousr]_|github_pat_|xox[a-z]-|[sr]k_(?:live|test)_|f[mo][12]_)[\w-]{10,1024})/g,
 ];

@@ -22,7 +22,7 @@ function transliterated(text: string): string {
   return text
     .normalize('NFKD')
     .replace(/\p{Mark}/gu, '')
-    .replace(/(?<=[\p{Ll}0-9])(?<!\p{Lu}ß)(?=\p{Lu})/gu, ' ')
+    .replace(/(?<=[\p{Ll}0-9])(?<!\p{Lu}\u00df)(?=\p{Lu})/gu, ' ')
     .toLowerCase()
     .replace(/\p{Letter}/gu, (letter) => asciiSpellings.get(letter) ?? letter);
 }

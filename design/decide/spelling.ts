@@ -49,8 +49,8 @@ export function isAmbiguousNumber(value: unknown): value is string {
 export function numberIn(value: unknown): number | undefined {
   if (typeof value !== 'string') return typeof value === 'number' ? value : undefined;
   const text = value.trim();
-  const isNumber = /^\+?(?:\d+(?:_\d+)*|[1-9]\d{0,2}(?:[,'’\s]\d{3})+)(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text);
-  return isNumber ? Number(text.replace(/[_,'’\s]/g, '')) : undefined;
+  const isNumber = /^\+?(?:\d+(?:_\d+)*|[1-9]\d{0,2}(?:[,'\u2019\s]\d{3})+)(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text);
+  return isNumber ? Number(text.replace(/[_,'\u2019\s]/g, '')) : undefined;
 }
 
 /** The items of a list, which may be written as one string: `postgres, redis`. */

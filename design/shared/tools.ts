@@ -28,7 +28,7 @@ const defaultPorts: Readonly<Record<string, number>> = { postgres: 5432, postgre
 export function toxiproxyPartitionAdvice(service: string): string {
   const proxy = service
     .toLowerCase()
-    .replace(/^the (?:\w+’s )?/, '')
+    .replace(/^the (?:\w+\u2019s )?/, '')
     .replace(/[^a-z0-9]+/g, '_');
   const port = defaultPorts[proxy.replace('_primary', '')];
   const listen = `127.0.0.1:${20_000 + (port ?? 0)}`;

@@ -60,7 +60,7 @@ const dockerSuffix = '","stream":"std';
 
 export function cleanLine(line: string): CleanLine {
   let text = line.includes('\\') || line.includes('#0') ? line.replace(escapeSequencePattern, unescaped) : line;
-  text = text.replace(controlCodePattern, '').replace(/[‘’“”]/g, (quote) => ('‘’'.includes(quote) ? "'" : '"'));
+  text = text.replace(controlCodePattern, '').replace(/[\u2018\u2019\u201c\u201d]/g, (quote) => ('‘’'.includes(quote) ? "'" : '"'));
   if (text.startsWith('{"log":"') && text.includes(dockerSuffix)) text = text.slice(0, text.lastIndexOf(dockerSuffix));
   text = text.trim();
   let source: string | undefined;

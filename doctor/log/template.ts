@@ -128,13 +128,13 @@ function unquoted(text: string): string {
  * JSON key `node":` would match `node :"a@b"`.
  */
 function gapBetween(before: string, after: string): string {
-  if (/[ …^]/.test(before + after)) return '';
+  if (/[ \u2026^]/.test(before + after)) return '';
   if (/["']/.test(before)) return `(?:(?<=["'])${straySpaces})?`;
   return /["']/.test(after) ? `(?:${straySpaces}(?=["']))?` : straySpaces;
 }
 
 export function compileTemplate(template: string): Template {
-  const tokens = template.split(/(<[a-z]+>|[ …"'^$]|(?<=[ {[(]):(?=[a-z]))/).filter((token) => token !== '');
+  const tokens = template.split(/(<[a-z]+>|[ \u2026"'^$]|(?<=[ {[(]):(?=[a-z]))/).filter((token) => token !== '');
   const parts = tokens.map((token, index) =>
     // After a quote, a colon ends a key of JSON and begins no atom.
     token === ':' && tokens[index - 1] === '"' ? literal(token) : partOf(token, index === tokens.length - 1),

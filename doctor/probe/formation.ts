@@ -85,3 +85,6 @@ function missingReplicaClues({ members, names }: Cluster, formation: Formation):
   const text = `The project deploys at least ${fact.value.min} nodes, and the probe found ${names.length}.`;
   return [{ ...likely('expected-node-absent', text), place: fact.place }];
 }
+
+/** The causes that `formationClues` can suggest. */
+export const formationClueCauses: readonly string[] = ['differs-from-project', 'expected-node-absent'];

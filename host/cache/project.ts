@@ -26,6 +26,10 @@ export interface ProjectCache extends Recorder {
    * cache nothing.
    */
   compute<Answer>(slot: CacheSlot, work: () => Answer, toKeep: (answer: Answer) => unknown): Answer;
+  /** Returns a digest of all the project's files, or undefined if the cache does not have their current state. */
+  digest(): string | undefined;
+  /** Like `remember`, for a result of the whole project. A change to any file or to `inputs`, which is plain data, invalidates it. */
+  rememberWhole<Value>(kind: string, inputs: unknown, work: () => Value): Value;
   /** Returns the data to save for the next run, or undefined if the cache file should stay as it is. */
   toStore(): StoredCache | undefined;
 }
@@ -191,6 +195,12 @@ export function createProjectCache(before: StoredCache): ProjectCache {
       return answer;
     },
     remember: (slot, work) => cache.find(slot) ?? cache.compute(slot, work, (value) => value),
+    digest: () => (isDisabled ? undefined : snapshot && digestOf(snapshot.manifests, [...snapshot.digests].sort().join('\n'))),
+    rememberWhole(kind, inputs, work) {
+      const text = snapshot?.files.get('mix.exs')?.text;
+      if (text === undefined) return work();
+      return cache.remember({ path: 'mix.exs', text, kind, key: `${cache.digest()} ${hashOf(inputs)}` }, () => withoutRecording(work));
+    },
     toStore() {
       if (isDisabled || (results.size === 0 && derived.size === 0 && changed.size === 0)) return undefined;
       const graph = createGraphWriter(stored.graph, (read) => safeAnswerTo(read) ?? failedReadHash);

@@ -23,7 +23,6 @@ const productOptions = {
 /** The options of each bundle. A release adds minification, and F5 adds source maps. */
 export const bundles: readonly (BuildOptions & { readonly outfile: string })[] = [
   { ...productOptions, entryPoints: ['cli/src/start.ts'], outfile: 'dist/cli.js', banner: { js: '#!/usr/bin/env node' } },
-  { ...productOptions, entryPoints: ['cli/src/check/main.ts'], outfile: 'dist/check.js' },
   { ...productOptions, entryPoints: ['cli/src/main.ts'], outfile: 'dist/commands.js' },
   { ...productOptions, entryPoints: ['cli/src/lint/parser-thread-main.ts'], outfile: 'dist/parser-thread.js' },
   { ...productOptions, entryPoints: ['cli/src/start-for-editors.ts'], outfile: 'dist/server.js' },

@@ -1,5 +1,5 @@
 /**
- * Generates cli/src/options/known-names.json: the doctor's cause ids and each command's flags. `check` needs them, but does not bundle the
+ * Generates cli/src/options/known-names.json: the doctor's cause ids and each command's flags. `check` needs them, but does not load the
  * other commands.
  */
 import { commands } from '../../cli/src/commands/index';

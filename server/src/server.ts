@@ -258,9 +258,10 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   connection.onRequest(fileStatus, ({ uri }: FileParams) => answers.status(uri));
   connection.onRequest(racesInFile, ({ text }: { readonly text: string }) => racesIn(extract('test/netsplit/a.race.exs', text)));
   connection.onRequest(drillsInFile, ({ text }: { readonly text: string }) => drillsIn(extract('test/netsplit/a.drill.exs', text)));
-  connection.onRequest<ProjectReview, void>(reviewOfProject, ({ uri }: FileParams, token: CancellationToken) =>
-    reviewAt(uri, workspace, linting, token),
-  );
+  connection.onRequest<ProjectReview, void>(reviewOfProject, (request: FileParams & WorkDoneProgressParams, token: CancellationToken) => {
+    const progress = connection.window.attachWorkDoneProgress(request.workDoneToken);
+    return reviewAt(request.uri, { workspace, linting, pass: startPass?.(), progress, token });
+  });
   connection.onRequest<WorkspaceSummary, void>(lintWorkspace, async (request: WorkDoneProgressParams | null, token: CancellationToken) => {
     if (!support.dynamicPull) return new ResponseError(LSPErrorCodes.RequestFailed, 'The client does not support workspace diagnostics.');
     // A token that is cancelled already never calls its listeners.

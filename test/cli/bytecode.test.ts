@@ -9,7 +9,7 @@ const scriptThatPrints = (word: string): string => `console.log('${word}')`;
 
 /** The real loader with a one-line bundle and an empty cache. `run` returns what was printed, and how the bundle was loaded. */
 function installation(t: TestContext) {
-  const cwd = directory(t, { 'cli.js': readFileSync('dist/cli.js'), 'check.js': scriptThatPrints('old') });
+  const cwd = directory(t, { 'cli.js': readFileSync('dist/cli.js'), 'commands.js': scriptThatPrints('old') });
   const folder = path.join(cwd, 'cache/netsplit/bytecode');
   async function run(flags: readonly string[] = [], more: Readonly<Record<string, string>> = {}): Promise<string> {
     const env = { NODE_DEBUG: 'netsplit', NETSPLIT_BYTECODE_DIR: '', XDG_CACHE_HOME: path.join(cwd, 'cache'), ...more };
@@ -35,7 +35,7 @@ test('bytecode is cached separately for a changed source of equal length, and fo
   assert.equal(await run(), 'old, compiled');
   await run([], flags);
   assert.deepEqual([await run(), await run([], flags)], ['old, bytecode', 'old, bytecode']);
-  write(cwd, { 'check.js': scriptThatPrints('new') });
+  write(cwd, { 'commands.js': scriptThatPrints('new') });
   assert.deepEqual([await run(), await run()], ['new, compiled', 'new, bytecode']);
 });
 
@@ -85,14 +85,19 @@ test('a bundle loads after conversion to CRLF, and a damaged installation is rep
   const cwd = directory(t, {});
   cpSync('dist', cwd, { recursive: true });
   const run = () => asProcess(['check', '--no-cache', '--help'], { cwd, bundle: path.join(cwd, 'cli.js') });
-  const source = readFileSync('dist/check.js', 'utf8');
-  write(cwd, { 'check.js': source.replaceAll('\n', '\r\n') });
+  const source = readFileSync('dist/commands.js', 'utf8');
+  write(cwd, { 'commands.js': source.replaceAll('\n', '\r\n') });
   assert.match((await run()).stdout, /Usage: netsplit check/);
-  const cutTo = (length: number) => () => write(cwd, { 'check.js': source.slice(0, length) });
-  for (const damage of [cutTo(source.length / 2), cutTo(0), () => rmSync(path.join(cwd, 'check.js'))]) {
+  const cutTo = (length: number) => () => write(cwd, { 'commands.js': source.slice(0, length) });
+  for (const damage of [cutTo(source.length / 2), cutTo(0), () => rmSync(path.join(cwd, 'commands.js'))]) {
     damage();
     const { status, stderr } = await run();
     assert.equal(status, 2);
     assert.match(stderr, /^netsplit: cannot load its code: .+ Install Netsplit again\.\n$/);
   }
+});
+
+test('the bundle is ASCII, which V8 keeps in half the memory', () => {
+  const others = readFileSync('dist/commands.js', 'utf8').match(/\P{ASCII}.{0,30}/gu);
+  assert.equal(others, null, `Write these characters of regular expressions as \\uXXXX: ${others}`);
 });

@@ -109,7 +109,10 @@ test("another build's cache is ignored, and obsolete cache folders are removed",
   const other = directory(t, {});
   cpSync(path.dirname(bundle), path.join(other, 'dist'), { recursive: true });
   cpSync('package.json', path.join(other, 'package.json'));
-  writeFileSync(path.join(other, 'dist/check.js'), readFileSync('dist/check.js', 'utf8').replaceAll('across midnight', 'across noon'));
+  writeFileSync(
+    path.join(other, 'dist/commands.js'),
+    readFileSync('dist/commands.js', 'utf8').replaceAll('across midnight', 'across noon'),
+  );
   const run = { cwd: directory(t, { 'a.ex': elapsedSource }), env: { XDG_CACHE_HOME: home } };
   assert.match((await asProcess(['check'], { ...run, bundle: path.join(other, 'dist/cli.js') })).stdout, /across noon/);
   assert.match((await asProcess(['check'], run)).stdout, /across midnight/);

@@ -29,7 +29,6 @@ test('the npm tarball installs offline, and lints through npx', async (t) => {
   const root = directory(t, { 'lib/elapsed.ex': elapsedSource });
   const { tarball, paths } = await pack();
   for (const file of [
-    'dist/check.js',
     'dist/cli.js',
     'dist/commands.js',
     'dist/commit.txt',

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { FileChangeType } from 'vscode-languageserver/node';
+import { CancellationTokenSource, FileChangeType, WorkDoneProgress } from 'vscode-languageserver/node';
 import { createExtractor } from '../../core/elixir/extract';
-import { rules } from '../../core/rules/index';
-import { lintWorkspace } from '../../core/workspace/protocol';
+import { lintWorkspace, reviewOfProject } from '../../core/workspace/protocol';
 import { write } from '../cli/netsplit';
 import { cacheClearingSource, files, inTransaction } from '../support/cross-file';
 import { changingProject, randomFrom } from '../support/random-changes';
+import { watchRules } from '../support/watch-rules';
 import { startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory, inMemoryWithoutCache } from './in-memory';
 import { problemsOf } from './problems';
@@ -35,21 +35,6 @@ async function startOn(t: TestContext, folder: string, transport = inMemory, wor
     return problems.all();
   }
   return { editor, problems, scan };
-}
-
-/** Returns a function that lists the files on which a rule has run since its last call. */
-function watchRules(t: TestContext): () => string[] {
-  const linted: string[] = [];
-  for (const rule of rules) {
-    const { check } = rule;
-    const watched: typeof check = (file, context) => {
-      linted.push(file.path);
-      return check.call(rule, file, context);
-    };
-    Object.assign(rule, { check: watched });
-    t.after(() => void Object.assign(rule, { check }));
-  }
-  return () => [...new Set(linted.splice(0))].sort();
 }
 
 async function checkedShop(t: TestContext, opened: keyof typeof shop, scope?: string) {
@@ -183,4 +168,40 @@ test('cached diagnostics equal fresh ones after random changes', async (t) => {
   }
   for (const kind of ['rename the file', 'delete the file', '.netsplit.json', 'unsaved']) assert.ok(done.join().includes(kind), kind);
   assert.ok(count.crossFile >= 3 && count.restarts >= 3 && count.cached < 0.8 * count.uncached, JSON.stringify(count));
+});
+
+test('a review after a scan lints no closed file again, and equals that of a server without a cache', async (t) => {
+  const [folder, random] = [temporaryFolder(t), randomFrom(7)];
+  const change = changingProject(folder, shop, random);
+  const [cached, plain] = [await startOn(t, folder), await startOn(t, folder, inMemoryWithoutCache)];
+  const reviewOn = ({ editor }: typeof cached) => editor.connection.sendRequest(reviewOfProject, { uri: uriOf(folder, 'mix.exs') });
+  await cached.scan();
+  const linted = watchRules(t);
+  await reviewOn(cached);
+  assert.deepEqual(linted(), []);
+  const [reviews, paths] = [new Set<string>(), new Set(Object.keys(shop))];
+  for (let round = 0; round < 12; round++) {
+    const done = change();
+    for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) paths.add(file);
+    const changes = [...paths].map((file) => ({ uri: uriOf(folder, file), type: FileChangeType.Changed }));
+    for (const { editor } of [cached, plain]) await editor.connection.sendNotification('workspace/didChangeWatchedFiles', { changes });
+    const review = await reviewOn(plain);
+    assert.deepEqual([await reviewOn(cached), await reviewOn(cached)], [review, review], done);
+    reviews.add(JSON.stringify(review));
+  }
+  assert.ok(reviews.size > 3, 'The changes change the review.');
+});
+
+test('a review reports its progress, and stops when it is cancelled', async (t) => {
+  const folder = temporaryFolder(t);
+  write(folder, shop);
+  const { connection } = (await startOn(t, folder)).editor;
+  const cancellation = new CancellationTokenSource();
+  const kinds: string[] = [];
+  connection.onProgress(WorkDoneProgress.type, 'review', ({ kind }) => void kinds.push(kind));
+  const request = { uri: uriOf(folder, 'mix.exs'), workDoneToken: 'review' };
+  await connection.sendRequest(reviewOfProject, request);
+  assert.deepEqual([...new Set(kinds)], ['begin', 'report', 'end']);
+  cancellation.cancel();
+  await assert.rejects(connection.sendRequest(reviewOfProject, request, cancellation.token), /Cancelled/);
 });

@@ -39,7 +39,7 @@ export async function diagnose(cwd: string, text?: string, file?: string, probe 
   }
   if (!hasText) throw new Failure('The log is empty.');
   const root = await run.workspace.projects.rootOf(withForwardSlashes(cwd));
-  const diagnosis = finishReading(reader, root === undefined ? undefined : await readProject(root, host, run));
+  const diagnosis = finishReading(reader, root === undefined ? undefined : await readProject(root, host, run, reader));
   if (file !== undefined && (await findFileMistakenForLog(diagnosis, [file], cwd)))
     throw new Failure(`\`${file}\` is a file of a project, not a log. To diagnose the project, call \`doctor\` without arguments.`);
   return briefDiagnosis(diagnosis);

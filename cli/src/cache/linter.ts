@@ -1,9 +1,11 @@
 /** Wraps a linter so that it returns cached results while they are valid. */
 
 import type { CacheSlot } from '../../../core/analysis/sources/source-file';
-import type { LintFinding, LintResult } from '../../../core/lint/linter';
+import { isCap, type LintFinding, type LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
+import { rules as allRules } from '../../../core/rules/index';
 import type { ReadProblem } from '../../../core/text/problem';
+import { digestOf } from '../../../host/cache/digest';
 import type { FileJob, FileLinter, LintJob } from '../lint/file-linter';
 import type { Cache } from './index';
 
@@ -12,23 +14,52 @@ type StoredFinding = Omit<LintFinding, 'rule'> & { readonly rule: string };
 interface StoredFindings {
   readonly findings: readonly StoredFinding[];
   readonly suppressed: readonly StoredFinding[];
+  readonly caps: readonly { readonly rule: string; readonly error: unknown }[];
+  /** The line widths for which the edits were formatted. */
+  readonly widths: string;
 }
 
-export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cache): FileLinter {
+/** A file has one result of each kind, so that a run of one kind does not replace the results of another. */
+type FindingsKind = 'findings' | 'findings with suggestions' | 'findings of some rules';
+
+/** With `ignoresEdits`, the findings may have the edits of another run, or none. */
+export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cache, ignoresEdits = false): FileLinter {
   const byId = new Map(rules.map((rule) => [rule.id, rule]));
-  const ruleOf = (id: string): Rule => byId.get(id) as Rule;
-  const restored = (findings: readonly StoredFinding[]): readonly LintFinding[] =>
-    findings.map((each) => ({ ...each, rule: ruleOf(each.rule) }));
+  const hasAllRules = rules.length === allRules.length;
+  const rulesKey = hasAllRules ? '' : digestOf(...byId.keys());
+  const restored = <Item extends { readonly rule: string }>(items: readonly Item[]) =>
+    items.map(({ rule, ...rest }) => ({ ...rest, rule: byId.get(rule) as Rule }));
 
   const cached = <Value>(job: Omit<FileJob, 'project'>, kind: string, key: string, work: () => Value): Value =>
     cache.of(job.settings.root).remember(slotOf(job, kind, key), work);
 
+  function candidateIds(job: FileJob): readonly string[] {
+    const [key, find] = [job.settings.identity(), () => linter.candidates(job).map(({ id }) => id)];
+    if (hasAllRules) return cached(job, 'candidates', key, find);
+    const amongAll = cache.of(job.settings.root).find<readonly string[]>(slotOf(job, 'candidates', key));
+    return amongAll ?? cached(job, 'candidates of some rules', key + rulesKey, find);
+  }
+
+  /** A rule can yield to another, so the findings of some rules are not a subset of those of all. */
+  function kindOf(job: LintJob): FindingsKind {
+    if (!hasAllRules) return 'findings of some rules';
+    return job.formatting ? 'findings with suggestions' : 'findings';
+  }
+
+  const findingsSlot = (job: LintJob, kind: FindingsKind): CacheSlot =>
+    slotOf(job, kind, [job.settings.identity(), rulesKey, ...job.candidates.map(({ id }) => id)].join());
+
   /** With `--changed-since`, findings are not cached: reads of the old version of the project are not recorded. */
-  const findingsFor = (job: LintJob): StoredFindings | undefined =>
-    job.previous ? undefined : cache.of(job.settings.root).find(findingsSlot(job));
+  function findingsFor(job: LintJob): StoredFindings | undefined {
+    if (job.previous) return undefined;
+    const find = (kind: FindingsKind) => cache.of(job.settings.root).find<StoredFindings>(findingsSlot(job, kind));
+    const own = find(kindOf(job));
+    if (ignoresEdits) return own ?? find('findings with suggestions');
+    return own?.widths === widthsOf(job) ? own : undefined;
+  }
 
   return {
-    candidates: (job) => cached(job, 'candidates', job.settings.identity(), () => linter.candidates(job).map(({ id }) => id)).map(ruleOf),
+    candidates: (job) => candidateIds(job).flatMap((id) => byId.get(id) ?? []),
     // The value is wrapped in an array, because a bare undefined would count as a cache miss.
     problemOf: (job, quickly) =>
       cached<readonly [ReadProblem | undefined]>(job, quickly ? 'delimiters' : 'syntax', '', () => [linter.problemOf(job, quickly)])[0],
@@ -37,11 +68,16 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
       const known = findingsFor(job);
       if (!known)
         return cache.of(job.settings.root).compute(
-          findingsSlot(job),
+          findingsSlot(job, kindOf(job)),
           () => linter.lint(job),
-          ({ result }) => (job.previous ? undefined : toStored(result)),
+          ({ result }) => (job.previous ? undefined : toStored(result, widthsOf(job))),
         );
-      const result = { findings: restored(known.findings), suppressed: restored(known.suppressed), failures: [], settled: [] };
+      const result = {
+        findings: restored(known.findings),
+        suppressed: restored(known.suppressed),
+        failures: restored(known.caps),
+        settled: [],
+      };
       // Build the rest of the return value cheaply: without candidate rules, nothing is linted or parsed.
       return { ...linter.lint({ ...job, candidates: [] }), result };
     },
@@ -55,15 +91,12 @@ const slotOf = ({ settings: { root, path, file }, text }: Omit<FileJob, 'project
   key,
 });
 
-const findingsSlot = (job: LintJob): CacheSlot =>
-  slotOf(
-    job,
-    job.formatting ? 'findings with suggestions' : 'findings',
-    [job.settings.identity(), job.formatting?.width, job.fixFormatting?.width, ...job.candidates.map(({ id }) => id)].join(),
-  );
+const widthsOf = ({ formatting, fixFormatting }: LintJob): string => `${formatting?.width} ${fixFormatting?.width}`;
 
 /** Returns undefined if a rule crashed, so that the result is not cached and every run reports the crash. */
-function toStored({ findings, suppressed, failures }: LintResult): StoredFindings | undefined {
+function toStored({ findings, suppressed, failures }: LintResult, widths: string): StoredFindings | undefined {
   const plain = ({ rule, suggestions: _, unless: __, ...rest }: LintFinding): StoredFinding => ({ ...rest, rule: rule.id });
-  return failures.length > 0 ? undefined : { findings: findings.map(plain), suppressed: suppressed.map(plain) };
+  if (!failures.every(isCap)) return undefined;
+  const caps = failures.map(({ rule, error }) => ({ rule: rule.id, error }));
+  return { findings: findings.map(plain), suppressed: suppressed.map(plain), caps, widths };
 }

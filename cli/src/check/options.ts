@@ -16,7 +16,7 @@ import {
 } from '../options/arguments';
 import { expandPathPattern } from '../options/path-patterns';
 import { pathsOf } from '../options/project-argument';
-import { flagsAndExitStatusHelp, lintProgressOf, sharedFlags } from '../options/shared-flags';
+import { cacheFlags, flagsAndExitStatusHelp, lintProgressOf, sharedFlags } from '../options/shared-flags';
 import { type ReportOptions, readReportOptions } from '../output/destinations';
 import type { Host } from '../terminal/host';
 
@@ -46,7 +46,7 @@ const ownFlags: Flags = {
     help: 'number of threads (default: 2; 1 for small projects and with --timings)',
   },
   timings: { help: 'print a timing breakdown to stderr' },
-  'no-cache': { help: 'neither read nor write the cache' },
+  ...cacheFlags,
 };
 
 const commonFlags = sharedFlags(formatNames, 'pretty on a terminal or GitHub, else concise');

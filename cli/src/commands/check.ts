@@ -7,8 +7,7 @@ import { formatLimitAmount, limits } from '../../../core/text/limits';
 import { countWithNoun } from '../../../core/text/words';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { decode, withForwardSlashes } from '../../../host/disk';
-import { openCacheFiles } from '../cache/files';
-import { openCache } from '../cache/index';
+import { cacheOf } from '../cache/index';
 import { applySuggestion, readChoice } from '../check/apply-suggestion';
 import { explainLine, parsePathAndLine } from '../check/explain-line';
 import { explainProject } from '../check/explain-project';
@@ -54,13 +53,12 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const threads = createParserThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
   // No cache when fixing: it covers one version of the project, and each fix makes a new one. None for `--why`, which must observe which
   // files are parsed.
-  const cache =
-    parsed.has('no-cache') || parsed.has('why') || options.fixing !== 'none' ? undefined : openCache(openCacheFiles(host), host.cwd);
+  const cache = parsed.has('why') || options.fixing !== 'none' ? undefined : cacheOf(parsed, host);
   const run = await openWorkspace(host.cwd, paths, { configuration, timings, past, threads, cache });
   const { workspace, disk } = run;
   const suggesting = [options, ...options.outputs].some(({ format }) => ['pretty', 'json', 'jsonl'].includes(format));
   const showsFixes = [options, ...options.outputs].some(({ format }) => format === 'sarif');
-  const request = { ...run, asked, rules, suggesting, showsFixes, fixing: options.fixing, cwd: host.cwd, timings, threads, cache };
+  const request = { ...run, asked, rules, suggesting, showsFixes, fixing: options.fixing, cwd: host.cwd, timings, threads };
   if (parsed.has('why')) {
     if (paths.length > 0) throw new Failure('`--why` already specifies the file. Remove the other paths.');
     const { file, line } = parsePathAndLine(parsed.value('why') ?? '');

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { createDoctor, type Doctor } from '../../../doctor/doctor';
 import { probeScript } from '../../../doctor/probe/script';
 import { withForwardSlashes } from '../../../host/disk';
+import { cacheOf } from '../cache/index';
 import { causeRules } from '../doctor/causes';
 import { findingsFrom } from '../doctor/findings';
 import { bytesOfFile, finishReading, streamText, withByteCount } from '../doctor/input';
@@ -18,7 +19,7 @@ import { jsonReport } from '../format/json';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { type Flags, formatOf, type ParsedArguments, rejectConflictingFlags } from '../options/arguments';
 import { isDirectory, isProjectDirectory, projectAt } from '../options/project-argument';
-import { flagsAndExitStatusHelp, lintProgressOf, sharedFlags, statusLineOf } from '../options/shared-flags';
+import { cacheFlags, flagsAndExitStatusHelp, lintProgressOf, sharedFlags, statusLineOf } from '../options/shared-flags';
 import { openConfiguredWorkspace, openReporter } from '../output/publish-findings';
 import { findingsOf } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -32,6 +33,7 @@ const ownFlags: Flags = {
   all: { help: 'show every possible cause in full (pretty)' },
   'no-project': { help: 'use only the logs, and no project' },
   probe: { help: 'print a read-only Elixir script that collects the state of a running cluster' },
+  ...cacheFlags,
 };
 
 const commonFlags = sharedFlags(formatNames, 'pretty', defaultFailOn);
@@ -75,14 +77,14 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const rules = causeRules();
   const { asked, baselinesOf, write } = openReporter(parsed, host, 'doctor', rules, defaultFailOn);
   const { directory, logs } = inputsOf(parsed, host.cwd);
-  const opened = await findProject(parsed, directory, logs.length === 0, host.cwd);
+  const opened = await findProject(parsed, directory, logs.length === 0, host);
   if (directory !== undefined && !parsed.has('project') && !isProjectDirectory(directory, host.cwd))
     host.note(`diagnosing the whole Mix project that \`${directory}\` is in. To read logs, pass their files.`);
   // A log can be anywhere, so the project's baseline applies to all causes.
   const manifest = path.join(opened?.root ?? host.cwd, 'mix.exs');
   const baselineOf = await baselinesOf(opened, [manifest]);
   const reader = logs.length > 0 ? await readLogs(logs, parsed, host) : undefined;
-  const project = opened && (await readProject(opened.root, host, opened, lintProgressOf(parsed, host)));
+  const project = opened && (await readProject(opened.root, host, opened, reader, lintProgressOf(parsed, host)));
   const diagnosis: FullDiagnosis =
     project && !reader
       ? { ...diagnoseFiles(project), deployments: deploymentSummariesOf(project.formation) }
@@ -137,11 +139,15 @@ async function findProject(
   parsed: ParsedArguments,
   given: string | undefined,
   isNeeded: boolean,
-  cwd: string,
+  host: Host,
 ): Promise<(RunWorkspace & { readonly root: string }) | undefined> {
   if (parsed.has('no-project')) return undefined;
+  const { cwd } = host;
   const directory = given ?? '.';
-  const opened = await (parsed.has('config') ? openConfiguredWorkspace(parsed, directory, cwd) : openWorkspace(cwd, [directory]));
+  const cache = cacheOf(parsed, host);
+  const opened = await (parsed.has('config')
+    ? openConfiguredWorkspace(parsed, directory, cwd, cache)
+    : openWorkspace(cwd, [directory], { cache }));
   try {
     return { ...opened, root: await projectAt(directory, cwd, opened) };
   } catch (error) {

@@ -4,10 +4,12 @@ import path from 'node:path';
 import { documentOf } from '../../../core/review/document';
 import { reviewMarkdown } from '../../../core/review/markdown';
 import { reviewMermaid } from '../../../core/review/mermaid';
-import { type Review, reviewProject } from '../../../core/review/review';
+import { type Review, type ReviewInput, reviewProject } from '../../../core/review/review';
 import { placeIn } from '../../../core/workspace/places';
 import { reviewContextOf } from '../../../core/workspace/review-context';
+import { cachedReview } from '../../../host/cache/review';
 import { withForwardSlashes } from '../../../host/disk';
+import { cacheOf } from '../cache/index';
 import { Failure } from '../failure';
 import { relativePath } from '../files/shown-paths';
 import type { LintProgressCallback } from '../lint/lint-paths';
@@ -15,7 +17,7 @@ import { lintProject } from '../lint/lint-paths';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { describeFlags, type Flags, formatOf, helpFlag, type ParsedArguments } from '../options/arguments';
 import { pathsOf, projectAt } from '../options/project-argument';
-import { lintProgressOf, projectFlags } from '../options/shared-flags';
+import { cacheFlags, lintProgressOf, projectFlags } from '../options/shared-flags';
 import { findingsOf, mergeResultsByCause } from '../output/report';
 import { formatTable } from '../terminal/columns';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -27,6 +29,7 @@ const formatNames = ['markdown', 'json', 'mermaid'] as const;
 const flags: Flags = {
   format: { value: 'FORMAT', help: `${formatNames.join(', ')} (default: markdown)` },
   evidence: { help: 'also list every component, location and finding (markdown)' },
+  ...cacheFlags,
   ...projectFlags,
   ...helpFlag,
 };
@@ -57,7 +60,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (extra !== undefined)
     throw new Failure(`\`netsplit review\` takes one path, got the extra argument \`${extra}\`. Review one project at a time.`);
   const format = formatOf(parsed, formatNames, 'markdown');
-  const run = await openWorkspace(host.cwd, [given], { configuration: parsed.value('config') });
+  const run = await openWorkspace(host.cwd, [given], { configuration: parsed.value('config'), cache: cacheOf(parsed, host) });
   const root = (await projectBelow(given, host, run)) ?? (await projectAt(given, host.cwd, run));
   const reviewed = await reviewOf(root, host, run, lintProgressOf(parsed, host));
   const isForPerson = host.stdout.isTTY && parsed.value('format') === undefined;
@@ -99,7 +102,7 @@ export async function reviewOf(
   progress?: LintProgressCallback,
 ): Promise<Review> {
   const { project, before, notes } = await lintProject(root, { progress }, host, run);
-  return reviewProject({
+  const input: ReviewInput = {
     project,
     ...(await reviewContextOf(run.workspace, project)),
     name: path.basename(root),
@@ -118,7 +121,10 @@ export async function reviewOf(
       const source = run.disk.read(placeIn(root, file));
       return source.kind === 'text' ? source.text : undefined;
     },
-  });
+  };
+  const reviewed = run.cache ? cachedReview(input, run.cache.of) : reviewProject(input);
+  run.cache?.close();
+  return reviewed;
 }
 
 function renderReview(reviewed: Review, format: (typeof formatNames)[number], evidence: boolean): string {

@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Diagnosis } from '../../../doctor/diagnosis';
-import { type Doctor, type KnownProject, ProbeOutputError } from '../../../doctor/doctor';
+import { type Doctor, doctorRules, type KnownProject, ProbeOutputError } from '../../../doctor/doctor';
 import { headSize, logEncodingOf } from '../../../doctor/log/encoding';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
@@ -49,8 +49,15 @@ export async function streamText(source: ByteStream, shown: string, push: (text:
 
 /** Ends the input and returns the diagnosis. Throws a `Failure` if the input has incomplete output of the probe script. */
 export function finishReading(reader: Doctor, project: KnownProject | undefined): Diagnosis {
+  return withProbeErrors(() => reader.finish(project));
+}
+
+/** Returns the rules whose findings the diagnosis will show. Without a reader, that is a diagnosis of the files alone. */
+export const rulesToShow = (reader: Doctor | undefined): readonly string[] => (reader ? withProbeErrors(reader.rules) : doctorRules());
+
+function withProbeErrors<Result>(work: () => Result): Result {
   try {
-    return reader.finish(project);
+    return work();
   } catch (error) {
     throw error instanceof ProbeOutputError ? new Failure(error.message) : error;
   }

@@ -9,13 +9,14 @@ import { exclusionOf } from '../../../core/project/production';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import type { Diagnosis } from '../../../doctor/diagnosis';
-import { diagnoseProject, doctorRules, type KnownProject } from '../../../doctor/doctor';
+import { type Doctor, diagnoseProject, type KnownProject } from '../../../doctor/doctor';
 import { relativePath } from '../files/shown-paths';
 import { type LintProgressCallback, lintProject } from '../lint/lint-paths';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { directoryAt } from '../options/project-argument';
 import { findingsOf } from '../output/report';
 import type { Host } from '../terminal/host';
+import { rulesToShow } from './input';
 
 export interface DoctorProject extends KnownProject {
   readonly formation: Formation;
@@ -27,13 +28,16 @@ export interface DeploymentSummary {
   readonly rows: readonly (Omit<DeploymentRow, 'place'> & { readonly place?: { readonly path: string; readonly line: number } })[];
 }
 
+/** `reader` has read the logs, if there are any. */
 export async function readProject(
   root: string,
   host: Pick<Host, 'cwd' | 'note'>,
   run: RunWorkspace,
+  reader?: Doctor,
   progress?: LintProgressCallback,
 ): Promise<DoctorProject> {
-  const { project, before } = await lintProject(root, { rules: rules.filter(({ id }) => doctorRules.has(id)), progress }, host, run);
+  const ids = rulesToShow(reader);
+  const { project, before } = await lintProject(root, { rules: rules.filter(({ id }) => ids.includes(id)), progress }, host, run);
   const findings = findingsOf(before).map(({ path: shown, finding: { rule, message, range } }) => ({
     rule: rule.id,
     message,
@@ -41,8 +45,14 @@ export async function readProject(
     range,
     line: positionAt(before.documents.get(shown)?.starts ?? [0], range.start).line,
   }));
-  const inProduction = findings.filter((finding) => !exclusionOf(project.code, project, finding));
-  return { findings: inProduction, formation: formationOf(project), names: resolvePlaceholderNames(project) };
+  const read = (): DoctorProject => ({
+    findings: findings.filter((finding) => !exclusionOf(project.code, project, finding)),
+    formation: formationOf(project),
+    names: resolvePlaceholderNames(project),
+  });
+  const known = run.cache?.of(root).rememberWhole('doctor', findings, read) ?? read();
+  run.cache?.close();
+  return known;
 }
 
 /** Diagnoses the project's files. The probe's command becomes a pipeline that can be pasted into a terminal. */

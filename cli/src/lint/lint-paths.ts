@@ -12,12 +12,12 @@ import { describeNote, findingsOf } from '../output/report';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 import { findTargets, type Target } from './find-targets';
-import { type LintRun, lintTargets } from './lint-targets';
+import { type LintRequest, type LintRun, lintTargets } from './lint-targets';
 import { openWorkspace, type RunWorkspace } from './open-workspace';
 
 export type LintProgressCallback = (done: number, total: number) => void;
 
-interface LintPathsOptions {
+interface LintPathsOptions extends Pick<LintRequest, 'keepsProjects' | 'ignoresEdits'> {
   /** The rules to run. Defaults to all. */
   readonly rules?: readonly Rule[];
   /** Rule levels and a profile that override the configuration. */
@@ -31,7 +31,7 @@ interface LintPathsOptions {
 /** Lints the paths with their configuration, and reports unreadable files through `note`. */
 export async function lintPaths(
   paths: readonly string[],
-  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, suggesting = false, progress }: LintPathsOptions,
+  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, progress, ...options }: LintPathsOptions,
   { cwd, note }: Pick<Host, 'cwd' | 'note'>,
   opened: RunWorkspace,
 ): Promise<LintRun> {
@@ -42,25 +42,26 @@ export async function lintPaths(
     asked,
     rules: wanted,
     cwd,
-    suggesting,
+    ...options,
     ...(progress && { progress }),
   });
   for (const one of [...notes, ...run.notes]) note(oneLine(describeNote(one)));
   return run;
 }
 
-/** Lints the files of one project, without those of projects inside it. */
+/** Lints the files of one project, without those of projects inside it. The findings' edits must not be used. The caller closes the cache. */
 export async function lintProject(
   root: string,
-  wanted: Omit<LintPathsOptions, 'choose'>,
+  wanted: Pick<LintPathsOptions, 'rules' | 'progress'>,
   host: Pick<Host, 'cwd' | 'note'>,
   opened: RunWorkspace,
 ): Promise<LintRun & { readonly project: ProjectFacts }> {
   wanted.progress?.(0, 0);
+  const choose = (targets: readonly Target[]) => targets.filter(({ settings }) => settings.root === root);
+  const run = await lintPaths([root], { ...wanted, choose, keepsProjects: true, ignoresEdits: true }, host, opened);
   const project = await opened.workspace.projects.factsOf(root);
   if (!project) throw new Failure(`the project \`${relativePath(host.cwd, root)}\` cannot be read.`);
-  const choose = (targets: readonly Target[]) => targets.filter(({ settings }) => settings.root === root);
-  return { project, ...(await lintPaths([root], { ...wanted, choose }, host, opened)) };
+  return { project, ...run };
 }
 
 /** Lints with the `wanted` rules in the strict profile, and returns each finding with the surrounding code before and after its fix. */

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { roleOf } from '../../../core/analysis/sources/file-role';
 import { onceFor } from '../../../core/elixir/facts';
 import { overrideWithSettings, type UserSettings } from '../../../core/lint/configuration';
-import type { LintResult } from '../../../core/lint/linter';
+import { causeOfFailure, type LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import { isTooLongYaml } from '../../../core/project/platforms/yaml';
 import { manifestProblemOf } from '../../../core/project/problem';
@@ -75,6 +75,10 @@ export interface LintRequest {
   /** The paths of the files most recently lowered to IR, which are linted first. */
   readonly lowered?: RunWorkspace['lowered'];
   readonly cache?: Cache | undefined;
+  /** Whether the caller goes on to analyse the projects. They then stay in memory, and the caller closes the cache. */
+  readonly keepsProjects?: boolean;
+  /** Whether the caller uses no fix or suggestion, so that cached findings serve with or without them. */
+  readonly ignoresEdits?: boolean;
   /** Whether the report shows suggestions. */
   readonly suggesting?: boolean;
   /** Whether the report includes fixes even without `suggesting`, as SARIF does. */
@@ -107,7 +111,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const linter = createLinter(timedRules, workspace);
   // Bypass the result cache for `watch` and `--timings`, which need the rules to run.
   const steps =
-    cache && !watch && timings === noTimings ? withCache(createFileLinter(linter), timedRules, cache) : createFileLinter(linter);
+    cache && !watch && timings === noTimings
+      ? withCache(createFileLinter(linter), timedRules, cache, request.ignoresEdits)
+      : createFileLinter(linter);
   const notes: ProblemNote[] = [];
   const skipped = new Set<string>();
   const { coverage, examine, notes: problems } = createSyntaxCoverageTracker(steps);
@@ -266,16 +272,15 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     }
     before.add(linted, group);
     after.add(fixing === 'none' ? linted : await fixGroup(root, group, linted), group);
-    if (root !== undefined) {
-      if (group.has(placeIn(root, 'mix.exs'))) notes.push(...lockfileNotes(root, request));
-      projects.drop(root);
-    }
+    if (root !== undefined && group.has(placeIn(root, 'mix.exs'))) notes.push(...lockfileNotes(root, request));
+    if (request.keepsProjects) continue;
+    if (root !== undefined) projects.drop(root);
     threads?.forget();
     cache?.save(root);
     // Free the texts of files without findings, which the report does not need. `--changed-since` reads them again, so it keeps all.
     if (!past) for (const file of group.keys()) if (!linted.get(file)?.result.findings.length) disk.release?.(file);
   }
-  cache?.close();
+  if (!request.keepsProjects) cache?.close();
   const files = targets.length - skipped.size - coverage.incomplete - coverage.templates;
   const [first, last] = [before.all(), after.all()];
   const withFindings = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
@@ -367,6 +372,5 @@ function skippedFileNote(target: Target, { kind, reason }: Exclude<ReadResult, S
 
 function failureNote(shown: string, { rule, error }: LintResult['failures'][number]): ProblemNote {
   const message = `the rule \`${rule.id}\` did not finish, findings may be missing: ${error instanceof Error ? error.message : error}`;
-  const cap = typeof error === 'string' ? `: ${error}` : '';
-  return { path: shown, message, cause: `the rule \`${rule.id}\` did not finish${cap}`, fatal: false };
+  return { path: shown, message, cause: causeOfFailure({ rule, error }), fatal: false };
 }

@@ -15,6 +15,7 @@ import { noTimings, type Timings } from './timings';
 export interface RunWorkspace {
   readonly workspace: Workspace;
   readonly disk: CachingDisk;
+  readonly cache: Cache | undefined;
   /** The paths of the files that were lowered to IR, most recent last. */
   readonly lowered: string[];
   /** The workspace at the base commit of `--changed-since`. */
@@ -52,6 +53,7 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   const lowered: string[] = [];
   const open = (files: CachingDisk, cache?: Cache): RunWorkspace => ({
     disk: files,
+    cache,
     lowered,
     workspace: createWorkspace({
       files,

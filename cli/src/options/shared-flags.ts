@@ -12,6 +12,9 @@ export const projectFlags: Flags = {
   'no-progress': { help: 'do not show progress' },
 };
 
+/** The flags of the commands that share the cache of `check`. */
+export const cacheFlags: Flags = { 'no-cache': { help: 'neither read nor write the cache' } };
+
 /** Returns the reporting flags of a command. `format` and `failOn` are the defaults to show in the help. */
 export const sharedFlags = (formats: readonly string[], format: string, failOn = 'warning'): Flags => ({
   format: { value: 'FORMAT', help: `${formats.join(', ')}\n(default: ${format})` },

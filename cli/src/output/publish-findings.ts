@@ -1,7 +1,9 @@
 /** Reports the findings of `doctor`, `race`, `drill` and `verify`, with the same formats and baselines as `check`. */
+
 import path from 'node:path';
 import type { UserSettings } from '../../../core/lint/configuration';
 import type { Severity } from '../../../core/lint/rule';
+import type { Cache } from '../cache/index';
 import { Failure } from '../failure';
 import { type FormatName, formats } from '../format/formats';
 import { targetOf } from '../lint/find-targets';
@@ -113,8 +115,13 @@ export function openReporter(
 }
 
 /** Opens a directory's workspace, honouring `--config`. Throws a `Failure` if the configuration is invalid. */
-export async function openConfiguredWorkspace(parsed: ParsedArguments, directory: string, cwd: string): Promise<RunWorkspace> {
-  const opened = await openWorkspace(cwd, [directory], { configuration: parsed.value('config') });
+export async function openConfiguredWorkspace(
+  parsed: ParsedArguments,
+  directory: string,
+  cwd: string,
+  cache?: Cache,
+): Promise<RunWorkspace> {
+  const opened = await openWorkspace(cwd, [directory], { configuration: parsed.value('config'), cache });
   const manifest = { file: path.resolve(cwd, directory, 'mix.exs'), shown: 'mix.exs', named: true };
   await targetOf(manifest, opened.workspace, { levels: new Map() }, cwd);
   return opened;

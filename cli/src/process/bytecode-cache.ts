@@ -17,7 +17,7 @@ export interface BytecodeEntry {
   remove(): void;
 }
 
-/** An installation has two entries of about 10 MB, and a user's projects may pin several versions. */
+/** An installation has one entry of about 12 MB, and a user's projects may pin several versions. */
 const maxEntries = 8;
 
 const checksumLength = 8;

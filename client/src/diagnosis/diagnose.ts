@@ -51,7 +51,7 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
       if (token.isCancellationRequested) return undefined;
       progress.report({ message: 'checking the project' });
       // If the project cannot be read, the log alone still gives a useful diagnosis.
-      const answer = await readProject(client, file, [...doctorRules], token).catch(
+      const answer = await readProject(client, file, doctor?.rules() ?? doctorRules(), token).catch(
         () => 'The project’s files could not be checked. For details, choose “Show Log” in “Netsplit: Troubleshoot the Extension”.',
       );
       const project = typeof answer === 'string' ? undefined : answer;

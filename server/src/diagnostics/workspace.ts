@@ -20,6 +20,7 @@ import type { WorkspaceSummary } from '../../../core/workspace/protocol';
 import type { CachedPass } from '../../../host/cache/passes';
 import type { OverlayFileSystem } from '../files/open-files';
 import type { FoundFiles, WorkspaceFiles } from '../files/workspace-files';
+import { createFileProgress } from '../protocol/file-progress';
 import { logRejection } from '../protocol/logged-failures';
 import { normalizedPathOf } from '../protocol/uris';
 import type { ReportCache } from './result-ids';
@@ -31,9 +32,6 @@ const reportBatchSize = 20;
 const progressDelayMs = 500;
 
 const progressTitle = 'Netsplit: linting the workspace';
-
-/** How often a scan yields to the event loop between files, so that messages such as a cancellation are handled. */
-const yieldIntervalMs = 20;
 
 export interface WorkspaceDiagnostics {
   pull(
@@ -133,7 +131,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     previous: ReadonlyMap<string, string>,
   ): AsyncGenerator<WorkspaceDocumentDiagnosticReport> {
     const seen = new Set<string>();
-    let breath = performance.now();
+    const countFile = createFileProgress(uris.length, () => [scan, ...asked].map(({ progress }) => progress));
     // Lint the files with findings first, so that fixed findings disappear quickly.
     for (const uri of new Set([...uris.filter(reports.hasFindings), ...uris])) {
       if (scan.token.isCancellationRequested) return;
@@ -152,12 +150,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       scan.files++;
       scan.findings += diagnostics.length;
       yield { ...reports.of(name, diagnostics, previous.get(name)), uri: name, version: document?.version ?? null };
-      if (performance.now() - breath > yieldIntervalMs) {
-        for (const { progress } of [scan, ...asked])
-          progress?.report(Math.round((100 * scan.files) / uris.length), `${scan.files} of ${uris.length} files`);
-        await new Promise((resume) => setTimeout(resume));
-        breath = performance.now();
-      }
+      await countFile();
     }
     if (scan.token.isCancellationRequested) return;
     for (const [file, { uri }] of results) if (!seen.has(uri)) results.delete(file);

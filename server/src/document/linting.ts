@@ -49,7 +49,7 @@ export interface LintService {
    * Returns the syntax error or exceeded limit, if any, that prevents a full check of the text. Undefined for a text too large to lint at
    * all.
    */
-  problemOf(settings: FileSettings, text: string): FileStatus['problem'];
+  problemOf(settings: FileSettings, text: string, pass?: CachedPass): FileStatus['problem'];
 }
 
 /** How long an interactive lint waits for the project to load before it lints the file alone. */
@@ -122,8 +122,8 @@ export function createLintService({ rules, workspace, settingsOf, named, onLate,
     };
   };
 
-  const problemOf: LintService['problemOf'] = (settings, text) => {
-    const problem = isTooLarge(text, settings.path) ? undefined : linter.problemOf(settings, text);
+  const problemOf: LintService['problemOf'] = (settings, text, pass) => {
+    const problem = isTooLarge(text, settings.path) ? undefined : (pass ?? linter).problemOf(settings, text);
     return (
       problem && {
         ...positionAt(lineStarts(text), problem.at),

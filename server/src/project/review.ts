@@ -1,57 +1,95 @@
 /** Handles the cluster review request: lints every file of a project, and combines the findings with the project's facts. */
 
-import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
+import { type CancellationToken, LSPErrorCodes, ResponseError, type WorkDoneProgressReporter } from 'vscode-languageserver';
 import { mergeByCause } from '../../../core/lint/causes';
+import { causeOfFailure } from '../../../core/lint/linter';
+import type { ProjectFacts } from '../../../core/project/project';
 import { documentOf } from '../../../core/review/document';
 import type { UncheckedFile } from '../../../core/review/facts';
 import { reviewMarkdown } from '../../../core/review/markdown';
-import { type ProjectFinding, reviewProject } from '../../../core/review/review';
+import { type ProjectFinding, type Review, reviewProject } from '../../../core/review/review';
 import { codeSpan } from '../../../core/text/markdown';
-import { textOf } from '../../../core/workspace/files';
 import { nameOf, pathWithin, placeIn } from '../../../core/workspace/places';
 import type { ProjectReview } from '../../../core/workspace/protocol';
 import { reviewContextOf } from '../../../core/workspace/review-context';
 import type { Workspace } from '../../../core/workspace/workspace';
+import type { CachedPass } from '../../../host/cache/passes';
 import type { LintService } from '../document/linting';
 import { isTooLarge } from '../files/open-files';
+import { createFileProgress, yieldToMessages } from '../protocol/file-progress';
 import { uriOf } from '../protocol/uris';
 import { projectAt } from './project-at';
 
-/** Reviews the project that a file belongs to. */
-export async function reviewAt(
-  uri: string,
-  workspace: Workspace,
-  { linterAt, documentSettingsOf, problemOf }: LintService,
-  token: CancellationToken,
-): Promise<ProjectReview | ResponseError<void>> {
-  const { projects, files } = workspace;
-  const opened = await projectAt(uri, projects);
-  if ('none' in opened) return opened;
-  const { root, project } = opened;
+export interface ReviewOptions {
+  readonly workspace: Workspace;
+  readonly linting: LintService;
+  /** Undefined if the host has no cache. */
+  readonly pass: CachedPass | undefined;
+  readonly progress: WorkDoneProgressReporter | undefined;
+  readonly token: CancellationToken;
+}
+
+/** Reviews the project that a file belongs to. A cancelled review keeps what it has linted in the cache. */
+export async function reviewAt(uri: string, options: ReviewOptions): Promise<ProjectReview | ResponseError<void>> {
+  const { workspace, linting, pass, progress, token } = options;
+  progress?.begin('Netsplit: reviewing the cluster', 0);
+  try {
+    const opened = await projectAt(uri, workspace.projects);
+    if ('none' in opened) return opened;
+    const { root } = opened;
+    const inPass = (facts: ProjectFacts): ProjectFacts => pass?.factsOf(facts.root) ?? facts;
+    const project = inPass(opened.project);
+    const { cluster, pathDependencies = [] } = await reviewContextOf(workspace, project);
+    const unread = await unreadFilesOf(root, workspace, linting.documentSettingsOf);
+    const { findings, unchecked } = await lintFiles(project, options);
+    progress?.report(100, 'finding the distributed components');
+    await yieldToMessages();
+    if (token.isCancellationRequested) return new ResponseError(LSPErrorCodes.RequestCancelled, 'Cancelled');
+    const review = (pass?.review ?? reviewProject)({
+      cluster,
+      pathDependencies: pathDependencies.map(({ found, ...rest }) => ({
+        ...rest,
+        ...(found && { found: { ...found, project: inPass(found.project) } }),
+      })),
+      project,
+      name: nameOf(root),
+      findings,
+      unchecked: [...unchecked, ...unread],
+      textOf: project.textOf,
+    });
+    return answerOf(review, root);
+  } finally {
+    pass?.end(false);
+    progress?.done();
+  }
+}
+
+async function lintFiles(
+  { root, textOf }: ProjectFacts,
+  { workspace, linting, pass, progress, token }: ReviewOptions,
+): Promise<{ readonly findings: readonly ProjectFinding[]; readonly unchecked: readonly UncheckedFile[] }> {
   const findings: ProjectFinding[] = [];
   const unchecked: UncheckedFile[] = [];
-  for (const path of projects.pathsOf(root)) {
-    const text = await textOf(files, placeIn(root, path));
-    const lintText = text === undefined ? undefined : await linterAt(uriOf(placeIn(root, path)).toString(), true);
-    const found = text === undefined ? [] : mergeByCause(lintText?.(text).result.findings ?? []);
-    findings.push(
-      ...found.map(({ rule, severity, message, range, loweredFrom }) => ({ rule, severity, message, range, loweredFrom, path })),
-    );
-    const standing = await documentSettingsOf(uriOf(placeIn(root, path)).toString());
-    const problem = text === undefined || standing.notLinted ? undefined : problemOf(standing.settings, text);
+  const paths = workspace.projects.pathsOf(root);
+  const countFile = createFileProgress(paths.length, () => [progress]);
+  for (const path of paths) {
+    await countFile();
+    if (token.isCancellationRequested) break;
+    const uri = uriOf(placeIn(root, path)).toString();
+    const text = textOf(path);
+    const standing = await linting.documentSettingsOf(uri);
+    if (text === undefined || standing.notLinted) continue;
+    const result = (await linting.linterAt(uri, true, pass))?.(text).result;
+    for (const { rule, severity, message, range, loweredFrom } of mergeByCause(result?.findings ?? []))
+      findings.push({ rule, severity, message, range, loweredFrom, path });
+    for (const failure of result?.failures ?? []) unchecked.push({ path, line: 1, cause: causeOfFailure(failure) });
+    const problem = linting.problemOf(standing.settings, text, pass);
     if (problem && !problem.template) unchecked.push({ path, line: problem.line, cause: problem.cause });
-    if (token.isCancellationRequested) return new ResponseError(LSPErrorCodes.RequestCancelled, 'Cancelled');
   }
-  unchecked.push(...(await unreadFilesOf(root, workspace, documentSettingsOf)));
-  const context = await reviewContextOf(workspace, project);
-  const review = reviewProject({
-    ...context,
-    project,
-    name: nameOf(root),
-    findings,
-    unchecked,
-    textOf: (path) => projects.textOf(root, path),
-  });
+  return { findings, unchecked };
+}
+
+function answerOf(review: Review, root: string): ProjectReview {
   const document = documentOf(review);
   const markdown = reviewMarkdown(
     document,

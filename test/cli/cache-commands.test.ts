@@ -1,0 +1,100 @@
+/** `check`, `review`, `doctor` and `decide` share one cache, which never changes their results. */
+import assert from 'node:assert/strict';
+import { readdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { rules } from '../../core/rules/index';
+import { cacheClearingSource, clusteredApplication, files, inTransaction } from '../support/cross-file';
+import { changingProject, randomFrom } from '../support/random-changes';
+import { watchRules } from '../support/watch-rules';
+import { directory, netsplit, write } from './netsplit';
+
+const singleton = (name: string) =>
+  `defmodule ${name} do\n  use GenServer\n  def start_link(_), do: GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__})\nend\n`;
+
+const shop = {
+  ...files,
+  'lib/shop/application.ex': clusteredApplication,
+  'lib/prices.ex': cacheClearingSource,
+  'lib/updates.ex': inTransaction,
+  'lib/clock.ex': singleton('Shop.Clock'),
+  'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=none\nexport RELEASE_COOKIE=secret\n',
+};
+
+function cachedRunner(t: TestContext, cwd: string, home = directory(t, {})) {
+  return async (...args: readonly string[]) => {
+    const { stdout, ...rest } = await netsplit(args, { cwd, env: { XDG_CACHE_HOME: home } });
+    return { ...rest, stdout: stdout.replace(/"durationMs": \d+/, '') };
+  };
+}
+
+test('after random changes, each command gives the same result with and without the cache', async (t) => {
+  const [cwd, random] = [directory(t, {}), randomFrom(11)];
+  const [change, run] = [changingProject(cwd, shop, random), cachedRunner(t, cwd)];
+  const commands = [['check'], ['review'], ['doctor'], ['decide', '--kind', 'cart', '--name', 'basket', '--code', '.']];
+  const results = commands.map(() => new Set<string>());
+  const paths = () => readdirSync(cwd, { recursive: true, encoding: 'utf8' });
+  async function runAndUndo(...args: readonly string[]) {
+    const before = new Set(paths());
+    const outcome = await run(...args, '--format', 'json');
+    for (const file of paths()) if (!before.has(file)) rmSync(path.join(cwd, file), { recursive: true, force: true });
+    return outcome;
+  }
+  const done: string[] = [];
+  for (let round = 0; round < 60; round++) {
+    const at = random(commands.length);
+    const command = commands[at] ?? [];
+    done.push(command.join(' '));
+    const right = await runAndUndo(...command, '--no-cache');
+    assert.deepEqual([await runAndUndo(...command), await runAndUndo(...command)], [right, right], done.join('\n'));
+    if (right.status !== 2) results[at]?.add(JSON.stringify(right));
+    if (random(3) > 0) done.push(change());
+  }
+  assert.ok(
+    results.every(({ size }) => size > 1),
+    `The changes change each result: ${results.map(({ size }) => size)}`,
+  );
+});
+
+for (const format of ['pretty', 'concise', 'sarif']) {
+  test(`review takes the findings of \`check --format ${format}\`, and no command replaces another's`, async (t) => {
+    const run = cachedRunner(t, directory(t, shop));
+    const linted = watchRules(t);
+    await run('check', '--format', format);
+    await run('doctor');
+    assert.notDeepEqual(linted(), []);
+    for (const args of [['review'], ['doctor'], ['check', '--format', format]]) await run(...args);
+    assert.deepEqual(linted(), []);
+  });
+}
+
+test('--no-cache writes no cache', async (t) => {
+  const home = directory(t, {});
+  const run = cachedRunner(t, directory(t, shop), home);
+  for (const command of ['review', 'doctor']) assert.notEqual((await run(command, '--no-cache')).status, 2);
+  assert.deepEqual(readdirSync(home), ['.git']);
+});
+
+test('doctor runs a rule about names only if the log shows a name conflict', async (t) => {
+  const log = "[info] global: Name conflict terminating {'Elixir.Shop.Clock', #PID<0.1.0>}\n";
+  const run = cachedRunner(t, directory(t, { ...shop, 'a.log': log }));
+  const linted = watchRules(
+    t,
+    rules.filter(({ id }) => id.startsWith('global-')),
+  );
+  await run('doctor');
+  assert.deepEqual(linted(), []);
+  await run('doctor', 'a.log');
+  assert.ok(linted().includes('lib/clock.ex'));
+});
+
+test('a change in a path dependency changes the cached review', async (t) => {
+  const mixOf = (app: string, deps: string) =>
+    `defmodule P do\n  use Mix.Project\n  def project, do: [app: :${app}, deps: [${deps}]]\nend\n`;
+  const cwd = directory(t, { 'shop/mix.exs': mixOf('shop', '{:till, path: "../till"}'), 'till/mix.exs': mixOf('till', '') });
+  const run = cachedRunner(t, cwd);
+  for (const name of ['Till.First', 'Till.Second']) {
+    write(cwd, { 'till/lib/till.ex': singleton(name) });
+    assert.ok((await run('review', 'shop', '--evidence')).stdout.includes(name), name);
+  }
+});
