@@ -20,6 +20,7 @@ import { type Code, onceForName, onceForSummary } from '../summaries/project-cod
 import type { CallSite, FileSummary, Step, Summary, ValueSummary } from '../summaries/summary';
 import { summaryOf } from '../summaries/summary-reads';
 import { shapesOverlap } from '../values/pattern-matching';
+import { keyedList } from './keyed-list';
 
 export type { CallSite };
 
@@ -136,8 +137,7 @@ function callSitesOfCalleeIn(code: Code, files: readonly FileSummary[], callee: 
   const [name, takesAny] = [lastPart(full), isServerCallback(callee)];
   const found: CallSite[] = [];
   for (const file of files) {
-    for (const site of callsByName(file, name)) {
-      countSteps();
+    for (const site of byTarget(callsByName(file, name))([name, full, callee.module])) {
       const call = stepAt(site);
       if (takesAny || acceptsArity(callee, call.arity))
         for (const target of calleeNamesOf(code, call)) if (target === full) found.push(site);
@@ -152,6 +152,14 @@ const callsByName = defineCallIndex('calls by name', ({ calls }) => {
   const callbacks = callbacksRunBy.get(name);
   return callbacks ? [name, ...callbacks] : [name];
 });
+
+/** Indexes calls by the name that they call, and requests also by the servers that they may name. */
+const byTarget = onceFor((sites: readonly CallSite[]) =>
+  keyedList(sites, (site) => {
+    const { calls, args } = stepAt(site);
+    return callbacksRunBy.has(lastPart(calls)) ? [calls, ...args.map(({ constant }) => constant)] : [calls];
+  }),
+);
 
 /** How many calls deep a search goes. Real matches are rarely deeper. */
 export const maxCallDepth = 3;

@@ -5,25 +5,15 @@ import { splitName } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
 import type { Place } from '../../text/positions';
 import { type CallSite, callSitesInFunction, leadsToEffect, libraryEntryOf, placeOf, stepAt } from '../calls/call-graph';
+import { keyedList } from '../calls/keyed-list';
 import { instancesOf } from '../processes/instances';
-import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
 import type { FileSummary } from '../summaries/summary';
 import { isFannedOutByWrapper, mayLeaveNode, runsOnAllNodes, sendsToAllNodes } from './fan-out';
+import { type Handler, handlersNamed, handlersReturning, placeOfHandler } from './handlers';
 import { isLongLived } from './occasions';
-import { fieldsOverlap } from './state-changes';
-import { missesSubscriptions } from './topics';
-import {
-  type Handler,
-  handlersOf,
-  passesTag,
-  placeOfHandler,
-  type StoreChange,
-  stateNameOf,
-  storeChangesIn,
-  type Work,
-  workFrom,
-} from './work';
+import { missesSubscriptions, possibleSendersOf } from './topics';
+import { constantsPassedBy, passesTag, type StoreChange, stateNameOf, storeChangesIn, type Work, withoutRepeats, workFrom } from './work';
 
 /** Code that every node runs when one of them makes a change. */
 interface Delivery {
@@ -58,26 +48,20 @@ type StoreFilter = (change: StoreChange) => boolean;
  * store that is not `wanted`, to save a search of other files.
  */
 export function copiesIn(code: Code, file: FileSummary, wanted: StoreFilter = () => true): readonly Copy[] {
-  // A function that repeats a call changes the same copy.
-  const seen = new Set<string>();
-  const calls = file.functions
+  const senders = file.functions
     .flatMap(callSitesInFunction)
     .filter(
       (site) => runsOnAllNodes(code, site) || isFannedOutByWrapper(code, site) || (isToNamedServer(site) && sendsToAllNodes(code, site, 0)),
-    )
-    .filter((site) => {
-      const key = JSON.stringify([site.function.name, stepAt(site)]);
-      return !seen.has(key) && seen.add(key);
-    })
-    .map(
-      (site): Delivery => ({
-        by: 'call',
-        module: site.function.module,
-        at: placeOf(site),
-        sender: site,
-        work: workFrom(code, { sites: [site] }),
-      }),
     );
+  const calls = withoutRepeats(senders).map(
+    (site): Delivery => ({
+      by: 'call',
+      module: site.function.module,
+      at: placeOf(site),
+      sender: site,
+      work: workFrom(code, { sites: [site] }),
+    }),
+  );
   const called = new Set(calls.map(({ work }) => work.handlers[0]));
   const messages = remoteMessagesIn(code, file, (handler) => changesLocalData(code, handler, wanted))
     .filter(({ handler }) => !called.has(handler))
@@ -129,7 +113,7 @@ function statesChangedBy(code: Code, delivery: Delivery): readonly Copy[] {
   const handler = delivery.work.handlers.find(({ changes }) => changes.length > 0);
   if (!handler || !delivery.sender) return [];
   const { module: owner, changes, sites } = handler;
-  const fields = changes.filter((field) => handlersOf(code, owner).some(({ returns }) => fieldsOverlap(returns, [field])));
+  const fields = changes.filter((field) => handlersReturning(code, owner, [field]).length > 0);
   if (fields.length === 0) return [];
   const isAddressed = workFrom(code, { sites: [delivery.sender] }).sites.some(
     (site) => libraryEntryOf(code, stepAt(site))?.callback && passesTag(site, [owner]),
@@ -175,12 +159,13 @@ export function remoteMessagesIn(code: Code, file: FileSummary, matters: (handle
     .filter((fn) => /^handle_(?:info|cast|call)$/.test(fn.name) && isLongLived(fn))
     .flatMap((fn) => {
       const own = code.functionsOf(fn.module).flatMap(callSitesInFunction);
+      const ownPassing = keyedList(own, constantsPassedBy);
       const subscriptions = fn.name === 'handle_info' ? own.filter((site) => isSubscription(code, site)) : [];
       const subscribes = subscriptions.length > 0;
       const isHeard = (site: CallSite): boolean =>
         subscribes ? !missesSubscriptions(code, site, subscriptions) : !leadsToEffect(code, stepAt(site), broadcastEffects);
       return fn.heads.flatMap(([tag], clause) => {
-        const handlers = () => handlersOf(code, fn.module).filter((handler) => handler.name === fn.name && handler.clause === clause);
+        const handlers = () => handlersNamed(code, fn.module, [`${fn.name} ${clause}`]);
         const sentBy = (sender: CallSite | undefined): readonly RemoteMessage[] => handlers().map((handler) => ({ handler, sender }));
         if (tag === ':notification') return subscribes ? sentBy(undefined) : [];
         if (tag === undefined) {
@@ -189,11 +174,10 @@ export function remoteMessagesIn(code: Code, file: FileSummary, matters: (handle
         }
         const sends = (site: CallSite): boolean =>
           passesTag(site, [tag]) && (libraryEntryOf(code, stepAt(site))?.callback ?? fn.name) === fn.name && isHeard(site);
-        const near = own.filter(sends);
+        const near = ownPassing([tag]).filter(sends);
         const isOwn = near.some((site) => sendsToAllNodes(code, site));
         const searches = subscribes && !isOwn && handlers().some(matters);
-        const files = searches ? code.filesWith([lastPart(tag), /broadcast|publish|notify|PubSub|members|Node\.list/]) : [];
-        const all = [...near, ...files.flatMap(({ functions }) => functions.flatMap((each) => callSitesInFunction(each).filter(sends)))];
+        const all = searches ? [...near, ...possibleSendersOf(code, tag, subscriptions).filter(sends)] : near;
         const sender = all.find((site) => sendsToAllNodes(code, site));
         return sender || (fn.name !== 'handle_call' && all.some((site) => mayLeaveNode(code, site))) ? sentBy(sender) : [];
       });

@@ -2,11 +2,13 @@
 
 import { withSeparateBudget } from '../../elixir/step-budget';
 import { type CallSite, calleesOf, callSitesInFunction, libraryEntryOf, stepAt } from '../calls/call-graph';
+import { keyedList } from '../calls/keyed-list';
 import { lifetimeOf } from '../processes/entry-points';
 import { type Code, onceForName } from '../summaries/project-code';
 import type { Step, Summary } from '../summaries/summary';
 import { isRetryTimer } from './call-context';
-import { type Handler, handlersOf, passesTag, type Work, workFrom } from './work';
+import { type Handler, handlersOf } from './handlers';
+import { constantsPassedBy, passesTag, type Work, type WorkSearch, workFrom } from './work';
 
 export interface Occasion extends Work {
   readonly on: 'reconnect' | 'timer';
@@ -16,31 +18,47 @@ export interface Occasion extends Work {
 /** False for the callbacks of LiveViews and channels, which do not run on every node. */
 export const isLongLived = (fn: Summary): boolean => lifetimeOf({ kind: 'callback', function: fn, through: [] }) === undefined;
 
-export const modulesWithOccasions = (code: Code): readonly string[] =>
+/** Returns the modules with an occasion that `search` accepts. */
+export const modulesWithOccasions = (code: Code, search: WorkSearch): readonly string[] =>
   code
     .filesWith([/nodeup|send_after|start_timer|(?:send|apply)_interval|\.sleep\b/])
-    .flatMap(({ modules }) => modules.map(({ name }) => name));
+    .flatMap(({ modules }) => modules.map(({ name }) => name))
+    .filter((module) => startsOf(code, module).some(({ first }) => withSeparateBudget(() => search(code, first, module))));
 
 const occasionsMemo = onceForName<readonly Occasion[]>();
 
 export const occasionsOf = (code: Code, module: string): readonly Occasion[] =>
-  occasionsMemo(code, module, () => withSeparateBudget(() => findOccasions(code, module)));
+  occasionsMemo(code, module, () =>
+    withSeparateBudget(() => startsOf(code, module).map(({ on, first }) => ({ on, module, ...workFrom(code, first) }))),
+  );
 
-function findOccasions(code: Code, module: string): readonly Occasion[] {
+/** The code with which an occasion begins. */
+interface Start {
+  readonly on: Occasion['on'];
+  readonly first: Partial<Work>;
+}
+
+const startsMemo = onceForName<readonly Start[]>();
+
+const startsOf = (code: Code, module: string): readonly Start[] =>
+  startsMemo(code, module, () => withSeparateBudget(() => findStarts(code, module)));
+
+function findStarts(code: Code, module: string): readonly Start[] {
   const functions = code.functionsOf(module);
   if (functions.some((fn) => fn.name === 'handle_info' && !isLongLived(fn))) return [];
   const sites = functions.flatMap(callSitesInFunction);
+  const sitesPassing = keyedList(sites, constantsPassedBy);
   const isTimer = (step: Step): boolean => libraryEntryOf(code, step)?.does === 'repeats';
   const schedules = (site: CallSite, { tags }: Handler): boolean =>
     passesTag(site, tags) && (isTimer(stepAt(site)) || calleesOf(code, stepAt(site)).some(({ steps }) => steps.some(isTimer)));
   const repeats = (handler: Handler): boolean => {
-    const timers = sites.filter((site) => schedules(site, handler));
+    const timers = sitesPassing(handler.tags).filter((site) => schedules(site, handler));
     if (handler.tags.includes(':timeout') || timers.some((site) => stepAt(site).calls.endsWith('interval'))) return true;
     const skips = (site: CallSite): boolean => site.function.module !== module || isRetryTimer(code, site);
-    return timers.length > 0 && workFrom(code, { handlers: [handler] }, skips).sites.some((site) => schedules(site, handler));
+    return timers.length > 0 && workFrom(code, { handlers: [handler] }, { skips }).sites.some((site) => schedules(site, handler));
   };
   const watchesGroup = sites.some((site) => stepAt(site).calls.startsWith(':pg.monitor'));
-  const occasion = (on: Occasion['on'], first: Partial<Work>): Occasion => ({ on, module, ...workFrom(code, first) });
+  const occasion = (on: Occasion['on'], first: Partial<Work>): Start => ({ on, first });
   return [
     ...handlersOf(code, module).flatMap((handler) => {
       if (handler.needsEmptyState) return [];

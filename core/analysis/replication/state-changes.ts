@@ -35,6 +35,13 @@ export const wholeState = '*';
 export const fieldsOverlap = (some: readonly string[], others: readonly string[]): boolean =>
   some.some((one) => others.some((other) => one === other || one === wholeState || other === wholeState));
 
+/** In an index by field, the key that every item has beside its own fields. */
+export const anyField = '';
+
+/** Returns the keys under which such an index has the items that overlap the fields. */
+export const keysOverlapping = (fields: readonly string[]): readonly string[] =>
+  fields.flatMap((field) => (field === wholeState ? anyField : [field, wholeState]));
+
 export const handlerFactsIn = (file: FileFacts): readonly HandlerFacts[] =>
   functionsIn(file)
     .filter(({ name }) => /^handle_(?:call|cast|info|continue)$/.test(name))

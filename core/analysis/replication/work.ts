@@ -1,8 +1,8 @@
 /** Follows calls and messages to the code that runs because of them, and finds the stores that it changes. */
 
+import { countSteps, withSeparateBudget } from '../../elixir/step-budget';
 import { splitName } from '../../libraries/functions';
 import { backtickedName as quoted } from '../../text/markdown';
-import type { Place } from '../../text/positions';
 import {
   type CallSite,
   calleesOf,
@@ -14,52 +14,46 @@ import {
   summaryKeyOf,
 } from '../calls/call-graph';
 import { cacheChangedBy } from '../stores/local-caches';
-import { type Code, onceForName } from '../summaries/project-code';
+import { type Code, onceForSummary } from '../summaries/project-code';
 import type { Step, Summary } from '../summaries/summary';
-import { type HandlerFacts, handlerFactsIn } from './state-changes';
-
-/** A clause of a server's callback. */
-export interface Handler extends HandlerFacts {
-  readonly function: Summary;
-  readonly sites: readonly CallSite[];
-}
-
-export const placeOfHandler = ({ function: { path }, range }: Handler): Place => ({ path, range });
-
-const handlersMemo = onceForName<readonly Handler[]>();
-
-export const handlersOf = (code: Code, module: string): readonly Handler[] =>
-  handlersMemo(code, module, () =>
-    code
-      .functionsOf(module)
-      .filter(({ name }) => name.startsWith('handle_'))
-      .flatMap((fn) =>
-        code
-          .gatherIn(fn.path, handlerFactsIn)
-          .filter((facts) => facts.module === module && facts.name === fn.name)
-          .map((facts) => ({
-            ...facts,
-            function: fn,
-            sites: callSitesInFunction(fn).filter((site) => stepAt(site).clause === facts.clause),
-          })),
-      ),
-  );
+import { type Handler, handlersTagged } from './handlers';
 
 export interface Work {
   readonly sites: readonly CallSite[];
   readonly handlers: readonly Handler[];
 }
 
-export const passesTag = (site: CallSite, tags: readonly string[]): boolean =>
-  stepAt(site).args.some(({ constant }) => constant !== undefined && tags.includes(constant));
+export function passesTag(site: CallSite, tags: readonly string[]): boolean {
+  countSteps();
+  return stepAt(site).args.some(({ constant }) => constant !== undefined && tags.includes(constant));
+}
 
-/** Returns `first` with all that it leads to, except through the calls that `skips` accepts. */
-export function workFrom(code: Code, first: Partial<Work>, skips?: (site: CallSite) => boolean): Work {
+export const constantsPassedBy = (site: CallSite): readonly string[] => stepAt(site).args.flatMap(({ constant }) => constant ?? []);
+
+/** Drops the calls that a function repeats, since they lead to the same work. */
+export function withoutRepeats(sites: readonly CallSite[]): readonly CallSite[] {
+  const seen = new Set<string>();
+  return sites.filter((site) => {
+    const key = JSON.stringify([site.function.name, stepAt(site)]);
+    return !seen.has(key) && seen.add(key);
+  });
+}
+
+interface Limits {
+  /** Accepts the calls to leave out. */
+  readonly skips?: (site: CallSite) => boolean;
+  /** How many calls from one module to another are followed in a row. */
+  readonly hops?: number;
+}
+
+/** Returns `first` with all that it leads to. */
+export function workFrom(code: Code, first: Partial<Work>, { skips, hops = maxCallDepth }: Limits = {}): Work {
   const depths = new Map<CallSite, number>();
   const handlers = new Set<Handler>();
   const visited = new Map<Summary, Set<number>>();
   const called = new Set<string>();
   const add = (sites: readonly CallSite[], depth: number): void => {
+    countSteps(sites.length);
     for (const site of sites) {
       const steps = visited.get(site.function) ?? new Set();
       if (!steps.has(site.at) && !skips?.(site)) depths.set(site, depth);
@@ -71,8 +65,7 @@ export function workFrom(code: Code, first: Partial<Work>, skips?: (site: CallSi
     handlers.add(handler);
     add(handler.sites, depth);
     for (const tag of handler.continues)
-      for (const next of handlersOf(code, handler.module))
-        if (next.name === 'handle_continue' && next.tags.includes(tag)) enter(next, depth);
+      for (const next of handlersTagged(code, handler.module, [tag])) if (next.name === 'handle_continue') enter(next, depth);
   };
   add(first.sites ?? [], 0);
   for (const handler of first.handlers ?? []) enter(handler, 0);
@@ -80,20 +73,47 @@ export function workFrom(code: Code, first: Partial<Work>, skips?: (site: CallSi
     for (const handler of receiversOf(code, site)) enter(handler, depth);
     const step = stepAt(site);
     add(remoteCalleesOf(code, step).flatMap(callSitesInFunction), depth);
-    const next = step.calls === `${site.function.module}.${splitName(step.calls).name}` ? depth : depth + 1;
-    if (next > maxCallDepth || libraryEntryOf(code, step)) continue;
+    const next = isLocalCall(site) ? depth : depth + 1;
+    if (next > hops || libraryEntryOf(code, step)) continue;
     for (const callee of calleesOf(code, step)) {
-      const selected = callee.heads.map((_, clause) => maySelectClause(callee, clause, step.args));
+      const selected = clausesSelectedBy(step, callee);
       const key = `${summaryKeyOf(callee)} ${selected}`;
       if (called.has(key)) continue;
       called.add(key);
-      add(
-        callSitesInFunction(callee).filter((inner) => selected[stepAt(inner).clause]),
-        next,
-      );
+      add(sitesInClauses(callee, selected), next);
     }
   }
   return { sites: [...depths.keys()], handlers: [...handlers] };
+}
+
+const isLocalCall = (site: CallSite): boolean => stepAt(site).calls === `${site.function.module}.${splitName(stepAt(site).calls).name}`;
+
+const clausesSelectedBy = ({ args }: Step, callee: Summary): readonly boolean[] =>
+  callee.heads.map((_, clause) => maySelectClause(callee, clause, args));
+
+const sitesInClauses = (fn: Summary, selected: readonly boolean[]): readonly CallSite[] =>
+  callSitesInFunction(fn).filter((site) => selected[stepAt(site).clause]);
+
+/** Tests whether `first`, which is code of `module`, leads to some call or handler. */
+export type WorkSearch = (code: Code, first: Partial<Work>, module: string) => boolean;
+
+/**
+ * Defines a search that tests the work in parts, so that a function which many modules call is followed once. `holds` is given the module
+ * only for the part that is not shared.
+ */
+export function defineWorkSearch(holds: (code: Code, part: Work, module?: string) => boolean): WorkSearch {
+  const memo = onceForSummary<boolean>();
+  const holdsBehind = (code: Code, step: Step): boolean =>
+    calleesOf(code, step).some((callee) => {
+      const selected = clausesSelectedBy(step, callee);
+      const part = (): Work => workFrom(code, { sites: sitesInClauses(callee, selected) }, { hops: maxCallDepth - 1 });
+      return memo(code, callee, `${selected}`, () => withSeparateBudget(() => holds(code, part())));
+    });
+  return (code, first, module) => {
+    const own = workFrom(code, first, { hops: 0 });
+    const outgoing = own.sites.filter((site) => !isLocalCall(site) && !libraryEntryOf(code, stepAt(site)));
+    return holds(code, own, module) || outgoing.some((site) => holdsBehind(code, stepAt(site)));
+  };
 }
 
 /** Returns the functions that a remote call names, if their arguments are passed in. A summary has a step only for a literal list. */
@@ -109,9 +129,10 @@ function receiversOf(code: Code, site: CallSite): readonly Handler[] {
   const { does, callback } = libraryEntryOf(code, step) ?? {};
   if (does?.endsWith('cache') || (!callback && !step.args.some(({ constant }) => constant?.startsWith(':')))) return [];
   const named = callback || does === 'sends' ? step.args.find(({ constant }) => /^[A-Z]/.test(constant ?? ''))?.constant : undefined;
-  const candidates = handlersOf(code, named ?? site.function.module).filter(({ name }) => !callback || name === callback);
-  const matching = candidates.filter(({ tags }) => passesTag(site, tags));
-  return matching.length === 0 && callback && named ? candidates.filter(({ tags }) => tags.length === 0) : matching;
+  const tagged = (tags: readonly (string | undefined)[]): readonly Handler[] =>
+    handlersTagged(code, named ?? site.function.module, tags).filter(({ name }) => !callback || name === callback);
+  const matching = tagged(constantsPassedBy(site));
+  return matching.length === 0 && callback && named ? tagged([undefined]) : matching;
 }
 
 export const stateNameOf = (server: string): string => `the state of ${quoted(server)}`;
@@ -131,6 +152,7 @@ export interface StoreChange {
 /** Returns the changes that the work makes. Outside `modules`, a fill beside a read is taken to follow a miss, and does not count. */
 export const storeChangesIn = (code: Code, { sites }: Work, ...modules: readonly string[]): readonly StoreChange[] =>
   sites.flatMap((site): StoreChange | [] => {
+    countSteps();
     const { calls, args } = stepAt(site);
     const first = args[0]?.constant;
     if (/^Agent\.(?:update|cast|get_and_update)$/.test(calls))

@@ -1,9 +1,7 @@
 /** Writes the drill that shows a copy losing writes in a partition. */
 
-import { callSitesInFunction } from '../../analysis/calls/call-graph';
-import { onlyReads, writerOf } from '../../analysis/replication/contents';
+import { readersOf, writerOf } from '../../analysis/replication/contents';
 import type { Copy } from '../../analysis/replication/copies';
-import { workFrom } from '../../analysis/replication/work';
 import type { Code } from '../../analysis/summaries/project-code';
 
 const drill = (write: string, observe: string): string => `netsplit drill --write '${write}' --observe '${observe}' --scenario cut`;
@@ -17,9 +15,7 @@ export function drillOf(code: Code, copy: Copy): string {
   if (!writer || writer.callback || writer.minArity < 1 || writer.minArity > 2) return drillTemplate;
   const isSet = writer.minArity === 1;
   const write = `${writer.module}.${writer.name}(${isSet ? 'i' : 'i, i'})`;
-  const readers = code
-    .functionsOf(writer.module)
-    .filter((fn) => !fn.isPrivate && !fn.callback && onlyReads(code, workFrom(code, { sites: callSitesInFunction(fn) }), copy));
+  const readers = readersOf(code, writer.module, copy);
   const one = readers.find(({ minArity, name }) => minArity === 1 && (name.endsWith('?') || !isSet));
   if (one) {
     const read = `${one.module}.${one.name}(i)`;

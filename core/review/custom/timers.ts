@@ -3,6 +3,7 @@
 import { libraryEntryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { instancesOf } from '../../analysis/processes/instances';
 import { modulesWithOccasions, occasionsOf } from '../../analysis/replication/occasions';
+import { defineWorkSearch } from '../../analysis/replication/work';
 import type { Code } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
 import type { PartKind } from '../../libraries/part';
@@ -24,13 +25,16 @@ export const writingTimer: PartKind = {
   needs: ['Writes that are safe to repeat, or a unique index or lock that lets only one node make them.'],
 };
 
+/** Deletions are left out, since deleting twice does no harm. */
+const writes = (code: Code, step: Step): boolean =>
+  /^(?:inserts|changes) rows$/.test(libraryEntryOf(code, step)?.does ?? '') && !step.calls.includes('.delete');
+
+const leadsToWrite = defineWorkSearch((code, { sites }) => sites.some((site) => writes(code, stepAt(site))));
+
 export function writingTimersOf(code: Code): readonly CustomComponent[] {
-  const does = (step: Step): string => libraryEntryOf(code, step)?.does ?? '';
-  // Deleting twice does no harm.
-  const writes = (step: Step): boolean => /^(?:inserts|changes) rows$/.test(does(step)) && !step.calls.includes('.delete');
-  return modulesWithOccasions(code).flatMap((module) =>
+  return modulesWithOccasions(code, leadsToWrite).flatMap((module) =>
     occasionsOf(code, module).flatMap(({ on, sites }) => {
-      const write = on === 'timer' && sites.find((site) => writes(stepAt(site)));
+      const write = on === 'timer' && sites.find((site) => writes(code, stepAt(site)));
       const instances = write ? instancesOf(code, module) : undefined;
       if (!write || instances?.per !== 'node' || instances.isKeyed) return [];
       return { kind: writingTimer, name: backtickedName(module), ...placeOf(write) };

@@ -5,7 +5,6 @@ import { multiNodeCallPattern } from '../../analysis/replication/fan-out';
 import { resyncOf } from '../../analysis/replication/repairs';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
-import { withSeparateBudget } from '../../elixir/step-budget';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -28,12 +27,12 @@ export default {
     if (file.broken) return;
     const code = codeAround(file, project);
     for (const copy of copiesIn(code, summaryOf(file), (store) => store.isIdentified)) {
-      const contents = withSeparateBudget(() => lastingContentsOf(code, copy));
+      const contents = lastingContentsOf(code, copy);
       if (!contents || !copy.sender) continue;
       const sent = { ...placeOf(copy.sender), message: 'The change is sent here, to connected nodes only.' };
       const changed = { ...copy.changedAt, message: 'Each node changes its own copy here.' };
       const [range, related] = sent.path === file.path ? [sent.range, [changed]] : [copy.at.range, [sent]];
-      const resync = withSeparateBudget(() => resyncOf(code, copy));
+      const resync = resyncOf(code, copy);
       const overwrite = contents === 'writes' && resync?.overwrite;
       if (overwrite) {
         const isHere = overwrite.path === file.path;

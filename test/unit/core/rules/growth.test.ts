@@ -5,15 +5,20 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { callersOfFunction } from '../../../../core/analysis/calls/call-graph';
 import { createExtractor } from '../../../../core/elixir/extract';
 import type { PackedTree } from '../../../../core/elixir/read';
-import { withBudget } from '../../../../core/elixir/step-budget';
+import { OutOfSteps, withBudget } from '../../../../core/elixir/step-budget';
 import { ruleBudget } from '../../../../core/lint/linter';
 import type { Example } from '../../../../core/lint/pages/page';
 import type { Rule } from '../../../../core/lint/rule';
 import { isProjectFile } from '../../../../core/project/manifests';
+import { syncedCachesOf } from '../../../../core/review/custom/copies';
+import { writingTimersOf } from '../../../../core/review/custom/timers';
 import { rules } from '../../../../core/rules';
+import replicaNeverRepaired from '../../../../core/rules/partition/replica-never-repaired';
 import { withoutCarets } from '../../../support/carets';
+import { type GrowingProject, listeners, setters, settersWithTimers, timers } from '../../../support/growing-projects';
 import { parsedProject } from '../../../support/project';
 import { inManyFunctions, inOneFunction } from '../../../support/repeat';
 import { casesOf, isElixir, nameOf } from '../../../support/rule-cases';
@@ -62,3 +67,50 @@ for (const rule of rules) {
     }
   });
 }
+
+function projectOf(shape: GrowingProject, size: number) {
+  const facts = shape(size).map((text, at) => extract(`lib/file${at}.ex`, text));
+  return { facts, project: parsedProject({ facts }) };
+}
+
+/** Returns the steps that the rule takes on all files of a project with `size` copies, each of which it must report. */
+function stepsToCheck(shape: GrowingProject, size: number, budget = Number.POSITIVE_INFINITY): number {
+  const { facts, project } = projectOf(shape, size);
+  return withBudget(budget, () => {
+    assert.equal(facts.flatMap((file) => [...replicaNeverRepaired.check(file, { rpcWrappers: [], project })]).length, size);
+  });
+}
+
+function stepsToReview(shape: GrowingProject, size: number): number {
+  const { code } = projectOf(shape, size).project;
+  return withBudget(Number.POSITIVE_INFINITY, () => {
+    assert.equal(syncedCachesOf(code).length, size);
+    assert.deepEqual(writingTimersOf(code), []);
+  });
+}
+
+for (const [name, shape] of Object.entries({ setters, listeners, timers })) {
+  test(`four times as many ${name} take at most five times the steps`, () => {
+    for (const stepsAt of [stepsToCheck, stepsToReview]) {
+      const [small, large] = [stepsAt(shape, 25), stepsAt(shape, 100)];
+      assert.ok(large <= 5 * small, `${stepsAt.name}: ${small} steps, then ${large}`);
+    }
+  });
+}
+
+test('a search for callers skips the calls to functions of that name in the file’s other modules', () => {
+  const stepsAt = (size: number): number => {
+    const modules = Array.from({ length: size }, (_, i) => `Worker${i}`);
+    const text = modules.map((name) => `defmodule ${name} do\n  def run, do: work()\n  defp work, do: :ok\nend\n`).join('');
+    const { code } = parsedProject({ facts: [extract('lib/workers.ex', text)] });
+    return withBudget(Number.POSITIVE_INFINITY, () => {
+      for (const name of modules) assert.equal(callersOfFunction(code, code.functionsNamed(`${name}.work`)[0]!).length, 1);
+    });
+  };
+  assert.ok(stepsAt(100) <= 5 * stepsAt(25));
+});
+
+test('the searches for the repairs of all copies in a file share one step budget', () => {
+  const small = stepsToCheck(settersWithTimers, 25, ruleBudget);
+  assert.throws(() => stepsToCheck(settersWithTimers, 100, 5 * small), OutOfSteps);
+});
