@@ -15,6 +15,7 @@ import {
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { explainCommand, type FileParams, type ProjectReview, reviewOfProject } from '../../core/workspace/protocol';
 import { reviewPage } from '../webview/review/page';
+import { sendWithProgress } from './ui/request-progress';
 import { chooseFolder } from './workspace/folders';
 
 /** The command behind the page's source links. Opens a file at a one-based line. */
@@ -75,10 +76,16 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
   async function show(file: Uri): Promise<boolean> {
     const found = await window.withProgress(
       { location: ProgressLocation.Notification, title: 'Reviewing the cluster', cancellable: true },
-      (_, token) =>
-        client
-          .sendRequest<ProjectReview>(reviewOfProject, { uri: file.toString() } satisfies FileParams, token)
-          .catch((error: unknown) => (token.isCancellationRequested ? undefined : Promise.reject(error))),
+      async (progress, token) => {
+        const params: FileParams = { uri: file.toString() };
+        try {
+          const answer = await sendWithProgress<ProjectReview>(client, reviewOfProject, params, progress, token);
+          return token.isCancellationRequested ? undefined : answer;
+        } catch (error) {
+          if (token.isCancellationRequested) return undefined;
+          throw error;
+        }
+      },
     );
     if (!found) return false;
     if ('none' in found) {

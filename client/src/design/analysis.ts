@@ -24,6 +24,6 @@ export async function judgedIn(folder: Uri, code: GeneratedCode, files: OutlookP
 }
 
 export const outlookIn = (folder: Uri, files: OutlookParams['files']): Thenable<ChangeOutlook | undefined> =>
-  window.withProgress({ location: ProgressLocation.Window, title: 'Checking the project with this change' }, () =>
+  window.withProgress({ location: ProgressLocation.Window, title: 'Checking this change' }, () =>
     ask<ChangeOutlook>(outlookRequest, { uri: `${folder}`, files }),
   );

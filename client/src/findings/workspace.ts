@@ -1,7 +1,8 @@
 /** The command that lints every file of the workspace. */
 import { commands, ProgressLocation, window } from 'vscode';
-import { type BaseLanguageClient, WorkDoneProgress } from 'vscode-languageclient';
+import type { BaseLanguageClient } from 'vscode-languageclient';
 import { lintWorkspace as request, type WorkspaceSummary } from '../../../core/workspace/protocol';
+import { sendWithProgress } from '../ui/request-progress';
 
 const partialReasons = {
   cancelled: 'the check was canceled',
@@ -15,11 +16,9 @@ export async function lintWorkspace(client: BaseLanguageClient): Promise<Workspa
     return undefined;
   }
   const options = { location: ProgressLocation.Notification, title: 'Checking all files', cancellable: true };
-  const summary = await window.withProgress(options, (progress, token) => {
-    const workDoneToken = crypto.randomUUID();
-    const listener = client.onProgress(WorkDoneProgress.type, workDoneToken, ({ message = '' }) => progress.report({ message }));
-    return client.sendRequest<WorkspaceSummary>(request, { workDoneToken }, token).finally(() => listener.dispose());
-  });
+  const summary = await window.withProgress(options, (progress, token) =>
+    sendWithProgress<WorkspaceSummary>(client, request, {}, progress, token),
+  );
   const { files, findings, ended } = summary;
   if (findings > 0) await commands.executeCommand('workbench.action.problems.focus');
   const found = `${findings} ${findings === 1 ? 'finding' : 'findings'} in ${files} ${files === 1 ? 'file' : 'files'}`;
