@@ -161,8 +161,10 @@ export interface ReleasePod {
 
 /** What `check` and doctor would say after a change, as sentences with their places. */
 export interface ChangeOutlook {
-  /** The new errors and warnings, other than the obstacles. */
+  /** The new errors and warnings in the changed files and in those that connect the nodes, other than the obstacles. */
   readonly findings: readonly string[];
   /** Doctor's contradictions. */
   readonly obstacles: readonly { readonly text: string; readonly isNew: boolean }[];
+  /** Whether the change adds the first sign of a cluster, which turns on rules for code that was not checked. */
+  readonly becomesCluster: boolean;
 }

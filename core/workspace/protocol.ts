@@ -225,7 +225,7 @@ export interface Evidence {
 /** Request to the server: how the Mix project in the folder `{ uri }` is deployed. `ReleaseSetupParams` → `ReleaseSetup`, or null. */
 export const releaseSetupRequest = 'netsplit/releaseSetup';
 
-/** Request to the server: checks the Mix project in a folder as it would be after a change. `OutlookParams` → `ChangeOutlook`, or null. */
+/** Request to the server: checks a change to the Mix project in a folder. `OutlookParams` → `ChangeOutlook`, or null. */
 export const outlookRequest = 'netsplit/outlook';
 
 /** With `files`, the answer is for the project as it would be after that change. */

@@ -1,12 +1,14 @@
 /** Answers the wizard's questions about the Mix project in a folder: how it is deployed, and what a change would do to it. */
+import { roleOf } from '../analysis/sources/file-role';
 import { once } from '../incremental/reads';
 import type { ChangeOutlook, ReleaseSetup } from '../libraries/release-setup';
 import { type LintFinding, lintManifest, lintProject } from '../lint/linter';
 import type { Rule } from '../lint/rule';
-import { withClusterSetting } from '../project/evidence';
-import { formationOf } from '../project/formation/formation';
+import { clusterEvidenceOf, withClusterSetting } from '../project/evidence';
+import { formationOf, projectDiscoverySites } from '../project/formation/formation';
 import type { Contradiction } from '../project/formation/model';
 import { releaseSetupOf } from '../project/formation/release-setup';
+import { isManifest } from '../project/manifests';
 import { resolvePath } from '../project/platforms/workload';
 import type { ProjectFacts } from '../project/project';
 import { lineAt, lineStarts } from '../text/positions';
@@ -40,7 +42,13 @@ export async function releaseSetupAt(workspace: Workspace, folder: string, files
   return releaseSetupOf(files.length > 0 ? project.supposing(textsOf(inner, files)) : project, relative);
 }
 
-/** Checks the whole project as it would be with these files. Writes nothing. */
+/** The files that say how the nodes connect: the deployment, the configuration, and the code that sets up discovery. */
+function connectionFilesOf(project: ProjectFacts, paths: readonly string[]): readonly string[] {
+  const discovering = new Set(projectDiscoverySites(project).map(({ path }) => path));
+  return paths.filter((path) => isManifest(path) || roleOf(path) === 'setting' || discovering.has(path));
+}
+
+/** Checks these files, and how the nodes would connect with them. Lints no other code, and writes nothing. */
 export async function outlookAt(
   workspace: Workspace,
   rules: readonly Rule[],
@@ -74,7 +82,8 @@ export async function outlookAt(
   // An edit moves the lines that a message cites.
   const keyOf = ({ rule, message }: LintFinding) => `${rule.id} ${message.replace(/\d+/g, '')}`;
   const findings: string[] = [];
-  for (const path of new Set(texts.size > 0 ? [...texts.keys(), ...workspace.projects.pathsOf(root)] : [])) {
+  const unchanged = texts.size > 0 ? connectionFilesOf(supposed, workspace.projects.pathsOf(root)) : [];
+  for (const path of new Set([...texts.keys(), ...unchanged])) {
     if (path.startsWith('../')) continue;
     await betweenFiles?.();
     const settings = await workspace.settingsOf(placeIn(root, path));
@@ -88,5 +97,9 @@ export async function outlookAt(
     }
   }
   const earlier = new Set(formationOf(project).contradictions.map(({ message }) => message));
-  return { findings, obstacles: contradictions.map((one) => ({ text: describe(one), isNew: !earlier.has(one.message) })) };
+  return {
+    findings,
+    obstacles: contradictions.map((one) => ({ text: describe(one), isNew: !earlier.has(one.message) })),
+    becomesCluster: cluster === undefined && clusterEvidenceOf(project) !== 'signs' && clusterEvidenceOf(supposed) === 'signs',
+  };
 }

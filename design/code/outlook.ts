@@ -11,13 +11,16 @@ export function withOutlook<Code extends Pick<GeneratedCode, 'notes' | 'requirem
 ): Code {
   if (!outlook)
     return { ...code, notes: [...code.notes, 'The project could not be checked with this change. Run `netsplit check` afterwards.'] };
-  const { findings, obstacles } = outlook;
+  const { findings, obstacles, becomesCluster } = outlook;
   const notes = [
     ...obstacles
       .filter(({ text, isNew }) => isNew && !code.requirements?.some(({ reason }) => text.includes(reason)))
       .map(({ text }) => `After this change, \`netsplit doctor\` reports ${text}`),
     ...findings.slice(0, maxFindings).map((text) => `After this change, \`check\` reports ${text}`),
     ...(findings.length > maxFindings ? [`Run \`netsplit check\` afterwards for the rest of the ${findings.length} new findings.`] : []),
+    ...(becomesCluster
+      ? ['This change makes the project a cluster, so more rules apply to its other code. Run `netsplit check` afterwards.']
+      : []),
   ];
   return { ...code, notes: [...code.notes, ...notes] };
 }

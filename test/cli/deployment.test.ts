@@ -3,11 +3,15 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test, { type TestContext } from 'node:test';
-import { checkedCode, judgedCode, mixProjectAt } from '../../cli/src/design/mix-project';
+import { checkedCode, judgedCode, mixProjectAt, workspaceAround } from '../../cli/src/design/mix-project';
+import type { Rule } from '../../core/lint/rule';
+import { rules } from '../../core/rules/index';
+import { outlookAt } from '../../core/workspace/wizard';
 import { codeForOption } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import type { Platform } from '../../design/decide/questions';
+import { withForwardSlashes } from '../../host/disk';
 import { withNeeds, withSnippet } from '../support/snippet-needs';
 import { directory, netsplit, read, write } from './netsplit';
 
@@ -311,7 +315,7 @@ test('a cookie in the start script stays, and a project has everything only if i
   assert.match((await generate(await generated(t, phoenix, ['libcluster'], 'kubernetes'), 'libcluster')).none ?? '', /has everything/);
 });
 
-test('the project is checked as it would be afterwards, and only new findings are shown', async (t) => {
+test('a change is checked before it is written, and only new findings are shown', async (t) => {
   const call = (name: string) => `defmodule Shop.${name} do\n  def up?, do: Process.alive?(:global.whereis_name(:shop))\nend\n`;
   const cwd = await generated(t, { ...fresh, 'lib/old.ex': call('Old') }, ['libcluster'], 'kubernetes');
   const files = [
@@ -322,6 +326,38 @@ test('the project is checked as it would be afterwards, and only new findings ar
   assert.match(notes, /reports `lib\/new.ex:2`/);
   assert.match(notes, /`netsplit doctor` reports.*release-with-short-names/);
   assert.doesNotMatch(notes, /old\.ex/);
+});
+
+test('an edit of mix.exs lints the changed files and those that connect the nodes, and no other code', async (t) => {
+  const call = (name: string) => `defmodule Shop.${name} do\n  def up?, do: Process.alive?(:global.whereis_name(:shop))\nend\n`;
+  const cwd = directory(t, { ...phoenix, 'lib/old.ex': call('Old') });
+  const linted = new Set<string>();
+  const recording: Rule = {
+    ...rules.find(({ id }) => id === 'remote-process-alive')!,
+    triggers: { words: ['do'] },
+    check({ path }) {
+      linted.add(path);
+      return [];
+    },
+  };
+  const files = [
+    { path: 'mix.exs', text: read(cwd, 'mix.exs').replace('{:phoenix,', '{:ra, "~> 2.0"}, {:phoenix,') },
+    { path: 'lib/new.ex', text: call('New') },
+  ];
+  await outlookAt(await workspaceAround(cwd)(), [recording], withForwardSlashes(cwd), files);
+  assert.deepEqual([...linted].sort(), [runtime, 'lib/new.ex', 'lib/shop/application.ex', 'mix.exs']);
+});
+
+test('a change that makes the project a cluster says so, and shows new findings in an unchanged manifest', async (t) => {
+  const notesWith = async (own: Files) => {
+    const cwd = directory(t, { ...own, 'rel/vm.args.eex': '-prevent_overlapping_partitions false\n' });
+    const code = codeForOption('libcluster', 'other', 'cluster', await mixProjectAt(cwd));
+    return (await checkedCode(code, cwd)).notes.join('\n');
+  };
+  const notes = await notesWith(fresh);
+  assert.match(notes, /makes the project a cluster/);
+  assert.match(notes, /`check` reports `rel\/vm.args.eex:/);
+  assert.doesNotMatch(await notesWith(application('{:horde, "~> 0.9"}', '')), /makes the project a cluster|`check` reports `rel\/vm.args/);
 });
 
 test('the lines for one platform set nothing elsewhere', async (t) => {

@@ -25,7 +25,7 @@ import { type Report, reportOf } from '../../../design/show/report';
 import { withForwardSlashes } from '../../../host/disk';
 import { reviewOf } from '../commands/review';
 import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
-import { checkedCode, judgedCode, mixProjectAt } from '../design/mix-project';
+import { checkedCode, judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
 import { Failure } from '../failure';
 import { suggestionDiff } from '../format/suggestion-diff';
 import { readMergeBaseSnapshot } from '../git/files-at-commit';
@@ -126,9 +126,10 @@ interface DecisionExtras {
  * are filled in.
  */
 export async function decide(cwd: string, situation: Situation, extras: DecisionExtras = {}): Promise<string> {
-  const project = await mixProjectAt(cwd);
+  const workspace = workspaceAround(cwd);
+  const project = await mixProjectAt(cwd, workspace);
   const known = { ...(await projectSituation(cwd)), ...situationFromProject(project) };
-  return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras, cwd);
+  return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras, cwd, workspace);
 }
 
 /** Reopens a saved decision (`FILE.md#ID`) and applies `changes` to its answers. `changes` cannot override the saved `kind`. */
@@ -137,11 +138,12 @@ export async function reopenDecision(cwd: string, address: string, changes: Situ
   if (file === undefined) throw new Failure('`saved`: expected a Markdown file and an id, such as project-learnings.md#decision/stock.');
   (await openProject(cwd)).assertContains(file);
   const { situations, choices } = loadAnswers(address, cwd);
-  const project = await mixProjectAt(cwd);
+  const workspace = workspaceAround(cwd);
+  const project = await mixProjectAt(cwd, workspace);
   const texts = situations.map(async (saved, index) => {
     const situation = validateSituation({ ...saved, ...changes, ...(saved.kind !== undefined && { kind: saved.kind }) });
     const report = reopen(situation, choices?.[index], project);
-    return [report.notice ?? [], await decisionText(report, extras, cwd)].flat();
+    return [report.notice ?? [], await decisionText(report, extras, cwd, workspace)].flat();
   });
   return printableLines((await Promise.all(texts)).flat().join('\n\n'));
 }
@@ -152,11 +154,16 @@ function validateSituation(situation: Situation): Situation {
   return situation;
 }
 
-async function decisionText(decided: Report, { full = false, code = false }: DecisionExtras, cwd: string): Promise<string> {
-  const report = { ...decided, code: await judgedCode(decided.code, cwd) };
+async function decisionText(
+  decided: Report,
+  { full = false, code = false }: DecisionExtras,
+  cwd: string,
+  workspace: LazyWorkspace,
+): Promise<string> {
+  const report = { ...decided, code: await judgedCode(decided.code, cwd, workspace) };
   if (report.verbatim !== undefined) return printableLines(documentMarkdown(report));
   const text = rewordForTool(full ? printableLines(documentMarkdown(report)) : briefDecision(report, code), 'decide');
-  return code ? `${text}\n\n${printableLines(codeMarkdown(await checkedCode(report.code, cwd)))}` : text;
+  return code ? `${text}\n\n${printableLines(codeMarkdown(await checkedCode(report.code, cwd, workspace)))}` : text;
 }
 
 function briefDecision(report: Report, includesCode: boolean): string {

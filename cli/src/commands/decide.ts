@@ -18,9 +18,11 @@ import { format1Json } from '../../../design/show/format1-json';
 import { reopen } from '../../../design/show/reopen';
 import { codeForSelection, type Report, reportJson, titleOf } from '../../../design/show/report';
 import { planSaveAll, planSaveOne } from '../../../design/show/saved';
+import { openCacheFiles } from '../cache/files';
+import { openCache } from '../cache/index';
 import { type GivenAnswers, loadAnswers } from '../design/answers-file';
 import { type KnowledgeBase, knowledgeBaseFlag, knowledgeBaseOf } from '../design/knowledge-base';
-import { judgedCode, mixProjectAt } from '../design/mix-project';
+import { judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
 import { askDecision } from '../design/prompts';
 import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
@@ -83,7 +85,10 @@ export const decide = defineCommand({ summary: 'choose between consistency and a
 
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const { chosenFormat, knowledgeBase, directory, root, named } = readFlags(parsed, host);
-  const project = await mixProjectAt(root);
+  // The cache is only read: the wizard's findings are about a project that does not exist yet.
+  const cache = parsed.has('no-cache') ? undefined : openCache(openCacheFiles(host), host.cwd);
+  const workspace = workspaceAround(root, cache);
+  const project = await mixProjectAt(root, workspace);
   const given = readGivenAnswers(parsed, host);
   const set = readSetFlags(parsed);
   const known = { ...situationFromProject(project), ...set };
@@ -91,7 +96,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const reports = await Promise.all(
     asked.map(async (one, index) => {
       const report = reopen(withNameAndOption(one, named, parsed.value('option')), given?.choices?.[index], project);
-      return { ...report, code: await judgedCode(report.code, root) };
+      return { ...report, code: await judgedCode(report.code, root, workspace) };
     }),
   );
   const [first, ...others] = reports;
@@ -113,7 +118,7 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
       terminalFooter(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host),
     );
   // Write the code last, so that a failure there does not lose a decision that took many answers.
-  if (directory !== undefined) await writeAllCode([first, ...others], root, directory, parsed.has('apply'), host);
+  if (directory !== undefined) await writeAllCode([first, ...others], root, directory, parsed.has('apply'), host, workspace);
   return 0;
 }
 
@@ -186,12 +191,22 @@ function noteIrrelevantAnswers(given: GivenAnswers | undefined, set: Situation, 
     host.note(`the answer \`${id}\` has no effect on this recommendation.`);
 }
 
-async function writeAllCode([first, ...others]: Reports, root: string, directory: string, apply: boolean, host: Host): Promise<void> {
+async function writeAllCode(
+  [first, ...others]: Reports,
+  root: string,
+  directory: string,
+  apply: boolean,
+  host: Host,
+  workspace: LazyWorkspace,
+): Promise<void> {
   const created = new Set<string>();
-  await writeCode(first.code, directory, host, apply, created);
+  await writeCode(first.code, directory, host, apply, created, workspace);
   // Read the project again for each decision, so that its code builds on the files written so far.
-  for (const { decision } of others)
-    await writeCode(await judgedCode(codeForSelection(decision, await mixProjectAt(root)), root), directory, host, apply, created);
+  for (const { decision } of others) {
+    const current = workspaceAround(root);
+    const code = codeForSelection(decision, await mixProjectAt(root, current));
+    await writeCode(await judgedCode(code, root, current), directory, host, apply, created, current);
+  }
 }
 
 /** Returns a footer that repeats the decision and gives the next step, because a terminal shows only the end of a long report. */

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { once } from '../../../core/incremental/reads';
 import { rules } from '../../../core/rules/index';
 import { decodeLossy } from '../../../core/text/encoding';
 import { outlookAt, releaseSetupAt } from '../../../core/workspace/wizard';
@@ -11,18 +12,23 @@ import { projectFacts } from '../../../design/code/project';
 import { withRequirements } from '../../../design/code/requirements/needs';
 import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
 import { disk, readRegularFile, withForwardSlashes } from '../../../host/disk';
+import type { Cache } from '../cache/index';
 import { openWorkspace } from '../lint/open-workspace';
 
+/** A workspace that opens on first use. It reads each file once, so open another after writing. */
+export type LazyWorkspace = () => Promise<Workspace>;
+
 /** An umbrella's releases are built two folders above its applications, also where no repository shows that they belong together. */
-async function workspaceAround(root: string): Promise<Workspace> {
+export function workspaceAround(root: string, cache?: Cache): LazyWorkspace {
   const umbrella = path.resolve(root, '../..');
-  return (await openWorkspace(existsSync(path.join(umbrella, 'mix.exs')) ? umbrella : root, [])).workspace;
+  const folder = existsSync(path.join(umbrella, 'mix.exs')) ? umbrella : root;
+  return once(async () => (await openWorkspace(folder, [], { cache })).workspace);
 }
 
-export function mixProjectAt(root: string): Promise<ProjectFacts> {
+export function mixProjectAt(root: string, workspace = workspaceAround(root)): Promise<ProjectFacts> {
   return projectFacts({
     now: Date.now(),
-    setup: async () => releaseSetupAt(await workspaceAround(root), withForwardSlashes(root)),
+    setup: async () => releaseSetupAt(await workspace(), withForwardSlashes(root)),
     async read(file) {
       const bytes = readRegularFile(path.join(root, file));
       if ('kind' in bytes) return undefined;
@@ -40,16 +46,14 @@ const filesToWrite = ({ files }: GeneratedCode, root: string) =>
   files.filter((file) => file.edit || !existsSync(path.join(root, file.path)));
 
 /** Judges the code's requirements on the project as it is once the code is written. */
-export async function judgedCode(code: GeneratedCode, root: string): Promise<GeneratedCode> {
+export async function judgedCode(code: GeneratedCode, root: string, workspace = workspaceAround(root)): Promise<GeneratedCode> {
   if (!code.needs || !existsSync(path.join(root, 'mix.exs'))) return code;
-  const workspace = await workspaceAround(root);
-  return withRequirements(code, await releaseSetupAt(workspace, withForwardSlashes(root), filesToWrite(code, root)));
+  return withRequirements(code, await releaseSetupAt(await workspace(), withForwardSlashes(root), filesToWrite(code, root)));
 }
 
-/** Adds to the code's notes what `check` and doctor would say once it is written. */
-export async function checkedCode(code: GeneratedCode, root: string): Promise<GeneratedCode> {
+/** Adds to the code's notes what `check` and doctor would say about it once it is written. */
+export async function checkedCode(code: GeneratedCode, root: string, workspace = workspaceAround(root)): Promise<GeneratedCode> {
   const files = filesToWrite(code, root);
   if (files.length === 0 || !existsSync(path.join(root, 'mix.exs'))) return code;
-  const workspace = await workspaceAround(root);
-  return withOutlook(code, await outlookAt(workspace, rules, withForwardSlashes(root), files));
+  return withOutlook(code, await outlookAt(await workspace(), rules, withForwardSlashes(root), files));
 }

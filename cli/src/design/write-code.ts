@@ -18,7 +18,7 @@ import { resolveWriteTarget, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
 import { printableLines } from '../terminal/text';
-import { checkedCode } from './mix-project';
+import { checkedCode, type LazyWorkspace } from './mix-project';
 
 /**
  * Creates the missing files below `directory`, and edits existing ones if `applying` is true: all or nothing. Reports the changes and
@@ -31,6 +31,7 @@ export async function writeCode(
   applying: boolean | 'never' = false,
   /** The paths that earlier calls of this run created. They are not the user's yet, so they are edited without asking. */
   own = new Set<string>(),
+  workspace?: LazyWorkspace,
 ): Promise<void> {
   const apply = applying === true;
   const root = path.resolve(host.cwd, directory);
@@ -42,7 +43,9 @@ export async function writeCode(
   const conflict = conflictIn(changes);
   const created = conflict ? [] : [...changes.created, ...changes.edited.filter((file) => own.has(file.path))];
   if (apply && conflict) throw new Failure(`nothing was written: ${conflict}`);
-  const steps = remainingSteps(await checkedCode(code, root), { howToAnswer: ' with `--set platform=kubernetes`, `fly` or `hosts`' });
+  const steps = remainingSteps(await checkedCode(code, root, workspace), {
+    howToAnswer: ' with `--set platform=kubernetes`, `fly` or `hosts`',
+  });
   writeAll([...created, ...(apply ? edited : [])], root, host);
   for (const file of created) own.add(file.path);
 
