@@ -360,6 +360,18 @@ test('a change that makes the project a cluster says so, and shows new findings 
   assert.doesNotMatch(await notesWith(application('{:horde, "~> 0.9"}', '')), /makes the project a cluster|`check` reports `rel\/vm.args/);
 });
 
+test('decide says the same with an outdated cache of check as with `--no-cache`', async (t) => {
+  const outcomeWith = async (...flags: string[]) => {
+    const cwd = directory(t, fresh);
+    await netsplit(['check'], { cwd });
+    write(cwd, phoenix);
+    return netsplit(['decide', '--kind', 'cluster', '--code', '.', '--apply', ...flags], { cwd });
+  };
+  const uncached = await outcomeWith('--no-cache');
+  assert.equal(uncached.status, 0);
+  assert.deepEqual(await outcomeWith(), uncached);
+});
+
 test('the lines for one platform set nothing elsewhere', async (t) => {
   for (const platform of ['fly', 'kubernetes'] as const) {
     const cwd = await generated(t, fresh, ['libcluster'], platform);

@@ -18,8 +18,7 @@ import { format1Json } from '../../../design/show/format1-json';
 import { reopen } from '../../../design/show/reopen';
 import { codeForSelection, type Report, reportJson, titleOf } from '../../../design/show/report';
 import { planSaveAll, planSaveOne } from '../../../design/show/saved';
-import { openCacheFiles } from '../cache/files';
-import { openCache } from '../cache/index';
+import { cacheOf } from '../cache/index';
 import { type GivenAnswers, loadAnswers } from '../design/answers-file';
 import { type KnowledgeBase, knowledgeBaseFlag, knowledgeBaseOf } from '../design/knowledge-base';
 import { judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
@@ -35,6 +34,7 @@ import {
   type ParsedArguments,
   requireCompanionFlag,
 } from '../options/arguments';
+import { cacheFlags } from '../options/shared-flags';
 import type { ExitStatus, Host } from '../terminal/host';
 import { type Colours, coloursFor, highlightMarkdown, printableLines, shellQuote, withMixPrefix } from '../terminal/text';
 import { defineCommand } from './command';
@@ -55,6 +55,7 @@ const flags: Flags = {
   write: knowledgeBaseFlag,
   code: { value: 'DIR', help: 'write the generated code to this directory; existing files are not changed' },
   apply: { help: 'with --code: also edit mix.exs, the configuration and the supervision tree' },
+  ...cacheFlags,
   ...helpFlag,
 };
 
@@ -86,8 +87,7 @@ export const decide = defineCommand({ summary: 'choose between consistency and a
 async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   const { chosenFormat, knowledgeBase, directory, root, named } = readFlags(parsed, host);
   // The cache is only read: the wizard's findings are about a project that does not exist yet.
-  const cache = parsed.has('no-cache') ? undefined : openCache(openCacheFiles(host), host.cwd);
-  const workspace = workspaceAround(root, cache);
+  const workspace = workspaceAround(root, cacheOf(parsed, host));
   const project = await mixProjectAt(root, workspace);
   const given = readGivenAnswers(parsed, host);
   const set = readSetFlags(parsed);
