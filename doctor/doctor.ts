@@ -1,5 +1,4 @@
 /** The entry point of a diagnosis, for the command line and the editor alike. */
-import { once } from '../core/incremental/reads';
 import { causeOf } from './causes';
 import { inputCoverage } from './checked';
 import type { Cause, Diagnosis } from './diagnosis';
@@ -50,9 +49,10 @@ function withEpmdPort(cause: Cause, { members }: Cluster): Cause {
 export function createDoctor(): Doctor {
   const scanner = createScanner(allLogLinePatterns);
   const probe = createProbeReader();
-  const input = once(() => ({ log: scanner.finish(), reports: probe.reports() }));
+  const endInput = () => ({ log: scanner.finish(), reports: probe.reports() });
+  let input: ReturnType<typeof endInput> | undefined;
   function examine(formation: KnownProject['formation']) {
-    const { log, reports } = input();
+    const { log, reports } = (input ??= endInput());
     const probed = reports.length > 0 ? diagnoseReports(reports, formation) : undefined;
     const { suspects: logged, open } = suspectsIn(probed ? { ...log, present: probed.present } : log, symptomLogLines);
     const standing = (all: readonly Suspect[]) => (probed ? withoutDisproved(all, probed.suspects, probed.cluster) : all);
