@@ -1,5 +1,5 @@
 /** Reads variables, base images and start commands from Dockerfiles. */
-import { Arg, Copy, DockerfileParser, Env, From, type Instruction, Keyword, type Property } from 'dockerfile-ast';
+import { Arg, Copy, DockerfileParser, Env, From, type Instruction, Keyword, type Property, Run } from 'dockerfile-ast';
 import { lineStarts, type Range } from '../../text/positions';
 import { type ReadProblem, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
@@ -61,6 +61,11 @@ function isDevelopmentStage(stage: Stage): boolean {
   const mixEnv = stage.variables?.filter(({ name }) => name === 'MIX_ENV').at(-1);
   return !hasRelease(stage) && (!mixEnv || /^(?:dev|test)$/.test(literalOf(mixEnv.value) ?? ''));
 }
+
+/** A mount without a type is a bind mount. */
+const hasBindMount = (instruction: Instruction): boolean =>
+  instruction instanceof Run &&
+  instruction.getFlags().some((flag) => flag.getName() === 'mount' && !/\btype=(?!bind)/.test(flag.getValue() ?? ''));
 
 export function readDockerfile(text: string): ImageFacts {
   const dockerfile = DockerfileParser.parse(text);
@@ -126,18 +131,18 @@ export function readDockerfile(text: string): ImageFacts {
 
   function readCopy(range: Range): void {
     const words = execForm(joined(range)) ?? joined(range).trim().split(/\s+/);
-    const sources = words.slice(0, -1).filter((word) => !word.startsWith('--'));
+    const sources = words.slice(0, -1);
     // Assume that these well-known directories and plain files do not contain `rel/`. Any other source may.
     const isPiece = (source: string): boolean =>
       /(?:^|\/)(?:mix\.[\w*]+|config|lib|priv|assets|apps|test|deps|[\w-]+\.\w+|[A-Z]+)(?:\/|$)/.test(source);
-    if (sources.some((source) => /\brel\b/.test(source) || !isPiece(source)) || words[0]?.startsWith('--from')) stage.hasRel = true;
+    if (sources.some((source) => /\brel\b/.test(source) || !isPiece(source))) stage.hasRel = true;
     else stage.lastCopy = range;
   }
 
   function readArguments(keyword: string, range: Range): void {
     if (keyword === Keyword.RUN) {
       const found = /\bmix[\s\\`]+(?:do\s(?:[^\n]|(?<=\\\r?)\n){0,200})?release\b/.exec(code.slice(range.start, range.end));
-      if (/--mount=type=bind|\bgit clone|release\.init|gen\.release/.test(code.slice(range.start, range.end))) stage.hasRel = true;
+      if (/\bgit clone|release\.init|gen\.release/.test(code.slice(range.start, range.end))) stage.hasRel = true;
       if (found) stage.buildsRelease = true;
       if (found && !release && !stage.hasRel) withoutRel = stage.lastCopy;
       if (found) release ??= { start: range.start + found.index, end: range.start + found.index + found[0].length };
@@ -155,6 +160,7 @@ export function readDockerfile(text: string): ImageFacts {
   for (const instruction of dockerfile.getInstructions()) {
     const keyword = instruction.getKeyword();
     const written = instruction.getArgumentsRange();
+    if (hasBindMount(instruction)) stage.hasRel = true;
     if (!Object.hasOwn(Keyword, keyword)) {
       const message = `unknown instruction \`${instruction.getInstruction().slice(0, 40)}\``;
       error ??= syntaxError(rangeOf(instruction.getRange()).start, message);

@@ -288,6 +288,14 @@ test('Elixir and OTP versions are read from each style of image tag', () => {
   assert.deepEqual(versionsOf('node:20'), []);
 });
 
+test('a bind mount can bring `rel` into a build, and a cache or the dependencies of another stage cannot', () => {
+  const lacksRel = (steps: string): boolean => 'withoutRel' in readDockerfile(`FROM elixir\nCOPY lib lib\n${steps} mix release\n`);
+  for (const steps of ['RUN', 'RUN --mount=type=cache,target=deps', 'COPY --from=base /app/deps deps\nRUN'])
+    assert.ok(lacksRel(steps), steps);
+  for (const steps of ['RUN --mount=type=bind,source=rel,target=rel', 'RUN --mount=target=.,rw', 'COPY --from=base /app .\nRUN'])
+    assert.ok(!lacksRel(steps), steps);
+});
+
 test('.tool-versions: the first listed Erlang version is read, with its range', () => {
   const text = '# tools\nerlang 26.2.1 25.0\r\nelixir 1.16.1-otp-26\nerlang system\nnodejs lts\n';
   const tools = readToolVersions(text);
