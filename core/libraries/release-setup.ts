@@ -130,6 +130,9 @@ export interface ReleaseContainer extends FilePlace {
   readonly rollout: Rollout;
   /** The directories that outlive the container, and that no other node has. */
   readonly volumes: readonly string[];
+  /** Whether it may have more: those of ECS are not read, and in Compose a variable can decide who shares one. */
+  readonly hasUnknownVolumes: boolean;
+  readonly isCloudFormation: boolean;
   readonly pod: ReleasePod | undefined;
   readonly service: { readonly networks: readonly string[]; readonly listsVariables: boolean } | undefined;
 }

@@ -120,6 +120,12 @@ const deployment = { 'k8s/app.yaml': workload('Deployment', 'minReadySeconds: 20
 const noCookie: Edit = ['RELEASE_COOKIE', 'OTHER'];
 const fromSecret: Edit = ['image: shop:1', 'image: shop:1\n          envFrom: [{secretRef: {name: all}}]'];
 const strategy = (text: string): Edit => ['replicas: 3', `replicas: 3\n  ${text}`];
+const cookieFrom = (value: string): Edit => ['export RELEASE_NODE', `export RELEASE_COOKIE="${value}"\nexport RELEASE_NODE`];
+/** Adds a copy of the manifest's workload under another name. */
+function secondWorkload(manifest: string): Edit {
+  const copy = manifest.slice(manifest.indexOf('apiVersion: apps/v1')).replace('name: shop', 'name: shop-b');
+  return ['apiVersion: v1', `${copy}---\napiVersion: v1`];
+}
 
 table('state in memory on Kubernetes', 'delta-crdt', deployment, 'all', [
   ['nodes-connect', 'not-met', 'HOSTNAME as the pod’s name', [podAddress, '']],
@@ -135,6 +141,8 @@ table('state in memory on Kubernetes', 'delta-crdt', deployment, 'all', [
   ['nodes-connect', 'unknown', 'flags from a Secret', fromSecret],
   ['shared-cookie', 'not-met', 'no cookie', noCookie],
   ['shared-cookie', 'unknown', 'a Secret that may have it', noCookie, fromSecret],
+  ['shared-cookie', 'unknown', 'the version after a secret', cookieFrom('$RELEASE_COOKIE-$RELEASE_VSN')],
+  ['shared-cookie', 'met', 'a fixed text after a secret', cookieFrom('$RELEASE_COOKIE-shop')],
   ['shared-cookie', 'unknown', 'a computed cookie', ['export RELEASE_NODE', 'export RELEASE_COOKIE=$(cat /cookie)\nexport RELEASE_NODE']],
   [
     'shared-cookie',
@@ -155,6 +163,9 @@ table('state in memory on Kubernetes', 'delta-crdt', deployment, 'all', [
     ['replicas: 3', 'replicas: 9\n  strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}'],
   ],
   ['one-at-a-time', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
+  ['one-at-a-time', 'unknown', 'two Deployments', secondWorkload(deployment['k8s/app.yaml'])],
+  ['time-to-sync', 'not-met', 'Recreate', strategy('strategy: {type: Recreate}')],
+  ['time-to-sync', 'unknown', 'a strategy from a template', strategy('strategy: {type: $TYPE}')],
   ['time-to-sync', 'not-met', 'no pause', ['minReadySeconds: 20', '']],
   ['time-to-sync', 'unknown', 'a short pause', ['minReadySeconds: 20', 'minReadySeconds: 2']],
   [
@@ -181,6 +192,7 @@ const statefulSet = {
           startupProbe: {exec: {command: [bin/shop, rpc, "Shop.StartupProbe.check!()"]}}`,
   ),
 };
+const inSecond: Edit = ['@shop-2.', '@shop-b-0.'];
 const autoscaler = 'apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: shop}, maxReplicas: 9}\n---\n';
 
 table('a store on Kubernetes', 'ra', statefulSet, 'all', [
@@ -189,10 +201,14 @@ table('a store on Kubernetes', 'ra', statefulSet, 'all', [
   ['stable-name', 'not-met', 'the version in the name', ['"shop@$(h', '"shop-$RELEASE_VSN@$(h']],
   ['stable-name', 'unknown', 'a variable that is only named POD_NAME', ['$(hostname -f)', '$POD_NAME'], fromSecret],
   ['own-disk', 'not-met', 'a directory beside the volume', ['/data/ra', '/database']],
+  ['own-disk', 'not-met', 'a read-only volume', ['mountPath: /data}', 'mountPath: /data, readOnly: true}']],
   ['own-disk', 'not-met', 'no claim template', ['volumeClaimTemplates: [{metadata: {name: data}}]', '']],
   ['own-disk', 'not-met', 'no variable', ['RA_DATA_DIR', 'OTHER']],
   ['own-disk', 'unknown', 'a Secret that may have it', ['RA_DATA_DIR', 'OTHER'], fromSecret],
   ['member-list', 'not-met', 'a pod that never runs', ['shop-2.', 'shop-3.']],
+  ['member-list', 'unknown', 'another cluster domain', [pods, pods.replaceAll('cluster.local', 'corp.example')]],
+  ['member-list', 'not-met', 'names without a domain', [pods, pods.replaceAll('.cluster.local', '')]],
+  ['member-list', 'met', 'members in two StatefulSets', secondWorkload(statefulSet['k8s/app.yaml']), inSecond, inSecond],
   ['member-list', 'not-met', 'no variable', ['CLUSTER_NODES', 'OTHER']],
   ['member-list', 'unknown', 'a namespace that may be another', ['shop-2.peers.$(NS)', 'shop-2.peers.sales']],
   ['nodes-connect', 'not-met', 'a Service that is not headless', ['clusterIP: None', 'type: NodePort']],
@@ -202,6 +218,8 @@ table('a store on Kubernetes', 'ra', statefulSet, 'all', [
   ['members-keep-running', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
   ['one-at-a-time', 'not-met', 'two unavailable pods', strategy('updateStrategy: {rollingUpdate: {maxUnavailable: 2}}')],
   ['one-at-a-time', 'unknown', 'OnDelete', strategy('updateStrategy: {type: OnDelete}')],
+  ['one-at-a-time', 'unknown', 'two StatefulSets', secondWorkload(statefulSet['k8s/app.yaml'])],
+  ['rollout-waits', 'unknown', 'OnDelete', strategy('updateStrategy: {type: OnDelete}')],
   ['rollout-waits', 'not-met', 'a Service of ready pods', ['publishNotReadyAddresses: true', '']],
   ['rollout-waits', 'not-met', 'a Service without a port', ['ports: [{name: epmd, port: 4369}]', '']],
   ['rollout-waits', 'not-met', 'pods that start in order', ['podManagementPolicy: Parallel', '']],
@@ -291,6 +309,10 @@ table(
     ['stable-name', 'not-met', 'one hostname twice', ['hostname: two', 'hostname: one']],
     ['stable-name', 'unknown', 'a hostname from the shell', ['hostname: two', 'hostname: $NAME']],
     ['own-disk', 'not-met', 'a shared volume', ['two-data', 'one-data']],
+    ['own-disk', 'not-met', 'a read-only volume', ['two-data:/data', 'two-data:/data:ro,z']],
+    ['own-disk', 'met', 'a relabelled volume', ['two-data:/data', 'two-data:/data:rw,z']],
+    ['own-disk', 'unknown', 'a volume from the shell', ['two-data:/data', `\${DISK:-./two}:/data`]],
+    ['own-disk', 'unknown', 'replicas from the shell', ['hostname: two', 'hostname: two\n    deploy: {replicas: $COUNT}']],
     ['own-disk', 'unknown', 'a directory from the shell', ['=/data/ra', '=$DIR']],
     ['member-list', 'not-met', 'different lists', [',shop@three"', '"']],
     ['member-list', 'unknown', 'a list from the shell', ['=shop@one,shop@two,shop@three', '=$NODES']],
@@ -319,6 +341,43 @@ table(
     ['one-at-a-time', 'not-met', 'all at once', ['replicas: 3', 'replicas: 3, update_config: {parallelism: 0}']],
   ],
 );
+
+const task = {
+  [script]: named('shop@$(hostname -i)'),
+  'ecs/task.json': '{"family": "shop", "networkMode": "awsvpc", "containerDefinitions": [{"name": "shop", "image": "shop:1"}]}',
+};
+const stack = `Resources:
+  Task:
+    Type: AWS::ECS::TaskDefinition
+    Properties:
+      ContainerDefinitions:
+        - Name: shop
+          Image: shop:1
+`;
+
+test('an example for ECS is a key of the container’s definition, and meets its requirement there', async (t) => {
+  const forms = [
+    [task, '"image"', (text: string) => `${text}, `],
+    [{ 'ecs/stack.yaml': stack }, 'Image:', (text: string) => text.replaceAll('\n', '\n          ')],
+    [{ 'ecs/stack.json': JSON.stringify(parse(stack)) }, '"Image"', (text: string) => `${text}, `],
+  ] as const;
+  for (const [files, key, placed] of forms) {
+    const before = await codeIn(t, { ...base, ...files }, 'ra');
+    const [cookie = '', disk = ''] = (['shared-cookie', 'own-disk'] as const).map((id) => before.result(id).examples?.[0]?.text);
+    assert.equal(before.result('shared-cookie').status, 'not-met');
+    assert.match(before.result('own-disk').reason, /does not boot/);
+    assert.match(cookie + disk, files === task ? /secrets.*valueFrom.*environment/s : /Secrets.*ValueFrom.*Environment/s);
+    const after = await codeIn(t, edited({ ...base, ...files }, [[key, placed(cookie) + placed(disk) + key]]), 'ra');
+    assert.equal(after.result('shared-cookie').status, 'met', key);
+    assert.doesNotMatch(after.result('own-disk').reason, /does not boot/);
+  }
+});
+
+test('a member on ECS is not named after its task, whose hostname changes', async (t) => {
+  const { status, advice = '', examples } = (await codeIn(t, { ...base, ...task }, 'ra')).result('stable-name');
+  assert.deepEqual([status, examples], ['not-met', []]);
+  assert.match(advice, /service of its own.*Cloud Map/);
+});
 
 for (const platform of ['hosts', undefined] as const)
   for (const option of ['delta-crdt', 'ra'] as const)

@@ -1,6 +1,7 @@
 /** How a platform replaces and stops a container, and which of its directories outlast that. */
 import type { Rollout } from '../../libraries/release-setup';
 import type { Place } from '../../text/positions';
+import { replicaCountsOf } from '../platforms/compose';
 import { type DocumentNode, isTemplated, itemsAt, nodeAtPath, textAt, textsAt } from '../platforms/documents';
 import type { FlyFacts } from '../platforms/fly';
 import { nameOfResource } from '../platforms/kubernetes';
@@ -55,9 +56,17 @@ export function idleStopOf(project: ProjectFacts, container: Container): Place |
 
 const mountsOf = ({ service }: Container) =>
   itemsAt(service, 'volumes').flatMap((volume) => {
-    const [source, target, mode] = textAt(volume)?.split(':') ?? ['source', 'target', 'read_only'].map((key) => textAt(volume, key));
-    return source && target && !isTemplated(source) && mode !== 'ro' && mode !== 'true' ? [{ source, target }] : [];
+    const [source, target, mode = ''] = textAt(volume)?.split(':') ?? ['source', 'target', 'read_only'].map((key) => textAt(volume, key));
+    return source && target && !isTemplated(source) && !/\b(?:ro|true)\b/.test(mode) ? [{ source, target }] : [];
   });
+
+const hasUnknownScale = ({ service, replicas }: Container): boolean =>
+  service !== undefined && !replicas && replicaCountsOf(service).length > 0;
+
+export function hasUnknownVolumes(container: Container): boolean {
+  const sources = itemsAt(container.service, 'volumes').map((volume) => textAt(volume) ?? textAt(volume, 'source') ?? '');
+  return container.platform === 'ecs' || sources.some((source) => isTemplated(source) || hasUnknownScale(container));
+}
 
 /** `all` has the containers of the same environment, which may mount the same volume. */
 export function ownVolumesOf(container: Container, all: readonly Container[]): readonly string[] {
@@ -65,9 +74,12 @@ export function ownVolumesOf(container: Container, all: readonly Container[]): r
   if (platform === 'fly') return volumes.map(({ directory }) => directory);
   if (pod) {
     const claims = itemsAt(pod.workload, 'spec', 'volumeClaimTemplates').map(nameOfResource);
-    const mounts = itemsAt(pod.container, 'volumeMounts').filter((one) => claims.includes(textAt(one, 'name') ?? ''));
+    const mounts = itemsAt(pod.container, 'volumeMounts').filter(
+      (one) => claims.includes(textAt(one, 'name') ?? '') && textAt(one, 'readOnly') !== 'true',
+    );
     return mounts.flatMap((one) => textAt(one, 'mountPath') ?? []);
   }
+  if ((replicas?.min ?? 1) > 1 || hasUnknownScale(container)) return [];
   const shared = all.flatMap((other) => (other.names[0] === container.names[0] ? [] : mountsOf(other).map(({ source }) => source)));
-  return (replicas?.min ?? 1) > 1 ? [] : mountsOf(container).flatMap(({ source, target }) => (shared.includes(source) ? [] : target));
+  return mountsOf(container).flatMap(({ source, target }) => (shared.includes(source) ? [] : target));
 }

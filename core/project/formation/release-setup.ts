@@ -27,7 +27,7 @@ import type { HostKind } from './model';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
 import { runsOneOffCommand } from './problem';
 import { findsPeers, identityOf, isShownToRun, unsetVariablesOf } from './release-evidence';
-import { idleStopOf, ownVolumesOf, rolloutOf } from './release-rollout';
+import { hasUnknownVolumes, idleStopOf, ownVolumesOf, rolloutOf } from './release-rollout';
 
 const hostForms: Partial<Record<HostKind, HostForm>> = {
   ipv4: 'address',
@@ -79,6 +79,8 @@ function cookieSourceOf(node: Node, peers: readonly Node[], startedBy: ReleaseNo
   if (!cookie.value || cookie.value === 'variable' || start.loaded) return undefined;
   if (startedBy !== 'release' && (startedBy !== 'mix' || cookie.origin !== '`-setcookie`')) return undefined;
   if (!isProduction(node) && container?.variables.has('RELEASE_COOKIE')) return undefined;
+  // The text beside a secret, such as the release's version, may change.
+  if (cookie.value === 'secret' && unknownPartsIn(node.cookieText).some((hole) => !hole.isSecret && !hole.isEmpty)) return undefined;
   const keyOf = (one: Node) => `${one.cookie.value === 'secret' && one.cookie.origin} ${displayText(withDefaults(one.cookieText))}`;
   return cookie.value === 'build' || peers.every((peer) => keyOf(peer) === keyOf(node)) ? cookie.value : undefined;
 }
@@ -204,6 +206,8 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
         container,
         nodes.flatMap((one) => (one.environment === environment && one.container) || []),
       ).flatMap((directory) => plain(directory) ?? []),
+      hasUnknownVolumes: hasUnknownVolumes(container),
+      isCloudFormation: container.isCloudFormation === true,
       pod: pod && podOf(pod, place),
       service: service && {
         networks: nodeAtPath(service, 'network_mode') ? [] : networks.length > 0 ? networks : ['default'],

@@ -93,6 +93,7 @@ function containerOf(definition: DocumentNode, container: DocumentNode, service:
     ...(entrypoint && { entrypoint: { words: textsAt(entrypoint), data: entrypoint } }),
     hostname: { label: '<hostname>', isName: true, isSet: true },
     volumes: [],
+    ...(nodeAtPath(definition, 'ContainerDefinitions') && { isCloudFormation: true }),
     ...(fargate && { withoutMulticast: fargate.place }),
     ...(mode?.scalar === 'awsvpc' && { withoutMulticast: entryPlace(definition.keys?.get('networkMode'), mode) }),
   };

@@ -29,6 +29,8 @@ export interface Container {
   /** The location of a setting that selects a network without multicast. */
   readonly withoutMulticast?: Place;
   readonly pod?: Pod;
+  /** Set for an ECS container whose keys are capitalised. */
+  readonly isCloudFormation?: true;
   /** The service definition, for a container from a Compose file. */
   readonly service?: DocumentNode;
 }

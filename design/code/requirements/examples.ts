@@ -1,4 +1,5 @@
 /** Lines that meet a requirement, in the syntax of the node's platform. */
+import { capitalize } from '../../../core/text/words';
 import { block, firstAddress, lines } from '../deployment/layout';
 import type { Example, Subject } from './types';
 
@@ -23,6 +24,13 @@ export function podTemplate({ node }: Subject, container: string): string {
 export const inService = ({ node }: Subject, ...parts: readonly (string | false)[]): string =>
   block('services', block(node.container?.name ?? 'SERVICE', ...parts));
 
+/** A list of an ECS container's definition, as JSON, which a YAML file accepts too. */
+export function ecsList({ container }: Subject['node'], list: string, valueKey: string, variables: Variables): string {
+  const key = (name: string) => `"${container?.isCloudFormation ? capitalize(name) : name}"`;
+  const items = Object.entries(variables).map(([name, value]) => `{ ${key('name')}: "${name}", ${key(valueKey)}: "${value}" }`);
+  return `${key(list)}: [${items.join(', ')}]\n`;
+}
+
 /** The variables as the platform's manifest has them. Compose has two forms, which cannot be mixed. */
 export function variableLines({ node, platform }: Subject, variables: Variables): string {
   const each = (write: (name: string, value: Variables[string]) => string) => Object.entries(variables).map((entry) => write(...entry));
@@ -39,7 +47,7 @@ export function variableLines({ node, platform }: Subject, variables: Variables)
       ...each((name, value) => (node.container?.service?.listsVariables ? `- ${name}=${value}` : `${name}: ${value}`)),
     );
   if (platform === 'fly') return lines('[env]', ...each((name, value) => `  ${name} = "${value}"`));
-  if (platform === 'ecs') return lines(...each((name, value) => `{ "name": "${name}", "value": "${value}" }`));
+  if (platform === 'ecs') return ecsList(node, 'environment', 'value', variables);
   return lines(...each((name, value) => `${name}=${value}`));
 }
 
@@ -86,6 +94,8 @@ export const recreating = (change: string): string =>
 export function nameExamples(subject: Subject, form: 'address' | 'stable'): readonly Example[] {
   const { needs, node, platform } = subject;
   const { container, identity, startedBy, scriptIgnoredBy } = node;
+  // An ECS task's hostname changes with its address.
+  if (platform === 'ecs' && form === 'stable') return [];
   const isInCompose = platform === 'compose' && form === 'stable';
   const onFly = form === 'address' ? `\${FLY_PRIVATE_IP}` : `\${FLY_MACHINE_ID}.vm.\${FLY_APP_NAME}.internal`;
   const host = platform === 'fly' ? onFly : form === 'address' ? firstAddress : isInCompose ? '$(hostname)' : '$(hostname -f)';

@@ -4,6 +4,8 @@ import { startTimes, workloadOf } from './commands';
 import { inManifest, inService } from './examples';
 import type { Requirement, Subject, Verdict } from './types';
 
+const apart = 'They must differ by at least the time that a node takes to start.';
+
 export const oneAtATime: Requirement = {
   text: 'A deploy stops one node at a time.',
   isForMembers: true,
@@ -18,7 +20,7 @@ export const oneAtATime: Requirement = {
         `\`parallelism: ${unavailable}\` replaces several containers at once`,
         inService(subject, block('deploy', block('update_config', 'parallelism: 1'))),
       );
-    const check = startTimes(subject, 'They must differ by at least the time that a node takes to start.');
+    const check = startTimes(subject, apart);
     if (platform !== 'compose')
       return {
         status: 'unknown',
@@ -75,6 +77,15 @@ function onKubernetes(subject: Subject, container: ReleaseContainer | undefined)
   const isKnown = (isStateful || pod?.kind === 'Deployment') && strategy === 'RollingUpdate' && !isOpen;
   const source = (unavailable ?? surge) === undefined ? `By the default of Kubernetes, this ${pod?.kind}` : `This ${pod?.kind}`;
   if (isKnown && count > 1) return fails(`${source} replaces up to ${count} pods at once`);
+  const workloads = new Set(subject.peers.map(({ container: one }) => `${one?.path}:${one?.line}`)).size;
+  if (isKnown && count <= 1 && workloads > 1)
+    return {
+      status: 'unknown',
+      place,
+      reason: `${source} replaces one pod at a time, but ${workloads} workloads run this release. Those that you apply together roll out together.`,
+      check: startTimes(subject, apart),
+      advice: 'Apply one workload, and wait for `kubectl rollout status` before you apply the next.',
+    };
   if (isKnown && count <= 1) return { status: 'met', place, reason: `${source} replaces one pod at a time.` };
   const expect = 'It must be a rolling update whose `maxSurge` and `maxUnavailable` add up to one pod.';
   return {

@@ -21,7 +21,7 @@ export const ownDisk: Requirement = {
     const remedy = remedyFor(subject, open, names);
     const fails = (reason: string): Verdict => ({ status: 'not-met', place: container, reason, ...remedy });
     const withoutVariable = unset.length > 0 ? ` Without ${names}, the release does not boot.` : '';
-    if (container && container.platform !== 'ecs' && !container.isOpen) {
+    if (container && !container.hasUnknownVolumes && !container.isOpen) {
       if (volumes.length === 0) return fails(`The node has no volume of its own, so its data may not outlive a deploy.${withoutVariable}`);
       const outside = open.find((disk) => directories[disk]);
       if (outside)

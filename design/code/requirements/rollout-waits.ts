@@ -9,12 +9,22 @@ import type { Requirement, Subject, Verdict } from './types';
 /** Discovery looks for new nodes every five seconds, and the copies sync after that. */
 const leastSyncSeconds = 15;
 
+/** Only in a rolling update does Kubernetes wait for one pod before it stops the next. */
+const isRollingUpdate = ({ node }: Subject): boolean => (node.container?.rollout.strategy ?? 'RollingUpdate') === 'RollingUpdate';
+
 export const timeToSync: Requirement = {
   text: 'A deploy gives each new node time to copy the data.',
   judge(subject) {
     const { container } = subject.node;
     const seconds = Number(container?.rollout.minReadySeconds);
-    if (seconds >= leastSyncSeconds)
+    if (container?.rollout.strategy === 'Recreate')
+      return {
+        status: 'not-met',
+        place: container.rollout.place,
+        reason: '`Recreate` stops all pods before it starts new ones, so no node is left to copy the data from.',
+        advice: `Use a rolling update, with a \`minReadySeconds\` of at least ${syncSeconds}.`,
+      };
+    if (seconds >= leastSyncSeconds && isRollingUpdate(subject))
       return { status: 'met', place: container, reason: `Kubernetes waits ${seconds} seconds for each new pod.` };
     const onKubernetes = {
       advice: 'Let the rollout pause.',
@@ -24,7 +34,7 @@ export const timeToSync: Requirement = {
       subject,
       'has copied the data',
       'the last copy can stop before that',
-      subject.platform === 'kubernetes' && onKubernetes,
+      subject.platform === 'kubernetes' && isRollingUpdate(subject) && onKubernetes,
     );
   },
 };
@@ -39,7 +49,15 @@ export const rolloutWaits: Requirement = {
     const first = restartAdviceFor(subject);
     if (container?.rollout.probes.some((command) => command.endsWith(` rpc ${call}`))) {
       const reason = `The probe calls \`${call}\`.`;
-      if (!first) return { status: 'met', place: container, reason };
+      if (!first && isRollingUpdate(subject)) return { status: 'met', place: container, reason };
+      if (!first)
+        return {
+          status: 'unknown',
+          place: container.rollout.place,
+          reason: `${reason} Kubernetes waits for it only in a rolling update.`,
+          check: startTimes(subject, 'Each gap between them must be longer than a pod takes to become ready.'),
+          advice: 'Delete the next pod only once the last one is ready.',
+        };
       const open = { place: container, reason: `${reason} Netsplit did not find every setting that this probe needs.`, advice: first };
       if (container.pod?.headless && !container.isOpen) return { status: 'not-met', ...open };
       const command = `kubectl get service/${headlessServiceOf(subject)} ${workloadOf(subject)} -o yaml`;

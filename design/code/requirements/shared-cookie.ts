@@ -1,6 +1,6 @@
 import { block, createCookieSecret, newCookie } from '../deployment/layout';
 import { evaluating, namespaceFlagOf } from './commands';
-import { inManifest, variablesExample } from './examples';
+import { ecsList, inManifest, variablesExample } from './examples';
 import type { Requirement, Subject, Verdict } from './types';
 
 export const sharedCookie: Requirement = {
@@ -45,6 +45,6 @@ function remedyFor(subject: Subject): Pick<Verdict, 'advice' | 'examples'> {
     };
   const advice = 'Give every node the same `RELEASE_COOKIE` from your secret store. `openssl rand -hex 32` makes one.';
   if (platform === 'ecs')
-    return { advice, examples: [inManifest(subject, '"secrets": [{ "name": "RELEASE_COOKIE", "valueFrom": "SECRET_ARN" }]')] };
+    return { advice, examples: [inManifest(subject, ecsList(node, 'secrets', 'valueFrom', { RELEASE_COOKIE: 'SECRET_ARN' }))] };
   return { advice, examples: platform === 'compose' ? [variablesExample(subject, { RELEASE_COOKIE: `\${RELEASE_COOKIE:?}` })] : [] };
 }

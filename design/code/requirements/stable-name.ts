@@ -1,9 +1,14 @@
 import { block, statefulSetLines } from '../deployment/layout';
 import { evaluating } from './commands';
 import { headlessServiceOf, inManifest, nameExamples, namespaceField, podTemplate, variableLines, withDiscovery } from './examples';
-import type { Requirement } from './types';
+import type { Requirement, Subject } from './types';
 
 const consequence = 'a node that restarts is no longer a member, and does not find its data';
+
+const ownService: Partial<Record<NonNullable<Subject['platform']>, string>> = {
+  compose: ', and a service of its own',
+  ecs: ': run it as a service of its own, and use that service’s DNS name in Cloud Map',
+};
 
 export const stableName: Requirement = {
   text: 'Each member keeps its node name.',
@@ -31,7 +36,7 @@ export const stableName: Requirement = {
     }
     const isShared =
       host === 'fixed' && ((container?.replicas ?? 1) > 1 || peers.some((peer) => peer !== node && peer.identity.text === text));
-    const advice = `Give each member a name that outlasts a deploy${platform === 'compose' ? ', and a service of its own' : ''}. ${withDiscovery}`;
+    const advice = `Give each member a name that outlasts a deploy${ownService[platform ?? 'hosts'] ?? ''}. ${withDiscovery}`;
     // A server can keep its address. A container does not.
     const isInContainer = platform !== undefined && platform !== 'hosts';
     if (base === 'changing' || host === 'changing' || (host === 'address' && isInContainer))
