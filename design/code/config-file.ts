@@ -4,8 +4,8 @@ import type { Draft } from './draft';
 import { withLineBreaks } from './line-breaks';
 import { drillVariable } from './names';
 import { runtimeConfigOf } from './release-config';
-import { canStopBoot, guarded, indented, otherGuardsIn } from './release-guard';
-import { asList, listAt, maskLiterals, slice, splitTopLevel, statementFrom, withoutAliases } from './source';
+import { canStopBoot, guarded, otherGuardsIn } from './release-guard';
+import { asList, indented, listAt, maskLiterals, slice, splitTopLevel, statementFrom, withoutAliases } from './source';
 import type { ProjectFacts } from './types';
 
 /** The files of a `config` folder that are read, in the order in which they apply. */
@@ -110,9 +110,7 @@ export class Configuration {
       .split(/\n\n(?=#|config )/)
       .slice(1);
     const placed = (block: string) =>
-      withLineBreaks(
-        (isInline ? `if config_env() == :test do\n${block.replace(/^(?=.)/gm, '  ')}\nend` : block).replaceAll('config_env()', environment),
-      );
+      withLineBreaks((isInline ? `if config_env() == :test do\n${indented(block)}\nend` : block).replaceAll('config_env()', environment));
     const guard = name === 'runtime.exs' && canStopBoot(template) ? this.guard : undefined;
     const applying = otherGuardsIn(existing, guard).reduce((rest, range) => rest.replace(slice(existing, range), ''), existing);
     const isPresent = (block: string) => (guard ? [block, indented(block)] : [block]).some((form) => applying.includes(placed(form)));

@@ -2,7 +2,7 @@
 import type { Range } from '../../core/text/positions';
 import { callbackModuleOf } from './mix-file';
 import { namesOf } from './names';
-import { maskLiterals } from './source';
+import { indented, maskLiterals } from './source';
 import type { ProjectFacts } from './types';
 
 const guardPattern =
@@ -25,8 +25,6 @@ export function guardModuleOf(project: ProjectFacts, getsChildren: boolean): str
   const existing = callbackModuleOf(files.get('mix.exs') ?? '') ?? /^defmodule\s+([\w.]+)/m.exec(files.get(main) ?? '')?.[1];
   return existing ?? (getsChildren ? `${namesOf(project).module}.Application` : undefined);
 }
-
-export const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
 
 export function guarded(settings: string, module: string): string {
   return `# Only in a release that has this application.\nif Code.ensure_loaded?(${module}) do\n${indented(settings)}\nend`;

@@ -7,6 +7,8 @@ import { applyEdits, indentationAt, type Range } from '../../core/text/positions
 /** The formatter's default line length. */
 export const lineLength = 98;
 
+export const indented = (text: string, by = '  '): string => text.replace(/^(?=.)/gm, by);
+
 const sigilClosingDelimiters: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}', '<': '>' };
 
 /** Replaces comments with spaces, and string, character and sigil literals with `x`. Offsets are preserved. */

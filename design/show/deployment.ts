@@ -1,6 +1,7 @@
 /** Renders a design's requirements of the deployment, and the steps that remain, as Markdown and as plain text. */
 import { codeSpan, fencedCodeLines, languageOf, proseMarkdown } from '../../core/text/markdown';
 import type { RequirementResult } from '../code/requirements/types';
+import { indented } from '../code/source';
 import type { GeneratedCode } from '../code/types';
 
 export const requirementsTitle = 'What the deployment must do';
@@ -27,14 +28,12 @@ export function detailsOf({ status, reason, check, advice }: RequirementResult):
 
 export const exampleTitleOf = (path: string | undefined): string => (path ? `In \`${path}\`:` : 'In the deployment’s settings:');
 
-const indented = (text: string, by: string): string => text.trimEnd().replace(/^(?=.)/gm, by);
-
 export function requirementsText({ requirements = [] }: GeneratedCode): string {
   return requirements
     .flatMap((result) => [
       `* ${headlineOf(result)}`,
       ...detailsOf(result).map((text) => `  ${text}`),
-      ...(result.examples ?? []).flatMap(({ path, text }) => [`  ${exampleTitleOf(path)}`, indented(text, '    ')]),
+      ...(result.examples ?? []).flatMap(({ path, text }) => [`  ${exampleTitleOf(path)}`, indented(text.trimEnd(), '    ')]),
     ])
     .join('\n');
 }
@@ -49,7 +48,7 @@ export function requirementLines({ requirements = [] }: GeneratedCode): readonly
         '',
         ...fencedCodeLines(languageOf(path ?? ''), text),
       ])
-      .map((line) => indented(line, '  ')),
+      .map((line) => indented(line.trimEnd())),
   ]);
   return lines.length > 0 ? [...lines, ''] : [];
 }

@@ -1,5 +1,6 @@
 /** Kubernetes: a headless Service, with a Deployment whose nodes are named by address, or a StatefulSet whose nodes keep their names. */
 
+import { indented } from '../source';
 import { probeFor } from '../startup-probe/probe';
 import type { CodeFile } from '../types';
 import {
@@ -114,7 +115,7 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
 
 function workloadSpec(cluster: Cluster, { workload, name, service, isStateful, namespaceVariable }: Resources): string {
   const { release = cluster.app, cookie, executable } = cluster.deployed[0] ?? {};
-  const variable = (id: string, value: string) => !isSet(cluster, id) && `- name: ${id}\n${value.replace(/^(?=.)/gm, '  ')}`;
+  const variable = (id: string, value: string) => !isSet(cluster, id) && `- name: ${id}\n${indented(value)}`;
   const field = (id: string, path: string) => variable(id, block('valueFrom', block('fieldRef', `fieldPath: ${path}`)));
   const container = lines(
     `image: ${name}`,
@@ -138,7 +139,7 @@ function workloadSpec(cluster: Cluster, { workload, name, service, isStateful, n
     block(
       'template',
       block('metadata', block('labels', `app: ${name}`)),
-      block('spec', cluster.isStable && diskOwner, block('containers', `- name: ${name}`, container.replace(/^(?=.)/gm, '  '))),
+      block('spec', cluster.isStable && diskOwner, block('containers', `- name: ${name}`, indented(container))),
     ),
     cluster.isStable && volumeClaim('data'),
   );

@@ -1,6 +1,7 @@
 /** What each platform is asked for, what it returns, and the lines that both its files and the requirements' examples have. */
 
 import type { Discovery, NodeName, ReleaseNode } from '../../../core/libraries/release-setup';
+import { indented } from '../source';
 import type { CodeFile, DeploymentFacts } from '../types';
 import type { Strategy } from './topology';
 
@@ -72,7 +73,7 @@ export function lines(...parts: readonly (string | false | undefined)[]): string
 /** A YAML key with an indented value, or nothing if the value is empty. */
 export function block(key: string, ...parts: readonly (string | false | undefined)[]): string {
   const value = lines(...parts);
-  return value && `${key}:\n${value.replace(/^(?=.)/gm, '  ')}`;
+  return value && `${key}:\n${indented(value)}`;
 }
 
 export const ipv6Line = `# The private network of Fly.io has only IPv6.\nexport ERL_AFLAGS="-proto_dist inet6_tcp \${ERL_AFLAGS:-}"`;

@@ -1,5 +1,6 @@
 /** The lines of a new `rel/env.sh.eex`: only settings that none of the user's files has. */
 import type { Platform } from '../../decide/questions';
+import { indented } from '../source';
 import { type Cluster, ipv6Line, isSet, type Layout, lines } from './layout';
 import { nodesFromEnvironment } from './topology';
 
@@ -19,5 +20,5 @@ export function scriptLines(cluster: Cluster, layout: Layout, platform: Platform
     setsEctoIpv6 && missing('ECTO_IPV6', 'true'),
     platform === 'fly' && !ipv6 && ipv6Line,
   );
-  return text && layout.marker ? lines(`if [ -n "\${${layout.marker}:-}" ]; then`, text.replace(/^(?=.)/gm, '  '), 'fi') : text;
+  return text && layout.marker ? lines(`if [ -n "\${${layout.marker}:-}" ]; then`, indented(text), 'fi') : text;
 }

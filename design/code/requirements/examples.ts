@@ -1,12 +1,11 @@
 /** Lines that meet a requirement, in the syntax of the node's platform. */
 import { capitalize } from '../../../core/text/words';
 import { block, firstAddress, lines } from '../deployment/layout';
+import { indented } from '../source';
 import type { Example, Subject } from './types';
 
 /** A value, or the YAML below Kubernetes' `valueFrom`. */
 export type Variables = Readonly<Record<string, string | { readonly from: string }>>;
-
-const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
 
 /** The file that describes the node on its platform. */
 export function inManifest({ node, needs, platform }: Subject, text: string): Example {
@@ -14,10 +13,10 @@ export function inManifest({ node, needs, platform }: Subject, text: string): Ex
 }
 
 /** The `template` of a workload, with these lines in the release's container. */
-export function podTemplate({ node }: Subject, container: string): string {
+export function podTemplate({ node }: Subject, container: string, ofPod: string | false = false): string {
   return block(
     'template',
-    block('spec', block('containers', `- name: ${node.container?.pod?.container ?? 'CONTAINER'}`, indented(container))),
+    block('spec', ofPod, block('containers', `- name: ${node.container?.pod?.container ?? 'CONTAINER'}`, indented(container))),
   );
 }
 

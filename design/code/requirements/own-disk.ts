@@ -55,9 +55,7 @@ function remedyFor(subject: Subject, disks: readonly string[], names: string): P
   if (disks.length === 0) return {};
   if (platform === 'kubernetes') {
     const mount = !own && block('volumeMounts', `- name: member-data\n  mountPath: ${volume}`);
-    const template = podTemplate(subject, lines(variables, mount)).replace(/^ {4}containers:/m, (key) =>
-      own ? key : `${diskOwner.replace(/^(?=.)/gm, '    ')}${key}`,
-    );
+    const template = podTemplate(subject, lines(variables, mount), !own && diskOwner);
     const isRunning = !own && pod?.kind === 'StatefulSet';
     const recreate = isRunning ? ` ${recreating('the claims')}` : '';
     return remedy(onVolume + recreate, block('spec', template, !own && volumeClaim('member-data')));
