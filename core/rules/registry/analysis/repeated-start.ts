@@ -4,13 +4,15 @@ import { bodiesCalledBy, moduleWithFile } from '../../../analysis/calls/callees'
 import type { ExprInFile } from '../../../analysis/calls/references';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { utilityModules } from '../../../analysis/summaries/summary';
+import { usesOfPattern } from '../../../analysis/values/bindings';
 import { bodiesOf, calledFunction, clausesOf, definitionOf } from '../../../analysis/values/data-flow';
 import { clockOf, isOwnNodeCall, settingReaders } from '../../../analysis/values/known-functions';
-import { type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
+import { type FileFacts, findFunction, functionClauseOf, type ModuleDef, parentOf } from '../../../elixir/facts';
 import {
   atomOrTagOf,
   type Call,
   type Capture,
+  type Clause,
   calledName,
   descendants,
   type Expr,
@@ -81,10 +83,20 @@ function oneTimeHandlersOf(file: FileFacts, module: ModuleDef, tag: string | und
       const [helper, other] = hops > 0 ? bodiesOf(calledFunction(file, call)) : [];
       return helper && !other ? schedulesAgain(helper, hops - 1) : messageToSelfIn(file, call)?.tag === tag;
     });
-  return clausesOf(findFunction(module, 'handle_info', 2))
-    .filter(({ patterns: [head], body }) => tag === undefined || ((atomOrTagOf(head) ?? tag) === tag && !schedulesAgain(body)))
-    .map(({ body }) => body);
+  const handlers = clausesOf(findFunction(module, 'handle_info', 2)).filter(
+    ({ patterns: [head] }) => tag === undefined || (atomOrTagOf(head) ?? tag) === tag,
+  );
+  const [first] = handlers;
+  const isPeriodic = tag !== undefined && first && runsAlikeEachTime(file, first) && schedulesAgain(first.body);
+  return isPeriodic ? [] : handlers.map(({ body }) => body);
 }
+
+/** Whether a handler cannot tell its first run from a later one: its message has no data, and it only returns its state. */
+const runsAlikeEachTime = (file: FileFacts, { patterns: [message, state], guard }: Clause): boolean =>
+  !guard &&
+  message?.kind === 'atom' &&
+  state?.kind === 'variable' &&
+  usesOfPattern(file, state).every((use) => tagOf(parentOf(file, use)) === 'noreply');
 
 /** Standard functions that compute or look up a value, or affect only the calling process and what it owns. */
 const ownProcessCallPattern =

@@ -75,6 +75,15 @@ testEach<Singleton>('the standby', standbyFor, {
     'a write in start_link': { before: 'Setup.load()' },
     'a write in handle_continue/2': { init: '{:ok, arg, {:continue, :work}}', more: erasing('handle_continue(:work, state)') },
     'a write after a message': { init: `${timer}\n{:ok, arg}`, more: erasing('handle_info(:work, state)') },
+    'a clause for the first tick': { init: `${timer}\n{:ok, :new}`, more: erasing('handle_info(:work, :new = state)', timer) },
+    'a branch for the first tick': {
+      init: `${timer}\n{:ok, true}`,
+      more: `def handle_info(:work, first) do\nif first, do: Setup.load()\n${timer}\n{:noreply, false}\nend`,
+    },
+    'a first message that shares its tag with the tick': {
+      init: 'send(self(), {:work, :reset})\n{:ok, arg}',
+      more: erasing('handle_info({:work, :reset}, state)', 'Process.send_after(self(), {:work, :poll}, 1_000)'),
+    },
     'a write after a timeout': { init: '{:ok, arg, 0}', more: erasing('handle_info(:timeout, state)') },
     'an unknown library': { init: '{:ok, Vendor.get(arg)}' },
     'a given function': { init: '{:ok, arg.()}' },
