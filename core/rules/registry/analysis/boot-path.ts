@@ -1,9 +1,18 @@
 /** Follows a child's supervisors, and the calls that start them, up to the application's start. */
 
-import { type CallSite, callersOfFunction, callSitesInFunction, maxCallDepth, placeOf, stepAt } from '../../../analysis/calls/call-graph';
+import {
+  type CallSite,
+  callersOf,
+  callersOfFunction,
+  callSitesInFunction,
+  maxCallDepth,
+  placeOf,
+  stepAt,
+} from '../../../analysis/calls/call-graph';
 import { instancesOf } from '../../../analysis/processes/instances';
 import { roleOf } from '../../../analysis/sources/file-role';
 import { messagesToItself } from '../../../analysis/stores/local-caches';
+import type { Code } from '../../../analysis/summaries/project-code';
 import { conditionsAt } from '../../../analysis/values/control-dependence';
 import { collect, type FileFacts, parentOf } from '../../../elixir/facts';
 import { countSteps } from '../../../elixir/step-budget';
@@ -15,7 +24,7 @@ import { contains, type Range } from '../../../text/positions';
 /**
  * - `boot`: the application's start leads to it.
  * - `unseen`: the project does not show what starts it, as in a package.
- * - `conditional`: a call on the way is in a branch, or waits for a message of the process to itself.
+ * - `conditional`: a call on the way is in a branch, or waits for a message that every node gets.
  * - `later`: only code that the application's start does not run starts it, or a process decides so on a message.
  */
 export type BootPath = (typeof strongestFirst)[number];
@@ -59,16 +68,28 @@ function pathToClause(project: ProjectFacts, site: CallSite, hops: number): Boot
   const { code } = project;
   const { module, name, heads, behaviour } = site.function;
   const ofProcess = () => (instancesOf(code, module)?.per === 'cluster' ? 'later' : pathToModule(project, module, hops));
-  if (isOneOf(name, 'init', 'handle_continue')) return ofProcess();
+  if (isOneOf(name, 'init', 'handle_continue', 'start_phase')) return ofProcess();
+  const tag = heads[stepAt(site).clause]?.[0] ?? '';
   if (name === 'handle_info') {
-    const isOwn = messagesToItself(code, module).has(heads[stepAt(site).clause]?.[0] ?? '');
-    return isOwn && ofProcess() !== 'later' ? 'conditional' : 'later';
+    const arrivesOnEveryNode = isOneOf(tag, ':timeout', ':nodeup') || messagesToItself(code, module).has(tag);
+    return arrivesOnEveryNode && ofProcess() !== 'later' ? 'conditional' : 'later';
   }
-  const callers =
-    behaviour === undefined ? callersOfFunction(code, site.function).filter((caller) => caller.function !== site.function) : [];
-  if (callers.length === 0) return isOneOf(name, 'start', 'start_link', 'child_spec') ? pathToModule(project, module, hops) : 'later';
-  return hops > 0 ? strongestOf(callers.map((caller) => pathToCall(project, caller, hops - 1))) : 'unseen';
+  const isFollowed = behaviour === undefined || (isOneOf(name, 'handle_call', 'handle_cast') && ofProcess() !== 'later');
+  const casts = name === 'handle_cast' ? castsIn(code, module, tag) : [];
+  const callers = isFollowed ? [...callersOf(code, site), ...casts].filter((caller) => caller.function !== site.function) : [];
+  if (callers.length > 0) return hops > 0 ? strongestOf(callers.map((caller) => pathToCall(project, caller, hops - 1))) : 'unseen';
+  // The spec of a child without `start_link` names another function.
+  const isInSpec =
+    project.children.has(module) && code.functionsNamed(`${module}.start_link`).length === 0 && code.isNamedAsValue(module, name);
+  return isInSpec || isOneOf(name, 'start', 'start_link', 'child_spec') ? pathToModule(project, module, hops) : 'later';
 }
+
+/** Returns the module's own casts of the message. The call graph lacks those to a pid, such as `self()`. */
+const castsIn = (code: Code, module: string, tag: string): readonly CallSite[] =>
+  code
+    .functionsOf(module)
+    .flatMap(callSitesInFunction)
+    .filter((site) => stepAt(site).calls === 'GenServer.cast' && stepAt(site).args[1]?.constant === tag);
 
 const branchesIn = (file: FileFacts): readonly Range[] =>
   collect(file.exprs, (e) => {
