@@ -2,7 +2,7 @@ import { type CallSite, callSitesIn, defineCallSearch, libraryEntryOf, placeOf }
 import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
-import { functionClauseOf } from '../../elixir/facts';
+import { callsAt, functionClauseOf } from '../../elixir/facts';
 import { libraryFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
@@ -30,8 +30,9 @@ export default {
         .find(Boolean);
       if (!wipe || isContinuedConditionally(code, file, e)) continue;
       const place = placeOf(wipe);
-      // A wipe in a callback, as that of a transaction, is reported at its own call.
-      if (place.path === file.path && place.range.start !== e.callee.start && contains(e.range, place.range)) continue;
+      // A wipe in a callback, as that of a transaction, is reported at its own call. A capture has none.
+      const isInside = place.path === file.path && contains(e.range, place.range);
+      if (isInside && callsAt(file, place.range.start).some((call) => call !== e)) continue;
       yield {
         range: e.callee,
         message:
