@@ -4,6 +4,7 @@ import { calleesOf } from '../../../analysis/calls/call-graph';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Summary } from '../../../analysis/summaries/summary';
+import { dependenciesInFileOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { collect, exprsIn, type FileFacts, fullNameOf, functionsIn } from '../../../elixir/facts';
 import { startedOnDemand } from '../../../project/on-demand';
@@ -27,7 +28,7 @@ const namesByFunctionIn = (file: FileFacts) =>
   functionsIn(file).map((def) => ({
     fn: fullNameOf(def),
     names: collect(
-      def.clauses.flatMap((clause) => exprsIn(file, clause)),
+      def.clauses.flatMap((clause) => exprsIn(file, clause)).flatMap((e) => (e.kind === 'attribute' ? dependenciesInFileOf(file, e) : e)),
       (e) => (isOneOf(e.kind, 'alias', 'atom', 'attribute') ? (constantOf(file, e) ?? []) : []),
     ),
   }));
