@@ -212,6 +212,7 @@ test('the cookie of a Compose file for local use is reported only in the strict 
   };
   const local = [
     pair(),
+    pair('network_mode: host', 'RELEASE_NODE=app@127.0.0.1'),
     pair('ports: ["127.0.0.1:4369:4369"]'),
     service('one', 'deploy: {replicas: 3}'),
     service('one', 'network_mode: host', 'PHX_HOST=localhost'),
@@ -222,6 +223,10 @@ test('the cookie of a Compose file for local use is reported only in the strict 
   assert.ok(await isReported(pair(), 'compose.prod.yaml'));
   const deployed = [
     service('one'),
+    service('one', 'network_mode: host', 'RELEASE_NODE=app@127.0.0.1'),
+    pair('labels: ["traefik.http.routers.app.rule=Host(`shop.example.com`)"]'),
+    pair('ports: ["4369"]'),
+    pair('ports: ["4369-4379:4369-4379"]'),
     pair('restart: always'),
     pair('network_mode: host'),
     pair('ports: ["4369:4369"]'),

@@ -24,9 +24,10 @@ export function isLocalComposeCookie(path: string, text: string, cookie: string)
   const nodes = services.filter((service) => settingsOf(service).some((setting) => setting.split(/[\s"']/).includes(cookie)));
   const hasOverlay = entriesAt(root, 'networks').some(([, network]) => textAt(network, 'driver') === 'overlay');
   if (hasOverlay || services.some(publishesServerPort) || nodes.some(isForServer)) return false;
-  if (nodes.some((node) => hostsOf(node).some(isLoopback))) return true;
+  // A loopback node name is no such sign: a single node on a server often has one.
+  if (nodes.some((node) => webHostsOf(node).some(isLoopback))) return true;
   // On the host's network, other machines can reach the distribution port.
-  if (nodes.some((node) => textAt(node, 'network_mode') === 'host')) return false;
+  if (nodes.some((node) => textAt(node, 'network_mode') === 'host' && !nodeHostsOf(node).some(isLoopback))) return false;
   return nodes.length > 1 || nodes.flatMap(replicaCountsOf).some((count) => (nonNegativeIntegerOf(count) ?? 0) > 1);
 }
 
@@ -38,12 +39,22 @@ const settingsOf = (service: DocumentNode): readonly string[] => [
   textAt(service, 'command') ?? textsAt(service, 'command').join(' '),
 ];
 
-/** The hosts under which the service is addressed: that of its Phoenix endpoint, and that of its node name. */
-const hostsOf = (service: DocumentNode): readonly string[] =>
-  variablesOf(service).flatMap(({ name, value }) => {
-    const text = textAt(value) ?? '';
-    return name === 'PHX_HOST' ? text : name === 'RELEASE_NODE' ? text.split('@').slice(1) : [];
-  });
+const valuesOf = (service: DocumentNode, variable: string): readonly string[] =>
+  variablesOf(service).flatMap(({ name, value }) => (name === variable && textAt(value)) || []);
+
+const labelsOf = (service: DocumentNode): readonly DocumentNode[] => [
+  ...itemsAt(service, 'labels'),
+  ...entriesAt(service, 'labels').map(([, value]) => value),
+];
+
+/** The host of the service's Phoenix endpoint, and those that Traefik routes to it. */
+const webHostsOf = (service: DocumentNode): readonly string[] => [
+  ...valuesOf(service, 'PHX_HOST'),
+  ...labelsOf(service).flatMap((label) => /\bHost\(`([^`]+)`/.exec(textAt(label) ?? '')?.[1] ?? []),
+];
+
+const nodeHostsOf = (service: DocumentNode): readonly string[] =>
+  valuesOf(service, 'RELEASE_NODE').flatMap((name) => name.split('@').slice(1));
 
 const isLoopback = (host: string): boolean => /^(?:(?:.+\.)?localhost|127(?:\.\d+){3})$/.test(host);
 
@@ -55,14 +66,15 @@ const isForServer = (service: DocumentNode): boolean =>
   /^(?:always|unless-stopped)$/.test(textAt(service, 'restart') ?? '') ||
   ['placement', 'update_config', 'restart_policy'].some((key) => nodeAtPath(service, 'deploy', key)) ||
   /^[^/.]+\.[^/]+\/[^:]+:(?!latest$)/.test(textAt(service, 'image') ?? '') ||
-  hostsOf(service).some(mayBeRemote);
+  [...webHostsOf(service), ...nodeHostsOf(service)].some(mayBeRemote);
 
 /** Whether the service publishes the port of HTTPS or of epmd beyond the loopback interface. */
 const publishesServerPort = (service: DocumentNode): boolean =>
   itemsAt(service, 'ports').some((port) => {
-    const [published = '', address = ''] = textAt(port)?.split(':').reverse().slice(1) ?? [
+    const [target = '', published = '', address = ''] = textAt(port)?.split(':').reverse() ?? [
+      textAt(port, 'target'),
       textAt(port, 'published'),
       textAt(port, 'host_ip'),
     ];
-    return (published === '443' || published === '4369') && !isLoopback(address);
+    return (published === '443' || published === '4369' || /^4369\b/.test(target)) && !isLoopback(address);
   });
