@@ -4,7 +4,17 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, sameValue } from '../../analysis/values/data-flow';
 import { mayComeFrom, originsOf } from '../../analysis/values/origins';
 import { listGivenTo } from '../../analysis/values/result-branches';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf } from '../../elixir/facts';
+import {
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  findFunction,
+  functionClauseOf,
+  moduleOf,
+  onceFor,
+  parentOf,
+} from '../../elixir/facts';
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import { hordeRegistry, hordeSupervisors, joining } from '../../libraries/horde';
@@ -101,9 +111,9 @@ function remotePidMessageFor({ module, name }: Call | Capture, arity: number): s
 const lookupEvidence = ({ at }: FlowSource<string>): RelatedPlace => ({ message: 'This lookup returns pids from any node.', ...at });
 
 function remotePidEvidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): RelatedPlace | undefined {
-  const broadcast = broadcastOf(file, pid, project);
-  if (broadcast) return broadcast;
   const module = moduleOf(file, pid);
+  const broadcast = module && findFunction(module, 'handle_info', 2) && broadcastOf(file, pid, project);
+  if (broadcast) return broadcast;
   const registration = module && ownRegistration(file, module);
   if (registration && !registersOnlyData(file, registration.at) && comesFromMessage(file, pid)) {
     return { message: 'Processes on any node can send to the name registered here.', range: registration.at.range };

@@ -21,7 +21,6 @@ const isNodeList = (e: Expr): boolean =>
  * concatenated with a non-literal list.
  */
 const nodeListSnapshotFlow = defineFlow('node lists that are read at once', {
-  limit: 200,
   crosses: ['result'],
   from: (_file, e) => isNodeList(e),
   stopAt: (file, e) => e.kind === 'fn' || (e.kind === 'call' && storageReadOf(file, e, []) !== undefined),

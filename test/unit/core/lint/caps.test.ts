@@ -8,6 +8,7 @@ import { callsTo, type FileFacts, onceFor } from '../../../../core/elixir/facts'
 import { firstUpTo } from '../../../../core/incremental/caps';
 import { lint } from '../../../../core/lint/linter';
 import type { Rule } from '../../../../core/lint/rule';
+import remoteProcessAlive from '../../../../core/rules/rpc/remote-process-alive';
 
 const extract = await createExtractor();
 
@@ -35,3 +36,12 @@ for (const [name, find] of Object.entries({ 'a memo': onceFor(firstBugs), 'gathe
     );
   });
 }
+
+test('the origins of a pid reach their cap only in a module that can receive a broadcast', () => {
+  const clauses = Array.from({ length: 70 }, (_, at) => `defp find(${at}), do: Other.pid_${at}()`).join('\n');
+  const capsWith = (handler: string): number => {
+    const file = extract('lib/a.ex', `defmodule A do\ndef up?(id), do: Process.alive?(find(id))\n${clauses}\n${handler}\nend`);
+    return lint(file, { rules: [remoteProcessAlive], context: { rpcWrappers: [] }, levelOf: () => 'info' }).failures.length;
+  };
+  assert.deepEqual(['', 'def handle_info(_, state), do: {:noreply, state}'].map(capsWith), [0, 1]);
+});
