@@ -59,6 +59,7 @@ defmodule RaMistakesTest do
     command(id, {:put, 5})
     :ok = :ra.stop_server(:default, id)
     assert :ra.start_server(:default, config) == {:error, :not_new}
+    assert :ra.start_cluster(:default, [config]) == {:error, :cluster_not_formed}
     assert :ra.restart_server(:default, id) == :ok
     assert command(id, {:add, 0}) == 5
   end
