@@ -42,7 +42,7 @@ defmodule MyApp.Thing do
 
   defp fetch(url, etag) do
     with {:ok, %{status: 200} = response} <- request(url, etag),
-         {:ok, %{} = values} <- Jason.decode(response.body) do
+         {:ok, %{} = values} <- decode(response.body) do
       :persistent_term.put(__MODULE__, values)
       List.first(Req.Response.get_header(response, "etag")) || ""
     else
@@ -50,15 +50,31 @@ defmodule MyApp.Thing do
         etag
 
       failure ->
-        Logger.warning("the old values stay: #{inspect(failure)}")
+        Logger.warning("the old values stay: #{describe(failure)}")
         etag
     end
   end
 
   # Req raises on a malformed URL: a crash at each start would stop the application.
   defp request(url, etag) do
-    Req.get(url, headers: [{"if-none-match", etag}], decode_body: false)
+    Req.get(url, headers: [{"if-none-match", etag}], decode_body: false, compressed: true)
   catch
     kind, reason -> {kind, reason}
   end
+
+  # Req unpacks a gzipped file only if it is served with a Content-Encoding.
+  defp decode(<<0x1F, 0x8B, _rest::binary>> = gzipped) do
+    Jason.decode(:zlib.gunzip(gzipped))
+  rescue
+    ErlangError -> {:error, :invalid_gzip}
+  end
+
+  defp decode(json), do: Jason.decode(json)
+
+  # Responses and errors hold the file's contents, which can be secret.
+  defp describe({:ok, %{status: status}}), do: "HTTP status #{status}"
+  defp describe({:ok, _json}), do: "the file is not a JSON object"
+  defp describe({:error, %{position: position}}), do: "invalid JSON at byte #{position}"
+  defp describe({:error, error}) when is_exception(error), do: Exception.message(error)
+  defp describe(failure), do: inspect(failure)
 end

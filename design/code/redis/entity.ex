@@ -15,6 +15,8 @@ defmodule MyApp.Thing do
 
   use GenServer, restart: :temporary
 
+  alias MyApp.Thing.Key
+
   @expiry 15_000
   # An earlier claim of this VM is void: its process is no longer in the registry.
   @claim """
@@ -35,8 +37,8 @@ defmodule MyApp.Thing do
   def start(id), do: deliver(id, {__MODULE__, :pid})
 
   # 1 and "1" are one key in Redis, so they must be one process.
-  defp deliver(id, request, deadline \\ now() + @expiry) when id != nil do
-    with {:ok, pid} <- process(to_string(id)), do: GenServer.call(pid, request, @expiry)
+  defp deliver(id, request, deadline \\ now() + @expiry) do
+    with {:ok, pid} <- process(Key.scalar(id)), do: GenServer.call(pid, request, @expiry)
   catch
     # The process stopped before it got to this request.
     :exit, {:noproc, _call} = reason ->

@@ -4,6 +4,8 @@ defmodule MyApp.Thing do
   different items both keep theirs. The hash expires 30 days after the last `put/3`.
   """
 
+  alias MyApp.Thing.Key
+
   @type id :: String.t() | integer | atom
 
   @expiry 30 * 24 * 60 * 60
@@ -11,10 +13,10 @@ defmodule MyApp.Thing do
 
   @doc "Sets the quantity of an item, so a retry changes nothing. 0 removes the item."
   @spec put(id, id, non_neg_integer) :: :ok
-  def put(owner, item, 0), do: write(["HDEL", name(owner), text(item)])
+  def put(owner, item, 0), do: write(["HDEL", name(owner), Key.scalar(item)])
 
   def put(owner, item, quantity) when is_integer(quantity) and quantity > 0,
-    do: write(["EVAL", @put, 1, name(owner), text(item), quantity, @expiry])
+    do: write(["EVAL", @put, 1, name(owner), Key.scalar(item), quantity, @expiry])
 
   @doc "The quantity of each item."
   @spec items(id) :: %{String.t() => pos_integer}
@@ -33,6 +35,5 @@ defmodule MyApp.Thing do
     :ok
   end
 
-  defp name(owner), do: "thing:#{text(owner)}"
-  defp text(id) when id != nil, do: to_string(id)
+  defp name(owner), do: "thing:#{Key.scalar(owner)}"
 end

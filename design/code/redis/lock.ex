@@ -10,6 +10,7 @@ defmodule MyApp.Thing do
   Calls may nest. The work runs in another process, outside any transaction of the caller.
   """
 
+  alias MyApp.Thing.Key
   alias MyApp.Thing.Nesting
   alias MyApp.Thing.Watchdog
 
@@ -24,8 +25,8 @@ defmodule MyApp.Thing do
   @spec run(String.t() | integer | atom, (() -> result), pos_integer) ::
           {:ok, result} | {:error, :held | :lost | Exception.t()}
         when result: term
-  def run(key, work, ttl \\ 30_000) when key != nil and is_function(work, 0) do
-    name = "thing:lock:#{key}"
+  def run(key, work, ttl \\ 30_000) when is_function(work, 0) do
+    name = "thing:lock:#{Key.scalar(key)}"
 
     if Nesting.token(name),
       do: {:ok, work.()},

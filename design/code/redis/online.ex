@@ -5,6 +5,8 @@ defmodule MyApp.Thing do
   Call `seen/2` when a user connects, and every 20 seconds while the connection lasts.
   """
 
+  alias MyApp.Thing.Key
+
   @expiry 60
   @seen """
   redis.call('ZREMRANGEBYSCORE', KEYS[1], '-inf', ARGV[1] - ARGV[3])
@@ -12,14 +14,15 @@ defmodule MyApp.Thing do
   return redis.call('EXPIRE', KEYS[1], ARGV[3])
   """
 
-  def seen(topic, user_id) when user_id != nil do
-    command = ["EVAL", @seen, 1, name(topic), System.os_time(:second), user_id, @expiry]
+  def seen(topic, user_id) do
+    now = System.os_time(:second)
+    command = ["EVAL", @seen, 1, name(topic), now, Key.scalar(user_id), @expiry]
     Redix.command!(MyApp.Redix, command)
     :ok
   end
 
   def left(topic, user_id) do
-    Redix.command!(MyApp.Redix, ["ZREM", name(topic), user_id])
+    Redix.command!(MyApp.Redix, ["ZREM", name(topic), Key.scalar(user_id)])
     :ok
   end
 
@@ -29,5 +32,5 @@ defmodule MyApp.Thing do
     Redix.command!(MyApp.Redix, ["ZRANGEBYSCORE", name(topic), "(#{over}", "+inf"])
   end
 
-  defp name(topic) when topic != nil, do: "thing:#{topic}"
+  defp name(topic), do: "thing:#{Key.scalar(topic)}"
 end

@@ -9,6 +9,7 @@ import redisCounter from './counter.ex';
 import entityDrill from './entity.drill.exs';
 import redisEntity from './entity.ex';
 import redisItems from './items.ex';
+import key from './key.ex';
 import leaderDrill from './leader.drill.exs';
 import redisLeader from './leader.ex';
 import redisLimiter from './limiter.ex';
@@ -48,8 +49,14 @@ function redisRecipe(template: string, what: string, ...children: readonly strin
   };
 }
 
-const entityRecipe = redisRecipe(redisEntity, 'One process for each id, on the node that has claimed it.', ...registryAndSupervisor);
-const counterRecipe = redisRecipe(redisCounter, 'Counters that never expire.');
+/** For a template whose keys need not be strings. */
+function keyedRecipe(template: string, what: string, ...children: readonly string[]): Recipe {
+  const recipe = redisRecipe(template, what, ...children);
+  return { ...recipe, pieces: [...recipe.pieces, ['lib/my_app/thing/key.ex', key, 'Encodes keys, or refuses them.']] };
+}
+
+const entityRecipe = keyedRecipe(redisEntity, 'One process for each id, on the node that has claimed it.', ...registryAndSupervisor);
+const counterRecipe = keyedRecipe(redisCounter, 'Counters that never expire.');
 const leaderRecipe = redisRecipe(
   redisLeader,
   'Runs a child on the node that holds the key.',
@@ -59,10 +66,10 @@ const streamRecipe = redisRecipe(redisStream, 'Appends events to a stream, and d
 
 export const recipes: Recipes = {
   renewed: noRenewableLockMessage,
-  cart: redisRecipe(redisItems, 'A hash for each owner, with a field for each item.'),
+  cart: keyedRecipe(redisItems, 'A hash for each owner, with a field for each item.'),
   counter: counterRecipe,
   ids: counterRecipe,
-  lock: withDrill(expiringLock(redisRecipe(redisLock, 'A per-key lock that its holder renews.')), lockDrill),
+  lock: withDrill(expiringLock(keyedRecipe(redisLock, 'A per-key lock that its holder renews.')), lockDrill),
   leader: withDrill(
     {
       ...withCandidate(leaderRecipe),
@@ -77,15 +84,15 @@ export const recipes: Recipes = {
       'Add a consumer to the supervision tree of each service that reads the events, as the module’s documentation shows.',
     ],
   },
-  concurrency: redisRecipe(redisSlots, 'Slots that expire.'),
+  concurrency: keyedRecipe(redisSlots, 'Slots that expire.'),
   entity: withDrill(entityRecipe, entityDrill),
   always: withDrill(withKeeper(entityRecipe), entityDrill),
-  'rate-limit': redisRecipe(redisLimiter, 'One count for all nodes.'),
+  'rate-limit': keyedRecipe(redisLimiter, 'One count for all nodes.'),
   job: 'Exq provides this: a job is a module with `perform`, and `Exq.enqueue/4` adds one.',
-  presence: redisRecipe(redisOnline, 'Lists who was seen in the last minute.'),
+  presence: keyedRecipe(redisOnline, 'Lists who was seen in the last minute.'),
   messaging: 'Only the adapter changes: start `Phoenix.PubSub` with `adapter: Phoenix.PubSub.Redis`.',
   idempotency: redisRecipe(once, 'Skips the work for a key that it has seen.'),
   revocation: redisRecipe(revoked, 'Revokes tokens, and checks them.'),
-  leaderboard: redisRecipe(scores, 'Adds points, and ranks the players.'),
-  other: redisRecipe(redisValues, 'Values that expire.'),
+  leaderboard: keyedRecipe(scores, 'Adds points, and ranks the players.'),
+  other: keyedRecipe(redisValues, 'Values that expire.'),
 };

@@ -3,6 +3,8 @@ defmodule MyApp.Thing do
   Leaderboards in Redis, with a sorted set for each board. A failover can lose the last points.
   """
 
+  alias MyApp.Thing.Key
+
   @type id :: String.t() | integer | atom
 
   @rank """
@@ -13,7 +15,7 @@ defmodule MyApp.Thing do
   @doc "Adds points in one step, and returns the new score. A call that timed out may have counted."
   @spec add(id, id, integer) :: integer
   def add(board, player, points) when is_integer(points) do
-    whole(redis(["ZINCRBY", name(board), points, text(player)]))
+    whole(redis(["ZINCRBY", name(board), points, Key.scalar(player)]))
   end
 
   @doc "The best players with their scores, the highest first."
@@ -25,10 +27,9 @@ defmodule MyApp.Thing do
 
   @doc "The rank from 1, which equal scores share, or `nil` for a player without a score."
   @spec rank(id, id) :: pos_integer | nil
-  def rank(board, player), do: redis(["EVAL", @rank, 1, name(board), text(player)])
+  def rank(board, player), do: redis(["EVAL", @rank, 1, name(board), Key.scalar(player)])
 
   defp redis(command), do: Redix.command!(MyApp.Redix, command)
   defp whole(score), do: score |> Float.parse() |> elem(0) |> round()
-  defp name(board), do: "thing:#{text(board)}"
-  defp text(id) when id != nil, do: to_string(id)
+  defp name(board), do: "thing:#{Key.scalar(board)}"
 end

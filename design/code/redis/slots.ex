@@ -1,10 +1,12 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  A cluster-wide concurrency limit for each client, in Redis. `1` and `"1"` are one client.
+  A cluster-wide concurrency limit for each client, in Redis. `Key.term/1` encodes clients and ids.
 
   `id` must be unique to one connection or job. Its slot expires after a minute, so that a crash
   frees it: call `take/3` again every 20 seconds, and stop if that fails.
   """
+
+  alias MyApp.Thing.Key
 
   @take """
   local now = redis.call('TIME')[1]
@@ -17,26 +19,14 @@ defmodule MyApp.Thing do
 
   @doc "Takes or renews a slot: `:ok` or `{:error, :full}`. It raises without Redis."
   def take(client, id, limit) do
-    taken = Redix.command!(MyApp.Redix, ["EVAL", @take, 1, name(client), text(id), limit])
+    taken = Redix.command!(MyApp.Redix, ["EVAL", @take, 1, name(client), Key.term(id), limit])
     if taken == 1, do: :ok, else: {:error, :full}
   end
 
   def release(client, id) do
-    Redix.command!(MyApp.Redix, ["ZREM", name(client), text(id)])
+    Redix.command!(MyApp.Redix, ["ZREM", name(client), Key.term(id)])
     :ok
   end
 
-  defp name(client), do: "thing:#{text(client)}"
-
-  defp text(id) when is_binary(id), do: id
-
-  # Unsorted, a map can print differently on each node. A struct shown as `#Name<...>` hides fields.
-  defp text(id) do
-    whole = [limit: :infinity, printable_limit: :infinity, charlists: :as_lists]
-    plain? = not (inspect(id, whole) =~ ~r/#(?!DateTime<|Decimal<)[\w.]+</)
-    text = inspect(id, [structs: plain?, custom_options: [sort_maps: true]] ++ whole)
-    # The local pids of different nodes look alike.
-    {:ok, host} = :inet.gethostname()
-    String.replace(text, "#PID<0.", "#PID<#{node()} #{host} #{System.pid()} ")
-  end
+  defp name(client), do: "thing:#{Key.term(client)}"
 end

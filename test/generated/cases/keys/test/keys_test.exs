@@ -4,7 +4,7 @@ defmodule KeysTest do
   import Keys
 
   @hour :timer.hours(1)
-  @printed ["1", "nil"]
+  @printed ["1"]
 
   test "the check finds each fault of a key that is used as a pattern" do
     table = :ets.new(:patterns, [:ordered_set, :public])

@@ -77,7 +77,7 @@ defmodule HoldersTest do
     assert {:ok, %{kvs: []}} = :eetcd_kv.get(request)
   end
 
-  test "a limiter with a raised timeout holds in a burst" do
+  test "a limiter holds in a burst" do
     calls = for _call <- 1..3_000, do: Task.async(fn -> Limiter.check("burst") end)
     assert Enum.count(Task.await_many(calls, :infinity), &(&1 == :ok)) == 600
   end
