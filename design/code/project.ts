@@ -5,10 +5,9 @@ import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
 import { readDefinedNames } from './defined';
 import { deploymentOf, prefersListedNodes } from './deployment/existing';
-import { developmentSettings, productionSettings, topologyNameIn } from './deployment/topology';
+import { developmentSettings, productionSettings, releasedFormsOf, topologyNameIn } from './deployment/topology';
 import { buildpackPins } from './elixir-version';
 import { mentionsLibrary } from './in-use';
-import { withLineBreaks } from './line-breaks';
 import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
 import { nodeCountOf } from './node-count';
@@ -124,7 +123,7 @@ function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: re
 function withoutDefaultTopologies(text: string): string {
   const app = topologyNameIn(text);
   const blocks = app === undefined ? [] : [productionSettings(app, undefined), developmentSettings(app)];
-  return blocks.reduce((rest, block) => rest.replace(withLineBreaks(block), ''), text.replaceAll('\r\n', '\n'));
+  return blocks.flatMap(releasedFormsOf).reduce((rest, block) => rest.replace(block, ''), text.replaceAll('\r\n', '\n'));
 }
 
 /** Returns undefined if the folder of the applications cannot be listed. */

@@ -49,10 +49,16 @@ workload, a \`fly.toml\`, or a Compose file with several nodes, which counts as 
 | Fixed hosts, Compose services | Host names, listed in \`CLUSTER_NODES\` | The same |
 | Compose replicas, or not known | \`DNSPoll\` on the DNS name in \`CLUSTER_DNS\` | Your names, listed in \`CLUSTER_NODES\` |
 
+Each topology that polls DNS or an API sets \`disconnect:\` to a no-op, so a failed lookup disconnects no node, as with
+\`dns_cluster\`. The cost is that removing a node from DNS does not remove it from the cluster. It stays connected until it
+stops, or for up to 75 s after its host vanishes, with the default \`net_ticktime\`. libcluster still logs
+\`disconnected from\` and emits its telemetry event, so alert on \`:nodedown\` instead.
+
 The start script holds only defaults, so staging can set its own \`RELEASE_NODE\` or DNS query. The members come from \`CLUSTER_NODES\`. On Kubernetes, \`CLUSTER_SERVICE\` overrides the name of the headless Service.
 
 On Fly.io and Kubernetes, the script's lines apply only where a variable of that platform is set, such as
-\`FLY_APP_NAME\`. So the same image still starts elsewhere, though a Kubernetes topology logs failed lookups there. A
+\`FLY_APP_NAME\`. So the same image still starts elsewhere, though \`Kubernetes.DNS\` logs failed lookups there.
+\`Kubernetes.DNSSRV\` is off without \`POD_NAMESPACE\`, or the variable that has the namespace in your workload. A
 store needs its members and its directory on every platform. FLAME runners start the same release, so a step says what
 to guard with \`FLAME.Parent.get()\`.
 

@@ -191,6 +191,54 @@ test('a platform that is answered later replaces the topology of a CRDT', async 
   assert.deepEqual([strategiesIn(cwd), supervisorCount(cwd)], [['Kubernetes.DNS', 'Epmd'], 1]);
 });
 
+const notLocal = 'config_env() not in [:dev, :test]';
+const headless = 'service: System.get_env("CLUSTER_SERVICE", "shop-headless")';
+const onLines = (...options: string[]) => `\n          ${options.join(',\n          ')}\n        `;
+
+for (const [option, platform, condition, strategy, config] of [
+  ['libcluster', undefined, 'dns = System.get_env("CLUSTER_DNS")', 'DNSPoll', 'query: dns, node_basename: "shop", polling_interval: 5_000'],
+  [
+    'libcluster',
+    'fly',
+    `${notLocal} and System.get_env("FLY_APP_NAME")`,
+    'DNSPoll',
+    'query: "#{System.fetch_env!("FLY_APP_NAME")}.internal", node_basename: "shop"',
+  ],
+  ['libcluster', 'kubernetes', notLocal, 'Kubernetes.DNS', onLines(headless, 'application_name: "shop"')],
+  [
+    'ra',
+    'kubernetes',
+    notLocal,
+    'Kubernetes.DNSSRV',
+    onLines(headless, 'application_name: "shop"', 'namespace: System.get_env("POD_NAMESPACE", "")'),
+  ],
+] as const)
+  test(`${strategy} of 0.3.0 on ${platform ?? 'no platform'} is replaced by one that keeps its connections, unless it was edited`, async (t) => {
+    const cwd = await generated(t, fresh, [option], platform);
+    const current = read(cwd, runtime);
+    assert.match(current, /disconnect: \{:erlang, :is_atom, \[\]\}/);
+    const released = current.replace(
+      /^if .*\n {2}config :libcluster,[\s\S]*?^end/m,
+      `if ${condition} do
+  config :libcluster,
+    topologies: [
+      shop: [
+        strategy: Cluster.Strategy.${strategy},
+        config: [${config}]
+      ]
+    ]
+end`,
+    );
+    assert.doesNotMatch(released, /disconnect:/);
+    const edited = released.replace('config: [', 'connect: {Node, :connect, []},\n        config: [');
+    for (const before of [released, edited]) {
+      write(cwd, { [runtime]: before });
+      if (!platform) assert.equal((await mixProjectAt(cwd)).namedByAddress !== undefined, before === edited);
+      await generate(cwd, 'libcluster', platform);
+      assert.equal(read(cwd, runtime), before === edited ? edited : current);
+    }
+  });
+
 test('DNSCluster stays the only discovery in production, and a project that names its nodes gets no libcluster', async (t) => {
   const cwd = directory(t, phoenix);
   assert.match((await generate(cwd, 'delta-crdt')).pending, /Discovery needs `DNS_CLUSTER_QUERY`/);

@@ -112,6 +112,22 @@ for (const [platform, imitate] of Object.entries(imitations))
       if (hasRaft) await assertReplicates(nodes, network);
     });
 
+test('the release for a StatefulSet boots without POD_NAMESPACE, and looks for no pods', withNamespaces, async (t) => {
+  const root = await projectFor('kubernetes', [raft]);
+  const release = buildRelease(root);
+  const network = await startNetwork(t);
+  const names = hosts.map(ipv4);
+  const env = {
+    RELEASE_DISTRIBUTION: 'name',
+    RELEASE_NODE: `shop@${names[0]}`,
+    CLUSTER_NODES: asNodes(names),
+    RA_DATA_DIR: temporaryDirectory(),
+  };
+  const node = network.start(1, `${release} start_iex`, root, env);
+  await node.until('List.keymember?(Application.started_applications(), :shop, 0)');
+  assert.equal(await node.evaluate('Supervisor.which_children(Shop.Cluster)'), '[]');
+});
+
 test('in development a node runs alone without epmd, and the commands in the comment start three members', withNamespaces, async (t) => {
   const root = await projectFor('kubernetes', [raft, discovery]);
   buildRelease(root);

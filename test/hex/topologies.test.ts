@@ -145,6 +145,21 @@ describe('discovery in a release', { ...withNamespaces, concurrency: 4 }, () => 
   test('libcluster-kubernetes-dns-srv forms a cluster', (t) =>
     forms(t, 'libcluster-kubernetes-dns-srv', (host) => ({ RELEASE_NODE: `shop@${pod(host)}` })));
 
+  for (const name of ['topology', 'dns-poll', 'kubernetes', 'kubernetes-dns', 'kubernetes-dns-srv', 'consul'])
+    test(`libcluster-${name} keeps its connections when lookups fail, and loses a node that stops`, async (t) => {
+      const network = await startNetwork(t, services);
+      const hostOf = name === 'kubernetes-dns-srv' ? pod : ipv4;
+      const envOf = (host: number) => ({ CLUSTER_DNS: service, CONSUL_URL: `http://${stubAddress}`, RELEASE_NODE: `shop@${hostOf(host)}` });
+      const nodes = hosts.map((host) => boot(network, host, `libcluster-${name} libcluster-supervisor`, envOf(host))) as [Terminal];
+      await connected(nodes);
+      network.failLookups();
+      // libcluster logs this after it has called the topology's `disconnect`.
+      await Promise.any(nodes.map((node) => node.prints(/disconnected from/)));
+      for (const node of nodes) assert.equal(await node.evaluate('length(Node.list())'), '1');
+      await network.kill(2);
+      await nodes[0].until('Node.list() == []');
+    });
+
   for (const prefix of ['libcluster-topology', 'libcluster-dns-poll', 'dns-cluster'])
     test(`${prefix} forms a cluster over IPv6, with the variables of its comment`, (t) =>
       forms(t, prefix, (host) => ({ CLUSTER_DNS: 'shop.internal', DNS_CLUSTER_QUERY: 'shop.internal', ...advisedIn(prefix, ipv6(host)) })));

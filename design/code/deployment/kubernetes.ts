@@ -31,7 +31,7 @@ export function kubernetes(cluster: Cluster): Layout {
   const { workload, isUsers, name, service, isStateful, namespaceVariable } = resources;
   const address = isUsers ? workload?.fields['status.podIP'] : 'POD_IP';
   const podHost = isUsers ? '$(hostname -f)' : `\${POD_NAME}.${service}.\${POD_NAMESPACE}.svc.cluster.local`;
-  const namespace = `System.get_env("${namespaceVariable}", "")`;
+  const namespace = `System.fetch_env!("${namespaceVariable}")`;
   // Only the pods of a StatefulSet have names that are known in advance.
   const hasPodNames =
     isStateful && (!isUsers || (workload?.kind === 'StatefulSet' && workload.name && workload.fields['metadata.namespace']));
@@ -43,7 +43,7 @@ export function kubernetes(cluster: Cluster): Layout {
     isService: true,
     strategy: isStateful
       ? {
-          comment: 'Finds the pods of the StatefulSet by their stable names.',
+          comment: 'Finds the pods of the StatefulSet by their stable names. Without the namespace, it is off.',
           module: 'Kubernetes.DNSSRV',
           options: `${serviceOption(service)}, application_name: "${basename}", namespace: ${namespace}`,
         }

@@ -25,7 +25,15 @@ import { fly } from './fly';
 import { hosts } from './hosts';
 import { kubernetes } from './kubernetes';
 import type { Cluster, Layout } from './layout';
-import { addressStrategy, developmentSettings, listStrategy, productionSettings, requiredCountIn, topologyNameIn } from './topology';
+import {
+  addressStrategy,
+  developmentSettings,
+  listStrategy,
+  productionSettings,
+  releasedFormsOf,
+  requiredCountIn,
+  topologyNameIn,
+} from './topology';
 
 export interface Plan {
   readonly cluster: Cluster;
@@ -150,12 +158,6 @@ function possibleSettings(cluster: Cluster, members: readonly string[] | undefin
     productionSettingsFor(one, undefined, undefined),
   ]);
   return [...blocks.map((block) => withDevelopment(block, cluster.app)), ...blocks, productionSettings(cluster.app, undefined)].flatMap(
-    (text) => [withLineBreaks(text), withLineBreaks(asReleasedBefore(text))],
+    releasedFormsOf,
   );
 }
-
-const asReleasedBefore = (text: string): string =>
-  text
-    .replace(' and System.get_env("FLY_APP_NAME")', '')
-    .replace(/System\.get_env\("CLUSTER_SERVICE", ("[^"]*")\)/, '$1')
-    .replace(/(?<=namespace: System\.)get_env\(("\w+"), ""/, 'fetch_env!($1');

@@ -1,5 +1,6 @@
 /** The libcluster settings that the wizard writes: one strategy for production, and `CLUSTER_NODES` in development. */
 import dnsPoll from '../libcluster/dns_poll.exs';
+import { withLineBreaks } from '../line-breaks';
 import { fillPlaceholders } from '../names';
 
 /** Elixir for a list of nodes: the statements that prepare it, and its expression. */
@@ -59,11 +60,18 @@ export function addressStrategy(query: string, basename: string | undefined, isS
   };
 }
 
+/** libcluster has no option to keep connections. It calls this function with the node, and expects `true`. */
+const keepConnections = `
+        # A no-op, so that a failed lookup disconnects no node. libcluster still logs
+        # "disconnected from". The cost: a node that discovery no longer lists stays connected
+        # until it stops, or for up to 75 s (by default) after its host vanishes.
+        disconnect: {:erlang, :is_atom, []},`;
+
 function topology(app: string, { module, setup = [], options }: Strategy): string {
   return `${setup.map((line) => `  ${line}\n\n`).join('')}  config :libcluster,
     topologies: [
       ${app}: [
-        strategy: Cluster.Strategy.${module},
+        strategy: Cluster.Strategy.${module},${module === 'Epmd' ? '' : keepConnections}
         config: [${options}]
       ]
     ]`;
@@ -90,6 +98,18 @@ export function developmentSettings(app: string): string {
   #   iex --name c@127.0.0.1 -S mix
 ${topology(app, listStrategy())}
 end`;
+}
+
+/** A block of settings, followed by the forms in which earlier releases wrote it. */
+export function releasedFormsOf(block: string): readonly string[] {
+  const disconnecting = block
+    .replace(keepConnections, '')
+    .replace(/ and System\.get_env\(("\w+")\)(.*namespace: System\.)fetch_env!\(\1/s, '$2get_env($1, ""');
+  const oldest = block
+    .replace(keepConnections, '')
+    .replace(/ and System\.get_env\("\w+"\)/, '')
+    .replace(/System\.get_env\("CLUSTER_SERVICE", ("[^"]*")\)/, '$1');
+  return [block, disconnecting, oldest].map((form) => withLineBreaks(form));
 }
 
 /** The name of the first topology. In an umbrella, the wizard may have written it for another application. */

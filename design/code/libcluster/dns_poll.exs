@@ -8,6 +8,10 @@ if dns = System.get_env("CLUSTER_DNS") do
     topologies: [
       my_app: [
         strategy: Cluster.Strategy.DNSPoll,
+        # A no-op, so that a failed lookup disconnects no node. libcluster still logs
+        # "disconnected from". The cost: a node that discovery no longer lists stays connected
+        # until it stops, or for up to 75 s (by default) after its host vanishes.
+        disconnect: {:erlang, :is_atom, []},
         config: [query: dns, node_basename: "my_app", polling_interval: 5_000]
       ]
     ]

@@ -1,13 +1,16 @@
 import Config
 
 # Finds EC2 instances by tag, with `libcluster_ec2`. Their role must allow ec2:DescribeInstances.
-# Nodes missing from a response are disconnected. Set RELEASE_DISTRIBUTION=name and
-# RELEASE_NODE=my_app@ADDRESS.
+# Set RELEASE_DISTRIBUTION=name and RELEASE_NODE=my_app@ADDRESS.
 if config_env() not in [:dev, :test] do
   config :libcluster,
     topologies: [
       my_app: [
         strategy: ClusterEC2.Strategy.Tags,
+        # A no-op, so that a failed lookup disconnects no node. libcluster still logs
+        # "disconnected from". The cost: a node that discovery no longer lists stays connected
+        # until it stops, or for up to 75 s (by default) after its host vanishes.
+        disconnect: {:erlang, :is_atom, []},
         config: [
           ec2_tagname: "Cluster",
           ec2_tagvalue: "my-app",

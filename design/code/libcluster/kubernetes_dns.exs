@@ -1,13 +1,16 @@
 import Config
 
-# Finds pods by a headless service, over IPv4 only. Nodes missing from a response are
-# disconnected, so one empty response disconnects the whole cluster. Set RELEASE_DISTRIBUTION=name
-# and RELEASE_NODE=my_app@ADDRESS.
+# Finds pods by a headless service, over IPv4 only. Set RELEASE_DISTRIBUTION=name and
+# RELEASE_NODE=my_app@ADDRESS.
 if config_env() not in [:dev, :test] do
   config :libcluster,
     topologies: [
       my_app: [
         strategy: Cluster.Strategy.Kubernetes.DNS,
+        # A no-op, so that a failed lookup disconnects no node. libcluster still logs
+        # "disconnected from". The cost: a node that discovery no longer lists stays connected
+        # until it stops, or for up to 75 s (by default) after its host vanishes.
+        disconnect: {:erlang, :is_atom, []},
         config: [service: "my-app-headless", application_name: "my_app", polling_interval: 5_000]
       ]
     ]

@@ -15,6 +15,10 @@ if config_env() not in [:dev, :test] do
     topologies: [
       my_app: [
         strategy: Cluster.Strategy.Kubernetes.DNSSRV,
+        # A no-op, so that a failed lookup disconnects no node. libcluster still logs
+        # "disconnected from". The cost: a node that discovery no longer lists stays connected
+        # until it stops, or for up to 75 s (by default) after its host vanishes.
+        disconnect: {:erlang, :is_atom, []},
         config: [
           service: "my-app-headless",
           application_name: "my_app",

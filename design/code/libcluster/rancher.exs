@@ -7,6 +7,10 @@ if config_env() not in [:dev, :test] do
     topologies: [
       my_app: [
         strategy: Cluster.Strategy.Rancher,
+        # A no-op, so that a failed lookup disconnects no node. libcluster still logs
+        # "disconnected from". The cost: a node that discovery no longer lists stays connected
+        # until it stops, or for up to 75 s (by default) after its host vanishes.
+        disconnect: {:erlang, :is_atom, []},
         config: [node_basename: "my_app", polling_interval: 5_000]
       ]
     ]

@@ -41,6 +41,8 @@ export interface Services {
 export interface Network {
   /** Starts a shell command on a host. For a release, `bin/NAME start_iex` gives a terminal that evaluates Elixir. */
   start(host: number, command: string, cwd: string, env?: Env): Terminal;
+  /** Starts an outage: DNS knows no name, and the APIs return 403. */
+  failLookups(): void;
   /** Kills every process of a host. */
   kill(host: number): Promise<unknown>;
 }
@@ -100,6 +102,7 @@ export async function startNetwork(t: TestContext, services: Services = {}): Pro
       const shell = ['sh', '-ec', `hostname "$HOSTNAME"; mount --bind "$0" /etc/hosts; cd "$1"; ${command}`, `${folder}/hosts${host}`, cwd];
       return inside(['ip', 'netns', 'exec', `host${host}`, 'unshare', '--uts', ...shell], { HOSTNAME: shortName(host), ...env });
     },
+    failLookups: () => init.child.stdin.write('\n'),
     kill: (host) => inside(['sh', '-c', `while pids=$(ip netns pids host${host}); [ -n "$pids" ]; do kill -9 $pids || :; done`]).succeeds(),
   };
 }

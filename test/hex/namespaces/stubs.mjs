@@ -6,7 +6,7 @@ import http from 'node:http';
 import https from 'node:https';
 
 const [address] = process.argv.slice(2);
-const { dns = {}, api = {} } = JSON.parse(readFileSync('services.json', 'utf8'));
+let { dns = {}, api = {} } = JSON.parse(readFileSync('services.json', 'utf8'));
 
 const words = (...numbers) => Buffer.from(numbers.flatMap((number) => [number >> 8, number & 255]));
 const labels = (name) => Buffer.from(`${name}.`.split('.').flatMap((label) => [label.length, ...Buffer.from(label)]));
@@ -42,4 +42,8 @@ const servers = [
 ];
 await Promise.all(servers.map((server) => once(server, 'listening')));
 process.stdout.write('stubs ready\n');
-process.stdin.on('end', () => process.exit()).resume();
+// Any input starts an outage.
+process.stdin.on('data', () => {
+  [dns, api] = [{}, {}];
+});
+process.stdin.on('end', () => process.exit());
