@@ -6,8 +6,8 @@ defmodule MyApp.Thing.Type do
   When `AWLWWMap` replaces or removes it, it treats those as removed too, and all nodes lose them.
   This module marks only that dot, and drops the mark when the earlier writes have arrived.
 
-  It relies on the internals of delta_crdt 0.6.4, so pin that version. On any other, first test that
-  one node can replace and remove the fresh writes of another, and that no other key changes.
+  It relies on the internals of delta_crdt 0.6.4, so pin that version. Before you deploy another,
+  run this module's test, which is also the snippet `delta-crdt-type-test`.
   """
 
   alias DeltaCrdt.AWLWWMap

@@ -10,7 +10,7 @@ export const deltaCrdt = optionFrom(page, {
   far: 'Every write is replicated to every region, over the least reliable links.',
   most: {
     nodes: [20, 'every write is sent to every node'],
-    count: [100_000, 'each node holds and compares all of them'],
+    count: [20_000, 'writes wait while a joining node syncs all of them'],
     writesPerSecond: [1_000, 'one process on each node merges every node’s changes'],
     gigabytes: [1, 'each node holds all of it in memory'],
   },

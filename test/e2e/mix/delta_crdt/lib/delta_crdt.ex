@@ -19,6 +19,7 @@ defmodule DeltaCrdt do
   def delete(crdt, key, timeout \\ 5_000), do: drop(crdt, [key], timeout)
   def drop(crdt, keys, timeout \\ 5_000), do: write(crdt, %{}, keys, timeout)
   def get(crdt, key, timeout \\ 5_000), do: to_map(crdt, timeout)[key]
+  def take(crdt, keys, timeout \\ 5_000), do: GenServer.call(crdt, {:read, keys}, timeout)
   def to_map(crdt, timeout \\ 5_000), do: GenServer.call(crdt, :to_map, timeout)
 
   defp write(crdt, added, removed, timeout) do
@@ -29,17 +30,19 @@ defmodule DeltaCrdt do
   # `entries` is `%{key => %{{replica, count} => {time, value}}}`, `clock` a version vector.
   @impl true
   def init(options) do
-    send(self(), :sync)
+    send(self(), {:sync, Keyword.get(options, :sync_interval, @sync_interval)})
     on_diffs = Keyword.get(options, :on_diffs, & &1)
     {:ok, %{id: make_ref(), entries: %{}, clock: %{}, neighbours: [], on_diffs: on_diffs}}
   end
 
   @impl true
   def handle_call({:neighbours, neighbours}, _from, state),
-    do: {:reply, :ok, %{state | neighbours: neighbours}}
+    do: {:reply, :ok, offer(%{state | neighbours: neighbours})}
 
-  def handle_call(:to_map, _from, state),
-    do: {:reply, Map.new(state.entries, fn {key, dots} -> {key, latest(dots)} end), state}
+  def handle_call(:to_map, _from, state), do: {:reply, read(state.entries), state}
+
+  def handle_call({:read, keys}, _from, state),
+    do: {:reply, read(Map.take(state.entries, keys)), state}
 
   def handle_call({:write, added, removed}, _from, %{id: id} = state) do
     clock = Map.update(state.clock, id, 1, &(&1 + 1))
@@ -53,19 +56,18 @@ defmodule DeltaCrdt do
 
   # As in the library, changes flow only towards a replica's neighbours.
   @impl true
-  def handle_info(:sync, state) do
-    for neighbour <- state.neighbours, do: send(neighbour, {:offer, self(), state.clock})
-    Process.send_after(self(), :sync, @sync_interval)
+  def handle_info({:sync, interval}, state) do
+    Process.send_after(self(), {:sync, interval}, interval)
+    {:noreply, offer(state)}
+  end
+
+  def handle_info({:offer, from, neighbour, clock}, state) do
+    unless Enum.all?(clock, &seen?(state.clock, &1)), do: send(from, {:request, neighbour})
     {:noreply, state}
   end
 
-  def handle_info({:offer, from, clock}, state) do
-    unless Enum.all?(clock, &seen?(state.clock, &1)), do: send(from, {:request, self()})
-    {:noreply, state}
-  end
-
-  def handle_info({:request, from}, state) do
-    send(from, {:state, state.entries, state.clock})
+  def handle_info({:request, neighbour}, state) do
+    send(neighbour, {:state, state.entries, state.clock})
     {:noreply, state}
   end
 
@@ -84,6 +86,13 @@ defmodule DeltaCrdt do
 
     {:noreply, commit(state, changes, Map.merge(state.clock, clock, fn _, a, b -> max(a, b) end))}
   end
+
+  defp offer(state) do
+    for to <- state.neighbours, do: send(to, {:offer, self(), to, state.clock})
+    state
+  end
+
+  defp read(entries), do: Map.new(entries, fn {key, dots} -> {key, latest(dots)} end)
 
   defp commit(state, changes, clock) do
     {removed, added} = Enum.split_with(changes, fn {_key, dots} -> dots == %{} end)

@@ -58,6 +58,30 @@ defmodule Shop.NodesTest do
     refute :rest_of_sync in messages
   end
 
+  test "a busy replica gets one sync, however many began meanwhile" do
+    %{nodes: [a, b]} = cluster = stop_on_exit(PeerCluster.start([:a, :b], apps: [:delta_crdt]))
+    options = [crdt: Cart.Type, name: :map, sync_interval: 3_600_000, max_sync_size: :infinite]
+    for node <- [a, b], do: start_child(cluster, node, {DeltaCrdt, options})
+    call(cluster, a, DeltaCrdt, :put, [:map, :tea, 1])
+    call(cluster, b, :sys, :suspend, [:map])
+    call(cluster, b, :sys, :log, [:map, {true, 1_000}])
+    start_child(cluster, a, {Cart.Neighbours, :map})
+    neighbours = fn -> Enum.to_list(call(cluster, a, :sys, :get_state, [:map]).neighbours) end
+    eventually!(fn -> neighbours.() != [] end)
+
+    for _interval <- 1..20, do: call(cluster, a, :erlang, :send, [:map, :sync])
+    [forwarder] = neighbours.()
+    call(cluster, b, :sys, :resume, [:map])
+    eventually!(fn -> call(cluster, b, DeltaCrdt, :get, [:map, :tea]) == 1 end)
+
+    eventually!(fn ->
+      call(cluster, a, Process, :info, [forwarder, :messages]) == {:messages, []}
+    end)
+
+    {:ok, events} = call(cluster, b, :sys, :log, [:map, :get])
+    assert Enum.count(events, &match?({:in, {:diff, _offer}}, &1)) == 1
+  end
+
   # Each node adds items, and then changes and removes one of every node's.
   defp shop(%{nodes: nodes} = cluster, items, round) do
     added =
