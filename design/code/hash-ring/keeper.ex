@@ -23,11 +23,36 @@ defmodule MyApp.Thing.Keeper do
 
   @impl true
   def handle_info(:start, ids) do
-    safely(fn -> for id <- ids.(), do: safely(fn -> MyApp.Thing.start(id) end) end)
+    safely(fn -> start_all(ids.()) end)
     {:noreply, later(ids)}
   end
 
   def handle_info(_other, ids), do: {:noreply, ids}
+
+  @spec start_all(Enumerable.t()) :: :ok
+  defp start_all(ids) do
+    failures =
+      for id <- ids,
+          {:error, reason} <- [safely(fn -> MyApp.Thing.start(id) end)],
+          not running?(reason),
+          do: {id, reason}
+
+    log(Enum.unzip(failures))
+  end
+
+  @spec running?(term) :: boolean
+  defp running?({:already_started, _pid}), do: true
+  defp running?({:shutdown, {:owned_by, _node}}), do: true
+  defp running?(_reason), do: false
+
+  # Elixir does not log a crash in `init/1`. An outage fails every id, so they share one entry.
+  @spec log({list, list}) :: :ok
+  defp log({[], []}), do: :ok
+
+  defp log({ids, [reason | _others]}) do
+    ids = inspect(ids, charlists: :as_lists)
+    Logger.error("Could not start #{ids}. First error: #{Exception.format_exit(reason)}")
+  end
 
   # A database that is down, or one bad id, must not stop the others.
   defp safely(step) do

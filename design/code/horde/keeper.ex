@@ -5,6 +5,7 @@ defmodule MyApp.Thing.Keeper do
   """
 
   use GenServer
+  require Logger
 
   @key :singleton
   @interval 5_000
@@ -19,11 +20,20 @@ defmodule MyApp.Thing.Keeper do
   @impl true
   def handle_info(:check, timer) do
     if Horde.Registry.lookup(MyApp.Thing.Registry, @key) == [] do
-      MyApp.Thing.start_child({MyApp.Thing.Worker, @key})
+      case MyApp.Thing.start_child({MyApp.Thing.Worker, @key}) do
+        {:error, {:already_started, _pid}} -> :ok
+        {:error, reason} -> log(reason)
+        _started_or_running -> :ok
+      end
     end
 
     {:noreply, timer}
   end
 
   def handle_info(_other, timer), do: {:noreply, timer}
+
+  @spec log(term) :: :ok
+  defp log(reason) do
+    Logger.error("Could not start MyApp.Thing.Worker: #{Exception.format_exit(reason)}")
+  end
 end
