@@ -3,6 +3,9 @@ defmodule MyApp.Thing do
   Per-node counters whose total is the sum over connected nodes. Each sends its changes every
   second. A node's counts are lost when it leaves or this process restarts. That suits connections,
   if a `:rest_for_one` supervisor starts them after it. Keep lasting totals in a store.
+
+  A key takes memory on every node until each node's own count is back at zero, so count down on
+  the node that counted up.
   """
 
   use GenServer
@@ -11,6 +14,7 @@ defmodule MyApp.Thing do
   @pubsub MyApp.PubSub
   @topic "thing"
   @interval 1_000
+  @repeat 60_000
   @changed __MODULE__.Changed
 
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
@@ -25,7 +29,7 @@ defmodule MyApp.Thing do
   @doc "The sum over all nodes. It can be a few seconds stale."
   def total(key) do
     rows = Enum.flat_map([node() | Node.list()], &:ets.lookup(__MODULE__, {key, &1}))
-    Enum.sum(for {_key, count} <- rows, do: count)
+    Enum.sum(for row <- rows, do: elem(row, 1))
   end
 
   @impl true
@@ -35,7 +39,8 @@ defmodule MyApp.Thing do
     :ok = :net_kernel.monitor_nodes(true)
     :ok = Phoenix.PubSub.subscribe(@pubsub, @topic)
     {:ok, _timer} = :timer.send_interval(@interval, :tell)
-    {:ok, _timer} = :timer.send_interval(60_000, :repeat)
+    {:ok, _timer} = :timer.send_interval(@repeat, :repeat)
+    {:ok, _timer} = :timer.send_interval(@repeat, :sweep)
     {:ok, greet(Outbox.new(), Node.list())}
   end
 
@@ -48,12 +53,19 @@ defmodule MyApp.Thing do
 
   # PubSub can deliver a node's last counts after its `:nodedown`.
   def handle_info({:counts, [{{_key, node}, _count} | _] = counts}, outbox) do
-    if node in Node.list(), do: :ets.insert(__MODULE__, counts)
+    if node in Node.list(), do: Enum.each(counts, &store/1)
+    {:noreply, outbox}
+  end
+
+  # A zero is sent only once. If it is lost, the old count expires, because nobody repeats it.
+  def handle_info(:sweep, outbox) do
+    oldest = System.monotonic_time(:millisecond) - 3 * @repeat
+    :ets.select_delete(__MODULE__, [{{:_, :_, :"$1"}, [{:<, :"$1", oldest}], [true]}])
     {:noreply, outbox}
   end
 
   def handle_info({:forget, node}, outbox) do
-    :ets.match_delete(__MODULE__, {{:_, node}, :_})
+    :ets.match_delete(__MODULE__, {{:_, node}, :_, :_})
     {:noreply, outbox}
   end
 
@@ -72,6 +84,13 @@ defmodule MyApp.Thing do
 
   def handle_info(_other, outbox), do: {:noreply, outbox}
 
+  # Only the rows of other nodes have a third element: the time of their arrival.
+  @spec store({{term, node}, integer}) :: true
+  defp store({key, 0}), do: :ets.delete(__MODULE__, key)
+
+  defp store({key, count}),
+    do: :ets.insert(__MODULE__, {key, count, System.monotonic_time(:millisecond)})
+
   # The others may still have counts from before this process or its node restarted.
   defp greet(outbox, nodes), do: outbox |> tell(nodes, {:forget, node()}) |> tell(nodes, :repeat)
 
@@ -79,6 +98,8 @@ defmodule MyApp.Thing do
     # Unmark before reading, so that concurrent increments are sent next time.
     for {key} <- batch, do: :ets.delete(@changed, key)
     counts = Enum.flat_map(batch, fn {key} -> :ets.lookup(__MODULE__, key) end)
+    # `delete_object` keeps a row that a caller has changed since the lookup.
+    for {_key, 0} = row <- counts, do: :ets.delete_object(__MODULE__, row)
     tell(outbox, Node.list(), {:counts, counts})
   end
 
