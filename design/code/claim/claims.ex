@@ -7,6 +7,7 @@ defmodule MyApp.Thing do
 
   The fencing token (`fence`) increases with each acquisition and is the only proof of ownership:
   the name is for display. Keep it for `renew/3`, `write/3` and `release/2`.
+  A row stays after its claim ends: without it, the fence of that id would start again at 1.
   """
 
   alias MyApp.Repo

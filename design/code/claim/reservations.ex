@@ -31,6 +31,11 @@ defmodule MyApp.Thing do
   @buy """
   UPDATE "thing_reservations" SET held_until = 'infinity' WHERE order_id = $1 AND item = $2
   """
+  # Waiting for a locked row could deadlock with a caller that deletes in another order.
+  @clean """
+  DELETE FROM "thing_reservations" WHERE (item, order_id) IN
+    (SELECT item, order_id FROM "thing_reservations" WHERE held_until < now() FOR UPDATE SKIP LOCKED)
+  """
 
   @doc """
   Holds a quantity for an order, for `seconds`. A retry takes nothing more and does not extend the
@@ -59,6 +64,10 @@ defmodule MyApp.Thing do
       if bought.num_rows == 1, do: {:ok, :bought}, else: {:error, :over}
     end)
   end
+
+  @doc "Deletes the expired reservations of all items, and returns their number. Call it daily."
+  @spec clean() :: non_neg_integer
+  def clean, do: Repo.query!(@clean, [], timeout: :timer.hours(1)).num_rows
 
   defp insert(values) do
     reserved = Repo.query!(@reserve, values)

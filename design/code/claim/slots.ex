@@ -23,6 +23,11 @@ defmodule MyApp.Thing do
   WHERE (SELECT count(*) FROM "thing" WHERE client = $1 AND id <> $2) < $3
   ON CONFLICT (client, id) DO UPDATE SET held_until = excluded.held_until
   """
+  # Waiting for a locked row could deadlock with a caller that deletes in another order.
+  @clean """
+  DELETE FROM "thing" WHERE (client, id) IN
+    (SELECT client, id FROM "thing" WHERE held_until < now() FOR UPDATE SKIP LOCKED)
+  """
 
   @doc """
   Takes or renews one of the client's `limit` slots.
@@ -49,6 +54,10 @@ defmodule MyApp.Thing do
     Repo.query!(~s|DELETE FROM "thing" WHERE client = $1 AND id = $2|, [text(client), text(id)])
     :ok
   end
+
+  @doc "Deletes the expired slots of all clients, and returns their number. Call it daily."
+  @spec clean() :: non_neg_integer
+  def clean, do: Repo.query!(@clean, []).num_rows
 
   # Above READ COMMITTED, the snapshot is older than the lock, and the count misses other callers.
   # Postgres detects that only if all of them are SERIALIZABLE.

@@ -6,6 +6,7 @@ import page from './concurrency.md';
 
 const renewStep = 'Renew the slot every 20 seconds during the work, and stop if the renewal fails.';
 const releaseStep = 'Release it when the work ends.';
+const releaseAndCleanStep = `${releaseStep} Call \`clean/0\` daily, for the slots that nobody released.`;
 const crashWarning = 'The slots of a crashed node stay taken until they expire: a minute.';
 const noWaitingQueueReason = 'It refuses work over the limit, and here that must wait in order.';
 const lacksIndefiniteHold = { lacks: 'A slot expires unless it is renewed, and here it must last until it is released.' };
@@ -18,7 +19,7 @@ const queueOverrides: Partial<Option> = {
   steps: [
     'Call `take/3` before the work, and again every second on `{:error, :waiting}`. The same call renews the slot.',
     renewStep,
-    releaseStep,
+    releaseAndCleanStep,
   ],
   watch: [
     'The queue stores places, not the work: keep work that must survive a deploy in a job or a row.',
@@ -67,7 +68,7 @@ export const concurrency = kindFrom(page, {
         steps: [
           'Call `take/3` before the work, and refuse it on `{:error, :full}`. The same call renews the slot.',
           renewStep,
-          releaseStep,
+          releaseAndCleanStep,
         ],
         watch: [obanLimitWarning],
         ...(ordered && queueOverrides),

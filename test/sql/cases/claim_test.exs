@@ -76,6 +76,8 @@ defmodule ClaimTest do
       assert in_transaction(fn -> Reservations.buy(2, :a) end) == {:error, :over}
       assert Reservations.reserve(3, :a, 6, 600) == {:error, :sold_out}
       assert Reservations.reserve(3, :a, 5, 600) == {:ok, :reserved}
+      sql(~s|UPDATE "placing_reservations" SET held_until = held_until - interval '1 hour'|)
+      assert Reservations.clean() == 1
     end
   end
 
@@ -91,6 +93,9 @@ defmodule ClaimTest do
     assert in_transaction(fn -> Slots.take(1, :last, 3) end) == {:error, :full}
     sql(~s|UPDATE "window" SET held_until = now()|)
     assert Slots.take(1, :last, 1) == {:ok, :taken}
+    assert Slots.clean() == 0
+    sql(~s|UPDATE "window" SET held_until = now()|)
+    assert Slots.clean() == 1
   end
 
   @tag recipe: :asc
@@ -106,5 +111,7 @@ defmodule ClaimTest do
     sql(~s|UPDATE "asc" SET held_until = now() WHERE id = 'b'|)
     assert Queue.take(2, :b, 1) == {:error, :waiting}
     assert Queue.take(2, :a, 1) == {:ok, :taken}
+    sql(~s|UPDATE "asc" SET held_until = now() WHERE client = '1'|)
+    assert Queue.clean() == 20
   end
 end

@@ -39,4 +39,14 @@ defmodule SqlAmountsTest do
     request = &fn -> Once.once("key", "body", fn -> {:ok, &1} end) end
     assert overlap(request.(1), request.(2)) == {:waited, {:ok, 1}}
   end
+
+  test "clean deletes expired reservations, and keeps held and bought ones" do
+    sql("INSERT INTO seats VALUES ('row', 3)")
+    for order <- [:gone, :held, :paid], do: {:ok, :reserved} = Seats.reserve(order, :row, 1, 600)
+    {:ok, :bought} = Seats.buy(:paid, :row)
+    sql("UPDATE seats_reservations SET held_until = '2020-01-01' WHERE order_id = 'gone'")
+    assert Seats.clean() == 1
+    orders = sql("SELECT order_id FROM seats_reservations WHERE item = 'row' ORDER BY order_id")
+    assert orders == [["held"], ["paid"]]
+  end
 end

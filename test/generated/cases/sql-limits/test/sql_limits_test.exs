@@ -43,4 +43,14 @@ defmodule SqlLimitsTest do
       end
     end)
   end
+
+  test "clean deletes only expired places, and waits for no caller" do
+    for {module, table} <- [{Slots, :slots}, {Queue, :queue}] do
+      sql("DELETE FROM #{table}")
+      for client <- [:gone, :back, :live], do: {:ok, :taken} = module.take(client, :job, 1)
+      sql("UPDATE #{table} SET held_until = now() - interval '1 s' WHERE client <> 'live'")
+      assert overlap(fn -> module.take(:back, :job, 1) end, &module.clean/0) == {:free, 1}
+      assert sql("SELECT client FROM #{table} ORDER BY client") == [["back"], ["live"]]
+    end
+  end
 end
