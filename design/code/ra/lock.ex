@@ -11,6 +11,8 @@ defmodule MyApp.Thing do
   A paused VM does not notice the expiry and continues when it resumes. So send the fencing token
   with each write: it increases with each holder, and the resource can reject a smaller one.
 
+  The key of a holder that died stays in memory until it is locked again.
+
   Calls may nest. The work runs in another process, outside any transaction of the caller.
   """
 

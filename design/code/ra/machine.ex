@@ -18,6 +18,9 @@ defmodule MyApp.Thing.Machine do
 
   require Logger
 
+  # Each command, even a refused one, keeps about 230 bytes on every member for up to twice this
+  # time: 1.7 GB at 1,000 commands a second. Long ids and replies take more, and so does garbage
+  # collection. Only a later command frees the memory.
   @remembered :timer.hours(1)
 
   # The format of the log: version 0 has no outcomes. A new command needs no new version.
