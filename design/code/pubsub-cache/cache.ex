@@ -14,6 +14,8 @@ defmodule MyApp.Thing do
   @type key :: String.t() | integer | atom
 
   @expiry :timer.minutes(1)
+  # Callers wait this long for a running load of their key, and then query the database too.
+  @wait 5_000
   @topic "thing"
   @get ~s|SELECT value FROM "thing" WHERE key = $1|
   @put """
@@ -27,15 +29,19 @@ defmodule MyApp.Thing do
 
   @doc "The value, or nil: from memory, or from the database. Map keys come back as strings."
   @spec get(key) :: term
-  def get(key) when key != nil do
-    key = to_string(key)
+  def get(key) when key != nil, do: read(to_string(key), 3)
+
+  # A change discards a running load, so a caller may wait for several.
+  @spec read(String.t(), non_neg_integer) :: term
+  defp read(key, waits) do
     now = System.monotonic_time(:millisecond)
 
     case :ets.lookup(__MODULE__, key) do
+      [{^key, :unloaded, _until, latch}] when waits > 0 -> wait(key, latch, waits)
       [{^key, :unloaded, _until, ref}] -> load(key, ref, now)
       [{^key, value, until, _ref}] when now < until -> value
       [{^key, old, _until, ref}] -> renew(key, old, ref, now)
-      [] -> reserve(key, now)
+      [] -> reserve(key, now, waits)
     end
   end
 
@@ -62,9 +68,38 @@ defmodule MyApp.Thing do
     :ok
   end
 
-  defp reserve(key, now) do
-    :ets.insert_new(__MODULE__, {key, :unloaded, now, make_ref()})
-    get(key)
+  # The entry's `ref` is a latch: a process that exits when the load ends or its caller dies.
+  defp reserve(key, now, waits) do
+    caller = self()
+    latch = spawn(fn -> exited?(caller, :infinity) end)
+
+    try do
+      if :ets.insert_new(__MODULE__, {key, :unloaded, now, latch}),
+        do: load(key, latch, now),
+        else: read(key, waits)
+    after
+      Process.exit(latch, :kill)
+    end
+  end
+
+  # A transaction does not wait: it may hold the connection that the load needs.
+  @spec wait(String.t(), pid, pos_integer) :: term
+  defp wait(key, latch, waits) do
+    ended? = not Repo.in_transaction?() and exited?(latch, @wait)
+    read(key, if(ended?, do: waits - 1, else: 0))
+  end
+
+  @spec exited?(pid, timeout) :: boolean
+  defp exited?(pid, timeout) do
+    monitor = Process.monitor(pid)
+
+    receive do
+      {:DOWN, ^monitor, :process, _pid, _reason} -> true
+    after
+      timeout ->
+        Process.demonitor(monitor, [:flush])
+        false
+    end
   end
 
   # The old copy gets five more seconds, so that other callers do not queue for the database.
