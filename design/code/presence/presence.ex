@@ -10,7 +10,7 @@ defmodule MyApp.Thing do
   `pool_size` on every node: with different ones, messages are lost without an error.
 
   Once the connection to a silent node is full, the tracker blocks until that node is declared down.
-  Calls then exit after five seconds.
+  Calls then exit after five seconds. They also wait while a new node copies all entries.
   """
 
   use Phoenix.Presence, otp_app: :my_app, pubsub_server: MyApp.PubSub
