@@ -47,6 +47,8 @@ export const longFiles: readonly string[] = [
   'test/cli/mcp.test.ts',
   'test/unit/core/rules/rewrites.test.ts',
   'test/cli/cache.test.ts',
+  'test/cli/cache-commands.test.ts',
+  'test/releases/releases.test.ts',
   'test/lsp/robustness.test.ts',
   'test/cli/new-library.test.ts',
   'test/cli/strange-projects.test.ts',
