@@ -19,6 +19,7 @@ import { serviceClientModules } from '../../../../libraries/functions';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
 import { isRepoCall } from '../../analysis/commits';
+import { isUnconstrainedWrite } from './constraints';
 import {
   callsTransactionHelper,
   isRaiseThrowOrExit,
@@ -98,7 +99,8 @@ export function risksOf(scene: EditScope, changed: readonly EnclosingClause[]): 
     if (e.kind !== 'call' || isTransaction(e)) return isTransaction(e);
     if (!writes(e) || scene.isSqlite || atomOrTagOf(keywordValue(e.args.at(-1), 'mode')) === 'savepoint') return false;
     const isGiven = e.args[0] !== undefined && definitionOf(fileOf(e), e.args[0]).kind === 'variable';
-    return byRaising || e.name === 'query' || (!/!$|_all$/.test(e.name) && (hasConstraint || isGiven));
+    if (byRaising || e.name === 'query') return true;
+    return !/!$|_all$/.test(e.name) && (hasConstraint || isGiven) && !isUnconstrainedWrite(scene, fileOf(e), e);
   };
   const goesOn = (file: FileFacts, body: Expr, pattern?: Expr) =>
     leadsTo(within(file, body), (e) => writes(e) || (e.kind === 'call' && isRepoCall(e) && e.name !== 'rollback')) ||

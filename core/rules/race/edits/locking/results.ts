@@ -8,6 +8,7 @@ import { atomOrTagOf, type Call, descendants, type Expr, tagOf, tupleItems } fro
 import { hasAnyEffect } from '../../../../libraries/functions';
 import { isOneOf } from '../../../../text/one-of';
 import { isRepoCall, rowWriteSearch } from '../../analysis/commits';
+import { isUnconstrainedWrite } from './constraints';
 import { isRaiseThrowOrExit, transactionAround } from './effects';
 import { definitionCalled, type EditScope } from './scope';
 
@@ -125,5 +126,5 @@ export const mayAbort = ({ project }: EditScope, file: FileFacts, code: readonly
 export const ignoresFailure = (scene: EditScope, file: FileFacts, code: readonly Expr[], isExempt: (e: Expr) => boolean): boolean =>
   [...code.slice(0, -1), ...code.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'block' ? e.body.slice(0, -1) : []))]
     .map((e) => (e.kind === 'match' && e.pattern.kind === 'variable' && e.pattern.name.startsWith('_') ? e.value : e))
-    .filter((e) => e.kind === 'call' && !isExempt(e) && !transactionAround(file, e))
+    .filter((e) => e.kind === 'call' && !isExempt(e) && !transactionAround(file, e) && !isUnconstrainedWrite(scene, file, e))
     .some((e) => resultKindsOf(scene, file, e).some(isError) && mayAbort(scene, file, [e]));

@@ -88,6 +88,33 @@ test('a fix is withheld if code in its transaction continues after a failed writ
   assert.deepEqual(enclosure(handling('_ -> 0'), helper, { adapter: 'ecto_sqlite3' }).aborting, []);
 });
 
+test("another write's constraint does not make a write fail, but its own or an unknown one does", () => {
+  const helpers = `def guarded(x), do: Ecto.Changeset.foreign_key_constraint(x, :user_id)
+    def drop(%Order{} = order), do: Repo.delete(order)
+    def drop_changeset(%Ecto.Changeset{} = order), do: Repo.delete(order)`;
+  const aborts = (write: string) => enclosure(`row = Repo.get(Order, x)\n${write}\nRepo.insert!(guarded(x))`, helpers).aborting.length > 0;
+  const raising = [
+    'Repo.delete(row)',
+    'drop(x)',
+    'for y <- g(), do: Repo.delete(y)',
+    'Repo.delete(if x, do: Enum.find(g(), &(&1.id == x)), else: hd(g()))',
+    'Repo.insert(%Order{user_id: row.user_id})',
+    'Repo.update(Ecto.Changeset.change(row, total: row.total + 1))',
+  ];
+  const returning = [
+    'Repo.delete(x)',
+    'drop_changeset(x)',
+    'Repo.delete(guarded(row))',
+    'Repo.delete(row || x)',
+    'Repo.delete(Enum.find(g(), x, & &1.open))',
+    'for y <- Enum.map(g(), &guarded/1), do: Repo.delete(y)',
+    'Repo.insert(%Order{user: guarded(x)})',
+    'Repo.update(Ecto.Changeset.change(row, user: x))',
+    'try do\nRepo.delete(row)\nrescue\n_ -> nil\nend',
+  ];
+  assert.deepEqual([...raising, ...returning].filter(aborts), returning);
+});
+
 test('a new transaction is harmful if a raise, throw or exit would roll back an earlier write', () => {
   const helpers = 'def log(x), do: Repo.insert!(x)\ndef check(x), do: x || throw(:no)';
   const undone = ['if x, do: raise("no")', 'x || exit(:no)', 'check(x)', 'true = x.ok'].map((end) => `log(x)\n${end}`);
