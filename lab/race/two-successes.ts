@@ -21,7 +21,9 @@ export function judgeSuccesses(
 ) {
   const { touched, winner, takesAmount, given } = successes;
   if (takesAmount || touched.some((row) => returnsStoredValue(row, given.plain))) return 'harmful';
-  if ((winner === 'unseen' || winner === 'credit') && consumesOwnedToken(touched)) return 'unclear';
+  // Each call draws its own random bytes, so a new session token shows which of two equal requests won, although that does not matter.
+  const isRepeat = successes.differsInNewToken && a.module === b.module && a.function === b.function && !differInArguments(a, b);
+  if ((winner === 'unseen' || winner === 'credit' || isRepeat) && consumesOwnedToken(touched)) return 'unclear';
   if (touched.some((row) => [a, b].every((call) => redeemsCode(row, call) || claimsUnspecifiedRow(row, call, given.all)))) return 'harmful';
   if (isNamedForSpending([a, b], successes)) return 'harmful';
   // A double delete is harmless: in a serial order the second one merely finds nothing.

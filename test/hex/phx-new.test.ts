@@ -69,10 +69,9 @@ describe('on a generated Phoenix application', { concurrency: true }, () => {
       const bins = 'lib/shop/bins.ex';
 
       const found = await run('race --from-tests --save --time-budget 3m');
-      assert.ok(
-        found.findings.some(({ severity, path }) => severity === 'error' && path === bins),
-        found.text,
-      );
+      const pathsWith = (level: string) => new Set(found.findings.flatMap(({ severity, path }) => (severity === level ? path : [])));
+      assert.deepEqual([...pathsWith('error')], [bins], found.text);
+      assert.ok(pathsWith('info').has('lib/shop/accounts.ex'), found.text);
 
       const fixed = await run('race --fix');
       assert.match(readFileSync(path.join(root, bins), 'utf8'), /FOR (?:NO KEY )?UPDATE/, fixed.text);

@@ -3,6 +3,7 @@ import type { History, Run, Term } from '../../history/race';
 import { type Change, changesOf, isNumber, isValueChange, type ModifiedRow, modifiedRowsIn, referencedTable } from './changes';
 import { isOrderingColumn } from './harm';
 import { outcomeNormalizerOf } from './outcome';
+import { isSecretColumn } from './secrets';
 import { isRead } from './table-use';
 
 export interface DoubleSuccess {
@@ -18,6 +19,8 @@ export interface DoubleSuccess {
    * - `stored`: in other data.
    */
   readonly winner: 'unseen' | 'credit' | 'remarks' | 'stored';
+  /** Whether the two serial orders differ only in the secret of a new row that replaces a deleted one, as a session replaces a link. */
+  readonly differsInNewToken: boolean;
   /**
    * Whether the calls changed an amount that may have been checked: one in a table that the second call of a serial order reads, or in any
    * table if that call reads none.
@@ -44,19 +47,36 @@ export function doubleSuccessOf(history: History, run: Run, [ab, ba]: readonly [
     refusals,
     touched,
     winner: winnerVisibilityOf(history, ab, ba, touched),
+    differsInNewToken: differsInNewToken(history, ab, ba, touched),
     takesAmount: touched.some((row) => isChecked(row.table) && row.columns.some((column) => isAmount(row, column))),
     given: { plain: valuesIn(answers, false), all: valuesIn(answers, true) },
   };
 }
 
+function changesBetween(history: History, ab: Run, ba: Run): readonly Change[] {
+  const { of } = outcomeNormalizerOf(history);
+  const changes = changesOf(of(ab).tables, of(ba).tables, history.keys);
+  // Ignore primary keys: a new row's id is compared as a hash of the row's content, so the id differs whenever another column does.
+  return changes.filter(
+    (change) => !(isValueChange(change) && change.column === history.keys[change.table] && referencedTable(change.got)),
+  );
+}
+
+function differsInNewToken(history: History, ab: Run, ba: Run, touched: readonly ModifiedRow[]): boolean {
+  const isReplaced = (table: string) => {
+    const rows = touched.filter((row) => row.table === table);
+    return rows.length > 0 && rows.every(({ after }) => !after);
+  };
+  const changes = changesBetween(history, ab, ba);
+  return (
+    changes.length > 0 && changes.every(({ table, column }) => column !== undefined && isSecretColumn(table, column) && isReplaced(table))
+  );
+}
+
 function winnerVisibilityOf(history: History, ab: Run, ba: Run, touched: readonly ModifiedRow[]): DoubleSuccess['winner'] {
   const { of } = outcomeNormalizerOf(history);
   if (of(ab).state === of(ba).state) return 'unseen';
-  const changes = changesOf(of(ab).tables, of(ba).tables, history.keys);
-  // Ignore primary keys: a new row's id is compared as a hash of the row's content, so the id differs whenever another column does.
-  const telling = changes.filter(
-    (change) => !(isValueChange(change) && change.column === history.keys[change.table] && referencedTable(change.got)),
-  );
+  const telling = changesBetween(history, ab, ba);
   const rest = telling.filter(({ column = '' }) => !/_by(?:_\w*id)?$/.test(column));
   if (rest.length === 0) return telling.length > 0 ? 'credit' : 'stored';
   const isRemark = (change: Change) =>
