@@ -8,6 +8,7 @@ import type { Call } from './scenario';
 
 const nodeLocalStores: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term', 'environment', 'cache'];
 
+export const isNodeLocal = ({ store }: Step): boolean => nodeLocalStores.includes(store);
 const endsTransaction = ({ label }: Step): boolean => /^(?:COMMIT|ROLLBACK)$/.test(label);
 const isWrite = ({ effect }: Step): boolean => effect === 'write';
 const mayWrite = (step: Step): boolean => step.effect === 'message' && !endsTransaction(step);
@@ -33,7 +34,7 @@ function staleWritesFirst(steps: readonly Step[]): readonly Step[] {
 export function localWritesFirst(steps: readonly Step[]): readonly Step[] {
   const latest = [...steps].reverse();
   const writes = latest.filter(isWrite);
-  return [...writes.filter(({ store }) => nodeLocalStores.includes(store)), ...latest.filter(mayWrite), ...writes, ...latest];
+  return [...writes.filter(isNodeLocal), ...latest.filter(mayWrite), ...writes, ...latest];
 }
 
 export interface StaleRead {

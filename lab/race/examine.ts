@@ -10,7 +10,7 @@ import type { FailedVerdict, FailureKind } from '../oracles/race/verdict';
 import { acceptedFailuresFor, isAccepted, isDoubleSuccessJudged, isHarmlessFailure } from './accepted';
 import { findEarlyRead } from './early-read';
 import { evidenceOfRace } from './evidence';
-import { describeFailure, describeTie, describeUnclearDoubleSuccess } from './failure';
+import { describeFailure, describeTie, describeUnclearDoubleSuccess, withLocalStateCause } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
 import { ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
@@ -198,7 +198,11 @@ export class Examination {
     if (suspicion.status !== 'fail' || this.#isAccepted(suspicion)) return true;
     const verdict = await this.#trials.confirmNodes();
     if (verdict.status !== 'fail' || this.#isAccepted(verdict)) return true;
-    this.failures.push(describeFailure('nodes', verdict, this.scenario, this.stage.names, [...this.#accepted.values()]));
+    const failure = describeFailure('nodes', verdict, this.scenario, this.stage.names, [...this.#accepted.values()]);
+    // Keep the failure before tracing it, since the time budget may end meanwhile.
+    this.failures.push(failure);
+    const cause = this.#trials.localPauses ? undefined : await this.#trials.traceLocalState(verdict.run);
+    if (cause) this.failures.splice(-1, 1, withLocalStateCause(failure, cause));
     return false;
   }
 

@@ -21,6 +21,7 @@ import {
   staleReadOf,
   withWriteOfAction,
 } from './culprit';
+import type { LocalStateCause } from './local-state';
 import { isAshAction } from './own-code';
 import { actionFrameOf, onlyAppends, operationFrames } from './plumbing';
 import { type AcceptedFailures, raceFileOf } from './race-file';
@@ -226,6 +227,18 @@ function nodesProblem({ a, b }: CallNames): FailureHeadline {
     rule: 'race-nodes-differ',
     severity: 'error',
     message: `${subject} differently on two nodes than on one, even without an overlap.`,
+  };
+}
+
+/** Moves a difference between one node and two to the in-memory state behind it. */
+export function withLocalStateCause(failure: RaceFailure, { steps, culprit, tables }: LocalStateCause): RaceFailure {
+  const frame = culprit.stack.find(({ own }) => own);
+  const names = tables.map((table) => `\`${table}\``).join(' and ');
+  return {
+    ...failure,
+    ...(frame && { place: placeOf(frame), formerPlace: failure.place }),
+    message: names ? `${failure.message} Both calls use ${names}, of which each node has its own copy.` : failure.message,
+    steps: steps.map(shownStep),
   };
 }
 

@@ -46,6 +46,8 @@ export interface RaceFailure {
   readonly place: Place;
   /** The location of the write that is most likely at fault, if it differs from `place`. */
   readonly write?: Place;
+  /** Where earlier releases reported the failure, if that is neither `write` nor a plug. */
+  readonly formerPlace?: Place;
   readonly conflicts?: Conflicts;
   readonly nodes: NodeCount;
   /** Set for a crash-and-retry failure, in which `b` is the retry of `a` and the two do not overlap. */

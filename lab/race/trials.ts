@@ -8,6 +8,7 @@ import { nodesAgree } from '../oracles/race/nodes-agree';
 import { outcomeNormalizerOf, sides } from '../oracles/race/outcome';
 import { serializable } from '../oracles/race/serializable';
 import type { FailedVerdict, Verdict } from '../oracles/race/verdict';
+import { type LocalStateCause, localStateCauseOf } from './local-state';
 import { type RunRequest, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 
@@ -159,6 +160,25 @@ export class Trials {
     if (verdict.status === 'pass' && quick.some((run) => run.order?.length === 2 && !careful.has(outcomes.of(run).state)))
       this.#beCareful();
     return verdict;
+  }
+
+  /** Repeats a serial run that differs by node, with pauses at in-memory operations. The repeats stay out of the history. */
+  async traceLocalState(failed: Run): Promise<LocalStateCause | undefined> {
+    const { order = 'ab' } = failed;
+    const { keepsMemory, localPauses } = this;
+    [this.keepsMemory, this.localPauses] = [false, true];
+    try {
+      const two = await this.run({ nodes: 2, order }, true);
+      const one = await this.run({ nodes: 1, order }, true);
+      const { of } = outcomeNormalizerOf(this.#history);
+      return of(two).state === of(failed).state ? localStateCauseOf(one, two) : undefined;
+    } catch (error) {
+      // The added steps may exceed the limit. The failure is confirmed all the same.
+      if (error instanceof ScenarioError) return undefined;
+      throw error;
+    } finally {
+      [this.keepsMemory, this.localPauses] = [keepsMemory, localPauses];
+    }
   }
 
   /**

@@ -147,6 +147,7 @@ test("a race found from an umbrella's tests is reported and saved, and passes af
     ].sort(),
   );
   assert.match(JSON.stringify(findings), /Club\.leave\/1 races with itself on a similar row: /);
+  assert.match(JSON.stringify(findings), /Shop\.order_once\/1 behaves differently[^"]* Both calls use `:ordered`/);
   assert.deepEqual(unexercised, [{ name: 'Shop.discard/1', path: 'apps/shop/lib/shop.ex', line: 20 }]);
   assert.match(
     coverage.join('\n'),

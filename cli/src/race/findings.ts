@@ -32,7 +32,7 @@ export function occurrencesOf({ results }: RaceReport): readonly Occurrence<Race
         failure,
         source,
         related: relatedLocationsOf(failure),
-        formerPlace: failure.conflicts?.plug ?? failure.write,
+        formerPlace: failure.formerPlace ?? failure.conflicts?.plug ?? failure.write,
         declared: failure.write,
       })),
     )

@@ -9,7 +9,8 @@ import type { FailedVerdict } from '../../../../lab/oracles/race/verdict';
 import { isAccepted, judgeDoubleSuccess } from '../../../../lab/race/accepted';
 import { causeOf, staleReadOf } from '../../../../lab/race/culprit';
 import { defaultLimits, Examination } from '../../../../lab/race/examine';
-import { describeFailure } from '../../../../lab/race/failure';
+import { describeFailure, withLocalStateCause } from '../../../../lab/race/failure';
+import { localStateCauseOf } from '../../../../lab/race/local-state';
 import type { Stage } from '../../../../lab/race/runner';
 import type { Scenario } from '../../../../lab/race/scenario';
 import { planCalls } from '../../../../lab/race/written';
@@ -106,6 +107,53 @@ test('consuming a user token twice is rated unclear, and consuming a backup code
     );
   };
   assert.deepEqual([verdictOf('users_tokens'), verdictOf('backup_codes')], ['unclear', 'harmful']);
+});
+
+test('a login link that is opened twice is no error, unless more than the token of its one session differs', () => {
+  const owned = (rows: readonly Values[], first: number) => rows.map((row, n) => ({ id: `${first + n}`, user_id: '700000001', ...row }));
+  const before = { ...table('users', { confirmed_at: null }), tokens: owned([{ token: 'link' }], 700_100_001) };
+  const sessions = (...rows: Values[]) => ({
+    ...table('users', { confirmed_at: '2030-01-01T00:00:00' }),
+    tokens: owned(rows, 700_100_002),
+  });
+  const enter = recorded('enter', '"link"');
+  const isError = (leftBy: (side: Side) => Rows, b = enter, actual = leftBy('a')) => {
+    const failed = failureOf({ before, serial: leftBy('a'), reversed: leftBy('b'), actual, second: error('no') });
+    const scenario = scenarioOf(enter, b);
+    return !isAccepted(scenario, failed) && describeFailure('schedule', failed, scenario, { a: 'enter', b: 'enter' }).severity === 'error';
+  };
+  const session = (token: string) => sessions({ token });
+  assert.equal(isError(session), false);
+  assert.ok(isError(session, recorded('enter', '"link", "another password"')));
+  assert.ok(isError(session, enter, sessions({ token: 'a' }, { token: 'b' })));
+  assert.ok(isError((token) => sessions({ token, device: token })));
+  assert.ok(isError((token) => ({ ...session(token), gifts: owned([{ token }], 700_200_001) })));
+});
+
+test('a difference between nodes points at the local state that the second call used before it took another path', () => {
+  const stepOf = (side: Side, [store, effect, target]: readonly [Step['store'], Step['effect'], string?], line: number): Step => ({
+    ...step(`${side} ${store} ${effect} ${target}`, `welcome:${line}`),
+    tables: [target ?? store],
+    store,
+    effect,
+    target: target ?? null,
+  });
+  const reportOf = (checks: Parameters<typeof stepOf>[1][], marks: typeof checks) => {
+    const all: typeof checks = [...checks, ...marks, ['sql', 'write'], ['ets', 'write', ':metrics'], ['pubsub', 'message']];
+    const failed = failureOf({ serial: {}, actual: table('cards', {}) });
+    const callOf = (side: Side, own: typeof checks) => own.map((each, index) => stepOf(side, each, index + 1));
+    const runOf = (second: typeof checks): Run => ({ ...failed.run, order: 'ab', steps: [...callOf('a', all), ...callOf('b', second)] });
+    const untraced = describeFailure('nodes', failed, scenarioOf(recorded('welcome')), { a: 'welcome', b: 'welcome' });
+    const cause = localStateCauseOf(runOf(checks), runOf(all));
+    if (!cause) return undefined;
+    const { place, formerPlace, message } = withLocalStateCause(untraced, cause);
+    assert.deepEqual(formerPlace, untraced.place);
+    return [place.line, ...(message.match(/:\w+/g) ?? [])].join(' ');
+  };
+  const [lookup, settings] = [['ets', 'read', ':greeted'] as const, ['ets', 'read', ':settings'] as const];
+  assert.equal(reportOf([lookup, settings], [['ets', 'write', ':greeted']]), '3 :greeted');
+  assert.equal(reportOf([['process', 'message']], []), '1');
+  assert.equal(reportOf([settings], []), undefined);
 });
 
 test('two conflicting requests that both succeed are reported, unless they are effectively the same request', () => {
