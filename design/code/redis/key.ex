@@ -16,7 +16,7 @@ defmodule MyApp.Thing.Key do
 
   @doc """
   Encodes nested data with all its fields, also those that `inspect/1` hides: keep secrets out of
-  keys. It refuses functions, ports, and the pids and references of other nodes.
+  keys. It refuses anonymous functions, ports, and the pids and references of other nodes.
   """
   @spec term(term) :: String.t()
   def term(key) when is_binary(key), do: key
@@ -44,6 +44,11 @@ defmodule MyApp.Thing.Key do
   defp plain?([head | tail]), do: Enum.all?([plain?(head), plain?(tail)])
   defp plain?(id) when (is_pid(id) or is_reference(id)) and node(id) == node(), do: false
   defp plain?(key) when is_bitstring(key) or is_number(key) or is_atom(key) or key == [], do: true
+  defp plain?(fun) when is_function(fun), do: named!(Function.info(fun, :type))
+
+  # Only `&Module.name/1` has the same text in every build, and hides no variables.
+  @spec named!({:type, :external}) :: true
+  defp named!({:type, :external}), do: true
 
   # The order of atoms in a set differs between VMs.
   defp print(%MapSet{} = set, options),

@@ -28,6 +28,7 @@ defmodule LoadTest do
           {:a, ":a"},
           {{"a", 1.5, nil, ~c"a"}, ~S|{"a", 1.5, nil, [97]}|},
           {%{b: 1..2, a: ~D[2030-01-01]}, "%{a: ~D[2030-01-01], b: 1..2}"},
+          {{&String.upcase/1, ["a"]}, ~S|{&String.upcase/1, ["a"]}|},
           {%Page{number: 1}, "%Shop.Page{number: 1}"},
           {MapSet.new(["b", "a"]), ~S|MapSet.new(["a", "b"])|}
         ] do
@@ -41,7 +42,7 @@ defmodule LoadTest do
 
   test "every template refuses a key that it cannot encode" do
     for call <- [&Values.get/1, &Limiter.check/1, &Slots.take(&1, 1, 1), &Slots.take(1, &1, 1)],
-        key <- [nil, {%Secret{}, &abs/1}, %Page{number: hd(Port.list())}] do
+        key <- [nil, {%Secret{}, fn -> call end}, %Page{number: hd(Port.list())}] do
       assert_raise FunctionClauseError, fn -> call.(key) end
     end
 
