@@ -62,7 +62,7 @@ defmodule MyApp.Thing do
   @doc "Starts an id here. On `:moved` another node owns it, and `call(id, :stop)` frees it."
   @spec start(id) :: {:ok, term} | :moved | {:error, term}
   def start(id) do
-    call_here(text(id), :claimed)
+    with {:ok, {:error, reason}} <- call_here(text(id), :claimed), do: {:error, reason}
   catch
     :exit, reason -> {:error, reason}
   end

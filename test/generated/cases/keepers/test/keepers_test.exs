@@ -32,6 +32,11 @@ defmodule KeepersTest do
     assert log_of_round(keeper, :start_missing) =~ "[:broken]. First error: shutdown: :closed"
   end
 
+  test "a keeper logs the owner of a row that cannot start" do
+    keeper = start_supervised!({Shop.Keeper, ids: fn -> ["bad"] end, start: &Shop.Room.start/1})
+    assert log_of_round(keeper, :start_missing) =~ ~r/Could not start \["bad"\].*no settings/s
+  end
+
   test "Horde's keeper logs a worker that cannot start" do
     assert log_of_round(Shop.Job.Keeper, :check) =~ ~r/Could not start Shop.Job.Worker.*licence/s
   end
