@@ -110,6 +110,12 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     );
   });
 
+  test('a function that writes through a remote call is a change', async () => {
+    const { result } = await drill(writeProject(shop(['flags'], 'Flags')), '--explore', '--time-budget', '1ms');
+    const roles = callsOf(result).map((call) => call.split('(')[0]);
+    assert.deepEqual(roles.sort(), ['change Flags.enable', 'change Flags.pin', 'change Flags.set', 'read Flags.copies']);
+  });
+
   test('skips functions with external effects, and generates the same arguments on every run', async () => {
     const { root, mark } = projectWithEffects();
     const unrun = ['--explore', '--time-budget', '1ms'];

@@ -183,6 +183,7 @@ defmodule Netsplit.Explore.Candidates do
 
     traits = [
       added: added?,
+      writes: sets_term?(reaches),
       creates: hd(name_words(name)) in ~w(start create new open spawn ensure launch register),
       undoes: Enum.any?(name_words(name), &(&1 in @removal_words)),
       asks: does == [] and reveals_leader?(mfa, reaches),
@@ -196,6 +197,15 @@ defmodule Netsplit.Explore.Candidates do
       modules: referenced_user_modules(reaches),
       does: does ++ for({trait, true} <- traits, do: trait)
     }
+  end
+
+  # A function that also reads such a term may only be memoizing it.
+  @spec sets_term?(MapSet.t()) :: boolean
+  defp sets_term?(reaches) do
+    calls = for {:call, module, name} <- reaches, do: {module, name}
+
+    ({:persistent_term, :put} in calls and {:persistent_term, :get} not in calls) or
+      ({Application, :put_env} in calls and not Enum.any?(@config_reads, &(&1 in calls)))
   end
 
   # Whether a zero-arity function may reveal the leader: a predicate that looks up a node, process

@@ -104,7 +104,7 @@ defmodule Netsplit.Explore.Modules do
       for {:function, _, name, arity, clauses} <- forms,
           name != :__info__,
           {:clause, _, patterns, guards, _} = clause <- clauses do
-        references = Enum.uniq(Compiled.references(clause))
+        references = Enum.uniq(Compiled.references(clause) ++ remote_calls(clause))
         %{name: name, arity: arity, head: {patterns, List.flatten(guards)}, uses: references}
       end
 
@@ -141,6 +141,23 @@ defmodule Netsplit.Explore.Modules do
           Enum.any?(behaviours, &(&1 in @framework_behaviours))
     }
   end
+
+  # Finds the functions that the code runs on a node by name, as in `:erpc.call(node, M, :f, [])`.
+  @spec remote_calls(term) :: [{:call, module, atom}]
+  defp remote_calls({:call, _, {:remote, _, {:atom, _, module}, {:atom, _, name}}, arguments})
+       when module in [:erpc, :rpc, Task.Supervisor] or
+              (module in [Node, :erlang] and name in [:spawn, :spawn_link, :spawn_monitor]) do
+    named =
+      for [{:atom, _, m}, {:atom, _, f}, _] <- Enum.chunk_every(arguments, 3, 1),
+          do: {:call, m, f}
+
+    # An earlier pair of atoms starts with the name of a node or supervisor.
+    Enum.take(named, -1) ++ remote_calls(arguments)
+  end
+
+  defp remote_calls(form) when is_tuple(form), do: remote_calls(Tuple.to_list(form))
+  defp remote_calls([head | tail]), do: remote_calls(head) ++ remote_calls(tail)
+  defp remote_calls(_leaf), do: []
 
   defp default_arity_entry(
          {:function, _, name, arity,
