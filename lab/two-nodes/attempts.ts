@@ -25,6 +25,18 @@ export const routeOf = ({ kind, text }: Step): string =>
 export const servedStepCount = ({ write, read }: Crossing): number =>
   Number(isRequestSocketOrJob(write.step)) + Number(isRequestSocketOrJob(read.step));
 
+/** A socket's events must run on the node that mounted it, so they are placed by the index of the mount step. */
+const visitOf = ({ step, index }: Crossing['read']): number => step.socket ?? index;
+
+/** Whether a socket reads back its own change to the store. No placement can separate these steps. */
+export function isReadOnSameSocket(store: string, run: TestRun, usage: StoreUsage): boolean {
+  const accesses = usage.accessesIn(run).filter((access) => access.store === store);
+  const reads = accesses.filter(({ does }) => does !== 'write');
+  return accesses
+    .filter((access) => usage.isChange(access))
+    .some((write) => reads.some((read) => read.index > write.index && visitOf(read) === visitOf(write) && mayAccessSameEntry(write, read)));
+}
+
 export function attemptsFor(run: TestRun, usage: StoreUsage, rolling: boolean): readonly Attempt[] {
   const accesses = usage.accessesIn(run);
   const readers = accesses.filter(mustSeeRemoteWrites);
@@ -44,8 +56,6 @@ export function attemptsFor(run: TestRun, usage: StoreUsage, rolling: boolean): 
     attempts.set(key, attempt);
     attempt.crossings.push(crossing);
   };
-  // A socket's events must run on the node that mounted it, so place them by the index of the mount step.
-  const visitOf = ({ step, index }: Crossing['read']) => step.socket ?? index;
   const isOpenAt = (at: number) => run.steps.some(({ socket }, index) => index >= at && (socket ?? at) < at);
   const isLocal = ({ store }: Crossing['write']) => usage.stores.get(store)?.kind !== 'cluster';
 

@@ -61,7 +61,7 @@ export interface StoreFailure {
  */
 export interface StoreResult extends Store {
   readonly status: 'failed' | 'passed' | 'local' | 'inconclusive' | 'not-crossed';
-  /** A phrase that explains a `local` or `inconclusive` status. */
+  /** A phrase that explains a `local` or `inconclusive` status, or a `not-crossed` store that a test does read. */
   readonly reason?: string;
   readonly written?: Place;
 }

@@ -3,7 +3,7 @@ import type { Placement, Test, TestRun, Trial } from '../history/steps';
 import type { Crossing } from '../oracles/steps/crossings';
 import { isRequestSocketOrJob, type StoreUsage, siteOf } from '../oracles/steps/usage';
 import { isInShard } from '../shard';
-import { type Attempt, attemptsFor, routeOf, servedStepCount } from './attempts';
+import { type Attempt, attemptsFor, isReadOnSameSocket, routeOf, servedStepCount } from './attempts';
 import { type Cause, examine, type Outcome } from './examine';
 import type { StoreResult, TestDrillOptions, TestWithReason } from './result';
 
@@ -152,6 +152,14 @@ export class StoreSurvey {
       if (store.kind === 'cluster' && !this.options.rolling) return [];
       const purpose = usage.purposeOf(first);
       if (purpose) return [{ ...result, status: 'local', reason: purpose }];
+      if (this.runs.some((run) => isReadOnSameSocket(store.name, run, usage)))
+        return [
+          {
+            ...result,
+            status: 'not-crossed',
+            reason: 'the tests read it back only in the LiveView or channel that wrote it, which stays on one node',
+          },
+        ];
       return isRequestSocketOrJob(first.step) || !usage.hasWeb ? [{ ...result, status: 'not-crossed' }] : [];
     });
   }

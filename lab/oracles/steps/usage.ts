@@ -42,11 +42,13 @@ export class StoreUsage {
     readonly hasWeb: boolean,
   ) {
     this.stores = new Map(stores.map((store) => [store.name, store]));
+    const guards = new Set(runs.flatMap((run) => this.accessesIn(run).filter((access) => isGuard(access, run.steps))).map(siteOf));
     for (const run of runs) {
       const accesses = this.accessesIn(run);
       for (const access of accesses) {
         if (isRequestSocketOrJob(access.step)) this.#served.add(access.store);
         if (access.does !== 'write' || !mayOnlyRead(access.step) || this.#memos.has(siteOf(access))) continue;
+        if (guards.has(siteOf(access))) continue;
         if (access.loads) this.#fills.add(siteOf(access));
         else if (this.#holdsData(access) && isMemo(access, run.steps)) this.#memos.add(siteOf(access));
         else continue;
@@ -117,3 +119,17 @@ function isMemo({ store, step, index }: Access, steps: readonly Step[]): boolean
   if (!next || next.answer !== step.answer || changesRows(step) || doings(step)[0] !== 'miss') return false;
   return doings(next).includes('read') && !doings(next).includes('write');
 }
+
+/**
+ * Whether a write that looks like a cache fill records that something was done. Its step also changes other state, and the next identical
+ * step stops at the entry with an error. What seemed to load the value was then unrelated, such as a fake clock.
+ */
+function isGuard({ store, key, step, index, loads }: Access, steps: readonly Step[]): boolean {
+  if (!loads || returnsError(step)) return false;
+  if (!step.touches.some((touch) => touch.does === 'write' && touch.store !== store && !touch.measures)) return false;
+  const next = steps.slice(index + 1).find(({ text }) => text === step.text);
+  const last = next && returnsError(next) ? next.touches.at(-1) : undefined;
+  return last?.store === store && last.does === 'read' && last.key === key;
+}
+
+const returnsError = ({ answer }: Step): boolean => /^\{?:error\b/.test(answer ?? '');

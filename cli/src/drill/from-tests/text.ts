@@ -91,7 +91,7 @@ function storeLines(stores: readonly ShownStore[], shown: PathFormatter, colours
   const width = Math.max(0, ...stores.map(({ status }) => status.length));
   return stores.map(({ status, name, reason, written, declared }) => {
     const place = written ?? declared;
-    const why = status === 'not-crossed' ? 'a request writes it, and no tested request reads it afterwards' : reason;
+    const why = reason ?? (status === 'not-crossed' ? 'a request changes it, and no tested request reads that change' : undefined);
     const word = (paints[status] ?? String)(status.replace('-', ' ').padEnd(width));
     return `  ${word}  ${oneLine(`${name}${place ? ` (${formatLocation(place, shown)})` : ''}${why ? `: ${why}` : ''}`)}`;
   });

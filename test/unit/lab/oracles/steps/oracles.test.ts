@@ -5,6 +5,7 @@ import type { Step, StepKind, StoreAccess, Trial } from '../../../../../lab/hist
 import { differentAnswers } from '../../../../../lab/oracles/steps/same-answers';
 import { StoreUsage } from '../../../../../lab/oracles/steps/usage';
 import { attemptsFor } from '../../../../../lab/two-nodes/attempts';
+import { StoreSurvey } from '../../../../../lab/two-nodes/survey';
 
 const place = { path: 'lib/store.ex', line: 1 };
 const touch = (word: string): StoreAccess =>
@@ -43,4 +44,30 @@ test('a test is tried on two nodes if it reads back a change, but not for a cach
   assert.ok(!hasAttempts(step('request', 'GET /', 'miss write'), step('request', 'GET /', 'read')));
   assert.ok(!hasAttempts(step('request', 'POST /pay', 'write'), step('look', ':ets.lookup/2', 'read')));
   assert.ok(!hasAttempts(step('request', 'POST /pay', 'write'), step('request', 'GET /metrics', 'read')));
+});
+
+test('an entry that makes a repeated change fail is no cache fill, although a mock was called before its write', () => {
+  const call = (answer: string, doings: string): Step => ({ ...step('call', 'Quiz.answer/2', doings), answer });
+  const fill = call(':ok', 'miss query write');
+  const refusal = call('{:error, :already_solved}', 'read');
+  for (const store of ['cooldowns', null]) {
+    const change = { ...fill, touches: [...fill.touches, { ...touch('write'), store }] };
+    assert.ok(hasAttempts(change, refusal));
+    assert.ok(!hasAttempts(change, call('{:ok, :cached}', 'read')));
+    assert.ok(!hasAttempts(change, call('{:error, :sold_out}', 'read query')));
+    assert.ok(!hasAttempts({ ...change, answer: '{:error, :already_solved}' }, refusal));
+  }
+  assert.ok(!hasAttempts(fill, refusal));
+});
+
+test('a store that only its own socket reads back is not crossed for that reason', () => {
+  const resultOf = (...events: readonly string[]) => {
+    const runs = [
+      trialOf([step('mount', 'the mount', 'query'), ...events.map((doings) => ({ ...step('event', 'submit', doings), socket: 0 }))]),
+    ];
+    const [store] = new StoreSurvey(runs, new StoreUsage(runs, [{ name: 'table', kind: 'table' }], true), {}).stores();
+    return `${store?.status}: ${store?.reason}`;
+  };
+  assert.match(resultOf('miss write', 'read'), /^not-crossed: .*only in the LiveView or channel that wrote it/);
+  assert.equal(resultOf('miss', 'write'), 'not-crossed: undefined');
 });
