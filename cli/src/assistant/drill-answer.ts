@@ -1,5 +1,6 @@
 /** Formats the JSON of `netsplit drill` as the answer of the MCP tool `drill`. */
 import type { Measurement } from '../../../core/picture/types';
+import { readsText } from '../../../core/text/sides';
 import { truncateLine } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
 import type { Place } from '../../../lab/history/place';
@@ -45,8 +46,8 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
 }
 
 function consistencyLines({ headline, sides, conclusion }: Measurement): readonly string[] {
-  const rows = sides.map(
-    ({ role, nodes, reads, writes }) => `During the cut, ${role} (${nodes.join(', ')}): reads ${reads}, writes ${writes}.`,
+  const rows = sides.map((side) =>
+    oneLine(`During the cut, ${side.role} (${side.nodes.join(', ')}): reads ${readsText(side)}, writes ${side.writes}.`),
   );
   return [headline, ...rows, conclusion];
 }

@@ -15,6 +15,7 @@ const countCells = (table: Table, text: string): number =>
 const isRefusing = (table: Table): boolean =>
   table.every(({ role, reads, writes }) => role === 'majority' || (reads === 'fail' && writes === 'fail'));
 const gapsIn = (table: Table): number => countCells(table, 'too few calls');
+const asStale = ({ role, nodes, writes }: MeasuredSide): MeasuredSide => ({ role, nodes, reads: 'stale', writes });
 const fullTablesOf = (cuts: readonly MeasuredCut[]): readonly Table[] => cuts.filter(({ isBrief }) => !isBrief).map(({ sides }) => sides);
 
 /** Takes availability from the first cut that had enough calls, and stale reads from any. A remark names the nodes of another cut. */
@@ -25,7 +26,7 @@ function tableOf(cuts: readonly MeasuredCut[]): { readonly sides: Table; readonl
   const roles = [...new Set(first.map(({ role }) => role))];
   const elsewhere = roles.filter((role) => !staleSideOf(first, role)).flatMap((role) => staleSideOf(all, role) ?? []);
   return {
-    sides: first.map((side) => (staleSideOf(elsewhere, side.role) ? { ...side, reads: 'stale' } : side)),
+    sides: first.map((side) => (staleSideOf(elsewhere, side.role) ? asStale(side) : side)),
     remarks: elsewhere.map(({ role, nodes }) => `The reads of the ${role} (${nodes.join(', ')}) were stale in another cut.`),
   };
 }

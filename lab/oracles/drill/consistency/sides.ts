@@ -81,7 +81,14 @@ export function measureCuts(timeline: Timeline): readonly MeasuredCut[] {
       };
       const [gets, puts] = [callsOf('get'), callsOf('put')];
       const reads = gets.some(isStale) ? 'stale' : cell(gets, 'current' as const);
-      return { role, nodes, reads, writes: role === 'minority' && puts.some(isServed) ? 'accepted' : cell(puts, 'accepted' as const) };
+      const readFailure = reads === 'fail' && gets.filter((call) => !call.isOk && call.until < until).at(-1)?.failure;
+      return {
+        role,
+        nodes,
+        reads,
+        ...(readFailure && { readFailure }),
+        writes: role === 'minority' && puts.some(isServed) ? 'accepted' : cell(puts, 'accepted' as const),
+      };
     };
     const readsAcross = (nodes: readonly Label[]): boolean => {
       const foreign = new Set(during.filter(({ kind, node }) => kind === 'put' && !nodes.includes(node)).map(({ value }) => value));

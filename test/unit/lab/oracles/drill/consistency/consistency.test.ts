@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { historyText } from '../../../../../../cli/src/drill/files';
+import { tableOfSides } from '../../../../../../core/text/sides';
 import { usesKey } from '../../../../../../lab/drill/calls/store-clients';
 import { judge } from '../../../../../../lab/drill/judge/judge';
 import { parseHistoryFile } from '../../../../../../lab/drill/saved/history-file';
@@ -120,6 +121,20 @@ test('the table takes availability from the first cut, and stale reads from any'
   assert.deepEqual(rowsOf(stale), ['current, accepted', 'stale, fail']);
   assert.match(stale.consistency!.conclusion, /minority \(c\) were stale in another cut/);
   assert.equal(judge(movedToC((script) => [script.put('c', 9), script.heal(9, 9, 9)])).consistency?.behaved, undefined);
+});
+
+test('the table shows what the last failed read returned, only where reads fail', () => {
+  const cellsOf = (history: ReturnType<typeof storeHistory>) =>
+    tableOfSides(judge(history).consistency!.sides)
+      .slice(1)
+      .map(([, reads]) => reads);
+  const missing = beside((script, round) => {
+    script.get('b', 'fails');
+    script.emit({ type: 'store-reply', id: script.begin('a'), failure: round === 2 ? ':timeout' : '{:error, :not_found}' });
+  });
+  assert.deepEqual(cellsOf(storeHistory('linearizable', missing)), ['current', 'fail: {:error, :not_found}']);
+  assert.deepEqual(cellsOf(storeHistory('linearizable', hanging)), ['current', 'fail']);
+  assert.deepEqual(cellsOf(movedToC((script) => [script.get('c', 4), script.heal(5, 5, 5)])), ['current', 'stale']);
 });
 
 test('a store that cannot be read after the cut is not called CP', () => {
