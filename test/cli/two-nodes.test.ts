@@ -116,6 +116,12 @@ test('a run in which no store was used across nodes is not called a pass, and gr
   assert.doesNotMatch(stdout, /pass|\b0\b/);
 });
 
+test('a store that only its own socket reads is not said to have no reader', async (t) => {
+  const stores = [{ ...codes.store, status: 'not-crossed' as const, reason: 'one socket' }];
+  const { stdout } = await report(directory(t, files), { stores });
+  assert.match(stdout, /: one socket\n.*Nothing was checked on two nodes: the tests read node-local state back only in the LiveView/s);
+});
+
 test('a stopped run exits with 2, unless it has a finding or ran out of time after a pass', async (t) => {
   const root = directory(t, files);
   for (const [why, result, expected] of [

@@ -164,6 +164,8 @@ function whyUnchecked({ stopped, tests }: TestDrillReport, stores: readonly Show
   if (tests.ran === 0) return since === undefined ? 'no test ran' : `no test reaches what has changed since ${since}`;
   if (tests.failing.length === tests.ran) return 'every test already fails on one node';
   if (has('inconclusive') || tests.inconclusive.length > 0) return 'the tests that use node-local state were inconclusive';
+  if (stores.some(({ status, reason }) => status === 'not-crossed' && reason))
+    return 'the tests read node-local state back only in the LiveView or channel that wrote it';
   if (has('local')) return 'the tests use only state that is local on purpose';
   return `no test${isShard ? ' of this shard' : ''} was seen to write node-local state in one step and read it in another`;
 }
