@@ -98,7 +98,8 @@ export class CrashChecker {
       const verdict = survivesRetry(trials.history, run);
       if (verdict.status === 'pass') this.#noteUnjudged(stage.names.a, verdict.unjudged);
       if (verdict.status !== 'fail' || harmOfRetry(verdict).weight <= (worst?.weight ?? 0)) return;
-      const confirmed = await this.#confirm(trials, verdict);
+      const confirmed = await trials.sparingRestarts(() => this.#confirm(trials, verdict));
+      this.doubt = trials.doubt ?? this.doubt;
       const harm = confirmed && harmOfRetry(confirmed);
       if (!confirmed || !harm || harm.weight <= (worst?.weight ?? 0)) return;
       if (worst) this.#failures.splice(this.#failures.indexOf(worst.failure), 1);
@@ -197,7 +198,7 @@ export class CrashChecker {
       if (verdict?.status === 'fail') failed.push(verdict);
     }
     if (failed.length === count) return failed[0];
-    if (!isInfo) this.doubt = `a wrong state after a crash came back in ${failed.length} of ${count} replays`;
+    if (!isInfo) trials.doubt = `a wrong state after a crash came back in ${failed.length} of ${count} replays`;
     return undefined;
   }
 }

@@ -1,5 +1,5 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and keeps the failures to report. */
-import type { NodeCount, Run, Step, Store, Term } from '../history/race';
+import type { NodeCount, Run, Step, Term } from '../history/race';
 import { classOf, isError } from '../history/result';
 import { earlyReadOf } from '../oracles/race/early-read';
 import { isHarmless, orderingTiesOf } from '../oracles/race/harm';
@@ -14,7 +14,7 @@ import { describeFailure, describeTie, describeUnclearDoubleSuccess, withLocalSt
 import type { RaceFailure, ScenarioResult } from './result';
 import { ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
-import { isMirrored, isOperation, type Schedule, schedulesWithOneMoreSwitch, schedulesWithOneSwitch, sharesState } from './search';
+import { isInMemory, isMirrored, type Schedule, schedulesWithOneMoreSwitch, schedulesWithOneSwitch, sharesState } from './search';
 import { describeEarlyRead, describeLockLeak } from './single-call-failure';
 import { LockLeakError, serialOrders, Trials } from './trials';
 
@@ -22,10 +22,6 @@ export const defaultLimits: Limits = { steps: 500, schedules: 1000, rows: 10_000
 
 /** Unless `switches` is set, a second context switch is explored only if that takes at most this many schedules. */
 const maxOptionalSchedules = 120;
-/** Stores whose state is the same whichever node a call runs on. */
-const clusterWideStores: readonly Store[] = ['sql', 'redis', 'pubsub', 'lock', 'mail', 'provider'];
-
-const isInMemory = (step: Step): boolean => isOperation(step) && !clusterWideStores.includes(step.store);
 
 export class NoSharedStateError extends ScenarioError {}
 
@@ -260,7 +256,7 @@ export class Examination {
     const isWorse = ({ harm }: FailedVerdict) => harm > (this.#worst?.harm ?? 0);
     if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
     if (verdict.status === 'fail' && isHarmlessFailure(this.scenario, verdict) && (this.#worst || this.#excused)) return;
-    const confirmed = await this.#trials.confirm(run, this.#worst?.harm ?? 0);
+    const confirmed = await this.#trials.sparingRestarts(() => this.#trials.confirm(run, this.#worst?.harm ?? 0));
     if (confirmed && isHarmlessFailure(this.scenario, confirmed)) {
       this.#excused = describeFailure('schedule', confirmed, this.scenario, this.stage.names);
       return this.#note(this.#excused);

@@ -1,5 +1,5 @@
 /** The search over schedules: breadth first by the number of forced switches, so that the first failure is a simplest one. */
-import type { Run, Step } from '../history/race';
+import type { Run, Step, Store } from '../history/race';
 
 export interface Schedule {
   /**
@@ -37,6 +37,11 @@ export function isMirrored([ab, ba]: readonly Run[]): boolean {
 }
 
 export const isOperation = ({ store }: Step): boolean => store !== 'none' && store !== 'time';
+
+/** Stores whose state is the same whichever node a call runs on. */
+const clusterWideStores: readonly Store[] = ['sql', 'redis', 'pubsub', 'lock', 'mail', 'provider'];
+
+export const isInMemory = (step: Step): boolean => isOperation(step) && !clusterWideStores.includes(step.store);
 
 /** Whether the two calls may access the same state. A broadcast or a message to another node is assumed to reach any state. */
 export function sharesState(runs: readonly Run[]): boolean {

@@ -11,6 +11,7 @@ import type { FailedVerdict, Verdict } from '../oracles/race/verdict';
 import { type LocalStateCause, localStateCauseOf } from './local-state';
 import { type RunRequest, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
+import { isInMemory } from './search';
 
 export const serialOrders = ['ab', 'ba'] as const;
 
@@ -32,6 +33,12 @@ export class LockLeakError extends ScenarioError {
   }
 }
 
+/** Whether each serial order took the same steps in all its runs. */
+function repeatsItsSteps(runs: readonly Run[]): boolean {
+  const shapeOf = ({ steps }: Run) => steps.map(({ side, label }) => side + label).join();
+  return runs.every((run) => shapeOf(run) === shapeOf(runs.find(({ order }) => order === run.order) ?? run));
+}
+
 export class Trials {
   /** Why the result is unreliable, e.g. because a failure did not recur in every replay. Undefined if there is no such reason. */
   doubt: string | undefined;
@@ -43,6 +50,7 @@ export class Trials {
   #history: History;
   #lingers = false;
   #restarts: boolean;
+  #sparesRestarts = false;
 
   constructor(
     private readonly scenario: Scenario,
@@ -75,8 +83,8 @@ export class Trials {
     this.beforeRun();
     const { optional, observe } = this.scenario;
     // Writes to a dependency's in-memory state go undetected and could leak between runs. So restart whenever a run confirms a failure
-    // (`careful`) of a user-written scenario.
-    const restart = this.#restarts || (careful && !optional);
+    // (`careful`) of a user-written scenario, except in the first attempt of `sparingRestarts`.
+    const restart = this.#restarts || (careful && !optional && !this.#sparesRestarts);
     const lingers = this.#lingers || (careful && (this.touchesMemory || observe !== undefined));
     const memory = { keepsMemory: this.keepsMemory, localPauses: this.localPauses };
     const run = await this.stage.run({ ...request, ...memory, spansEdit: this.spansEdit, restart, lingerMs: lingers ? timerWaitMs : 0 });
@@ -101,6 +109,24 @@ export class Trials {
     if (verdict.status !== 'unknown' || !verdict.needs) return verdict;
     this.add(await this.inOrders(run.nodes, verdict.needs, careful));
     return this.judge(run, careful);
+  }
+
+  /**
+   * Confirms a failure without restarts if the calls show no state in memory. State that leaks through a dependency could hide or fake a
+   * failure, so `confirm` runs again with restarts if it finds none, or if a serial order has changed its steps.
+   */
+  async sparingRestarts<Failure>(confirm: () => Promise<Failure | undefined>): Promise<Failure | undefined> {
+    const { optional, observe } = this.scenario;
+    const { history, doubt } = this;
+    if (optional || observe || this.#restarts || history.runs.some(({ steps }) => steps.some(isInMemory))) return confirm();
+    this.#sparesRestarts = true;
+    const failure = await confirm();
+    this.#sparesRestarts = false;
+    if (failure && repeatsItsSteps([...history.runs, ...this.#history.runs])) return failure;
+    this.#history = history;
+    this.doubt = doubt;
+    this.#restarts = false;
+    return confirm();
   }
 
   /**

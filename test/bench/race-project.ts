@@ -55,17 +55,41 @@ export function generatedProject(contexts: number): string {
       end`,
     ],
   ]);
+  return shopProject({ ...Object.fromEntries(files.flat()), ...missingTransactionFiles });
+}
+
+/** A project whose start takes `startMs`. Each of its saved races fails, and needs an edit of its own. */
+export function slowProject(races: number, startMs: number): string {
+  const insert = 'hd(hd(Shop.Repo.query!("INSERT INTO items (stock) VALUES (1) RETURNING id", []).rows))';
+  const templates = Object.entries({
+    ...missingTransactionFiles,
+    'test/netsplit/batches.race.exs': `version 2\nrace "Batches" do\nsetup id = ${insert}\ncrash Batches.move(id)\nend\n`,
+  });
+  const files = Array.from({ length: races }, (_, n) =>
+    templates.map(([file, text]) => [
+      file.replace('batches', `batches${n}`),
+      text.replaceAll('Batches', `Batches${n}`).replace('Context0.add()', insert),
+    ]),
+  );
+  return shopProject(Object.fromEntries(files.flat()), startMs);
+}
+
+function shopProject(files: Readonly<Record<string, string>>, startMs = 0): string {
   return writeProject({
     ...ectoFiles,
-    ...Object.fromEntries(files.flat()),
+    ...files,
     'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
     'config/config.exs':
       'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
     'lib/shop.ex': `defmodule Shop.Repo do
         use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres
       end
-      defmodule Shop, do: def(start(_, _), do: Supervisor.start_link([Shop.Repo], strategy: :one_for_one))`,
-    ...missingTransactionFiles,
+      defmodule Shop do
+        def start(_, _) do
+          Process.sleep(${startMs})
+          Supervisor.start_link([Shop.Repo], strategy: :one_for_one)
+        end
+      end`,
     'priv/repo/migrations/1_items.exs': migration('Items', table),
     'test/test_helper.exs': 'Ecto.Adapters.Postgres.ensure_all_started([], :temporary)\nExUnit.start()',
   });

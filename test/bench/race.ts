@@ -1,9 +1,10 @@
 // npm run bench:race [-- [FLAG…] [PROJECT [TEST_FILE…]]]
 // Times `netsplit race --from-tests` relative to `mix test`: with --changed-since after editing one context, and on the whole project.
 // Then it times the proof of one fix, relative to the whole run. It tries up to three errors to find one with a fix.
+// Without PROJECT, it also times --diff on ten failing saved races, relative to their application's slow start.
 //   --change FILE[:LINE]   the file to edit, or the function around LINE (default: the median-sized module that writes to the database)
 //   --compare CLI          instead, compare with another build, such as a release's dist/cli.js: a first run, a second one, and --fix
-//   --only changed|whole   one of the two runs
+//   --only RUN             one of the runs: changed, whole or saved
 //   --rounds N             report the median of N rounds (default: 3, and 1 with --compare)
 //   --reuse                reuse the last copy of PROJECT and its builds, and skip the warm-up
 import assert from 'node:assert/strict';
@@ -15,10 +16,10 @@ import { labEnv } from '../support/lab';
 import { psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { compareBuilds, type Stage, stages } from './race-compare';
-import { copyProject, generatedProject, initRepository, insertNoOp, table } from './race-project';
+import { copyProject, generatedProject, initRepository, insertNoOp, slowProject, table } from './race-project';
 import { timed, timedNetsplit } from './timed';
 
-const limits = { changed: 5, whole: 15, megabytes: 300, timePerScenario: 1.5, proof: 1 };
+const limits = { changed: 5, whole: 15, megabytes: 300, timePerScenario: 1.5, proof: 1, starts: 50 };
 /** The maximum CPU time of each stage, as a multiple of the other build's. */
 const comparedLimits: Record<Stage, number> = { first: 1.15, again: 1.15, fix: 1.15 };
 const flags = { changed: ['--changed-since', 'HEAD'], whole: [] };
@@ -35,7 +36,8 @@ const { values, positionals } = parseArgs({
 });
 const runKinds = (['changed', 'whole'] as const).filter((part) => (values.only ?? part) === part);
 const rounds = Number(values.rounds ?? (values.compare ? 1 : 3));
-assert.ok(runKinds.length > 0, '--only takes `changed` or `whole`.');
+const runsSaved = (values.only ?? 'saved') === 'saved' && positionals.length === 0;
+assert.ok(runKinds.length > 0 || runsSaved, '--only takes `changed`, `whole` or, without a project, `saved`.');
 assert.ok(Number.isInteger(rounds) && rounds > 0, '--rounds takes a whole number.');
 assert.ok(!values.compare || (existsSync(values.compare) && !values.only), '--compare takes a built cli.js, and no --only.');
 
@@ -139,6 +141,19 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
   return runKinds.includes('whole') ? msEach : 0;
 }
 
+async function measureSaved(env: Environment, print: Print): Promise<void> {
+  const [name, races, startSeconds] = ['slow start', 10, 3];
+  const args = ['race', '--diff', '--format', 'json', '--time-budget', `${limits.starts * startSeconds}s`];
+  const run = await timedNetsplit(args, slowProject(races, startSeconds * 1000), env);
+  assert.notEqual(run.stdout, '', run.stderr);
+  const { scenarios, edits = [] }: Report = JSON.parse(run.stdout);
+  const starts = run.seconds / startSeconds;
+  print(row([name, 'fixing saved races', 'all', scenarios.length, '', `${starts.toFixed(1)}× one start`, '', '', memoryOf([run])]));
+  checkLimit(`${name}, the run against one start`, starts, limits.starts);
+  checkLimit(`${name}, races without an edit`, races - edits.length, 0);
+  checkLimit(`${name}, MB of the CLI`, run.megabytes, limits.megabytes);
+}
+
 const comparedColumns = ['Run: this build, the other', 'Scenarios', 'Edits', 'Wall, s', 'CPU, s', 'CLI, MB', 'Wall', 'CPU'];
 
 async function compare(other: string, cwd: string, files: readonly string[], env: Environment, print: Print): Promise<void> {
@@ -172,6 +187,8 @@ async function measureGenerated(print: Print): Promise<void> {
     psql(postgres, 'shop_test', table);
     const env = { ...labEnv, ...postgres.env };
     if (values.compare) return await compare(values.compare, initRepository(generatedProject(10)), [], env, print);
+    if (runsSaved) await measureSaved(env, print);
+    if (runKinds.length === 0) return;
     const generated = (contexts: number) =>
       measure(`${contexts} contexts`, initRepository(generatedProject(contexts)), [], env, false, print);
     const small = await generated(10);

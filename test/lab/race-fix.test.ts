@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test, { after } from 'node:test';
+import { mergeEditedFiles } from '../../cli/src/race/fix/write';
 import { planFromTests, race } from '../../lab/index';
 import type { Edit } from '../../lab/race/proof/edit';
 import type { RaceReport } from '../../lab/race/result';
@@ -122,7 +123,9 @@ async function targetsOf({ results }: RaceReport) {
     occurrences: results
       .filter(({ scenario }) => scenario.name === `Shop.${name}/1 with itself`)
       .flatMap((source) => source.failures.map((failure) => ({ failure, source }))),
-    editsFor: async (_: unknown, texts: ReadonlyMap<string, string>) => editsOn(texts.get(file) ?? shop()),
+    // The first set has only the edit `label`, which fails a test. Each candidate is then checked by itself.
+    editsFor: async (_: unknown, texts: ReadonlyMap<string, string>) =>
+      texts.get(file)?.includes('"thing') ? [] : editsOn(texts.get(file) ?? shop()),
   }));
 }
 
@@ -162,6 +165,49 @@ test('a candidate is proven only if it passes every check on top of earlier fixe
   assert.equal(stopped, 'interrupted');
   assert.deepEqual(directorySnapshot(root), before);
   assert.deepEqual(scratchDatabases(postgres), []);
+});
+
+test('edits are checked as a set, a needless one is dropped, and an interrupt keeps the drafts', async () => {
+  const saved = (name: string, rows: string) =>
+    `race "${name}" do\nsetup [[id]] = Shop.Repo.query!("INSERT INTO ${rows} VALUES (5) RETURNING id", []).rows\na Shop.${name}(id)\nend\n`;
+  writeProject({ 'set.race.exs': saved('give', 'items (stock)') + saved('note', 'notes (n)') + saved('sell', 'items (stock)') }, root);
+  const changes: Record<string, (text: string) => string> = {
+    give: (text) => text.replace(/(?<=def give\(id\), do: ).*/, () => `{:ok, ${parts.restock.replace('+', '-')}}`),
+    note: (text) => text.replace(/(?<=def note\(id\), do: ).*/, () => 'one("UPDATE notes SET n = n + 1 WHERE id = $1 RETURNING n", [id])'),
+    sell: (text) => text.replace(parts.take, () => atomic.take),
+  };
+  const toFix = async ({ results }: RaceReport) =>
+    results.map((source) => ({
+      name: source.scenario.name,
+      occurrences: source.failures.map((failure) => ({ failure, source })),
+      async editsFor(_: unknown, texts: ReadonlyMap<string, string>) {
+        const [title, before] = [source.scenario.name, texts.get(file) ?? shop()];
+        return [{ title, caveats: [], files: [{ path: file, before, after: changes[title]?.(before) ?? before }] }];
+      },
+    }));
+  const options = { cwd: root, env: { ...labEnv, ...postgres.env }, cache: path.join(cacheHome, 'netsplit'), toFix };
+  const plan = planFiles([{ file: path.join(root, 'set.race.exs') }]);
+  const messages: string[] = [];
+  const { fixes = [] } = await race(plan, { ...options, progress: (message) => messages.push(message) });
+  assert.deepEqual(
+    fixes.map(({ status }) => status),
+    ['cured', 'proven', 'proven'],
+  );
+  assert.deepEqual(mergeEditedFiles(fixes), [{ path: file, before: shop(), after: changes.note?.(shop(atomic)) }]);
+  assert.match(JSON.stringify(fixes[1]), /and your tests: .*together with 1 other edit; 1 test passes;/);
+  // The tests call `sell` by a computed name, so none is selected for it. The test of `note` must not count for its edit.
+  assert.match(JSON.stringify(fixes[2]), /but no test checks it/);
+  assert.ok(messages.includes('Trying a fix for finding 2 of 3, note: note'));
+  assert.deepEqual(
+    messages.filter((message) => /^Checking|^Racing the other|with the edit$/.test(message)),
+    ['Checking 2 edits with all scenarios and tests', 'Running 1 test file with the edit'],
+  );
+
+  const interrupt = new AbortController();
+  const progress = (message: string) => message.includes('finding 2 of 3') && interrupt.abort(new Error('Ctrl-C'));
+  const { fixes: kept = [] } = await race(plan, { ...options, signal: interrupt.signal, progress });
+  assert.deepEqual(mergeEditedFiles(kept), []);
+  assert.equal(mergeEditedFiles(kept, true)[0]?.after, changes.give?.(shop()));
 });
 
 test('a race of two faulty calls does not reject the fix of the first, and must pass with that of the second', async () => {

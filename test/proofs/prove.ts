@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { openEditedProject } from '../../cli/src/race/candidates';
+import { openEditedProject, savedProjectAt } from '../../cli/src/race/candidates';
 import { lintCandidatesAt } from '../../core/race-fixes/suggested';
 import { applyEdits, lineStarts } from '../../core/text/positions';
 import type { DrillHistory } from '../../lab/history/drill';
@@ -136,7 +136,7 @@ export async function applyFirstEdits({ proofs }: Batch, root: string, first: re
 
 /** Returns the finding's first lab-only candidate, which `check` does not print. */
 async function labCandidateFor(root: string, finding: Finding): Promise<JsonEdit | undefined> {
-  const opened = (await openEditedProject(root, new Map())) ?? assert.fail(`${root} is no project.`);
+  const opened = (await openEditedProject(savedProjectAt(root), new Map())) ?? assert.fail(`${root} is no project.`);
   const { linted, context } = await opened.lint(finding.path);
   const [candidate] = lintCandidatesAt(linted, [finding.range.start.line], context, ({ id }) => id === finding.rule);
   const wholeFile = { start: { line: 1, column: 1 }, end: { line: Number.POSITIVE_INFINITY, column: 1 } };

@@ -1,6 +1,7 @@
 /** Builds the candidate edits that `race --fix` tries for a finding, from the lab's evidence and the project's source. */
 
 import { diffLines } from 'diff';
+import { once } from '../../../core/incremental/reads';
 import type { Refusal } from '../../../core/lint/gate/change';
 import { isElixir } from '../../../core/project/manifests';
 import type { ProjectFacts } from '../../../core/project/project';
@@ -14,9 +15,17 @@ import { pathWithin, placeIn } from '../../../core/workspace/places';
 import { suggestionFormattingAt } from '../../../core/workspace/suggestions';
 import { disk, withForwardSlashes } from '../../../host/disk';
 import type { RaceFailure } from '../../../lab/race/result';
-import { openWorkspace } from '../lint/open-workspace';
+import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 
 const maxLintCandidates = 2;
+
+/** A project as it is on disk. Its files are read and parsed once, however many edits are built from it. */
+export interface SavedProject {
+  readonly root: string;
+  open(): Promise<RunWorkspace>;
+}
+
+export const savedProjectAt = (root: string): SavedProject => ({ root, open: once(() => openWorkspace(root, [])) });
 
 /**
  * Returns the candidate edits and the advice for one finding, whose `failures` are sorted worst first. Writes nothing.
@@ -24,7 +33,7 @@ const maxLintCandidates = 2;
  */
 export async function candidatesFor(
   failures: readonly RaceFailure[],
-  root: string,
+  saved: SavedProject,
   edited: ReadonlyMap<string, string> = new Map(),
   onRefusal?: (refusal: Refusal) => void,
   areSeenEdited = false,
@@ -35,7 +44,7 @@ export async function candidatesFor(
   if (!first) return none;
   const frames = evidence.flatMap(({ calls }) => calls).flatMap(({ steps }) => steps.flatMap(({ stack }) => stack));
   const opened = await openEditedProject(
-    root,
+    saved,
     edited,
     areSeenEdited,
     [first.place, ...frames].map(({ path }) => path),
@@ -62,13 +71,13 @@ export async function candidatesFor(
  * undefined if it cannot be read. `compiled` has paths as the compiler saw them, which may be symbolic links.
  */
 export async function openEditedProject(
-  root: string,
+  { root, open }: SavedProject,
   edited: ReadonlyMap<string, string>,
   areSeenEdited = false,
   compiled: readonly string[] = [],
 ) {
   const folder = withForwardSlashes(root);
-  const { workspace } = await openWorkspace(root, []);
+  const { workspace } = await open();
   const saved = await workspace.projects.factsOf(folder);
   if (!saved) return undefined;
   const linked = symlinkOverrides(folder, saved, [...compiled, ...edited.keys()]);

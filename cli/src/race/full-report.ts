@@ -7,13 +7,13 @@ import { writeFile } from '../files/atomic-write';
 import type { Host } from '../terminal/host';
 
 /** Returns the file's path, or undefined if it cannot be written. Only the user can read it, since it has values of rows. */
-export function keepFullReport(text: string, env: Host['env']): string | undefined {
+export function keepFullReport(text: string, env: Host['env'], extension: 'txt' | 'patch' = 'txt'): string | undefined {
   const folder = path.join(userCacheFolder(env), 'reports');
-  const file = path.join(folder, `race-${checksum(text)}.txt`);
+  const file = path.join(folder, `race-${checksum(text)}.${extension}`);
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     writeFile(file, text, 'anything', folder, 0o600);
-    removeOldest(folder, /^race-.*\.txt$/);
+    removeOldest(folder, new RegExp(`^race-.*\\.${extension}$`));
     return file;
   } catch {
     return undefined;

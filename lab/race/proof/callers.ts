@@ -35,7 +35,7 @@ export class CallerWatch {
     const reached = new Set<string | undefined>([undefined]);
     const missed = new Map<string, NamedPlace>();
     for (const callee of reached)
-      for (const { name, path, line } of this.callers.filter(({ through }) => through === callee))
+      for (const { name, path, line } of (edit.callers ?? this.callers).filter(({ through }) => through === callee))
         if (this.ran.has(name)) reached.add(name);
         else if (!missed.has(name)) missed.set(name, { name, path, line });
     const callersNotRun = [...missed.values()];

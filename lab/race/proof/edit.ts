@@ -72,5 +72,11 @@ export type Fix = { readonly tried: readonly RejectedEdit[] } & (
   /** `by` is the index of the finding whose edit fixes this one too, on top of the earlier edits. */
   | { readonly status: 'cured'; readonly by: number; readonly proof: string }
   /** `stopped` is set if an interrupt, the time budget or an error ended the attempt before all candidates were tried. */
-  | { readonly status: 'unproven'; readonly stopped?: string; readonly withheld?: WithheldEdit }
+  | {
+      readonly status: 'unproven';
+      readonly stopped?: string;
+      readonly withheld?: WithheldEdit;
+      /** An edit that had passed only the quick check of this finding when the attempt stopped. It builds on all proven edits. */
+      readonly draft?: { readonly edit: Edit; readonly turn: number };
+    }
 );

@@ -3,7 +3,8 @@ import { Lanes } from '../lanes';
 import type { RaceReport } from '../result';
 import type { RunOptions } from '../run-scenarios';
 import { type FinishedRun, RaceJudge, type RaceTarget } from './judge';
-import { type ProofOptions, prove } from './prove';
+import { prove } from './prove';
+import type { ProofOptions } from './state';
 import { Workbench } from './workbench';
 
 export type { RaceTarget };

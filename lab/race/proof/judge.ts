@@ -1,4 +1,5 @@
 /** Checks a candidate edit for a race or crash finding by rerunning scenarios on the edited code. */
+import type { ObservedCall, ObservedStep } from '../../../core/text/race-evidence';
 import { countWithNoun } from '../../../core/text/words';
 import type { History } from '../../history/race';
 import { OutOfTime } from '../../stop';
@@ -11,9 +12,9 @@ import type { Call, Scenario } from '../scenario';
 import { changeOfBehaviour, runSerially } from './behaviour';
 import type { Edit } from './edit';
 import { isDeadlockOrHang, ObservationLog, refusesOnlyWhenInterleaved, type ScenarioObservations } from './observations';
-import type { Judge, ProofTarget } from './prove';
 import { Rejection } from './rejection';
 import { combineEdits, hasOtherCause, hasSameCause } from './second-cause';
+import type { Depth, Judge, ProofTarget } from './state';
 import type { EditReach } from './tests';
 import type { Workbench } from './workbench';
 
@@ -54,6 +55,7 @@ class SecondCauseRejection extends Rejection {
 }
 
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
+const canRerun = (result: ScenarioResult): boolean => isJudged(result) || result.status === 'not-run';
 const scenarioResultsOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
 
 const isCauseOf = ({ occurrences }: RaceTarget, failure: RaceFailure) => occurrences.some((own) => hasSameCause(failure, own.failure));
@@ -61,6 +63,22 @@ const isCauseOf = ({ occurrences }: RaceTarget, failure: RaceFailure) => occurre
 /** Whether the call can reach the edited code. A call given as source text is assumed to. */
 const callReachesEdit = (call: Call, reach: EditReach): boolean =>
   call.kind === 'source' || reach.runs(`${call.module}.${call.function}`) || (call.after !== undefined && reach.runs(call.after));
+
+/** Whether the failing run went through edited code or tables. Without evidence, it is assumed to. */
+function runsThrough({ evidence }: RaceFailure, reach: EditReach): boolean {
+  // The call graph links too much, especially through Ecto schemas, so an edited file must also be in a stack trace.
+  const isEdited = ({ stack }: ObservedStep) => stack.some(({ path }) => reach.paths.includes(path));
+  const isThrough = ({ name, steps }: ObservedCall) =>
+    steps.some(({ tables }) => tables.some(reach.migrates)) || (reach.runs(name) && (steps.length === 0 || steps.some(isEdited)));
+  return evidence?.calls.some(isThrough) ?? true;
+}
+
+/** Limits a scenario to the switches and nodes with which it has failed. Each change of the number of nodes costs a restart. */
+function narrowed(source: ScenarioResult): ScenarioResult {
+  const { scenario, switches, nodes, failures } = source;
+  const keepsNodes = nodes.length === 0 || failures.some(({ rule }) => rule === 'race-nodes-differ');
+  return { ...source, scenario: { ...scenario, ...(switches > 0 && { switches }), ...(!keepsNodes && { nodes }) } };
+}
 
 const changesAmount = ({ evidence }: RaceFailure): boolean =>
   Object.values(evidence?.tables ?? {}).some(({ changed, references }) =>
@@ -87,10 +105,10 @@ export class RaceJudge implements Judge<RaceTarget> {
   /** Each scenario's serial runs on the unedited code, or the error message if they failed. */
   readonly #behaviour = new Map<Scenario, History | string>();
   /** Each scenario's latest result with the accepted edits applied. */
-  readonly #accepted = new Map<Scenario, ObservedResult>();
+  #accepted = new Map<Scenario, ObservedResult>();
   /** The results of the scenarios that were rerun with the current candidate on top of the accepted edits. */
   #pending = new Map<Scenario, ObservedResult>();
-  /** Caches results by code digest and scenario id, because findings with a common cause try the same edits. */
+  /** Caches results by code digest, depth and scenario id, because findings with a common cause try the same edits. */
   readonly #judged = new Map<string, ObservedResult>();
 
   /** `deadline` is a `performance.now()` timestamp. */
@@ -99,12 +117,14 @@ export class RaceJudge implements Judge<RaceTarget> {
     private readonly bench: Pick<Workbench, 'digest'>,
     private readonly options: Pick<RunOptions, 'signal' | 'crashes'> & { readonly deadline: number },
   ) {
-    this.reset();
+    for (const result of finished.results) this.#accepted.set(result.scenario, { result, ...finished.sightings.of(result.scenario) });
   }
 
-  reset(): void {
-    const { results, sightings } = this.finished;
-    for (const result of results) this.#accepted.set(result.scenario, { result, ...sightings.of(result.scenario) });
+  mark(): () => void {
+    const accepted = new Map(this.#accepted);
+    return () => {
+      this.#accepted = new Map(accepted);
+    };
   }
 
   async prepare(targets: readonly RaceTarget[]): Promise<void> {
@@ -121,12 +141,12 @@ export class RaceJudge implements Judge<RaceTarget> {
     );
   }
 
-  async verifyFix(target: RaceTarget): Promise<readonly string[]> {
+  async verifyFix(target: RaceTarget, depth: Depth): Promise<readonly string[]> {
     this.#pending = new Map();
     const changed = await this.#changeOfBehaviour(target);
     if (changed) throw new Rejection(changed);
     const outcomes = await this.finished.lanes.map(this.#owedBy(target), async (source, runner) => {
-      this.#pending.set(source.scenario, await this.#examine(source, runner));
+      this.#pending.set(source.scenario, await this.#examine(source, runner, depth));
       const objection = this.#objection(target, source, this.#pending);
       if (!objection) return [];
       const left = this.#pending.get(source.scenario)?.result.failures.filter(({ isRetry }) => !isRetry) ?? [];
@@ -141,6 +161,21 @@ export class RaceJudge implements Judge<RaceTarget> {
     return this.#describe(target, this.#pending);
   }
 
+  async rerun(targets: readonly RaceTarget[], depth: Depth): Promise<void> {
+    this.#pending = new Map();
+    await this.finished.lanes.map([...new Set(targets.flatMap(scenarioResultsOf))], async (source, runner) => {
+      this.#pending.set(source.scenario, await this.#examine(source, runner, depth));
+    });
+  }
+
+  async exercise(reach: EditReach, isEnough: () => Promise<boolean>): Promise<void> {
+    const isElsewhere = ({ failures }: ScenarioResult) => failures.length > 0 && !failures.some((failure) => runsThrough(failure, reach));
+    const others = this.#through(reach).filter((source) => isJudged(source) && !isElsewhere(source));
+    await this.finished.lanes.map(others, async (source, runner) => {
+      if (!(await isEnough())) this.#pending.set(source.scenario, await this.#examine(source, runner, 'quick'));
+    });
+  }
+
   async completionsOf(target: RaceTarget, edit: Edit, rejection: Error, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]> {
     if (!(rejection instanceof SecondCauseRejection)) return [];
     const edited = new Map([...texts, ...edit.files.map(({ path, after }) => [path, after] as const)]);
@@ -151,43 +186,42 @@ export class RaceJudge implements Judge<RaceTarget> {
     return this.#through(reach).flatMap(({ scenario }) => scenario.place?.path ?? []);
   }
 
-  async verifyNoRegressions(reach: EditReach): Promise<readonly string[]> {
-    const others = this.#through(reach).filter(
-      (result) => (isJudged(result) || result.status === 'not-run') && !this.#pending.has(result.scenario),
+  async verifyNoRegressions(reaches: readonly EditReach[]): Promise<void> {
+    const others = [...new Set(reaches.flatMap((reach) => this.#through(reach)))].filter(
+      (result) => canRerun(result) && !this.#pending.has(result.scenario),
     );
     await this.finished.lanes.map(others, async (source, runner) => {
       const { scenario } = source;
-      let now = await this.#examine(source, runner);
+      let now = await this.#examine(source, runner, 'full');
       // Retry once: the scenario may have been skipped for a transient reason, such as its time limit.
-      if (!isJudged(now.result) && isJudged(source)) now = await this.#examine(source, runner);
+      if (!isJudged(now.result) && isJudged(source)) now = await this.#examine(source, runner, 'full');
       const objection = describeRegression(this.#accepted.get(scenario), now, (failure) => this.#isKnown(failure));
       if (objection) throw new Rejection(`in another scenario, ${scenario.name}, ${objection}`);
       this.#pending.set(scenario, now);
     });
-    if (others.length === 0) return ['no other scenario of this run reaches it'];
-    return [
-      `${others.length === 1 ? 'the 1 other scenario through it is' : `the ${others.length} other scenarios through it are`} no worse`,
-    ];
+  }
+
+  describeOthers(target: RaceTarget, reach: EditReach): string {
+    const { length } = this.#through(reach).filter((result) => canRerun(result) && !scenarioResultsOf(target).includes(result));
+    if (length === 0) return 'no other scenario of this run reaches it';
+    return `${length === 1 ? 'the 1 other scenario through it is' : `the ${length} other scenarios through it are`} no worse`;
   }
 
   accept(): void {
     for (const [scenario, examined] of this.#pending) this.#accepted.set(scenario, examined);
   }
 
-  async proofIfAlreadyFixed(target: RaceTarget): Promise<readonly string[] | undefined> {
-    if (this.#owedBy(target).some((source) => this.#objection(target, source, this.#accepted))) return undefined;
-    if (passingResultsOf(target, this.#accepted).length === 0) return undefined;
-    return (await this.#changeOfBehaviour(target)) ? undefined : this.#describe(target, this.#accepted);
+  isGone(target: RaceTarget): boolean {
+    if (this.#owedBy(target).some((source) => this.#objection(target, source, this.#accepted))) return false;
+    return passingResultsOf(target, this.#accepted).length > 0;
   }
 
-  liesWithin(target: RaceTarget, reaches: readonly EditReach[]): boolean {
-    // The call graph links too much, especially through Ecto schemas, so consider only edits to files in the failures' stack traces.
-    const calls = target.occurrences.flatMap(({ failure }) => failure.evidence?.calls ?? []);
-    const files = new Set(calls.flatMap(({ steps }) => steps.flatMap(({ stack }) => stack.map(({ path }) => path))));
-    const near = reaches.filter(({ paths }) => paths.some((path) => files.has(path)));
-    return scenarioResultsOf(target).every(({ scenario: { a, b } }) =>
-      [a, b].every((call) => near.some((reach) => callReachesEdit(call, reach))),
-    );
+  async proofIfAlreadyFixed(target: RaceTarget): Promise<readonly string[] | undefined> {
+    return !this.isGone(target) || (await this.#changeOfBehaviour(target)) ? undefined : this.#describe(target, this.#accepted);
+  }
+
+  mayBeFixedBy({ occurrences }: RaceTarget, reach: EditReach): boolean {
+    return occurrences.some(({ failure }) => runsThrough(failure, reach));
   }
 
   /** The finding's scenarios, and those that an accepted edit has left failing for this finding's cause. */
@@ -268,9 +302,9 @@ export class RaceJudge implements Judge<RaceTarget> {
     });
   }
 
-  async #examine(source: ScenarioResult, runner: Runner): Promise<ObservedResult> {
-    const key = `${this.bench.digest} ${source.scenario.id}`;
-    const examined = this.#judged.get(key) ?? (await this.#race(source, runner));
+  async #examine(source: ScenarioResult, runner: Runner, depth: Depth): Promise<ObservedResult> {
+    const key = `${this.bench.digest} ${depth} ${source.scenario.id}`;
+    const examined = this.#judged.get(key) ?? (await this.#race(depth === 'quick' ? narrowed(source) : source, runner));
     if (isJudged(examined.result)) this.#judged.set(key, examined);
     return examined;
   }

@@ -70,15 +70,11 @@ export class EditTestRunner {
   }
 
   /**
-   * Runs the test `files` with the candidate edit. Returns a single newly failing test as `failing`, and throws a `Rejection` for several.
-   * `ran` summarizes the results for the user. The edit may be reverted to see whether a test failed before; `applyAgain` then restores it
+   * Runs the test `files` with the candidate edit. Returns a single newly failing test, and throws a `Rejection` for several.
+   * The edit may be reverted to see whether a test failed before; `applyAgain` then restores it
    * if no failure is new.
    */
-  async compare(
-    files: readonly string[],
-    applyAgain: () => Promise<unknown>,
-    callers: CallerWatch,
-  ): Promise<{ readonly verdict: string; readonly ran: string; readonly failing?: WithholdReason }> {
+  async compare(files: readonly string[], applyAgain: () => Promise<unknown>, callers: CallerWatch): Promise<WithholdReason | undefined> {
     const results = await this.#resultsOf(files, 'with', callers);
     const failed = results.filter(({ passed }) => !passed);
     const unknown = failed.filter(({ id }) => !this.#known.has(id));
@@ -88,18 +84,23 @@ export class EditTestRunner {
       for (const { id, passed } of await this.#resultsOf([...new Set(unknown.map(({ path }) => path))], 'without'))
         this.#known.set(id, passed);
     }
-    const ran = describeTests(results.length - failed.length, failed.length);
-    const verdict = verdictOf('this race', results.length - failed.length, failed.length);
     const [first, ...others] = failed.filter(({ id }) => this.#known.get(id) ?? needsBaseline);
     if (first) {
       const { path, line } = first;
       const fails = `the test at ${path}:${line} starts to fail`;
       if (others.length > 0) throw new Rejection(`${fails}, and ${others.length} more.`);
-      return { verdict, ran, failing: { because: 'test', path, line, reason: `${fails}.` } };
+      return { because: 'test', path, line, reason: `${fails}.` };
     }
     if (needsBaseline) await applyAgain();
     this.#latest = results;
-    return { verdict, ran };
+    return undefined;
+  }
+
+  /** Summarizes for the user the results that the test `files` had in the last successful `compare`. */
+  describe(files: readonly string[]): { readonly verdict: string; readonly ran: string } {
+    const results = this.#latest.filter(({ path }) => files.includes(path));
+    const passed = results.filter((result) => result.passed).length;
+    return { verdict: verdictOf('this race', passed, results.length - passed), ran: describeTests(passed, results.length - passed) };
   }
 
   /** Stores the last edit's test results, to compare later edits with. */

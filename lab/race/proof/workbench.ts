@@ -133,12 +133,16 @@ export class Workbench {
     this.#acceptedReverts.push(...this.#reverts.splice(0));
   }
 
-  /** Goes back to the code without any edit. */
-  reset(): Promise<void> {
-    this.texts.clear();
-    this.#accepted = new Map();
-    this.#reverts.unshift(...this.#acceptedReverts.splice(0));
-    return this.revert();
+  /** Returns a function that takes back every edit that is accepted from now on. */
+  mark(): () => Promise<void> {
+    const [texts, accepted, migrations] = [[...this.texts], this.#accepted, this.#acceptedReverts.length];
+    return () => {
+      this.texts.clear();
+      for (const [file, text] of texts) this.texts.set(file, text);
+      this.#accepted = accepted;
+      this.#reverts.unshift(...this.#acceptedReverts.splice(migrations));
+      return this.revert();
+    };
   }
 
   /** Goes back to the accepted edits. */

@@ -6,7 +6,7 @@ import { lintCandidatesAt } from '../../../../core/race-fixes/suggested';
 import type { Edit, Fix } from '../../../../lab/race/proof/edit';
 import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Report } from '../../output/report';
-import { openEditedProject } from '../../race/candidates';
+import { openEditedProject, savedProjectAt } from '../../race/candidates';
 import { withCallers } from '../../race/fix/callers';
 import { findingsAtLine } from '../../race/fix/choice';
 import type { FixOptions } from '../../race/fix/flags';
@@ -30,9 +30,10 @@ export async function editsFor(
   if (explaining.length === 0) return [];
   const places = [place, read, store.declared].flatMap((each) => each ?? []);
   const edits: Edit[] = [];
+  const saved = savedProjectAt(root);
   try {
     const opened = await openEditedProject(
-      root,
+      saved,
       texts,
       false,
       places.map(({ path }) => path),
@@ -43,7 +44,7 @@ export async function editsFor(
       const lines = places.flatMap(({ path, line }) => (path === file ? opened.scene.lineNow(path, line) : []));
       edits.push(...lintCandidatesAt(linted, lines, context, ({ id }) => explaining.includes(id)));
     }
-    return await withCallers(edits, root, texts);
+    return await withCallers(edits, saved, texts);
   } catch (error) {
     note(oneLine(`could not build an edit for ${store.name}: ${error instanceof Error ? error.message : error}`));
     return [];

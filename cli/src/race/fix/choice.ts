@@ -8,14 +8,14 @@ import type { RaceFailure } from '../../../../lab/race/result';
 import type { LabFailure, LabFinding } from '../../lab/findings';
 import { type Report, regionOf, severities } from '../../output/report';
 import { oneLine } from '../../terminal/text';
-import { candidatesFor } from '../candidates';
+import { candidatesFor, savedProjectAt } from '../candidates';
 import { reviseAdvice } from '../failure-advice';
 import { type RaceFinding, raceFindingsOf } from '../findings';
 import { withCallers } from './callers';
 import { transactionScopeOf } from './enclosure';
 import type { FixOptions } from './flags';
 
-type FailureOutline = Pick<RaceFailure, 'place' | 'calls' | 'steps'>;
+type FailureOutline = Pick<RaceFailure, 'place' | 'calls' | 'steps'> & Partial<Pick<RaceFailure, 'isRetry' | 'evidence'>>;
 
 /** A finding of the lab for which edits are tried. */
 export interface FixTarget {
@@ -44,6 +44,7 @@ export function chooseFindingsToFix(
   root: string,
   note: (message: string) => void,
 ): readonly RaceFixTarget[] {
+  const saved = savedProjectAt(root);
   const all = raceFindingsOf(report)
     .filter(({ finding: { severity, failure } }) => (severity === 'error' || severity === 'warning') && failure.severity !== 'info')
     .sort(
@@ -66,15 +67,15 @@ export function chooseFindingsToFix(
           chosen.usualAdvice = advice;
         },
         enclosureOf: async (edit, texts) => ({
-          ...(await transactionScopeOf(edit, root, texts)),
+          ...(await transactionScopeOf(edit, saved, texts)),
           ...(edit.harm && { harm: { because: 'harm', path: file, line, reason: edit.harm } }),
         }),
         async editsFor(failures, texts, areSeenEdited) {
           try {
-            const { candidates, remedy: advice } = await candidatesFor(failures, root, texts, undefined, areSeenEdited);
+            const { candidates, remedy: advice } = await candidatesFor(failures, saved, texts, undefined, areSeenEdited);
             if (!areSeenEdited) chosen.remedy = advice;
             built.push(...candidates);
-            return await withCallers(candidates, root, texts);
+            return await withCallers(candidates, saved, texts);
           } catch (error) {
             // Carry on: the findings and the other proofs are valid without this edit.
             note(oneLine(`could not build an edit for ${chosen.name}: ${error instanceof Error ? error.message : error}`));
@@ -101,8 +102,8 @@ export function findingsAtLine<Each extends FixTarget>(
 }
 
 /**
- * Sorts likely root causes first: calls that race with themselves at a line that other races also run. Fixing that line may fix the others
- * too.
+ * Sorts first the findings whose fix may fix others too: those with the earliest stale read, whose lock is the widest, and among them the
+ * calls that race with themselves at a line that other races also run. Crashes come last, since a lock brings a transaction.
  */
 export function rootCausesFirst<Each extends { readonly finding: { readonly failure: FailureOutline } }>(
   all: readonly Each[],
@@ -112,5 +113,8 @@ export function rootCausesFirst<Each extends { readonly finding: { readonly fail
     const isThere = ({ place }: FailureOutline['steps'][number]) => place?.path === failure.place.path && place.line === failure.place.line;
     return failure.calls.a === failure.calls.b ? failures.filter((other) => other !== failure && other.steps.some(isThere)).length : 0;
   };
-  return [...all].sort((x, y) => sharers(y) - sharers(x));
+  const crashes = ({ finding }: Each) => Number(finding.failure.isRetry ?? false);
+  const staleStep = ({ finding }: Each) =>
+    Math.max(0, ...(finding.failure.evidence?.calls ?? []).map(({ steps }) => steps.findIndex(({ isBlamed }) => isBlamed)));
+  return [...all].sort((x, y) => crashes(x) - crashes(y) || staleStep(x) - staleStep(y) || sharers(y) - sharers(x));
 }

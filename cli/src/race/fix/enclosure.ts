@@ -6,14 +6,18 @@ import { enclosedRisksOf } from '../../../../core/race-fixes/enclosed';
 import type { EnclosedRisks, ExprSite } from '../../../../core/rules/race/edits/locking/hazards';
 import { lineAt, lineStarts } from '../../../../core/text/positions';
 import type { Edit, NamedPlace, TransactionScope } from '../../../../lab/race/proof/edit';
-import { openEditedProject } from '../candidates';
+import { openEditedProject, type SavedProject } from '../candidates';
 
 /** `texts` has the files' contents after earlier edits, by path. */
-export async function transactionScopeOf({ files }: Edit, root: string, texts: ReadonlyMap<string, string>): Promise<TransactionScope> {
+export async function transactionScopeOf(
+  { files }: Edit,
+  onDisk: SavedProject,
+  texts: ReadonlyMap<string, string>,
+): Promise<TransactionScope> {
   const edited = new Map([...texts, ...files.map(({ path, after }) => [path, after] as const)]);
-  const [former, now] = [await openEditedProject(root, texts), await openEditedProject(root, edited)];
+  const [former, now] = [await openEditedProject(onDisk, texts), await openEditedProject(onDisk, edited)];
   if (!former || !now) throw new Error('the project cannot be read');
-  const saved = texts.size === 0 ? former : await openEditedProject(root, new Map());
+  const saved = texts.size === 0 ? former : await openEditedProject(onDisk, new Map());
   const prefix = createHash('sha256')
     .update(JSON.stringify([...edited.values()]))
     .digest('hex');

@@ -13,6 +13,7 @@ import type { FixTarget } from './choice';
 import type { FixOptions } from './flags';
 import { applyFixesAdvice } from './next-command';
 import { type FixAttempt, jsonFiles, jsonFix, provenFixParagraphs, unprovenFixParagraphs } from './text';
+import { saveUnapplied } from './unapplied';
 import { mergeEditedFiles, writeEdits } from './write';
 
 export interface FixRun {
@@ -100,7 +101,10 @@ export async function reportFixes(
     host.note(oneLine(`no error or warning at ${fixing.only.path}:${fixing.only.line}, so no edit was tried.`));
   if (obstacle) host.note(oneLine(`${shown(obstacle.path)}: ${obstacle.reason}, so no file was changed. Run again.`));
   else if (fixing.writes && !isApplied)
-    host.note(`${files.length > 0 ? 'the run was interrupted' : 'no fix to apply'}, so no file was changed.`);
+    host.note(`${isInterrupted ? 'the run was interrupted' : 'no fix to apply'}, so no file was changed.`);
+  const unapplied = isApplied ? fixes.filter(({ status }) => status === 'unproven') : fixes;
+  const saved = race.stopped && saveUnapplied(unapplied, shown, host.env);
+  if (saved) host.note(oneLine(saved));
   return { report, status: obstacle ? 2 : status };
 }
 

@@ -6,10 +6,11 @@ import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
 import { checkWritable, writeFile } from '../../files/atomic-write';
 
 /** Merges the proven edits per file: `before` is the text before the first edit, and `after` the text after the last. */
-export function mergeEditedFiles(fixes: readonly Fix[]): readonly EditedFile[] {
+export function mergeEditedFiles(fixes: readonly Fix[], withDrafts = false): readonly EditedFile[] {
   const files = new Map<string, EditedFile>();
-  const proven = fixes.filter((fix) => fix.status === 'proven').sort((x, y) => x.turn - y.turn);
-  for (const file of proven.flatMap(({ edit }) => edit.files))
+  const drafts = fixes.flatMap((fix) => (withDrafts && fix.status === 'unproven' && fix.draft) || []);
+  const edits = [...fixes.filter((fix) => fix.status === 'proven'), ...drafts].sort((x, y) => x.turn - y.turn);
+  for (const file of edits.flatMap(({ edit }) => edit.files))
     files.set(file.path, { ...(files.get(file.path) ?? file), after: file.after });
   return [...files.values()];
 }

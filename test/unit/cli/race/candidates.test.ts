@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'node:test';
-import { openEditedProject } from '../../../../cli/src/race/candidates';
+import { openEditedProject, savedProjectAt } from '../../../../cli/src/race/candidates';
 import { adviceForFailure, reviseAdvice } from '../../../../cli/src/race/failure-advice';
 import { lintCandidatesAt } from '../../../../core/race-fixes/suggested';
 import type { RaceFailure } from '../../../../lab/race/result';
@@ -28,7 +28,7 @@ test("a rule's edit becomes a candidate, also in a symlinked file", async (t) =>
   writeFileSync(path.join(root, 'mix.exs'), 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n');
   writeFileSync(path.join(root, 'common/counts.ex'), counter);
   symlinkSync('../common/counts.ex', path.join(root, 'lib/counts.ex'));
-  const opened = (await openEditedProject(root, new Map(), false, ['lib/counts.ex'])) ?? assert.fail('no project');
+  const opened = (await openEditedProject(savedProjectAt(root), new Map(), false, ['lib/counts.ex'])) ?? assert.fail('no project');
   const { linted, context } = await opened.lint('lib/counts.ex');
   const file = lintCandidatesAt(linted, [5, 6], context)[0]?.files[0];
   assert.equal(file?.path, 'lib/counts.ex');

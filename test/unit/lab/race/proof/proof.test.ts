@@ -1,21 +1,21 @@
 /** Tests `netsplit race --fix` without nodes: detecting changed behaviour and new errors, and writing the edits. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { failureToSave } from '../../../../../cli/src/race/failure-to-save';
 import { rootCausesFirst } from '../../../../../cli/src/race/fix/choice';
+import { saveUnapplied } from '../../../../../cli/src/race/fix/unapplied';
 import { mergeEditedFiles, writeEdits } from '../../../../../cli/src/race/fix/write';
 import type { Answer, History, Run } from '../../../../../lab/history/race';
 import { changeOfBehaviour } from '../../../../../lab/race/proof/behaviour';
 import type { EditedFile, Fix } from '../../../../../lab/race/proof/edit';
-import { type ProofRound, withFewestEdits } from '../../../../../lab/race/proof/fewest';
 import { isDeadlockOrHang, ObservationLog, refusesOnlyWhenInterleaved } from '../../../../../lab/race/proof/observations';
 import { combineEdits, hasOtherCause } from '../../../../../lab/race/proof/second-cause';
 import type { RaceFailure } from '../../../../../lab/race/result';
 import type { RunRequest, Stage } from '../../../../../lab/race/runner';
 import type { Scenario } from '../../../../../lab/race/scenario';
-import { interrupted } from '../../../../../lab/stop';
 import { writeProject } from '../../../../support/lab';
 import { returnedError } from '../../../../support/results';
 
@@ -95,29 +95,19 @@ const files = mergeEditedFiles([
 ]);
 const textsIn = (root: string) => Object.fromEntries(readdirSync(root).map((name) => [name, readFileSync(path.join(root, name), 'utf8')]));
 
-test('a second round puts a possibly redundant fix last, and is kept only if it fixes as much with fewer edits', async () => {
-  const cured: Fix = { status: 'cured', by: 2, proof: '', tried: [] };
-  const first: ProofRound = { fixes: [proven(0), cured, proven(1)], overtaken: [0] };
-  const fewer: ProofRound = { fixes: [cured, cured, proven(0)], overtaken: [] };
-  const outcome = async (...rounds: ProofRound[]) => {
-    const orders: string[] = [];
-    const { fixes, stop } = await withFewestEdits(
-      [0, 1, 2],
-      async (order) => rounds[orders.push(order.join('')) - 1] ?? assert.fail(),
-      async () => rounds.length > 1,
-    );
-    return [orders.join(), fixes, stop];
-  };
-  assert.deepEqual(await outcome(fewer), ['012', fewer.fixes, undefined]);
-  assert.deepEqual(await outcome(first), ['012', first.fixes, undefined]);
-  assert.deepEqual(await outcome(first, fewer), ['012,201', fewer.fixes, undefined]);
-  assert.deepEqual(await outcome(first, { ...fewer, stop: interrupted }), ['012,201', first.fixes, interrupted]);
-  const worse: Partial<ProofRound>[] = [
-    { fixes: [proven(1), cured, proven(0)] },
-    { fixes: [cured, { status: 'unproven', tried: [] }, proven(0)] },
-    { stop: { why: 'time-budget', message: '' } },
+test('the edits of a stopped run are saved as one patch, with a note on how far they were checked', () => {
+  const edit = { title: '', caveats: [], files: [{ path: 'a.ex', before: 'a1\n', after: 'a2\n' }] };
+  const fixes: Fix[] = [
+    { status: 'unproven', tried: [], draft: { edit, turn: 1 } },
+    proven(0, { path: 'a.ex', before: 'a\n', after: 'a1\n' }),
   ];
-  for (const second of worse) assert.deepEqual(await outcome(first, { ...fewer, ...second }), ['012,201', first.fixes, undefined]);
+  const [root, env] = [writeProject({ 'a.ex': 'a\n' }), { XDG_CACHE_HOME: writeProject({}) }];
+  const note = saveUnapplied(fixes, String, env) ?? '';
+  assert.match(note, /1 edit passed all checks\. 1 edit passed only a short race/);
+  execFileSync('git', ['apply', /are in (.*\.patch)/.exec(note)?.[1] ?? ''], { cwd: root });
+  assert.deepEqual(textsIn(root), { 'a.ex': 'a2\n' });
+  assert.equal(mergeEditedFiles(fixes)[0]?.after, 'a1\n');
+  assert.equal(saveUnapplied([{ status: 'unproven', tried: [] }], String, env), undefined);
 });
 
 test('successive edits to the same file are combined when written', () => {
