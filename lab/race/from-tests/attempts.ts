@@ -1,17 +1,23 @@
 /** Decides what follows a recording in which the tests fail: a second one with the ids of a new database, or an error. */
 import path from 'node:path';
-import { countWithNoun } from '../../../core/text/words';
+import { countWithNoun, joinWithAnd, truncateLine } from '../../../core/text/words';
 import { excerpt, LabError } from '../../error';
 import { idRange } from '../../history/ids';
+import type { Place } from '../../history/place';
 import type { Lab } from '../../lab';
 import { explainFailures, runControl } from '../control-suite';
 import { Recording } from './recording';
+
+export interface FailedTest extends Place {
+  readonly name: string;
+}
 
 /** One run of `mix test` with recording. */
 interface Attempt<Result> {
   /** `undefined` if no test was to run. */
   readonly files: readonly string[] | undefined;
   readonly output: string;
+  readonly failed: readonly FailedTest[];
   /** `undefined` if `mix test` stopped early. */
   readonly result: Result | undefined;
 }
@@ -46,9 +52,21 @@ export async function recordWithFallback<Result>(
   const { recording, result, output } = best;
   const explain = async () => explainFailures(best.failures, control ?? (await runControl(lab, files, progress)), differences);
   if (!result) throw new LabError(`mix test stopped before the end of the tests. ${await explain()}${excerpt(output)}`);
-  if (best.failures > (control?.failures ?? 0))
-    progress(`${countWithNoun(best.failures, 'test')} failed while recording. Unlike mix test, the lab ${differences}.`);
+  if (best.failures > (control?.failures ?? 0)) progress(describeFailedTests(best.failures, best.failed));
   return { recording, result, explain };
+}
+
+const maxNamedTests = 5;
+
+/** `count` is ExUnit's number of failures. It can exceed `failed`, since ExUnit may report only the module if `setup_all` is killed. */
+export function describeFailedTests(count: number, failed: readonly FailedTest[]): string {
+  const names = [...failed]
+    .sort((x, y) => x.path.localeCompare(y.path) || x.line - y.line)
+    .slice(0, maxNamedTests)
+    .map((test) => `${test.path}:${test.line} (${truncateLine(test.name, 80)})`);
+  const more = count > names.length ? [`${count - names.length} more`] : [];
+  const list = names.length > 0 ? `: ${joinWithAnd([...names, ...more])}` : '';
+  return `${countWithNoun(count, 'test')} failed while recording${list}. Unlike mix test, the lab ${differences}.`;
 }
 
 async function countEvents(recording: Recording) {

@@ -11,7 +11,7 @@ import { watchChanges } from '../changes';
 import { listModulesAndWriters } from '../own-code';
 import type { Planner } from '../race';
 import type { ApplicationCode, RecordedState } from '../scenario';
-import { recordWithFallback } from './attempts';
+import { type FailedTest, recordWithFallback } from './attempts';
 import type { Changes } from './changed/code';
 import { ChangeSelection, planForDocsOnlyChange } from './changed/selection';
 import { selectCrashes } from './crashes';
@@ -30,6 +30,7 @@ const startRecording = request<{ directory: string; scratches: readonly Scratch[
 );
 const reportTests = request('Netsplit.Record.Progress', 'start');
 const testRecorded = event<null>('test_recorded');
+const testFailed = event<FailedTest>('test_failed');
 const finishRecording = request<NoArgument, RecordingReport>('Netsplit.Record', 'finish');
 
 /** Limits the snapshot size, because one is taken before each writing call and restored before each schedule. */
@@ -132,6 +133,7 @@ async function record(
   let columns: Readonly<Record<string, Columns>> = {};
   let unrecorded: readonly string[] = [];
   let finished: RecordingReport | undefined;
+  const failed: FailedTest[] = [];
   const { output } = await lab.mixTest({
     // A fixed seed lets each shard of a CI matrix find the same scenarios.
     // On SQLite, run tests one at a time: concurrent ones would wait too long for the write lock.
@@ -148,6 +150,7 @@ async function record(
       began = performance.now();
       columns = await database.columns();
       unrecorded = await vm.call(startRecording, { directory, scratches: database.scratches, maxSnapshotBytes });
+      vm.on(testFailed, (test) => failed.push(test));
       await vm.call(reportTests, {});
     },
     afterHelper: async () => hasSmallIds || recordableDatabase(lab).moveIds(),
@@ -156,7 +159,7 @@ async function record(
     },
   });
   const recorded = finished && { output, columns, began, unrecorded, ...finished };
-  return { files, output, result: code ? { code } : recorded };
+  return { files, output, failed, result: code ? { code } : recorded };
 }
 
 const snapshotOf = (call: CallEvent, recording: Recording): Snapshot =>

@@ -17,8 +17,14 @@ defmodule Netsplit.Record.Progress do
     apply(original, arguments)
   end
 
-  def hook(:test_finished, [_manager, %{state: state}] = arguments, original) do
+  def hook(:test_finished, [_manager, %{state: state} = test] = arguments, original) do
     if state == nil or elem(state, 0) == :failed, do: Netsplit.Control.emit(:test_recorded, nil)
+    if match?({kind, _} when kind in [:failed, :invalid], state), do: report_failure(test)
     apply(original, arguments)
+  end
+
+  defp report_failure(%{name: name, tags: tags}) do
+    path = Netsplit.Record.Modules.relative_path(tags.file)
+    Netsplit.Control.emit(:test_failed, %{name: to_string(name), path: path, line: tags.line})
   end
 end
