@@ -129,7 +129,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       await addLanes(lanes, { lab, runner, scenarios: scenarios.length, dependencies }, options);
     if (hasDerived) {
       options.progress?.('Trying pairs that no test makes');
-      const screened = await screenDerivedPairs(scenarios, lanes, options);
+      const screened = await screenDerivedPairs(scenarios, plan.scenarios, lanes, options);
       scenarios = inRounds(screened.scenarios);
       notes.push(...screened.notes);
       options.onEvent?.({ type: 'planned', root, scenarios });

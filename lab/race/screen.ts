@@ -1,13 +1,15 @@
 /**
  * Filters the derived pairs (guessed pairs of calls that no test makes) before the races begin. A pair is kept if two serial runs show that
- * one call affects the other. A pair with `repeats` is kept if repeating its call hits a limit.
+ * one call affects the other. A pair with `repeats` is kept if repeating its call hits a limit. Rivals that do not affect each other are
+ * tried again one below such a limit.
  */
 import { countWithNoun } from '../../core/text/words';
 import type { Answer, History, Run, Side } from '../history/race';
 import { classOf, isFailure } from '../history/result';
 import type { LabOptions } from '../lab';
-import { changesOf, isValueChange, rowChangesIn } from '../oracles/race/changes';
+import { changesOf, isNumber, isValueChange, rowChangesIn } from '../oracles/race/changes';
 import { outcomeNormalizerOf, sides } from '../oracles/race/outcome';
+import { type LimitSearch, limitSearchesFor, scenarioBelowLimit } from './below-limit';
 import { defaultLimits } from './examine';
 import type { Lanes } from './lanes';
 import { inRounds } from './rounds';
@@ -23,28 +25,49 @@ export interface ScreeningResult {
 
 /** Screening may take this fraction of the time budget. Like recording, it is not deducted from the budget. */
 const shareOfBudget = 0.25;
-/** The time limit for repeating one call. A call can be slow with few statements, as when it hashes a password. */
-const repeatTimeLimitMs = 3000;
+/** Decimals are added as floats, so sums that differ by less than this are equal. */
+const roundingError = 1e-6;
 
+/** `all` are the scenarios of this shard, and `planned` are those of every shard. */
 export async function screenDerivedPairs(
   all: readonly Scenario[],
+  planned: readonly Scenario[],
   lanes: Lanes<Runner>,
   { signal, budgetMs = Number.POSITIVE_INFINITY, status }: RunOptions & Pick<LabOptions, 'status'>,
 ): Promise<ScreeningResult> {
   const start = performance.now();
   const derived = inRounds(all.filter((scenario) => scenario.derived));
-  const verdicts = await lanes.map(derived, async (scenario, runner) => {
+  /** Returns the scenario to race, false to drop it, or `undefined` if it was not tried. */
+  const attempt = async (message: string, screen: () => Promise<Scenario | false>) => {
     if (signal?.aborted || performance.now() - start > budgetMs * shareOfBudget) return undefined;
-    status?.(`Trying pairs that no test makes: ${derived.indexOf(scenario) + 1} of ${derived.length}`);
+    status?.(message);
     try {
-      return scenario.repeats
-        ? await scenarioBelowLimit(scenario, scenario.repeats, runner)
-        : (await callsAffectEachOther(scenario, runner)) && scenario;
+      return await screen();
     } catch (error) {
       if (signal?.aborted) return undefined;
       if (error instanceof ScenarioError) return false;
       throw error;
     }
+  };
+  const independent = new Set<Scenario>();
+  const verdicts = await lanes.map(derived, (scenario, runner) =>
+    attempt(`Trying pairs that no test makes: ${derived.indexOf(scenario) + 1} of ${derived.length}`, async () => {
+      const { repeats } = scenario;
+      if (repeats) return scenarioBelowLimit({ scenario, side: 'a', repeats }, nodeCountOf(scenario), runner);
+      const affect = await callsAffectEachOther(scenario, runner);
+      if (affect === false) independent.add(scenario);
+      return affect === true && scenario;
+    }),
+  );
+  // A function that another shard repeats may have a limit too.
+  const dropped = new Set(derived.flatMap(({ id }, index) => (verdicts[index] === false ? id : [])));
+  const searches = limitSearchesFor(
+    derived.filter((scenario) => scenario.derived === 'rival' && independent.has(scenario)),
+    planned.filter(({ id, repeats }) => repeats && !dropped.has(id)),
+  );
+  await lanes.map(searches, async (search, runner) => {
+    const message = `Trying rivals one below a limit: ${searches.indexOf(search) + 1} of ${searches.length}`;
+    verdicts[derived.indexOf(search.scenario)] = await attempt(message, () => rivalsBelowLimit(search, runner));
   });
   // Drop a limit found by repetition if another scenario already reaches that function's limit.
   const isAnotherWay = ({ repeats, name }: Scenario, index: number) =>
@@ -72,7 +95,8 @@ export async function screenDerivedPairs(
 
 const nodeCountOf = (scenario: Scenario) => (scenario.nodes?.includes(2) === false ? 1 : 2);
 
-async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise<boolean> {
+/** Returns `undefined` if a call does not succeed even when it runs first. */
+async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise<boolean | undefined> {
   const limits = { ...defaultLimits, ...scenario.limits };
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, () => {});
   [trials.localPauses, trials.keepsMemory] = [false, true];
@@ -81,7 +105,7 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
     for (const order of ['b', 'ab'] as const) {
       const run = await trials.run({ nodes: nodeCountOf(scenario), order });
       trials.add([run]);
-      if (!firstSucceeds(run)) return false;
+      if (!firstSucceeds(run)) return undefined;
     }
     return secondCallDependsOnFirst(trials.history);
   }
@@ -89,10 +113,11 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
   for (const order of ['ba', 'ab'] as const) {
     const run = await trials.run({ nodes: nodeCountOf(scenario), order });
     trials.add([run]);
-    if (!firstSucceeds(run)) return false;
+    if (!firstSucceeds(run)) return undefined;
   }
   if (dependsOnOrder(trials.history)) return !scenario.hasRival;
   if (scenario.derived !== 'edit') return false;
+  if (dividesOneTotal(trials.history)) return true;
   trials.add(await trials.inOrders(nodeCountOf(scenario), ['a', 'b']));
   if (!combinesEdits(trials.history)) return false;
   // A random value, such as a password hash, looks combined until a repeat masks it.
@@ -100,23 +125,10 @@ async function callsAffectEachOther(scenario: Scenario, runner: Runner): Promise
   return combinesEdits(trials.history);
 }
 
-/**
- * Repeats the call until it is refused, and returns the scenario with rows that allow exactly one more call. Returns false if no such limit
- * is found.
- */
-async function scenarioBelowLimit({ repeats: _, ...scenario }: Scenario, most: number, runner: Runner): Promise<Scenario | false> {
-  const { setup } = scenario;
-  const { repeat } = await runner.stage(scenario, { ...defaultLimits, ...scenario.limits });
-  if (!repeat || setup?.kind !== 'recorded' || !setup.withRows) return false;
-  const { successes, ending } = await repeat(nodeCountOf(scenario), most, repeatTimeLimitMs);
-  // If only one call succeeds, the ordinary race of the call with itself already tests the limit.
-  if (ending !== 'refused' || successes < 2) return false;
-  const again = await repeat(nodeCountOf(scenario), successes - 1);
-  const rows = again.ending === 'bound' && (await runner.lab.database?.snapshot());
-  // These calls succeeded before the database was restored, so a rejection now suggests a limit in memory, such as a rate limiter. Restart
-  // the application, or that limit would reject other scenarios' calls too.
-  if (!rows) await runner.stop();
-  return rows ? { ...scenario, setup: setup.withRows(rows) } : false;
+async function rivalsBelowLimit(search: LimitSearch, runner: Runner): Promise<Scenario | false> {
+  const scenario = await scenarioBelowLimit(search, nodeCountOf(search.scenario), runner);
+  if (!scenario || !(await callsAffectEachOther(scenario, runner))) return false;
+  return { ...scenario, name: `${scenario.name}, one below a limit`, derived: 'limit' };
 }
 
 const firstSideOf = ({ order }: Run): Side => (order === 'ab' ? 'a' : 'b');
@@ -168,6 +180,26 @@ export function secondCallDependsOnFirst(history: History): boolean {
       const holders = (run: Run) => (of(run).tables[table] ?? []).filter((row) => row[column] === got).length;
       return holders(second) < holders(alone);
     });
+}
+
+/**
+ * Whether the serial orders divide the same total differently among the existing rows of one column, as with shares or positions. A mix of
+ * both calls would change that total. `history` must contain both serial orders.
+ */
+export function dividesOneTotal(history: History): boolean {
+  const [ab, ba] = serialOrders.map((order) => history.runs.find((run) => run.order === order));
+  if (!ab || !ba) return false;
+  const { of } = outcomeNormalizerOf(history);
+  const { tables, before } = of(ab);
+  const differences = new Map<string, number[]>();
+  for (const { table, column, row, got, wanted } of changesOf(tables, of(ba).tables, history.keys).filter(isValueChange)) {
+    const key = history.keys[table] ?? '';
+    const existed = before[table]?.some((other) => other[key] === row[key]);
+    if (!existed || !isNumber(got) || !isNumber(wanted) || Number(got) === Number(wanted)) continue;
+    const name = `${table}.${column}`;
+    differences.set(name, [...(differences.get(name) ?? []), Number(got) - Number(wanted)]);
+  }
+  return [...differences.values()].some((list) => list.length > 1 && Math.abs(list.reduce((x, y) => x + y)) < roundingError);
 }
 
 /**

@@ -358,6 +358,58 @@ test("a stock limit that no test reaches is raced with a fake's recorded replies
   }
 });
 
+test('rivals race for the last unit, edits race over several rows, and a failed test is named', async () => {
+  const project = writeProject({
+    ...ectoFiles,
+    'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
+    'config/config.exs':
+      'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
+    'priv/repo/migrations/1_tables.exs': migration(
+      'Tables',
+      'CREATE TABLE halls (seats int, sold int)',
+      'INSERT INTO halls VALUES (6, 0)',
+      'CREATE TABLE tanks (id int PRIMARY KEY, litres int)',
+      'INSERT INTO tanks VALUES (1, 40), (2, 40)',
+    ),
+    'lib/shop.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
+      defmodule Shop do
+        def start(_type, _arguments), do: Shop.Repo.start_link()
+        def sell, do: if(count("UPDATE halls SET sold = sold + 1 WHERE sold < seats") == 1, do: :ok, else: {:error, :full})
+
+        def shrink do
+          if count("SELECT 1 FROM halls WHERE sold < seats") == 1,
+            do: {:ok, count("UPDATE halls SET seats = seats - 1")},
+            else: {:error, :full}
+        end
+
+        def trim(left), do: Enum.each([[1, left], [2, 80 - left]], &count("UPDATE tanks SET litres = $2 WHERE id = $1", &1))
+        defp count(sql, values \\\\ []), do: Shop.Repo.query!(sql, values).num_rows
+      end`,
+    'test/test_helper.exs': 'ExUnit.start()',
+    // In a suite of over 100 tests, one failure causes no rerun.
+    'test/shop_test.exs': `defmodule ShopTest do
+        use ExUnit.Case
+        test "fails", do: flunk()
+        test "sells", do: Shop.sell()
+        test "shrinks", do: Shop.shrink()
+        test "left", do: Shop.trim(60)
+        test "right", do: Shop.trim(10)
+        for n <- 1..100, do: test("passes #{n}", do: :ok)
+      end`,
+  });
+  const { stderr, report } = await race(project, '--from-tests', '--no-crashes');
+  assert.deepEqual(
+    report?.scenarios.flatMap(({ name, status }: Record<string, string>) => (status === 'failed' ? name : [])).sort(),
+    [
+      'Shop.sell/0 with Shop.shrink/0, one below a limit',
+      'Shop.shrink/0 with itself, one below a limit',
+      'Shop.trim/1 with itself with other arguments',
+    ],
+    stderr,
+  );
+  assert.match(stderr, /1 test failed while recording: test\/shop_test\.exs:3 \(test fails\)\./);
+});
+
 test('child crashes do not accumulate across schedules and restart the application', async () => {
   const starts = path.join(writeProject({}), 'starts');
   const project = writeProject({

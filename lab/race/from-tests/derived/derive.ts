@@ -9,7 +9,7 @@ import { functionOf, type Pair } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
 import type { PairCandidate, PairDraft, RowsLoader, SubstitutedCall } from './candidate';
 import { copiedRowCandidates } from './copies';
-import { editCandidates } from './edits';
+import { editCandidates, multiRowEditCandidates } from './edits';
 import { limitCandidates } from './limits';
 import { repeatedCallPairs } from './repeats';
 import { rivalCandidates } from './rivals';
@@ -40,6 +40,7 @@ const minCandidateBudget = 80;
 const shareOfCopies = 0.25;
 /** Different edits get an extra fraction too. */
 const shareOfEdits = 0.25;
+const shareOfMultiRowEdits = 0.15;
 
 const likeliestFirst = (x: PairCandidate, y: PairCandidate): number => x.rank - y.rank || compareText(x.key, y.key);
 
@@ -64,9 +65,15 @@ export async function derivePairs(
   const copies = [...copiedRowCandidates(samples, rowsOf)].sort(likeliestFirst);
   const numbers = [...numericColumnsByTable(columns)].flatMap(([table, list]) => list.map(({ name }) => `${table}.${name}`));
   const edits = [...editCandidates(samples, new Set(numbers), rowsOf)].sort(likeliestFirst);
+  const multiRowEdits = [...multiRowEditCandidates(samples, new Set(numbers), rowsOf)].sort(likeliestFirst);
 
   const most = Math.max(minCandidateBudget, made.length / 2);
-  const tried = [...candidates.slice(0, most), ...copies.slice(0, most * shareOfCopies), ...edits.slice(0, most * shareOfEdits)];
+  const tried = [
+    ...candidates.slice(0, most),
+    ...copies.slice(0, most * shareOfCopies),
+    ...edits.slice(0, most * shareOfEdits),
+    ...multiRowEdits.slice(0, most * shareOfMultiRowEdits),
+  ];
   const unseen = (some: readonly Pair[]) => {
     const known = new Set(made.map(pairContentKey));
     return some.filter((pair) => !known.has(pairContentKey(pair)) && known.add(pairContentKey(pair)));
@@ -79,7 +86,7 @@ export async function derivePairs(
       ...unseen(pairs.filter(({ kind }) => kind === 'edit')),
       ...repeatedCallPairs(samples, refusing),
     ],
-    untried: candidates.length + copies.length + edits.length - tried.length,
+    untried: candidates.length + copies.length + edits.length + multiRowEdits.length - tried.length,
   };
 }
 

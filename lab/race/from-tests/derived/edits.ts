@@ -1,10 +1,10 @@
 /**
  * Pairs two different edits of one row, such as new hours and a new rate. Each may pass against itself, while together they leave a total
- * that its parts contradict.
+ * that its parts contradict. The parts may also be one column of several rows, such as shares.
  */
 import { checksum } from '../../../../core/text/checksum';
 import type { PairCandidate, RowsLoader } from './candidate';
-import { draftsOf, isBookkeeping, isStateColumn, operationOfSamples } from './rivals';
+import { draftsInBothDirections, draftsOf, isBookkeeping, isStateColumn, operationOfSamples } from './rivals';
 import { groupedBy, overlaps, type Sample } from './samples';
 import { rowIdPattern } from './substitution';
 
@@ -35,6 +35,26 @@ export function editCandidates(samples: readonly Sample[], numbers: ReadonlySet<
     pairsAmong(variantsOf(edit)).flatMap(([x, y], index) => candidateOf(x, y, `${nameOf(x[0])} ${index}`)),
   );
   return groupedBy([...across, ...within], ({ key }) => key).map(([first]) => first);
+}
+
+/** Pairs calls that set only one numeric column, in several rows. A call passes against itself, since both write the same numbers. */
+export function multiRowEditCandidates(
+  samples: readonly Sample[],
+  numbers: ReadonlySet<string>,
+  rowsOf: RowsLoader,
+): readonly PairCandidate[] {
+  const loops = samples.filter(({ sets, setsRepeatedly }) => setsRepeatedly && sets.size === 1 && overlaps(sets, numbers));
+  return groupedBy(loops, ({ sets }) => [...sets].join()).flatMap((ofColumn) => {
+    const edits = groupedBy(ofColumn, nameOf).slice(0, maxEditsPerTable);
+    const pairs = [...edits.flatMap((edit) => pairsAmong(variantsOf(edit).slice(0, 2))), ...pairsAmong(edits)];
+    return pairs.map(([x, y]): PairCandidate => {
+      const hasRival = x[0].request !== y[0].request;
+      // An argument such as a group's id names no row and cannot be replaced, so only a run shows on whose rows both functions succeed.
+      const draft = hasRival ? draftsInBothDirections : draftsOf;
+      const drafts = () => draft(operationOfSamples(x, false, rowsOf), operationOfSamples(y, false, rowsOf), rowsOf);
+      return { key: `edit rows ${nameOf(x[0])} ${nameOf(y[0])}`, kind: 'edit', rank: Number(hasRival), hasRival, drafts };
+    });
+  });
 }
 
 const nameOf = ({ request, sets }: Sample): string => `${request} ${checksum([...sets].sort().join())}`;

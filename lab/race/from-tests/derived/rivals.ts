@@ -94,6 +94,16 @@ function rankOf(x: SampledOperation, y: SampledOperation): number {
  * both: only a run shows in which one both calls succeed.
  */
 export function draftsOf(x: SampledOperation, y: SampledOperation, rowsOf: RowsLoader): readonly PairDraft[] {
+  const both = draftsInBothDirections(x, y, rowsOf);
+  return both.slice(0, (both[0]?.distance ?? 0) < stateMismatchDistance ? 1 : 2);
+}
+
+/** Returns a draft on the rows of each operation, with the better match first. */
+export function draftsInBothDirections(
+  x: SampledOperation,
+  y: SampledOperation,
+  rowsOf: RowsLoader,
+): readonly (PairDraft & { readonly distance: number })[] {
   const onto = (hosts: SampledOperation, guests: SampledOperation) => {
     const fits = hosts.starts().flatMap(({ call: host }) =>
       guests.starts().flatMap((guest) => {
@@ -104,7 +114,10 @@ export function draftsOf(x: SampledOperation, y: SampledOperation, rowsOf: RowsL
     return minByCost(fits, ({ distance }) => distance) ?? [];
   };
   const both = [onto(x, y), onto(y, x)].flat().sort((p, q) => p.distance - q.distance);
-  return both
-    .slice(0, (both[0]?.distance ?? 0) < stateMismatchDistance ? 1 : 2)
-    .map(({ host, guest, substitution }) => ({ start: host, a: { call: host }, b: { call: guest, substitution } }));
+  return both.map(({ host, guest, substitution, distance }) => ({
+    distance,
+    start: host,
+    a: { call: host },
+    b: { call: guest, substitution },
+  }));
 }

@@ -29,6 +29,8 @@ export interface Sample {
   readonly reads: ReadonlySet<string>;
   /** The columns that the call updates, such as `orders.status`, except `updated_at` and `modified_at`. */
   readonly sets: ReadonlySet<string>;
+  /** Whether several statements set the same column, as a loop over rows does. */
+  readonly setsRepeatedly: boolean;
   /** The call's statements that wrote nothing. `id` is the statement's id in the log, and `counts` is whether it uses `count` or `sum`. */
   readonly checks: readonly { readonly id: number; readonly tables: readonly string[]; readonly counts: boolean }[];
 }
@@ -80,6 +82,10 @@ function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<numb
   );
   const alters = ran.flatMap(({ verb, written }) => (verb === 'INSERT' ? [] : written));
   const queries = ran.flatMap(({ queried }) => queried);
+  const sets = ran.flatMap(({ id, sql, written: [table] }) => {
+    const columns = table ? columnsSetBy(sql).map((column) => `${table}.${column}`) : [];
+    return call.statements.flatMap((statement) => (statement.id === id && statement.wrote ? columns : []));
+  });
   return {
     call,
     request: variant === '' ? displayTitleOf(call) : `${displayTitleOf(call)} ${checksum(variant)}`,
@@ -89,7 +95,8 @@ function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<numb
     searches: new Set(ran.flatMap(({ sql, queried }) => (isSelectById(sql) ? queried.slice(1) : queried))),
     locks: ran.some(({ sql }) => /FOR (?:NO KEY )?UPDATE|advisory_/i.test(sql)),
     reads: new Set([...queries, ...alters, ...(call.loads ?? []).map(tableName)]),
-    sets: new Set(ran.flatMap(({ sql, written: [table] }) => (table ? columnsSetBy(sql).map((column) => `${table}.${column}`) : []))),
+    sets: new Set(sets),
+    setsRepeatedly: new Set(sets).size < sets.length,
     checks: ran.flatMap(({ id, sql, written, queried }) =>
       written.length === 0 ? [{ id, tables: queried, counts: /\b(?:count|sum)\(/i.test(sql) }] : [],
     ),

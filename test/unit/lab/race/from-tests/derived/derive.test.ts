@@ -8,12 +8,13 @@ import test from 'node:test';
 import type { Answer, History, Rows, Run } from '../../../../../../lab/history/race';
 import { serializable } from '../../../../../../lab/oracles/race/serializable';
 import { isAccepted } from '../../../../../../lab/race/accepted';
+import { limitSearchesFor } from '../../../../../../lab/race/below-limit';
 import { derivePairs } from '../../../../../../lab/race/from-tests/derived/derive';
 import { substituteSource, substituteTerm } from '../../../../../../lab/race/from-tests/derived/substitution';
 import type { CallEvent, RecordedEvent } from '../../../../../../lab/race/from-tests/recording';
 import { withValues } from '../../../../../../lab/race/from-tests/setup-source';
 import type { Scenario } from '../../../../../../lab/race/scenario';
-import { combinesEdits, dependsOnOrder, firstSucceeds } from '../../../../../../lab/race/screen';
+import { combinesEdits, dependsOnOrder, dividesOneTotal, firstSucceeds } from '../../../../../../lab/race/screen';
 import { returnedError as error } from '../../../../../support/results';
 
 const tables = {
@@ -22,12 +23,17 @@ const tables = {
   members: ['id', 'team_id', 'user_id', 'role'],
   offers: ['id', 'user_id', 'code', 'status'],
   rooms: ['id', 'team_id', 'slug'],
+  tanks: ['id', 'litres'],
 };
 const columns = {
   Repo: Object.fromEntries(
     Object.entries(tables).map(([table, names]) => [
       `public.${table}`,
-      names.map((name) => ({ name, type: 'text', unique: table === 'members' && name.endsWith('_id') ? ['one_membership'] : [] })),
+      names.map((name) => ({
+        name,
+        type: name === 'litres' ? 'integer' : 'text',
+        unique: table === 'members' && name.endsWith('_id') ? ['one_membership'] : [],
+      })),
     ]),
   ),
 };
@@ -40,6 +46,7 @@ const statements = {
   countRooms: 'SELECT count(*) FROM "rooms" AS r0',
   insertRoom: 'INSERT INTO "rooms" ("slug") VALUES ($1)',
   setHours: 'UPDATE offers SET hours = $1, fee = $2 WHERE id = $3',
+  setLitres: 'UPDATE tanks SET litres = $1 WHERE id = $2',
   setRate: 'UPDATE offers SET rate = $1, fee = $2 WHERE id = $3',
 };
 type Statement = keyof typeof statements;
@@ -344,4 +351,43 @@ test('edits are raced if a value depends on both, and not if the last one wins',
   assert.equal(kept('old', 'old', 'ready', 'ready'), true);
   assert.equal(kept('150', '140', '140', '150'), false);
   assert.equal(kept('p', 'q', 'r', 's', 't', 'u'), false, 'a random value');
+});
+
+test('edits of one numeric column are paired only if each sets it in several rows', async () => {
+  const trim = (line: number, ...ran: Statement[]) =>
+    call('trim', `${line}`, ran, { tanks: ['@1,40', '@2,40'] }, { place: { path: 'test/trim_test.exs', line } });
+  const calls = [trim(1, 'setLitres'), trim(2, 'setLitres'), trim(3, 'setLitres', 'setLitres')];
+  assert.deepEqual(await pairsOf(...calls), []);
+  assert.deepEqual(await pairsOf(...calls, trim(4, 'setLitres', 'setLitres')), ['edit trim(3) trim(4)']);
+});
+
+test("two functions that edit several rows are tried on each one's rows", async () => {
+  const byGroup = call('split', '"%1"', ['setLitres', 'setLitres'], { tanks: ['@1,40', '@2,40'] });
+  const byIds = call('fill', '@3, @4', ['setLitres', 'setLitres'], { tanks: ['@3,40', '@4,40'] });
+  const edits = (await pairsOf(byGroup, byIds)).filter((pair) => pair.startsWith('edit'));
+  assert.deepEqual(edits, ['edit fill(@3, @4) split("%1")', 'edit split("%1") fill(@1, @2)']);
+});
+
+test('edits of several rows are raced if they divide one total differently', () => {
+  const tanks = (litres: readonly number[]): Rows => ({ tanks: litres.map((value, id) => ({ id: `${id}`, litres: `${value}` })) });
+  const kept = (ab: readonly number[], ba: readonly number[], before = [40, 40]) =>
+    dividesOneTotal({
+      ...history(run('ab', ok, ok, tanks(ab), tanks(before)), run('ba', ok, ok, tanks(ba), tanks(before))),
+      keys: { tanks: 'id' },
+    });
+  assert.equal(kept([60, 20], [10, 70]), true);
+  assert.equal(kept([33.3, 66.7], [0.1, 99.9]), true);
+  assert.equal(kept([60, 20], [10, 30]), false, 'unrelated numbers');
+  assert.equal(kept([60, 20], [60, 20]), false, 'the same division');
+  assert.equal(kept([1, 2], [2, 1], []), false, 'new rows');
+});
+
+test('a function with a limit is repeated for two rivals, first for one that has a limit too', () => {
+  const pair = (name: string, more = {}) => scenarioOf('a', 'b', { name, subjects: name.split(' '), ...more });
+  const rivals = ['board board', 'paint rename', 'paint board', 'board rename', 'board hire', 'paint hire'].map((name) => pair(name));
+  const searches = limitSearchesFor(rivals, [pair('board board', { repeats: 50 }), pair('hire hire', { repeats: 70 })]);
+  assert.deepEqual(
+    searches.map(({ scenario, side, repeats }) => `${scenario.name}: ${side} ${repeats}`),
+    ['board hire: a 50', 'paint board: b 50', 'paint hire: b 70'],
+  );
 });
