@@ -91,7 +91,11 @@ test('a fix is withheld if code in its transaction continues after a failed writ
 test("another write's constraint does not make a write fail, but its own or an unknown one does", () => {
   const helpers = `def guarded(x), do: Ecto.Changeset.foreign_key_constraint(x, :user_id)
     def drop(%Order{} = order), do: Repo.delete(order)
-    def drop_changeset(%Ecto.Changeset{} = order), do: Repo.delete(order)`;
+    def drop_changeset(%Ecto.Changeset{} = order), do: Repo.delete(order)
+    defdelegate delegated(x), to: Elsewhere
+    defmodule Drafts.Repo do
+      def get(x), do: Shop.guarded(x)
+    end`;
   const aborts = (write: string) => enclosure(`row = Repo.get(Order, x)\n${write}\nRepo.insert!(guarded(x))`, helpers).aborting.length > 0;
   const raising = [
     'Repo.delete(row)',
@@ -104,6 +108,12 @@ test("another write's constraint does not make a write fail, but its own or an u
   const returning = [
     'Repo.delete(x)',
     'drop_changeset(x)',
+    'Repo.delete(delegated(x))',
+    'Repo.delete(Shop.Drafts.Repo.get(x))',
+    'Repo.delete(Elsewhere.Repo.get(x))',
+    'Elsewhere.Repo.delete(row)',
+    'Repo.delete(row, stale_error_field: :id)',
+    'Enum.reduce(g(), x, fn _, y ->\nRepo.delete(y)\ny\nend)',
     'Repo.delete(guarded(row))',
     'Repo.delete(row || x)',
     'Repo.delete(Enum.find(g(), x, & &1.open))',
