@@ -5,8 +5,8 @@ export interface Label {
   /** The menu entry: an imperative of at most 60 characters, without backticks or names from the user's code. */
   readonly title: string;
   /**
-   * Anything that the user must know or do beyond the diff, in sentences: "Run `mix deps.get`." Shown in the hover, the preview and the
-   * CLI.
+   * Anything that the user must know or do beyond the diff, in sentences: "Run `mix deps.get`." Shown in the CLI, and in the editor's
+   * preview or a message after the edit.
    */
   readonly caveat?: string | undefined;
 }

@@ -60,7 +60,7 @@ test('edits come first and Disable last; no suggestion is preferred or part of f
   assert.ok(actions.every(({ isPreferred }) => !isPreferred));
   assert.deepEqual(await editor.codeActions(uri, rangeOf(counter, 'Storage.put'), { only: ['source.fixAll'] }), []);
   const hover = await editor.hover(uri, rangeOf(counter, 'Storage.put').start);
-  assert.match((hover!.contents as MarkupContent).value, /Template: Write with a compare-and-set.* \(fill in\)/);
+  assert.match((hover!.contents as MarkupContent).value, /- Fix: Write with a compare-and-set.* \(fill in\)/);
 });
 
 test('a snippet edit has a tab stop, and expands to the text that other clients get', async (t) => {
@@ -86,12 +86,12 @@ test('if one edit has a tab stop, all edits of the document are snippets that st
   );
 });
 
-test('a caveat is shown in the hover, and as a message after the edit', async (t) => {
+test('a small edit’s caveat is a message after the edit, and is not in the hover', async (t) => {
   const text = shapesProject['lib/events.ex'] ?? '';
   const { editor, uri, actionsOn } = await openDocument(t, text);
   const caveat = 'Its default scope has to be running.';
   const hover = await editor.hover(uri, rangeOf(text, ':pg2').start);
-  assert.ok((hover!.contents as MarkupContent).value.includes(`\n- Fix: Use :pg  \n  ${caveat}\n`));
+  assert.ok((hover!.contents as MarkupContent).value.includes('\n- Fix: Use :pg\n\n[Explain '));
   const [action] = await actionsOn(':pg2');
   const shown = new Promise((resolve) => editor.connection.onNotification('window/showMessage', resolve));
   await editor.connection.sendRequest('workspace/executeCommand', action?.command);
@@ -105,7 +105,7 @@ test('each suggestion link in a hover has its own line and matches a code action
   await editor.open(uri, counter);
   const range = rangeOf(counter, 'Storage.put');
   const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
-  const links = [...value.matchAll(/^- (?:Fix|Template): \[(.+)\]\(command:netsplit\.applyFix\?(\S+)\) *$/gm)];
+  const links = [...value.matchAll(/^- Fix: \[(.+)\]\(command:netsplit\.applyFix\?(\S+)\) *$/gm)];
   const titles = (await editor.codeActions(uri, range)).slice(0, 1).map(({ title }) => title);
   assert.deepEqual(
     links.map(([, text, query = '']) => [text, JSON.parse(decodeURIComponent(query))[0].title]),
@@ -113,15 +113,16 @@ test('each suggestion link in a hover has its own line and matches a code action
   );
 });
 
-test('each sentence of an election’s caveat appears once in the hover', async (t) => {
-  const { editor, uri, actionsOn } = await openDocument(t, standby);
+test('an election’s hover has the reason and the fix, and its preview has the caveat', async (t) => {
+  const workspaceEdit = { documentChanges: true, changeAnnotationSupport: {} };
+  const capabilities = { ...pullCapabilities, workspace: { ...pullCapabilities.workspace, workspaceEdit } };
+  const { editor, uri, actionsOn } = await openDocument(t, standby, capabilities);
   const [{ range } = assert.fail('no finding')] = await editor.diagnostics(uri);
   const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
-  const actions = await actionsOn(textAt(editor.textOf(uri), range));
-  const caveats = actions.flatMap(({ edit, command }): string[] => (edit && command?.arguments) || []);
-  const sentences = caveats.flatMap((caveat) => caveat.split(/(?<=\.) /));
-  assert.notDeepEqual(sentences, []);
-  for (const sentence of sentences) assert.equal(value.replaceAll('`', '').split(sentence).length, 2, `${sentence}\n${value}`);
+  assert.match(value, /^.+\.\n\n(?:- Fix: .+\n)+\n\[Explain .+$/);
+  const [action] = await actionsOn(textAt(editor.textOf(uri), range));
+  const caveat = action?.command?.arguments?.[0] ?? assert.fail('no caveat');
+  assert.equal(action?.edit?.changeAnnotations?.preview?.description, caveat);
 });
 
 test('a suggestion is formatted for the line length in .formatter.exs', async (t) => {

@@ -5,7 +5,6 @@ import { pageOf } from '../../../core/lint/pages/index';
 import type { Rule } from '../../../core/lint/rule';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
 import type { Lesson } from '../../../core/teach/lesson';
-import { caveatsOf } from '../../../core/text/labels';
 import { proseMarkdown } from '../../../core/text/markdown';
 
 /** A link in a hover. Rendered as plain text if `href` is undefined. */
@@ -27,16 +26,11 @@ export function findingText(rule: Rule, explain: Link, findingEdits?: FindingEdi
   return [reasonOf(pageOf(rule)), ...(findingEdits ? editParagraphs(findingEdits) : []), linkText(explain)].join('\n\n');
 }
 
-/** Lists the edits, each with its caveat on the next line. Two trailing spaces make a Markdown line break. */
+/** Lists the titles of the edits. Their caveats come with the code action. */
 function editParagraphs({ fix, suggestions, hrefOf }: FindingEdits): readonly string[] {
-  const item = (kind: string, title: string, caveat = ''): string =>
-    `- ${kind}: ${linkText({ text: title, href: hrefOf(title) })}${caveat && `  \n  ${proseMarkdown(caveat)}`}`;
-  const { own, shared } = caveatsOf(suggestions);
-  const items = [
-    ...(fix === undefined ? [] : [item('Fix', fix)]),
-    ...suggestions.map((prepared, index) => item(prepared.class === 'template' ? 'Template' : 'Fix', prepared.title, own[index])),
-  ];
-  return items.length === 0 ? [] : [items.join('\n'), ...shared.map(proseMarkdown)];
+  const titles = [...(fix === undefined ? [] : [fix]), ...suggestions.map(({ title }) => title)];
+  const items = titles.map((title) => `- Fix: ${linkText({ text: title, href: hrefOf(title) })}`);
+  return items.length === 0 ? [] : [items.join('\n')];
 }
 
 /** Returns the hover for a rule id in a suppression comment. */
