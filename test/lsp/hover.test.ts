@@ -93,3 +93,21 @@ test('names from the code cannot inject markup into a hover', async (t) => {
   assert.match(quorum.value, /Quorum/);
   assert.doesNotMatch(quorum.value, /<img>/);
 });
+
+test('a column past the end of a line means the end of that line, in hovers and code actions', async (t) => {
+  const editor = await startEditor(t, inMemory);
+  const pastEnd = (line: number) => ({ line, character: 999 });
+  for (const [index, lineBreak] of ['\n', '\r\n'].entries()) {
+    const uri = `untitled:Untitled-${index}`;
+    await editor.open(
+      uri,
+      ['x = 1', ':pg2.create(:a)', `def won?(votes, members), do: length(votes) >= div(length(members), 2)`, ''].join(lineBreak),
+    );
+    const actionsAfter = (line: number) => editor.codeActions(uri, { start: pastEnd(line), end: pastEnd(line) }, { only: ['quickfix'] });
+    assert.ok(await editor.hover(uri, { line: 1, character: 0 }));
+    assert.equal(await editor.hover(uri, pastEnd(0)), null);
+    assert.deepEqual(await actionsAfter(0), []);
+    assert.equal((await editor.hover(uri, pastEnd(2)))?.range?.end.line, 2);
+    assert.notDeepEqual(await actionsAfter(2), []);
+  }
+});

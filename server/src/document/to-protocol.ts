@@ -60,11 +60,12 @@ export function toRange(lines: Lines, range: Range): LspRange {
   return { start: toPosition(lines, range.start), end: toPosition(lines, range.end) };
 }
 
-/** Converts a position to an offset, clamped to the start of the next line or the end of the text. */
+/** Converts a position to an offset, clamped to the end of its line, before the line break, or to the end of the text. */
 export function toOffset({ text, starts }: Lines, { line, character }: Position): number {
   const start = starts[line];
   if (start === undefined) return text.length;
-  return Math.min(start + character, starts[line + 1] ?? text.length);
+  const content = text.slice(start, starts[line + 1]).replace(/[\r\n]/g, '');
+  return start + Math.min(character, content.length);
 }
 
 export interface DiagnosticOptions {
