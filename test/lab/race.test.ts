@@ -55,11 +55,13 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
   );
   assert.equal(
     shown.stdout,
-    `error[race-not-serializable]: Bank.deposit/3 races with itself: one of two updates is lost (\`observe\` returns 5 instead of 10). What is read here is stale by the time of \`Agent.update\`. This confirms \`kv-get-then-put\` at lib/bank.ex:13.
+    `error[race-not-serializable]: Bank.deposit/3 races with itself: one of two updates is lost (\`observe\` returns 5 instead of 10).
   --> lib/bank.ex:12:5
    |
 12 |     balance = balance(account)
    |     ^^^^^^^^^^^^^^^^^^^^^^^^^^
+  What is read here is stale by the time of \`Agent.update\`.
+  This confirms \`kv-get-then-put\` at lib/bank.ex:13.
 
      node a                         node b
   1  Agent.get     lib/bank.ex:9

@@ -8,10 +8,13 @@ import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { adviceForFailure } from './failure-advice';
 import type { RaceFinding } from './findings';
+import { splitMessage } from './headline';
 import { abbreviateSteps } from './kept-steps';
 
 const maxStepsShown = 40;
 const maxOtherScenariosShown = 3;
+/** Two lines of a terminal with 80 columns. */
+const maxHeadlineLength = 160;
 
 /** A difference may quote a whole struct. Its subject is at the start, and the compared values are at the end. */
 const withoutLongMiddle = (text: string): string => (text.length > 500 ? `${text.slice(0, 200)} … ${text.slice(-100)}` : text);
@@ -35,7 +38,7 @@ export function findingText(
   const names = [...new Set(all)];
   const advice = adviceForFailure(failure);
   return [
-    ...findingHead(report, path, finding, colours),
+    ...headLines(report, path, finding, names[0] ?? '', colours),
     '',
     ...stepLines(failure, shown, colours, width),
     '',
@@ -47,6 +50,16 @@ export function findingText(
     ...names.slice(1, 1 + maxOtherScenariosShown).map((name) => colours.dim(`    ${oneLine(name)}`)),
     ...(finding.samePlaces ?? []).map(({ path: file, line }) => `  same cause: ${oneLine(shown(file))}:${line}`),
   ].join('\n');
+}
+
+/** Returns the headline, the code frame, and then the message's other sentences. `scenario` is the name that is printed below them. */
+function headLines(report: Report, path: string, finding: RaceFinding, scenario: string, colours: Colours): readonly string[] {
+  const { severity, rule, message, failure } = finding;
+  const room = maxHeadlineLength - `${severity}[${rule.id}]: `.length;
+  const namedBelow = [failure.calls.a, failure.calls.b].filter((name) => scenario.includes(name));
+  const { headline, overflow, notes } = splitMessage(oneLine(message), room, namedBelow);
+  const [title = '', ...frame] = findingHead(report, path, { ...finding, message: headline }, colours);
+  return [title, ...(overflow ? [`  ${overflow}`] : []), ...frame, ...notes.map((note) => `  ${note}`)];
 }
 
 /**

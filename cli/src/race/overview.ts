@@ -3,6 +3,7 @@ import { truncateLine } from '../../../core/text/words';
 import { severityColour } from '../format/severity-colour';
 import { type Colours, oneLine } from '../terminal/text';
 import type { RaceFinding } from './findings';
+import { withoutNamespaces } from './headline';
 
 const maxPlaceWidth = 60;
 
@@ -19,8 +20,7 @@ export function overviewLines(findings: readonly { path: string; finding: RaceFi
 /** The first sentence of the message, without namespaces and the words that most findings share. */
 function headlineOf({ message, calls, isOnlyLog }: RaceFinding['failure']): string {
   const [sentence = ''] = oneLine(message).split(/\.(?: (?=[A-Z])|$)/);
-  const short = [calls.a, calls.b]
-    .reduce((text, name) => text.replace(name, () => name.replace(/^(?:[A-Z]\w*\.)+(?=[A-Z])/, '')), sentence)
+  const short = withoutNamespaces(sentence, [calls.a, calls.b])
     .replace(' races with itself:', ' twice:')
     .replace(' races with ', ' with ')
     .replace('both calls succeed, but in any serial order one is refused', 'both succeed')

@@ -80,12 +80,11 @@ export function formatSummary(
   ];
   const listed = findings.filter(({ finding }) => file || finding.severity !== 'info' || finding.failure.severity !== 'info');
   if (listed.length < (results.length > maxRowsInFull ? 1 : 2)) return joinParagraphs([...opening, [...gaps, verdict, ...goOn]]);
-  const errors = listed.filter(({ finding }) => finding.severity === 'error');
+  const heading = listed.length > 1 ? [colours.bold(`${listed.length} findings, the most serious first:`)] : [];
   return joinParagraphs([
     ...opening,
     [...gaps, ...(file ? [oneLine(`The steps of all ${findings.length} findings, and the full coverage, are in ${file}`)] : [])],
-    overviewLines(listed.slice(errors.length), colours),
-    [...(errors.length > 1 ? [colours.bold(`${errors.length} errors, the most serious first:`)] : []), ...overviewLines(errors, colours)],
+    [...heading, ...overviewLines(listed, colours)],
     [verdict, ...goOn],
   ]);
 }

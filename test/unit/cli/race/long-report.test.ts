@@ -81,3 +81,26 @@ test('an unfinished run names a command without the budget, and is no bare pass 
   const answer = raceAnswer({ findings: [], summary: {}, unexercised: [], coverage: [], unfinished } as never, '');
   assert.match(answer, /^Raced 7 of 69 functions .*`timeBudget`.*\nNo findings in the part that ran\./);
 });
+
+test('a long headline fits two lines, and the closing list has errors above warnings', async () => {
+  const harm = 'one of two updates of `participant_assignments.units_assigned` is lost (3.00 instead of 5.00).';
+  const failures: RaceFailure[] = [
+    { ...failureAt(2), rule: 'race-call-fails', severity: 'warning' },
+    { ...failureAt(1), message: `${call.text} races with itself on a similar row: ${harm} What is read here is stale.` },
+  ];
+  const run = { ...race, results: [{ ...results[0]!, failures }] };
+  const found = await findingsFrom(
+    { root, occurrences: occurrencesOf(run) },
+    await openWorkspace(root, [root]),
+    { levels: new Map() },
+    root,
+  );
+  const text = formatSummary(summarise(run, { ...found, notes: [] } as unknown as Report), String, noColours, 120);
+  assert.deepEqual(text.split('\n\n')[0]?.split('\n'), [
+    `error[race-not-serializable]: ${call.text} races with itself on a similar row:`,
+    `  ${harm}`,
+    ' --> lib/shop.ex:1:1',
+    '  What is read here is stale.',
+  ]);
+  assert.match(text, /^2 findings, the most serious first:\n +error +lib\/shop\.ex:1 .+\n +warning +lib\/shop\.ex:2 /m);
+});
