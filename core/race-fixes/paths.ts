@@ -22,6 +22,13 @@ export interface CallPathLink {
 /** A chain of calls, outermost first. */
 export type CallPath = readonly CallPathLink[];
 
+/** The calls that a stack frame may stand for. */
+interface FrameCalls {
+  readonly file: FileFacts;
+  readonly clause: FunctionClause;
+  readonly calls: readonly Call[];
+}
+
 const maxTailCalls = 5;
 
 export function entryFunctionOf(scene: RaceProject, { name }: ObservedCall): Definition | undefined {
@@ -38,13 +45,12 @@ export function callPathToStep(scene: RaceProject, call: ObservedCall, step: Obs
     .filter(({ clause: { def } }) => !forwardsToRepo(scene, def.module.name, def.name));
   const entry = entryFunctionOf(scene, call);
   const [first] = frames;
-  const path = [...((entry && first && tailCallPathBetween(scene, entry, first.clause.def, maxTailCalls)) ?? [])];
-  for (const [at, { file, clause, calls }] of frames.entries()) {
+  const toFirstFrame = entry && first && tailCallPathBetween(scene, entry, first.clause.def, maxTailCalls);
+  const path = [...(toFirstFrame ?? [])];
+  for (const [at, frame] of frames.entries()) {
+    const { file, clause, calls } = frame;
     const next = frames[at + 1]?.clause.def;
-    const inSteps = next && calls.some(isRepoCall) ? multiStepPaths(scene, file, clause, next) : [];
-    const onward =
-      inSteps[repeatIndexOf(step, call) % inSteps.length] ??
-      (next && shortestCallPath(scene, file, [...calls, ...calls.flatMap((e) => [...descendants(e)])], next, maxTailCalls));
+    const onward = next && pathToNextFrame(scene, frame, next, repeatIndexOf(step, call));
     const own = calls.find(isRepoCall) ?? calls.find((e) => !definitionCalled(scene, e)) ?? (calls[0] as Call);
     // A closure's stack frame maps to the clause that defines it, which may already be on the path. If so, cut the path back to there.
     const earlier = path.findIndex((link) => link.clause === clause);
@@ -58,6 +64,19 @@ export function callPathToStep(scene: RaceProject, call: ObservedCall, step: Obs
   if (!last) return (entry && tailCallPathBetween(scene, entry, runsStep, maxTailCalls)) ?? path;
   const rest = shortestCallPath(scene, last.file, last.calls.flatMap(tailExprsOf), runsStep, maxTailCalls);
   return rest ? [...path.slice(0, -1), ...rest] : path;
+}
+
+/** Returns the calls from a frame to the next frame's function. If several `Ecto.Multi` steps lead there, `repeatIndex` selects one. */
+function pathToNextFrame(
+  scene: RaceProject,
+  { file, clause, calls }: FrameCalls,
+  next: FunctionDef,
+  repeatIndex: number,
+): CallPath | undefined {
+  const throughMulti = calls.some(isRepoCall) ? multiStepPaths(scene, file, clause, next) : [];
+  if (throughMulti.length > 0) return throughMulti[repeatIndex % throughMulti.length];
+  const nested = calls.flatMap((call) => [...descendants(call)]);
+  return shortestCallPath(scene, file, [...calls, ...nested], next, maxTailCalls);
 }
 
 const repoFunctionsByStep: Partial<Record<ObservedStep['does'], RegExp>> = {
@@ -100,10 +119,7 @@ function repeatIndexOf(step: ObservedStep, { steps }: ObservedCall): number {
 const cachedLineStarts = onceFor(({ text }: FileFacts) => lineStarts(text));
 
 /** Returns the calls whose name is on the line of a stack frame, or else the innermost call that spans that line. */
-function callsAt(
-  scene: RaceProject,
-  { path, line }: ObservedFrame,
-): readonly { file: FileFacts; clause: FunctionClause; calls: readonly Call[] }[] {
+function callsAt(scene: RaceProject, { path, line }: ObservedFrame): readonly FrameCalls[] {
   const file = fileAt(scene, path);
   if (!file) return [];
   const away = (offset: number) => lineAt(cachedLineStarts(file), offset) + 1 - scene.lineNow(path, line);
@@ -118,18 +134,20 @@ function callsAt(
 function shortestCallPath(scene: RaceProject, file: FileFacts, from: readonly Expr[], to: PathEnd, most: number): CallPath | undefined {
   const ways = from.flatMap((call) => {
     const callee = call.kind === 'call' || call.kind === 'capture' ? definitionCalled(scene, call) : undefined;
-    const [clause, rest] = [
-      functionClauseOf(file, call),
-      typeof to === 'function' && to(call) ? [] : callee && tailCallPathBetween(scene, callee, to, most - 1),
-    ];
-    return clause && rest ? [[{ file, clause, call: call as Call | Capture }, ...rest]] : [];
+    const clause = functionClauseOf(file, call);
+    const isEnd = typeof to === 'function' && to(call);
+    const rest = isEnd ? [] : callee && tailCallPathBetween(scene, callee, to, most - 1);
+    if (!clause || !rest) return [];
+    const way: CallPath = [{ file, clause, call: call as Call | Capture }, ...rest];
+    return [way];
   });
   return ways.sort((x, y) => x.length - y.length)[0];
 }
 
 function tailCallPathBetween(scene: RaceProject, { file, def }: Definition, to: PathEnd, most: number): CallPath | undefined {
   if (def === to) return [];
-  return most <= 0 ? undefined : firstFound(def.clauses, ({ clause }) => shortestCallPath(scene, file, tailExprsOf(clause.body), to, most));
+  if (most <= 0) return undefined;
+  return firstFound(def.clauses, ({ clause }) => shortestCallPath(scene, file, tailExprsOf(clause.body), to, most));
 }
 
 /** Returns the expressions in tail position, including those of callbacks passed to a tail call. */
@@ -137,18 +155,20 @@ function tailExprsOf(e: Expr): readonly Expr[] {
   return resultsOf(e).flatMap((end) => {
     if (end.kind === 'binary') return tailExprsOf(end.right);
     const given = end.kind === 'call' ? end.args : [];
-    return [
-      end,
-      ...given.flatMap((arg) =>
-        arg.kind === 'fn' ? arg.clauses.flatMap(({ body }) => tailExprsOf(body)) : arg.kind === 'capture' ? arg : [],
-      ),
-    ];
+    return [end, ...given.flatMap(tailExprsOfCallback)];
   });
+}
+
+function tailExprsOfCallback(arg: Expr): readonly Expr[] {
+  if (arg.kind === 'fn') return arg.clauses.flatMap(({ body }) => tailExprsOf(body));
+  return arg.kind === 'capture' ? [arg] : [];
 }
 
 /** Returns the index of the last function invocation that both paths share, or -1 if there is none. */
 export function lastSharedIndex(x: CallPath, y: CallPath): number {
-  let at = -1;
-  while (x[at + 1] && x[at + 1]?.clause === y[at + 1]?.clause && x[at]?.call === y[at]?.call) at++;
-  return at;
+  for (const [at, link] of x.entries()) {
+    if (link.clause !== y[at]?.clause) return at - 1;
+    if (link.call !== y[at]?.call) return at;
+  }
+  return x.length - 1;
 }

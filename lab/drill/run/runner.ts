@@ -53,6 +53,12 @@ function firstClusterBootsSequentially(chains: PlannedDrill['chains']): boolean 
   return form === bootOneByOne && (!obstacle || chains.flat().every((name) => !scenarios[name].form));
 }
 
+/** How many nodes a scenario may add to a running cluster of `size` nodes. */
+function nodesAddedBy(name: ScenarioName, size: number): number {
+  if (name === 'replace') return size;
+  return name === 'console' || name === 'steps' ? 1 : 0;
+}
+
 export class Runner {
   readonly history: MutableHistory;
   readonly capacity: Capacity;
@@ -92,11 +98,10 @@ export class Runner {
     this.#names = new Map([...names, [consoleLabel, consoleNameOf(spec, [...names.values()])]]);
     this.#signal = AbortSignal.any([options.signal, this.#failure.signal]);
     setMaxListeners(0, this.#signal);
-    this.capacity = capacityOf(
-      outline.nodes,
-      traits.shared ? 1 : chains.length * outline.repeat + (firstClusterBootsSequentially(chains) ? 0 : 1) + (previous ? 2 : 0),
-      lab.template,
-    );
+    const referenceClusters = firstClusterBootsSequentially(chains) ? 0 : 1;
+    const singleVersionClusters = previous ? 2 : 0;
+    const clusters = chains.length * outline.repeat + referenceClusters + singleVersionClusters;
+    this.capacity = capacityOf(outline.nodes, traits.shared ? 1 : clusters, lab.template);
     this.#control = new ControlRun(() => this.#open(1, 'control'), traits.shared !== undefined, options.onStep);
     this.history = {
       drill: outline,
@@ -122,7 +127,8 @@ export class Runner {
   /** Rejects with the first error, or the reason of the signal, after all nodes have ended. */
   async run(): Promise<void> {
     const { chains, outline } = this.drill;
-    const queue = Array.from({ length: outline.repeat }, (_, index) => chains.map((chain) => ({ chain, repetition: index + 1 }))).flat();
+    const repetitions = Array.from({ length: outline.repeat }, (_, index) => index + 1);
+    const queue = repetitions.flatMap((repetition) => chains.map((chain) => ({ chain, repetition })));
     const work = async () => {
       for (let next = queue.shift(); next; next = queue.shift()) {
         const { chain, repetition } = next;
@@ -177,33 +183,32 @@ export class Runner {
     const isMadeUp = spec.explored !== undefined && !spec.write && !spec.put && !spec.observe && !spec.invariants?.length;
     const fence = spec.explored || this.lab.isOffline ? new Fence(new Set(spec.passes), isMadeUp) : undefined;
     const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
-    const stage = new Stage(
-      await this.lab.openGroup(this.capacity.poolLimit, members, later, roll?.from === 'old' ? previous : undefined, fence),
-      {
-        roll,
-        history: this.history,
-        traits,
-        repetition,
-        keys: this.drill.spec.keys,
-        isControl,
-        isOffline: this.lab.isOffline,
-        hide: this.secrets.hide,
-        names: this.#names,
-        mixEnv: this.lab.project.mixEnv,
-        signal: this.#signal,
-        // Keep values unique across clusters if they share a store, since it still holds the earlier clusters' writes.
-        nextValue: traits.shared ? nextValue : () => ++count,
-        onStep: isControl || role === 'reference' ? () => {} : onStep,
-        prepare: (node, version) =>
-          prepareNode(node, this.drill.spec, this.history, {
-            names: this.#names,
-            withClock: role === 'with clock',
-            version,
-            compiled: this.#compiled,
-          }),
-        fail: this.#fail,
-      },
-    );
+    const oldVersion = roll?.from === 'old' ? previous : undefined;
+    const group = await this.lab.openGroup(this.capacity.poolLimit, members, later, oldVersion, fence);
+    const stage = new Stage(group, {
+      roll,
+      history: this.history,
+      traits,
+      repetition,
+      keys: this.drill.spec.keys,
+      isControl,
+      isOffline: this.lab.isOffline,
+      hide: this.secrets.hide,
+      names: this.#names,
+      mixEnv: this.lab.project.mixEnv,
+      signal: this.#signal,
+      // Keep values unique across clusters if they share a store, since it still holds the earlier clusters' writes.
+      nextValue: traits.shared ? nextValue : () => ++count,
+      onStep: isControl || role === 'reference' ? () => {} : onStep,
+      prepare: (node, version) =>
+        prepareNode(node, this.drill.spec, this.history, {
+          names: this.#names,
+          withClock: role === 'with clock',
+          version,
+          compiled: this.#compiled,
+        }),
+      fail: this.#fail,
+    });
     setMaxListeners(0, stage.cluster.signal);
     this.#stages.push(stage);
     return stage;
@@ -246,16 +251,10 @@ export class Runner {
       else if (stage && !needsCluster) await this.#runScenario(stage, name, false, isLast);
       else if (scenario.form || (this.#failedBoots.get(repetition) ?? 0) < maxFailedBoots) {
         await stage?.cluster.close();
-        const joining = chain
-          .slice(index)
-          .map((each) => (each === 'replace' ? this.drill.outline.nodes : Number(each === 'console' || each === 'steps')));
-        const later = joining.reduce((sum, count) => sum + count);
-        stage = await this.#open(
-          repetition,
-          chain.includes('clock', index) || (name === 'steps' && this.drill.spec.script?.shiftsClock) ? 'with clock' : 'plain',
-          later,
-          name === 'deploy' ? this.#singleVersions.mixed() : undefined,
-        );
+        const later = chain.slice(index).reduce((sum, each) => sum + nodesAddedBy(each, this.drill.outline.nodes), 0);
+        const shiftsClock = chain.includes('clock', index) || (name === 'steps' && this.drill.spec.script?.shiftsClock);
+        const roll = name === 'deploy' ? this.#singleVersions.mixed() : undefined;
+        stage = await this.#open(repetition, shiftsClock ? 'with clock' : 'plain', later, roll);
         this.#onLoaded.set(stage, onLoaded);
         this.#clusters.push(stage.timeline);
         // If the drill includes the `boot` scenario, attribute boot failures to it.
@@ -266,6 +265,10 @@ export class Runner {
       this.options.onScenarioEnd(name);
     }
     await stage?.cluster.close();
+  }
+
+  #countFailedBoot(repetition: number): void {
+    this.#failedBoots.set(repetition, (this.#failedBoots.get(repetition) ?? 0) + 1);
   }
 
   #skip(scenario: ScenarioName, reason: string): void {
@@ -280,12 +283,19 @@ export class Runner {
     try {
       if (isNew) await this.#form(stage, form);
       const isHealthy = !isNew || !stage.isDamaged;
-      if (!isHealthy && form === bootOneByOne) this.#failedBoots.set(repetition, (this.#failedBoots.get(repetition) ?? 0) + 1);
+      if (!isHealthy && form === bootOneByOne) this.#countFailedBoot(repetition);
       // Check again, since some reasons to skip a scenario are visible only on a running cluster.
-      const reason = isHealthy ? obstacle?.(stage.traits, stage) : run && whyUnformed(this.history, stage.timeline);
-      if (isHealthy && reason) this.#skip(name, reason);
-      if (!reason) await run?.(stage);
-      if (!reason && isLast) await stage.finish();
+      let reason: string | undefined;
+      if (isHealthy) {
+        reason = obstacle?.(stage.traits, stage);
+        if (reason) this.#skip(name, reason);
+      } else if (run) {
+        reason = whyUnformed(this.history, stage.timeline);
+      }
+      if (!reason) {
+        await run?.(stage);
+        if (isLast) await stage.finish();
+      }
       await stage.cluster.checkNames();
       end(reason);
       this.hasResults = true;
@@ -296,8 +306,9 @@ export class Runner {
       const bootsUsually = (each: ScenarioName) => (scenarios[each].form ?? bootOneByOne) === bootOneByOne;
       const mayBeBoot = stage.cluster.up.length > 0 && !bootsUsually(name) && this.drill.outline.scenarios.some(bootsUsually);
       const mayBeFence = stage.cluster.events.some(({ type }) => type === 'fence');
-      if (error instanceof UnservedError) this.#failedBoots.set(repetition, (this.#failedBoots.get(repetition) ?? 0) + 1);
-      if (error instanceof StepError || error instanceof UnservedError || (error instanceof ExpressionError && (mayBeBoot || mayBeFence))) {
+      if (error instanceof UnservedError) this.#countFailedBoot(repetition);
+      const mayBeCausedByLab = error instanceof ExpressionError && (mayBeBoot || mayBeFence);
+      if (error instanceof StepError || error instanceof UnservedError || mayBeCausedByLab) {
         stage.abandon();
         return end(error.message);
       }

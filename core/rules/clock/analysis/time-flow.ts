@@ -124,7 +124,9 @@ export function shiftedTime(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind !== 'binary' || (e.operator !== '+' && e.operator !== '-')) return undefined;
   const isRightTime = traceOf(file, e.right).readings.size > 0;
   if (e.operator === '-') return isRightTime ? undefined : e.left;
-  return isRightTime || (isDuration(file, e.left) && !isDuration(file, e.right)) ? e.right : e.left;
+  if (isRightTime) return e.right;
+  const isOnlyLeftDuration = isDuration(file, e.left) && !isDuration(file, e.right);
+  return isOnlyLeftDuration ? e.right : e.left;
 }
 
 const standardModules = /^(?:Kernel|Enum|Stream|Map|MapSet|List|Keyword|Process|Agent|System|:ets|:erlang|:timer|:queue|:persistent_term)$/;
@@ -158,13 +160,18 @@ class TimeFlow implements Flow<never> {
     if (lastFieldIn(path) >= 0) return this.traceField(file, e, path);
     if (isUnderStringKey(file, e)) return this.end('isExternal');
     switch (e.kind) {
-      case 'binary':
-        if (e.operator === '<>' || (/^[*/]$/.test(e.operator) && isWildcard(path))) return withPath([e.left, e.right], path);
-        return /^(?:\|\||\+\+|&&|--|[*/])$/.test(e.operator) ? undefined : this.traceShift(file, e, path);
+      case 'binary': {
+        const isScaling = e.operator === '*' || e.operator === '/';
+        if (e.operator === '<>' || (isScaling && isWildcard(path))) return withPath([e.left, e.right], path);
+        if (isScaling || isOneOf(e.operator, '||', '&&', '++', '--')) return undefined;
+        return this.traceShift(file, e, path);
+      }
       case 'call':
         return this.traceCall(file, e, path);
       case 'atom':
-        return parameterAt(file, e) ? undefined : ((isWildcard(path) ? undefined : matchSpecColumn(file, e, path)) ?? []);
+        if (parameterAt(file, e)) return undefined;
+        if (isWildcard(path)) return [];
+        return matchSpecColumn(file, e, path) ?? [];
       case 'attribute':
         return path.length === 0 && definitionOf(file, e).kind !== 'atom' ? this.end('isUnknown') : undefined;
       case 'integer':
@@ -176,20 +183,22 @@ class TimeFlow implements Flow<never> {
   }
 
   beyond(file: FileFacts, { kind, at: { e, path }, port, isSupplied }: TraceEnd): readonly ValuePart[] {
-    const def = parameterAt(file, e)?.owner.def;
+    const parameter = parameterAt(file, e);
+    const def = parameter?.owner.def;
     if (kind === 'stored' || (kind === 'message' && port)) this.trace.isStored = true;
     if (port?.[0].kind === 'message' && def?.name === 'handle_call') this.trace.isRequested = true;
     if (kind === 'parameter' && def) {
       if (def.kind === 'defp' || isWildcard(path)) return [];
       // Assume that a collection parameter is one this module built and returned earlier.
       if (path.length > 0) return withPath(returnedCollections(def.module, file), path);
-      if (!def.clauses.some(({ defaults }) => defaults.has(parameterAt(file, e)?.index ?? -1))) this.trace.publicFunctions.add(def);
+      const hasDefault = def.clauses.some(({ defaults }) => defaults.has(parameter.index));
+      if (!hasDefault) this.trace.publicFunctions.add(def);
     }
-    if (isSupplied || port?.[0].kind === 'init' || (kind === 'literal' && !isOneOf(e.kind, 'float', 'alias', 'fn', 'sigil', 'bitstring')))
-      return [];
+    if (isSupplied || port?.[0].kind === 'init') return [];
+    if (kind === 'literal' && !isOneOf(e.kind, 'float', 'alias', 'fn', 'sigil', 'bitstring')) return [];
     const isOwn = e.kind === 'call' && ((isStandardLibraryCall(e) && e.name !== 'apply') || clockOf(e));
-    this.end(kind === 'message' || (kind === 'call' && !isOwn) ? 'isExternal' : 'isUnknown');
-    return [];
+    const isExternal = kind === 'message' || (kind === 'call' && !isOwn);
+    return this.end(isExternal ? 'isExternal' : 'isUnknown');
   }
 
   private end(reason: 'isUnknown' | 'isExternal'): readonly ValuePart[] {
@@ -200,7 +209,8 @@ class TimeFlow implements Flow<never> {
   /** Returns the values that the module writes to the last field in `path`. */
   private traceField(file: FileFacts, e: Expr, path: Selectors): readonly ValuePart[] {
     const [field = '', ...rest] = path.slice(lastFieldIn(path));
-    const [name, module] = [field.slice(1), moduleOf(file, e)];
+    const name = field.slice(1);
+    const module = moduleOf(file, e);
     const holder = path.findIndex((selector) => selector.startsWith('.'));
     if (!this.trace.fields.has(name)) this.trace.fields.set(name, [e, path.slice(0, holder)]);
     const key = `${module?.name} ${field} ${rest.join()}`;
@@ -232,9 +242,11 @@ class TimeFlow implements Flow<never> {
     // `Map.put` on a date changes a part such as its minute, so the result is no longer a clock reading.
     if (path.length === 0 && calledName(call) === 'Map.put') return this.end('isUnknown');
     if (calledName(call) === 'GenServer.call') return this.end('isExternal');
-    return path[0] === everything && /^:ets\.select/.test(calledName(call))
-      ? [...this.end('isUnknown'), ...etsSelectResultsOf(file, call)]
-      : undefined;
+    if (path[0] === everything && calledName(call).startsWith(':ets.select')) {
+      this.trace.isUnknown = true;
+      return etsSelectResultsOf(file, call);
+    }
+    return undefined;
   }
 }
 
@@ -246,7 +258,8 @@ function isUnderStringKey(file: FileFacts, e: Expr): boolean {
   const holder = at ? parentOf(file, at) : e;
   if (holder?.kind === 'call')
     return /^Map\.(?:get|fetch!?)$/.test(calledName(holder)) && holder === e && holder.args[1]?.kind === 'string';
-  return (holder?.kind === (at ? 'pair' : 'access') && 'key' in holder && holder.key.kind === 'string') === true;
+  if (at) return holder?.kind === 'pair' && holder.key.kind === 'string';
+  return e.kind === 'access' && e.key.kind === 'string';
 }
 
 /**
@@ -256,8 +269,11 @@ function isUnderStringKey(file: FileFacts, e: Expr): boolean {
 const nestedUpdatesByField = onceFor((module: ModuleDef, file: FileFacts) => {
   const writes = callsTo(file, ['Map.update', 'Map.update!', 'Kernel.put_in', 'Kernel.update_in'], module).flatMap((call) => {
     const way = call.module === 'Map' ? pathForKey(call.args[1]) : (accessPathOf(call)?.[1] ?? []);
-    const written = call.name === 'put_in' ? call.args.slice(-1) : [...returnedBy(file, call.args.at(-1)), call.args[3] && call.args[2]];
-    return lastFieldIn(way) < 0 ? [] : withPath(written, way.slice(lastFieldIn(way)));
+    // Only `Map.update/4` has a fourth argument. Its third is the value for a missing key.
+    const initial = call.args[3] && call.args[2];
+    const written = call.name === 'put_in' ? call.args.slice(-1) : [...returnedBy(file, call.args.at(-1)), initial];
+    const lastField = lastFieldIn(way);
+    return lastField < 0 ? [] : withPath(written, way.slice(lastField));
   });
   return groupBy(writes, ([, way]) => way[0]);
 });
