@@ -13,9 +13,21 @@ export function whatIsMissing({ deployments }: Pick<Formation, 'deployments'>): 
   if (!first) return undefined;
   const missing = [...new Set(gaps.flat())].map((gap) => {
     const titles = deployments.filter((_, index) => gaps[index]?.includes(gap)).map(titleOf);
-    return titles.length < deployments.length ? `${gap} (for ${joinWithAnd(titles)}).` : `${gap}.`;
+    return titles.length < deployments.length ? `${gap}. This applies to ${joinWithAnd(titles)}.` : `${gap}.`;
   });
-  return { missing, probe: probeCommandOn(first.release, first.platform.kind === 'unknown' ? undefined : first.platform.value) };
+  const unsetVariables = unsetVariablesOf(deployments);
+  return {
+    missing,
+    ...(unsetVariables.length > 0 && { unsetVariables }),
+    probe: probeCommandOn(first.release, first.platform.kind === 'unknown' ? undefined : first.platform.value),
+  };
+}
+
+/** Returns the variables that discovery reads, if every strategy of every deployment lacks its own. */
+function unsetVariablesOf(deployments: readonly Deployment[]): readonly string[] {
+  const forPeers = deployments.flatMap(({ discovery }) => discovery).filter(({ mechanism }) => mechanism !== 'runners');
+  const names = forPeers.flatMap(({ unsetVariable }) => unsetVariable ?? []);
+  return names.length === forPeers.length ? [...new Set(names)] : [];
 }
 
 function gapsOf(deployment: Deployment): readonly string[] {
@@ -54,7 +66,7 @@ function discoveryGaps(discovery: Discovery, name: NodeName | undefined): readon
   return [
     enabled.kind === 'unknown' && enabled.reason !== unknownQuery && `Whether ${strategy} runs: ${enabled.reason}`,
     unknownQuery && `What ${strategy} looks up: ${unknownQuery}`,
-    dials.kind === 'unknown' && !isAnnounced && `What ${strategy} dials: ${dials.reason}`,
+    dials.kind === 'unknown' && !isAnnounced && `Which nodes ${strategy} connects to: ${dials.reason}`,
     name && doubt && `Whether ${strategy} reaches ${backtickedName(name.text)}: ${doubt}`,
   ].flatMap((gap) => gap || []);
 }
@@ -66,7 +78,7 @@ function formOf({ host, hostKind }: NodeName): HostKind {
 
 function whyNameMayDiffer({ dials, hosts, isAnnounced }: Discovery, name: NodeName): string | undefined {
   const form = formOf(name);
-  if (isAnnounced && form === 'loopback') return 'only nodes on the same machine can dial that host';
+  if (isAnnounced && form === 'loopback') return 'only nodes on the same machine can reach that host';
   if (dials.kind === 'unknown') return isAnnounced && form === 'unknown' ? 'the host is known only at run time' : undefined;
   const isSameForm = form !== 'unknown' && form === formOf(dials.value);
   const agrees = hosts
@@ -74,5 +86,5 @@ function whyNameMayDiffer({ dials, hosts, isAnnounced }: Discovery, name: NodeNa
     : isSameForm && dials.value.basename === name.basename;
   return agrees
     ? undefined
-    : `it dials ${backtickedName(dials.value.text)}${hosts && hosts.length > 1 ? ` and ${hosts.length - 1} more` : ''}`;
+    : `it connects to ${backtickedName(dials.value.text)}${hosts && hosts.length > 1 ? ` and ${hosts.length - 1} more` : ''}`;
 }

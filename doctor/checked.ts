@@ -13,7 +13,7 @@ export function projectCoverage({ deployments }: Pick<Formation, 'deployments'>)
   const files = [...new Set(known.flatMap(({ place }) => place?.path ?? []))];
   const counts = { files: files.length, settings: rows.length, knownSettings: known.length };
   if (known.length === 0) {
-    const text = 'Found no discovery, node name or deployment in the files, so they do not show whether the nodes meet.';
+    const text = 'Found no discovery, node name or deployment in the files.';
     return { isNothing: true, text, ...counts };
   }
   const listed = `${files.slice(0, maxListedFiles).join(', ')}${files.length > maxListedFiles ? ', …' : ''}`;
@@ -21,7 +21,7 @@ export function projectCoverage({ deployments }: Pick<Formation, 'deployments'>)
   const mayDiscover = deployments.some(({ discovery }) => discovery.some(({ enabled }) => enabled.kind === 'unknown' || enabled.value));
   const text = [
     `Checked ${known.length} of ${countWithNoun(rows.length, 'setting')}, in ${countWithNoun(files.length, 'file')} (${listed})`,
-    known.length < rows.length ? '; the others are defaults or unknown.' : '.',
+    known.length < rows.length ? '; the other settings are defaults or unknown.' : '.',
     isOff ? ' Distribution is off, so each node runs alone.' : mayDiscover ? '' : ' Found no discovery that connects the nodes.',
   ].join('');
   return { isNothing: false, text, ...counts };

@@ -1,4 +1,5 @@
 /** A diagnosis: ranked causes with their evidence. Plain data, printed by the terminal and shown by the page. */
+import { backtickedName } from '../core/text/markdown';
 
 export interface Diagnosis {
   /** The input: the project's files, a log, the probe's output, or a symptom that the user chose. */
@@ -18,11 +19,23 @@ export interface Diagnosis {
 export interface CannotTell {
   /** A sentence for each missing fact, with code in backticks. */
   readonly missing: readonly string[];
+  /** The environment variables of which discovery needs one. Present if no deployment file sets any of them. */
+  readonly unsetVariables?: readonly string[];
   /** The shell command that probes a running node. A front end supplies the script for its `$PROBE`. */
   readonly probe: string;
 }
 
-export const cannotTellHeadline = 'Cannot tell whether the nodes meet';
+/** The sentence that opens the report, without its full stop, and the next action. */
+export function cannotTellOpening({ unsetVariables = [] }: CannotTell): { readonly headline: string; readonly action: string } {
+  if (unsetVariables.length === 0)
+    return { headline: 'The files do not show whether the nodes connect', action: 'To find out, ask a running node.' };
+  const names = unsetVariables.map(backtickedName).join(' or ');
+  const [all, one] = unsetVariables.length === 1 ? ['it', 'it'] : ['them', 'one of them'];
+  return {
+    headline: `The nodes find each other through ${names}, but no deployment file sets ${all}`,
+    action: `To form a cluster, set ${one} in production. Then ask a running node whether it sees the others.`,
+  };
+}
 
 /** How much input a diagnosis examined. */
 export interface DiagnosisCoverage {

@@ -4,7 +4,7 @@ import { languageOf } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
 import type { LabelledText } from '../design/shared/labelled';
 import { causeOf } from './causes';
-import { type Cause, cannotTellHeadline, type Diagnosis, type Observation } from './diagnosis';
+import { type Cause, cannotTellOpening, type Diagnosis, type Observation } from './diagnosis';
 import { type FindingFacts, goodExample, withoutCarets } from './gotcha';
 import { type ProjectNameMap, withProjectNames } from './placeholders';
 import { namesIn, withProjectAdvice } from './project';
@@ -93,7 +93,11 @@ export function investigateDiagnosis(diagnosis: Diagnosis, input: string | undef
     id: `${diagnosis.source}/${first?.id ?? 'no-known-cause'}`,
     title:
       rest.diagnosis.causes[0]?.title ??
-      (diagnosis.cannotTell ? cannotTellHeadline : diagnosis.checked?.isNothing ? 'Nothing was checked' : 'No known cause found'),
+      (diagnosis.cannotTell
+        ? cannotTellOpening(diagnosis.cannotTell).headline
+        : diagnosis.checked?.isNothing
+          ? 'Nothing was checked'
+          : 'No known cause found'),
     ...(input !== undefined && { input }),
     ...rest,
   };

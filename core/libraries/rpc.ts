@@ -112,7 +112,7 @@ export const parts: readonly PartKind[] = [
       minority: 'The same.',
       heal: 'Calls work again once the nodes are connected. A call that failed may still have been executed, and messages are lost.',
     },
-    glance: ['Calls to the other side fail', 'Calls to the other side fail', 'Failed calls may have been executed'],
+    glance: ['Calls to the other side fail', 'Calls to the other side fail', 'Failed calls may have run'],
     needs: [],
     rules: /^(?:rpc|erpc|remote|multicall|node-spawn)-/,
     found: [{ toOtherNode: true }],

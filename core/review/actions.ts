@@ -150,7 +150,7 @@ const actionsForUnrepairedCopies = ({ items }: ReviewedPart): readonly Action[] 
     if (!drill || unused || !at) return [];
     const why = `Found nothing that restores a missed change to ${name}.`;
     const fix =
-      'Reload or merge it on `:nodeup` or on a timer. To see the loss, let this drill store each integer `i` and list those stored.';
+      'Reload or merge it on `:nodeup` or on a timer. To see the loss, complete the command below with code that stores an integer `i`, and code that lists those stored.';
     return { title: staleCopies.title, why, fix, command: drill, at };
   });
 
@@ -164,7 +164,12 @@ function prioritiesForPerNodePart(part: ReviewedPart): readonly Priority[] {
   const [at] = mainPlacesOf(part);
   if (!part.isPerNode || !at) return [];
   const why = `${componentAt(part, at)}: no \`members\` are set.`;
-  const action = { title: 'Check that each node is meant to have its own', why, fix: 'If not, pass `members: :auto`.', at };
+  const action = {
+    title: 'Check that each node is meant to have a separate instance',
+    why,
+    fix: 'If not, pass `members: :auto`.',
+    at,
+  };
   return withVerdict('caution', `${part.heading} without \`members\` are local to each node, even without a partition.`, [action]);
 }
 
@@ -184,8 +189,9 @@ function actionsForMissingTopology({ cluster: { evidence, package: itself, topol
   const [first] = topologies;
 
   if (!first || topologies.some(isInProduction) || evidence !== 'signs' || itself || discovery.length !== 1) return [];
-  const fix = 'If `Node.list()` is empty there and you run several nodes, add a topology for production.';
-  return [{ title: 'Confirm that the nodes connect in production', why: 'This topology does not apply there.', fix, at: placeOf(first) }];
+  const why = 'The files configure a libcluster topology only for other environments.';
+  const fix = 'If `Node.list()` is empty in production and you run several nodes, add a topology for production.';
+  return [{ title: 'Confirm that the nodes connect in production', why, fix, at: placeOf(first) }];
 }
 
 /** Titles of the checks that can become actions. The other checks appear only under "Things to check". */
@@ -201,7 +207,7 @@ const checkTitles: Readonly<Partial<Record<CheckId, string>>> = {
 function actionsForCheck({ id, message, confirm, ...at }: ReviewedCheck): readonly Action[] {
   const title = checkTitles[id];
   const hasAdvice = id === 'not-distributed' || id === 'raft-members-not-discovered';
-  const fix = hasAdvice ? message : `Run this in production. If all is well, ${lowercaseFirst(confirm.expect)}`;
+  const fix = hasAdvice ? message : `Run the command below in production. If all is well, ${lowercaseFirst(confirm.expect)}`;
   const why = id === 'discovery-off' && { why: 'Without it the nodes do not connect, so each runs alone.' };
   return title ? [{ title, ...why, fix, command: confirm.command, at: placeOf(at) }] : [];
 }

@@ -15,8 +15,8 @@ export interface Concern {
 
 const duplicateProcesses: Concern = {
   effect: 'the same process can run on both sides',
-  title: 'Test a process running twice',
-  fix: 'If that loses state or repeats work, move the state or a lock to a database.',
+  title: 'Test what happens when two nodes run the same process',
+  fix: 'If that loses state or repeats work, keep the state in a database, or take a lock there.',
   command: 'netsplit drill --explore --scenario cut',
 };
 
@@ -28,7 +28,7 @@ export const staleCopies: Concern = {
 
 const lostLock: Concern = {
   effect: 'a node cut off from its lock’s server can lose the lock unnoticed',
-  title: 'Check what a holder does after losing its lock',
+  title: 'Check what a process does after losing its lock',
   fix: 'The work must be safe to run twice, or each write must check a fencing token.',
 };
 
@@ -41,14 +41,14 @@ const twoLeaders: Concern = {
 const ownElection: Concern = {
   effect: 'the project’s own election decides whether two nodes lead',
   title: 'Test the election with the leader cut off',
-  fix: 'A leader must act only with a majority of the configured nodes. Check that in a drill with `at_most_one`.',
+  fix: 'A leader must act only with a majority of the configured nodes. Test that with `netsplit drill` and its `at_most_one` check.',
 };
 
 const concernsByKind: Readonly<Record<string, Concern>> = {
   'own-consensus': {
     effect: 'the project’s own consensus code decides whether writes are safe',
     title: 'Test the consensus code with the leader cut off',
-    fix: 'Votes and commits need a majority of the configured nodes, and must survive a restart. Check that in a drill, or use a Raft library.',
+    fix: 'Votes and commits need a majority of the configured nodes, and must survive a restart. Test that with `netsplit drill`, or use a Raft library.',
   },
   'own-election': ownElection,
   'guarded-election': ownElection,
@@ -59,7 +59,7 @@ const concernsByKind: Readonly<Record<string, Concern>> = {
   },
   'visible-placement': {
     effect: 'each side can give the same key to a different node',
-    title: 'Check that two nodes for one key do no harm',
+    title: 'Check that two nodes can safely own the same key',
     fix: 'If a key needs a single owner, let it take a lease in a database before it acts.',
   },
   'global-lock': {
@@ -90,7 +90,7 @@ const concernsByKind: Readonly<Record<string, Concern>> = {
   'redis-claim': {
     effect: 'only nodes that reach Redis can claim a key',
     title: 'Check whether a key may be claimed twice',
-    fix: 'A failover of Redis can lose it. If that matters, use a unique index in a database.',
+    fix: 'A failover of Redis can lose a claim. If that matters, use a unique index in a database.',
   },
 };
 

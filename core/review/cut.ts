@@ -104,6 +104,6 @@ function rowOf(part: ReviewedPart, isEven: boolean): PartitionTableRow {
     label: labelOf(part),
     at: mainPlacesOf(part),
     cells: [cell(glance[0] === glance[1] ? 1 : first), cell(1), cell(2)],
-    caveats: [...(misuse ? [`Open finding: \`${misuse.rule}\`.`] : []), ...notes].slice(0, 2),
+    caveats: [...(misuse ? [`The table assumes you fix \`${misuse.rule}\`.`] : []), ...notes].slice(0, 2),
   };
 }

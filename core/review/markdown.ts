@@ -6,6 +6,7 @@ import type { PartitionTable } from './cut';
 import type { ReviewDocument, Section } from './document';
 import type { ReviewedDeployment } from './facts';
 import type { Answer, Point } from './points';
+import { nodeLocalLead } from './prose';
 
 type ShowPlace = (spot: FileLine) => string;
 
@@ -35,7 +36,7 @@ export function reviewMarkdown(
           ...bullets(cut.rows.flatMap(({ caveats }) => caveats.map(proseMarkdown))),
         ]
       : []),
-    ...(others ? [`On each node: ${proseMarkdown(others)}.`, ''] : []),
+    ...(others ? [`${nodeLocalLead}: ${proseMarkdown(others)}.`, ''] : []),
     ...answers.flatMap((answer) => briefLines(answer, place, whole)),
     ...(whole ? evidenceLines(document, place) : ['More: `netsplit review --evidence`.', '']),
     ...(terminalRows ? ['## Verdict', '', ...verdictAndActionLines(document, place)] : []),

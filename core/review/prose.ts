@@ -7,3 +7,6 @@ export const signText = (what: string): string => (/^\w+(?: \w+)+$/.test(what) ?
 
 /** Prefixes the note with the item's name, if that name starts with code. */
 export const caveatOf = (name: string, note: string): string => (name.startsWith('`') ? `${name}. ${note}` : note);
+
+/** Introduces `PartitionTable.others`. */
+export const nodeLocalLead = 'Your code decides how partitions affect per-node components';

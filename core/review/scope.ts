@@ -88,7 +88,9 @@ export function scopeAnswer({ wrappers, uncovered, unrecognised, services, pathD
   return {
     id: 'scope',
     title: 'Scope',
-    brief: { text: `Known libraries and patterns only; your code may change their behaviour.${names && ` Not rated: ${names}.`}` },
+    brief: {
+      text: `Netsplit reviews only known libraries and patterns; your code may behave differently.${names && ` The review does not say what a partition does to ${names}.`}`,
+    },
     summary: 'This review reads the project’s files, and can miss components and places that are written in other ways.',
     points: [
       {
@@ -100,7 +102,7 @@ export function scopeAnswer({ wrappers, uncovered, unrecognised, services, pathD
       ...about(uncovered, (names) => `Not covered: ${names}.`),
       ...wrapperPoints(wrappers),
       ...about(unrecognised, (names) => `Dependencies whose use was not recognised: ${names}.`),
-      ...about(services, (names) => `Not rated: any data or messages behind ${names}.`),
+      ...about(services, (names) => `The review does not say what a partition does to data or messages behind ${names}.`),
       ...about(read, (names) => `Path dependencies searched for discovery and components, but not checked by the rules: ${names}.`),
       ...about(unread, (names) => `Path dependencies that are missing or outside the repository: ${names}.`),
       ...(stopped.length > 0 ? [{ text: `The code is too complex for the search for ${joinWithAnd(stopped)}.` }] : []),

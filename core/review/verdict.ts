@@ -14,7 +14,7 @@ export function verdictOf(facts: ReviewFacts, first: Priority | undefined): Verd
   if (!first?.verdict)
     return {
       tone: 'neutral',
-      text: `${first ? 'No error or warning, but something to confirm.' : 'Found nothing to do first.'} ${partitionSummary(facts, 2)}`,
+      text: `${first ? 'The review found no error or warning, but you have a setting to confirm.' : 'The review found nothing to do first.'} ${partitionSummary(facts, 2)}`,
     };
   const { tone, text, isAside } = first.verdict;
   return { tone, text: isAside || facts.cluster.evidence !== 'signs' ? `${text} ${partitionSummary(facts, 1)}` : text };
@@ -23,14 +23,16 @@ export function verdictOf(facts: ReviewFacts, first: Priority | undefined): Verd
 /** Summarises what a partition would do, naming at most `most` effects. */
 function partitionSummary({ cluster, parts }: ReviewFacts, most: number): string {
   if (cluster.evidence !== 'signs')
-    return cluster.declared === false || cluster.signs.length > 0 ? 'Reviewed as a single node.' : 'No sign of a cluster was recognised.';
+    return cluster.declared === false || cluster.signs.length > 0
+      ? 'The project was reviewed as a single node.'
+      : 'No sign of a cluster was recognised.';
   const [concern] = partsWithConcerns(parts).map(concernOf);
   if (concern) return partitionEffectSentence(cluster, concern.effect);
   const proven = parts.filter(({ premise }) => !premise);
   const effects = mildEffects.flatMap(([key, effect]) =>
     proven.some(({ kind, consistency }) => (hasOwnEffect(kind) ? kind : consistency) === key) ? effect : [],
   );
-  if (effects.length === 0) return 'What a partition would do is unknown.';
+  if (effects.length === 0) return 'The components that Netsplit recognised do not show what a partition would do.';
   const gap = parts.every(({ consistency }) => consistency === 'outside');
   return `${partitionEffectSentence(cluster, effects.slice(0, most).join(', and '))}${gap ? ' What the nodes send each other was not recognised.' : ''}`;
 }

@@ -102,7 +102,7 @@ test('doctor does not print a green result if nothing was checked', async (t) =>
   assert.match(log.stdout, /but nothing was checked\. Read 2 log lines, and recognised none/);
   assert.match(
     project.stdout,
-    /Cannot tell .*Nothing was checked\..*The node's name: .* rpc "\$\(netsplit doctor --probe\)" \| netsplit doctor -/s,
+    /The files do not show whether .*Nothing was checked\..*The node's name: .* rpc "\$\(netsplit doctor --probe\)" \| netsplit doctor -/s,
   );
   for (const { status, stdout } of [log, project]) assert.deepEqual([status, stdout.includes('\x1b[32m')], [0, false]);
   const { text: _, ...checked } = JSON.parse(json.stdout).checked;

@@ -295,7 +295,10 @@ test('doctor reads text, a log inside the project, or only the project', async (
   assert.match(text, /^1\. The peer has another node name.*\nEvidence: line 1: .*\nConfirm \(IEx\): :erl_epmd\.names\(~c"10\.0\.1\.5"\)/);
   assert.ok(countWords(text) <= 400, `${countWords(text)} words`);
   assert.equal((await call('doctor', { path: 'log/app.log' })).text, text.replaceAll('line 1', 'log/app.log:1'));
-  assert.match((await call('doctor')).text, /^Cannot tell .*Nothing was checked\. Found no discovery.* rpc .*Node name: /s);
+  assert.match(
+    (await call('doctor')).text,
+    /^The files do not show whether .*Nothing was checked\. Found no discovery.* rpc .*Node name: /s,
+  );
   for (const outside of [path.join(elsewhere, 'app.log'), 'log/link.log'])
     assert.deepEqual(await call('doctor', { path: outside }), {
       text: `\`${outside}\` is outside of the project. Pass a path inside it.`,
@@ -441,6 +444,6 @@ test('decide names the best option without a new service, and returns the genera
 test('review_cluster and the drill-file topic say what they cannot show', async (t) => {
   const { call } = await connect(t, directory(t, { 'mix.exs': mix, 'lib/a.ex': cleanSource }));
   for (const evidence of [false, true])
-    assert.match((await call('review_cluster', { evidence })).text, /Found nothing[^#]+does not judge the application’s own protocol/);
+    assert.match((await call('review_cluster', { evidence })).text, /found nothing[^#]+does not judge the application’s own protocol/);
   assert.match((await call('explain_rule', { rule: 'drill-file' })).text, /reconnects nodes itself.+periodic job/s);
 });

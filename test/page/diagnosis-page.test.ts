@@ -105,13 +105,21 @@ test('a diagnosis that checked nothing is labelled as such, and points to the pr
     stateForLog({ source: 'project', checked, causes: [], unknown: ['Run the script of `netsplit doctor --probe`.'] }),
   );
   assert.match(String(await opened.page.locator('header').textContent()), /Nothing was checked\s*The files set none of the settings\. You/);
+  await opened.page.getByText('To check (1)').click();
   await opened.page.getByText('Run the script of “Copy the probe”.').waitFor();
 });
 
-test('a diagnosis that cannot tell opens with what is missing, and shows the command of the probe', async () => {
-  const cannotTell = { missing: ['The name: did not find `RELEASE_NODE`.'], probe: '' };
+test('a diagnosis that cannot tell opens with one sentence and the next action, and folds the rest', async () => {
+  const cannotTell = { missing: ['The name: did not find `RELEASE_NODE`.'], unsetVariables: ['NODES', 'DNS'], probe: '' };
   const { page } = await open(stateForLog({ source: 'project', cannotTell, causes: [], unknown: [] }));
-  assert.match(await page.locator('header').innerText(), /Cannot tell whether the nodes meet.*did not find RELEASE_NODE/s);
+  assert.match(
+    await page.locator('header').innerText(),
+    /through NODES or DNS, but no deployment file sets .*set one of them in production/s,
+  );
+  assert.equal(await page.locator('details[open]').count(), 0);
+  await page.getByText('What the files do not show').click();
+  assert.match(await page.locator('.findings').innerText(), /did not find RELEASE_NODE/);
+  await page.getByRole('button', { name: 'Ask a running node' }).click();
   assert.match(await page.locator('.probe').innerText(), /kubectl exec POD/);
 });
 

@@ -3,7 +3,7 @@
 import { countWithNoun } from '../../../core/text/words';
 import {
   type Cause,
-  cannotTellHeadline,
+  cannotTellOpening,
   type Diagnosis,
   type NodeView,
   type Observation,
@@ -31,7 +31,10 @@ const noCauseMessages: Readonly<Record<Diagnosis['source'], string>> = {
 
 function describeNoCause({ source, checked, cannotTell }: Diagnosis): string {
   if (!checked) return noCauseMessages[source];
-  if (cannotTell) return `${cannotTellHeadline}. ${checked.isNothing ? 'Nothing was checked. ' : ''}${oneLine(checked.text)}`;
+  if (cannotTell) {
+    const { headline, action } = cannotTellOpening(cannotTell);
+    return `${oneLine(headline)}. ${action} ${checked.isNothing ? 'Nothing was checked. ' : ''}${oneLine(checked.text)}`;
+  }
   const verdict = !checked.isNothing
     ? noCauseMessages[source]
     : source === 'log'
@@ -76,7 +79,10 @@ export function diagnosisText(
   const summary = (causes.length + unknown.length > 0 || checked?.isNothing || cannotTell ? colours.bold : colours.green)(conclusion);
   const details = [
     ...(cannotTell && causes.length === 0
-      ? [...list('Missing from the files', cannotTell.missing), [colours.bold('Ask a running node'), `  ${colours.cyan(cannotTell.probe)}`]]
+      ? [
+          ...list('What the files do not show', cannotTell.missing),
+          [colours.bold('Ask a running node'), `  ${colours.cyan(cannotTell.probe)}`],
+        ]
       : []),
     ...(undecided ? [[colours.bold(undecided)]] : []),
     ...inFull.map((cause, index) => causeLines(cause, index + 1, colours)),

@@ -4,13 +4,16 @@ import type { DeploymentRow } from '../../../core/project/formation/model';
 import type { DeploymentRows, Guide } from '../../../doctor/investigation';
 import { probeCommands } from '../../../doctor/probe-commands';
 import { linkButton, section } from '../parts';
-import { prose } from '../prose';
+import { bullets, prose } from '../prose';
 import { commandView, type Page, placeLink, proseWithPlaceholders } from './parts';
 
 export function deploymentsView(page: Page): TemplateResult | typeof nothing {
-  const { deployments } = page.investigation;
+  const { deployments, diagnosis } = page.investigation;
   if (deployments.length === 0) return nothing;
-  const deploymentView = ({ title, rows }: DeploymentRows, index: number) => html`<details class="fold" ?open=${index === 0}>
+  const deploymentView = (
+    { title, rows }: DeploymentRows,
+    index: number,
+  ) => html`<details class="fold" ?open=${index === 0 && diagnosis.source !== 'project'}>
     <summary><h3>${prose(title)}</h3></summary>
     <dl class="definitions">${rows.map((row) => rowView(page, row))}</dl>
   </details>`;
@@ -26,6 +29,27 @@ function rowView(page: Page, { label, value, kind, note, place }: DeploymentRow)
       ${kind === 'unknown' ? html`<em>${prose(value)}</em>` : prose(value)}
       <p class="note">${prose(note)} ${place ? placeLink(page, place) : nothing}</p>
     </dd>`;
+}
+
+const foldedSection = (heading: string, body: TemplateResult): TemplateResult =>
+  html`<details class="fold"><summary><h2>${heading}</h2></summary><div class="fold-body">${body}</div></details>`;
+
+export function missingFactsView(page: Page): TemplateResult | typeof nothing {
+  const { cannotTell, checked } = page.investigation.diagnosis;
+  if (!cannotTell) return nothing;
+  return foldedSection(
+    'What the files do not show',
+    html`${bullets(cannotTell.missing)}
+      <p>${prose(checked?.text ?? '')} You can also ${linkButton(page, 'start from a symptom', { type: 'investigate' })}.</p>`,
+  );
+}
+
+export function revealProbe(): void {
+  const probe = document.querySelector<HTMLDetailsElement>('details.probe');
+  if (!probe) return;
+  probe.open = true;
+  probe.querySelector('summary')?.focus();
+  probe.scrollIntoView();
 }
 
 export function probeView(page: Page, isOpen: boolean): TemplateResult {
@@ -59,12 +83,13 @@ export function guideView({ steps, verify, prevent }: Guide, isOpen: boolean): T
 }
 
 export function openQuestionsView(page: Page): TemplateResult | typeof nothing {
-  const { unknown } = page.investigation.diagnosis;
+  const { unknown, source } = page.investigation.diagnosis;
   if (unknown.length === 0) return nothing;
   const item = (text: string) => {
     // Entries about a project file start with `path:line: `, which becomes a link.
     const [lead = '', path, line] = /^([\w./-]+):(\d+): /.exec(text) ?? [];
     return html`<li>${proseWithPlaceholders(text.slice(lead.length))} ${path ? placeLink(page, { path, line: Number(line) }) : nothing}</li>`;
   };
-  return section('What is unknown', html`<ul>${unknown.map(item)}</ul>`);
+  const list = html`<ul>${unknown.map(item)}</ul>`;
+  return source === 'project' ? foldedSection(`To check (${unknown.length})`, list) : section('What is unknown', list);
 }

@@ -1,14 +1,14 @@
 /** Renders a diagnosis or an investigation that the extension has computed. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { type Likelihood, tiedCausesWarning } from '../../../doctor/diagnosis';
+import { cannotTellOpening, type Likelihood, tiedCausesWarning } from '../../../doctor/diagnosis';
 import type { Investigation } from '../../../doctor/investigation';
 import { eyebrow, linkButton, title } from '../parts';
-import { bullets, prose } from '../prose';
+import { prose } from '../prose';
 import { startResultPage } from '../result-page';
 import { causesView } from './causes';
 import { connectionsView } from './connections';
-import { deploymentsView, guideView, openQuestionsView, probeView } from './context';
+import { deploymentsView, guideView, missingFactsView, openQuestionsView, probeView, revealProbe } from './context';
 import { isShownInvestigation } from './messages';
 import type { Page } from './parts';
 
@@ -30,6 +30,7 @@ function pageView(page: Page): TemplateResult {
   const { diagnosis, guide, deployments } = investigation;
   const { causes, nodes = [], source } = diagnosis;
   const isSymptom = source === 'symptom';
+  const needsProbe = causes.length === 0 && diagnosis.cannotTell !== undefined;
   const undecided = tiedCausesWarning(diagnosis);
   const lead = isSymptom || !causes[0] ? '' : headlinePrefixes[undecided ? 'possible' : (causes[0].likelihood ?? 'likely')];
   return html`<main class="page diagnosis">
@@ -39,15 +40,16 @@ function pageView(page: Page): TemplateResult {
       ${isSymptom ? html`<p>${prose(guide?.looksLike ?? '')}</p>` : causes.length === 0 ? noCauseView(page) : nothing}
       ${undecided ? html`<p>${undecided}</p>` : nothing}
       <div class="actions">
-        <vscode-button @click=${() => ask({ type: 'save-investigation' })}>Save the investigation</vscode-button>
+        ${needsProbe ? html`<vscode-button @click=${revealProbe}>Ask a running node</vscode-button>` : nothing}
+        <vscode-button ?secondary=${needsProbe} @click=${() => ask({ type: 'save-investigation' })}>Save the investigation</vscode-button>
         <vscode-button secondary @click=${() => ask({ type: 'open-markdown' })}>Open as Markdown</vscode-button>
         <vscode-button secondary @click=${() => ask({ type: 'diagnose' })}>${isSymptom ? 'Diagnose a log…' : 'Diagnose again…'}</vscode-button>
       </div>
     </header>
-    <div class="panes ${nodes.length + deployments.length > 0 ? 'two' : ''}">
-      <div class="findings">${causes.length > 0 ? causesView(page) : nothing}${openQuestionsView(page)}</div>
+    <div class="panes ${nodes.length + deployments.length > 0 && !needsProbe ? 'two' : ''}">
+      <div class="findings">${causes.length > 0 ? causesView(page) : missingFactsView(page)}${openQuestionsView(page)}</div>
       <div class="cluster">${nodes.length > 0 ? connectionsView(nodes) : nothing}${deploymentsView(page)}</div>
-      <div class="next">${guide ? guideView(guide, isSymptom) : nothing}${probeView(page, causes.length === 0 && source !== 'probe')}</div>
+      <div class="next">${guide ? guideView(guide, isSymptom) : nothing}${probeView(page, causes.length === 0 && source !== 'probe' && !needsProbe)}</div>
     </div>
   </main>`;
 }
@@ -65,10 +67,7 @@ function eyebrowOf({ diagnosis: { source }, input, project }: Investigation): st
 
 function noCauseView(page: Page): TemplateResult {
   const { source, checked, cannotTell } = page.investigation.diagnosis;
-  if (cannotTell)
-    return html`<p>${prose(checked?.text ?? '')} Missing from the files:</p>
-      ${bullets(cannotTell.missing)}
-      <p>A running node can tell: run one of the commands under “Ask the running cluster”. You can also ${linkButton(page, 'start from a symptom', { type: 'investigate' })}.</p>`;
+  if (cannotTell) return html`<p>${cannotTellOpening(cannotTell).action}</p>`;
   const lookedAt = {
     symptom: '',
     project: 'The files that Netsplit can read do not contradict each other. They cannot show that the cluster forms.',

@@ -11,6 +11,7 @@ import type { PartitionTableRow } from '../../../core/review/cut';
 import type { ReviewDocument, Section } from '../../../core/review/document';
 import type { ReviewedDeployment } from '../../../core/review/facts';
 import type { Answer, Point } from '../../../core/review/points';
+import { nodeLocalLead } from '../../../core/review/prose';
 import { escapeXml } from '../../../core/text/svg';
 import figures from '../design/figures.css';
 import { cutDrawing } from './drawing';
@@ -80,7 +81,7 @@ export function reviewPage(
     )}</details>`;
   const reasons = answers.map(({ title: name, summary, points }): Section => ({ title: name, findings: '', blocks: [summary, points] }));
   const others = cut.others.map(({ label, at }) => `${proseToHtml(label)}${placeLinks(at.slice(0, 1), shortPlace)}`).join(' · ');
-  const also = others && `<p class="note">On each node: ${others}</p>`;
+  const also = others && `<p class="note">${nodeLocalLead}: ${others}</p>`;
   const parts = [
     `<header>${pageHeading('Find', [proseToHtml(title)], proseToHtml(verdict.text), verdict.tone === 'neutral' ? '' : statusIcon(verdict.tone))}</header>`,
     actions.length === 0 ? '' : `<section><h2>Do first</h2><ol class="plain tasks">${actions.map(task).join('')}</ol></section>`,

@@ -13,7 +13,7 @@ import { isOneOf } from '../../text/one-of';
 import { environmentBit, environmentsAt } from '../environment';
 
 export interface DiscoveryCondition {
-  /** A phrase for messages, such as "it runs only if `enabled?` holds". */
+  /** A phrase for messages, such as "it runs only if `enabled?` is true". */
   readonly text: string;
   /**
    * The environment variable that the condition reads. `isCompared` means that it is compared with a string literal, so its value is
@@ -82,11 +82,11 @@ function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCo
   if (parent.kind === 'if' && child !== parent.condition) {
     const holds = parent.unless ? undefined : child === parent.consequent;
     const text =
-      holds === undefined ? `${shown(parent.condition)} selects it` : `${shown(parent.condition)} ${holds ? 'holds' : 'does not hold'}`;
+      holds === undefined ? `${shown(parent.condition)} selects it` : `${shown(parent.condition)} ${holds ? 'is true' : 'is false'}`;
     return only(text, parent.condition, hasPart(parent.condition, comparesWithString));
   }
   if (parent.kind === 'binary' && child === parent.right && /^(?:&&|and)$/.test(parent.operator))
-    return only(`${shown(parent.left)} holds`, parent.left);
+    return only(`${shown(parent.left)} is true`, parent.left);
   if (parent.kind === 'call' && /^(?:filter|reject)$/.test(parent.name) && child === parent.args[0] && !dropsOnlyNil(parent))
     return only('a filter in the code keeps it');
   const pattern = child.kind === 'clause' ? child.patterns[0] : undefined;

@@ -45,6 +45,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
   function discoveryOf(dialer: DiscoveryDialer): Discovery {
     const { site, finder, query } = dialer;
     const place = site.options[finder.query ?? ''] ?? site;
+    const unsetVariable = unsetVariableOf(node, dialer);
     return {
       library: finder.library,
       strategy: site.module,
@@ -61,6 +62,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
       dials: fact(targetNodeName(node, dialer)),
       ...(finder.isAnnounced && { isAnnounced: true }),
       ...(dialer.hosts && { hosts: dialer.hosts }),
+      ...(unsetVariable && { unsetVariable }),
       prunes: disconnectsUnlistedNodes(dialer),
     };
   }
@@ -101,7 +103,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
     replicas: fact(
       'origin' in replicas && (min > 0 || max !== undefined)
         ? { ...replicas, value: { min, ...(max !== undefined && { max }) } }
-        : { reason: 'did not find a number', place: container?.place },
+        : { reason: 'did not find a replica count', place: container?.place },
     ),
   };
 }
@@ -127,6 +129,14 @@ function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['repli
   if (key === undefined || !first || like.length < 2) return undefined;
   const count = like.reduce((sum, { container }) => sum + (container?.replicas?.min ?? 1), 0);
   return { min: count, max: count, place: first.place, origin: `in all, of ${like.length} services that run this release` };
+}
+
+function unsetVariableOf({ start }: Node, { site, query = [] }: DiscoveryDialer): string | undefined {
+  if (site.hasWrittenHosts || site.hasMoreQueries) return undefined;
+  const source = site.hostsVariable ? start.lookUp(site.hostsVariable) : query;
+  const [hole, another] = unknownPartsIn(source);
+  if (!hole?.variable || another || isPartlyKnown(source) || start.variable(hole.variable)) return undefined;
+  return hole.isFree || hole.isEmpty ? hole.variable : undefined;
 }
 
 /** Whether the text has a literal part or a usable fallback, and so is worth displaying. */
@@ -159,7 +169,7 @@ function targetNodeName(node: Node, { site, finder, basename, host, hosts }: Dis
   if (finder.mechanism === 'hosts' && site.options.hosts) return { reason: '`hosts` is computed at run time', place: site.options.hosts };
   if (!host)
     return {
-      reason: finder.isAnnounced ? 'each node announces its own name' : 'the strategy decides at run time',
+      reason: finder.isAnnounced ? 'each node announces its own name' : 'the strategy finds the node names at run time',
       place: site,
     };
   const base = basename ?? (finder.basename ? undefined : node.name.value?.base);

@@ -62,6 +62,8 @@ export interface DiscoverySite extends Place {
   readonly hosts?: { readonly nodes: readonly string[]; readonly range: Range };
   /** The environment variable from which `hosts` is computed. */
   readonly hostsVariable?: string;
+  /** Whether node names in the code also go into `hosts`, for example as that variable's default. */
+  readonly hasWrittenHosts?: boolean;
   readonly topology?: { readonly name: string; readonly isOfLibcluster: boolean; readonly disconnects: boolean; readonly config?: Range };
 }
 
@@ -156,10 +158,12 @@ export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEn
   return { ...site, options: { ...site.options, ...Object.fromEntries(merged) } };
 }
 
-function hostsVariableOf(file: FileFacts, hosts: Expr | undefined): Pick<DiscoverySite, 'hostsVariable'> {
-  const [read, other] = (hosts ? dependenciesInFileOf(file, hosts) : []).filter((e) => e.kind === 'call' && e.module === 'System');
+function hostsVariableOf(file: FileFacts, hosts: Expr | undefined): Pick<DiscoverySite, 'hostsVariable' | 'hasWrittenHosts'> {
+  const inputs = hosts ? dependenciesInFileOf(file, hosts) : [];
+  const [read, other] = inputs.filter((e) => e.kind === 'call' && e.module === 'System');
   const hostsVariable = read && !other ? envVariableReadBy(evaluate(file, read)) : undefined;
-  return hostsVariable === undefined ? {} : { hostsVariable };
+  if (hostsVariable === undefined) return {};
+  return { hostsVariable, hasWrittenHosts: inputs.some(({ range }) => /\w@\w/.test(file.text.slice(range.start, range.end))) };
 }
 
 const isStandardConnect = (e: Expr): boolean =>

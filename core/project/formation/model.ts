@@ -113,6 +113,8 @@ export interface Discovery {
   readonly isAnnounced?: true;
   /** The node names of a static host list. */
   readonly hosts?: readonly string[];
+  /** The environment variable that supplies the hosts or the query, if it has no default and no file sets it. */
+  readonly unsetVariable?: string;
   /** Whether the strategy disconnects nodes that a lookup no longer returns. */
   readonly prunes: boolean;
 }

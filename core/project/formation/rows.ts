@@ -44,7 +44,7 @@ const skipReasonTexts: Readonly<Record<SkippedDeploymentFile['reason'], string>>
   name: 'the path suggests development, tests or a sample',
   unmatched: 'not recognised as a production deployment of this project',
   unreadable: 'could not be parsed',
-  format: 'this format is only searched for variable names',
+  format: 'Netsplit searches files of this format only for variable names',
 };
 
 const leftOutRows = (files: readonly SkippedDeploymentFile[]): readonly DeploymentRow[] =>

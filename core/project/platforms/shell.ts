@@ -209,7 +209,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     const [first] = words;
     if (!first) return {};
     const place = locate({ start: first.start, end: words.at(-1)?.end ?? first.end });
-    if (loadsScript(name, args)) state.unread = { reason: 'a script that is loaded here may set it', place };
+    if (loadsScript(name, args)) state.unread = { reason: `\`${place.path}\` loads another script, which may set it`, place };
     for (const arg of args) applyVariableBuiltin(name, arg, place);
     recordCommandFlags(rest, place);
     return { holds: constantConditions.get(name) };

@@ -72,8 +72,8 @@ export function consistencyAnswer(facts: ReviewFacts, isAnyUnused: boolean): Ans
 
 const briefGroups: readonly (readonly [name: string, ...Consistency[]])[] = [
   ['Strong (CP)', 'majority'],
-  ['Decided by the database (CP)', 'outside'],
-  ['Granted outside the cluster', 'lease'],
+  ['Consistent on one primary database (CP)', 'outside'],
+  ['Locks that a server outside the cluster grants', 'lease'],
   ['Eventual (AP)', 'merged'],
   ['Can diverge (AP)', 'one-per-side', 'unmerged'],
 ];
@@ -83,5 +83,5 @@ function briefOf({ parts }: ReviewFacts): string {
     const own = parts.filter(({ consistency }) => consistency && ids.includes(consistency));
     return own.length > 0 ? `${name}: ${labelsOf(own)}.` : [];
   });
-  return found.join(' ') || 'Unknown: the components recognised do not show one.';
+  return found.join(' ') || 'Unknown: the components recognised do not show a consistency model.';
 }

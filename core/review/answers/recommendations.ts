@@ -32,14 +32,17 @@ export function recommendationsAnswer(facts: ReviewFacts, { causes, others, mino
 }
 
 function briefOf({ cluster, parts }: ReviewFacts, { causes, others, minor }: SortedFindings): Point {
-  const all = [...causes, ...others, ...minor];
-  const rest = all.length > 0 ? 'Go through the findings of `netsplit check`.' : 'The enabled rules report nothing in the reviewed code.';
+  const unlisted =
+    minor.length > 0
+      ? `The rules report only ${countWithNoun(minor.length, 'informational finding')}, which \`netsplit review --evidence\` lists.`
+      : 'The enabled rules report nothing in the reviewed code.';
+  const rest = causes.length + others.length > 0 ? 'Read `netsplit check`’s findings.' : unlisted;
   const election = causes.find(({ rule }) => /^(?:election|quorum|leader)-/.test(rule));
-  if (election) return { text: `${rest} Against split brain, prefer Raft or a Postgres lock.`, at: [placeOf(election)] };
+  if (election) return { text: `${rest} Prevent split brain with Raft or a Postgres lock.`, at: [placeOf(election)] };
   if (cluster.evidence !== 'signs') return { text: rest };
   if (outgrowsMesh(cluster)) return { text: `${largeMeshAdvice} ${rest}` };
   const open = labelsOf(parts.filter(concernOf));
-  return { text: open ? `Decide whether the behaviour of these is acceptable: ${open}. ${rest}` : rest };
+  return { text: open ? `Decide whether you can accept what these do in a partition: ${open}. ${rest}` : rest };
 }
 
 function summaryOf({ cluster, parts, checks }: ReviewFacts, causes: readonly ReviewFinding[], others: readonly ReviewFinding[]): string {

@@ -106,7 +106,7 @@ export function splitBrainAnswer(
     const sources = [...having('one-per-side'), ...having('unmerged'), ...unawaited];
     if (sources.length > 0) return { text: `Moderate, from ${labelsOf(sources)}.` };
     if (moderate[0]) return { text: `Moderate. ${moderate[0].text}`, at: moderate[0].at ?? [] };
-    if (leases.length > 0) return { text: `Depends on the work done under ${labelsOf(leases)}.` };
+    if (leases.length > 0) return { text: `The risk depends on whether the work done under ${labelsOf(leases)} is safe to run twice.` };
     if (unsure.length > 0 || gap) return { text: `Unknown: it depends on ${labelsOf(unsure) || 'code outside the scope below'}.` };
     if (possible.length > 0) return { text: unknownRiskText, at: possible.map(placeOf) };
     const voting = labelsOf(having('majority'));

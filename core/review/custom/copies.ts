@@ -25,7 +25,7 @@ const syncedCopy: PartKind = {
     minority: 'The same.',
     heal: 'Missed messages are not sent again. An entry stays stale or missing until it expires, is written again or is reloaded.',
   },
-  glance: ['Can miss the other side’s updates', 'Can miss the other side’s updates', 'Stale until it expires or is reloaded'],
+  glance: ['Can miss the other side’s updates', 'Can miss the other side’s updates', 'Stale until expired or reloaded'],
   needs: ['An expiry on every entry, or a reload from the source when a node reconnects.'],
 };
 

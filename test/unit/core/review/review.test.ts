@@ -279,9 +279,12 @@ test('the first action explains the verdict, and an informational finding is nei
     return `${verdict.text} | ${actions[0]?.title}`;
   };
   const named = 'def f, do: :global.register_name(:a, self())';
-  assert.match(first(named, findingOf(rpc, 'warning')), /^If clustered.*run on both sides\. \| Test a process/);
+  assert.match(first(named, findingOf(rpc, 'warning')), /^If clustered.*run on both sides\. \| Test what happens when two nodes/);
   assert.match(first(named, findingOf(rpc, 'error')), /^Fix first: Defect\..* \| Defect$/);
-  assert.match(first('def f(row), do: :mnesia.dirty_write(row)'), /nothing to do first.*is unknown\. \| undefined/);
+  assert.match(
+    first('def f(row), do: :mnesia.dirty_write(row)'),
+    /nothing to do first.*do not show what a partition would do\. \| undefined/,
+  );
   assert.match(review(withBody(named)).actions[0]?.why ?? '', /\(`:a`\): the same process/);
   assert.match(first('def f(n, s), do: :erpc.call(n, A, :request_vote, [s.term, s.leader])'), /own consensus code.* \| Test the consensus/);
 });

@@ -5,6 +5,7 @@ import type { CheckId, ContradictionId, Fact } from '../../../../../core/project
 import { rowsOf, shownDeployments } from '../../../../../core/project/formation/rows';
 import { diagnoseProject } from '../../../../../doctor/doctor';
 import { assertReported, type Files, formationIn } from '../../../../support/formation';
+import { expand, snippet } from '../../../../support/snippets';
 
 const mix = (options = '') => `defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop${options}]\nend\n`;
 const application = (child: string) =>
@@ -854,7 +855,7 @@ test('sample manifests are shown if there are no others, and ignored files are l
     '`samples/a/app.yaml`, `samples/b/app.yaml` (the path suggests development, tests or a sample)',
     '`other/app.yaml` (not recognised as a production deployment of this project)',
     '`fly.toml` (could not be parsed)',
-    '`infra/*.tf` (this format is only searched for variable names)',
+    '`infra/*.tf` (Netsplit searches files of this format only for variable names)',
   ]);
 });
 
@@ -864,7 +865,7 @@ test('conditional discovery is shown with its condition', () => {
     configured(`t = ${one}\nconfig :libcluster, topologies: if(System.get_env("T") == "on", do: t, else: [])`),
     'Discovery',
   );
-  assert.match(indirect ?? '', /only if `System.get_env\("T"\) == "on"` holds \(did not find a value for `T`\)/);
+  assert.match(indirect ?? '', /only if `System.get_env\("T"\) == "on"` is true \(did not find a value for `T`\)/);
   const chosen = configured(
     `t = case String.downcase(System.get_env("T", "a")) do\n"a" -> ${one}\n_ -> []\nend\nconfig :libcluster, topologies: t`,
   );
@@ -1064,12 +1065,28 @@ test('doctor cannot tell unless the files show that discovery dials the name of 
   assert.equal(missingIn(listed, compose('NODES: shop@n0,shop@n1', 'NODES: shop@n0,shop@n1')), '');
   assert.match(missingIn(gossip), /^The node's name: did not find `RELEASE_NODE`/);
   assert.match(missingIn(podIpNameScript), /^What connects the nodes/);
-  assert.match(missingIn(listed, podIpNameScript), /dials: `hosts` comes from `NODES`/);
+  assert.match(missingIn(listed, podIpNameScript), /connects to: `hosts` comes from `NODES`/);
   assert.match(missingIn(dnsCluster, podIpNameScript), /^What `DNSCluster` looks up: .*`DNS_CLUSTER_QUERY`\.$/);
   assert.match(missingIn(conditionalGossip, podIpNameScript), /Gossip` runs: /);
-  assert.match(missingIn(dns, longNameScript('shop@$HOST')), /it dials `shop@<IP address>`/);
-  assert.match(missingIn(topologies(poll('mail.lan', 'mail')), podIpNameScript), /it dials `mail@/);
+  assert.match(missingIn(dns, longNameScript('shop@$HOST')), /it connects to `shop@<IP address>`/);
+  assert.match(missingIn(topologies(poll('mail.lan', 'mail')), podIpNameScript), /it connects to `mail@/);
   assert.equal(verdictOn(dns, k8s(envFrom('secretRef')))?.probe, 'kubectl exec POD -- bin/shop rpc "$PROBE"');
+});
+
+test('doctor names the variables that discovery needs, unless a file or a default may supply one', () => {
+  const unsetIn = (...files: readonly Files[]) =>
+    diagnoseProject({ findings: [], formation: formationIn(Object.assign({}, base, ...files)) }).cannotTell?.unsetVariables;
+  const ours = { ...gossip, 'config/runtime.exs': expand(snippet('libcluster-topology'), '/shop/config/runtime.exs') };
+  assert.deepEqual(unsetIn(ours), ['CLUSTER_NODES', 'CLUSTER_DNS']);
+  assert.deepEqual(unsetIn(ours, k8s()), ['CLUSTER_NODES', 'CLUSTER_DNS']);
+  assert.deepEqual(unsetIn(dnsCluster), ['DNS_CLUSTER_QUERY']);
+  assert.equal(unsetIn(ours, script('export CLUSTER_DNS=shop.internal')), undefined);
+  assert.equal(unsetIn(ours, k8s(envFrom('secretRef'))), undefined);
+  assert.equal(unsetIn(topology('DNSPoll', 'query: System.get_env("DNS", "peers"), node_basename: "shop"')), undefined);
+  assert.equal(
+    unsetIn(topology('Epmd', 'hosts: System.get_env("NODES", "a@b") |> String.split() |> Enum.map(&String.to_atom/1)')),
+    undefined,
+  );
 });
 
 test('without a Dockerfile, a fallback to loopback is reported if the manifest shows all variables', () => {
