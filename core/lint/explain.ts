@@ -19,7 +19,7 @@ export function explain(rule: Rule, { proof, reason, sections, references }: Pag
     '## Defaults',
     metadataTable(rule),
     ...(proof === undefined ? [] : [proof]),
-    ...(rule.onlyInCluster
+    ...(rule.onlyInCluster && (rule.severity === 'error' || rule.severity === 'warning')
       ? [
           'If the project shows no sign of a cluster, this is reported as `info`. To declare a cluster, set `"cluster": true` in `.netsplit.json`. `netsplit check --explain-project` lists the signs.',
         ]
@@ -68,7 +68,7 @@ export const editKindsOf = ({ fixable, hasSuggestions }: Rule): readonly string[
 ];
 
 function metadataTable(rule: Rule): string {
-  const fix = editKindsOf(rule).join(', ').replace('unsafe', 'unsafe: review the result') || 'none';
+  const fix = editKindsOf(rule).join('; ').replace('safe', 'safe fix') || 'none';
   return [
     '| Category | Severity | Fix | On by default |',
     '| --- | --- | --- | --- |',
@@ -95,11 +95,5 @@ function enableOrDisableSection(rule: Rule): readonly string[] {
       off,
     ];
   }
-  return [
-    '## Turn it off',
-    `For ${place}, add a comment with the reason:`,
-    off,
-    'For the whole project, in `.netsplit.json`:',
-    setting('off'),
-  ];
+  return ['## Turn it off', `For ${place}, with your reason:`, off, 'For the whole project, in `.netsplit.json`:', setting('off')];
 }

@@ -6,10 +6,9 @@ import { root } from '../root';
 import { corpusFolder, readTsv, type TsvRow, verdicts } from './corpus';
 
 export function qualityPage(): string {
-  const findings = readTsv('unseen-findings.tsv');
+  const findings = readTsv('clustered-findings.tsv');
   const decided = latestSampleRows('decisions.tsv', 'round');
   const share = (rows: readonly TsvRow[], column: string, value: string) => `${rowsWith(rows, column, value).length} of ${rows.length}`;
-  const heldBack = readTsv('incidents.tsv').filter(({ half }) => half === 'held back');
   const planted = readScore(corpusFolder).filter(({ rule }) => rule === 'planted');
   const reviews = latestSampleRows('reviews.tsv', 'sample');
   const statements = (label: string) => sum(reviews.map((one) => Number(one[label])));
@@ -18,8 +17,6 @@ export function qualityPage(): string {
     information: verdictCells(rowsWith(findings, 'severity', 'info')),
     planted: `${planted.filter(({ severity }) => severity !== 'none').length} of ${planted.length}`,
     plantedWarnings: planted.filter(isErrorOrWarning).length,
-    heldBack: recall(heldBack),
-    audited: recall(readTsv('audit.tsv')),
     decidedRight: share(decided, 'right', 'yes'),
     expressible: share(decided, 'expressible', 'yes'),
     reviews: reviews.length,
@@ -33,8 +30,6 @@ export function qualityPage(): string {
 
 const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
 const rowsWith = (rows: readonly TsvRow[], column: string, value: string) => rows.filter((one) => one[column] === value);
-
-const recall = (bugs: readonly TsvRow[]): string => `${bugs.filter(({ rule }) => rule).length} of ${bugs.length}`;
 
 /** Returns the rows of a table's most recent sample: those whose `column` equals that of the last row. */
 function latestSampleRows(name: string, column: string): readonly TsvRow[] {

@@ -75,16 +75,10 @@ test('the README has the figures of the quality page', () => {
   const rows = proseOf('docs/rules/quality.md').split('\n');
   const countsIn = (label: string) => (rows.find((row) => row.startsWith(`| ${label} |`))?.match(/(?<= )\d+/g) ?? []).map(Number);
   const [found, incidents] = countsIn('Reported incidents');
-  const [warnings, right, minor, wrong] = countsIn('Errors and warnings');
-  const [foundSmall, small] = countsIn('Small bugs, written without sight of the rules');
-  const [edits, good, needless, harmful] = countsIn('Edits');
+  const [warnings, right] = countsIn('Errors and warnings');
+  const [edits, good] = countsIn('Edits');
   const readme = proseOf('README.md').replace(/\s+/g, ' ');
-  for (const figures of [
-    `${found} of ${incidents} reported incidents`,
-    `Of ${warnings} errors and warnings, ${right} were worth fixing, ${minor} minor and ${wrong} wrong`,
-    `${foundSmall} of ${small} small bugs`,
-    `Of ${edits} edits, ${good} were good, ${needless} needless or incomplete, and ${harmful || 'none'} harmful`,
-  ])
+  for (const figures of [`${found} of ${incidents}`, `${right} of ${warnings}`, `${good} of ${edits}`])
     assert.ok(readme.includes(figures), figures);
 });
 

@@ -70,11 +70,11 @@ const samplePageText = dedent(`
 
     | Category | Severity | Fix | On by default |
     | --- | --- | --- | --- |
-    | availability | warning | unsafe: review the result | yes |
+    | availability | warning | unsafe fix | yes |
 
     ## Turn it off
 
-    For one line, add a comment with the reason:
+    For one line, with your reason:
 
     \`\`\`elixir
     # netsplit:disable-for-next-line sample-rule -- why this is safe here
@@ -135,9 +135,14 @@ test('a malformed rule page or case file throws with its line number instead of 
   );
 });
 
+test('only a rule above `info` says that it is lowered without a cluster', () => {
+  assert.match(explain({ ...sample, onlyInCluster: true }, page), /no sign of a cluster/);
+  assert.doesNotMatch(explain({ ...sample, onlyInCluster: true, severity: 'info' }, page), /no sign of a cluster/);
+});
+
 test('a rule that is off by default says how to turn it on', () => {
   const text = explain({ ...sample, strict: true }, page);
-  assert.match(text, /\| unsafe: review the result \| in the strict profile \|/);
+  assert.match(text, /\| unsafe fix \| in the strict profile \|/);
   assert.match(
     text,
     /## Turn it on\n\nSet `"profile": "strict"` in `\.netsplit\.json` .*:\n\n```json\n\{ "rules": \{ "sample-rule": "warning" \} \}/,
