@@ -1,12 +1,20 @@
-// npm start [-- PATH…]: runs `netsplit check` on the example project, or on the given paths.
+// npm start [-- PATH…]: runs `netsplit check` on a few files of the example project, or on the given paths.
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { root } from './root';
 
+const exampleFiles = ['counters', 'leader', 'node_monitor', 'stocktake'].map((name) => `examples/inventory/lib/inventory/${name}.ex`);
+
+const nextSteps = `
+These files are from an example with planted bugs. Next:
+  npm start -- examples/inventory    checks the whole example
+  npm start -- path/to/your/project  checks your project, without compiling or changing it`;
+
 const requestedPaths = process.argv.slice(2);
-const paths = requestedPaths.length > 0 ? requestedPaths : ['examples/inventory'];
+const paths = requestedPaths.length > 0 ? requestedPaths : exampleFiles;
 const cli = path.join(root, 'dist/cli.js');
 const { status, error } = spawnSync(process.execPath, [cli, 'check', '--format', 'pretty', ...paths], { stdio: 'inherit' });
 if (error) throw error;
 // The example has deliberate bugs, so its findings do not fail the script.
-process.exitCode = requestedPaths.length === 0 && status === 1 ? 0 : (status ?? 2);
+if (requestedPaths.length === 0 && status === 1) console.log(nextSteps);
+else process.exitCode = status ?? 2;

@@ -14,7 +14,7 @@ const votes = `defmodule Inventory.Votes do
 end
 `;
 
-/** The code under "Try it" on the extension's page. */
+/** The example on the extension's page. */
 const example = /```elixir\n([^`]+)```/.exec(readFileSync('client/extension-page.md', 'utf8'))?.[1] ?? '';
 
 const step = story('alone', {
@@ -43,7 +43,7 @@ async function openExtensionPage(name: string): Promise<void> {
 step('the Details and Changelog tabs have no dead link and no broken image', async () => {
   await openExtensionPage('Netsplit');
   for (const [tab, heading] of [
-    ['Details', 'Try it'],
+    ['Details', 'In your project'],
     ['Changelog', JSON.parse(readFileSync('package.json', 'utf8')).version],
   ] as const) {
     await workbench.page.locator('.extension-editor .navbar').getByText(tab).click();

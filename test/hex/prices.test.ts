@@ -1,4 +1,4 @@
-/** The README's stale read, from the drill to `verify`. It needs no library, but takes too long for test/lab. */
+/** The stale read of examples/prices, from the drill to `verify`. It needs no library, but takes too long for test/lab. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { startDrill, startVerify } from '../support/lab-cli';

@@ -1,4 +1,4 @@
-/** The stale read of examples/prices and its fix, as the README shows them. */
+/** The stale read of examples/prices and its fix. */
 import { cpSync, readFileSync } from 'node:fs';
 import { temporaryDirectory, writeProject } from './lab';
 

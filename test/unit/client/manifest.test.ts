@@ -14,7 +14,10 @@ interface Step {
 interface Manifest {
   readonly icon: string;
   readonly activationEvents: readonly string[];
-  readonly capabilities: { readonly untrustedWorkspaces: { readonly supported: unknown }; readonly virtualWorkspaces: unknown };
+  readonly capabilities: {
+    readonly untrustedWorkspaces: { readonly supported: unknown };
+    readonly virtualWorkspaces: Record<string, string>;
+  };
   readonly contributes: {
     readonly commands: readonly { readonly command: string; readonly title: string; readonly enablement?: string }[];
     readonly languages: readonly { readonly id: string; readonly firstLine?: string }[];
@@ -69,7 +72,8 @@ test('the extension activates only for Elixir, notebook, race or drill files and
   );
   // In an untrusted workspace, everything works except races and drills.
   assert.equal(manifest.capabilities.untrustedWorkspaces.supported, 'limited');
-  assert.equal(manifest.capabilities.virtualWorkspaces, true);
+  assert.equal(manifest.capabilities.virtualWorkspaces.supported, 'limited');
+  assert.match(manifest.capabilities.virtualWorkspaces.description ?? '', /need a project on disk/);
 });
 
 test('every setting has a description and the right scope', () => {
