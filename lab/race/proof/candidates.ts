@@ -12,7 +12,7 @@ const emptyTransactionScope: TransactionScope = { texts: new Map(), probes: [], 
 const rejectAsUnanalysable = (error: unknown): Promise<never> =>
   Promise.reject(new Rejection(`Netsplit cannot tell what it encloses: ${error}`));
 
-const onlyRacedCaveat = 'The other scenarios and your tests did not run with this edit. To run them, add --finding.';
+const onlyRacedCaveat = 'The other scenarios and your tests did not run with this edit. They run if you fix only this finding.';
 
 /** Rejects a candidate that ends its race, but has a risk. Only `proveAlone` can tell whether to show it to the user. */
 class Doubt extends Rejection {}
