@@ -7,7 +7,7 @@ import type { Answers } from './questions';
 export interface UseCase {
   readonly kind: KindId;
   /** A noun phrase for the data or work being designed, such as `the stock`. May be singular or plural. */
-  readonly it: string;
+  readonly subject: string;
   /** The user's answers, with defaults for unanswered questions. */
   readonly answers: Answers;
 }

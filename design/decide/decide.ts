@@ -184,7 +184,9 @@ export function headlineOf({ capShortfall, situation }: Decision, { sentence }: 
 /** Returns the situation's use case with defaults filled in, or undefined if its kind is not known yet. */
 export function useCaseOf(situation: Situation): UseCase | undefined {
   const { kind, name } = situation;
-  return isKind(kind) ? { kind, it: name ?? kinds[kind].it, answers: withAssumedAnswers(kinds[kind], answersOf(situation)) } : undefined;
+  return isKind(kind)
+    ? { kind, subject: name ?? kinds[kind].subject, answers: withAssumedAnswers(kinds[kind], answersOf(situation)) }
+    : undefined;
 }
 
 function toConsideredOption({ reason: _, drawbacks: __, ...scored }: RankedOption, use: UseCase): ConsideredOption {
@@ -202,7 +204,7 @@ function toRecommendation(ranked: RankedOption, use: UseCase): Recommendation {
   return {
     ...toConsideredOption(ranked, use),
     why,
-    sentence: sentence(use.it, use.answers) + dialect,
+    sentence: sentence(use.subject, use.answers) + dialect,
     partition,
     steps,
     watch,

@@ -18,12 +18,12 @@ export function stopsWhenIdle(kind: string | undefined, lives: Answers['lives'] 
  */
 export function templateVariablesOf(
   option: Pick<Option, 'on' | 'mostVoters'>,
-  { kind, it = '', module = '', repo = '', answers = {} }: Partial<NamedUseCase>,
+  { kind, subject = '', module = '', repo = '', answers = {} }: Partial<NamedUseCase>,
 ): TemplateVariables {
   const { nodes = 3, network, lives } = answers;
   const voters = option.mostVoters === undefined ? recommendedVoters(nodes) : Math.min(option.mostVoters, nodes);
   return {
-    it,
+    subject,
     module,
     repo,
     voters,

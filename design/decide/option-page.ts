@@ -84,7 +84,7 @@ function outlineOf(page: Document, logic: Partial<OptionLogic>, section: Section
     return first && second && third && more.length === 0 ? [first, second, third] : prose.fail('Steps', 'needs three items');
   };
   return {
-    ...(states('Decision') && { sentence: (it, answers) => proseFor({ it, answers }).text('Decision') }),
+    ...(states('Decision') && { sentence: (subject, answers) => proseFor({ subject, answers }).text('Decision') }),
     ...((hasSide || (section === page && !logic.partition)) && {
       partition: {
         majority: side('Majority side', 'majority'),

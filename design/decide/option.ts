@@ -14,8 +14,8 @@ export type MissingInfrastructure = 'no-cluster' | 'no-database' | 'one-node';
 export interface Option {
   /** The display name, such as `Raft with :ra`. */
   readonly name: string;
-  /** Returns the decision in one sentence. `it` names the subject, such as `the stock`. */
-  readonly sentence: (it: string, answers: Answers) => string;
+  /** Returns the decision in one sentence. `subject` is a noun phrase, such as `the stock`. */
+  readonly sentence: (subject: string, answers: Answers) => string;
   /** The external services that the option can run on. Any one of them is enough. */
   readonly on?: readonly Service[] | undefined;
   /** Why the option needs PostgreSQL rather than any SQL database. */
@@ -44,22 +44,22 @@ export interface Option {
   /** Set if the replicas exist for local reads on every node, and so are needed even for data that may be lost. */
   readonly readEverywhere?: true;
   /** How long a change takes to reach other nodes, and why. */
-  readonly late?: readonly [(typeof delayLevels)[number], string];
+  readonly propagationDelay?: readonly [(typeof delayLevels)[number], string];
   /** Why the option does not preserve order. */
   readonly unordered?: string;
-  /** The option's drawback with several regions (`far`), and with a single region (`near`). */
-  readonly far?: string | undefined;
-  readonly near?: string;
+  /** The option's drawback with several regions, and with a single region. */
+  readonly multiRegionDrawback?: string | undefined;
+  readonly singleRegionDrawback?: string;
   /** The operations that a service-backed option handles near the caller, without cross-region latency. */
   readonly local?: 'reads' | 'requests' | undefined;
   /** The drawback if the nodes need to communicate. */
-  readonly apart?: string;
+  readonly unconnectedDrawback?: string;
   /** Why the option is overkill if duplicates are harmless. */
   readonly harmless?: string;
   /** Why work can run twice, if the cause is not that both sides of a partition act. */
   readonly repeats?: string;
   /** The drawback if nearly every request reads the data. */
-  readonly busy?: string;
+  readonly frequentReadDrawback?: string;
   /** The drawback for each hold duration that the option does not suit. */
   readonly held?: Readonly<Partial<Record<HoldDuration, string>>>;
   /** An extra score penalty for the current answers, with its reason. */
@@ -108,7 +108,7 @@ export interface Kind {
   /** The default consistency requirement, which answers may change, and the invariant that must hold. */
   readonly requires: readonly [ConsistencyNeed, string];
   /** A noun phrase for use in sentences, such as `the stock`. */
-  readonly it: string;
+  readonly subject: string;
   /** Default answers. These questions are asked if their answer could change the result. */
   readonly normal: Answers;
   /** Returns defaults that follow from other answers. They override `normal`. */

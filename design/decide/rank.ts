@@ -98,9 +98,9 @@ const usesCentralServiceOrQuorum = ({ on, decides }: Option): boolean => on !== 
 
 /** Returns the multi-region penalty. It is the same for all service-backed options, unless they respond near the caller. */
 function regionPenaltyOf({ background }: Kind, option: Option, { regions, reads }: Answers): ScorePenalty | undefined {
-  const { far, on, local } = option;
+  const { multiRegionDrawback, on, local } = option;
   if (!regions || (background && usesCentralServiceOrQuorum(option))) return undefined;
-  if (far !== undefined) return [3, far];
+  if (multiRegionDrawback !== undefined) return [3, multiRegionDrawback];
   if (!on || local === 'requests' || (local === 'reads' && reads === 'often')) return undefined;
   return [3, `A call from another region waits for ${serviceNamesOf(option)}: 50 to 200 ms.`];
 }
@@ -232,7 +232,7 @@ function ruleOutReason(option: Option, answers: Answers): string | undefined {
 
 /** Returns the requirements that an option fails. Any of them caps its score below `minFitScore`. */
 function unmetRequirements(option: Option, answers: Answers): readonly ScorePenalty[] {
-  const { decides, keeps, late, unordered } = option;
+  const { decides, keeps, propagationDelay, unordered } = option;
   const { runs = [], survives, ordered, offline } = answers;
   return applicablePenalties([
     [keeps === 'memory' && survives, 6, 'It saves nothing, and here the data must survive a deploy.'],
@@ -245,7 +245,11 @@ function unmetRequirements(option: Option, answers: Answers): readonly ScorePena
       4,
       `Writes must continue while disconnected, and a node that is cut off from ${decides === 'majority' ? 'the quorum' : serviceNamesOf(option)} rejects them.`,
     ],
-    [late && delayLevels.indexOf(late[0]) > delayLevels.indexOf(answers.late ?? 'minutes'), 4, late?.[1]],
+    [
+      propagationDelay && delayLevels.indexOf(propagationDelay[0]) > delayLevels.indexOf(answers.late ?? 'minutes'),
+      4,
+      propagationDelay?.[1],
+    ],
     [ordered, 4, unordered],
   ]);
 }
@@ -256,7 +260,7 @@ export const needsNewService = ({ on }: Option, { runs = [] }: Answers): boolean
 
 /** Returns the score penalties that apply to an option for these answers. */
 function penaltiesFor(option: Option, answers: Answers): readonly ScorePenalty[] {
-  const { on, decides, keeps, near, apart, least } = option;
+  const { on, decides, keeps, singleRegionDrawback, unconnectedDrawback, least } = option;
   const { runs = [], twice, survives, regions, alone, reads, held } = answers;
   const isMissing = needsNewService(option, answers);
   return applicablePenalties([
@@ -283,11 +287,11 @@ function penaltiesFor(option: Option, answers: Answers): readonly ScorePenalty[]
     [(on || decides === 'outside') && keeps === 'disk' && survives === false, 2, 'It persists what may be lost.'],
     [true, option.against?.[0] ?? 0, option.against?.[1]],
     [twice === 'harmless', 4, option.harmless],
-    [reads === 'often', 4, option.busy],
+    [reads === 'often', 4, option.frequentReadDrawback],
     [held !== undefined, 4, held && option.held?.[held]],
     [keeps === 'copies' && survives, 2, 'The replicas are in memory only: restarting all nodes at once loses them.'],
-    [regions === false, 4, near],
-    [alone === false, 4, apart],
+    [regions === false, 4, singleRegionDrawback],
+    [alone === false, 4, unconnectedDrawback],
     ...limitsOf(least).flatMap(([id, limit, why]) => {
       const value = answers[id] ?? limit;
       return value < limit ? [[true, 4, `${amountOf(id, value)}: ${why}.`] as const] : [];

@@ -32,7 +32,7 @@ export const soleCopyCacheOverrides: Partial<Option> = {
 
 /** Redis for data that must not expire. */
 export const durableRedis: Partial<Option> = {
-  sentence: (it) => `Keep ${it} in Redis, and make each change in one command or script.`,
+  sentence: (subject) => `Keep ${subject} in Redis, and make each change in one command or script.`,
   steps: [
     'Set `appendonly yes` and `maxmemory-policy noeviction`, and give these keys no expiry.',
     redis.steps[1],
@@ -72,7 +72,7 @@ export const redisLease: Partial<Option> = {
     'A failover can grant it twice: where that does harm, guard the writes with a version or a unique index.',
     'An evicted key frees it early: set `maxmemory-policy noeviction`.',
   ],
-  sentence: (it) => `Grant ${it} with a lease in Redis: a key with a random token and an expiry.`,
+  sentence: (subject) => `Grant ${subject} with a lease in Redis: a key with a random token and an expiry.`,
   steps: [
     'Wrap the work in the generated `run/2`, which takes, renews and releases the lock.',
     'On `{:error, :held}`, skip the work or retry later.',
@@ -81,7 +81,7 @@ export const redisLease: Partial<Option> = {
 };
 
 export const etcdLease: Partial<Option> = {
-  sentence: (it) => `Grant ${it} with a lock in etcd or Consul, tied to a lease that expires when its holder stops renewing it.`,
+  sentence: (subject) => `Grant ${subject} with a lock in etcd or Consul, tied to a lease that expires when its holder stops renewing it.`,
   partition: etcdLibrary.partition,
   steps: [
     'Wrap the work in the generated `run/2`, which is written for etcd.',

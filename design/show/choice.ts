@@ -43,7 +43,7 @@ export function choiceIn(record: string, situation: Situation): SavedChoice {
   const option = stored.option ?? situation.option ?? (sentence && identifySavedOption(sentence, name, offered));
   const id = offered.find((one) => one.id === option)?.id;
   // A record without `late` was made when its kind had no default for it, and so accepted the delay of its option.
-  const late = id && usual.late === 'now' && recorded.late === undefined && isMapping(stored.assumed) && options[id].late?.[0];
+  const late = id && usual.late === 'now' && recorded.late === undefined && isMapping(stored.assumed) && options[id].propagationDelay?.[0];
   return {
     option: id,
     sentence,
@@ -83,7 +83,7 @@ function optionIdentitiesOf(situation: Situation): readonly OptionIdentity[] {
   const kind = kinds[use.kind];
   return (Object.keys(kind.fits) as OptionId[]).map((id) => {
     const { name, sentence } = optionFor(kind, id, use.answers);
-    return { id, sentence: sentence(use.it, use.answers), names: [name, options[id].name, ...(formerNames[id] ?? [])] };
+    return { id, sentence: sentence(use.subject, use.answers), names: [name, options[id].name, ...(formerNames[id] ?? [])] };
   });
 }
 

@@ -8,7 +8,7 @@ export const cart = kindFrom(page, {
   detail: 'A set of things that one person changes, perhaps on several devices.',
   keywords: ['basket', 'wishlist', 'offline', 'offline-first', 'favourites', 'OR-Set', 'CRDT', 'AP'],
   requires: ['Eventual', 'No added item is lost, and all devices end up with the same cart.'],
-  it: 'carts',
+  subject: 'carts',
   normal: { runs: ['postgres'], offline: false, shared: true, nodes: 3, writesPerSecond: 100 },
   implied: ({ anonymous }) => (anonymous ? { shared: false } : {}),
   fits: {

@@ -55,7 +55,7 @@ export const cluster: Kind = {
     'HyParView',
   ],
   requires: ['None', 'The transport holds no state: each component on it needs its own decision.'],
-  it: 'the nodes',
+  subject: 'the nodes',
   normal: { alone: false, nodes: 5, regions: false },
   fits: {
     'no-cluster': [10, 'Nodes that are not connected cannot be split from each other.'],

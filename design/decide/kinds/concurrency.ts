@@ -15,7 +15,7 @@ const obanLimitWarning = 'The `limit` of an Oban queue holds for each node. Only
 const queueOverrides: Partial<Option> = {
   name: 'Queue for slots in Postgres',
   recipe: 'queue',
-  sentence: (it) => `Limit ${it} with a queue in Postgres: the first in line hold the slots, and the rest wait in order.`,
+  sentence: (subject) => `Limit ${subject} with a queue in Postgres: the first in line hold the slots, and the rest wait in order.`,
   steps: [
     'Call `take/3` before the work, and again every second on `{:error, :waiting}`. The same call renews the slot.',
     renewStep,
@@ -32,7 +32,7 @@ export const concurrency = kindFrom(page, {
   detail: 'Open connections, streams or exports for each client.',
   keywords: ['semaphore', 'slots', 'pool', 'parallel', 'limit'],
   requires: ['Eventual', 'The limit holds approximately, and a crash frees its slots.'],
-  it: 'what runs at once',
+  subject: 'what runs at once',
   normal: { runs: ['postgres'], late: 'seconds', writesPerSecond: 10, ordered: false },
   fits: {
     'share-per-node': [
@@ -41,7 +41,7 @@ export const concurrency = kindFrom(page, {
       ({ nodes, twice }) => ({
         unordered: noWaitingQueueReason,
         ...(nodes !== 1 && twice === 'damage' && { lacks: 'Each node that joins adds a share.' }),
-        late: ['seconds', 'A client can be refused on one node while others have room.'],
+        propagationDelay: ['seconds', 'A client can be refused on one node while others have room.'],
       }),
     ],
     redis: [

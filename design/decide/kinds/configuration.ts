@@ -5,7 +5,7 @@ const rareReadPenalty = ({ reads }: Answers): Partial<Option> =>
   reads === 'seldom' ? { against: [2, 'It caches what is seldom read.'] } : {};
 
 const mergedSettings = ({ partition }: Answers): Partial<Option> => ({
-  sentence: (it) => `Keep ${it} in a \`DeltaCrdt.AWLWWMap\` on every node, with safe defaults in your code.`,
+  sentence: (subject) => `Keep ${subject} in a \`DeltaCrdt.AWLWWMap\` on every node, with safe defaults in your code.`,
   steps: [
     'Change a setting with the generated `put/3`, passing a group such as `:flags`, the name and the value.',
     'Read the group with `items/1`, and merge it over your defaults.',
@@ -24,7 +24,7 @@ export const configuration: Kind = {
   detail: 'The same for all users, and changed by hand. A user’s own settings are ordinary data.',
   keywords: ['config', 'configuration', 'flags', 'toggles', 'settings', 'Khepri', 'etcd'],
   requires: ['Eventual', 'Every node ends up with the latest value.'],
-  it: 'the settings',
+  subject: 'the settings',
   normal: { runs: ['postgres'], nodes: 3, late: 'seconds', reads: 'often' },
   notRedis: 'Each read would be a round trip. For flags, FunWithFlags puts a cache in front of it.',
   fits: {
@@ -35,7 +35,7 @@ export const configuration: Kind = {
       'A library made for on/off flags, with a cache on each node.',
       (answers) => ({
         ...rareReadPenalty(answers),
-        late: ['seconds', 'A node can return its cached flag until the invalidation arrives.'],
+        propagationDelay: ['seconds', 'A node can return its cached flag until the invalidation arrives.'],
       }),
     ],
     etcd: [9, 'Made for configuration: nodes watch the keys for changes.'],

@@ -8,7 +8,7 @@ export const counter = kindFrom(page, {
   detail: 'Counters that may be a few seconds stale.',
   keywords: ['counter', 'likes', 'views', 'votes', 'metrics', 'G-Counter', 'PN-Counter', 'CRDT'],
   requires: ['Eventual', 'The total converges on the sum of all increments.'],
-  it: 'the totals',
+  subject: 'the totals',
   normal: { runs: ['postgres'], survives: false, late: 'seconds', writesPerSecond: 100, nodes: 3 },
   fits: {
     'counters-per-node': [9, 'No count waits for another node, and a sum is cheap.'],

@@ -8,19 +8,19 @@ export const data: Kind = {
   detail: 'Records such as users, orders and articles.',
   keywords: ['database', 'CRUD', 'preferences', 'records', 'users', 'orders', 'Ecto', 'Postgres', 'replica'],
   requires: ['Strong', 'A write never silently overwrites one that it has not seen.'],
-  it: 'the data',
+  subject: 'the data',
   normal: { runs: ['postgres'], reads: 'seldom', late: 'seconds', regions: false, writesPerSecond: 100 },
   notRedis: 'It has no constraints or joins, and a failover can lose acknowledged writes.',
   fits: {
     postgres: [
       10,
       'One database with backups is enough, for one node or for fifty.',
-      { busy: 'Nearly every request reads it, and each would wait for a query.' },
+      { frequentReadDrawback: 'Nearly every request reads it, and each would wait for a query.' },
     ],
     'key-value': [
       8,
       'Enough where records are only ever read by key.',
-      { busy: 'Nearly every request reads it, and each would wait for the store.' },
+      { frequentReadDrawback: 'Nearly every request reads it, and each would wait for the store.' },
     ],
     'read-replicas': [9, 'Fast reads in every region, but one more thing to run.'],
     shards: [7, 'Only worth it when one primary is full.'],

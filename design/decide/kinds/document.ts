@@ -5,7 +5,7 @@ export const document: Kind = {
   detail: 'Text, a board or a drawing, edited at the same time.',
   keywords: ['collaborative editing', 'Yjs', 'offline', 'whiteboard', 'causal', 'CRDT'],
   requires: ['Causal', 'An edit never appears before the edits that it builds on.'],
-  it: 'documents',
+  subject: 'documents',
   normal: { runs: ['postgres'], nodes: 3 },
   notRedis: 'It does not merge edits: the later write replaces the earlier one.',
   fits: {

@@ -39,7 +39,8 @@ const hashRingOverrides: OptionOverrides = (answers) => ({
   ...(answers.lives === 'always' && {
     recipe: 'always',
     least: {},
-    sentence: (it) => `Spread ${it} with a hash ring, and let each node keep its share running: the others take over when it is lost.`,
+    sentence: (subject) =>
+      `Spread ${subject} with a hash ring, and let each node keep its share running: the others take over when it is lost.`,
     steps: [hashRing.steps[0], keeperStep, hashRing.steps[2]],
   }),
   ...(fitsInRegistry(answers) && {
@@ -53,7 +54,7 @@ const hashRingOverrides: OptionOverrides = (answers) => ({
         why: 'One node needs no coordination.',
         partition: { majority: 'One node cannot be partitioned.', minority: 'There is no other side.', heal: 'Nothing to do.' },
         watch: ['The state is in memory, and a deploy loses it.', 'A busy id is one process: monitor its message queue.'],
-        sentence: (it) => `Run ${it} under a local \`Registry\` and supervisor. The same code spreads them when more nodes join.`,
+        sentence: (subject) => `Run ${subject} under a local \`Registry\` and supervisor. The same code spreads them when more nodes join.`,
       }
     : rebalancingPenalty(answers)),
 });
@@ -61,7 +62,7 @@ const hashRingOverrides: OptionOverrides = (answers) => ({
 const redisOverrides = {
   name: 'Plain process, state in Redis',
   keeps: 'disk',
-  sentence: (it) => `Run ${it} under a local supervisor, keep the state in Redis, and let a key with an expiry name the owner.`,
+  sentence: (subject) => `Run ${subject} under a local supervisor, keep the state in Redis, and let a key with an expiry name the owner.`,
   steps: [
     'Add your requests to the generated `handle_call/3`, and save each change as its `:put` clause does.',
     'Send requests with `call/2`, which starts the process if the id has no owner.',
@@ -102,7 +103,7 @@ const onDemandSynOverrides = {
 } satisfies Partial<Option>;
 
 const multiRegionSynOverrides = {
-  far: undefined,
+  multiRegionDrawback: undefined,
   why: 'Names replicate to every region in the background, so a lookup is local and each process can run near its users.',
 } satisfies Partial<Option>;
 
@@ -110,7 +111,7 @@ export const entity = kindFrom(page, {
   detail: 'Many processes with state, each of which should run once.',
   keywords: ['registry', 'Horde', 'syn', 'Swarm', 'actor', 'GenServer', 'tenant', 'room', 'game', 'device', 'sharding'],
   requires: ['Eventual', 'Callers find the process for an id, and duplicates end when nodes meet again.'],
-  it: 'the processes',
+  subject: 'the processes',
   normal: {
     runs: ['postgres'],
     nodes: 3,
@@ -187,7 +188,7 @@ export const entity = kindFrom(page, {
       'Every node can list them with their metadata, but nothing stops a second one.',
       (answers) => ({
         ...lacksRestart(answers),
-        late: ['seconds', 'Other nodes see a new process only with the next heartbeat.'],
+        propagationDelay: ['seconds', 'Other nodes see a new process only with the next heartbeat.'],
         least: { nodes: [2, 'on one node a local `Registry` is enough'] },
       }),
     ],
@@ -199,7 +200,7 @@ export const entity = kindFrom(page, {
         decides: 'outside',
         cutOff: 'continue',
         keeps: 'shared',
-        near: 'One region needs only one cluster.',
+        singleRegionDrawback: 'One region needs only one cluster.',
         least: {},
       }),
     ],
@@ -238,9 +239,9 @@ export const entity = kindFrom(page, {
       'A quorum assigns each owner, which is a lot to operate for a registry.',
       ({ survives }) => ({
         // Only a change of owner waits for the quorum, unless the state is saved there too.
-        ...(!survives && { far: undefined }),
-        sentence: (it, { survives }) =>
-          `Let a Raft group with \`:ra\` decide which node owns each of ${it}; ${survives ? 'they save their state there, and the next owner starts with it' : 'they run there, outside of the group'}.`,
+        ...(!survives && { multiRegionDrawback: undefined }),
+        sentence: (subject, { survives }) =>
+          `Let a Raft group with \`:ra\` decide which node owns each of ${subject}; ${survives ? 'they save their state there, and the next owner starts with it' : 'they run there, outside of the group'}.`,
         most: {
           count: [200_000, 'a deploy changes all owners at once, through one leader'],
           writesPerSecond: [10_000, 'one leader orders every change'],

@@ -5,7 +5,7 @@ export const events = kindFrom(page, {
   detail: 'Events that other services consume at their own pace.',
   keywords: ['Kafka', 'RabbitMQ', 'Broadway', 'outbox', 'stream', 'queue', 'broker'],
   requires: ['Eventual', 'Every consumer catches up with the producer.'],
-  it: 'events',
+  subject: 'events',
   normal: { runs: ['postgres'], survives: true, writesPerSecond: 100, late: 'seconds', ordered: false, days: 7 },
   fits: {
     log: [10, 'Consumers read at their own pace, and can replay.'],
@@ -13,7 +13,7 @@ export const events = kindFrom(page, {
       8,
       'A job for each receiver, in the transaction that made the event.',
       {
-        late: ['seconds', 'A job may wait for a second or more.'],
+        propagationDelay: ['seconds', 'A job may wait for a second or more.'],
         unordered: 'Jobs run in any order.',
         most: { writesPerSecond: [1_000, 'each event is a job for each receiver, and each job several updates'] },
       },

@@ -6,7 +6,7 @@ export const files = kindFrom(page, {
   detail: 'Pictures, documents and reports that are written once.',
   keywords: ['upload', 'S3', 'blob', 'images', 'attachments', 'storage'],
   requires: ['None', 'A file is written once, and every node can serve it.'],
-  it: 'the files',
+  subject: 'the files',
   normal: { runs: ['postgres', 'store'] },
   notRedis: 'It would hold every file in memory.',
   fits: {
@@ -15,7 +15,7 @@ export const files = kindFrom(page, {
       'Every node reaches them, and clients transfer them without passing through your nodes.',
       {
         name: 'Object store',
-        far: 'Clients in other regions transfer to and from the bucket’s region, unless you add a CDN.',
+        multiRegionDrawback: 'Clients in other regions transfer to and from the bucket’s region, unless you add a CDN.',
       },
     ],
     postgres: [

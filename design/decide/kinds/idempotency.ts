@@ -6,7 +6,7 @@ import page from './idempotency.md';
 const externalWorkOverrides: Partial<Option> = {
   why: 'The key commits with a job for the work, so a duplicate starts no second job.',
   against: [2, 'The work itself cannot commit with the key, so a crash can repeat it.'],
-  sentence: (it) => `Insert ${it} under a unique index in Postgres, in one transaction with a job that does the outside work.`,
+  sentence: (subject) => `Insert ${subject} under a unique index in Postgres, in one transaction with a job that does the outside work.`,
   steps: [
     'Pass the sender’s key to `once/3`, with a function that only inserts a job (Oban, or an outbox row) and returns `{:ok, job.id}`.',
     'Make the outside call in that job, and send the same key to the provider.',
@@ -18,7 +18,7 @@ export const idempotency = kindFrom(page, {
   detail: 'A request or an event that arrives twice must take effect once.',
   keywords: ['idempotent', 'webhook', 'deduplicate', 'dedupe', 'duplicate', 'retry', 'inbox', 'exactly once', 'nonce', 'replay', 'Stripe'],
   requires: ['Strong', 'Of all requests with one key, one takes effect.'],
-  it: 'the keys',
+  subject: 'the keys',
   normal: { runs: ['postgres'], twice: 'damage', writesPerSecond: 100, external: false, days: 30 },
   asks: 'external',
   fits: {

@@ -5,7 +5,7 @@ import page from './ids.md';
 
 const sequenceOverrides: Partial<Option> = {
   recipe: 'sequence',
-  sentence: (it) => `Take ${it} from a Postgres sequence: it waits for no transaction, and a rollback leaves a gap.`,
+  sentence: (subject) => `Take ${subject} from a Postgres sequence: it waits for no transaction, and a rollback leaves a gap.`,
   steps: [
     'Add a `:bigserial` column with a unique index.',
     'Declare its field with `read_after_writes: true`.',
@@ -17,7 +17,8 @@ const snowflakeOverrides: Partial<Option> = {
   recipe: 'snowflake',
   without: {},
   most: { nodes: [1_024, 'the node number has 10 bits'] },
-  sentence: (it) => `Let each node generate ${it} in the Snowflake layout: 41 bits of time, 10 for its number, and 12 for a counter.`,
+  sentence: (subject) =>
+    `Let each node generate ${subject} in the Snowflake layout: 41 bits of time, 10 for its number, and 12 for a counter.`,
   steps: [
     'Give each running node its own `NODE_NUMBER` from 0 to 1023, such as the ordinal of a StatefulSet.',
     'Synchronize the clock before the application starts.',
@@ -33,7 +34,7 @@ export const ids = kindFrom(page, {
   detail: 'Keys and references. Names that people choose are ordinary data.',
   keywords: ['UUID', 'UUIDv7', 'ULID', 'sortable', 'time-ordered', 'sequence', 'Snowflake', 'invoice numbers', 'unique'],
   requires: ['None', 'No id is issued twice.'],
-  it: 'the ids',
+  subject: 'the ids',
   normal: { runs: ['postgres'], numbering: 'time' },
   implied: ({ ordered }) => (ordered ? { numbering: 'gapless' } : {}),
   fits: {

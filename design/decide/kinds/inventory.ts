@@ -7,7 +7,7 @@ export const inventory = kindFrom(page, {
   detail: 'Units that must never be sold or allocated twice.',
   keywords: ['inventory', 'stock', 'seats', 'tickets', 'booking', 'reservation', 'quota', 'oversell', 'Raft', 'CP'],
   requires: ['Strong', 'The same unit is never sold twice.'],
-  it: 'the stock',
+  subject: 'the stock',
   normal: { runs: ['postgres'], held: 'moment', nodes: 3, writesPerSecond: 100 },
   fits: {
     postgres: [

@@ -5,7 +5,7 @@ export const job = kindFrom(page, {
   detail: 'Scheduled or background work, retried if it fails.',
   keywords: ['cron', 'scheduler', 'periodic', 'background', 'queue', 'worker', 'Oban', 'Quantum', 'timer'],
   requires: ['Eventual', 'Every job runs, and a repeated run is tolerated.'],
-  it: 'the jobs',
+  subject: 'the jobs',
   normal: { runs: ['postgres'], twice: 'damage', alone: false, writesPerSecond: 10 },
   asksFirst: 'twice',
   implied: ({ twice, survives, alone }) =>

@@ -6,7 +6,7 @@ export const lastSeen = kindFrom(page, {
   detail: 'Frequent reports, of which only the latest matters.',
   keywords: ['IoT', 'telemetry', 'location', 'GPS', 'heartbeat', 'status', 'LWW'],
   requires: ['Eventual', 'The newest report of each device wins.'],
-  it: 'the reports',
+  subject: 'the reports',
   normal: { runs: ['postgres'], writesPerSecond: 1_000, count: 10_000, survives: true, late: 'seconds' },
   fits: {
     batches: [9, 'A thousand reports become one write, and a lost one is replaced by the next.'],

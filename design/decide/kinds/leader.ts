@@ -19,7 +19,7 @@ export const leader = kindFrom(page, {
   detail: 'A role that exactly one node should have. For many keys, use a lock.',
   keywords: ['singleton', 'election', 'leader', 'primary', 'failover', 'global', 'Highlander', 'split-brain', 'Raft', 'Paxos', 'consensus'],
   requires: ['Strong', 'At most one node acts in the role at a time.'],
-  it: 'the role',
+  subject: 'the role',
   normal: { runs: ['postgres'], twice: 'damage', nodes: 3, alone: false },
   implied: ({ twice, alone }) => (alone ? { twice: 'harmless' } : { alone: twice === 'harmless' }),
   obvious: ['global', 'horde'],

@@ -19,7 +19,7 @@ export const leaderboard = kindFrom(page, {
   detail: 'Scores in order: the top ten, and the rank of each player.',
   keywords: ['ranking', 'rank', 'high score', 'scoreboard', 'top', 'sorted set', 'trending', 'standings'],
   requires: ['Eventual', 'Every point counts, and all nodes end up with the same order.'],
-  it: 'the scores',
+  subject: 'the scores',
   normal: { runs: ['postgres'], count: 10_000, writesPerSecond: 100, late: 'seconds', reads: 'seldom', survives: true },
   fits: {
     redis: [10, 'A sorted set returns any rank in logarithmic time, but each read is a round trip.'],

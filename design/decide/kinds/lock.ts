@@ -67,7 +67,7 @@ export const lock = kindFrom(page, {
   detail: 'Many keys; only one node may work on each at a time.',
   keywords: ['mutex', 'lease', 'advisory', 'fencing', 'Redlock', 'exclusive'],
   requires: ['Strong', 'A key has one valid holder at a time.'],
-  it: 'each key',
+  subject: 'each key',
   normal: {
     runs: ['postgres'],
     twice: 'damage',

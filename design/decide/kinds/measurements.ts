@@ -7,7 +7,7 @@ export const measurements = kindFrom(page, {
   detail: 'Append-only rows that are read as aggregates.',
   keywords: ['time series', 'metrics', 'logs', 'analytics', 'ingest', 'telemetry'],
   requires: ['Eventual', 'Rows are only appended, and may appear a few seconds late.'],
-  it: 'rows',
+  subject: 'rows',
   normal: { runs: ['postgres'], writesPerSecond: 1_000, survives: true, days: 30 },
   notRedis: 'It would hold every row in memory.',
   fits: {

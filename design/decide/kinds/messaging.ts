@@ -5,7 +5,7 @@ export const messaging = kindFrom(page, {
   detail: 'Messages to users, delivered live or read later.',
   keywords: ['PubSub', 'broadcast', 'chat', 'notifications', 'LiveView', 'channels', 'websocket'],
   requires: ['Eventual', 'Messages reach those who are connected.'],
-  it: 'messages',
+  subject: 'messages',
   normal: { runs: ['postgres'], survives: true, writesPerSecond: 100, nodes: 3, regions: false, days: 365 },
   // A node that is cut off cannot reach the stored history, so going on means live delivery only.
   implied: ({ partition }) => (partition === 'continue' ? { survives: false } : {}),

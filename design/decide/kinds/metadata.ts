@@ -6,7 +6,7 @@ export const metadata = kindFrom(page, {
   detail: 'Data that every node looks up: routes, queues, tenants.',
   keywords: ['routing', 'directory', 'catalog', 'topology', 'Mnesia', 'Khepri', 'Mria', 'Raft'],
   requires: ['Strong', 'All nodes agree on each entry.'],
-  it: 'the metadata',
+  subject: 'the metadata',
   normal: {
     runs: [],
     nodes: 5,
@@ -29,7 +29,7 @@ export const metadata = kindFrom(page, {
       7,
       'For large tables that change all the time: each entry is on one node, and callers compute which.',
       {
-        busy: 'Each lookup is a call to another node.',
+        frequentReadDrawback: 'Each lookup is a call to another node.',
       },
     ],
     shards: [6, 'For entries that outlive their node and are too many for one database.'],

@@ -6,7 +6,7 @@ export const money: Kind = {
   detail: 'Balances, payments, a ledger.',
   keywords: ['payment', 'balance', 'ledger', 'wallet', 'account', 'transaction', 'billing', 'CP'],
   requires: ['Strong', 'No amount is spent twice, and no confirmed transfer is lost.'],
-  it: 'the ledger',
+  subject: 'the ledger',
   normal: { runs: ['postgres'], writesPerSecond: 100, days: 365 },
   fits: {
     postgres: [

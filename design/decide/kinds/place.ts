@@ -14,7 +14,7 @@ export const place = kindFrom(page, {
   detail: 'A limited number of members in a room, a team or a course.',
   keywords: ['capacity', 'membership', 'lobby', 'enrolment', 'RSVP', 'waitlist', 'licence', 'occupancy', 'spot'],
   requires: ['Strong', 'A room never has more holders than places.'],
-  it: 'the places',
+  subject: 'the places',
   normal: { runs: ['postgres'], twice: 'damage', survives: true },
   fits: {
     postgres: [10, 'A place is a row: it lasts through disconnects and deploys, with nothing to renew.', staleHolderPenalty],

@@ -6,7 +6,7 @@ export const presence = kindFrom(page, {
   detail: 'A list of people or devices, each with where and since when.',
   keywords: ['presence', 'online', 'Tracker', 'connected', 'heartbeat', 'CRDT'],
   requires: ['Eventual', 'The list converges on those who are connected.'],
-  it: 'who is online',
+  subject: 'who is online',
   normal: { runs: ['postgres'], writesPerSecond: 100, count: 10_000, nodes: 3 },
   obvious: ['presence'],
   fits: {

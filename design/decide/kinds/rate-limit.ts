@@ -12,7 +12,7 @@ export const rateLimit = kindFrom(page, {
   detail: 'A maximum number of requests per client and minute.',
   keywords: ['throttle', 'throttling', 'quota', 'Hammer', '429'],
   requires: ['Eventual', 'The limit holds approximately across nodes.'],
-  it: 'requests',
+  subject: 'requests',
   normal: { runs: ['postgres'], late: 'seconds', survives: false, nodes: 3, writesPerSecond: 100 },
   fits: {
     redis: [
@@ -31,7 +31,7 @@ export const rateLimit = kindFrom(page, {
       (answers) => ({
         ...approximateCountPenalty(answers),
         name: 'A counter on each node, broadcast to the others',
-        late: ['seconds', 'A client can pass the limit for a second.'],
+        propagationDelay: ['seconds', 'A client can pass the limit for a second.'],
         most: {
           nodes: [20, 'every node is told of every client'],
           writesPerSecond: [10_000, 'every node is told of every client'],

@@ -5,7 +5,7 @@ export const revocation = kindFrom(page, {
   detail: 'Signed tokens or keys that must stop working before they expire.',
   keywords: ['JWT', 'revoke', 'denylist', 'blocklist', 'blacklist', 'logout', 'Guardian', 'API key', 'ban'],
   requires: ['Eventual', 'Every node refuses a revoked token, within the delay that you accept.'],
-  it: 'revoked tokens',
+  subject: 'revoked tokens',
   normal: { runs: ['postgres'], late: 'now', reads: 'often', survives: true },
   fits: {
     postgres: [

@@ -10,7 +10,7 @@ export const session = kindFrom(page, {
   detail: 'Per-visitor state that lasts across requests.',
   keywords: ['login', 'auth', 'token', 'cookie', 'sticky'],
   requires: ['Eventual', 'Every node recognises a session.'],
-  it: 'sessions',
+  subject: 'sessions',
   normal: { runs: ['postgres'], anonymous: false, shared: false, regions: false },
   implied: ({ lives, offline, twice }) => ({ shared: lives === 'always' || offline === true || twice === 'merges' }),
   fits: {
@@ -21,8 +21,8 @@ export const session = kindFrom(page, {
       (answers) => ({
         ...cookieScopePenalty(answers),
         ...(answers.anonymous && {
-          sentence: (it) =>
-            `Keep ${it} in a signed cookie. Store a token on the server only for those who log in, so that it can be revoked.`,
+          sentence: (subject) =>
+            `Keep ${subject} in a signed cookie. Store a token on the server only for those who log in, so that it can be revoked.`,
         }),
       }),
     ],

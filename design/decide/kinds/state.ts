@@ -6,7 +6,7 @@ export const state: Kind = {
   detail: 'Any state that several nodes hold and change: compares consensus with merging.',
   keywords: ['Raft', 'CRDT', 'consensus', 'Paxos', 'Multi-Raft', 'CAP', 'CP', 'AP', 'linearizable', 'eventual consistency', 'replication'],
   requires: ['Strong', 'Two nodes never accept conflicting changes.'],
-  it: 'the state',
+  subject: 'the state',
   normal: { runs: [], twice: 'damage', offline: false, nodes: 3, regions: false, writesPerSecond: 100, gigabytes: 1 },
   implied: ({ offline }) => (offline ? { twice: 'merges' } : {}),
   notRedis: 'A failover can lose acknowledged writes, and a node that is cut off cannot write.',

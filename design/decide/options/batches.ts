@@ -6,6 +6,6 @@ export const batches = optionFrom(page, {
   decides: 'nobody',
   local: 'requests',
   keeps: 'disk',
-  late: ['seconds', 'Other nodes see a change only after it is flushed.'],
+  propagationDelay: ['seconds', 'Other nodes see a change only after it is flushed.'],
   least: { writesPerSecond: [100, 'a write for each change is simpler'] },
 });

@@ -4,6 +4,6 @@ import page from './counters-per-node.md';
 export const countersPerNode = optionFrom(page, {
   decides: 'nobody',
   connected: 'trusted',
-  late: ['seconds', 'The sum lags by a second or more.'],
+  propagationDelay: ['seconds', 'The sum lags by a second or more.'],
   keeps: 'memory',
 });

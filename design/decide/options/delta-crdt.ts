@@ -6,8 +6,8 @@ export const deltaCrdt = optionFrom(page, {
   decides: 'each-side',
   connected: 'trusted',
   keeps: 'copies',
-  late: ['seconds', 'Other nodes see a change a few hundred milliseconds later.'],
-  far: 'Every write is replicated to every region, over the least reliable links.',
+  propagationDelay: ['seconds', 'Other nodes see a change a few hundred milliseconds later.'],
+  multiRegionDrawback: 'Every write is replicated to every region, over the least reliable links.',
   most: {
     nodes: [20, 'every write is sent to every node'],
     count: [20_000, 'writes wait while a joining node syncs all of them'],

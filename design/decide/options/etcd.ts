@@ -6,7 +6,7 @@ export const etcd = optionFrom(page, {
   on: ['etcd'],
   decides: 'outside',
   keeps: 'disk',
-  far: 'Each write waits for a majority of its members.',
+  multiRegionDrawback: 'Each write waits for a majority of its members.',
   most: {
     writesPerSecond: [10_000, 'one Raft group orders everything'],
     gigabytes: [8, 'that is its recommended storage limit'],

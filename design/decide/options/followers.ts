@@ -6,7 +6,7 @@ export const followers = optionFrom(page, {
   mostVoters: 3,
   connected: 'trusted',
   keeps: 'disk',
-  far: 'Followers in other regions lag, and their writes wait.',
+  multiRegionDrawback: 'Followers in other regions lag, and their writes wait.',
   most: {
     writesPerSecond: [20_000, 'a few nodes order all writes, and every node receives them'],
     count: [1_000_000, 'every node holds every entry'],

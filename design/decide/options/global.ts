@@ -8,7 +8,7 @@ export const global = optionFrom(page, {
   decides: 'each-side',
   connected: 'trusted',
   keeps: 'memory',
-  far: 'Each registration locks the nodes of every region.',
+  multiRegionDrawback: 'Each registration locks the nodes of every region.',
   most: {
     nodes: [fullMeshLimit, 'each registration locks every node'],
     count: [1_000, 'each registration locks every node'],

@@ -5,7 +5,7 @@ export const gossip = optionFrom(page, {
   decides: 'each-side',
   connected: 'any',
   keeps: 'shared',
-  late: ['seconds', 'Other nodes can see a change seconds later.'],
+  propagationDelay: ['seconds', 'Other nodes can see a change seconds later.'],
   most: {
     writesPerSecond: [10_000, 'every change is sent to every node'],
     count: [1_000_000, 'every node holds every entry'],

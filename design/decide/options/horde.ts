@@ -6,8 +6,8 @@ export const horde = optionFrom(page, {
   decides: 'each-side',
   connected: 'trusted',
   keeps: 'copies',
-  late: ['seconds', 'Names replicate asynchronously: another node may not find a process that has just started.'],
-  far: 'Every change is sent to every member, in every region.',
+  propagationDelay: ['seconds', 'Names replicate asynchronously: another node may not find a process that has just started.'],
+  multiRegionDrawback: 'Every change is sent to every member, in every region.',
   most: {
     nodes: [30, 'every process is replicated to every member'],
     count: [20_000, 'every member tracks every process'],

@@ -5,5 +5,5 @@ export const keyValue = optionFrom(page, {
   on: ['store'],
   decides: 'outside',
   keeps: 'disk',
-  far: 'A conditional write waits for the region that owns the key, or for most of the regions.',
+  multiRegionDrawback: 'A conditional write waits for the region that owns the key, or for most of the regions.',
 });

@@ -6,7 +6,7 @@ export const khepri = optionFrom(page, {
   decides: 'majority',
   connected: 'trusted',
   keeps: 'disk',
-  far: 'Each write waits for a majority, which spans regions.',
+  multiRegionDrawback: 'Each write waits for a majority, which spans regions.',
   most: {
     nodes: [20, 'the leader sends each write to every member'],
     writesPerSecond: [5_000, 'one leader orders all writes'],

@@ -6,6 +6,6 @@ export const libcluster = optionFrom(page, {
   decides: 'nobody',
   connected: 'trusted',
   keeps: 'disk',
-  far: 'Every node connects to every node of the other regions, and packet loss there makes healthy nodes look dead.',
+  multiRegionDrawback: 'Every node connects to every node of the other regions, and packet loss there makes healthy nodes look dead.',
   most: { nodes: [fullMeshEnd, 'each node holds a connection to every other'] },
 });

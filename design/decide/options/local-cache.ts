@@ -5,7 +5,7 @@ import page from './local-cache.md';
 export const localCache = optionFrom(page, {
   decides: 'nobody',
   keeps: 'memory',
-  late: ['minutes', 'Each node returns its own copy until the expiry.'],
+  propagationDelay: ['minutes', 'Each node returns its own copy until the expiry.'],
   partition: cachex.partition,
   references: cachex.references,
 });

@@ -6,6 +6,6 @@ export const localProcess = optionFrom(page, {
   decides: 'outside',
   sends: 'Calls travel to the owner’s node, and fail while it is unreachable.',
   keeps: 'disk',
-  far: 'Each save waits for the primary: 50 to 200 ms.',
+  multiRegionDrawback: 'Each save waits for the primary: 50 to 200 ms.',
   most: { writesPerSecond: [10_000, 'each start and each save is a write to one primary'] },
 });

@@ -7,7 +7,7 @@ export const mnesia = optionFrom(page, {
   quorumSetting: 'majority: true',
   connected: 'trusted',
   keeps: 'disk',
-  far: 'Each transaction locks rows on replicas in every region.',
+  multiRegionDrawback: 'Each transaction locks rows on replicas in every region.',
   most: {
     nodes: [10, 'each transaction locks rows on every replica'],
     writesPerSecond: [5_000, 'each transaction locks rows on every replica'],

@@ -5,8 +5,8 @@ export const mria = optionFrom(page, {
   decides: 'each-side',
   connected: 'trusted',
   keeps: 'shared',
-  late: ['seconds', 'Replicants lag slightly behind the core nodes.'],
-  far: 'Each write waits for the core nodes, which belong in one region.',
+  propagationDelay: ['seconds', 'Replicants lag slightly behind the core nodes.'],
+  multiRegionDrawback: 'Each write waits for the core nodes, which belong in one region.',
   most: {
     writesPerSecond: [100_000, 'every node applies every change'],
     count: [100_000_000, 'every node holds every entry'],

@@ -5,6 +5,6 @@ export const polling = optionFrom(page, {
   decides: 'nobody',
   cutOff: 'refuse',
   keeps: 'disk',
-  late: ['minutes', 'A change arrives with the next fetch, up to about a minute later.'],
+  propagationDelay: ['minutes', 'A change arrives with the next fetch, up to about a minute later.'],
   most: { writesPerSecond: [1, 'each change is a new version of the whole file'], gigabytes: [1, 'each node fetches all of it'] },
 });

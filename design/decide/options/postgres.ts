@@ -6,7 +6,7 @@ export const postgres = optionFrom(page, {
   on: ['postgres'],
   decides: 'outside',
   keeps: 'disk',
-  far: 'Each query from another region waits for the primary: 50 to 200 ms.',
+  multiRegionDrawback: 'Each query from another region waits for the primary: 50 to 200 ms.',
   most: {
     writesPerSecond: [20_000, 'one primary orders all writes'],
     gigabytes: [20_000, 'one primary holds all of it'],

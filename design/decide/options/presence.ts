@@ -7,7 +7,7 @@ export const presence = optionFrom(page, {
   decides: 'each-side',
   connected: 'trusted',
   keeps: 'memory',
-  far: 'Every entry is replicated to every region.',
+  multiRegionDrawback: 'Every entry is replicated to every region.',
   most: {
     nodes: [fullMeshLimit, 'every node exchanges heartbeats with every other'],
     count: [50_000, 'every node holds every entry, and teams saw it fail at 80,000'],

@@ -12,13 +12,13 @@ export const pubsubCache = optionFrom(page, {
   sends: 'Invalidations travel between the nodes: one that is cut off serves its old copies.',
   local: 'reads',
   keeps: 'disk',
-  late: ['seconds', 'A node may briefly return a stale copy.'],
+  propagationDelay: ['seconds', 'A node may briefly return a stale copy.'],
   most: limits,
   without: {
     'no-cluster': {
       why: 'Each node reads its own copy, and loads it again when it expires.',
       most: { ...limits, writesPerSecond: [1_000, 'the copies would nearly always be stale'] },
-      late: ['seconds', 'A change arrives when the copy expires.'],
+      propagationDelay: ['seconds', 'A change arrives when the copy expires.'],
     },
   },
 });

@@ -7,7 +7,7 @@ export const pubsub = optionFrom(page, {
   decides: 'each-side',
   connected: 'trusted',
   keeps: 'memory',
-  far: 'Each message crosses to another region once per node there, and a slow link blocks the senders.',
+  multiRegionDrawback: 'Each message crosses to another region once per node there, and a slow link blocks the senders.',
   most: {
     nodes: [fullMeshEnd, 'every message goes to every node'],
     writesPerSecond: [50_000, 'every message goes to every node'],

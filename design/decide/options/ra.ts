@@ -6,7 +6,7 @@ export const ra = optionFrom(page, {
   decides: 'majority',
   connected: 'trusted',
   keeps: 'disk',
-  far: 'Each write waits for a majority, which spans regions.',
+  multiRegionDrawback: 'Each write waits for a majority, which spans regions.',
   most: {
     writesPerSecond: [100_000, 'one leader orders every command'],
     gigabytes: [100, 'each voter holds the state in memory'],

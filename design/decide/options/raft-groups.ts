@@ -7,7 +7,7 @@ export const raftGroups = optionFrom(page, {
   mostVoters: 3,
   connected: 'trusted',
   keeps: 'disk',
-  far: 'Each write waits for a majority, which may span regions.',
+  multiRegionDrawback: 'Each write waits for a majority, which may span regions.',
   least: { nodes: [3, 'one or two members tolerate no failure'] },
   references: ra.references,
 });

@@ -6,8 +6,8 @@ export const readReplicas = optionFrom(page, {
   decides: 'outside',
   local: 'requests',
   keeps: 'disk',
-  late: ['seconds', 'A replica lags behind the primary.'],
-  near: 'With users in one region, a replica is no closer than the primary.',
+  propagationDelay: ['seconds', 'A replica lags behind the primary.'],
+  singleRegionDrawback: 'With users in one region, a replica is no closer than the primary.',
   most: {
     writesPerSecond: [20_000, 'one primary orders all writes'],
     gigabytes: [20_000, 'each replica holds all of it'],

@@ -6,7 +6,7 @@ export const redis = optionFrom(page, {
   on: ['redis'],
   decides: 'outside',
   keeps: 'shared',
-  far: 'Each command from another region waits for the primary: 50 to 200 ms.',
+  multiRegionDrawback: 'Each command from another region waits for the primary: 50 to 200 ms.',
   most: {
     writesPerSecond: [100_000, 'one thread executes all commands'],
     gigabytes: [500, 'all of it is in memory'],

@@ -7,7 +7,7 @@ export const sessionRows = optionFrom(page, {
   decides: 'outside',
   sends: 'A logout closes open sockets by a broadcast, which a node that is cut off misses.',
   keeps: 'disk',
-  far: 'Each request from another region queries the primary first.',
+  multiRegionDrawback: 'Each request from another region queries the primary first.',
   most: { writesPerSecond: [10_000, 'each login is a write to one primary'] },
   partition: postgres.partition,
 });

@@ -4,5 +4,5 @@ import page from './share-per-node.md';
 export const sharePerNode = optionFrom(page, {
   decides: 'nobody',
   keeps: 'memory',
-  late: ['seconds', 'A client that reaches several nodes gets more than one share.'],
+  propagationDelay: ['seconds', 'A client that reaches several nodes gets more than one share.'],
 });

@@ -7,8 +7,8 @@ export const syn = optionFrom(page, {
   decides: 'each-side',
   connected: 'trusted',
   keeps: 'memory',
-  late: ['seconds', 'Names replicate asynchronously: another node may not find a process that has just started.'],
-  far: 'Every name is replicated to every region.',
+  propagationDelay: ['seconds', 'Names replicate asynchronously: another node may not find a process that has just started.'],
+  multiRegionDrawback: 'Every name is replicated to every region.',
   most: {
     nodes: [fullMeshLimit, 'every name is sent to every node'],
     count: [1_000_000, 'every node holds every name'],

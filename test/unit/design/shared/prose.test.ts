@@ -158,8 +158,10 @@ test('every option has all its fields for every kind, under answers that make ea
   );
   assert.deepEqual(untried, []);
   for (const [id, option] of Object.entries(options))
-    for (const use of kindIds.flatMap((kind) => variants.map((answers) => ({ kind, answers, it: 'it', module: 'A.B', repo: 'A.Repo' })))) {
-      const texts = JSON.stringify([option.sentence(use.it, use.answers), option.guarantee(use), option.assessment(use)]);
+    for (const use of kindIds.flatMap((kind) =>
+      variants.map((answers) => ({ kind, answers, subject: 'it', module: 'A.B', repo: 'A.Repo' })),
+    )) {
+      const texts = JSON.stringify([option.sentence(use.subject, use.answers), option.guarantee(use), option.assessment(use)]);
       assert.doesNotMatch(texts, /\{\{[a-z]|"\*(?:If|Otherwise)/, `${id} for ${use.kind}`);
     }
 });
