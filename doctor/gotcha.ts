@@ -1,7 +1,7 @@
 /** A gotcha: an entry for the knowledge base that says what was wrong, what is right, and why it matters. Made from a finding or from a rule alone. */
 
 import type { FindingFacts, RuleFacts } from '../core/lint/evidence';
-import { escapeMarkdown, fencedCodeLines, joinLines, languageOf, links } from '../core/text/markdown';
+import { codeSpan, escapeMarkdown, fencedCodeLines, joinLines, languageOf, links } from '../core/text/markdown';
 import { lowercaseFirst } from '../core/text/words';
 import { type Section, slug } from '../design/shared/learnings';
 import { symptomsOfRule } from './symptoms';
@@ -16,7 +16,7 @@ export function gotchaOfFinding(finding: FindingFacts): Section {
   const { rule, message, path, line, before, after } = finding;
   return gotchaSection(
     rule,
-    [`**Problem**: ${message}`, '', `Found in \`${path}\`, line ${line}.`, ''],
+    [`**Problem**: ${message}`, '', `Found in ${codeSpan(path)}, line ${line}.`, ''],
     before,
     after ?? goodExample(rule, path),
     path,

@@ -1,5 +1,7 @@
 /** Generates the code for a decision from the Elixir templates in the subfolders. */
+
 import { recommendedVoters } from '../../core/libraries/quorum';
+import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import { optionFor, withAssumedAnswers } from '../decide/decide';
 import { stopsWhenIdle } from '../decide/facts';
@@ -61,7 +63,7 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
     return {
       ...empty,
       exists: true,
-      none: `This is the root of an umbrella. Generate the code in one of its applications, below \`${appsPath}\`.`,
+      none: `This is the root of an umbrella. Generate the code in one of its applications, below ${backtickedName(appsPath)}.`,
     };
   if (absent.includes('no-database') && recipe.needs.includes('postgrex'))
     return { ...empty, none: 'There is code for a SQL database only. With another store the steps are the same.' };
@@ -129,7 +131,7 @@ function unloadedSettingsOf(files: readonly CodeFile[], project: ProjectFacts): 
   const path = runtimeConfigOf(project);
   const isDistillery = project.deployment?.nodes.some(({ startedBy }) => startedBy === 'distillery');
   if (!isDistillery || !files.some((file) => file.path === path && !file.edit)) return undefined;
-  return `Distillery builds this release, and does not load \`${path}\`, where the settings of this code belong. Move to \`mix release\`, and generate the code again.`;
+  return `Distillery builds this release, and does not load ${backtickedName(path)}, where the settings of this code belong. Move to \`mix release\`, and generate the code again.`;
 }
 
 const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';
@@ -141,7 +143,7 @@ function flameNote({ disks, requiresList }: Pick<DeploymentNeeds, 'disks' | 'req
 }
 
 const unparsedNote = (path: string): string =>
-  `\`${path}\` could not be parsed, so the code and steps ignore it. If it deploys this project, correct it, answer “Where do the nodes run?”, and generate the code again.`;
+  `${backtickedName(path)} could not be parsed, so the code and steps ignore it. If it deploys this project, correct it, answer “Where do the nodes run?”, and generate the code again.`;
 
 function noCode(name: string, project: ProjectFacts): GeneratedCode {
   const { module, repo } = namesOf(project);

@@ -1,6 +1,8 @@
 /** Compares the Elixir that a project pins with the one that generated code needs. */
+
 import type { ElixirPin } from '../../core/libraries/release-setup';
 import { compareVersions } from '../../core/libraries/versions';
+import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import type { GeneratedCode, MixProjectReader } from './types';
 
@@ -18,7 +20,7 @@ export async function buildpackPins(root: string, read: MixProjectReader['read']
 /** Refuses the files if a pinned Elixir cannot run them, and adds a note if they were not tested on it. */
 export function withElixirChecked(code: GeneratedCode, pins: readonly ElixirPin[] = []): GeneratedCode {
   const olderThan = (least: string) => pins.filter(({ version }) => compareVersions(version, least) < 0);
-  const places = new Set(olderThan(oldestTested).map(({ path, version }) => `\`${path}\` pins Elixir ${version}`));
+  const places = new Set(olderThan(oldestTested).map(({ path, version }) => `${backtickedName(path)} pins Elixir ${version}`));
   if (places.size === 0 || code.files.length === 0) return code;
   const pinned = joinWithAnd([...places]);
   if (olderThan(required).length === 0)

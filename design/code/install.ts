@@ -195,7 +195,7 @@ function addChildren(children: readonly string[], paths: readonly string[], serv
     return void draft.notes.push(`The list of your application's children was not found. Add ${list} to it.`);
   }
   if (found === undefined) draft.create(path, edited, 'The supervision tree.');
-  else draft.edit(path, edited, 'Starts it.');
+  else draft.edit(path, edited, 'Adds the new processes to the supervision tree.');
   if (hasCallback) return;
   const module = /\bdefmodule\s+([\w.]+)/.exec(edited)?.[1] ?? write('MyApp.Application');
   const withModule = withCallbackModule(mix, module);

@@ -1,4 +1,5 @@
 /** The number of nodes that a project's files state: in its deployment, or in the settings of a generated store. */
+import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import { nodesOn, productionCodeOf } from './deployment/existing';
 import { stampedPlatformOf } from './deployment/stamp';
@@ -13,7 +14,10 @@ const minReplicas = 3;
 
 /** The wizard asks for the maximum, so the largest number counts. Empty if no file states one. */
 export function nodeCountOf(project: ProjectFacts): Partial<NodeCount> {
-  const members = { nodes: requiredCountIn(productionCodeOf(project)), nodesSource: `the members in \`${runtimeConfigOf(project)}\`` };
+  const members = {
+    nodes: requiredCountIn(productionCodeOf(project)),
+    nodesSource: `the members in ${backtickedName(runtimeConfigOf(project))}`,
+  };
   return [...deployedCountsOf(project), members].filter(({ nodes }) => nodes > 0).sort((a, b) => b.nodes - a.nodes)[0] ?? {};
 }
 
@@ -30,6 +34,6 @@ function deployedCountsOf(project: ProjectFacts): readonly NodeCount[] {
   const sizes = [...workloads.values()].map((one) => one.maxReplicas ?? (one.platform === 'compose' ? (one.replicas ?? 1) : Number.NaN));
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const isGenerated = stampedPlatformOf(project.files.get(main.path) ?? '') !== undefined;
-  const paths = [...new Set(containers.map(({ autoscaler, path }) => `\`${autoscaler?.path ?? path}\``))];
+  const paths = [...new Set(containers.map(({ autoscaler, path }) => `${backtickedName(autoscaler?.path ?? path)}`))];
   return total >= (isGenerated ? 1 : minReplicas) ? [{ nodes: total, nodesSource: `the replicas in ${joinWithAnd(paths)}` }] : [];
 }

@@ -1,6 +1,8 @@
 /** Reads the facts that code generation needs from a Mix project's files. */
+
 import { byAddress } from '../../core/libraries/libcluster';
 import { readLockedVersions } from '../../core/libraries/versions';
+import { backtickedName } from '../../core/text/markdown';
 import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
 import { readDefinedNames } from './defined';
@@ -117,7 +119,7 @@ function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: re
   if (find(/\bKubernetes\.DNSSRV\b|\bmode:\s*:hostname\b/g).length > 0) return undefined;
   const strategies = find(/\bCluster\.Strategy\.[\w.]+/g);
   const [found] = strategies.length > 0 ? strategies.filter(({ name }) => byAddress.test(name)) : find(/\bDNSCluster\b/g);
-  return found && `\`${found.name.replace('Cluster.Strategy.', '')}\` in \`${found.path}\``;
+  return found && `\`${found.name.replace('Cluster.Strategy.', '')}\` in ${backtickedName(found.path)}`;
 }
 
 function withoutDefaultTopologies(text: string): string {

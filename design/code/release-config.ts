@@ -1,4 +1,5 @@
 /** Which file a release loads its settings from, and how development and tests get them if Mix does not load that file. */
+import { backtickedName } from '../../core/text/markdown';
 import type { Draft } from './draft';
 import { withoutGuards } from './release-guard';
 import { listAt, maskLiterals, slice } from './source';
@@ -38,7 +39,7 @@ export function completeRuntimeSettings(added: GeneratedCode['configuration'], p
   if (!draft.files.some(({ path }) => path === runtime)) return;
   if (runtimeConfigPath === false)
     draft.notes.push(
-      `mix.exs sets \`runtime_config_path\`, so a release may not load \`${runtime}\`. Copy the new settings to the file that it loads.`,
+      `mix.exs sets \`runtime_config_path\`, so a release may not load ${backtickedName(runtime)}. Copy the new settings to the file that it loads.`,
     );
   if (runtime === `${configFolder}/runtime.exs`) return;
 
@@ -48,9 +49,9 @@ export function completeRuntimeSettings(added: GeneratedCode['configuration'], p
   const blocks = added
     .flatMap(({ path, text }) => (path === runtime ? withoutGuards(text).replace(productionOnly, '').trim() : []))
     .filter((block) => !before.includes(block));
-  draft.notes.push(`The new settings are in \`${runtime}\`, which your release loads. They need Elixir 1.11 or later.`);
+  draft.notes.push(`The new settings are in ${backtickedName(runtime)}, which your release loads. They need Elixir 1.11 or later.`);
   if (blocks.length === 0) return;
-  draft.edit(local, `${[before.trimEnd(), ...blocks].join('\n\n')}\n`, 'The same settings for development and tests.');
+  draft.edit(local, `${[before.trimEnd(), ...blocks].join('\n\n')}\n`, 'Repeats the settings for development and tests.');
   const text = draft.read(main) ?? 'import Config\n';
   const load = `if Mix.env() in [:dev, :test], do: import_config("${localConfigName}")`;
   if (!text.includes(localConfigName)) draft.edit(main, `${text.trimEnd()}\n\n${load}\n`, `Loads ${localConfigName}.`);

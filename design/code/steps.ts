@@ -1,4 +1,5 @@
 /** The steps after a design: those that its code leaves to the user, and the option's own, adapted for a design that has no code. */
+import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import type { KindId, OptionId } from '../decide/ids';
 import type { Recommendation } from '../decide/types';
@@ -40,13 +41,15 @@ export function remainingSteps(
 ): readonly string[] {
   const has = (status: string) => requirements.some((one) => one.status === status);
   const asksPlatform = needs !== undefined && !needs.platform && (has('unknown') || has('not-met'));
-  const unused = (needs?.unusedPaths ?? []).slice(0, 5).map((path) => `\`${path}\``);
+  const unused = (needs?.unusedPaths ?? []).slice(0, 5).map((path) => backtickedName(path));
   const elsewhere =
     unused.length > 0 ? ` The answer may be in ${joinWithAnd(unused)}, which Netsplit does not read or could not tie to this release.` : '';
   return [
     ...notes.filter(fetchesPackages),
     ...notes.filter((note) => !fetchesPackages(note) && !formsGroup(note) && !needs?.deploymentSteps.includes(note)),
-    ...[...new Set(manual.map(({ path }) => path))].map((path) => `Make the change by hand that the wizard shows for \`${path}\`.`),
+    ...[...new Set(manual.map(({ path }) => path))].map(
+      (path) => `Make the change by hand that the wizard shows for ${backtickedName(path)}.`,
+    ),
     ...local,
     ...(asksPlatform
       ? [

@@ -6,12 +6,12 @@ import type { TestCoverage } from './types';
 
 /** What the suites' lists of `suites.json` mean, the strongest first. `npm run generate` writes them from the tests. */
 const coverageByList: readonly (readonly [readonly string[], TestCoverage])[] = [
-  [suites.ci.drills, { level: 'nodes', text: 'Netsplit’s CI drills it on real nodes.' }],
-  [suites.hex.drills, { level: 'library', text: 'Netsplit’s library suite drills it on real nodes, outside CI.' }],
-  [suites.ci.runs, { level: 'nodes', text: 'Netsplit’s CI runs it, without a drill.' }],
+  [suites.ci.drills, { level: 'nodes', text: 'Netsplit’s CI fault-tests this on real nodes.' }],
+  [suites.hex.drills, { level: 'library', text: 'Netsplit’s library suite fault-tests this on real nodes, outside CI.' }],
+  [suites.ci.runs, { level: 'nodes', text: 'Netsplit’s CI runs it, without fault tests.' }],
   [suites.hex.runs, { level: 'library', text: 'Netsplit’s library suite runs it on the real libraries, outside CI.' }],
   [suites.sql, { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL, with stand-ins for its libraries.' }],
-  [suites.otp, { level: 'nodes', text: 'Netsplit’s CI runs it, without a drill.' }],
+  [suites.otp, { level: 'nodes', text: 'Netsplit’s CI runs it, without fault tests.' }],
   [suites.standIns, { level: 'compiled', text: 'Netsplit’s CI runs it with stand-ins for its libraries.' }],
 ];
 

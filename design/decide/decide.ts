@@ -112,7 +112,7 @@ function capChoiceOf(use: UseCase, answers: Answers, selected: OptionId): CapCho
   const outcome = (partition: CapAnswer) => {
     const changed = { ...use, answers: withAssumedAnswers(kind, { ...answers, partition }) };
     const [best] = rank(changed);
-    const unfit = conflictLesson(changed) ? 'only compromises remain' : 'nothing fits yet';
+    const unfit = conflictLesson(changed) ? 'Netsplit lists compromises instead' : 'nothing fits yet';
     const result = isGoodFit(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : unfit;
     return `With \`partition: ${partition}\`, ${result}.`;
   };
@@ -184,8 +184,10 @@ export function headlineOf({ capShortfall, situation }: Decision, { sentence }: 
 /** Returns the situation's use case with defaults filled in, or undefined if its kind is not known yet. */
 export function useCaseOf(situation: Situation): UseCase | undefined {
   const { kind, name } = situation;
+  // Sentences mark code with backticks, so an unpaired one in the name would turn the rest of a sentence into code.
+  const subject = name?.replace(/(`[^`]*`)|`/g, (_, span?: string) => span ?? "'");
   return isKind(kind)
-    ? { kind, subject: name ?? kinds[kind].subject, answers: withAssumedAnswers(kinds[kind], answersOf(situation)) }
+    ? { kind, subject: subject ?? kinds[kind].subject, answers: withAssumedAnswers(kinds[kind], answersOf(situation)) }
     : undefined;
 }
 
@@ -198,7 +200,7 @@ function toRecommendation(ranked: RankedOption, use: UseCase): Recommendation {
   const { sentence, steps, watch, references } = option;
   const partition = partitionOf(option, option.guarantee(use), use.answers);
   const [worst] = ranked.drawbacks;
-  const why = worst === undefined ? ranked.reason : `${ranked.reason} ${ranked.ruledOut ? 'Ruled out' : 'Drawback'}: ${worst}`;
+  const why = worst === undefined ? ranked.reason : `${ranked.reason} ${ranked.ruledOut ? 'Unmet requirement' : 'Drawback'}: ${worst}`;
   const isOtherSql = option.on?.includes('postgres') && use.answers.runs?.includes('mysql');
   const dialect = isOtherSql ? ' You run MySQL or SQL Server: translate the PostgreSQL statements and settings named here.' : '';
   return {

@@ -267,7 +267,7 @@ function penaltiesFor(option: Option, answers: Answers): readonly ScorePenalty[]
     [
       isMissing,
       Math.min(...(on ?? []).map((service) => services[service].effort)),
-      `You would have to run ${serviceNamesOf(option)} for it.`,
+      `You would have to run ${serviceNamesOf(option)} as well.`,
     ],
     [
       decides === 'majority' && (runs.includes('postgres') || runs.includes('store')),

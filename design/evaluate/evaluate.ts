@@ -103,7 +103,9 @@ function rationaleOf(use: NamedUseCase, decision: Decision, selected: Recommenda
   const rival = rivalIn(decision);
   return [
     `${consistencyFitText(use, guarantee)} ${guarantee.scope}`,
-    ...(ranked ? [ranked.reason, ...ranked.drawbacks.map((drawback) => `${ranked.ruledOut ? 'Ruled out' : 'Drawback'}: ${drawback}`)] : []),
+    ...(ranked
+      ? [ranked.reason, ...ranked.drawbacks.map((drawback) => `${ranked.ruledOut ? 'Unmet requirement' : 'Drawback'}: ${drawback}`)]
+      : []),
     ...withinLimitsSentences(optionFor(kinds[use.kind], selected.option as OptionId, use.answers), use),
     ...(rival
       ? [

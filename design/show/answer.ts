@@ -83,7 +83,7 @@ function renderSummary({ decision, selected, code: { module, files } }: Report, 
   // The shortest form has no words to spare.
   const introducesModule = most > 1 && files.length > 0 && [...steps, ...watch].some(namesGeneratedCode);
   return joinLines([
-    `**Decision**: ${proseMarkdown(headlineOf(decision, selected))}`,
+    `**${chosen?.ruledOut ? 'Your choice, not recommended' : 'Decision'}**: ${proseMarkdown(headlineOf(decision, selected))}`,
     '',
     `**Score**: ${scoreLine(selected)}`,
     '',
@@ -116,7 +116,7 @@ function codeLines(code: GeneratedCode): readonly string[] {
   if (!shown) return [];
   if ('none' in shown) return [`**Code**: ${proseMarkdown(shown.none)}`, ''];
   const about = [shown.start, code.tested && proseMarkdown(code.tested.text)].filter((text) => text !== undefined);
-  return [[`**Code**: \`${shown.path}\`.`, ...about].join(' '), '', ...fencedCodeLines(languageOf(shown.path), excerpt(shown.text))];
+  return [[`**Code**: ${codeSpan(shown.path)}.`, ...about].join(' '), '', ...fencedCodeLines(languageOf(shown.path), excerpt(shown.text))];
 }
 
 function titledBlock(title: string, lines: readonly string[]): readonly string[] {

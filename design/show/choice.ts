@@ -6,7 +6,7 @@ import { kinds } from '../decide/kinds/index';
 import { options } from '../decide/options/index';
 import { answersOf, clauseOf, type QuestionId, questions } from '../decide/questions';
 import { isMapping, readSituation } from '../decide/situation';
-import type { Situation } from '../decide/types';
+import type { AnswerValue, Situation } from '../decide/types';
 import { lettersOf, readEmbeddedData } from '../shared/learnings';
 
 export interface SavedChoice {
@@ -65,8 +65,10 @@ export function assumptionsOf(situation: Situation): Situation {
 
 /** Parses the assumptions of an older record from its sentences, such as `Duplicates do no harm. If …`. */
 function parseLegacyAssumptions(text: string, situation: Situation): Situation {
+  const states = (id: QuestionId, value: AnswerValue) =>
+    text.includes(` ${capitalize(legacyClauses[id]?.[String(value)] ?? clauseOf(id, value))}. If `);
   const listed = (Object.keys(assumptionsOf(situation)) as QuestionId[]).flatMap((id) =>
-    questions[id].usual.filter(([value]) => text.includes(` ${capitalize(clauseOf(id, value))}. If `)).map(([value]) => [id, value]),
+    questions[id].usual.filter(([value]) => states(id, value)).map(([value]) => [id, value]),
   );
   return readSituation(Object.fromEntries(listed)).situation;
 }
@@ -121,4 +123,22 @@ const formerNames: Partial<Record<OptionId, readonly string[]>> = {
   'ring-copies': ['Hash ring, with copies on other nodes'],
   'share-per-node': ['A share for each node'],
   yjs: ['Document CRDT with Yjs (y_ex)'],
+};
+
+/** How records without stored assumptions worded an answer. Add the old clause here when you reword one. */
+const legacyClauses: Partial<Record<QuestionId, Readonly<Record<string, string>>>> = {
+  survives: { true: 'it must survive a deploy', false: 'it may be lost or can be rebuilt' },
+  rolling: { false: 'it must survive a stop of all nodes' },
+  offline: { false: 'writes may wait for a connection' },
+  alone: { true: 'each node can do it for itself', false: 'the nodes need each other for it' },
+  shared: { true: 'other devices or the server itself read it', false: 'only requests of one browser read it' },
+  late: { now: 'nothing may be late' },
+  reads: { seldom: 'it is read about as often as it changes', often: 'nearly every request reads it' },
+  ordered: { true: 'their order matters', false: 'they may come in any order' },
+  lives: {
+    'on-demand': 'a call starts each, on any node',
+    always: 'they must run without callers',
+    pinned: 'they must stay where they started',
+    'on-demand-pinned': 'a call starts each, and it must stay there',
+  },
 };

@@ -1,5 +1,5 @@
 /** Renders a design's requirements of the deployment, and the steps that remain, as Markdown and as plain text. */
-import { codeSpan, fencedCodeLines, languageOf, proseMarkdown } from '../../core/text/markdown';
+import { backtickedName, codeSpan, fencedCodeLines, languageOf, proseMarkdown } from '../../core/text/markdown';
 import type { RequirementResult } from '../code/requirements/types';
 import { indented } from '../code/source';
 import type { GeneratedCode } from '../code/types';
@@ -8,7 +8,7 @@ export const requirementsTitle = 'What the deployment must do';
 
 const labels: Readonly<Record<RequirementResult['status'], string>> = { 'not-met': 'Not met', unknown: 'Unknown', met: 'Met' };
 
-const placeText = ({ place }: RequirementResult): string => (place ? ` (\`${place.path}:${place.line}\`)` : '');
+const placeText = ({ place }: RequirementResult): string => (place ? ` (${backtickedName(`${place.path}:${place.line}`)})` : '');
 
 /** The result in one line. Only a met requirement has its reason in it. */
 export function headlineOf(result: RequirementResult): string {
@@ -26,7 +26,8 @@ export function detailsOf({ status, reason, check, advice }: RequirementResult):
   ];
 }
 
-export const exampleTitleOf = (path: string | undefined): string => (path ? `In \`${path}\`:` : 'In the deployment’s settings:');
+export const exampleTitleOf = (path: string | undefined): string =>
+  path ? `In ${backtickedName(path)}:` : 'In the deployment’s settings:';
 
 export function requirementsText({ requirements = [] }: GeneratedCode): string {
   return requirements

@@ -63,7 +63,7 @@ export function requirements({ decision: { assumed, situation, capChoice }, eval
         .slice(0, maxQuestionsAsked)
         .map(({ question, text, otherwise }) =>
           scaleQuestions.includes(question)
-            ? { label: 'Beyond its range, for example', text: otherwise }
+            ? { label: 'At another scale', text: otherwise }
             : { label: 'Assumed', text: `${text} ${otherwise}` },
         ),
     ]),
@@ -94,7 +94,7 @@ export function prosAndCons(evaluation: Evaluation, level: number): Lines {
         level,
         `${proseMarkdown(one.name)} (${capLabel(one.guarantee)})`,
         proseBullets([
-          `Fit score: ${scoreLabel(one)}. ${one.why}`,
+          `Fit score: ${one.ruledOut && one.option === evaluation.option ? '0/10, with an unmet requirement' : scoreLabel(one)}. ${one.why}`,
           `Pro: ${firstNonRedundant(one.why, one.pros)}`,
           `Con: ${firstNonRedundant(one.why, one.cons)}`,
         ]),
@@ -199,5 +199,5 @@ function mergeListingsByFile(all: readonly Listing[]): readonly Listing[] {
 }
 
 function listing({ path, text }: Listing): Lines {
-  return [`\`${path}\`:`, '', ...fencedCodeLines(languageOf(path), text)];
+  return [`${codeSpan(path)}:`, '', ...fencedCodeLines(languageOf(path), text)];
 }

@@ -227,7 +227,7 @@ test('decide infers answers from the project, and asks only questions that can c
   const cart = await call('decide', { kind: 'cart' });
   assert.match(cart.text, /^Keep carts in a `DeltaCrdt/);
   assert.match(cart.text, /\nOthers: `redis` 7, .+\nCAP: AP, eventual\. /);
-  assert.match(cart.text, /\nAsk next: .+ \(`survives`\) If it must survive a deploy, choose “Redis”\.$/);
+  assert.match(cart.text, /\nAsk next: .+ \(`survives`\) If the data must survive a deploy, choose “Redis”\.$/);
   assert.match(
     (await call('decide', { kind: 'cart', option: 'ra', full: true })).text,
     /against the recommendation: \*\*Raft[\s\S]*# Rollback/,

@@ -1,5 +1,5 @@
 /** The parts of the MCP tool `decide`'s answer that concern generated code and missing services. */
-import { fencedCodeLines, languageOf, numberedList } from '../../../core/text/markdown';
+import { codeSpan, fencedCodeLines, languageOf, numberedList } from '../../../core/text/markdown';
 import { childrenToStartText } from '../../../design/code/code';
 import { isUnedited } from '../../../design/code/deployment/stamp';
 import { dependencyText } from '../../../design/code/mix-file';
@@ -31,8 +31,8 @@ export function codeMarkdown(code: GeneratedCode): string {
   const requirements = code.requirements ? [`${requirementsTitle}:`, ...requirementLines(code)] : [];
   const steps = numberedList([childrenToStartText(code) ?? [], remainingSteps(code, { howToAnswer: ' (`platform`)' })].flat());
   if (code.files.length === 0 && !code.manual)
-    return [`There is no code for this decision. ${code.none ?? ''}`.trimEnd(), ...requirements, ...steps].join('\n').trimEnd();
-  const block = (title: string, path: string, text: string) => [`${title} \`${path}\`:`, ...fencedCodeLines(languageOf(path), text)];
+    return [`No files were generated. ${code.none ?? ''}`.trimEnd(), ...requirements, ...steps].join('\n').trimEnd();
+  const block = (title: string, path: string, text: string) => [`${title} ${codeSpan(path)}:`, ...fencedCodeLines(languageOf(path), text)];
   const settingsPaths = code.configuration.map(({ path }) => path);
   return [
     'Nothing was written.',

@@ -50,7 +50,7 @@ export async function writeCode(
   for (const file of created) own.add(file.path);
 
   const listed = (files: readonly CodeFile[]) => files.map((file) => `${shown(file)}: ${file.what}`);
-  const none = `there is no code for this decision. ${code.none ?? ''}`.trimEnd();
+  const none = `wrote no files. ${code.none ?? ''}`.trimEnd();
   const start = apply && edited.length > 0 ? undefined : childrenToStartText(code);
   host.note(
     [

@@ -1,5 +1,6 @@
 /** Kubernetes: a headless Service, with a Deployment whose nodes are named by address, or a StatefulSet whose nodes keep their names. */
 
+import { backtickedName } from '../../../core/text/markdown';
 import { indented } from '../source';
 import { probeFor } from '../startup-probe/probe';
 import type { CodeFile } from '../types';
@@ -95,7 +96,7 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
     const file = `${service.replace(/(?:-headless)?$/, '-headless')}.yaml`;
     manifests.push({ path: folder + file, text: headlessService(service, workload?.namespace, labels), what: 'Lists the pods in DNS.' });
     const kustomization = paths.find((one) => one.startsWith(`${folder}kustomization.`));
-    if (kustomization) notes.push(`Add \`${file}\` to \`resources\` in \`${kustomization}\`.`);
+    if (kustomization) notes.push(`Add ${backtickedName(file)} to \`resources\` in ${backtickedName(kustomization)}.`);
   }
   if (isUsers) return { manifests, notes };
 
@@ -103,7 +104,7 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
   const kind = `kind: ${isStateful ? 'StatefulSet' : 'Deployment'}`;
   const text = lines('apiVersion: apps/v1', kind, block('metadata', `name: ${name}`), workloadSpec(cluster, resources));
   manifests.push({ path, text, what: isStateful ? 'Runs the nodes, each with a stable name.' : 'Runs the nodes.' });
-  notes.push(`Put your image, and the other variables that your application needs, into \`${path}\`.`);
+  notes.push(`Put your image, and the other variables that your application needs, into ${backtickedName(path)}.`);
   if (cluster.isStable && !cluster.deployed[0]?.executable)
     notes.push('In the `startupProbe`, set the path that the release has in your image. With a wrong path, no pod becomes ready.');
   if (isStateful) notes.push('If the cluster’s domain is not `cluster.local`, set `CLUSTER_DOMAIN`, and change it in the start script.');

@@ -1,4 +1,5 @@
 /** Writes a plan into the draft of a project. It changes no start script or manifest of the user's. */
+import { backtickedName } from '../../../core/text/markdown';
 import { joinWithAnd } from '../../../core/text/words';
 import type { Platform } from '../../decide/questions';
 import { withNamedMembers } from '../cluster-size';
@@ -15,7 +16,7 @@ import { scriptLines } from './script';
 import { isUnedited, stamped } from './stamp';
 import { developmentSettings, literalNodes, nodesFromEnvironment, requiredNodes } from './topology';
 
-const purpose = 'How the nodes find each other.';
+const purpose = 'Configures node discovery.';
 
 /** Replaces the sample members in a configuration with those of the plan. */
 export function withPlannedMembers(text: string, { cluster: { listed, isStable, members, nodes }, target }: Plan): string {
@@ -34,7 +35,7 @@ export function writeDeployment(plan: Plan, install: InstallTarget, steps: strin
   const runtime = runtimeConfigOf(project);
   const addition = writeDiscovery(plan, runtime, install);
   const text = draft.read(runtime);
-  if (text !== undefined && target) draft.edit(runtime, withPlannedMembers(text, plan), 'The names of the members.');
+  if (text !== undefined && target) draft.edit(runtime, withPlannedMembers(text, plan), 'Lists the members’ node names.');
   if (cluster.isStable && (target?.platform === 'kubernetes' || project.files.has(probePathOf(cluster.app))))
     addProbeModule(cluster.disks, install);
   // If the names that a discovery dials are not known, any name could be the wrong one.
@@ -57,7 +58,7 @@ export function notesForWorkloads(disks: readonly string[], paths: readonly stri
     'the same list of members',
     ...disks.map((disk) => `its own \`${disk}\``),
   ]);
-  const examples = ['a worker', ...new Set(paths.map((path) => `a service in \`${path}\``))].join(' or ');
+  const examples = ['a worker', ...new Set(paths.map((path) => `a service in ${backtickedName(path)}`))].join(' or ');
   const note = `Every workload that starts this release, such as ${examples}, now needs ${needs}. A migration that runs with \`eval\` does not.`;
   return disks.length > 0 ? [note] : [];
 }
@@ -92,7 +93,7 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
   if (unsuitable) {
     const isTopology = unsuitable.library === 'libcluster';
     const subject = isTopology ? 'The topology' : unsuitable.library === 'other' ? 'Your discovery' : '`DNSCluster`';
-    const problem = `${subject}${unsuitable.path ? ` in \`${unsuitable.path}\`` : ''} finds nodes that are named after their IP address, but the members need stable names.`;
+    const problem = `${subject}${unsuitable.path ? ` in ${backtickedName(unsuitable.path)}` : ''} finds nodes that are named after their IP address, but the members need stable names.`;
     if (isTopology || !mayAdd) {
       const start = 'Start `Cluster.Supervisor` with `Application.get_env(:libcluster, :topologies, [])`.';
       const isRead = /:libcluster,\s+:topologies/.test(productionCodeOf(project));
@@ -150,5 +151,5 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
   draft.notes.push(...(layout.notes ?? []));
   const written = (layout.manifests ?? []).filter(({ path }) => draft.read(path) !== project.files.get(path));
   if (written.length > 0)
-    draft.notes.push(`When you deploy, apply ${joinWithAnd(written.map(({ path }) => `\`${path}\``))} to the cluster.`);
+    draft.notes.push(`When you deploy, apply ${joinWithAnd(written.map(({ path }) => backtickedName(path)))} to the cluster.`);
 }

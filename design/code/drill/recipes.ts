@@ -13,7 +13,7 @@ export const drillNodesExpression = 'Enum.map(String.split(nodes, ","), &String.
  * those of the Mix environment during a drill.
  */
 export function withDrill(recipe: Recipe, template: string, settings?: string): Recipe {
-  const drill: RecipeFile = [drillPath, template, 'Checks its guarantee on real nodes that are cut off and stopped.'];
+  const drill: RecipeFile = [drillPath, template, 'Tests the design on real nodes, under partitions and node failures.'];
   return { ...recipe, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [drillConfigFile(settings)]), drill] };
 }
 
@@ -21,5 +21,5 @@ function drillConfigFile(settings: string): RecipeFile {
   const inDrill = `config_env() in [:dev, :test] && System.get_env("${drillVariable}")`;
   const condition = `${settings.includes(drillNodesExpression) ? 'nodes = ' : ''}${inDrill}`;
   const text = `import Config\n\n# In the nodes of \`netsplit drill\`, and never in production.\nif ${condition} do\n${settings.replace(/^(?=.)/gm, '  ')}\nend\n`;
-  return ['config/runtime.exs', text, 'The settings for a drill.'];
+  return ['config/runtime.exs', text, 'Configures the test nodes of `netsplit drill`.'];
 }

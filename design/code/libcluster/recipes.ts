@@ -6,7 +6,7 @@ import libcluster from './dns_poll.exs';
 
 export const recipes: Recipes = {
   other: {
-    pieces: [['config/runtime.exs', libcluster, 'How the nodes find each other.']],
+    pieces: [['config/runtime.exs', libcluster, 'Configures node discovery.']],
     children: [discoveryChild],
     needs: ['libcluster'],
   },

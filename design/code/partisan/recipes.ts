@@ -10,7 +10,7 @@ function partisanRecipe(config: string, ...notes: readonly string[]): Recipe {
   return {
     pieces: [
       [mainModulePath, partisanMessages, 'Broadcasts to every node.'],
-      ['config/runtime.exs', config, 'How the nodes find each other.'],
+      ['config/runtime.exs', config, 'Configures node discovery.'],
       ['lib/my_app/thing/peers.ex', peers, 'Joins the cluster, and joins it again after a partition.'],
     ],
     children: ['MyApp.Thing', 'MyApp.Thing.Peers'],

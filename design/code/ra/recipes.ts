@@ -36,7 +36,7 @@ export function raftRecipe(
       ['lib/my_app/thing/raft.ex', group, 'Runs the Raft group, independently of its state machine.'],
       ['lib/my_app/thing/group.ex', raftGroup, 'Calls the leader and changes members, with deadlines.'],
       ['lib/my_app/thing/machine.ex', raftMachine, 'Applies each command once.'],
-      ['config/runtime.exs', raftConfig, 'The nodes and the disk of the group.'],
+      ['config/runtime.exs', raftConfig, 'Sets the Raft members and their data directory.'],
       ...more,
     ],
     children: ['MyApp.Thing.Raft'],

@@ -46,7 +46,7 @@ export function addProbeModule(disks: readonly string[], { app, draft, project, 
   const wanted = checks.filter((check) => present.includes(check) || check.disks.some((disk) => disks.includes(disk)));
   // A module of this name without the function is reported as a collision.
   if (!before.includes(write('defmodule MyApp.StartupProbe do')) || !/^ *def check!(?:\(\))?(?: do|,)/m.test(before))
-    draft.create(path, render(wanted), 'Tells the startup probe whether this node is back.');
+    draft.create(path, render(wanted), 'Tells the startup probe whether this node has rejoined after a restart.');
   else if (before === render(present)) draft.edit(path, render(wanted), 'Waits for the new store too.');
   else
     for (const check of wanted.filter((one) => !present.includes(one)))

@@ -15,7 +15,7 @@ export const cart = kindFrom(page, {
     postgres: [10, 'Every node and device sees the same rows, and they survive a deploy.'],
     'delta-crdt': [
       9,
-      'Both sides of a partition accept changes, and the corrected map keeps items from either side.',
+      'Both sides of a partition accept changes, and the merge keeps items from either side.',
       ({ offline, twice, partition, shared }) => ({
         steps: [
           deltaCrdt.steps[0],
@@ -24,7 +24,7 @@ export const cart = kindFrom(page, {
         ],
         watch: [
           'Both sides of a partition can check out one cart: give the order an idempotency key.',
-          'It merges between nodes: an offline client must keep its changes and send them later.',
+          'Only nodes merge carts: an offline client must keep its changes and send them later.',
           ...deltaCrdt.watch.slice(0, 1),
         ],
         ...(!offline &&
@@ -32,7 +32,7 @@ export const cart = kindFrom(page, {
           twice !== 'merges' && {
             against: [
               2,
-              `Carts in memory can be lost, and here ${shared ? 'writes may wait for a connection' : 'only one browser needs each'}.`,
+              `Carts in memory can be lost: a needless risk when ${shared ? 'nobody writes while disconnected' : 'only one browser reads each cart'}.`,
             ],
           }),
       }),

@@ -15,12 +15,12 @@ export const data: Kind = {
     postgres: [
       10,
       'One database with backups is enough, for one node or for fifty.',
-      { frequentReadDrawback: 'Nearly every request reads it, and each would wait for a query.' },
+      { frequentReadDrawback: 'Nearly every request reads the data, and each would wait for a query.' },
     ],
     'key-value': [
       8,
       'Enough where records are only ever read by key.',
-      { frequentReadDrawback: 'Nearly every request reads it, and each would wait for the store.' },
+      { frequentReadDrawback: 'Nearly every request reads the data, and each would wait for the store.' },
     ],
     'read-replicas': [9, 'Fast reads in every region, but one more thing to run.'],
     shards: [7, 'Only worth it when one primary is full.'],

@@ -38,7 +38,7 @@ export const rateLimit = kindFrom(page, {
         },
       }),
     ],
-    'share-per-node': [9, 'Near enough behind an even load balancer, and no request waits.', approximateCountPenalty],
+    'share-per-node': [9, 'The limit roughly holds if load is spread evenly, and no request waits.', approximateCountPenalty],
     'hash-ring': [6, 'One owner counts each client, and each request asks it.'],
     'delta-crdt': [4, 'The sum arrives after the requests that it should have stopped.'],
     postgres: [

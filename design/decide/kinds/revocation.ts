@@ -26,7 +26,7 @@ export const revocation = kindFrom(page, {
     'key-value': [8, 'A consistent read on any node sees the revocation.'],
     'delta-crdt': [
       8,
-      'Every node checks its own memory, and the corrected map keeps revocations made during a partition.',
+      'Every node checks its own memory, and the merge keeps revocations made during a partition.',
       { readEverywhere: true },
     ],
     ra: [5, 'It needs no service, but every check asks the leader.'],

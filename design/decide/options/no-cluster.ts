@@ -4,5 +4,5 @@ import page from './no-cluster.md';
 export const noCluster = optionFrom(page, {
   decides: 'nobody',
   keeps: 'disk',
-  unconnectedDrawback: 'The nodes need each other, and would have to exchange messages through a service or over HTTP.',
+  unconnectedDrawback: 'The nodes must coordinate, and would have to exchange messages through a service or over HTTP.',
 });

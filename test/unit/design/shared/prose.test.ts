@@ -197,14 +197,14 @@ test('an error in a prose template gives its file and line', () => {
   assert.throws(() => prose.text('Reads'), /page\.md:1: `\*\*Reads:\*\*` is missing/);
   assert.throws(() => prose.choice('CAP', ['CP', 'AP']), /page\.md:3: .* one of: CP, AP/);
   assert.throws(() => prose.pairs('Failures'), /page\.md:5: .* needs a nested item/);
-  const page = read('**Reads:** {{modul}}', '## If cash', '**Read:** {{if it}}x{{end}}', '## For a cache');
+  const page = read('**Reads:** {{modul}}', '## If cash', '**Read:** {{if subject}}x{{end}}', '## For a cache');
   assert.deepEqual(
     mistakesIn(page, optionVocabulary).map((mistake) => mistake.replace(/: CAP.*/, '')),
     [
       'page.md:3: modul is neither a fact nor a named text',
       'page.md:5: cash is not a fact that is true or false',
       'page.md:7: Read is not one of',
-      'page.md:7: it is not a fact that is true or false',
+      'page.md:7: subject is not a fact that is true or false',
       'page.md:9: the heading “For a cache” means nothing here',
     ],
   );

@@ -7,6 +7,7 @@ import { decide } from '../../../../design/decide/decide';
 import { readSituation } from '../../../../design/decide/situation';
 import type { Situation } from '../../../../design/decide/types';
 import { upsert } from '../../../../design/shared/learnings';
+import { answerMarkdown } from '../../../../design/show/answer';
 import { decisionSection } from '../../../../design/show/document';
 import { reportOf } from '../../../../design/show/report';
 import { type FindingFacts, gotchaOfFinding, gotchaOfRule, gotchasHeading, type RuleFacts } from '../../../../doctor/gotcha';
@@ -58,6 +59,20 @@ test('a gotcha shows the problem, the wrong code and the right code under the go
   assert.match(body, /Seen as: two leaders/);
   assert.doesNotMatch(gotchaOfRule(rule).body, /\^\^/);
   assert.ok(upsert('# Learnings\n', gotchaOfRule(rule)).text.includes(`${gotchasHeading}\n\n### Half of the members`));
+});
+
+test('one backtick in a name or a path does not shift the code spans', () => {
+  const bodyOf = (name: string) => sectionOf({ kind: 'counter', option: 'ra', name }).body;
+  assert.match(bodyOf('Ta`lly'), /Keep Ta'lly in a Raft group with `:ra`: [^`]*\n/);
+  assert.match(bodyOf('`Tally`'), /Keep `Tally` in a Raft group/);
+  assert.match(gotchaOfFinding({ ...finding, path: 'lib/a`b.ex' }).body, /Found in ``lib\/a`b\.ex``, line 12/);
+});
+
+test('a picked option that fails a requirement is not called both the decision and ruled out', () => {
+  const situation = { kind: 'counter', option: 'ra', disks: false };
+  const summary = answerMarkdown(reportOf(decide(situation), { dependencies: [], files: new Map() }));
+  assert.match(summary, /^\*\*Your choice, not recommended\*\*: .*Unmet requirement: Its members need stable names/s);
+  assert.match(sectionOf(situation).body, /0\/10, with an unmet requirement\. Its members need stable names/);
 });
 
 test('an investigation ranks first the hypotheses that have findings in the project', () => {

@@ -55,6 +55,11 @@ test('a saved assumption that differs from the current default is restored, with
   }
 });
 
+test('an assumption is read from the wording of an earlier release', () => {
+  const text = record({ kind: 'leader' }, '- **Assumed**: Each node can do it for itself. If not, choose “Oban”.');
+  assert.deepEqual(savedDecisions(text)[0]?.choices[0]?.assumed, { alone: true });
+});
+
 test('a cache that was saved without an assumed delay still fits when it reopens', () => {
   const stored = embeddedDataComment('decision', { option: 'pubsub-cache', assumed: { twice: 'damage' } });
   const { selected, notice } = reopenSaved(record({ kind: 'metadata', runs: ['postgres'] }, stored, '**Decision**: Cache it.'));
