@@ -1,5 +1,6 @@
 /** Writes a recipe into a project: its files and settings, and the packages, the repo, the PubSub and the children that it needs. */
 import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
+import { backtickedName } from '../../core/text/markdown';
 import { Configuration } from './config-file';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
@@ -221,7 +222,7 @@ function withMissingChildren(
   const edited = early ?? withChildren(text, missing, after);
   if (!early && edited && supervisors.some(startsServer))
     draft.notes.push(
-      `In \`${paths[0]}\`, start the new children, and those that they use, before the endpoint. Otherwise requests arrive before they run.`,
+      `In ${backtickedName(paths[0] ?? '')}, start the new children, and those that they use, before the endpoint. Otherwise requests arrive before they run.`,
     );
   return edited;
 }

@@ -239,7 +239,7 @@ test('another option can be picked by keyboard or in the comparison, is used by 
   await show(page, { ...fiveNodes, disks: false });
   await openTab(page, 'Decision');
   await page.page.getByRole('radio', { name: 'Raft with :ra: ruled out' }).click();
-  assert.match(await standing.innerText(), /^Not recommended: ruled out\./);
+  assert.match(await standing.innerText(), /^Not recommended: it fails a requirement\./);
   // Changing the use case must reset the pick, although Raft is also a (non-recommended) option for carts.
   await chooseKind(page, 'Shopping cart');
   assert.equal(await standing.innerText(), 'Recommended');

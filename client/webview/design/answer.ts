@@ -41,7 +41,7 @@ function recommendationStatus({ decision: { nothingFits }, selected, recommended
     focus(nothingFits ? 'h1' : '.parts [role="tab"][aria-selected="true"]');
   };
   return html`<p class="standing picked callout caution">
-    <strong>${selected.ruledOut ? 'Not recommended: ruled out.' : nothingFits ? 'Not recommended.' : 'Not the recommended option.'}</strong>
+    <strong>${selected.ruledOut ? 'Not recommended: it fails a requirement.' : nothingFits ? 'Not recommended.' : 'Not the recommended option.'}</strong>
     <button type="button" class="link" @click=${back}>Back to ${nothingFits ? 'what would fit' : prose(recommended.name)}</button>
   </p>`;
 }
