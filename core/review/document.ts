@@ -82,7 +82,7 @@ function uncheckedAnswer(files: Review['unchecked']): ReviewDocument['answers'] 
       id: 'unchecked',
       title: 'Files not fully checked',
       brief: {
-        text: `${capitalize(files[0]?.cause ?? '')}.${files.length > 1 ? ' That is the cause for the first file listed.' : ''} ${summary}`,
+        text: `${capitalize(files[0]?.cause ?? '')}.${files.length > 1 ? ' That happened in the first file listed.' : ''} ${summary}`,
         at: files.map(placeOf),
       },
       summary,

@@ -15,11 +15,11 @@ type LimitationsByOption = Readonly<Partial<Record<OptionId, RecipeLimitation>>>
 /** Marks the generic recipe as starter code. `base` is the kind that this recipe fully implements. */
 const starterCode = (base: KindId, what: string, missing: string): RecipeLimitation => ({
   note: `This code is a starting point: ${what}. ${missing}`,
-  instead: `There is no finished code for this. With this option, \`kind: ${base}\` generates ${what} to build on. ${missing}`,
+  instead: `There is no finished code for this. With the same technology, \`kind: ${base}\` generates ${what} to build on. ${missing}`,
   steps: [
-    `Generate ${what} to build on: pick this option for \`kind: ${base}\`, and follow its steps.`,
+    `Generate ${what} to build on: pick the same technology for \`kind: ${base}\`, and follow its steps.`,
     missing,
-    'Drill the result on real nodes, through a partition and a restart.',
+    'Test the result on real nodes, through a partition and a restart.',
   ],
 });
 const storeStarter = (missing: string) => starterCode('state', 'a general key-value store', missing);

@@ -35,8 +35,8 @@ export function capShortfallOf(answer: CapAnswer, winner: ConsideredOption, othe
   return { text: `No ${cap} design ${verdict}; the nearest is “${nearest.name}”.`, nearest: nearest.option };
 }
 
-/** Formats the choice for the terminal, documents and assistants: `Refuse when cut off (assumed). …`. */
+/** Formats the choice for the terminal, documents and assistants: `Cut-off nodes refuse work (assumed). …`. */
 export function capChoiceText({ answer, given, open, otherwise }: CapChoice): string {
   if (open) return `No side chosen. ${otherwise}`;
-  return `${answer === 'refuse' ? 'Refuse' : 'Go on'} when cut off${given ? '' : ' (assumed)'}. ${otherwise}`;
+  return `Cut-off nodes ${answer === 'refuse' ? 'refuse work' : 'keep working'}${given ? '' : ' (assumed)'}. ${otherwise}`;
 }

@@ -232,7 +232,11 @@ function moveToReportableFile(problem: Problem, { node }: CheckContext): Problem
   const { path } = problem.place;
   const site = node.dialers[0]?.site;
   if (isElixir(path) || isManifest(path) || !site) return problem;
-  return { ...problem, place: placeOf(site), others: [...relatedLocation(problem.place, 'It is set here.'), ...problem.others] };
+  return {
+    ...problem,
+    place: placeOf(site),
+    others: [...relatedLocation(problem.place, 'The setting in question is here.'), ...problem.others],
+  };
 }
 
 function* checkDiscoveryEnabled({ node, project }: CheckContext): Iterable<ManualCheck> {

@@ -83,7 +83,7 @@ function* checkAddressFamily(subject: CheckContext): Iterable<Problem | ManualCh
   ) {
     yield {
       id: 'remote-without-proto-dist',
-      message: `Only the server gets \`-proto_dist\`, so \`rpc\` and \`remote\` use IPv4 and cannot reach it. Set the flag in \`ERL_AFLAGS\` or \`remote.vm.args.eex\`.`,
+      message: `Only the running node gets \`-proto_dist\`, so \`rpc\` and \`remote\` use IPv4 and cannot reach it. Set the flag in \`ERL_AFLAGS\` or \`remote.vm.args.eex\`.`,
       place: family.place,
       others: relatedLocation(name.place, 'The node is named after an IPv6 address.'),
     };

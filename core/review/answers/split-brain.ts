@@ -96,7 +96,7 @@ export function splitBrainAnswer(
     if (unused.length > 0)
       return `Not rated: the components below hold nothing unless they are used.${hazardsIn(found).length > 0 ? ' If they are, the risk is high.' : ''}`;
     const coordinated = having('outside').filter(({ kind }) => kind !== 'repo');
-    if (coordinated.length === 0) return 'Not rated: no cause was recognised, which does not rule one out.';
+    if (coordinated.length === 0) return 'Not rated: no cause of split brain was recognised; one may exist.';
     return `Not rated: found what a database coordinates (${headingsOf(coordinated)}). Other coordination may not have been recognised.`;
   };
   const brief = (): Point => {
@@ -110,7 +110,7 @@ export function splitBrainAnswer(
     if (unsure.length > 0 || gap) return { text: `Unknown: it depends on ${labelsOf(unsure) || 'code outside the scope below'}.` };
     if (possible.length > 0) return { text: unknownRiskText, at: possible.map(placeOf) };
     const voting = labelsOf(having('majority'));
-    return { text: voting ? `Low for writes through ${voting}.` : 'Not rated: no cause was recognised, which does not rule one out.' };
+    return { text: voting ? `Low for writes through ${voting}.` : 'Not rated: no cause of split brain was recognised; one may exist.' };
   };
   return {
     id: 'split-brain-risk',

@@ -5,5 +5,11 @@ import candidate from './candidate.ex';
 
 /** Adds the process that renews the claim of the recipe's main module, and starts and stops the leader's child. */
 export function withCandidate(recipe: Recipe): Recipe {
-  return { ...recipe, pieces: [...recipe.pieces, ['lib/my_app/thing/candidate.ex', candidate, 'Starts the child, and stops it in time.']] };
+  return {
+    ...recipe,
+    pieces: [
+      ...recipe.pieces,
+      ['lib/my_app/thing/candidate.ex', candidate, 'Starts the child, and stops it once leadership is unconfirmed.'],
+    ],
+  };
 }

@@ -32,7 +32,7 @@ export const cart = kindFrom(page, {
           twice !== 'merges' && {
             against: [
               2,
-              `Carts in memory can be lost: a needless risk when ${shared ? 'nobody writes while disconnected' : 'only one browser reads each cart'}.`,
+              `Carts in memory can be lost: a needless risk when ${shared ? 'nobody edits carts offline' : 'only one browser reads each cart'}.`,
             ],
           }),
       }),

@@ -120,7 +120,7 @@ test('the review rates an undescribed cluster package as unknown, not as low ris
     analyseWithPackage(name, '1.0.0', 'x')
       .review.answers.map(({ summary }) => summary)
       .join('\n');
-  assert.match(said('libcluster'), /Not rated: no cause was recognised/);
+  assert.match(said('libcluster'), /Not rated: no cause of split brain was recognised/);
   assert.doesNotMatch(said('raft_fleet'), /Not rated|Low/);
   assert.match(said('raft_fleet'), /Unknown for `raft_fleet`/);
 });

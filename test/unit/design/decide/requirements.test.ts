@@ -108,7 +108,7 @@ test('a document separates inferred answers from given ones, and has the CAP cho
     documentMarkdown(reportOf(decide({ kind: 'inventory', ...given }, situationFromProject(project)), project));
   assert.match(document({}), /\*\*Inferred from the project\*\*: .*`DNSPoll` in `config\/prod\.exs`/);
   assert.doesNotMatch(document({}), /\*\*Given\*\*/);
-  assert.match(document({}), /\*\*CAP choice\*\*: Refuse when cut off \(assumed\)/);
+  assert.match(document({}), /\*\*CAP choice\*\*: Cut-off nodes refuse work \(assumed\)/);
   assert.match(document({ disks: true }), /\*\*Given\*\*: Nodes keep their names/);
   assert.doesNotMatch(document({ disks: true }), /Inferred/);
 });
