@@ -8,7 +8,7 @@ export const tracker: Library = {
   partition: {
     majority: 'Lists only its own side. Entries from the other side disappear after `down_period`.',
     minority: 'The same.',
-    heal: 'A node’s entries reappear after its next heartbeat: by default within 1.5 s if it has changes, and about 17 s if it is idle. What changed meanwhile follows.',
+    heal: 'A node’s entries reappear after its next heartbeat: by default within 1.5 s if it has changes, and about 17 s if it is idle. Missed changes then sync.',
   },
   needs: [
     'Phoenix.PubSub with the same `pool_size` on every node.',

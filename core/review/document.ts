@@ -83,7 +83,7 @@ function uncheckedAnswer(files: Review['unchecked']): ReviewDocument['answers'] 
       title: 'Files not fully checked',
       brief: {
         text: `${capitalize(files[0]?.cause ?? '')}.${files.length > 1 ? ' That happened in the first file listed.' : ''} ${summary}`,
-        at: files.map(placeOf),
+        at: [...new Map(files.map((file) => [`${file.path}:${file.line}`, placeOf(file)])).values()],
       },
       summary,
       points,

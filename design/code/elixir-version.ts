@@ -26,7 +26,7 @@ export function withElixirChecked(code: GeneratedCode, pins: readonly ElixirPin[
   if (olderThan(required).length === 0)
     return {
       ...code,
-      notes: [...code.notes, `${pinned}. The code was not tested before ${oldestTested}: run it there before you deploy.`],
+      notes: [...code.notes, `${pinned}. The code was not tested before ${oldestTested}: run it on your version before you deploy.`],
     };
   const refused = `${pinned}, which is too old for generated code. Move to Elixir ${oldestTested} or later, and generate the code again.`;
   return { ...code, refused, notes: [refused, ...code.notes] };

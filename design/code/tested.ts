@@ -7,9 +7,9 @@ import type { TestCoverage } from './types';
 /** What the suites' lists of `suites.json` mean, the strongest first. `npm run generate` writes them from the tests. */
 const coverageByList: readonly (readonly [readonly string[], TestCoverage])[] = [
   [suites.ci.drills, { level: 'nodes', text: 'Netsplit’s CI fault-tests this on real nodes.' }],
-  [suites.hex.drills, { level: 'library', text: 'Netsplit fault-tests this code on real nodes, outside its CI.' }],
+  [suites.hex.drills, { level: 'library', text: 'This template was fault-tested on real nodes, outside Netsplit’s CI.' }],
   [suites.ci.runs, { level: 'nodes', text: 'Netsplit’s CI runs it, without fault tests.' }],
-  [suites.hex.runs, { level: 'library', text: 'Netsplit tests this code with the real libraries, outside its CI.' }],
+  [suites.hex.runs, { level: 'library', text: 'This template was tested with the real libraries, outside Netsplit’s CI.' }],
   [suites.sql, { level: 'postgres', text: 'Netsplit’s CI runs its SQL on PostgreSQL, with stand-ins for its libraries.' }],
   [suites.otp, { level: 'nodes', text: 'Netsplit’s CI runs it, without fault tests.' }],
   [suites.standIns, { level: 'compiled', text: 'Netsplit’s CI runs it with stand-ins for its libraries.' }],

@@ -284,7 +284,7 @@ function penaltiesFor(option: Option, answers: Answers): readonly ScorePenalty[]
       3,
       `A side that cannot reach ${serviceNamesOf(option)} cannot write, and here both must continue.`,
     ],
-    [(on || decides === 'outside') && keeps === 'disk' && survives === false, 2, 'It persists what may be lost.'],
+    [(on || decides === 'outside') && keeps === 'disk' && survives === false, 2, 'It needlessly persists disposable data.'],
     [true, option.against?.[0] ?? 0, option.against?.[1]],
     [twice === 'harmless', 4, option.harmless],
     [reads === 'often', 4, option.frequentReadDrawback],

@@ -47,7 +47,7 @@ test('--kind alone prints a plain-text summary, and names a question that could 
   );
   assert.match(stdout, /^3\. .*\n\n/m);
   assert.doesNotMatch(stdout, /<details>|\*\*|\\/);
-  assert.match(stderr, /^netsplit: the recommendation may change if you answer `\w+`: .*\?\n$/);
+  assert.match(stderr, /^netsplit: the recommendation may change if you answer `(\w+)`: .*\? Pass `--set \1=ANSWER`\.\n$/);
   assert.deepEqual(filesIn(cwd), []);
 });
 

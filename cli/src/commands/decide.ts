@@ -182,7 +182,9 @@ function saveDecisions(
 function noteOpenQuestions(reports: readonly Report[], design: Format1 | undefined, host: Host): void {
   for (const { situation, next } of reports.map(({ decision }) => decision))
     if (next)
-      host.note(`the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text}`);
+      host.note(
+        `the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text} Pass \`--set ${next.id}=ANSWER\`.`,
+      );
 }
 
 function noteIrrelevantAnswers(given: GivenAnswers | undefined, set: Situation, host: Host): void {

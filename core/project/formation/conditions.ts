@@ -15,6 +15,10 @@ import { environmentBit, environmentsAt } from '../environment';
 export interface DiscoveryCondition {
   /** A phrase for messages, such as "it runs only if `enabled?` is true". */
   readonly text: string;
+  /** The source of the expression that must be truthy, under `if`, `and` or `&&`. */
+  readonly truthy?: string;
+  /** Whether the code is in an `else`, or in an `unless`. */
+  readonly mayBeNegated?: true;
   /**
    * The environment variable that the condition reads. `isCompared` means that it is compared with a string literal, so its value is
    * assumed safe to display.
@@ -83,10 +87,11 @@ function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCo
     const holds = parent.unless ? undefined : child === parent.consequent;
     const text =
       holds === undefined ? `${shown(parent.condition)} selects it` : `${shown(parent.condition)} ${holds ? 'is true' : 'is false'}`;
-    return only(text, parent.condition, hasPart(parent.condition, comparesWithString));
+    const condition = only(text, parent.condition, hasPart(parent.condition, comparesWithString));
+    return holds ? { ...condition, truthy: textOf(file, parent.condition.range) } : { ...condition, mayBeNegated: true };
   }
   if (parent.kind === 'binary' && child === parent.right && /^(?:&&|and)$/.test(parent.operator))
-    return only(`${shown(parent.left)} is true`, parent.left);
+    return { ...only(`${shown(parent.left)} is true`, parent.left), truthy: textOf(file, parent.left.range) };
   if (parent.kind === 'call' && /^(?:filter|reject)$/.test(parent.name) && child === parent.args[0] && !dropsOnlyNil(parent))
     return only('a filter in the code keeps it');
   const pattern = child.kind === 'clause' ? child.patterns[0] : undefined;

@@ -149,7 +149,8 @@ function isDiscoveryRequested({ node: { start }, project }: CheckContext, dialer
   if (!condition?.variable) return isIntendedToRun(dialer) || (!topology && start.variable('DNS_CLUSTER_QUERY') !== undefined);
   const { name, fallback = '', isCompared } = condition.variable;
   const turnsOn = (value: string): boolean =>
-    !/does not hold|selects it|!=/.test(condition.text) &&
+    !condition.mayBeNegated &&
+    !condition.text.includes('!=') &&
     (isCompared
       ? [`== "${value}"`, `matches \`"${value}"`].some((test) => condition.text.includes(test))
       : !/^(?:|false|0|off|no)$/i.test(value));

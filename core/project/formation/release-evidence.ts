@@ -78,7 +78,7 @@ export function isShownToRun(project: ProjectFacts, { dialers, start }: Node, di
   if (isDiscoveryEnabled(dialer) && condition === undefined) return true;
   // `if dns = System.get_env("NAME")`, where the query is that value.
   const [query] = site.options[finder.query ?? '']?.value ?? [];
-  const bound = /`\w+ = System\.get_env\("(\w+)"\)` holds$/.exec(site.condition?.text ?? '')?.[1];
+  const bound = /^\w+ =\s+System\.get_env\("(\w+)"\)$/.exec(site.condition?.truthy ?? '')?.[1];
   const variable = site.switchVariable ?? (typeof query === 'object' && query.variable === bound ? bound : undefined);
   return variable !== undefined && isEmpty(start.lookUp(variable)) === false;
 }

@@ -13,7 +13,7 @@ export const drillNodesExpression = 'Enum.map(String.split(nodes, ","), &String.
  * those of the Mix environment during a drill.
  */
 export function withDrill(recipe: Recipe, template: string, settings?: string): Recipe {
-  const drill: RecipeFile = [drillPath, template, 'Tests the design on real nodes, under partitions and node failures.'];
+  const drill: RecipeFile = [drillPath, template, '`netsplit drill` runs this test of partitions and node failures.'];
   return { ...recipe, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [drillConfigFile(settings)]), drill] };
 }
 

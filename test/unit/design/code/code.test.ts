@@ -61,7 +61,7 @@ test('code is generated for the chosen option, with its module, repo, test level
 });
 
 test('a recipe is described by the strongest suite that runs it', () => {
-  assert.match(coverageOf('horde', 'other').text, /fault-tests this code on real nodes, outside its CI/);
+  assert.match(coverageOf('horde', 'other').text, /fault-tested on real nodes, outside Netsplit’s CI/);
   assert.equal(coverageOf('yjs', 'other').level, 'library');
   assert.equal(coverageOf('read-replicas', 'unknown').level, 'compiled');
 });

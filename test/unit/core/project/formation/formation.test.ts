@@ -1174,3 +1174,15 @@ test('a migration is not a node if its command replaces the start script of the 
   });
   assert.equal(deployments.length, 1);
 });
+
+test('a variable asks for the discovery in its `if` branch, but not for one in `else` or `unless`', () => {
+  const discovery = 'config :libcluster, topologies: [main: [strategy: Cluster.Strategy.Gossip]]';
+  const isReported = (head: string) =>
+    formationIn({
+      ...base,
+      ...configured(`${head}\n${discovery}\nend`),
+      ...script('export RELEASE_DISTRIBUTION=none', 'export T=on'),
+    }).contradictions.some(({ id }) => id === 'distribution-off');
+  const condition = 'System.get_env("T") == "on" do';
+  assert.deepEqual([`if ${condition}`, `if ${condition}\n:ok\nelse`, `unless ${condition}`].map(isReported), [true, false, false]);
+});
