@@ -132,7 +132,8 @@ const legacyClauses: Partial<Record<QuestionId, Readonly<Record<string, string>>
   offline: { false: 'writes may wait for a connection' },
   alone: { true: 'each node can do it for itself', false: 'the nodes need each other for it' },
   shared: { true: 'other devices or the server itself read it', false: 'only requests of one browser read it' },
-  late: { now: 'nothing may be late' },
+  late: { now: 'nothing may be late', seconds: 'a change may be some seconds late' },
+  held: { moment: 'nothing is held for longer than a request', minutes: 'a person holds it for minutes' },
   reads: { seldom: 'it is read about as often as it changes', often: 'nearly every request reads it' },
   ordered: { true: 'their order matters', false: 'they may come in any order' },
   lives: {

@@ -26,7 +26,8 @@ test('the CAP choice is shown, and confirming it keeps the recommendation', () =
     assert.equal(!decision.capChoice, ['cache', 'files', 'ids', 'cluster'].includes(situation.kind));
     if (decision.capChoice?.open) continue;
     assert.equal(best({ ...situation, partition: decision.capChoice?.answer ?? 'refuse' }), best(situation), situation.kind);
-    if (decision.capChoice && !decision.nothingFits) assert.match(answerMarkdown(reportOf(decision, noProject)), /cut off \(assumed\)/);
+    if (decision.capChoice && !decision.nothingFits)
+      assert.match(answerMarkdown(reportOf(decision, noProject)), /Cut-off nodes [a-z ]+ \(assumed\)/);
   }
 });
 

@@ -1182,7 +1182,7 @@ test('a variable asks for the discovery in its `if` branch, but not for one in `
       ...base,
       ...configured(`${head}\n${discovery}\nend`),
       ...script('export RELEASE_DISTRIBUTION=none', 'export T=on'),
-    }).contradictions.some(({ id }) => id === 'distribution-off');
+    }).checks.some(({ id }) => id === 'not-distributed');
   const condition = 'System.get_env("T") == "on" do';
   assert.deepEqual([`if ${condition}`, `if ${condition}\n:ok\nelse`, `unless ${condition}`].map(isReported), [true, false, false]);
 });
