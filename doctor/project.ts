@@ -50,7 +50,7 @@ const causesOfContradiction: Readonly<Record<ContradictionId, readonly [string, 
   'pod-name-not-in-dns': ['pod-name-not-in-dns', 'host-part-differs'],
   'name-changes-with-disk-state': ['data-of-other-node', 'mnesia-directory-of-other-node'],
   'ipv6-without-proto-dist': ['ipv6-without-inet6'],
-  'remote-without-proto-dist': ['ipv6-without-inet6'],
+  'remote-without-proto-dist': ['shell-without-inet6'],
   'cookie-read-as-flag': ['cookie-read-as-flag'],
   'cookies-differ': ['cookies-differ'],
   'fixed-port-shared': ['distribution-port-in-use'],
@@ -89,6 +89,10 @@ const knownValue = <Value>(fact: Fact<Value> | undefined): Value | undefined => 
 const lacksGossip = ({ discovery }: Deployment): boolean =>
   discovery.length > 0 && discovery.every(({ mechanism }) => mechanism !== 'multicast');
 
+const keepsUnlistedNodes = ({ discovery }: Deployment): boolean =>
+  discovery.some(({ replacesDisconnect }) => replacesDisconnect) &&
+  discovery.every(({ replacesDisconnect, mechanism }) => replacesDisconnect || mechanism === 'hosts' || mechanism === 'runners');
+
 const isOutsideKubernetes = ({ platform }: Deployment): boolean => platform.kind === 'known' && platform.value !== 'kubernetes';
 
 const hasFixedCookie = ({ cookie }: Deployment): boolean => cookie.kind === 'known' && ['secret', 'literal'].includes(cookie.value);
@@ -105,9 +109,12 @@ const counterEvidenceByCause: Readonly<Record<string, (deployment: Deployment) =
   'host-part-differs': (deployment) => namesAgree('hostKind', deployment),
   'short-name-dials-long': ({ distribution }) => distribution.kind === 'known' && distribution.value === 'long',
   'ipv6-without-inet6': ({ addressFamily }) => knownValue(addressFamily) === 'ipv6',
+  // If the files show the family, a shell with another one is a contradiction, which takes precedence.
+  'shell-without-inet6': ({ addressFamily }) => knownValue(addressFamily) !== undefined,
   'cookies-differ': hasFixedCookie,
   'cookie-read-as-flag': ({ cookie }) => knownValue(cookie) === 'build',
   'discovery-off': ({ discovery }) => discovery.some(({ enabled }) => knownValue(enabled) === true),
+  'discovery-answer-partial': keepsUnlistedNodes,
   'gossip-hears-stranger': lacksGossip,
   'gossip-gets-no-packets': lacksGossip,
   'service-not-headless': isOutsideKubernetes,
@@ -184,10 +191,11 @@ export function withProjectAdvice(cause: Cause, formation: Formation | undefined
   const [fix] = cause.evidence.flatMap(({ text, place, rule = rules.find((id) => text.endsWith(` (${id})`)) }) => {
     const message = text.replace(` (${rule})`, '');
     const [, advice] = splitProse(message, '. ');
+    if (!place || !rule || !advice) return [];
+    const file = formation?.contradictions.find((one) => one.place.path === place.path && mask(one.message) === message)?.fileToEdit;
+    const lead = file ? `In ${backtickedName(file)}` : `For the finding in ${backtickedName(place.path)}`;
     // Advice such as "Remove it." needs its context, so use the whole message then.
-    return place && rule && advice
-      ? `In ${backtickedName(place.path)}: ${advice.includes('`') && !/\b(?:it|them)\b/.test(advice) ? advice : message}`
-      : [];
+    return `${lead}: ${advice.includes('`') && !/\b(?:it|them)\b/.test(advice) ? advice : message}`;
   });
   if (fix !== undefined) return isAboutFormation(cause.id) ? { ...cause, fix } : cause;
   const [setting, done, rest] = adviceIfAlreadySet[cause.id] ?? [];

@@ -20,7 +20,7 @@ export const shellCannotAttach: Symptom = symptomOf(page, [
       if (peer !== undefined && hostOf(peer) === undefined) return [likely('name-without-host'), possible('shell-target-not-running')];
       if (hostOf(peer) === '') return [withDistinguishingValue(peer, certain('name-variable-empty'))];
       return [
-        ...(isIpv6(hostOf(peer)) ? [likely('ipv6-without-inet6')] : []),
+        ...(isIpv6(hostOf(peer)) ? [likely('ipv6-without-inet6'), likely('shell-without-inet6')] : []),
         possible('shell-target-not-running'),
         possible('shell-cookie-differs'),
         possible('shell-name-kind-differs'),

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import path from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { doctor } from '../../cli/src/commands/doctor';
+import type { Cause } from '../../doctor/diagnosis';
 import { failingLogs, healthyLog } from '../support/logs';
 import { directory, inProcess, mix, netsplit } from './netsplit';
 
@@ -196,4 +197,56 @@ test('a fault in the configuration is a cause only if production reads it', asyn
   };
   assert.match(await diagnosed('config/prod.exs'), /likely\[topology-misconfigured/);
   assert.doesNotMatch(await diagnosed('config/dev.exs'), /topology-misconfigured/);
+});
+
+async function causesOf(t: TestContext, files: Record<string, string>, log?: string): Promise<readonly Cause[]> {
+  const cwd = directory(t, { ...files, 'app.log': log ?? '' });
+  return JSON.parse((await netsplit(['doctor', ...(log ? ['app.log'] : []), '--format', 'json'], { cwd })).stdout).causes;
+}
+
+const topOf = ([first]: readonly Cause[]): string => `${first?.likelihood} ${first?.id}`;
+
+test("doctor's fix names the file to edit, which need not have the finding", async (t) => {
+  const { 'rel/env.sh.eex': _, ...withoutScript } = misnamedRelease;
+  const Dockerfile = misnamedRelease.Dockerfile.replace('COPY . .', 'COPY mix.exs .\nCOPY lib lib');
+  const longNames = 'export RELEASE_DISTRIBUTION=name\nexport RELEASE_NODE=app@$(hostname -f)\n';
+  for (const [files, lead] of [
+    [misnamedRelease, 'In `rel/env.sh.eex`'],
+    [withoutScript, 'In `rel/env.sh.eex`'],
+    [{ ...withoutScript, 'rel/env.sh.eex': longNames }, 'In `rel/env.sh.eex`'],
+    [{ ...withoutScript, Dockerfile, 'rel/env.sh.eex': longNames }, 'In `Dockerfile`'],
+    [{ ...withoutScript, Dockerfile }, 'For the finding in `lib/shop/application.ex`'],
+  ] as const)
+    assert.equal((await causesOf(t, files))[0]?.fix.split(':')[0], lead, JSON.stringify(files));
+});
+
+test('doctor tells a shell without IPv6 from servers without it', async (t) => {
+  const neither = {
+    ...misnamedRelease,
+    'fly.toml': 'app = "shop"\n',
+    'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\nexport RELEASE_NODE=app@$FLY_PRIVATE_IP\n',
+  };
+  const onlyServers = { ...neither, 'rel/vm.args.eex': '-proto_dist inet6_tcp\n' };
+  const shellLog = failingLogs['a shell and IPv6']![0];
+  assert.equal(topOf(await causesOf(t, neither)), 'certain ipv6-without-inet6');
+  assert.equal(topOf(await causesOf(t, neither, shellLog)), 'likely ipv6-without-inet6');
+  assert.equal(topOf(await causesOf(t, onlyServers)), 'certain shell-without-inet6');
+  assert.equal(topOf(await causesOf(t, onlyServers, shellLog)), 'likely shell-without-inet6');
+  assert.doesNotMatch(topOf(await causesOf(t, onlyServers, failingLogs['an IPv6 peer']![0])), /inet6/);
+  const illegalHost = `${failingLogs['an illegal IPv6 host']![0]}\n${shellLog}`;
+  assert.equal(topOf(await causesOf(t, onlyServers, illegalHost)), 'certain shell-without-inet6');
+  assert.ok((await causesOf(t, neither, illegalHost)).some(({ id, likelihood }) => id === 'ipv6-without-inet6' && likelihood === 'likely'));
+});
+
+test('doctor does not blame discovery for `disconnected from` if the topology has a no-op', async (t) => {
+  const log = `[libcluster:dns] disconnected from :"app@10.0.0.2"\n${failingLogs['overlapping partitions']![0]}`;
+  const projectWith = (option: string) => ({
+    'mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]'),
+    'lib/shop/application.ex': misnamedRelease['lib/shop/application.ex'].replace(
+      /\{DNSCluster.*?\}/,
+      `{Cluster.Supervisor, [[dns: [strategy: Cluster.Strategy.DNSPoll, ${option}config: [query: "shop.internal", node_basename: "app"]]]]}`,
+    ),
+  });
+  assert.equal(topOf(await causesOf(t, projectWith(''), log)), 'likely discovery-answer-partial');
+  assert.equal(topOf(await causesOf(t, projectWith('disconnect: {:erlang, :is_atom, []}, '), log)), 'likely overlapping-partitions');
 });

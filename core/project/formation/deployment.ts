@@ -64,6 +64,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
       ...(dialer.hosts && { hosts: dialer.hosts }),
       ...(unsetVariable && { unsetVariable }),
       prunes: disconnectsUnlistedNodes(dialer),
+      ...(site.topology?.disconnects === false && { replacesDisconnect: true }),
     };
   }
 

@@ -82,11 +82,12 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
   return {
     deployments: nodes.map((node) => ({ ...deploymentOf(node, nodes, locate), ...(leftOut.length > 0 && { leftOut }) })),
     ...(samples.length > 0 && { samples: samples.map((node) => deploymentOf(node, samples, locate)) }),
-    contradictions: problems.map(({ id, message, place, others, nodes: some }) => ({
+    contradictions: problems.map(({ id, message, place, fileToEdit, others, nodes: some }) => ({
       id,
       rule: ruleIdByProblem[id],
       message,
       place: locate(place),
+      ...(fileToEdit && { fileToEdit }),
       others: others.map((other) => ({ ...locate(other), message: other.message })),
       deployments: indexes(some),
     })),

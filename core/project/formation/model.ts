@@ -117,6 +117,8 @@ export interface Discovery {
   readonly unsetVariable?: string;
   /** Whether the strategy disconnects nodes that a lookup no longer returns. */
   readonly prunes: boolean;
+  /** Whether the topology sets `disconnect:`, which is usually a no-op. libcluster then still logs `disconnected from`. */
+  readonly replacesDisconnect?: true;
 }
 
 export type ContradictionId = keyof typeof ruleIdByProblem;
@@ -128,6 +130,8 @@ export interface Contradiction {
   /** The defect, its consequence and advice, with code in backticks. */
   readonly message: string;
   readonly place: Location;
+  /** The file in which to follow the advice, where that is known. It may not exist yet. */
+  readonly fileToEdit?: string;
   /** The locations that conflict with `place`, each with an explanation. Empty if the conflict is with a default. */
   readonly others: readonly (Location & { readonly message: string })[];
   /** Indexes into `Formation.deployments`. */

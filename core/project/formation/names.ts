@@ -6,6 +6,7 @@ import type { Place } from '../../text/positions';
 import { effectiveSettingOf } from '../config';
 import { isDevOrSamplePath } from '../manifests';
 import { displayText, literalOf, type SymbolicText, type UnknownPart, unknownPartsIn, withDefaults } from '../platforms/values';
+import { resolvePath } from '../platforms/workload';
 import type { TextFile } from '../text-files';
 import { type DiscoveryDialer, hostKindOf, type Node, type SymbolicNodeName } from './node';
 import { isOwnName, isQueryNamedAfterApp, queriesOwnContainers } from './own-nodes';
@@ -94,7 +95,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
     // There is no edit: a node that runs today may lack the variables that the script reads, and then fail to boot.
     const message =
       'The image does not copy `rel/` before `mix release`, so `env.sh.eex` never names the node. Unless the platform does, no cluster forms. Add `COPY rel rel`.';
-    return { id: 'rel-not-copied', message, place, others: [...built, ...leftOut] };
+    return { id: 'rel-not-copied', message, place, fileToEdit: image?.path, others: [...built, ...leftOut] };
   }
   if (
     distribution.value === 'none' &&
@@ -120,6 +121,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
       message:
         'The image does not copy `rel/` before `mix release`, so the release has short names and no cluster forms. Add `COPY rel rel`.',
       place,
+      fileToEdit: image.path,
       others: [...built, ...leftOut],
       fix: {
         title: 'Copy rel/ before the release is built',
@@ -134,10 +136,12 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
       : `Discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${suggestedBasename(subject)}@<${isByName ? 'FQDN' : 'address'}>\`.`;
   const ignoredFlag = relatedLocation(node.start.flag('-name')?.place, 'The VM ignores this flag, since it prefers the short name.');
   const others = [...relatedLocation(distribution.place, 'Short names are set here.'), ...built, ...ignoredFlag];
+  const newScript = image?.facts.withoutRel ? undefined : resolvePath(node.release?.templates ?? 'rel', 'env.sh.eex');
   return {
     id: 'short-names',
     message,
     place,
+    fileToEdit: distribution.place?.path ?? script?.path ?? newScript,
     others: others.length > 0 ? others : defaultNameLocation(subject),
   };
 }
@@ -306,6 +310,7 @@ function checkHostMatchesDiscovery(subject: CheckContext, name: SymbolicNodeName
   return {
     id: 'host-differs',
     message: `Node name mismatch: discovery connects to ${noun} but the node is \`${own}\`, so nodes never connect. Name it after ${form}.`,
+    fileToEdit: node.name.place?.path,
     place: placeOf(dialer.site),
     others: relatedLocation(
       node.name.place ?? node.distribution.place,

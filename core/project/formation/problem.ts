@@ -11,6 +11,7 @@ import type { DiscoveryDialer, Node } from './node';
 /** A misconfiguration that the files prove. Becomes a `Contradiction` in the model. */
 export interface Problem {
   readonly id: ContradictionId;
+  readonly fileToEdit?: string | undefined;
   readonly message: string;
   readonly place: Place;
   readonly others: readonly (Place & { readonly message: string })[];

@@ -1,6 +1,16 @@
 /** Lines about a node name that cannot be dialled. */
 import { otpVersion, peerOf, shellCommand, shellFailure } from '../context';
-import { certain, findNearby, type KnownLine, type Log, type LogMatch, likely, type Suspicion, withDistinguishingValue } from '../log-line';
+import {
+  certain,
+  findNearby,
+  type KnownLine,
+  type Log,
+  type LogMatch,
+  likely,
+  possible,
+  type Suspicion,
+  withDistinguishingValue,
+} from '../log-line';
 import { hostOf, isIpv6 } from '../node-names';
 
 const shortNames: KnownLine = {
@@ -28,6 +38,8 @@ export const illegalHost: KnownLine = {
   suggests(seen, log) {
     const { host = '' } = seen.values;
     const header = findNearby(seen, host.includes('.') ? shortNames : longNames, log, 3);
+    const failure = isIpv6(host) && findNearby(seen, shellFailure, log, 12);
+    if (failure) return [withDistinguishingValue(host, certain('shell-without-inet6', header, failure)), possible('ipv6-without-inet6')];
     if (isIpv6(host)) return [withDistinguishingValue(host, certain('ipv6-without-inet6', header))];
     return wrongKindOfName(host.includes('.') ? 'short-name-dials-long' : 'long-name-dials-short', seen, log, header).map((one) =>
       withDistinguishingValue(host, one),
