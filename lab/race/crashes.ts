@@ -98,7 +98,10 @@ export class CrashChecker {
       const verdict = survivesRetry(trials.history, run);
       if (verdict.status === 'pass') this.#noteUnjudged(stage.names.a, verdict.unjudged);
       if (verdict.status !== 'fail' || harmOfRetry(verdict).weight <= (worst?.weight ?? 0)) return;
-      const confirmed = await trials.sparingRestarts(() => this.#confirm(trials, verdict));
+      const confirmed = await trials.sparingRestarts(
+        () => this.#confirm(trials, verdict),
+        (failure) => harmOfRetry(failure).severity !== 'info',
+      );
       this.doubt = trials.doubt ?? this.doubt;
       const harm = confirmed && harmOfRetry(confirmed);
       if (!confirmed || !harm || harm.weight <= (worst?.weight ?? 0)) return;

@@ -256,7 +256,10 @@ export class Examination {
     const isWorse = ({ harm }: FailedVerdict) => harm > (this.#worst?.harm ?? 0);
     if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
     if (verdict.status === 'fail' && isHarmlessFailure(this.scenario, verdict) && (this.#worst || this.#excused)) return;
-    const confirmed = await this.#trials.sparingRestarts(() => this.#trials.confirm(run, this.#worst?.harm ?? 0));
+    const confirmed = await this.#trials.sparingRestarts(
+      () => this.#trials.confirm(run, this.#worst?.harm ?? 0),
+      (failed) => !failed.isOnlySubject && !isAccepted(this.scenario, failed) && !isHarmlessFailure(this.scenario, failed),
+    );
     if (confirmed && isHarmlessFailure(this.scenario, confirmed)) {
       this.#excused = describeFailure('schedule', confirmed, this.scenario, this.stage.names);
       return this.#note(this.#excused);

@@ -113,16 +113,20 @@ export class Trials {
 
   /**
    * Confirms a failure without restarts if the calls show no state in memory. State that leaks through a dependency could hide or fake a
-   * failure, so `confirm` runs again with restarts if it finds none, or if a serial order has changed its steps.
+   * failure, so `confirm` runs again with restarts if it finds none that `failsScenario`, or if a serial order has changed its steps.
+   * A pass thus never rests on the replays without restarts.
    */
-  async sparingRestarts<Failure>(confirm: () => Promise<Failure | undefined>): Promise<Failure | undefined> {
+  async sparingRestarts<Failure>(
+    confirm: () => Promise<Failure | undefined>,
+    failsScenario: (failure: Failure) => boolean,
+  ): Promise<Failure | undefined> {
     const { optional, observe } = this.scenario;
     const { history, doubt } = this;
     if (optional || observe || this.#restarts || history.runs.some(({ steps }) => steps.some(isInMemory))) return confirm();
     this.#sparesRestarts = true;
     const failure = await confirm();
     this.#sparesRestarts = false;
-    if (failure && repeatsItsSteps([...history.runs, ...this.#history.runs])) return failure;
+    if (failure && failsScenario(failure) && repeatsItsSteps([...history.runs, ...this.#history.runs])) return failure;
     this.#history = history;
     this.doubt = doubt;
     this.#restarts = false;

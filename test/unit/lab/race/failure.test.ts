@@ -473,7 +473,7 @@ test('a different subject in one schedule does not hide an extra mail in the nex
 test('a written race in SQL is confirmed without restarts, unless unseen state may hide or fake its failure', async () => {
   const [history, run] = historyOf({ serial: {}, actual: {} });
   /** `behave` gets the number of runs since the last restart. */
-  const examine = async (behave: (isSerial: boolean, age: number) => { stock: number; label?: string }) => {
+  const examine = async (behave: (isSerial: boolean, age: number) => { stock: number; label?: string; b?: Answer }) => {
     let [age, hasRestarted] = [0, false];
     const stage: Stage = {
       history: { ...history, runs: [] },
@@ -484,14 +484,20 @@ test('a written race in SQL is confirmed without restarts, unless unseen state m
       checkCompared() {},
       async run({ order, prefix = [], restart }) {
         if (restart) [age, hasRestarted] = [0, true];
-        const { stock, label = 'SELECT items' } = behave(order !== undefined, age++);
+        const { stock, label = 'SELECT items', b = ok } = behave(order !== undefined, age++);
         const actors = order === undefined ? prefix : [...order].flatMap((side) => [side, side]);
         const steps = actors.map((actor, index) => ({
           ...step(`${actor} ${label}`, 'sell:1'),
           actor,
           alternatives: index < 2 ? ['b'] : [],
         }));
-        return { ...run, ...(order !== undefined && { order }), steps, rows: { items: [{ id: '1', stock: String(stock) }] } };
+        return {
+          ...run,
+          ...(order !== undefined && { order }),
+          steps,
+          answers: { a: ok, b },
+          rows: { items: [{ id: '1', stock: String(stock) }] },
+        };
       },
     };
     const examination = new Examination({ ...scenarioOf(recorded('sell')), optional: false, nodes: [2] }, stage, defaultLimits, () => {});
@@ -500,6 +506,9 @@ test('a written race in SQL is confirmed without restarts, unless unseen state m
   };
   assert.deepEqual(await examine((isSerial) => ({ stock: isSerial ? 3 : 4 })), [1, false]);
   assert.deepEqual(await examine((isSerial, age) => ({ stock: isSerial || age > 2 ? 3 : 4 })), [1, true]);
+  // Without restarts, the replays show only a wrong answer, which this scenario accepts.
+  const masked = (age: number) => (age > 2 ? { stock: 3, b: error('busy') } : { stock: 4 });
+  assert.deepEqual(await examine((isSerial, age) => (isSerial ? { stock: 3 } : masked(age))), [1, true]);
   assert.deepEqual(await examine((isSerial, age) => (age === 0 ? { stock: 3, label: 'SELECT prices' } : { stock: isSerial ? 3 : 4 })), [
     0,
     true,
