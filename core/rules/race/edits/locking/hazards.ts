@@ -18,7 +18,7 @@ import {
 import { serviceClientModules } from '../../../../libraries/functions';
 import { isOneOf } from '../../../../text/one-of';
 import { contains } from '../../../../text/positions';
-import { isRepoCall } from '../../analysis/commits';
+import { isRepoCall, transactionOf } from '../../analysis/commits';
 import { isUnconstrainedWrite } from './constraints';
 import {
   callsTransactionHelper,
@@ -58,8 +58,11 @@ function createWalk(scene: EditScope) {
   const within = (file: FileFacts, code: Expr) => [...descendants(code)].filter((e) => homes.set(e, file));
   const runBy = onceFor((e: Expr) => bodiesRunBy(scene, fileOf(e), e).flatMap((body) => within(body.file, body.e)));
   const leadsTo = (from: readonly Expr[], holds: (e: Expr) => boolean) => [...reachedFrom(from, runBy)].some(holds);
-  const nameOf = (e: Expr) => (e.kind === 'call' && isRepoCall(e) ? `Repo.${e.name}` : calledName(e));
-  const writes = (e: Expr) => isTransaction(e) || (runBy(e).length === 0 && writeCallPattern.test(nameOf(e)));
+  const writes = (e: Expr) => {
+    // A repo's own `insert` counts even if its body shows no write, since an override writes through `super`.
+    if (e.kind === 'call' && isRepoCall(e)) return isTransaction(e) || writeCallPattern.test(`Repo.${e.name}`);
+    return runBy(e).length === 0 && writeCallPattern.test(calledName(e));
+  };
   const waits = (e: Expr) => {
     if (e.kind === 'apply' || (e.kind === 'call' && e.receiver && !isRepoCall(e) && !e.name.startsWith('__'))) return runBy(e).length === 0;
     if (e.kind === 'call' && serviceClientModules.includes(e.module ?? '')) return true;
@@ -179,7 +182,7 @@ export function sequelOfWrites(scene: EditScope, file: FileFacts, moved: readonl
 /** The bodies that a call can run: of a function, of a closure in a variable, or of the module's own server. */
 function bodiesRunBy(scene: EditScope, file: FileFacts, e: Expr): readonly ExprSite[] {
   if (e.kind === 'apply') return [definitionOf(file, e.fun)].flatMap((fun) => (fun.kind === 'fn' ? { file, e: fun } : []));
-  if (e.kind !== 'capture' && (e.kind !== 'call' || isRepoCall(e) || callsTransactionHelper(file, e))) return [];
+  if (e.kind !== 'capture' && (e.kind !== 'call' || transactionOf(file, e).length > 0 || callsTransactionHelper(file, e))) return [];
   const isRequest = calledName(e) === 'GenServer.call';
   const callee = isRequest ? definitionNamed(scene, moduleOf(file, e)?.name, 'handle_call', 3) : definitionCalled(scene, e);
   if (!callee || callee.def.kind.startsWith('defmacro')) return [];

@@ -95,7 +95,8 @@ function resultKindsOfCall(scene: EditScope, call: Call, hops: number): readonly
   if (isRepoCall(call)) {
     if (name === 'rollback') return [];
     if (/^transact(?:ion)?$/.test(name)) return args[0]?.kind === 'fn' ? ['ok', 'error'] : ['ok', 'failure'];
-    return /^(?:insert|update|delete|insert_or_update)$/.test(name) ? ['ok', 'error'] : ['other'];
+    if (/^(?:insert|update|delete|insert_or_update)$/.test(name)) return ['ok', 'error'];
+    if (!definitionCalled(scene, call)) return ['other'];
   }
   const callee = hops > 0 ? definitionCalled(scene, call) : undefined;
   if (!callee) return ['unknown'];

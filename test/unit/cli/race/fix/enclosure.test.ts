@@ -134,3 +134,26 @@ test('a new transaction is harmful if a raise, throw or exit would roll back an 
   for (const body of ['check(x)\nlog(x)', 'if x, do: log(x), else: raise("no")', failing])
     assert.deepEqual(enclosure(body, helpers).undoing, [], body);
 });
+
+test("a project's function has the same risks whether or not its module is named like a repo", () => {
+  const functions = `def add(x), do: x |> unique_constraint(:name) |> Repo.insert()
+    def ensure(x), do: with({:error, _} <- add(x), do: Repo.all(Order))
+    def check(x), do: x || raise("no")
+    def fetch(x), do: Req.get!(x)
+    def list, do: Repo.all(Order)`;
+  for (const name of ['Users', 'UserRepo']) {
+    const riskOf = (body: string) => withholdReasonOf(enclosure(body, `defmodule ${name} do\n${functions}\nend`), new Set())?.because;
+    const bodies = ['M.add(x)\n:ok', 'M.ensure(x)', 'Repo.insert!(x)\nM.check(x)', 'M.fetch(x)', 'M.list()'];
+    assert.deepEqual(
+      bodies.map((body) => riskOf(body.replace('M', `Shop.${name}`))),
+      ['handled-failure', 'handled-failure', 'harm', 'not-run', undefined],
+      name,
+    );
+  }
+});
+
+test("a repo's override is still a write, and its own `transact` is no wait", () => {
+  const repo = 'defmodule OwnRepo do\ndef insert(x), do: super(x)\ndef transact(fun), do: transaction(fn -> fun.() end)\nend';
+  assert.equal(withholdReasonOf(enclosure('Shop.OwnRepo.insert(x)\n:ok', repo), new Set())?.because, 'handled-failure');
+  assert.equal(probeNames('g()', repo, { after: 'Shop.OwnRepo.transact(fn -> g() end)' }), '');
+});
