@@ -32,11 +32,15 @@ export function occurrencesOf({ results }: RaceReport): readonly Occurrence<Race
         failure,
         source,
         related: relatedLocationsOf(failure),
-        formerPlace: failure.formerPlace ?? failure.conflicts?.plug ?? failure.write,
-        declared: failure.write,
+        ...suppressionPlacesOf(failure),
       })),
     )
     .sort((a, b) => bySeverity(a.failure, b.failure) || a.failure.rank - b.failure.rank || a.failure.steps.length - b.failure.steps.length);
+}
+
+/** Returns the other places at which a comment or a baseline can silence the failure. */
+export function suppressionPlacesOf({ formerPlace, conflicts, write }: RaceFailure): Pick<Occurrence, 'formerPlace' | 'declared'> {
+  return { formerPlace: formerPlace ?? conflicts?.plug ?? write, declared: write };
 }
 
 function relatedLocationsOf({ steps, nodes, write, isRetry, conflicts }: RaceFailure): Occurrence['related'] {

@@ -14,6 +14,7 @@ import type { ParsedArguments } from '../options/arguments';
 import { parseLevels } from '../options/rule-levels';
 import { type BaselineLookup, configuredBaselines, withoutKnownFindings } from '../output/baseline';
 import { type Findings, findingsOf } from '../output/report';
+import { suppressionPlacesOf } from '../race/findings';
 
 export const occurrencesOf = ({ checks }: VersionResults): readonly Occurrence<Failure, Check>[] =>
   checks.flatMap((source) =>
@@ -23,7 +24,7 @@ export const occurrencesOf = ({ checks }: VersionResults): readonly Occurrence<F
       related: failure.steps.flatMap((step) =>
         step.place ? [{ message: 'label' in step ? step.label : step.text, place: step.place }] : [],
       ),
-      formerPlace: 'write' in failure ? failure.write : undefined,
+      ...('calls' in failure && suppressionPlacesOf(failure)),
     })),
   );
 
