@@ -80,7 +80,7 @@ function differsOnlyInLog({ isOnlyLog, bothSucceed }: FailedVerdict, { a, b }: S
 
 const harmlessReasonTexts: Readonly<Record<HarmlessReason, string>> = {
   toggle: 'Two calls that undo each other count as one, and nothing else differs.',
-  record: 'The row too many only records the step.',
+  record: 'The extra row holds no amount, and no other row refers to it.',
   merge: 'Each row is as one of the calls wanted it.',
   unlinked: 'A new row only lacks an optional reference.',
   order: 'Only the order of the rows differs.',
