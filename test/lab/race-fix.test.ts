@@ -167,7 +167,7 @@ test('a candidate is proven only if it passes every check on top of earlier fixe
   assert.deepEqual(scratchDatabases(postgres), []);
 });
 
-test('edits are checked as a set, a needless one is dropped, and an interrupt keeps the drafts', async () => {
+test('edits are checked as a set, a needless one is dropped, and a stop keeps the drafts and the proven sets', async (t) => {
   const saved = (name: string, rows: string) =>
     `race "${name}" do\nsetup [[id]] = Shop.Repo.query!("INSERT INTO ${rows} VALUES (5) RETURNING id", []).rows\na Shop.${name}(id)\nend\n`;
   writeProject({ 'set.race.exs': saved('give', 'items (stock)') + saved('note', 'notes (n)') + saved('sell', 'items (stock)') }, root);
@@ -208,6 +208,17 @@ test('edits are checked as a set, a needless one is dropped, and an interrupt ke
   const { fixes: kept = [] } = await race(plan, { ...options, signal: interrupt.signal, progress });
   assert.deepEqual(mergeEditedFiles(kept), []);
   assert.equal(mergeEditedFiles(kept, true)[0]?.after, changes.give?.(shop()));
+
+  // Each candidate moves the clock by 60% of the budget, so the first closes its set, and the second ends the run.
+  const [budgetMs, now] = [3_600_000, performance.now.bind(performance)];
+  let spentMs = 0;
+  t.mock.method(performance, 'now', () => now() + spentMs);
+  const spend = (message: string) => {
+    if (message.startsWith('Trying a fix')) spentMs += 0.6 * budgetMs;
+  };
+  const late = await race(plan, { ...options, budgetMs, progress: spend });
+  assert.equal(late.stopped, 'time-budget');
+  assert.deepEqual(mergeEditedFiles(late.fixes ?? []), [{ path: file, before: shop(), after: changes.give?.(shop()) }]);
 });
 
 test('a race of two faulty calls does not reject the fix of the first, and must pass with that of the second', async () => {
