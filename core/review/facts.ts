@@ -14,6 +14,8 @@ import type { WrappingDependency } from './wrapped';
 /** A file that was not fully analysed, so the review may miss some of its content. */
 export interface UncheckedFile extends FileLine {
   readonly cause: string;
+  /** The rule that did not finish. Absent if the cause affects all rules. */
+  readonly rule?: string | undefined;
 }
 
 export interface ReviewFinding extends FileLine {

@@ -44,8 +44,11 @@ export function isModelled(dependency: string): boolean {
 
 const namesOf = (all: readonly NamedDependency[]): string => joinWithAnd(all.map(({ name }) => backtickedName(name)));
 
-/** Returns a sentence naming unanalysed code that could change an answer, or an empty string if there is none. */
-export function coverageGapText({ scope, unchecked }: ReviewFacts): string {
+/**
+ * Returns a sentence naming unanalysed code that could change an answer, or an empty string if there is none. An unfinished rule counts
+ * only if it is among the `rules` on whose findings the answer rests.
+ */
+export function coverageGapText({ scope, unchecked = [] }: ReviewFacts, rules: readonly string[] = []): string {
   const wrapped = scope.wrappers
     .filter(mayHoldState)
     .map(
@@ -59,7 +62,8 @@ export function coverageGapText({ scope, unchecked }: ReviewFacts): string {
     ...(scope.unrecognised.length > 0 ? [`${namesOf(scope.unrecognised)}, whose use was not recognised`] : []),
   ];
   if (gaps.length > 0) return `Unknown for ${gaps.join('; for ')}.`;
-  return unchecked || scope.stopped.length > 0 ? 'Unknown for the code that was not fully checked.' : '';
+  const hasUncheckedCode = unchecked.some(({ rule }) => rule === undefined || rules.includes(rule));
+  return hasUncheckedCode || scope.stopped.length > 0 ? 'Unknown for the code that was not fully checked.' : '';
 }
 
 export function wrapperPoints(wrappers: readonly WrappingDependency[]): readonly Point[] {

@@ -5,6 +5,7 @@ import test from 'node:test';
 import { findTargets } from '../../cli/src/lint/find-targets';
 import { lintTargets } from '../../cli/src/lint/lint-targets';
 import { openWorkspace } from '../../cli/src/lint/open-workspace';
+import { reviewProject } from '../../core/review/review';
 import elapsedRule from '../../core/rules/clock/clock-wall-elapsed';
 import { asProcess, cleanSource, directory, elapsedSource, mix, netsplit } from './netsplit';
 
@@ -118,4 +119,17 @@ end
     assert.equal(findings.filter(({ rule }: { rule: string }) => rule === 'horde-cast-after-start').length, 16);
   }
   for (const line of [6, 22]) assert.match((await netsplit(['check', '--why', `lib/rooms.ex:${line}`], { cwd })).stdout, new RegExp(cap));
+  const { unchecked } = JSON.parse((await netsplit(['review', '--format', 'json'], { cwd })).stdout);
+  assert.equal(unchecked[0].rule, 'horde-cast-after-start');
+});
+
+test('an unfinished rule makes the split-brain risk unknown only if that rule reports split brain', async (t) => {
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': cleanSource });
+  const project = (await (await openWorkspace(cwd, ['.'])).workspace.projects.factsOf(cwd))!;
+  const risks = ['cluster-secrets', 'election-without-quorum', undefined].map((rule) => {
+    const unchecked = [{ path: 'lib/a.ex', line: 1, cause: 'too complex', rule }];
+    const { answers } = reviewProject({ project, name: 'app', cluster: true, findings: [], unchecked, textOf: project.textOf });
+    return answers.find(({ id }) => id === 'split-brain-risk')?.brief?.text.split(':')[0];
+  });
+  assert.deepEqual(risks, ['Not rated', 'Unknown', 'Unknown']);
 });

@@ -114,8 +114,8 @@ export async function reviewOf(
       loweredFrom,
       path: relativePath(root, path.resolve(host.cwd, shown)),
     })),
-    unchecked: notes.flatMap(({ path: shown, position, cause }) =>
-      cause === undefined ? [] : [{ path: relativePath(root, path.resolve(host.cwd, shown)), line: position?.line ?? 1, cause }],
+    unchecked: notes.flatMap(({ path: shown, position, cause, rule }) =>
+      cause === undefined ? [] : [{ path: relativePath(root, path.resolve(host.cwd, shown)), line: position?.line ?? 1, cause, rule }],
     ),
     textOf(file) {
       const source = run.disk.read(placeIn(root, file));

@@ -372,5 +372,5 @@ function skippedFileNote(target: Target, { kind, reason }: Exclude<ReadResult, S
 
 function failureNote(shown: string, { rule, error }: LintResult['failures'][number]): ProblemNote {
   const message = `the rule \`${rule.id}\` did not finish, findings may be missing: ${error instanceof Error ? error.message : error}`;
-  return { path: shown, message, cause: causeOfFailure({ rule, error }), fatal: false };
+  return { path: shown, message, cause: causeOfFailure({ rule, error }), rule: rule.id, fatal: false };
 }

@@ -66,6 +66,8 @@ export interface ProblemNote {
   readonly message: string;
   /** Why the file was not checked, or not in full; absent for a note about something else. */
   readonly cause?: string;
+  /** The id of the rule that did not finish, if that is the cause. */
+  readonly rule?: string;
   /** Whether the problem makes the run itself fail, with exit status 2. */
   readonly fatal: boolean;
 }

@@ -80,7 +80,7 @@ export function splitBrainAnswer(
     ...listed('Can diverge if the caller also stores or acknowledges the write', unawaited),
   ];
   const moderate = [...allowing, ...caveats];
-  const gap = coverageGapText(facts);
+  const gap = coverageGapText(facts, splitBrainRules);
   const unused = unusedPoints(found);
   const summary = (): string => {
     if (causes.length > 0) return 'High: the rules report what can let two nodes lead, own or write at once.';

@@ -82,7 +82,7 @@ async function lintFiles(
     const result = (await linting.linterAt(uri, true, pass))?.(text).result;
     for (const { rule, severity, message, range, loweredFrom } of mergeByCause(result?.findings ?? []))
       findings.push({ rule, severity, message, range, loweredFrom, path });
-    for (const failure of result?.failures ?? []) unchecked.push({ path, line: 1, cause: causeOfFailure(failure) });
+    for (const failure of result?.failures ?? []) unchecked.push({ path, line: 1, cause: causeOfFailure(failure), rule: failure.rule.id });
     const problem = linting.problemOf(standing.settings, text, pass);
     if (problem && !problem.template) unchecked.push({ path, line: problem.line, cause: problem.cause });
   }
