@@ -8,6 +8,7 @@ import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 import { outlookAt } from '../../core/workspace/wizard';
 import { codeForOption } from '../../design/code/code';
+import { stamped } from '../../design/code/deployment/stamp';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import type { Platform } from '../../design/decide/questions';
@@ -472,6 +473,22 @@ test('the steps name Boundary', async (t) => {
   const notesFor = async (dependency: string) => (await generate(directory(t, application(dependency, '')), 'ra')).notes.join();
   assert.match(await notesFor('{:boundary, "~> 0.10"}'), /uses Boundary/);
   assert.doesNotMatch(await notesFor(''), /Boundary/);
+});
+
+test('a later run keeps the defaults that 0.3.0 wrote into the start script, unless the platform changes', async (t) => {
+  const byDefault = (variable: string, value: string) => `export ${variable}="\${${variable}:-${value}}"\n`;
+  const members = byDefault('CLUSTER_NODES', 'shop@one,shop@two,shop@three');
+  const [longNames, query] = [byDefault('RELEASE_DISTRIBUTION', 'name'), byDefault('DNS_CLUSTER_QUERY', 'shop-nodes')];
+  const named = 'services:\n  one:\n    build: .\n    environment: {RELEASE_NODE: shop@10.0.0.1}\n';
+  const scriptAfter = async (files: Files, earlier: string, option: OptionId, platform?: Platform) => {
+    const cwd = directory(t, { Dockerfile: image, 'compose.yaml': compose, ...files, [script]: stamped(earlier, 'hosts') });
+    await generate(cwd, option, platform);
+    return read(cwd, script);
+  };
+  assert.ok((await scriptAfter(fresh, members, 'ra')).includes(members));
+  assert.ok((await scriptAfter(phoenix, query, 'delta-crdt')).includes(query));
+  assert.ok((await scriptAfter({ ...phoenix, 'compose.yaml': named }, longNames + query, 'libcluster')).includes(longNames + query));
+  assert.doesNotMatch(await scriptAfter(fresh, members, 'ra', 'fly'), /CLUSTER_NODES/);
 });
 
 test('a later run keeps ECTO_IPV6 in the start script, also once the app is launched', async (t) => {

@@ -141,7 +141,7 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
   const lacksIpv6 = platform === 'fly' && productionCodeOf(project).includes('"ECTO_IPV6"') && !isSet(cluster, 'ECTO_IPV6');
   // An app that is launched reaches its database already, perhaps over IPv4.
   const setsIpv6 = lacksIpv6 && (!container || /^ *export ECTO_IPV6/m.test(earlier ?? ''));
-  const script = startedBy === 'release' && !scriptIgnoredBy ? scriptLines(cluster, layout, platform, setsIpv6) : '';
+  const script = startedBy === 'release' && !scriptIgnoredBy ? scriptLines(cluster, layout, platform, setsIpv6, earlier) : '';
   if (script) put({ path: facts.script, text: script, what: 'Sets the node up for discovery.' });
   if (script && earlier === undefined) {
     draft.notes.push('If anyone builds on Windows, add `*.sh.eex text eol=lf` to `.gitattributes`.');
