@@ -195,6 +195,20 @@ const statefulSet = {
 const inSecond: Edit = ['@shop-2.', '@shop-b-0.'];
 const autoscaler = 'apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: shop}, maxReplicas: 9}\n---\n';
 
+test('KEDA decides how many pods keep running', async (t) => {
+  for (const [counts, status] of [
+    ['maxReplicaCount: 3', 'not-met'],
+    ['minReplicaCount: 3, idleReplicaCount: 0, maxReplicaCount: 3', 'not-met'],
+    ['minReplicaCount: $COUNT', 'unknown'],
+    ['minReplicaCount: 3, maxReplicaCount: 3', 'met'],
+  ]) {
+    const scaler = `apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nspec: {scaleTargetRef: {name: shop}, ${counts}}\n`;
+    const files = { ...base, ...statefulSet, 'k8s/scale.yaml': scaler };
+    assert.equal((await codeIn(t, files, 'ra')).result('members-keep-running').status, status, counts);
+    assert.equal((await codeIn(t, files, 'delta-crdt')).result('never-all-stopped').status, status, counts);
+  }
+});
+
 table('a store on Kubernetes', 'ra', statefulSet, 'all', [
   ['stable-name', 'not-met', 'a Deployment', ['kind: StatefulSet', 'kind: Deployment']],
   ['stable-name', 'not-met', 'the pod’s address', ['hostname -f', 'hostname -i']],

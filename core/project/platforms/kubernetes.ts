@@ -39,7 +39,7 @@ export function podTemplateOf(resource: DocumentNode): DocumentNode | undefined 
 export const podSpecOf = (resource: DocumentNode): DocumentNode | undefined => nodeAtPath(podTemplateOf(resource), 'spec');
 
 const relevantKindPattern =
-  /\bkind["']?: *["']?(?:Pod|Deployment|StatefulSet|DaemonSet|Replica|Rollout|Service|ConfigMap|Horizontal|Role|ClusterRole|NetworkPolicy|List)/;
+  /\bkind["']?: *["']?(?:Pod|Deployment|StatefulSet|DaemonSet|Replica|Rollout|Service|ConfigMap|Horizontal|ScaledObject|Role|ClusterRole|NetworkPolicy|List)/;
 
 /** Returns all Kubernetes resources in the file, or none if its text names no kind that is relevant to clustering. */
 export const resourcesOfFile = (path: string, text: string): readonly DocumentNode[] =>
@@ -109,18 +109,28 @@ const podName = (workload: DocumentNode): UnknownPart => ({
 });
 
 export function autoscalerOf(bundle: ResourceBundle, workload: DocumentNode): DocumentNode | undefined {
-  return resourcesOfKind(bundle, 'HorizontalPodAutoscaler').find(
+  return [...resourcesOfKind(bundle, 'ScaledObject'), ...resourcesOfKind(bundle, 'HorizontalPodAutoscaler')].find(
     (each) => textAt(each, 'spec', 'scaleTargetRef', 'name') === nameOfResource(workload),
   );
 }
 
 function replicasOf(bundle: ResourceBundle, workload: DocumentNode): Container['replicas'] {
   const scaler = autoscalerOf(bundle, workload);
+  if (scaler && kindOfResource(scaler) === 'ScaledObject') return kedaReplicasOf(scaler);
   const written = scaler ? nodeAtPath(scaler, 'spec', 'maxReplicas') : nodeAtPath(workload, 'spec', 'replicas');
   const max = nonNegativeIntegerOf(written);
   if (!written || max === undefined) return undefined;
   const min = scaler ? (nonNegativeIntegerOf(nodeAtPath(scaler, 'spec', 'minReplicas')) ?? 1) : max;
   return { min, max, place: written.place, origin: `the ${kindOfResource(scaler ?? workload)}` };
+}
+
+/** By default, KEDA scales between 0 and 100 pods. */
+function kedaReplicasOf(scaler: DocumentNode): Container['replicas'] {
+  const least = nodeAtPath(scaler, 'spec', 'idleReplicaCount') ?? nodeAtPath(scaler, 'spec', 'minReplicaCount');
+  const most = nodeAtPath(scaler, 'spec', 'maxReplicaCount');
+  const min = least ? nonNegativeIntegerOf(least) : 0;
+  const max = most ? nonNegativeIntegerOf(most) : 100;
+  return min === undefined || max === undefined ? undefined : { min, max, place: (most ?? scaler).place, origin: 'the ScaledObject' };
 }
 
 const formatResourceName = (name: string): string => `\`${name.replace(/\uE000+/g, '…')}\``;

@@ -132,7 +132,7 @@ function workloadSpec(cluster: Cluster, { workload, name, service, isStateful, n
   );
   return block(
     'spec',
-    `replicas: ${Math.max(workload?.replicas ?? cluster.nodes, cluster.members)}`,
+    `replicas: ${Math.max(workload?.replicas || cluster.nodes, cluster.members)}`,
     '# Gives a new node time to copy state before the next one stops.',
     `minReadySeconds: ${syncSeconds}`,
     isStateful ? statefulSetLines(service) : block('strategy', block('rollingUpdate', 'maxSurge: 1', 'maxUnavailable: 0')),

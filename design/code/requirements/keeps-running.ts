@@ -12,19 +12,7 @@ export const neverAllStopped: Requirement = {
 export const membersKeepRunning: Requirement = {
   text: 'The platform keeps every member running.',
   isForMembers: true,
-  judge(subject) {
-    const { autoscaler, replicas = 0 } = subject.node.container ?? {};
-    const { members } = subject.needs;
-    if (!autoscaler || replicas >= members)
-      return keepsRunning(subject, members, 'the members can lack a majority, and then accept no writes');
-    return {
-      status: 'not-met',
-      place: autoscaler,
-      reason: `The autoscaler may run fewer than ${members} pods, so the members can lack a majority.`,
-      advice: 'Raise its minimum.',
-      examples: [{ path: autoscaler.path, text: block('spec', `minReplicas: ${members}`) }],
-    };
-  },
+  judge: (subject) => keepsRunning(subject, subject.needs.members, 'the members can lack a majority, and then accept no writes'),
 };
 
 function keepsRunning(subject: Subject, least: number, consequence: string): Verdict {
@@ -51,19 +39,22 @@ function keepsRunning(subject: Subject, least: number, consequence: string): Ver
     };
   if (container && count >= least && !container.isOpen)
     return { status: 'met', place: container.autoscaler ?? container, reason: `At least ${count} nodes run.` };
-  if (container && count < least && !container.isOpen && platform !== 'ecs') {
-    const ofPods = {
-      path: container.autoscaler?.path ?? container.path,
-      text: block('spec', `${container.autoscaler ? 'minReplicas' : 'replicas'}: ${least}`),
-    };
+  if (container?.autoscaler && count < least)
     return {
       status: 'not-met',
-      place: container.autoscaler ?? container,
+      place: container.autoscaler,
+      reason: `The autoscaler may run fewer than ${least} pods, so ${consequence}.`,
+      advice: 'Raise its minimum. With KEDA, set `minReplicaCount` in place of `minReplicas`, and remove any `idleReplicaCount`.',
+      examples: [{ path: container.autoscaler.path, text: block('spec', `minReplicas: ${least}`) }],
+    };
+  if (container && count < least && !container.isOpen && platform !== 'ecs')
+    return {
+      status: 'not-met',
+      place: container,
       reason: `The design needs ${least} running nodes, and the files keep only ${count}. So ${consequence}.`,
       advice: `Run at least ${least}${platform === 'compose' ? ', each as a service with its own node name, hostname and host ports. Discovery must find them all' : ''}.`,
-      examples: container.pod ? [ofPods] : [],
+      examples: container.pod ? [inManifest(subject, block('spec', `replicas: ${least}`))] : [],
     };
-  }
   const checks: Partial<Record<NonNullable<Subject['platform']>, Verdict['check']>> = {
     kubernetes: { command: `kubectl get ${workloadOf(subject)}`, expect: `It must have at least ${least} pods, also when idle.` },
     fly: { command: 'fly config show', expect: `\`auto_stop_machines\` must be off, or \`min_machines_running\` at least ${least}.` },
