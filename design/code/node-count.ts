@@ -1,7 +1,7 @@
-/** The number of nodes that a project's files state: in its deployment, or in the settings of a generated store. */
+/** The number of nodes that a project's files state: in its deployment, in a list of nodes, or in the settings of a generated store. */
 import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
-import { nodesOn, productionCodeOf } from './deployment/existing';
+import { nodesOn, productionCodeOf, productionNodesIn } from './deployment/existing';
 import { stampedPlatformOf } from './deployment/stamp';
 import { requiredCountIn } from './deployment/topology';
 import { runtimeConfigOf } from './release-config';
@@ -14,11 +14,14 @@ const minReplicas = 3;
 
 /** The wizard asks for the maximum, so the largest number counts. Empty if no file states one. */
 export function nodeCountOf(project: ProjectFacts): Partial<NodeCount> {
+  const code = productionCodeOf(project);
+  const size = productionNodesIn(code)?.length ?? 0;
+  const listed = size >= minReplicas ? [{ nodes: size, nodesSource: 'the list of nodes in the configuration' }] : [];
   const members = {
-    nodes: requiredCountIn(productionCodeOf(project)),
+    nodes: requiredCountIn(code),
     nodesSource: `the members in ${backtickedName(runtimeConfigOf(project))}`,
   };
-  return [...deployedCountsOf(project), members].filter(({ nodes }) => nodes > 0).sort((a, b) => b.nodes - a.nodes)[0] ?? {};
+  return [...deployedCountsOf(project), members, ...listed].filter(({ nodes }) => nodes > 0).sort((a, b) => b.nodes - a.nodes)[0] ?? {};
 }
 
 /** Adds up the workloads that run beside production's main one. */

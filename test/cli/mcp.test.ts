@@ -270,6 +270,18 @@ test("decide does not infer the cluster size from another program's StatefulSet"
   assert.match((await call('decide', { kind: 'inventory', runs: ['none'] })).text, /2 of 3 voters/);
 });
 
+test('decide does not take the nodes of a local trial for the size of the cluster', async (t) => {
+  const hosts = ['a', 'b', 'c', 'd', 'e'].map((name) => `:"${name}@127.0.0.1"`).join(', ');
+  const config = `import Config\nconfig :libcluster, topologies: [shop: [strategy: Cluster.Strategy.Epmd, config: [hosts: [${hosts}]]]]\n`;
+  for (const [text, voters] of [
+    [config, /2 of 3 voters/],
+    [config.replaceAll('127.0.0.1', 'shop.internal'), /3 of 5 voters/],
+  ] as const) {
+    const { call } = await start(t, directory(t, { 'mix.exs': mix, 'config/runtime.exs': text }));
+    assert.match((await call('decide', { kind: 'inventory', runs: ['none'] })).text, voters);
+  }
+});
+
 test('check shows the suggestions of a finding as diffs', async (t) => {
   const counter = 'def decrement(key) do\n  value = Storage.get(key)\n  Storage.put(key, value - 1)\nend\n';
   const { call } = await connect(t, directory(t, { 'mix.exs': mix, 'lib/a.ex': counter }));

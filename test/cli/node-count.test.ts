@@ -11,6 +11,8 @@ const workload = (name: string, replicas: number | string) =>
   `kind: Deployment\nmetadata: {name: ${name}}\nspec:\n  replicas: ${replicas}\n  template:\n    spec:\n      containers: [{name: shop, image: shop}]\n`;
 const autoscaler = 'kind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: shop}, minReplicas: 2, maxReplicas: 12}\n';
 const compose = `services:\n  db: {image: postgres}\n${['a', 'b', 'c', 'd'].map((name) => `  ${name}: {build: .}\n`).join('')}`;
+const hostList = (host: string) =>
+  `import Config\nconfig :shop, hosts: [${['a', 'b', 'c', 'd'].map((name) => `:"${name}@${host}"`).join(', ')}]\n`;
 
 async function decide(cwd: string, flags: string) {
   const result = await netsplit(['decide', ...flags.split(' ')], { cwd });
@@ -27,6 +29,8 @@ test('the manifests give the number, unless they leave it open', async (t) => {
     [{ 'compose.yaml': compose, Dockerfile: 'FROM elixir\nCOPY . .\nRUN mix release\nCMD ["bin/shop", "start"]\n' }, 4],
     [{ 'k8s/app.yaml': workload('shop', '$REPLICAS') }, undefined],
     [{ 'k8s/app.yaml': workload('shop', 1) }, undefined],
+    [{ 'config/runtime.exs': hostList('shop.internal') }, 4],
+    [{ 'config/runtime.exs': hostList('127.0.0.1') }, undefined],
     [{}, undefined],
   ];
   for (const [files, nodes] of cases)

@@ -128,7 +128,7 @@ interface DecisionExtras {
 export async function decide(cwd: string, situation: Situation, extras: DecisionExtras = {}): Promise<string> {
   const workspace = workspaceAround(cwd);
   const project = await mixProjectAt(cwd, workspace);
-  const known = { ...(await projectSituation(cwd)), ...situationFromProject(project) };
+  const known = { ...(await situationFromDependencies(cwd)), ...situationFromProject(project) };
   return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras, cwd, workspace);
 }
 
@@ -193,13 +193,12 @@ function briefDecision(report: Report, includesCode: boolean): string {
   ].join('\n');
 }
 
-async function projectSituation(cwd: string): Promise<Situation> {
+/** Infers answers from the dependencies of the whole project, which an umbrella's own mix.exs does not list. */
+async function situationFromDependencies(cwd: string): Promise<Situation> {
   const { projects } = (await openProject(cwd)).workspace;
   const root = await projects.rootOf(withForwardSlashes(cwd));
   const project = root === undefined ? undefined : await projects.factsOf(root);
-  if (!project) return {};
-  const { dependencies, clusterSize } = project;
-  return situationFromProject({ dependencies: dependencies.keys(), ...(clusterSize && { nodes: clusterSize.size }) });
+  return project ? situationFromProject({ dependencies: project.dependencies.keys() }) : {};
 }
 
 /** Formats a question with its id and choices: "What do you already run? (`runs`: postgres, redis)". */

@@ -2,6 +2,7 @@
 import { packageOf } from '../../../core/libraries/functions';
 import type { Discovery, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
 import type { Platform } from '../../decide/questions';
+import { isSampleList } from '../cluster-size';
 import { configPathsOf } from '../config-file';
 import { withoutGuards } from '../release-guard';
 import { maskLiterals } from '../source';
@@ -118,6 +119,11 @@ export function listedNodesIn(code: string, isSample: (nodes: readonly string[])
     .map(([list]) => list.match(/[\w-]+@[\w.:-]+/g) ?? [])
     .find((nodes) => nodes.length > 1 && !isSample(nodes));
 }
+
+export const isLocal = (nodes: readonly string[]): boolean => nodes.some((node) => /@(?:127\.|localhost$)/.test(node));
+
+export const productionNodesIn = (code: string): readonly string[] | undefined =>
+  listedNodesIn(code, (nodes) => isSampleList(nodes) || isLocal(nodes));
 
 /** The environment variables that hold the directories of `:ra`, Khepri and Mnesia. */
 export function diskVariablesIn(code: string): readonly string[] {

@@ -2,7 +2,7 @@
 
 import type { Discovery } from '../../../core/libraries/release-setup';
 import type { Answers, Platform } from '../../decide/questions';
-import { isSampleList, sampleSizeIn } from '../cluster-size';
+import { sampleSizeIn } from '../cluster-size';
 import { withLineBreaks } from '../line-breaks';
 import { namesOf } from '../names';
 import type { Recipe } from '../recipe';
@@ -13,11 +13,13 @@ import {
   diskVariablesIn,
   hasDevelopmentTopology,
   hasNamedStore,
+  isLocal,
   lacksLibcluster,
   listedNodesIn,
   nodesOn,
   prefersListedNodes,
   productionCodeOf,
+  productionNodesIn,
   setsTopologies,
   unread,
 } from './existing';
@@ -51,7 +53,6 @@ export interface Plan {
 }
 
 const layouts: Readonly<Record<Platform, (cluster: Cluster) => Layout>> = { kubernetes, fly, hosts };
-const isLocal = (nodes: readonly string[]): boolean => nodes.some((node) => /@(?:127\.|localhost$)/.test(node));
 const noDeployment: DeploymentFacts = { ...unread, root: '', script: 'rel/env.sh.eex' };
 
 /**
@@ -83,7 +84,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const isSettled = platform ? name !== undefined || isStable : sampleSizeIn(templates) === 0;
   if (found && isSettled && !isDead && !lacksDevelopment && !isRequested && !addsStore) return undefined;
 
-  const listed = listedNodesIn(code, (nodes) => isSampleList(nodes) || isLocal(nodes));
+  const listed = productionNodesIn(code);
   const listsMembers = hasNamedStore(project) || variables?.some(([variable]) => variable === 'CLUSTER_NODES');
   const base: Cluster = {
     app,
