@@ -40,8 +40,12 @@ export function fillPlaceholders(template: string, app: string, module: string, 
     MyApp: module,
     thing,
     Thing: camelCase(thing),
+    THING: thing.toUpperCase(),
   };
-  return template.replace(/my[_-]app|MyApp|(?<![A-Za-z])thing(?![a-z])|(?<![A-Z])Thing(?![a-z])/g, (name) => names[name] ?? name);
+  return template.replace(
+    /my[_-]app|MyApp|(?<![A-Za-z])thing(?![a-z])|(?<![A-Z])Thing(?![a-z])|\bTHING(?=_)/g,
+    (name) => names[name] ?? name,
+  );
 }
 
 type ProjectNames = Pick<ProjectFacts, 'app' | 'module' | 'repo' | 'pubsub'>;

@@ -498,3 +498,10 @@ test('a later run keeps ECTO_IPV6 in the start script, also once the app is laun
   assert.ok((await generate(cwd, 'ra')).paths.includes(script));
   assert.match(read(cwd, script), /export ECTO_IPV6=/);
 });
+
+test('each polled file has its own variable for its URL', async (t) => {
+  const cwd = directory(t, fresh);
+  for (const name of ['flags', 'price list'])
+    await netsplit(['decide', '--kind', 'configuration', '--option', 'polling', '--name', name, '--code', '.', '--apply'], { cwd });
+  assert.deepEqual(read(cwd, runtime).match(/\w+_URL/g), ['FLAGS_URL', 'PRICE_LIST_URL']);
+});

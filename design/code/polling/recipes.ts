@@ -12,6 +12,6 @@ export const recipes: Recipes = {
     ],
     children: ['MyApp.Thing'],
     needs: ['jason', 'req'],
-    notes: ['Set `THING_URL`, and put a copy of the file into priv/thing.json.'],
+    notes: ['Set the variable that config/runtime.exs reads for `:thing_url`, and put a copy of the file into priv/thing.json.'],
   },
 };
