@@ -114,7 +114,7 @@ function capChoiceOf(use: UseCase, answers: Answers, selected: OptionId): CapCho
     const [best] = rank(changed);
     const unfit = conflictLesson(changed) ? 'Netsplit lists compromises instead' : 'nothing fits yet';
     const result = isGoodFit(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : unfit;
-    return `With \`partition: ${partition}\`, ${result}.`;
+    return `If cut-off nodes must ${partition} (\`partition: ${partition}\`), ${result}.`;
   };
   if (!given && option.guarantee(use).cap !== capByAnswer[answer])
     return { answer, given, open: true, otherwise: `${outcome('refuse')} ${outcome('continue')}` };

@@ -214,18 +214,18 @@ function ruleOutReason(option: Option, answers: Answers): string | undefined {
     return 'It runs over distributed Erlang, where any connected peer controls every node, and others can reach your nodes.';
   }
   if (option.decides === 'each-side' && answers.twice === 'damage')
-    return `${option.repeats ?? 'Both sides of a partition would act independently'}, and here duplicates do damage.`;
+    return `${option.repeats ?? 'Both sides of a partition would act independently'}, and here that causes damage.`;
   if (option.decides === 'majority' && answers.twice === 'merges')
     return `${option.quorumSetting ? `With \`${option.quorumSetting}\` it` : 'It'} stops writes on the minority side of a partition, and here both sides must continue.`;
   if (option.decides === 'majority' && answers.disks === false)
     return 'Its members need stable names and disks, and here a deploy can change at least one of the two.';
   if (option.decides === 'each-node' && answers.alone && answers.twice === 'damage' && answers.nodes !== 1)
-    return 'Every node would do the work, and here duplicates do damage.';
+    return 'Every node would do the work, and here that causes damage.';
   if (option.decides === 'each-node' && !answers.alone) return 'Every node would do the work, and here the nodes must coordinate.';
   if (option.on && answers.runs?.includes('embedded')) return `It needs ${serviceNamesOf(option)}, and you cannot add a service.`;
   for (const [id, limit, why] of limitsOf(option.most)) {
     const value = answers[id] ?? 0;
-    if (value > limit) return `${amountOf(id, value)} are more than the ${thousandsFormat.format(limit)} that it handles: ${why}.`;
+    if (value > limit) return `${amountOf(id, value)} are more than its assumed limit of ${thousandsFormat.format(limit)}: ${why}.`;
   }
   return undefined;
 }

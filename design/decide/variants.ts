@@ -59,7 +59,7 @@ export const lacksPermanentHold = { lacks: 'It expires unless it is renewed, and
 
 /** Overrides for using Redis to reject a second holder or a duplicate request. */
 export function redisAsArbiter({ twice, runs }: Answers): Partial<Option> {
-  if (twice === 'damage') return { lacks: 'A Redis failover can let a second one through, and here duplicates do damage.' };
+  if (twice === 'damage') return { lacks: 'A Redis failover can let a second one through, and here that causes damage.' };
   return runs?.includes('redis') ? {} : { against: [3, 'It is a new service, for a guarantee that a failover can break.'] };
 }
 

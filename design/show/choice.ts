@@ -127,6 +127,7 @@ const formerNames: Partial<Record<OptionId, readonly string[]>> = {
 
 /** How records without stored assumptions worded an answer. Add the old clause here when you reword one. */
 const legacyClauses: Partial<Record<QuestionId, Readonly<Record<string, string>>>> = {
+  twice: { damage: 'duplicates do damage' },
   survives: { true: 'it must survive a deploy', false: 'it may be lost or can be rebuilt' },
   rolling: { false: 'it must survive a stop of all nodes' },
   offline: { false: 'writes may wait for a connection' },

@@ -25,6 +25,6 @@ The wizard answers your choice in one of four ways:
 - **It explains why no design is safe.** For example, if both sides go on selling stock, both can sell the last item. Money has the same kind of conflict, and so does a lock whose second holder does damage. The wizard draws the conflict and names the usual compromises, such as a share of the stock for each node. It does not score them or generate their code.
 - **It names a design that needs something you lack.** For example, refusing edits to a document needs a database. The wizard says which answer to change.
 
-Where duplicates do damage, a cached copy of your data wins only if you allow stale reads, as with \`late=seconds\`.
+Where duplicate work causes damage, a cached copy wins only if you allow stale reads, as with \`late=seconds\`.
 
 ${[snippetsSection(snippets), recipesSection(), conceptsSections()].join('\n')}`;

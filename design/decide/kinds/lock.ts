@@ -114,7 +114,11 @@ export const lock = kindFrom(page, {
       'The item has an owner and an expiry, and a conditional write rejects the second holder.',
       (answers) => ({ ...storeLease, ...withCommandWarning(storeLease), ...leaseOverrides(answers, false) }),
     ],
-    log: [8, 'Commands for one key share a partition, which one node reads at a time.', serializedByWorker],
+    log: [
+      8,
+      'Commands for one key share a partition, which one node reads at a time. Core NATS and plain queues do not do that.',
+      serializedByWorker,
+    ],
     ra: [
       8,
       'It needs no other service, and a fencing token lets a resource reject a stale holder.',

@@ -49,7 +49,10 @@ test('a design on the chosen side wins if one fits, and otherwise the headline n
 
 test('no side is assumed for a design that is neither CP nor AP', () => {
   const text = answerMarkdown(reportOf(decide({ kind: 'configuration' }), project));
-  assert.match(text, /No side chosen\. With `partition: refuse`, choose “Postgres”\. With `partition: continue`, choose/);
+  assert.match(
+    text,
+    /No side chosen\. If cut-off nodes must refuse \(`partition: refuse`\), choose “Postgres”\. If cut-off nodes must continue \(`partition: continue`\), choose/,
+  );
 });
 
 test('where duplicates do damage, a cache wins only if the user allows stale reads', () => {

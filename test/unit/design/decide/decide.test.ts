@@ -78,7 +78,10 @@ test('every option except Horde and Mnesia is recommended in some situation', ()
 
 test('an option that cannot handle the load is ruled out with its limit, and stays ruled out at higher loads', () => {
   const busy = decide({ kind: 'last-seen', writesPerSecond: 125_000 });
-  assert.match(busy.others.find(({ option }) => option === 'postgres')?.why ?? '', /125,000 changes a second are more than the 20,000/);
+  assert.match(
+    busy.others.find(({ option }) => option === 'postgres')?.why ?? '',
+    /125,000 changes a second are more than its assumed limit of 20,000/,
+  );
   for (const kind of Object.keys(kinds) as KindId[]) {
     for (const load of ['writesPerSecond', 'count', 'gigabytes'] as const) {
       let before: readonly string[] = [];

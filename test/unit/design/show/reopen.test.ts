@@ -51,13 +51,33 @@ test('a saved assumption that differs from the current default is restored, with
   for (const assumption of [stored, '- **Assumed**: Duplicates do no harm. If duplicates do damage, choose “Oban”.']) {
     const { decision, notice } = reopenSaved(record(digest, assumption, `**Decision**: ${globalLine}`));
     assert.equal(decision.situation.twice, 'harmless');
-    assert.match(notice ?? '', /assumes that duplicates do no harm; today’s default is that duplicates do damage/);
+    assert.match(notice ?? '', /assumes that duplicates do no harm; today’s default is that duplicate work or writes cause damage/);
   }
 });
 
 test('an assumption is read from the wording of an earlier release', () => {
-  const text = record({ kind: 'leader' }, '- **Assumed**: Each node can do it for itself. If not, choose “Oban”.');
-  assert.deepEqual(savedDecisions(text)[0]?.choices[0]?.assumed, { alone: true });
+  const cases: readonly (readonly [Situation, string, Situation])[] = [
+    [{ kind: 'leader' }, 'Each node can do it for itself', { alone: true }],
+    [{ kind: 'entity' }, 'Duplicates do damage', { twice: 'damage' }],
+    [{ kind: 'counter' }, 'It must survive a deploy', { survives: true }],
+    [{ kind: 'events' }, 'It may be lost or can be rebuilt', { survives: false }],
+    [{ kind: 'entity' }, 'It must survive a stop of all nodes', { rolling: false }],
+    [{ kind: 'session' }, 'Other devices or the server itself read it', { shared: true }],
+    [{ kind: 'cart' }, 'Only requests of one browser read it', { shared: false }],
+    [{ kind: 'data' }, 'Nothing may be late', { late: 'now' }],
+    [{ kind: 'cache' }, 'A change may be some seconds late', { late: 'seconds' }],
+    [{ kind: 'lock' }, 'A person holds it for minutes', { held: 'minutes' }],
+    [{ kind: 'data' }, 'Nearly every request reads it', { reads: 'often' }],
+    [{ kind: 'configuration' }, 'It is read about as often as it changes', { reads: 'seldom' }],
+    [{ kind: 'events' }, 'Their order matters', { ordered: true }],
+    [{ kind: 'entity' }, 'They must run without callers', { lives: 'always' }],
+    [{ kind: 'entity' }, 'They must stay where they started', { lives: 'pinned' }],
+    [{ kind: 'entity' }, 'A call starts each, and it must stay there', { lives: 'on-demand-pinned' }],
+  ];
+  for (const [answers, clause, assumed] of cases) {
+    const text = record(answers, `- **Assumed**: ${clause}. If not, choose “Oban”.`);
+    assert.deepEqual(savedDecisions(text)[0]?.choices[0]?.assumed, assumed, clause);
+  }
 });
 
 test('a cache that was saved without an assumed delay still fits when it reopens', () => {
