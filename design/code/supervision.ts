@@ -65,7 +65,9 @@ export function withChildren(text: string, children: readonly string[], after: r
 
 /** The expression that gives the supervisor its children, and its assignment if it has one. */
 function childrenIn(code: string) {
-  const start = /(\s*\|>\s*)?\bSupervisor\.start_link\(\s*/.exec(code);
+  const calls = [...code.matchAll(/(\s*\|>\s*)?\bSupervisor\.start_link\(\s*/g)];
+  // Beside another call, one without children is the branch that turns the application off.
+  const start = calls.find(({ index, 0: head }) => !code.startsWith('[],', index + head.length)) ?? calls[0];
   const [argument] = !start
     ? []
     : start[1]

@@ -450,6 +450,13 @@ test('supervisor children are inserted after their dependencies and before the e
   assert.equal(withChildren('def start(_, _), do: Shop.Tree.start_link()', ['New'], []), undefined);
 });
 
+test('children go into an empty supervisor only if there is no other', () => {
+  const branches = (children: string) =>
+    `if off? do\n  Supervisor.start_link([], [])\nelse\n  Supervisor.start_link([${children}], [])\nend`;
+  assert.equal(withChildren(branches('A'), ['New'], []), branches('A, New'));
+  assert.match(withChildren('Supervisor.start_link([], [])', ['New'], []) ?? '', /start_link\(\[\s*New\s*\], /);
+});
+
 test('a five-node design generates a drill with five nodes', async () => {
   for (const [option, kind] of [
     ['ra', 'inventory'],
