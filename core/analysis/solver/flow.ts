@@ -79,7 +79,7 @@ interface PendingSegment<Found> {
 }
 
 /** Limits on one trace: the number of file segments, and the depth of calls into other files. */
-const maxSegments = 40;
+const defaultMaxSegments = 40;
 const maxCrossFileCallDepth = 3;
 
 interface CrossFileOptions<Found> {
@@ -87,6 +87,7 @@ interface CrossFileOptions<Found> {
   enters?(code: Code, name: string, path: Selectors): boolean;
   /** Tells apart the sources at one expression. By default only the first is kept. */
   keyOf?(found: Found): string;
+  readonly maxSegments?: number;
 }
 
 /** Defines a backward flow. `name` is its cache key, so define each once, at the top level. */
@@ -178,14 +179,16 @@ class CrossFileSearch<Found> {
   /** Continues the trace in other files if the flow and the limits allow it. Otherwise records how it ended. */
   private followEnd(pending: PendingSegment<Found>, end: SegmentEnd): void {
     const { flow, code } = this.scope;
+    const { maxSegments = defaultMaxSegments } = flow;
     countSteps();
     const [port, path = []] = end.port ?? [];
     if (code && port?.kind === 'result' && flow.enters?.(code, `${port.module}.${port.name}`, path) === false) return;
     const isTooDeep = port?.kind === 'result' && pending.callers.length >= Math.max(maxCrossFileCallDepth, flow.frames ?? 0);
     const isCut = this.queue.length > maxSegments || isTooDeep;
-    if (port && this.queue.length > maxSegments) noteCap(`it follows a value back through only ${maxSegments} calls between files`);
+    const mayCross = port && code && flow.crosses?.includes(port.kind) !== false;
+    if (mayCross && this.queue.length > maxSegments) noteCap(`it follows a value back through only ${maxSegments} calls between files`);
     this.isPartial ||= isCut && port !== undefined;
-    if (port && code && !isCut && flow.crosses?.includes(port.kind) !== false) this.crossPort(code, pending, end, port, path);
+    if (mayCross && !isCut) this.crossPort(code, pending, end, port, path);
     else if (!end.isSupplied || isCut) this.ends.add(end.kind);
   }
 

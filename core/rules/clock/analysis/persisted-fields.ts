@@ -27,6 +27,8 @@ export function isInMemoryOnly(file: FileFacts, read: Expr, name: string, projec
 }
 
 const wallClockSourceModulesFlow = defineFlow<string>('modules that record a time', {
+  // Every path must be followed, and a server's state passes through another file in each of its handlers.
+  maxSegments: 200,
   from: (file, e) => wallReadingIn(file, e) && moduleOf(file, e)?.name,
   through(file, e, path) {
     const time = shiftedTime(file, e);

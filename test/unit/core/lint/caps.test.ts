@@ -8,7 +8,9 @@ import { callsTo, type FileFacts, onceFor } from '../../../../core/elixir/facts'
 import { firstUpTo } from '../../../../core/incremental/caps';
 import { lint } from '../../../../core/lint/linter';
 import type { Rule } from '../../../../core/lint/rule';
+import clockWallElapsedState from '../../../../core/rules/clock/clock-wall-elapsed-state';
 import remoteProcessAlive from '../../../../core/rules/rpc/remote-process-alive';
+import { parsedProject } from '../../../support/project';
 
 const extract = await createExtractor();
 
@@ -44,4 +46,30 @@ test('the origins of a pid reach their cap only in a module that can receive a b
     return lint(file, { rules: [remoteProcessAlive], context: { rpcWrappers: [] }, levelOf: () => 'info' }).failures.length;
   };
   assert.deepEqual(['', 'def handle_info(_, state), do: {:noreply, state}'].map(capsWith), [0, 1]);
+});
+
+test('a time in the state of a server with 25 handlers is followed without a cap', () => {
+  const timer = extract(
+    'lib/timer.ex',
+    `defmodule Timer do
+      defstruct [:moved_at, :turn]
+      def new, do: %Timer{moved_at: System.system_time(:second)}
+      def pass(timer, turn), do: %{timer | turn: turn}
+      def late?(timer), do: System.system_time(:second) - timer.moved_at > 30
+    end`,
+  );
+  const handlers = Array.from({ length: 25 }, (_, at) => `def handle_cast(:turn_${at}, timer), do: {:noreply, Timer.pass(timer, ${at})}`);
+  const game = extract(
+    'lib/game.ex',
+    `defmodule Game do
+      use GenServer
+      def square(at), do: %{moved_at: at}
+      def init(_), do: {:ok, Timer.new()}
+      def handle_call(:late?, _, timer), do: {:reply, Timer.late?(timer), timer}
+      ${handlers.join('\n')}
+    end`,
+  );
+  const context = { rpcWrappers: [], project: parsedProject({ facts: [timer, game] }) };
+  const { findings, failures } = lint(timer, { rules: [clockWallElapsedState], context, strict: true, levelOf: () => 'info' });
+  assert.deepEqual([findings.length, failures], [1, []]);
 });
