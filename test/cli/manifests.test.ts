@@ -212,6 +212,8 @@ test('the cookie of a Compose file for local use is reported only in the strict 
   };
   const local = [
     pair(),
+    pair('image: acme/app:1.4.0'),
+    pair('image: ghcr.io/acme/app:latest\n    build: .'),
     pair('network_mode: host', 'RELEASE_NODE=app@127.0.0.1'),
     pair('ports: ["127.0.0.1:4369:4369"]'),
     service('one', 'deploy: {replicas: 3}'),
@@ -232,6 +234,8 @@ test('the cookie of a Compose file for local use is reported only in the strict 
     pair('ports: ["4369:4369"]'),
     pair('ports: [{published: 443, target: 4000}]'),
     pair('image: ghcr.io/acme/app:1.4.0'),
+    pair('image: ghcr.io/acme/app:latest'),
+    pair('image: acme/app:$TAG'),
     pair('deploy: {update_config: {order: start-first}}'),
     pair('', 'PHX_HOST=shop.example.com'),
     `${pair()}networks:\n  default: {driver: overlay}\n`,

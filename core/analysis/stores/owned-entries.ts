@@ -2,6 +2,7 @@
 
 import { knownBehaviours } from '../../libraries/functions';
 import type { CallSite, ConditionEvidence } from '../calls/call-graph';
+import { entryPointsOf, runsConcurrently } from '../processes/entry-points';
 import { instancesOf } from '../processes/instances';
 import { findOnEveryCallPath, findOnSomeCallPath } from '../solver/call-paths';
 import { type Code, onceForName } from '../summaries/project-code';
@@ -32,6 +33,8 @@ function ownerOf(code: Code, name: string): string | undefined {
     return undefined;
   const inServer = ({ function: fn }: CallSite) => (fn.behaviour === undefined ? undefined : fn.module === server.module);
   if (!fills.every((fill) => findOnEveryCallPath(code, fill, inServer))) return undefined;
+  // A request or a job reads the table of its own node, which may not be the owner's.
+  if (touches.some((touch) => touch.does === 'reads cache' && entryPointsOf(code, touch).some(runsConcurrently))) return undefined;
   const instances = instancesOf(code, server.module);
   if (instances?.per === 'cluster') return server.module;
   const atEnd = (site: CallSite) => (site.function.name === 'terminate' ? inServer(site) : undefined);

@@ -2,8 +2,7 @@ import { branchesOf, dependenciesInFileOf, directDefinitionsOf, reachedFrom } fr
 import { type BranchChooser, evaluatorWhere } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { addToGroup, ancestorPairsOf, type FileFacts, moduleOf, textOf } from '../../elixir/facts';
-import type { Call, Expr, If } from '../../elixir/ir';
-import { children, containsLabel } from '../../elixir/ir';
+import { type Call, children, containsLabel, type Expr, type If } from '../../elixir/ir';
 import { firstUpTo } from '../../incremental/caps';
 import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
@@ -99,7 +98,9 @@ function nodeRolesIn(file: FileFacts): readonly (readonly BranchChooser[])[] {
   const conditions = new Map<string, If[]>();
   const roles: BranchChooser[][] = [];
   // Only conditions that Oban's configuration depends on count towards the cap.
-  const settings = (file.script.kind === 'block' ? file.script.body : [file.script]).filter((e) => containsLabel(e, /Oban|crontab/));
+  const settings = (file.script.kind === 'block' ? file.script.body : [file.script]).filter((e) =>
+    containsLabel(e, /Oban|crontab|plugins|queues/),
+  );
   const inputs = reachedFrom<Expr>(settings, (e) => [...children(e), ...directDefinitionsOf(file, e)]);
   for (const e of file.exprs) {
     if (!inputs.has(e)) continue;

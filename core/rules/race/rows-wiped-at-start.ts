@@ -1,4 +1,4 @@
-import { type CallSite, callSitesIn, defineCallSearch, libraryEntryOf, placeOf } from '../../analysis/calls/call-graph';
+import { callSitesIn, defineCallSearch, libraryEntryOf, placeOf } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
@@ -7,7 +7,7 @@ import { libraryFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { findOnEveryStart, isContinuedConditionally } from './analysis/cold-start';
-import { refilledWipesIn } from './analysis/replaced-tables';
+import { isRefilled } from './analysis/replaced-tables';
 
 export default {
   id: 'rows-wiped-at-start',
@@ -51,11 +51,6 @@ const tableWipeSearch = defineCallSearch(
   /delete_all|clear_table|truncate|delete\s+from/i,
   (code, step, site) => isWipe(code, step) && !isRefilled(code, site),
 );
-
-function isRefilled(code: Code, site: CallSite): boolean {
-  const { path, range } = placeOf(site);
-  return code.gatherIn(path, refilledWipesIn).includes(range.start);
-}
 
 /** Whether the call deletes every row of a table. */
 function isWipe(code: Code, { calls, args }: Step): boolean {

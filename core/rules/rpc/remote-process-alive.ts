@@ -22,7 +22,7 @@ import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { constantsOf, startSitesOfModule } from '../../project/sites';
 import { checksNodeOfPid, ownRegistration } from '../../project/usage/cluster-names';
-import { clusterLookupFlow, comesFromMessage } from './analysis/found-processes';
+import { clusterLookupFlow, messagesBehind } from './analysis/found-processes';
 import { isStoredWithThisNode } from './analysis/stored-node';
 import { runOnPidNodeSuggestions } from './edits/remote-pid';
 
@@ -64,7 +64,7 @@ export default {
       const [source] = clusterLookupFlow.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
       const evidence = source ? lookupEvidence(source) : use.kind === 'call' && remotePidEvidenceFor(file, given, project);
       if (!evidence || isLocal(source) || (stop && mayBeHordeSupervisor(file, stop, project))) continue;
-      if (isStoredWithThisNode(file, use, given)) continue;
+      if (isStoredWithThisNode(file, use, given, source?.exit)) continue;
       reported.set(use, {
         range: use.kind === 'call' ? use.callee : use.range,
         message: remotePidMessageFor(use, use.kind === 'call' ? use.args.length : use.arity),
@@ -115,7 +115,7 @@ function remotePidEvidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts 
   const broadcast = module && findFunction(module, 'handle_info', 2) && broadcastOf(file, pid, project);
   if (broadcast) return broadcast;
   const registration = module && ownRegistration(file, module);
-  if (registration && !registersOnlyData(file, registration.at) && comesFromMessage(file, pid)) {
+  if (registration && !registersOnlyData(file, registration.at) && messagesBehind(file, pid).length > 0) {
     return { message: 'Processes on any node can send to the name registered here.', range: registration.at.range };
   }
   return pid.kind === 'field' ? findNodeMembershipCheck(file, pid) : undefined;

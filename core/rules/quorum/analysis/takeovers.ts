@@ -82,7 +82,7 @@ export const takeoverPathsIn = onceFor((file: FileFacts): readonly (Takeover & {
     return [...callPathsTo([claim], { callers: (site) => callersAndSendersOf(file, site), stopAt, limits: { hops: hopLimit } })].flatMap(
       ({ site, path, end }) => {
         const reason = end === 'found' && takeoverReasonOf(file, site);
-        return reason && !(path.some(isDelayedSend) && followsSender(file, site)) ? { claim, site, reason, path } : [];
+        return reason && !(path.some(isDelayedSend) && followsSender(file, { claim, site, reason })) ? { claim, site, reason, path } : [];
       },
     );
   }),
@@ -92,21 +92,24 @@ const isDelayedSend = (e: Expr): boolean => e.kind === 'call' && e.name === 'sen
 
 /**
  * Whether the branch around the site records a node from the received message as the leader. A timer that it sets then waits for that
- * leader's silence, and is no takeover.
+ * leader's silence, and is no takeover. The leader's field is one that the reason reads, or in which the claim stores this node.
  */
-function followsSender(file: FileFacts, site: Expr): boolean {
+function followsSender(file: FileFacts, { claim, site, reason }: Takeover): boolean {
   const own = functionClauseOf(file, site);
   if (!own || lossMessageOf(file, own)) return false;
   const isReceived = (e: Expr): boolean => {
     const source = bindingOf(file, e)?.source;
     return source?.from === 'message' || (source?.from === 'parameter' && source.index === 0 && source.path.length > 0);
   };
+  const hasThisNode = (value: Expr): boolean => [...dependenciesOf(file, value)].some((e) => isThisNode(file, e));
+  const holdsLeader = (key: string): boolean =>
+    dependenciesInFileOf(file, reason).some((e) => e.kind === 'field' && e.name === key) ||
+    exprsRunBy(file, [claim]).some((e) => fieldsSetBy(file, e).some((field) => field.key === key && hasThisNode(field.value)));
   return [...descendants(bodyAround(file, site).body)]
     .flatMap((e) => fieldsSetBy(file, e))
-    .some(({ key, value }) => {
-      const inputs = isLeaderName(key) ? [...dependenciesOf(file, value)] : [];
-      return inputs.some(isReceived) && !inputs.some((e) => isThisNode(file, e));
-    });
+    .some(
+      ({ key, value }) => isLeaderName(key) && [...dependenciesOf(file, value)].some(isReceived) && !hasThisNode(value) && holdsLeader(key),
+    );
 }
 
 /** Whether the code runs only while this node already leads, and so is not a takeover. */

@@ -9,22 +9,27 @@ import {
   placeOf,
   stepAt,
 } from '../../../analysis/calls/call-graph';
+import { compositionOf, extendAcrossFiles, type ValueComposition } from '../../../analysis/calls/value-composition';
+import { runsConcurrently } from '../../../analysis/processes/entry-points';
 import { instancesOf } from '../../../analysis/processes/instances';
 import { roleOf } from '../../../analysis/sources/file-role';
 import { messagesToItself } from '../../../analysis/stores/local-caches';
 import type { Code } from '../../../analysis/summaries/project-code';
+import { utilityModules } from '../../../analysis/summaries/summary';
 import { conditionsAt } from '../../../analysis/values/control-dependence';
-import { collect, type FileFacts, parentOf } from '../../../elixir/facts';
+import { settingReaders } from '../../../analysis/values/known-functions';
+import { collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { countSteps } from '../../../elixir/step-budget';
+import { splitName } from '../../../libraries/functions';
 import { startedOnDemand } from '../../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
-import { contains, type Range } from '../../../text/positions';
+import { contains } from '../../../text/positions';
 
 /**
  * - `boot`: the application's start leads to it.
  * - `unseen`: the project does not show what starts it, as in a package.
- * - `conditional`: a call on the way is in a branch, or waits for a message that every node gets.
+ * - `conditional`: a call on the way is in a branch, or waits for a request, a job or a message that any node can get.
  * - `later`: only code that the application's start does not run starts it, or a process decides so on a message.
  */
 export type BootPath = (typeof strongestFirst)[number];
@@ -60,13 +65,25 @@ function pathToCall(project: ProjectFacts, site: CallSite, hops: number): BootPa
   const path = pathToClause(project, site, hops);
   if (path === 'later') return path;
   const place = placeOf(site);
-  if (!project.code.gatherIn(place.path, branchesIn).some((range) => contains(range, place.range))) return path;
-  return site.function.name === 'handle_info' ? 'later' : 'conditional';
+  const branches = project.code.gatherIn(place.path, branchesIn).filter(({ range }) => contains(range, place.range));
+  if (branches.length === 0) return path;
+  return branches.some(({ tested }) => tested && mayElect(project.code, tested)) ? 'later' : 'conditional';
+}
+
+/** Whether a condition may select one node. False if it reads only settings, local names and the list of peers. */
+function mayElect(code: Code, tested: ValueComposition): boolean {
+  const isNeutral = (name: string): boolean =>
+    settingReaders.has(name) ||
+    isOneOf(name, 'Process.whereis', 'Node.list') ||
+    (utilityModules.has(splitName(name).module) && name !== 'Kernel.node') ||
+    code.functionsNamed(name).length > 0;
+  return tested.isGiven || !extendAcrossFiles(code, tested).calls.every(isNeutral);
 }
 
 function pathToClause(project: ProjectFacts, site: CallSite, hops: number): BootPath {
   const { code } = project;
   const { module, name, heads, behaviour } = site.function;
+  if (runsConcurrently({ kind: 'callback', function: site.function, through: [] })) return 'conditional';
   const ofProcess = () => (instancesOf(code, module)?.per === 'cluster' ? 'later' : pathToModule(project, module, hops));
   if (isOneOf(name, 'init', 'handle_continue', 'start_phase')) return ofProcess();
   const tag = heads[stepAt(site).clause]?.[0] ?? '';
@@ -91,8 +108,12 @@ const castsIn = (code: Code, module: string, tag: string): readonly CallSite[] =
     .flatMap(callSitesInFunction)
     .filter((site) => stepAt(site).calls === 'GenServer.cast' && stepAt(site).args[1]?.constant === tag);
 
-const branchesIn = (file: FileFacts): readonly Range[] =>
+/** Only a branch in `handle_info/2` has `tested`, the inputs of its conditions. */
+const branchesIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     const parent = parentOf(file, e);
-    return parent && conditionsAt(parent, e).length > 0 ? e.range : [];
+    const conditions = parent ? conditionsAt(parent, e) : [];
+    if (conditions.length === 0) return [];
+    const isOnMessage = functionClauseOf(file, e)?.def.name === 'handle_info';
+    return { range: e.range, tested: isOnMessage ? compositionOf(file, conditions) : undefined };
   });

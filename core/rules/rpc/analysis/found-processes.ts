@@ -39,5 +39,6 @@ const receivedMessageFlow: Flow<true> = {
   },
 };
 
-/** Whether the value comes from a received message, directly or through the state or an ETS table. */
-export const comesFromMessage = (file: FileFacts, e: Expr): boolean => traceBack(file, receivedMessageFlow, [[e, []]]).sources.length > 0;
+/** Returns the patterns of the received messages that the value comes from, directly or through the state or an ETS table. */
+export const messagesBehind = (file: FileFacts, e: Expr): readonly Expr[] =>
+  traceBack(file, receivedMessageFlow, [[e, []]]).sources.map(({ at }) => at.e);

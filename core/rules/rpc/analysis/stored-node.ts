@@ -2,14 +2,34 @@
 
 import { type Binding, bindingOf, boundTo } from '../../../analysis/values/bindings';
 import { conjunctsOf, testOutcomesAt } from '../../../analysis/values/control-dependence';
+import { traceBack } from '../../../analysis/values/flow/backward';
+import { everything, withPath } from '../../../analysis/values/flow/parts';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
-import { ancestorPairsOf, enclosing, type FileFacts } from '../../../elixir/facts';
-import { bothOrders, type Expr } from '../../../elixir/ir';
+import { ancestorPairsOf, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { bothOrders, type Expr, tupleItems } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
+import { messagesBehind } from './found-processes';
 
-/** Whether `use` runs only if a value that is stored with the pid equals `node()`. */
-export const isStoredWithThisNode = (file: FileFacts, use: Expr, pid: Expr): boolean =>
-  valuesEqualToThisNodeAt(file, use).some((name) => isStoredWith(file, name, pid));
+/** Whether `use` runs only if a value that is stored with the pid equals `node()`. `lookup` is where the file gets the pid, if known. */
+export const isStoredWithThisNode = (file: FileFacts, use: Expr, pid: Expr, lookup: Expr | undefined): boolean =>
+  valuesEqualToThisNodeAt(file, use).some((name) => isStoredWith(file, name, pid) && sharesSource(file, name, pid, lookup));
+
+/** Whether the name arrives with the pid, is computed from it, or is an argument of its lookup. True if the pid's source is unknown. */
+function sharesSource(file: FileFacts, name: Expr, pid: Expr, lookup: Expr | undefined): boolean {
+  const inputs = new Set(traceBack(file, { isComputed: true }, [[name, []]]).visits.map(({ e }) => e));
+  if ([...inputs].some((e) => mayBeMapKey(file, e))) return true;
+  if (lookup?.kind === 'call')
+    return inputs.has(lookup) || traceBack(file, {}, withPath(lookup.args, [everything])).ends.some(({ at }) => inputs.has(at.e));
+  // The pid may be the caller of a request whose message has the name.
+  const received = messagesBehind(file, pid).flatMap((e) => functionClauseOf(file, e)?.clause.patterns.slice(0, -1) ?? []);
+  return received.length === 0 || received.some((e) => inputs.has(e));
+}
+
+/** Whether a variable is bound as in `{key, value}`. A trace does not follow the keys of a map to their source. */
+function mayBeMapKey(file: FileFacts, e: Expr): boolean {
+  const at = bindingOf(file, e)?.at;
+  return at !== undefined && tupleItems(parentOf(file, at), 2)[0] === at;
+}
 
 function valuesEqualToThisNodeAt(file: FileFacts, e: Expr): readonly Expr[] {
   const around = [...ancestorPairsOf(file, e)];

@@ -61,12 +61,18 @@ const isLoopback = (host: string): boolean => /^(?:(?:.+\.)?localhost|127(?:\.\d
 /** Whether the host is a domain or an address that may be on another machine, or comes from the shell. */
 const mayBeRemote = (host: string): boolean => /[.$]/.test(host) && !isLoopback(host) && !/\.(?:internal|local|test)$/.test(host);
 
-/** Whether the service survives a reboot, is placed by Swarm, runs a released version from a registry, or has a public host. */
+/** Whether the service survives a reboot, is placed by Swarm, runs a released image, or has a public host. */
 const isForServer = (service: DocumentNode): boolean =>
   /^(?:always|unless-stopped)$/.test(textAt(service, 'restart') ?? '') ||
   ['placement', 'update_config', 'restart_policy'].some((key) => nodeAtPath(service, 'deploy', key)) ||
-  /^[^/.]+\.[^/]+\/[^:]+:(?!latest$)/.test(textAt(service, 'image') ?? '') ||
+  runsReleasedImage(service) ||
   [...webHostsOf(service), ...nodeHostsOf(service)].some(mayBeRemote);
+
+/** Whether the image is a version in a named registry. One that is only pulled counts with any tag, or if a variable selects it. */
+function runsReleasedImage(service: DocumentNode): boolean {
+  const pattern = nodeAtPath(service, 'build') ? /^[^/.]+\.[^/]+\/[^:]+:(?!latest$)/ : /^[^/.]+\.[^/]+\/|\$/;
+  return pattern.test(textAt(service, 'image') ?? '');
+}
 
 /** Whether the service publishes the port of HTTPS or of epmd beyond the loopback interface. */
 const publishesServerPort = (service: DocumentNode): boolean =>

@@ -35,6 +35,8 @@ function pathWith({ boot = '', app = '', server = '', setup = '', name = '__MODU
 const starting = (head: string): string => `def ${head}, do: DynamicSupervisor.start_child(Roles, Tree)`;
 const onCall = `def go, do: GenServer.call(__MODULE__, :go)\n${starting('handle_call(:go, _, _)')}`;
 const onCast = `def init(_), do: GenServer.cast(self(), :go)\n${starting('handle_cast(:go, _)')}`;
+const onTimeoutIf = (condition: string): string =>
+  `def handle_info(:timeout, state), do: if(${condition}, do: DynamicSupervisor.start_child(Roles, Tree))`;
 
 const cases: Record<string, readonly [BootPath, Parts]> = {
   'a start phase': ['boot', { app: starting('start_phase(_, _, _)') }],
@@ -45,6 +47,12 @@ const cases: Record<string, readonly [BootPath, Parts]> = {
   'a timeout': ['conditional', { server: starting('handle_info(:timeout, _)') }],
   'a new node': ['conditional', { server: starting('handle_info({:nodeup, _}, _)') }],
   'a message from elsewhere': ['later', { server: starting('handle_info(:elected, _)') }],
+  'a controller': ['conditional', { setup: `use Phoenix.Controller\n${starting('create(conn, _params)')}` }],
+  'a branch on a setting': ['conditional', { server: onTimeoutIf('Application.get_env(:app, :plans)') }],
+  'a wait for peers': ['conditional', { server: onTimeoutIf('Setup.ready?()'), setup: 'def ready?, do: Node.list() != []' }],
+  'a branch on the state': ['later', { server: onTimeoutIf('state.won') }],
+  'a branch on the order of nodes': ['later', { server: onTimeoutIf('node() < Enum.min(Node.list())') }],
+  'a branch on a lease': ['later', { server: onTimeoutIf('Setup.ready?()'), setup: 'def ready?, do: Lease.take()' }],
   'a function in a child spec': ['boot', { setup: starting('run') }],
 };
 
