@@ -67,6 +67,12 @@ const hasBindMount = (instruction: Instruction): boolean =>
   instruction instanceof Run &&
   instruction.getFlags().some((flag) => flag.getName() === 'mount' && !/\btype=(?!bind)/.test(flag.getValue() ?? ''));
 
+/** Returns the stages that `COPY --from` or `RUN --mount` names. */
+function stagesReadBy(instruction: Instruction): readonly string[] {
+  const flags = instruction instanceof Copy || instruction instanceof Run ? instruction.getFlags() : [];
+  return flags.flatMap((flag) => (flag.getName() === 'from' ? flag : flag.getOption('from'))?.getValue() || []);
+}
+
 export function readDockerfile(text: string): ImageFacts {
   const dockerfile = DockerfileParser.parse(text);
   const starts = lineStarts(text);
@@ -168,8 +174,8 @@ export function readDockerfile(text: string): ImageFacts {
     else if (instruction instanceof Env || instruction instanceof Arg)
       for (const property of instruction.getProperties()) readProperty(property, instruction instanceof Arg);
     else if (written) readArguments(keyword, rangeOf(written));
-    const from = instruction instanceof Copy ? instruction.getFromFlag()?.getValue()?.toLowerCase() : undefined;
-    if (from && (from.includes('$') || hasRelease(stages.get(from) ?? all[Number(from)]))) stage.copiesRelease = true;
+    for (const from of stagesReadBy(instruction))
+      if (from.includes('$') || hasRelease(stages.get(from.toLowerCase()) ?? all[Number(from)])) stage.copiesRelease = true;
   }
   const { base, entrypoint, cmd } = stage;
   const commands = [entrypoint, cmd].flatMap((command) => command ?? []);

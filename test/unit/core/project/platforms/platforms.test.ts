@@ -296,6 +296,15 @@ test('a bind mount can bring `rel` into a build, and a cache or the dependencies
     assert.ok(!lacksRel(steps), steps);
 });
 
+test('a stage that copies or mounts the release is not for development', () => {
+  const developmentStagesWith = (step: string) =>
+    readDockerfile(`FROM elixir AS deps\nFROM deps AS build\nRUN mix release\nFROM debian AS app\n${step} /a /b\n`).developmentStages;
+  for (const step of ['COPY --from=Build', 'RUN --mount=from=build,target=/a cp', 'RUN --mount=target=/c --mount=target=/a,from=1 cp'])
+    assert.deepEqual(developmentStagesWith(step), ['deps'], step);
+  for (const step of ['COPY --from=deps', 'RUN --mount=from=deps,target=/a cp', 'RUN --mount=target=/a cp'])
+    assert.deepEqual(developmentStagesWith(step), ['deps', 'app'], step);
+});
+
 test('.tool-versions: the first listed Erlang version is read, with its range', () => {
   const text = '# tools\nerlang 26.2.1 25.0\r\nelixir 1.16.1-otp-26\nerlang system\nnodejs lts\n';
   const tools = readToolVersions(text);
