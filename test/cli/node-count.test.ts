@@ -10,6 +10,7 @@ const fresh = {
 const workload = (name: string, replicas: number | string) =>
   `kind: Deployment\nmetadata: {name: ${name}}\nspec:\n  replicas: ${replicas}\n  template:\n    spec:\n      containers: [{name: shop, image: shop}]\n`;
 const autoscaler = 'kind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: shop}, minReplicas: 2, maxReplicas: 12}\n';
+const keda = (counts: string): string => `kind: ScaledObject\nspec: {scaleTargetRef: {name: shop}, ${counts}}\n`;
 const compose = `services:\n  db: {image: postgres}\n${['a', 'b', 'c', 'd'].map((name) => `  ${name}: {build: .}\n`).join('')}`;
 const hostList = (host: string) =>
   `import Config\nconfig :shop, hosts: [${['a', 'b', 'c', 'd'].map((name) => `:"${name}@${host}"`).join(', ')}]\n`;
@@ -26,6 +27,8 @@ test('the manifests give the number, unless they leave it open', async (t) => {
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/worker.yaml': workload('shop-worker', 2) }, 5],
     [{ 'k8s/prod/app.yaml': workload('shop', 4), 'k8s/staging/app.yaml': workload('shop', 6) }, 4],
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': autoscaler }, 12],
+    [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': keda('maxReplicaCount: 12') }, 12],
+    [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': keda('minReplicaCount: 3') }, undefined],
     [{ 'compose.yaml': compose, Dockerfile: 'FROM elixir\nCOPY . .\nRUN mix release\nCMD ["bin/shop", "start"]\n' }, 4],
     [{ 'k8s/app.yaml': workload('shop', '$REPLICAS') }, undefined],
     [{ 'k8s/app.yaml': workload('shop', 1) }, undefined],

@@ -124,13 +124,14 @@ function replicasOf(bundle: ResourceBundle, workload: DocumentNode): Container['
   return { min, max, place: written.place, origin: `the ${kindOfResource(scaler ?? workload)}` };
 }
 
-/** By default, KEDA scales between 0 and 100 pods. */
+/** By default, KEDA scales down to 0 pods. Its default maximum, 100, says nothing about the cluster's size, so it is left open. */
 function kedaReplicasOf(scaler: DocumentNode): Container['replicas'] {
   const least = nodeAtPath(scaler, 'spec', 'idleReplicaCount') ?? nodeAtPath(scaler, 'spec', 'minReplicaCount');
   const most = nodeAtPath(scaler, 'spec', 'maxReplicaCount');
   const min = least ? nonNegativeIntegerOf(least) : 0;
-  const max = most ? nonNegativeIntegerOf(most) : 100;
-  return min === undefined || max === undefined ? undefined : { min, max, place: (most ?? scaler).place, origin: 'the ScaledObject' };
+  const max = nonNegativeIntegerOf(most);
+  if (min === undefined) return undefined;
+  return { min, ...(max !== undefined && { max }), place: (most ?? least ?? scaler).place, origin: 'the ScaledObject' };
 }
 
 const formatResourceName = (name: string): string => `\`${name.replace(/\uE000+/g, '…')}\``;
