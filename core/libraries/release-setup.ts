@@ -124,7 +124,7 @@ export interface ReleaseContainer extends FilePlace {
   readonly replicas: number | undefined;
   /** Differs from `replicas` under an autoscaler. */
   readonly maxReplicas?: number | undefined;
-  readonly autoscaler: FilePlace | undefined;
+  readonly autoscalerPlace: FilePlace | undefined;
   /** The setting with which Fly.io stops idle Machines. */
   readonly idleStop: FilePlace | undefined;
   readonly rollout: Rollout;

@@ -6,7 +6,7 @@ import { type LintFinding, lintManifest, lintProject } from '../lint/linter';
 import type { Rule } from '../lint/rule';
 import { clusterEvidenceOf, withClusterSetting } from '../project/evidence';
 import { formationOf, projectDiscoverySites } from '../project/formation/formation';
-import type { Contradiction } from '../project/formation/model';
+import type { Contradiction, Formation } from '../project/formation/model';
 import { releaseSetupOf } from '../project/formation/release-setup';
 import { isManifest } from '../project/manifests';
 import { resolvePath } from '../project/platforms/workload';
@@ -40,6 +40,19 @@ export async function releaseSetupAt(workspace: Workspace, folder: string, files
   if (!opened) return undefined;
   const { project, inner, relative } = opened;
   return releaseSetupOf(files.length > 0 ? project.supposing(textsOf(inner, files)) : project, relative);
+}
+
+/** Doctor's contradictions or, without any, what `whatIsMissing` says that the files leave open. */
+export async function doubtsAt(
+  workspace: Workspace,
+  folder: string,
+  whatIsMissing: (formation: Formation) => { readonly missing: readonly string[] } | undefined,
+): Promise<readonly string[]> {
+  const opened = await open(workspace, folder);
+  if (!opened) return [];
+  const formation = formationOf(opened.project);
+  if (formation.contradictions.length > 0) return formation.contradictions.map(opened.describe);
+  return whatIsMissing(formation)?.missing.map((gap) => `Doctor cannot tell. ${gap}`) ?? [];
 }
 
 /** The files that say how the nodes connect: the deployment, the configuration, and the code that sets up discovery. */

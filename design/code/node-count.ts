@@ -37,6 +37,6 @@ function deployedCountsOf(project: ProjectFacts): readonly NodeCount[] {
   const sizes = [...workloads.values()].map((one) => one.maxReplicas ?? (one.platform === 'compose' ? (one.replicas ?? 1) : Number.NaN));
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const isGenerated = stampedPlatformOf(project.files.get(main.path) ?? '') !== undefined;
-  const paths = [...new Set(containers.map(({ autoscaler, path }) => `${backtickedName(autoscaler?.path ?? path)}`))];
+  const paths = [...new Set(containers.map(({ autoscalerPlace, path }) => `${backtickedName(autoscalerPlace?.path ?? path)}`))];
   return total >= (isGenerated ? 1 : minReplicas) ? [{ nodes: total, nodesSource: `the replicas in ${joinWithAnd(paths)}` }] : [];
 }

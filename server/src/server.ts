@@ -51,8 +51,9 @@ import {
   reviewOfProject,
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
-import { outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
+import { doubtsAt, outlookAt, releaseSetupAt } from '../../core/workspace/wizard';
 import { createWorkspace } from '../../core/workspace/workspace';
+import { whatIsMissing } from '../../doctor/cannot-tell';
 import type { createCachedPasses } from '../../host/cache/passes';
 import { createConfigurationErrorPublisher } from './diagnostics/configuration-errors';
 import { createDiagnosticsService } from './diagnostics/open-documents';
@@ -277,11 +278,11 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
   connection.onRequest<ClusterFacts, void>(clusterFactsRequest, (request: ClusterFactsParams, token: CancellationToken) =>
     clusterFactsAt(request, workspace, evidenceOf, token),
   );
-  connection.onRequest(
-    releaseSetupRequest,
-    async ({ uri, files: changed }: ReleaseSetupParams) =>
-      (await releaseSetupAt(workspace, normalizedPathOf(URI.parse(uri)), changed)) ?? null,
-  );
+  connection.onRequest(releaseSetupRequest, async ({ uri, files: changed }: ReleaseSetupParams) => {
+    const folder = normalizedPathOf(URI.parse(uri));
+    const setup = await releaseSetupAt(workspace, folder, changed);
+    return setup ? { ...setup, doubts: await doubtsAt(workspace, folder, whatIsMissing) } : null;
+  });
   connection.onRequest(
     outlookRequest,
     async ({ uri, files: changed }: OutlookParams) =>

@@ -23,6 +23,7 @@ import { isForDevelopment } from './deployed-nodes';
 import { formationOf, nodesOf, projectDiscoverySites } from './formation';
 import { selectsOwnPods } from './kubernetes-discovery';
 import { selectorMatches, selectorOf } from './kubernetes-selectors';
+import { withLegacyFields } from './legacy-setup';
 import type { HostKind } from './model';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
 import { runsOneOffCommand } from './problem';
@@ -199,7 +200,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       isOpen: pod?.bundle.unread !== undefined || nodeAtPath(service, 'extends') !== undefined,
       replicas: replicas?.min ?? (service && !isScaled ? 1 : undefined),
       maxReplicas: replicas?.max,
-      autoscaler: autoscaler && locate(autoscaler.place),
+      autoscalerPlace: autoscaler && locate(autoscaler.place),
       idleStop: idleStop && locate(idleStop),
       rollout: { ...rollout, place: locate(ofRollout) },
       volumes: ownVolumesOf(
@@ -266,7 +267,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     ...nodes.flatMap(({ container }) => (isTied ? [] : (container?.place ?? []))),
   ];
   return {
-    nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map(releaseNodeOf),
+    nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map((node) => withLegacyFields(releaseNodeOf(node), node)),
     paths: files.map(({ path }) => relative(path)),
     unparsedPaths: leftOut.filter(({ reason }) => reason === 'unreadable').map(({ path }) => relative(path)),
     unusedPaths: [...new Set(unused.map(({ path }) => relative(path)))],

@@ -38,14 +38,14 @@ function keepsRunning(subject: Subject, least: number, consequence: string): Ver
       advice: `Run \`fly scale count ${least}\`.`,
     };
   if (container && count >= least && !container.isOpen)
-    return { status: 'met', place: container.autoscaler ?? container, reason: `At least ${count} nodes run.` };
-  if (container?.autoscaler && count < least)
+    return { status: 'met', place: container.autoscalerPlace ?? container, reason: `At least ${count} nodes run.` };
+  if (container?.autoscalerPlace && count < least)
     return {
       status: 'not-met',
-      place: container.autoscaler,
+      place: container.autoscalerPlace,
       reason: `The autoscaler may run fewer than ${least} pods, so ${consequence}.`,
       advice: 'Raise its minimum. With KEDA, set `minReplicaCount` in place of `minReplicas`, and remove any `idleReplicaCount`.',
-      examples: [{ path: container.autoscaler.path, text: block('spec', `minReplicas: ${least}`) }],
+      examples: [{ path: container.autoscalerPlace.path, text: block('spec', `minReplicas: ${least}`) }],
     };
   if (container && count < least && !container.isOpen && platform !== 'ecs')
     return {
