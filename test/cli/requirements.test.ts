@@ -195,6 +195,11 @@ const statefulSet = {
 const inSecond: Edit = ['@shop-2.', '@shop-b-0.'];
 const autoscaler = 'apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: shop}, maxReplicas: 9}\n---\n';
 
+test('a place is only a path and a line', async (t) => {
+  const { requirements = [] } = await codeIn(t, { ...base, ...statefulSet }, 'ra');
+  assert.deepEqual([...new Set(requirements.flatMap(({ place }) => Object.keys(place ?? {})))], ['path', 'line']);
+});
+
 test('KEDA decides how many pods keep running', async (t) => {
   for (const [counts, status] of [
     ['maxReplicaCount: 3', 'not-met'],

@@ -50,7 +50,9 @@ export function judged(needs: DeploymentNeeds, setup: ReleaseSetup | undefined):
 /** An example for a platform or a workload that is not identified could break a deployment that works. */
 function verdictFor(subject: Subject, judge: Requirement['judge']): Verdict {
   const isIdentified = subject.node.container || subject.platform === 'hosts' || subject.platform === 'fly';
-  return { ...judge(subject), ...(!isIdentified && { examples: [] }) };
+  const { place, ...verdict } = judge(subject);
+  // A place can be a whole container or name, whose other fields are not part of the report.
+  return { ...verdict, ...(place && { place: { path: place.path, line: place.line } }), ...(!isIdentified && { examples: [] }) };
 }
 
 function subjectsOf(needs: DeploymentNeeds, all: readonly ReleaseNode[]): readonly Subject[] {
