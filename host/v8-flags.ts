@@ -24,7 +24,7 @@ export function tuneForCheck(): void {
   tuneForCommands();
   setFlagsFromString('--no-turbo-inlining');
   // Collect less often: most surviving objects are IR that lives until exit, so a full garbage collection frees little.
-  setFlagsFromString('--heap-growing-percent=50');
+  setFlagsFromString('--heap-growing-percent=100');
   setFlagsFromString(nodeMajorVersion < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000');
 }
 
