@@ -16,6 +16,7 @@ import {
   simulateCommand,
 } from '../../core/workspace/protocol';
 import { registerChat } from './chat/investigate';
+import { registerFileReview } from './chat/review-file';
 import { localClusterCommand } from './cluster/offer';
 import { writeBaseline } from './configuration/baseline';
 import { createConfiguration } from './configuration/configuration';
@@ -52,6 +53,7 @@ import { showStatus } from './server/status';
 import { createTrace } from './server/trace';
 import { troubleshoot } from './server/troubleshoot';
 import { provideSnippets } from './snippets/snippets';
+import { registerSuspicionTool } from './suspicions/tool';
 import { answerFileRequests } from './workspace/files';
 
 /** Creates the language client for the host (desktop or browser), without starting it. */
@@ -129,6 +131,8 @@ export async function activate(
     provideSnippets(context),
     provideTasks(),
     registerChat(),
+    registerFileReview(started),
+    registerSuspicionTool(),
     answerFileRequests(started),
     registerReview(context, started),
     lab,

@@ -2,6 +2,7 @@
 
 import type { FindingFacts, RuleFacts } from '../lint/evidence';
 import type { Formation } from '../project/formation/model';
+import type { Surroundings } from '../project/surroundings';
 import type { ReviewDocument } from '../review/document';
 
 /** Request to the client: the entries of the directory `{ uri }`, or null when it cannot be read. Sent only where the client announced `files`. */
@@ -193,6 +194,16 @@ export type ProjectReview =
       readonly markdown: string;
     }
   | { readonly none: 'noProject' | 'tooLarge' };
+
+/** Request to the server: returns the `FileContext` of the file `{ uri }`, for the prompt that reviews it. */
+export const fileContextRequest = 'netsplit/fileContext';
+
+export interface FileContext {
+  /** Absent if the file is not linted. Lines count from 1. */
+  readonly findings?: readonly { readonly rule: string; readonly message: string; readonly line: number }[];
+  /** Absent without a Mix project, or if it is too large. Paths are relative to the URI `root`. */
+  readonly project?: Surroundings & { readonly root: string };
+}
 
 /** LSP document filters for the files that the server lints: Elixir, notebooks and possible deployment manifests. */
 export const lintedDocuments = [

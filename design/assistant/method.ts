@@ -26,6 +26,8 @@ const fullMethod = `${shortMethod}\n\n${joinSections('Run', 'Reproduce', 'Fix')}
 export interface Task {
   readonly title: string;
   readonly description: string;
+  /** The headings of further sections that the task refers to. */
+  readonly needs?: readonly string[];
   /** The prompt's one optional argument. */
   readonly argument: { readonly name: string; readonly description: string };
 }
@@ -38,8 +40,9 @@ export const tasks = {
   },
   review: {
     title: 'Review',
-    description: 'Look for race and partition bugs, and reproduce them',
-    argument: { name: 'focus', description: 'A path, feature or change; default: the whole project' },
+    description: 'Look for race and partition bugs, one file at a time',
+    needs: ['Read one file'],
+    argument: { name: 'focus', description: 'Files, a feature or "the current change"; default: the files that the review lists' },
   },
   design: {
     title: 'Design',
@@ -49,8 +52,13 @@ export const tasks = {
 } satisfies Readonly<Record<string, Task>>;
 
 /** Builds the prompt for a task. `subject` is Markdown, in which the caller has already quoted all code and logs. */
-export function promptOf({ title }: Task, subject?: string): string {
-  return [sectionBodyOf(title), ...(subject ? [subject] : []), fullMethod].join('\n\n');
+export function promptOf({ title, needs = [] }: Task, subject?: string): string {
+  return [sectionBodyOf(title), subject, joinSections(...needs), fullMethod].filter(Boolean).join('\n\n');
+}
+
+/** Builds the prompt that reviews one file. `subject` names the file. `canMark` asks for the editor's tool that underlines suspicions. */
+export function fileReviewPrompt(subject: string, canMark: boolean): string {
+  return [sectionBodyOf('Read one file'), subject, ...(canMark ? [sectionBodyOf('Underline')] : [])].join('\n\n');
 }
 
 /** The skill is written to both paths: Codex reads only the first, and Claude Code only the second. */
@@ -74,12 +82,13 @@ export function skillMarkdown(): string {
   const description =
     'Reproduces bugs of distributed Elixir on real nodes, and verifies their fixes. Use it for two leaders, lost updates, duplicate jobs, races, nodes that disagree, or state lost in a partition or deploy, and to review or design clustered code.';
   const requests = Object.values(tasks).map(({ title }) => `### ${title}\n\n${sectionBodyOf(title)}`);
-  return `${[frontMatter('netsplit', description), '# Netsplit', fullMethod, '## Tasks', 'Do the one that the user asked for.', ...requests].join('\n\n')}\n`;
+  return `${[frontMatter('netsplit', description), '# Netsplit', fullMethod, joinSections('Read one file'), '## Tasks', 'Do the one that the user asked for.', ...requests].join('\n\n')}\n`;
 }
 
 /** VS Code's prompt files, by file name. The chat adds what the user types after the slash command. */
 export function promptFiles(): readonly (readonly [name: string, text: string])[] {
-  return Object.entries(tasks).map(([name, task]) => [
+  const inEditor = { ...tasks, review: { ...tasks.review, needs: [...tasks.review.needs, 'Underline'] } };
+  return Object.entries(inEditor).map(([name, task]) => [
     `netsplit-${name}.prompt.md`,
     `${frontMatter(`netsplit-${name}`, task.description)}\n\n${promptOf(task)}\n`,
   ]);

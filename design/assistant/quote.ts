@@ -11,6 +11,9 @@ export function quoteForPrompt(text: string): string {
   return escapedCodeBlock('text', maskProse(text));
 }
 
+/** A path is not masked, because the assistant must open it. */
+export const quotedPath = (path: string): string => escapedCodeBlock('text', path);
+
 /** The numbered lines around `line`, which counts from 1. */
 export function quotedCode(path: string, source: string, line: number): string {
   const language = languageOf(path);

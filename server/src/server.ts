@@ -40,6 +40,7 @@ import {
   type EvidenceParams,
   evidenceRequest,
   type FileParams,
+  fileContextRequest,
   fileStatus,
   lintWorkspace,
   type OutlookParams,
@@ -67,6 +68,7 @@ import { changedFolders, watchers } from './files/watched-files';
 import { createWorkspaceFiles } from './files/workspace-files';
 import { drillsIn, racesIn } from './lab-files/test-items';
 import { clusterFactsAt } from './project/cluster-facts';
+import { fileContextAt } from './project/file-context';
 import { reviewAt } from './project/review';
 import { createEvidenceHandler } from './project/rule-evidence';
 import { supportOf } from './protocol/client-capabilities';
@@ -257,6 +259,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     respondWithFallback(connection, 'workspace/diagnostic', token, { items: [] }, diagnostics.workspace.pull(request, token, progress)),
   );
   connection.onRequest(fileStatus, ({ uri }: FileParams) => answers.status(uri));
+  connection.onRequest(fileContextRequest, ({ uri }: FileParams) => fileContextAt(uri, workspace, linting));
   connection.onRequest(racesInFile, ({ text }: { readonly text: string }) => racesIn(extract('test/netsplit/a.race.exs', text)));
   connection.onRequest(drillsInFile, ({ text }: { readonly text: string }) => drillsIn(extract('test/netsplit/a.drill.exs', text)));
   connection.onRequest<ProjectReview, void>(reviewOfProject, (request: FileParams & WorkDoneProgressParams, token: CancellationToken) => {

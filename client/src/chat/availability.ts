@@ -1,7 +1,7 @@
 /** Whether the editor has a chat. Some editors that run VS Code's extensions have none, and users can turn it off. */
-import { commands, Disposable, EventEmitter, workspace } from 'vscode';
+import { commands, Disposable, EventEmitter, env, window, workspace } from 'vscode';
 
-export const openChatCommand = 'workbench.action.chat.open';
+const openChatCommand = 'workbench.action.chat.open';
 const disablingSetting = 'chat.disableAIFeatures';
 
 let hasOpenChatCommand = false;
@@ -10,6 +10,14 @@ const chatChangeEmitter = new EventEmitter<void>();
 export const onDidChangeChat = chatChangeEmitter.event;
 
 export const hasChat = (): boolean => hasOpenChatCommand && workspace.getConfiguration().get(disablingSetting) !== true;
+
+/** Fills in the chat without sending, or copies the prompt if there is no chat. */
+export async function offerPrompt(query: string): Promise<void> {
+  // Without `isPartialQuery`, VS Code would submit the prompt immediately.
+  if (hasChat()) return commands.executeCommand(openChatCommand, { query, isPartialQuery: true });
+  await env.clipboard.writeText(query);
+  void window.showInformationMessage('Copied the prompt, because this editor has no chat or it is off. Paste it into your assistant.');
+}
 
 export function watchChat(): Disposable {
   async function refresh(): Promise<void> {

@@ -11,12 +11,12 @@ import {
   type Uri,
   window,
 } from 'vscode';
-import { hasChat, openChatCommand, watchChat } from './availability';
+import { hasChat, offerPrompt, watchChat } from './availability';
 import { promptFor } from './prompt';
 import { type InvestigationSubject, ruleOf, subjectOfDiagnostic } from './subjects';
 import { workspaceFiles } from './workspace-files';
 
-const investigateCommand = '_netsplit.investigateInChat';
+export const investigateCommand = '_netsplit.investigateInChat';
 
 /** Each open panel registers a callback here, which returns its failures while it is the active panel. */
 export const panelSubjectProviders = new Set<() => readonly InvestigationSubject[]>();
@@ -30,8 +30,7 @@ export function registerChat(): Disposable {
 }
 
 export async function openInChat(subjects: readonly InvestigationSubject[]): Promise<void> {
-  // Without `isPartialQuery`, VS Code would submit the prompt immediately.
-  await commands.executeCommand(openChatCommand, { query: await promptFor(subjects, workspaceFiles), isPartialQuery: true });
+  await offerPrompt(await promptFor(subjects, workspaceFiles));
 }
 
 const isFinding = ({ source, code }: Diagnostic): boolean => source?.split(' ')[0] === 'netsplit' && code !== undefined;

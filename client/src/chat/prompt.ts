@@ -1,7 +1,7 @@
 /** Builds the chat prompt for investigating a finding: its evidence, code excerpts, and instructions for the assistant. */
 import { promptOf, tasks } from '../../../design/assistant/method';
 import { quotedCode, quoteForPrompt } from '../../../design/assistant/quote';
-import type { EvidencePlace, InvestigationSubject } from './subjects';
+import { type EvidencePlace, type InvestigationSubject, suspicionRule } from './subjects';
 
 export interface PromptFiles {
   nameOf(place: EvidencePlace): string;
@@ -46,6 +46,7 @@ async function describeSubject(subject: InvestigationSubject, files: PromptFiles
 }
 
 function leadOf({ rule, isReproduced }: InvestigationSubject): string {
+  if (rule === suspicionRule) return 'An assistant suspects this bug. It is not reproduced, and may be wrong.';
   if (!isReproduced) return '`check` reported this finding, which is not yet reproduced.';
   const rerun = twoNodesRuns.get(rule);
   if (!rerun) return 'A run showed this failure. If it has no race or drill file yet, write one.';

@@ -1,10 +1,11 @@
-/** Converts a diagnostic, or a race or drill failure shown in a panel, into the input of an investigation prompt. */
+/** Converts a diagnostic, a suspicion, or a race or drill failure shown in a panel, into the input of an investigation prompt. */
 import type { Diagnostic, Uri } from 'vscode';
 import { errorsFirst } from '../../../core/picture/page';
 import type { Place } from '../../../core/picture/types';
 import { callName } from '../../../core/text/race-calls';
 import type { ShownDrill } from '../../webview/drill/messages';
 import type { ShownRace, Step } from '../../webview/race/messages';
+import type { Suspicion } from '../suspicions/input';
 
 /** `uri` is that of the file or, with `path`, of the folder that `path` is relative to. `line` counts from 1. */
 export interface EvidencePlace {
@@ -37,6 +38,14 @@ export function subjectOfDiagnostic(uri: Uri, diagnostic: Diagnostic): Investiga
     place: { uri: location.uri.toString(), line: location.range.start.line + 1 },
   }));
   return { rule, isReproduced: source !== 'netsplit', evidence };
+}
+
+/** Stands for the rule of a subject that an assistant suspects. */
+export const suspicionRule = 'suspicion';
+
+export function subjectOfSuspicion(uri: string, { line, title, steps, fix }: Suspicion): InvestigationSubject {
+  const evidence = [{ text: title, place: { uri, line } }, { text: `Steps: ${steps}` }, { text: `Suggested fix: ${fix}` }];
+  return { rule: suspicionRule, isReproduced: false, evidence };
 }
 
 const evidenceFactoryFor =

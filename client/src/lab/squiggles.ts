@@ -21,6 +21,7 @@ import {
 import type { Place } from '../../../core/picture/types';
 import { explainCommand } from '../../../core/workspace/protocol';
 import type { ConfirmedFindingFilter } from '../findings/confirmed';
+import { movedLine } from '../ui/moved-line';
 import type { Finding, Region } from './cli';
 import type { ResultOrigin } from './presenter';
 import type { RunKind } from './tools';
@@ -106,25 +107,18 @@ export function createSquiggles<Shown extends ResultOrigin>(
   }
 
   /** Moves squiggles and confirmed findings when lines are added or removed above them. */
-  function follow({ document, contentChanges }: TextDocumentChangeEvent): void {
+  function follow(event: TextDocumentChangeEvent): void {
+    const { document, contentChanges } = event;
     const moving = squiggles.filter(({ uri }) => uri.toString() === document.uri.toString());
     if (contentChanges.length === 0) return;
-    const moved = (start: Position): number => {
-      let { line } = start;
-      for (const { range, text } of contentChanges) {
-        if (range.end.isBeforeOrEqual(start)) line += text.split('\n').length - 1 - (range.end.line - range.start.line);
-        else if (range.start.line < start.line) line -= start.line - range.start.line;
-      }
-      return Math.max(0, Math.min(line, document.lineCount - 1));
-    };
     for (const finding of squiggles.flatMap(({ confirms }) => confirms)) {
       if (finding.uri.toString() !== document.uri.toString()) continue;
-      finding.line = moved(new Position(finding.line, 0));
+      finding.line = movedLine(event, new Position(finding.line, 0));
       // Skip blank lines: a newline typed inside the indentation also pushes the code down.
       while (finding.line < document.lineCount - 1 && document.lineAt(finding.line).isEmptyOrWhitespace) finding.line++;
     }
     for (const { diagnostic } of moving) {
-      const { range, firstNonWhitespaceCharacterIndex } = document.lineAt(moved(diagnostic.range.start));
+      const { range, firstNonWhitespaceCharacterIndex } = document.lineAt(movedLine(event, diagnostic.range.start));
       diagnostic.range = range.with(range.start.translate(0, firstNonWhitespaceCharacterIndex));
     }
     publish(moving);

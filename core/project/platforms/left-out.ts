@@ -8,7 +8,7 @@ import type { Container } from './workload';
 
 const workloadKind = /^kind: *["']?(?:Deployment|StatefulSet|DaemonSet|Pod|Rollout|HelmRelease)["']? *$/m;
 
-const describesContainers = ({ kind, text }: TextFile): boolean =>
+export const describesContainers = ({ kind, text }: TextFile): boolean =>
   kind === 'fly' || kind === 'ecs' || (kind === 'yaml' && (workloadKind.test(text) || /^services:/m.test(text)));
 
 const isOtherFormat = ({ kind, path, text }: TextFile): boolean =>

@@ -10,7 +10,7 @@ import { lexer } from 'marked';
 import { parse } from 'yaml';
 import { instructions, registerPrompts } from '../../../../cli/src/assistant/prompts';
 import { mask } from '../../../../core/text/mask';
-import { promptFiles, skillMarkdown, skillPaths } from '../../../../design/assistant/method';
+import { fileReviewPrompt, promptFiles, promptOf, skillMarkdown, skillPaths, tasks } from '../../../../design/assistant/method';
 import { quotedCode, quoteForPrompt } from '../../../../design/assistant/quote';
 
 const frontMatterOf = (text: string): Record<string, string> => parse(/^---\n(.*?)\n---\n/s.exec(text)?.[1] ?? assert.fail(text));
@@ -32,6 +32,16 @@ test('the manifest contributes each prompt file, and none has a variable or a re
     return { ...frontMatterOf(text), path: `./client/prompts/${name}` };
   });
   assert.deepEqual(JSON.parse(readFileSync('package.json', 'utf8')).contributes.chatPromptFiles, expected);
+});
+
+test('the skill and both review prompts teach the same method for a file, and only the editor’s names its tool', () => {
+  const method = fileReviewPrompt('', false).trim();
+  const inEditor = new Map(promptFiles()).get('netsplit-review.prompt.md') ?? '';
+  const { name } = JSON.parse(readFileSync('package.json', 'utf8')).contributes.languageModelTools[0];
+  for (const text of [skillMarkdown(), promptOf(tasks.review), inEditor]) {
+    assert.ok(text.includes(method) && text.includes('one file at a time'));
+    assert.equal(text.includes(name), text === inEditor);
+  }
 });
 
 test('the MCP instructions fit in 2 KB, and each prompt works with and without its argument', async (t) => {
