@@ -20,17 +20,31 @@ const sharingOptions = ['apps_path', 'lockfile', 'deps_path', 'config_path', 'in
 export function dependenciesLacking(project: ProjectFacts, name: string): DependencyList | undefined {
   if (project.dependencies.has(name)) return undefined;
   const list = project.sources.at('mix.exs')?.derived(literalDependenciesIn);
-  const isLocked = (other: string) => project.deploymentFiles.some(({ path, text }) => path === 'mix.lock' && text.includes(`"${other}"`));
-  return list?.unpublished.every(isLocked) ? list : undefined;
+  return list && isLocked(project, list) ? list : undefined;
 }
+
+/** Whether the project lacks the package: as `dependenciesLacking`, or in an umbrella, if every mix.exs shows that. */
+export function lacksPackage(project: ProjectFacts, name: string): boolean {
+  if (!project.umbrella) return dependenciesLacking(project, name) !== undefined;
+  const paths = new Set(['mix.exs', ...project.apps.map(({ root }) => (root === '' ? 'mix.exs' : `${root}/mix.exs`))]);
+  const lists = [...paths].map((path) => project.sources.at(path)?.derived(listedDependenciesIn));
+  return !project.dependencies.has(name) && lists.every((list) => list && isLocked(project, list));
+}
+
+const isLocked = ({ deploymentFiles }: ProjectFacts, { unpublished }: DependencyList): boolean =>
+  unpublished.every((other) => deploymentFiles.some(({ path, text }) => path === 'mix.lock' && text.includes(`"${other}"`)));
 
 const hasOption = (exprs: Iterable<Expr>, keys: readonly string[]): boolean =>
   [...exprs].some((e) => e.kind === 'pair' && keys.some((key) => isAtom(e.key, key)));
 
 function literalDependenciesIn(file: FileFacts): DependencyList | undefined {
+  return hasOption(file.exprs, sharingOptions) ? undefined : listedDependenciesIn(file);
+}
+
+function listedDependenciesIn(file: FileFacts): DependencyList | undefined {
   const project = file.modules.flatMap(({ functions }) => functions).find(({ name }) => name === 'project');
   const list = literalList(file, keywordValue(literalList(file, project?.clauses[0]?.clause.body), 'deps'));
-  if (!list || hasOption(file.exprs, sharingOptions) || hasOption(descendants(list), ['path'])) return undefined;
+  if (!list || hasOption(descendants(list), ['path'])) return undefined;
   const unpublished: string[] = [];
   for (const item of list.items) {
     const [name, ...rest] = tupleItems(item);

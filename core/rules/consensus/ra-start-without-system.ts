@@ -3,7 +3,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { packageOf } from '../../libraries/functions';
 import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
-import { dependenciesLacking } from '../../project/missing-packages';
+import { lacksPackage } from '../../project/missing-packages';
 import { type Dependency, isDependencyOlderThan, isUnreleased, type ProjectFacts } from '../../project/project';
 import { callsInProject, isScriptOrTestPath, serverStartFunctions } from './analysis/ra';
 import { keepRunningSuggestions, startSystemSuggestions } from './edits/ra-startup';
@@ -49,8 +49,9 @@ export default {
 
 /** The lock file shows what a package depends on. Until it is locked, any package may bring `:ra`, except a discovery library. */
 function lacksRa(project: ProjectFacts): boolean {
-  const mayBringRa = ({ name, locked }: Dependency) => locked === undefined && !packageOf(name)?.discovery;
-  return !project.package && dependenciesLacking(project, 'ra') !== undefined && ![...project.dependencies.values()].some(mayBringRa);
+  const mayBringRa = ({ name, locked }: Dependency) =>
+    locked === undefined && !packageOf(name)?.discovery && !project.apps.some((app) => app.name === name);
+  return !project.package && lacksPackage(project, 'ra') && ![...project.dependencies.values()].some(mayBringRa);
 }
 
 function startsSystem(project: ProjectFacts): boolean {

@@ -57,14 +57,15 @@ export default {
     const takeovers = takeoversIn(file);
     for (const takeover of takeovers) {
       const { reason, site, claim } = takeover;
+      const isByName = electsByGlobalName(scope.code, file, takeover);
+      const lacksEdit = isByName && takeoverSuggestions(file, takeover, project).length === 0;
       yield {
         range: reason.range,
         cause: electionKeyOf(file, claim),
-        silencedBy:
-          guardOfTakeover(electsByGlobalName(scope.code, file, takeover) ? besidesName : scope, takeover) ?? loopbackClusterOf(project),
+        silencedBy: guardOfTakeover(isByName ? besidesName : scope, takeover) ?? loopbackClusterOf(project),
         message:
           'Leader election without a quorum check: a partition can produce two leaders. Require replies from a majority of all nodes, a lease or consensus.',
-        related: [{ message: 'This node makes itself the leader.', range: site.range }],
+        related: [{ message: `This node makes itself the leader.${lacksEdit ? ` ${whyNoEdit}` : ''}`, range: site.range }],
         suggestions: () => takeoverSuggestions(file, takeover, project),
       };
     }
@@ -80,6 +81,8 @@ export default {
     }
   },
 } satisfies Rule;
+
+const whyNoEdit = 'No edit is offered: a `:global` name picks the leader here, and a second election beside it could disagree.';
 
 const fieldClaimedBy = (file: FileFacts, code: readonly Expr[]): string =>
   firstFound(exprsRunBy(file, code), (e) => claimedField(file, e))?.key ?? '';

@@ -39,9 +39,9 @@ export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: Proj
   return !exprsIn(file, module).some(hasNameOfItsOwn) && (!project || childConditionsOf(module, project).length === 0);
 }
 
-/** Whether a lock, a shared store, a registered name, a rank or a vote also affects who leads. */
-export function hasOtherArbiter(file: FileFacts, module: ModuleDef): boolean {
-  const exprs = exprsIn(file, module);
+/** Whether a lock, a shared store, a registered name, a rank or a vote also affects who leads. `isKnown` selects calls to overlook. */
+export function hasOtherArbiter(file: FileFacts, module: ModuleDef, isKnown: (e: Expr) => boolean = () => false): boolean {
+  const exprs = exprsIn(file, module).filter((e) => !isKnown(e));
   const arbitrates = (e: Expr): boolean =>
     (guardKindOf(file, e) ?? 'quorum check') !== 'quorum check' || (e.kind === 'call' && usesSharedStore(e));
   const ranks = (e: Expr): boolean =>

@@ -8,7 +8,7 @@ import { callingClausesOf, dependenciesInFileOf, exprsRunBy, resultsOf } from '.
 import { wordsOfExprs } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, moduleOf } from '../../../elixir/facts';
-import { bothOrders, children, containsKind, descendants, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
+import { bothOrders, calledName, children, containsKind, descendants, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import { codeOf, elixir, endOfLastLine, indented, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -64,7 +64,8 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
     electionSuggestions(file, clause, takeovers, project),
   ].filter(({ length }) => length > 0);
   if (whole.length > 0 || takeovers.some(({ site }) => runsInServer(file, site))) return whole;
-  if (takeovers.every(({ site }) => isDecidedByRank(file, site))) return quorumGuardSuggestions(file, clause, takeovers, size, false);
+  const isDecided = ({ site }: Takeover) => isDecidedByRank(file, site) || isDecidedByGlobalName(file, site, clause.def.module, project);
+  if (takeovers.every(isDecided)) return quorumGuardSuggestions(file, clause, takeovers, size, false);
   const mayBreakTie = !ranksNodes(file, takeovers) && mayElectByNodeName(file, clause.def.module, project);
   return mayBreakTie ? quorumGuardSuggestions(file, clause, takeovers, size, true) : [];
 }
@@ -81,6 +82,17 @@ function leavesUnguardedClaim(file: FileFacts, takeovers: Takeovers): boolean {
 /** Whether an edit may elect by node name: every node is a candidate, and nothing else decides who leads. */
 const mayElectByNodeName = (file: FileFacts, module: ModuleDef, project: Project): boolean =>
   runsOnEachNode(file, module, project) && !hasOtherArbiter(file, module) && !electsAmongSubset(file, module, project);
+
+/** Whether the takeover registers a `:global` name, which picks one of the connected nodes, and nothing else has a say. */
+function isDecidedByGlobalName(file: FileFacts, site: Expr, module: ModuleDef, project: Project): boolean {
+  const usesName = (e: Expr): boolean => /^:global\.(?:whereis|register)_name$/.test(calledName(e));
+  return (
+    exprsRunBy(file, [site]).some((e) => calledName(e) === ':global.register_name') &&
+    runsOnEachNode(file, module, project) &&
+    !hasOtherArbiter(file, module, usesName) &&
+    !electsAmongSubset(file, module, project)
+  );
+}
 
 /** Returns the takeover followed by the module's other ones. They form one election, so each needs the check. */
 function withSiblingTakeovers(file: FileFacts, takeover: Takeover): Takeovers {
