@@ -46,6 +46,7 @@ import { detectPastedModules } from './language/pasted-module';
 import { provideSemanticTokens } from './language/semantic-tokens';
 import { registerPreview } from './preview/preview';
 import { registerReview } from './review';
+import { offerReview } from './review-offer';
 import { discardCancelledPulls } from './server/cancelled-pulls';
 import { createCrashHandler, showServerError } from './server/crashes';
 import { copyDebugInfo } from './server/debug-info';
@@ -135,6 +136,7 @@ export async function activate(
     registerSuspicionTool(),
     answerFileRequests(started),
     registerReview(context, started),
+    offerReview(context.workspaceState, started, linted.event),
     lab,
     commands.registerCommand(designCommand, (argument?: unknown) => design(context, argument)),
     commands.registerCommand('netsplit.simulate', (argument?: unknown) => simulate(context, argument)),

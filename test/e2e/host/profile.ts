@@ -17,6 +17,7 @@ export const quietSettings: Settings = {
   'extensions.ignoreRecommendations': true,
   'files.autoSave': 'off',
   'http.systemCertificates': false,
+  'netsplit.offerReview': false,
   'remote.autoForwardPorts': false,
   'security.workspace.trust.enabled': false,
   'telemetry.telemetryLevel': 'off',

@@ -5,15 +5,18 @@ import type { FrameLocator } from 'playwright-core';
 import { reloadWithTab } from '../reload';
 import { story, workbench } from '../window';
 
-const step = story('review', { settings: { 'workbench.colorTheme': 'Dark Modern' }, viewport: { width: 1440, height: 900 } });
+const step = story('review', {
+  settings: { 'workbench.colorTheme': 'Dark Modern', 'netsplit.offerReview': true },
+  viewport: { width: 1440, height: 900 },
+});
 
 function visibleWebview(): FrameLocator {
   return workbench.page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
 }
 
-step('the review starts with the verdict and the Do first section', async () => {
+step('the review is offered, and starts with the verdict and the Do first section', async () => {
   await workbench.open('quorum.ex');
-  await workbench.run('Netsplit: Review the Cluster');
+  await workbench.messages().getByRole('button', { name: 'Review the Cluster' }).click();
   await visibleWebview()
     .getByRole('heading', { level: 1, name: /^Split brain/ })
     .waitFor();
