@@ -14,6 +14,7 @@ import type { Recipe, RecipeFile } from './recipe';
 import { runtimeConfigOf } from './release-config';
 import { canStopBoot, guardModuleOf } from './release-guard';
 import { belongsIn } from './snippet-completion';
+import { bootWarnings, discoveryNotes, topologyWarnings } from './snippet-discovery';
 import { ownModuleOf, type SnippetMatch, sampleOf, snippetsIn } from './snippet-match';
 import { blocksOf, recipeAround, withTopology } from './snippet-recipe';
 import { isConfiguration, type Snippet } from './snippets';
@@ -32,7 +33,7 @@ export interface SnippetNeeds {
   readonly matches: readonly SnippetMatch[];
   /** The whole new text of each file. Empty if nothing is missing. */
   readonly files: readonly CodeFile[];
-  /** The steps that are left to the user. */
+  /** The steps that are left to the user. What could break the next deploy comes first. */
   readonly notes: readonly string[];
   /** Set if a snippet is made for connected nodes. */
   readonly needsMesh?: true;
@@ -102,6 +103,7 @@ function needsOf(
   const files = new Map<string, CodeFile>();
   const matches = new Set<SnippetMatch>();
   const steps = new Map<SnippetMatch, readonly string[]>();
+  const warnings: string[] = [];
   const add = (match: SnippetMatch, written: readonly CodeFile[]) => {
     for (const { path, text, what } of written.filter((file) => file.text !== current.files.get(file.path))) {
       files.set(path, { path, text, what, ...(before.has(path) && { edit: true }) });
@@ -112,6 +114,7 @@ function needsOf(
   };
   for (const match of found) {
     if (isConfiguration(match.snippet) && document.path !== undefined) add(match, importConfig(document.path, current));
+    warnings.push(...topologyWarnings(match, document.text, current));
     if (project.app === undefined) {
       steps.set(match, ['This folder has no application of its own. Add the packages and children to the application that needs them.']);
       continue;
@@ -120,14 +123,18 @@ function needsOf(
     const addsTopology = needsTopology && !hasDevelopmentTopology(current);
     const installed = installAround(match, snippets, current, addsTopology);
     add(match, installed.files);
+    if (addsTopology) warnings.push(...bootWarnings(installed.configuration.map(({ text }) => text).join('\n')));
     for (const { path } of installed.files) if (/(?:^|\/)config\//.test(path)) add(match, importConfig(path, current));
     current = { ...current, dependencies: [...current.dependencies, ...installed.dependencies.map(({ name }) => name)] };
     const firstRun = matches.has(match) ? [...guardNotes(match, current), ...firstRunNotes(match, current)] : [];
-    const discovery = addsTopology || match.snippet.prefix.startsWith('libcluster-') ? discoveryNotes(applications) : [];
+    const discovery = addsTopology || match.snippet.prefix.startsWith('libcluster-') ? discoveryNotes(match.snippet, applications) : [];
     steps.set(match, [...installed.notes, ...discovery, ...(needsTopology && !addsTopology ? [productionTopologyNote] : []), ...firstRun]);
   }
-  const offered = matches.size > 0 ? [...matches] : found.filter((match) => steps.get(match)?.length);
-  const notes = offered.flatMap((match) => steps.get(match) ?? []);
+  const offered =
+    matches.size > 0
+      ? [...matches]
+      : found.filter((match) => steps.get(match)?.length || topologyWarnings(match, document.text, current).length);
+  const notes = [...warnings, ...offered.flatMap((match) => steps.get(match) ?? [])];
   const known = diskVariablesIn(productionCodeOf({ ...project, files: before }));
   notes.push(...notesForWorkloads(diskVariablesIn(productionCodeOf(current)).filter((disk) => !known.includes(disk))));
   const needsMesh = offered.some(({ snippet }) => needsSeveralNodes(snippet));
@@ -149,12 +156,6 @@ function lacksDiscovery({ snippet }: SnippetMatch, project: ProjectFacts, applic
 
 const supervisorTextsOf = ({ supervisors = [], files }: ProjectFacts): readonly string[] =>
   supervisors.map((path) => files.get(path) ?? '');
-
-function discoveryNotes(applications: readonly ProjectFacts[]): readonly string[] {
-  const owner = applications.find((one) => isStarted(supervisorTextsOf(one), 'DNSCluster'));
-  if (!owner) return [];
-  return [`The project already has discovery: \`:${owner.app}\` starts \`DNSCluster\`. If libcluster replaces it, remove that child.`];
-}
 
 /** Where inserted settings end is only an estimate, so the user adds their guard. */
 function guardNotes({ snippet }: SnippetMatch, project: ProjectFacts): readonly string[] {

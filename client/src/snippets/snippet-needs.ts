@@ -160,8 +160,8 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
       return { done: false, text: `Nothing was added: ${path} is not UTF-8. Save it as UTF-8.` };
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
   const { notes } = edits.length > 0 ? withOutlook({ notes: offer.notes }, await outlookIn(folder, edits)) : offer;
-  const steps = [...changes.differing.map(({ path }) => `Kept your version of ${path}.`), ...notes];
-  if (document.isUntitled) steps.unshift('Save the snippet in the project.');
+  const steps = [...notes, ...changes.differing.map(({ path }) => `Kept your version of ${path}.`)];
+  if (document.isUntitled) steps.push('Save the snippet in the project.');
   const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));
   if (edits.length === 0) return void (await showNextSteps(page));
   const files = edits.map(({ path, before, text }) => ({ uri: Uri.joinPath(folder, path), before, text }));

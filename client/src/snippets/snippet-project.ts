@@ -50,6 +50,11 @@ export async function applicationsIn(root: Uri, { appsPath }: ProjectFacts, migr
   return (await Promise.all(folders.sort().map(read))).filter(({ project }) => project.app !== undefined);
 }
 
+/** The project, followed by its applications if it is an umbrella. */
+export async function withApplications(root: Uri, project: ProjectFacts): Promise<readonly ProjectFacts[]> {
+  return [project, ...(await applicationsIn(root, project)).map((each) => each.project)];
+}
+
 export async function chooseApplication<Choice extends { readonly folder: string }>(all: readonly Choice[]): Promise<Choice | undefined> {
   const items = all.map((choice) => ({ label: choice.folder, choice }));
   return all.length > 1 ? (await window.showQuickPick(items, { placeHolder: 'Which application starts it?' }))?.choice : all[0];

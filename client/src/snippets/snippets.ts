@@ -16,12 +16,13 @@ import {
   workspace,
 } from 'vscode';
 import { completionAt } from '../../../design/code/snippet-completion';
-import { bodyFor, likelySources, refersToModule, type Snippet } from '../../../design/code/snippets';
+import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
+import { bodyFor, isTopology, likelySources, refersToModule, type Snippet } from '../../../design/code/snippets';
 import type { ProjectFacts } from '../../../design/code/types';
 import { pathWithin } from '../workspace/folders';
 import { readShippedSnippets } from './shipped';
 import { offerSnippetNeeds } from './snippet-needs';
-import { mixFolderOf, projectIn, readTextOrUndefined } from './snippet-project';
+import { mixFolderOf, projectIn, readTextOrUndefined, withApplications } from './snippet-project';
 import { trySnippet } from './try-snippet';
 
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
@@ -49,11 +50,12 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
     const target = { project, path: root && pathWithin(root, document.uri), after: text.slice(offset), sources: [text, ...sources] };
 
     const hasHyphen = typed.includes('-');
-    const items = snippets.map(
-      (snippet, rank): CompletionItem => ({
+    const projects = root && project && snippets.some(isTopology) ? await withApplications(root, project) : [];
+    const items = withDevelopmentFirst(snippets, projects).map(
+      ({ snippet, reason }, rank): CompletionItem => ({
         label: { label: snippet.prefix, description: snippet.title },
         kind: CompletionItemKind.Snippet,
-        detail: snippet.description,
+        detail: reason ? `${reason} ${snippet.description}` : snippet.description,
         insertText: new SnippetString(bodyFor(snippet, target)),
         range: new Range(position.translate(0, -typed.length), position),
         // Until a hyphen is typed, any further letter must close the list. Otherwise `rate` would fuzzy-match `ra-start-cluster`.

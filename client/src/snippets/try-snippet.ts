@@ -1,23 +1,30 @@
 /** *Insert a Snippet*: inserts the user's choice in the project. Without a project, or with a prefix as argument, it uses an untitled file. */
 import { commands, Range, SnippetString, Uri, ViewColumn, window, workspace } from 'vscode';
+import { withDevelopmentFirst } from '../../../design/code/snippet-discovery';
 import { placeOfStarter, starterSnippets } from '../../../design/code/snippet-starters';
 import { isConfiguration, type Snippet } from '../../../design/code/snippets';
 import { mixFolder, textOf } from '../design/project';
 import { exists } from '../workspace/folders';
 import { snippetNeedsCommand } from './snippet-needs';
-import { applicationsIn, chooseApplication, mixFolderOf, projectIn } from './snippet-project';
+import { applicationsIn, chooseApplication, mixFolderOf, projectIn, withApplications } from './snippet-project';
 
 export async function trySnippet(snippets: readonly Snippet[], prefix: unknown): Promise<void> {
   if (prefix !== undefined) {
     const snippet = snippets.find((each) => each.prefix === prefix);
     return snippet ? insertUntitled(snippet) : void window.showErrorMessage(`Netsplit has no snippet named ${prefix}.`);
   }
-  const items = starterSnippets(snippets).map((snippet) => ({ label: snippet.prefix, description: snippet.title, snippet }));
-  const choice = await window.showQuickPick(items, { placeHolder: 'Choose a snippet to insert', matchOnDescription: true });
-  if (!choice) return;
   const active = window.activeTextEditor?.document;
   const isOwn = active && workspace.getWorkspaceFolder(active.uri) && !/(?:^|\/)deps\//.test(workspace.asRelativePath(active.uri));
   const root = (isOwn && (await mixFolderOf(active))) || (await mixFolder());
+  const projects = root ? await withApplications(root, await projectIn(root)) : [];
+  const items = withDevelopmentFirst(starterSnippets(snippets), projects).map(({ snippet, reason }) => ({
+    label: snippet.prefix,
+    description: snippet.title,
+    ...(reason && { detail: reason }),
+    snippet,
+  }));
+  const choice = await window.showQuickPick(items, { placeHolder: 'Choose a snippet to insert', matchOnDescription: true });
+  if (!choice) return;
   await (root ? insertInProject(choice.snippet, snippets, root) : insertUntitled(choice.snippet));
 }
 

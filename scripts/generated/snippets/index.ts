@@ -108,6 +108,8 @@ To build the module from smaller snippets, insert \`ra-machine\` in \`lib/my_app
 
 Insert \`libcluster-topology\` in \`config/runtime.exs\`. For a particular discovery strategy, insert its snippet instead, such as \`libcluster-gossip\`. Then run *Add what … needs*, which adds the package and a child that starts libcluster.
 
+\`libcluster-topology\` needs \`CLUSTER_DNS\` or \`CLUSTER_NODES\` in production, or the release does not boot. If the project has discovery already, \`libcluster-dev\` is offered first: it applies only in development. The preview's first line names what the next deploy needs, and says if two topologies have one name.
+
 To place that child yourself, insert \`libcluster-supervisor\` in your list of children. Until something starts libcluster, Netsplit reports that the topology is unused.
 
 The Postgres strategy crashes while its database is down, which stops the application. So for \`libcluster-postgres\`, the action also adds \`libcluster-keeper\` and puts \`Cluster.Supervisor\` under it, even one that you already have.

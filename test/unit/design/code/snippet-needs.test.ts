@@ -2,6 +2,10 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { codeForOption } from '../../../../design/code/code';
+import { developmentSettings } from '../../../../design/code/deployment/topology';
+import { withLineBreaks } from '../../../../design/code/line-breaks';
+import { withDevelopmentFirst } from '../../../../design/code/snippet-discovery';
+import { sampleOf } from '../../../../design/code/snippet-match';
 import { snippetOffers, snippetsInDocument } from '../../../../design/code/snippet-needs';
 import { placeOfStarter, starterSnippets } from '../../../../design/code/snippet-starters';
 import { applicationModule } from '../../../../design/code/supervision';
@@ -244,6 +248,26 @@ test('a topology mentions other discovery only beside DNSCluster', async () => {
     const { notes } = await needsOf(await withSnippet(files, 'libcluster-gossip', runtime), runtime);
     assert.equal(notes.join().includes('already has discovery'), files === withDnsCluster);
   }
+});
+
+test('the topology for development is the wizard’s, and is offered first only beside discovery', async () => {
+  assert.equal(sampleOf(snippet('libcluster-dev')).trim(), withLineBreaks(developmentSettings('my_app')).trim());
+  const offeredIn = async (files: Files) =>
+    withDevelopmentFirst(starterSnippets(snippets), [await factsOf(files)]).map((one) => one.snippet.prefix + (one.reason ? '!' : ''));
+  assert.deepEqual((await offeredIn(fresh)).slice(0, 2), ['ra-cluster', 'libcluster-topology']);
+  for (const files of [withDnsCluster, await accept('libcluster-kubernetes', runtime)])
+    assert.deepEqual((await offeredIn(files)).slice(0, 3), ['ra-cluster', 'libcluster-dev!', 'libcluster-topology']);
+  const { notes } = await needsOf(await withSnippet(withDnsCluster, 'libcluster-dev', runtime), runtime);
+  assert.match(notes.join(), /Production keeps `DNSCluster`/);
+  assert.doesNotMatch(notes.join(), /remove|next deploy/);
+});
+
+test('the first step names the variables of the next deploy, as they were typed', async () => {
+  const files = await accept('libcluster-topology', runtime);
+  const renamed = { ...files, [runtime]: files[runtime]?.replace('"CLUSTER_DNS"', '"PEERS"') ?? '' };
+  assert.deepEqual((await needsOf(renamed, runtime)).notes, ['The next deploy needs `PEERS`, or the release does not boot.']);
+  const { notes } = await needsOf(await withSnippet(withDnsCluster, 'ra-cluster', raft), raft);
+  assert.match(notes[0] ?? '', /^The next deploy needs `RA_DATA_DIR` and `CLUSTER_NODES`,/);
 });
 
 test('a step is offered even if no file changes', async () => {
