@@ -6,6 +6,7 @@ import { formationOf } from './formation/formation';
 import type { Discovery } from './formation/model';
 import { describesContainers } from './platforms/left-out';
 import type { ProjectFacts } from './project';
+import type { TextFile } from './text-files';
 
 /** A sentence about a project. `path` is relative to its root, and `line` counts from 1. */
 export interface ProjectNote {
@@ -21,14 +22,19 @@ export interface Surroundings {
 const maxNotesPerTopic = 3;
 
 export function surroundingsOf(project: ProjectFacts, path: string): Surroundings {
-  const topics = [clusterNotes(project), instanceNotes(project), supervisorNotes(project, path)];
-  const files = project.deploymentFiles.filter(
-    (file) => describesContainers(file) || isOneOf(file.kind, 'image', 'flags', 'shell', 'other'),
-  );
+  const library: ProjectNote[] = project.package ? [{ text: 'This is a library, which others may run in a cluster.' }] : [];
+  const topics = [library, clusterNotes(project), instanceNotes(project), supervisorNotes(project, path)];
+  const files = project.deploymentFiles.filter(configuresNodes);
   return {
     notes: topics.flatMap((notes) => [...new Map(notes.map((note) => [note.text, note])).values()].slice(0, maxNotesPerTopic)),
     deploymentFiles: files.map((file) => file.path),
   };
+}
+
+/** A hidden YAML file with `services` is for CI, and `rel` may hold the sources of other programs. */
+function configuresNodes(file: TextFile): boolean {
+  if (file.kind === 'shell') return /\.sh\b/.test(file.path);
+  return isOneOf(file.kind, 'image', 'flags', 'other') || (describesContainers(file) && !/(?:^|\/)\.[^/]*$/.test(file.path));
 }
 
 function noteAt(project: ProjectFacts, { path, range }: Place, text: string): ProjectNote {
@@ -36,12 +42,13 @@ function noteAt(project: ProjectFacts, { path, range }: Place, text: string): Pr
 }
 
 function clusterNotes(project: ProjectFacts): readonly ProjectNote[] {
-  const discovery = formationOf(project).deployments.flatMap((each) => each.discovery);
+  const discovery = formationOf(project)
+    .deployments.flatMap((each) => each.discovery)
+    .filter(({ hosts }) => hosts?.length !== 0);
   if (discovery.length > 0) return discovery.map((each) => noteAt(project, each.place, describeDiscovery(each)));
   const [sign] = project.signs;
   if (sign) return [noteAt(project, sign, `No known discovery was found, but this suggests connected nodes: ${sign.what}.`)];
-  if (project.package) return [{ text: 'This is a library, which others may run in a cluster.' }];
-  return [{ text: 'Nothing shows that the nodes connect. Several instances may still share a database.' }];
+  return project.package ? [] : [{ text: 'Nothing shows that the nodes connect. Several instances may still share a database.' }];
 }
 
 function describeDiscovery({ strategy, enabled }: Discovery): string {

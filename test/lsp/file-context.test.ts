@@ -32,7 +32,7 @@ async function promptIn(t: TestContext, files: Record<string, string>): Promise<
 }
 
 test('the prompt has the file’s findings, the discovery, the supervisor and the deployment files', async (t) => {
-  const files = { 'mix.exs': mix, 'lib/app.ex': application, 'fly.toml': 'app = "shop"\n', 'docs/api.yml': 'openapi: 3.0.0\n' };
+  const files = { 'mix.exs': mix, 'lib/app.ex': application, 'fly.toml': 'app = "shop"\n', '.travis.yml': 'services:\n  - redis\n' };
   const prompt = await promptIn(t, files);
   for (const part of [
     '\nlib/token \\#store.ex\n',

@@ -19,7 +19,10 @@ export function filePromptFor({ findings, project }: FileContext, { name, nameIn
   if (findings?.length === 0) parts.push('Netsplit’s rules report nothing in it. Most such bugs have no finding.');
   else if (findings) {
     const lines = findings.map(({ line, rule, message }) => `Line ${line}: [${rule}] ${message}`);
-    parts.push('Netsplit’s rules already report these. Do not repeat them:', quoteForPrompt(firstOf(lines, limits.findings).join('\n')));
+    parts.push(
+      'Netsplit’s rules already report these. Do not report them again, but say if one is wrong:',
+      quoteForPrompt(firstOf(lines, limits.findings).join('\n')),
+    );
   }
   if (project) {
     const { root, notes, deploymentFiles } = project;
