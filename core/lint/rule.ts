@@ -207,6 +207,8 @@ export interface RelatedPlace {
   readonly range: Range;
   /** The file that `range` is in. Defaults to the finding's file. */
   readonly path?: string;
+  /** Set if the finding's advice is to change this place, and not its own. */
+  readonly isToEdit?: true;
 }
 
 /** An automatic correction in the finding's file. It is applied as written, without reformatting. */

@@ -31,8 +31,7 @@ export interface Action {
 /** An action, with the verdict to show if it ranks first. Actions that only ask for a confirmation have no verdict. */
 export interface Priority {
   readonly action: Action;
-  /** `isAside` marks a verdict about a single finding rather than about the cluster. */
-  readonly verdict?: { readonly tone: Tone; readonly text: string; readonly isAside?: true };
+  readonly verdict?: { readonly tone: Tone; readonly text: string };
 }
 
 const maxActions = 3;
@@ -53,9 +52,7 @@ const withVerdict = (tone: Tone, text: string, actions: readonly Action[]): read
   actions.map((action) => ({ action, verdict: { tone, text } }));
 
 const fixFirstPriorities = (findings: readonly ReviewFinding[]): readonly Priority[] =>
-  findings
-    .flatMap(actionsForFinding)
-    .map((action) => ({ action, verdict: { tone: 'caution', text: `Fix first: ${action.title}.`, isAside: true } }));
+  findings.flatMap(actionsForFinding).map((action) => ({ action, verdict: { tone: 'caution', text: `Fix first: ${action.title}.` } }));
 
 /** Returns the top actions, most severe first. The first one also determines the verdict, so that the two agree. */
 export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindings): readonly Priority[] {
@@ -130,33 +127,36 @@ export const partitionEffectSentence = (cluster: ReviewedCluster, effect: string
     : `${mayRunAlone(cluster) ? 'If clustered and cut in two' : 'In a partition'}, ${effect}.`;
 
 /** Splits a finding's message, of the form "Defect: consequence. Advice.", into an action's `title`, `why` and `fix`. */
-function actionsForFinding({ message, rule, severity, inCluster, unused, ...at }: ReviewFinding): readonly Action[] {
+function actionsForFinding({ message, rule, severity, inCluster, unused, toEdit, ...at }: ReviewFinding): readonly Action[] {
   if (unused) return [];
   const [problem, fix = `See \`netsplit explain ${rule}\`.`] = splitProse(message, '. ');
   const [title, why] = splitProse(problem.replace(/\.$/, ''), ': ');
-  return [{ title, ...(why && { why: `${capitalize(why)}.` }), fix, at: placeOf(at), rule, severity: inCluster ?? severity }];
+  return [{ title, ...(why && { why: `${capitalize(why)}.` }), fix, at: toEdit ?? placeOf(at), rule, severity: inCluster ?? severity }];
 }
 
 function actionsForPart(part: ReviewedPart): readonly Action[] {
   const [concern, [at]] = [concernOf(part), mainPlacesOf(part)];
   if (!concern || !at) return [];
   const { effect, ...task } = concern;
-  return [{ ...task, why: `${componentAt(part, at)}: ${effect}.`, at }];
+  return [{ ...task, why: `${componentAt(part, at)}: ${effect}.`, at: itemAt(part, at)?.changedAt ?? at }];
 }
 
 const actionsForUnrepairedCopies = ({ items }: ReviewedPart): readonly Action[] =>
-  items.flatMap(({ name, drill, unused, places }) => {
+  items.flatMap(({ name, drill, unused, places, changedAt }) => {
     const at = places.find((place) => !isOutsideAppCode(place));
     if (!drill || unused || !at) return [];
     const why = `Found nothing that restores a missed change to ${name}.`;
     const fix =
       'Reload or merge it on `:nodeup` or on a timer. To see the loss, complete the command below with code that stores an integer `i`, and code that lists those stored.';
-    return { title: staleCopies.title, why, fix, command: drill, at };
+    return { title: staleCopies.title, why, fix, command: drill, at: changedAt ?? at };
   });
+
+const itemAt = ({ items }: ReviewedPart, at: FileLine): ReviewedPart['items'][number] | undefined =>
+  items.find(({ places }) => places.some(({ path, line }) => path === at.path && line === at.line));
 
 /** Returns the part's label, followed by the name of the process, table or module at the given location. */
 function componentAt(part: ReviewedPart, at: FileLine): string {
-  const item = part.items.find(({ places }) => places.some(({ path, line }) => path === at.path && line === at.line));
+  const item = itemAt(part, at);
   return item ? `${labelOf(part)} (${item.name})` : labelOf(part);
 }
 

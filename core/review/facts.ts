@@ -22,6 +22,8 @@ export interface ReviewFinding extends FileLine {
   readonly rule: string;
   readonly severity: Severity;
   readonly message: string;
+  /** Where to follow the advice, if not at the finding. */
+  readonly toEdit?: FileLine;
   /** The severity that the finding would have in a cluster. Set if it was lowered because no file proves one. */
   readonly inCluster?: Severity;
   /** The reason why the finding's code counts as unused, which excludes it from the risk rating. */
@@ -45,6 +47,8 @@ export interface ReviewedPart {
     readonly isCaveat?: true;
     /** For a copy that never heals: the command that shows the loss. */
     readonly drill?: string;
+    /** For a copy that is changed in another file than its first place: where. */
+    readonly changedAt?: FileLine;
     readonly unused?: UnusedReason;
   }[];
   /** Set where all items are unused. The part then has no `consistency`. */

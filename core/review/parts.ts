@@ -28,6 +28,7 @@ interface Component {
   readonly at: FileLine;
   readonly note?: string | undefined;
   readonly drill?: string | undefined;
+  readonly changedAt?: FileLine | undefined;
   readonly isCaveat?: true | undefined;
   /** Whether this occurrence fails its kind's `unproven.unless` condition. */
   readonly isUnproven?: boolean | undefined;
@@ -73,8 +74,13 @@ export function componentsOf(
       ...parts
         .filter(({ kind, name }) => kind.purpose !== 'cache' || !synced.has(name))
         .map((part) => markUnused(componentOf(part, reading), unusedOf(part))),
-      ...found.sightings.flatMap(({ kind, name, note, drill, ...place }) =>
-        isListed(kind, place) ? [] : markUnused({ kind, name, note, drill, at: spotOf(place) }, whyCodeIsUnused(place, reading)),
+      ...found.sightings.flatMap(({ kind, name, note, drill, changedAt, ...place }) =>
+        isListed(kind, place)
+          ? []
+          : markUnused(
+              { kind, name, note, drill, changedAt: changedAt && spotOf(changedAt), at: spotOf(place) },
+              whyCodeIsUnused(place, reading),
+            ),
       ),
     ];
   });
@@ -162,7 +168,17 @@ function itemsOf(components: readonly Component[]): ReviewedPart['items'] {
     const usedFirst = [...all].sort((a, b) => Number(a.unused !== undefined) - Number(b.unused !== undefined));
     const places = [...new Map(usedFirst.map(({ at }) => [`${at.path} ${at.line}`, at])).values()];
     const unused = usedFirst[0]?.unused;
-    return { name, places, ...(note && { note }), ...(isCaveat && { isCaveat }), ...(drill && { drill }), ...(unused && { unused }) };
+    const changedAt = usedFirst[0]?.changedAt;
+    const isElsewhere = changedAt !== undefined && changedAt.path !== places[0]?.path;
+    return {
+      name,
+      places,
+      ...(note && { note }),
+      ...(isCaveat && { isCaveat }),
+      ...(drill && { drill }),
+      ...(isElsewhere && { changedAt }),
+      ...(unused && { unused }),
+    };
   });
 }
 

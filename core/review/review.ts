@@ -5,12 +5,13 @@
 import { packageOf } from '../libraries/functions';
 import { partKinds } from '../libraries/kinds';
 import type { PartKind } from '../libraries/part';
-import type { Rule, Severity } from '../lint/rule';
+import type { RelatedPlace, Rule, Severity } from '../lint/rule';
 import { runsMultipleInstances } from '../project/evidence';
+import { formationOf } from '../project/formation/formation';
 import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
 import { isOneOf } from '../text/one-of';
-import type { Range } from '../text/positions';
+import type { Place, Range } from '../text/positions';
 import { type AnalysedProject, createLineLocator, type FileLine } from './analysed-project';
 import { type Conclusions, conclusionsOf } from './answers';
 import { clusterOf } from './cluster';
@@ -31,6 +32,8 @@ export interface ProjectFinding {
   /** Relative to the project's root. */
   readonly path: string;
   readonly range: Range;
+  /** Their paths are relative to the project's root too. */
+  readonly related?: readonly RelatedPlace[] | undefined;
 }
 
 export interface PathDependency {
@@ -136,11 +139,23 @@ function sectionOf(rule: string, present: ReadonlySet<string>): string {
   return partKinds.find(({ id }) => present.has(id) && id.split('-')[0] === kind.split('-')[0])?.id ?? 'other';
 }
 
+/** The related place at which to follow the finding's advice, if its rule or the model of the deployment names one. */
+function placeToEdit({ rule, path, range, related = [] }: ProjectFinding, project: ProjectFacts): Place | undefined {
+  if (related.length === 0) return undefined;
+  const file = formationOf(project).contradictions.find(
+    (one) => one.rule === rule.id && one.place.path === path && one.place.range.start === range.start,
+  )?.fileToEdit;
+  const found = related.find((other) => other.isToEdit || (file !== undefined && file !== path && other.path === file));
+  return found && { path: found.path ?? path, range: found.range };
+}
+
 function toReviewFinding(finding: ProjectFinding, reading: AnalysedProject): ReviewFinding {
   const { rule, severity, message, loweredFrom } = finding;
   const unused = exclusionOf(reading.project.code, reading.project, finding) && 'not in production';
+  const toEdit = placeToEdit(finding, reading.project);
   return {
     ...reading.spotOf(finding),
+    ...(toEdit && { toEdit: reading.spotOf(toEdit) }),
     rule: rule.id,
     severity,
     message,

@@ -16,8 +16,8 @@ export function verdictOf(facts: ReviewFacts, first: Priority | undefined): Verd
       tone: 'neutral',
       text: `${first ? 'The review found no error or warning, but you have a setting to confirm.' : 'The review found nothing to do first.'} ${partitionSummary(facts, 2)}`,
     };
-  const { tone, text, isAside } = first.verdict;
-  return { tone, text: isAside || facts.cluster.evidence !== 'signs' ? `${text} ${partitionSummary(facts, 1)}` : text };
+  const { tone, text } = first.verdict;
+  return { tone, text: facts.cluster.evidence !== 'signs' ? `${text} ${partitionSummary(facts, 1)}` : text };
 }
 
 /** Summarises what a partition would do, naming at most `most` effects. */

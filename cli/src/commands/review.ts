@@ -106,14 +106,17 @@ export async function reviewOf(
     project,
     ...(await reviewContextOf(run.workspace, project)),
     name: path.basename(root),
-    findings: findingsOf(mergeResultsByCause(before)).map(({ path: shown, finding: { rule, severity, message, range, loweredFrom } }) => ({
-      rule,
-      severity,
-      message,
-      range,
-      loweredFrom,
-      path: relativePath(root, path.resolve(host.cwd, shown)),
-    })),
+    findings: findingsOf(mergeResultsByCause(before)).map(
+      ({ path: shown, finding: { rule, severity, message, range, loweredFrom, related } }) => ({
+        rule,
+        severity,
+        message,
+        range,
+        loweredFrom,
+        related: related?.map((other) => ({ ...other, path: relativePath(root, path.resolve(host.cwd, other.path ?? shown)) })),
+        path: relativePath(root, path.resolve(host.cwd, shown)),
+      }),
+    ),
     unchecked: notes.flatMap(({ path: shown, position, cause, rule }) =>
       cause === undefined ? [] : [{ path: relativePath(root, path.resolve(host.cwd, shown)), line: position?.line ?? 1, cause, rule }],
     ),

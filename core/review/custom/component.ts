@@ -13,6 +13,8 @@ export interface CustomComponent extends Place {
   readonly note?: string;
   /** For a copy that never heals: the command that shows the loss. */
   readonly drill?: string;
+  /** For a copy: where its store is changed, which may be far from the message. */
+  readonly changedAt?: Place;
 }
 
 /** The function or module around an expression, in backticks. */

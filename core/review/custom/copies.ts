@@ -93,7 +93,13 @@ const onlyListens = (code: Code, copy: Copy): boolean =>
 
 function componentOf(code: Code, copy: Copy): CustomComponent {
   const how = copy.by === 'call' ? 'Changed by a call on the other nodes.' : `Changed on a message to ${quoted(copy.module)}.`;
-  const listed = (kind: PartKind, ...notes: readonly string[]) => ({ kind, name: copy.name, note: [how, ...notes].join(' '), ...copy.at });
+  const listed = (kind: PartKind, ...notes: readonly string[]) => ({
+    kind,
+    name: copy.name,
+    note: [how, ...notes].join(' '),
+    changedAt: copy.changedAt,
+    ...copy.at,
+  });
   if (healsByExpiry(code, copy)) return listed(expiringCopy);
   const [resync, contents] = [resyncOf(code, copy), lastingContentsOf(code, copy)];
   if (resync?.overwrite && contents === 'writes')

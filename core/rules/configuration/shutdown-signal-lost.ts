@@ -23,7 +23,9 @@ export default {
         range,
         message:
           'The shell does not forward SIGTERM, so every deploy kills the node without a graceful shutdown. Start the release with `exec`.',
-        ...(script && { related: [{ message: 'The script starts the release without `exec`.', path: script.path, range: script.range }] }),
+        ...(script && {
+          related: [{ message: 'The script starts the release without `exec`.', path: script.path, range: script.range, isToEdit: true }],
+        }),
         // A command whose own shell needs `exec` too has other programs, and stays a finding of its own.
         ...(script && { sharedFault: JSON.stringify([script, lost.programs]) }),
         suggestions: () => suggestFix('Start the node with exec', ...withoutOwnPath(path, execEdits(project, lost))),

@@ -80,8 +80,8 @@ async function lintFiles(
     const standing = await linting.documentSettingsOf(uri);
     if (text === undefined || standing.notLinted) continue;
     const result = (await linting.linterAt(uri, true, pass))?.(text).result;
-    for (const { rule, severity, message, range, loweredFrom } of mergeByCause(result?.findings ?? []))
-      findings.push({ rule, severity, message, range, loweredFrom, path });
+    for (const { rule, severity, message, range, loweredFrom, related } of mergeByCause(result?.findings ?? []))
+      findings.push({ rule, severity, message, range, loweredFrom, related, path });
     for (const failure of result?.failures ?? []) unchecked.push({ path, line: 1, cause: causeOfFailure(failure), rule: failure.rule.id });
     const problem = linting.problemOf(standing.settings, text, pass);
     if (problem && !problem.template) unchecked.push({ path, line: problem.line, cause: problem.cause });
