@@ -21,7 +21,13 @@ import { chooseFolder } from './workspace/folders';
 /** The command behind the page's source links. Opens a file at a one-based line. */
 const openCommand = 'netsplit.openPlace';
 const copyCommand = 'netsplit.copyCommand';
-const pageCommands = { open: openCommand, explain: explainCommand, drill: 'netsplit.drillApplication', copy: copyCommand };
+const pageCommands = {
+  open: openCommand,
+  explain: explainCommand,
+  drill: 'netsplit.drillApplication',
+  copy: copyCommand,
+  reviewFile: 'netsplit.reviewFile',
+};
 
 const noReviewMessages = {
   noProject: 'No Mix project found: there is no mix.exs in this folder or a parent folder.',

@@ -7,7 +7,7 @@ import { backtickedName } from '../text/markdown';
 import { capitalize, countWithNoun, joinWithAnd, lowercaseFirst } from '../text/words';
 import type { Conclusions } from './answers';
 import { type PartitionTable, partitionTableOf } from './cut';
-import type { ReviewedCluster, ReviewedDeployment, ReviewedPart, ReviewFinding } from './facts';
+import type { FileToRead, ReviewedCluster, ReviewedDeployment, ReviewedPart, ReviewFinding } from './facts';
 import { formatFindingCounts, type Point, placeOf, pointOf } from './points';
 import { signText } from './prose';
 import type { Review } from './review';
@@ -22,7 +22,11 @@ export interface ReviewDocument extends Conclusions {
   /** The cluster formation settings of each deployment. Empty if the project is a library or not a cluster. */
   readonly deployments?: readonly ReviewedDeployment[];
   readonly evidence: readonly Section[];
+  /** The start of the review's reading list. */
+  readonly readingList?: readonly FileToRead[];
 }
+
+const maxFilesShown = 10;
 
 /** Paragraphs and lists under a title. */
 export interface Section {
@@ -51,6 +55,7 @@ export function documentOf(review: Review): ReviewDocument {
       ...parts.map((part) => section(part.heading, detailsOf(part), part.findings)),
       ...(otherFindings.length > 0 ? [section('Other findings', [], otherFindings)] : []),
     ],
+    readingList: review.readingList.slice(0, maxFilesShown),
   };
 }
 

@@ -133,8 +133,16 @@ export interface ReviewFacts {
   /** Findings that belong to neither the cluster nor a part, such as those on clocks and lost updates. */
   readonly otherFindings: readonly ReviewFinding[];
   readonly scope: Scope;
+  /** The files to read for bugs that no rule finds, the most promising first. */
+  readonly readingList: readonly FileToRead[];
   /** The files that were not fully analysed. Absent if there are none. */
   readonly unchecked?: readonly UncheckedFile[];
+}
+
+export interface FileToRead {
+  /** Relative to the project's root. */
+  readonly path: string;
+  readonly reason: string;
 }
 
 export interface ReviewedDeployment {

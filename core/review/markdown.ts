@@ -6,7 +6,7 @@ import type { PartitionTable } from './cut';
 import type { ReviewDocument, Section } from './document';
 import type { ReviewedDeployment } from './facts';
 import type { Answer, Point } from './points';
-import { nodeLocalLead } from './prose';
+import { nodeLocalLead, readingListLead, readingListTitle } from './prose';
 
 type ShowPlace = (spot: FileLine) => string;
 
@@ -40,6 +40,7 @@ export function reviewMarkdown(
     ...answers.flatMap((answer) => briefLines(answer, place, whole)),
     ...(whole ? evidenceLines(document, place) : ['More: `netsplit review --evidence`.', '']),
     ...(terminalRows ? ['## Verdict', '', ...verdictAndActionLines(document, place)] : []),
+    ...readingListLines(document),
   ]);
 }
 
@@ -50,7 +51,20 @@ export function answersMarkdown(document: ReviewDocument): string {
     ...verdictAndActionLines(document, plainPlace),
     ...answers.flatMap((answer) => briefLines(answer, plainPlace)),
     'More: `netsplit review --evidence`.',
+    '',
+    ...readingListLines(document),
   ]);
+}
+
+function readingListLines({ readingList = [] }: ReviewDocument): readonly string[] {
+  if (readingList.length === 0) return [];
+  return [
+    `## ${readingListTitle}`,
+    '',
+    readingListLead,
+    '',
+    ...bullets(readingList.map(({ path, reason }) => `${codeSpan(path)}: ${reason}`)),
+  ];
 }
 
 function verdictAndActionLines({ verdict, actions }: ReviewDocument, place: ShowPlace): readonly string[] {

@@ -10,3 +10,6 @@ export const caveatOf = (name: string, note: string): string => (name.startsWith
 
 /** Introduces `PartitionTable.others`. */
 export const nodeLocalLead = 'Your code decides how partitions affect per-node components';
+
+export const readingListTitle = 'Files to read first';
+export const readingListLead = 'A place to start, not findings: these files do the most with other nodes or shared state.';

@@ -20,6 +20,7 @@ import { breaksOnlyRemoteShell, checksOf, deploymentsOf } from './formation';
 import { isOnlyLogged } from './logged';
 import { componentSignsOf, componentsOf, partOf, reviewKinds } from './parts';
 import { sortBySeverity } from './points';
+import { readingListOf } from './reading-list';
 import { scopeOf } from './scope';
 import { wrappingDependenciesOf } from './wrapped';
 
@@ -120,6 +121,11 @@ export function reviewProject(input: ReviewInput): Review {
       stopped,
       wrappers,
     }),
+    readingList: readingListOf(
+      project,
+      cluster,
+      all.filter(({ unused }) => !unused),
+    ),
     ...(unchecked.length > 0 && { unchecked }),
   };
   return {

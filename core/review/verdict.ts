@@ -11,11 +11,13 @@ export interface Verdict {
 }
 
 export function verdictOf(facts: ReviewFacts, first: Priority | undefined): Verdict {
-  if (!first?.verdict)
-    return {
-      tone: 'neutral',
-      text: `${first ? 'The review found no error or warning, but you have a setting to confirm.' : 'The review found nothing to do first.'} ${partitionSummary(facts, 2)}`,
-    };
+  if (!first?.verdict) {
+    const result = first
+      ? 'The review found no error or warning, but you have a setting to confirm.'
+      : 'The rules found nothing to fix first.';
+    const next = facts.readingList.length > 0 ? ' Rules miss many bugs, so see the files to read first.' : '';
+    return { tone: 'neutral', text: `${result} ${partitionSummary(facts, 2)}${next}` };
+  }
   const { tone, text } = first.verdict;
   return { tone, text: facts.cluster.evidence !== 'signs' ? `${text} ${partitionSummary(facts, 1)}` : text };
 }

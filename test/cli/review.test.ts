@@ -48,7 +48,7 @@ test('review of examples/inventory finds the cluster, and the distributed compon
     assert.ok(kinds.includes(kind), kind);
 });
 
-test('a review has a verdict, three first actions, a partition table and five answers, in at most 450 words', async () => {
+test('a review has a verdict, three first actions, a partition table and five answers and files to read, in at most 500 words', async () => {
   const markdown = await review(repository, 'examples/inventory');
   assert.deepEqual(
     [...markdown.matchAll(/^## (.*)$/gm)].map(([, title]) => title),
@@ -61,6 +61,7 @@ test('a review has a verdict, three first actions, a partition table and five an
       'Split-brain risk',
       'Recommendations',
       'Scope',
+      'Files to read first',
     ],
   );
   assert.match(markdown, /^# Cluster review: `inventory`\n\n\*\*Split brain/);
@@ -72,7 +73,7 @@ test('a review has a verdict, three first actions, a partition table and five an
     /\| `:ra` state machines \(`lib\S+`\) \| Available with a quorum \| Unavailable without a quorum \| Catches up \|/,
   );
   assert.match(markdown, /after 11 to 19 s/);
-  assert.ok(markdown.split(/\s+/).length <= 450, markdown);
+  assert.ok(markdown.split(/\s+/).length <= 500, markdown);
 });
 
 test('review --evidence lists every finding that check reports', async () => {
@@ -126,7 +127,7 @@ test('review of a project without a cluster lists the signs it looked for', asyn
   const markdown = await review(directory(t, { 'mix.exs': mix, 'lib/clean.ex': cleanSource }), '--evidence');
   assert.match(
     markdown,
-    /^# Cluster review: `app`\n\n\*\*The review found nothing to do first\. No sign of a cluster.*\n\n## Clustering strategy\n\nNo cluster found/,
+    /^# Cluster review: `app`\n\n\*\*The rules found nothing to fix first\. No sign of a cluster.*\n\n## Clustering strategy\n\nNo cluster found/,
   );
   assert.match(markdown, /## Recommendations\n\nThe enabled rules report no error or warning\./);
   assert.match(markdown, /Any of these would be a sign of a cluster:\n\n- a dependency.*libcluster/s);

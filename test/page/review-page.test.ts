@@ -32,6 +32,7 @@ test('the review starts with the verdict, has the partition diagram on the first
     'Split-brain risk',
     'Recommendations',
     'Scope',
+    'Files to read first',
     'Evidence',
   ]);
   const drawing = (await page.locator('.split svg').boundingBox())!;
@@ -49,6 +50,15 @@ test('the evidence expands by keyboard, and locations and rules are links', asyn
   const hrefOf = async (name: string) => decodeURIComponent((await fold.getByRole('link', { name }).getAttribute('href')) ?? '');
   assert.equal(await hrefOf('lib/inventory/quorum.ex:9'), 'command:netsplit.openPlace?["file:///project/lib/inventory/quorum.ex",9]');
   assert.equal(await hrefOf('quorum-half-is-not-majority'), 'command:netsplit.explainRule?["quorum-half-is-not-majority"]');
+});
+
+test('each file to read has a link that opens it, and one that reviews it with the assistant', async () => {
+  const page = await openStatic(pageOf({ ...inventory, readingList: [{ path: 'lib/a.ex', reason: 'Calls to other nodes' }] }));
+  const links = page.getByRole('region', { name: 'Files to read first' }).getByRole('link');
+  assert.deepEqual(await links.evaluateAll((all) => all.map((a) => [a.textContent, decodeURIComponent(a.getAttribute('href') ?? '')])), [
+    ['lib/a.ex', 'command:netsplit.openPlace?["file:///project/lib/a.ex",1]'],
+    ['Review with the assistant', 'command:netsplit.reviewFile?["file:///project/lib/a.ex"]'],
+  ]);
 });
 
 test('the review fits a narrow page', async () => {
@@ -77,6 +87,7 @@ test('markup in names from the project is escaped', async () => {
       },
       answers: [{ id: 'failure-modes', title: 'Failure modes', brief: point, summary: `\`${hostile}\``, points: [point] }],
       sides: { head: ['Component'], rows: [[hostile]] },
+      readingList: [{ path: spot.path, reason: hostile }],
       evidence: [{ title: hostile, findings: '', blocks: [hostile, [point]] }],
     }),
   );

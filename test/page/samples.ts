@@ -85,6 +85,7 @@ export function reviewHtml(review: ReviewDocument): string {
     explain: 'netsplit.explainRule',
     drill: 'netsplit.drillApplication',
     copy: 'netsplit.copyCommand',
+    reviewFile: 'netsplit.reviewFile',
   };
   return reviewPage(review, { nonce: 'test', commands, uriOf: (path) => `file:///project/${path}` });
 }

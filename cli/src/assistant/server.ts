@@ -68,7 +68,8 @@ export async function serve(args: readonly string[], transport: Transport = new 
   server.registerTool(
     'review_cluster',
     {
-      description: 'Reports partition behaviour and split-brain risk of this project. Use it before you change how nodes share state.',
+      description:
+        'Reports partition behaviour, split-brain risk and the files to read first. Use it before you change how nodes share state.',
       inputSchema: toolInputSchemas.review_cluster,
       annotations: { title: 'Review the cluster', ...readOnlyAnnotations },
     },

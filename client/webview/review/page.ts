@@ -9,20 +9,21 @@ import type { Action } from '../../../core/review/actions';
 import type { FileLine } from '../../../core/review/analysed-project';
 import type { PartitionTableRow } from '../../../core/review/cut';
 import type { ReviewDocument, Section } from '../../../core/review/document';
-import type { ReviewedDeployment } from '../../../core/review/facts';
+import type { FileToRead, ReviewedDeployment } from '../../../core/review/facts';
 import type { Answer, Point } from '../../../core/review/points';
-import { nodeLocalLead } from '../../../core/review/prose';
+import { nodeLocalLead, readingListLead, readingListTitle } from '../../../core/review/prose';
 import { escapeXml } from '../../../core/text/svg';
 import figures from '../design/figures.css';
 import { cutDrawing } from './drawing';
 import style from './review.css';
 
-/** Commands that the links of the page run: `open` with a URI and a line, `explain` with a rule, `copy` with a text. */
+/** Commands that the links of the page run: `open` with a URI and a line, `explain` with a rule, `copy` with a text, `reviewFile` with a URI. */
 export interface ReviewCommands {
   readonly open: string;
   readonly explain: string;
   readonly drill: string;
   readonly copy: string;
+  readonly reviewFile: string;
 }
 
 /**
@@ -30,7 +31,7 @@ export interface ReviewCommands {
  * style sheet that has it.
  */
 export function reviewPage(
-  { title, verdict, actions, cut, answers, deployments = [], evidence }: ReviewDocument,
+  { title, verdict, actions, cut, answers, deployments = [], evidence, readingList = [] }: ReviewDocument,
   { nonce, commands, uriOf }: { readonly nonce: string; readonly commands: ReviewCommands; readonly uriOf: (path: string) => string },
 ): string {
   const place = ({ path, line }: FileLine): string => link(commands.open, [uriOf(path), line], `${path}:${line}`);
@@ -79,6 +80,18 @@ export function reviewPage(
         `${proseToHtml(note)}${placeLinks(at ? [at] : [], place)}`,
       ]),
     )}</details>`;
+  const fileToRead = ({ path, reason }: FileToRead): string =>
+    `<li><span>${link(commands.open, [uriOf(path), 1], path)} <span class="quiet">${escapeXml(reason)}</span></span> ${link(
+      commands.reviewFile,
+      [uriOf(path)],
+      'Review with the assistant',
+      path,
+    )}</li>`;
+  const reading =
+    readingList.length === 0
+      ? ''
+      : `<section class="answer" aria-labelledby="reading-list"><h2 id="reading-list">${readingListTitle}</h2>
+<div>${readingListLead}<ol class="plain reading">${readingList.map(fileToRead).join('')}</ol></div></section>`;
   const reasons = answers.map(({ title: name, summary, points }): Section => ({ title: name, findings: '', blocks: [summary, points] }));
   const others = cut.others.map(({ label, at }) => `${proseToHtml(label)}${placeLinks(at.slice(0, 1), shortPlace)}`).join(' · ');
   const also = others && `<p class="note">${nodeLocalLead}: ${others}</p>`;
@@ -89,7 +102,7 @@ export function reviewPage(
       ? also
       : `<section><h2 id="sides">In a partition <span class="quiet">${escapeXml(cut.caption)}</span></h2>
 <div class="card frame split">${cutDrawing(cut.nodes)}${table('sides', cut.head, cut.rows.map(row))}</div>${also}</section>`,
-    `<div>${answers.map(answer).join('\n')}<details class="fold" id="evidence"><summary><h2>Evidence</h2></summary>
+    `<div>${answers.map(answer).join('\n')}${reading}<details class="fold" id="evidence"><summary><h2>Evidence</h2></summary>
 <div class="fold-body">${[...reasons, ...evidence].map(section).join('\n')}${deployments.map(deployment).join('')}</div></details></div>`,
   ];
   return pageDocument({

@@ -283,7 +283,7 @@ test('the first action explains the verdict, and an informational finding is nei
   assert.match(first(named, findingOf(rpc, 'error')), /^Fix first: Defect\..* \| Defect$/);
   assert.match(
     first('def f(row), do: :mnesia.dirty_write(row)'),
-    /nothing to do first.*do not show what a partition would do\. \| undefined/,
+    /nothing to fix first.*do not show what a partition would do\. .* \| undefined/,
   );
   assert.match(review(withBody(named)).actions[0]?.why ?? '', /\(`:a`\): the same process/);
   assert.match(first('def f(n, s), do: :erpc.call(n, A, :request_vote, [s.term, s.leader])'), /own consensus code.* \| Test the consensus/);
