@@ -42,7 +42,8 @@ function signOfComponent(kind: PartKind): readonly ReadingSign[] {
   if (kind.id === 'ets') return ['table'];
   if (kind.purpose === 'jobs') return ['job'];
   if (kind.purpose !== 'one holder' && kind.purpose !== 'consensus') return [];
-  return [customKinds.includes(kind) ? 'coordination' : 'names'];
+  const isRegistry = kind.consistency === 'one-per-side' && kind.id !== 'global-lock' && !customKinds.includes(kind);
+  return [isRegistry ? 'names' : 'coordination'];
 }
 
 /** Repeats of a sign count less and less, so that a long file does not outrank one that does several risky things. */

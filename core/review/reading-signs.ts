@@ -2,6 +2,7 @@
 
 import type { FileFacts } from '../elixir/facts';
 import { functionsWhere, knownBehaviours, libraryFunctionOf, splitName } from '../libraries/functions';
+import { libraries } from '../libraries/index';
 import { strategyBehaviour } from '../libraries/libcluster';
 import type { LibraryEffect, LibraryFunction } from '../libraries/library';
 import { trackers } from '../libraries/web-servers';
@@ -9,7 +10,7 @@ import { trackers } from '../libraries/web-servers';
 /** The kinds of code that put a file on the reading list. `weight` is the score of a single occurrence. */
 export const readingSigns = {
   callback: { weight: 12, text: 'callbacks of a cluster library' },
-  coordination: { weight: 6, text: 'an election or lock' },
+  coordination: { weight: 6, text: 'coordination between nodes' },
   remote: { weight: 4, text: 'calls to other nodes' },
   names: { weight: 4, text: 'cluster-wide names' },
   copy: { weight: 4, text: 'data copied between nodes' },
@@ -51,11 +52,10 @@ const signByEffect: Partial<Readonly<Record<LibraryEffect, ReadingSign>>> = {
 /** The behaviours whose callbacks a library runs when nodes or their processes come, go or conflict. */
 const clusterBehaviours: ReadonlySet<string> = new Set([
   strategyBehaviour,
-  ':syn_event_handler',
-  ':ra_machine',
-  'Horde.DynamicSupervisor',
-  'Horde.Registry',
   ...trackers,
+  ...libraries
+    .filter(({ packages = {} }) => Object.values(packages).some(({ cluster }) => cluster))
+    .flatMap(({ behaviours = {} }) => Object.entries(behaviours).flatMap(([module, { per }]) => (per ? [] : module))),
 ]);
 
 function signOfBehaviour(module: string): readonly ReadingSign[] {

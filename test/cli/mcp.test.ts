@@ -212,7 +212,9 @@ test('check, review_cluster and explain_rule stay within their word limits', asy
     for (const title of ['Consistency model', 'Clustering strategy', 'Failure modes', 'Split-brain risk', 'Recommendations'])
       assert.ok(text.includes(`## ${title}\n`), title);
     assert.match(text, /More: `review_cluster` with `evidence`/);
-    assert.ok(countWords(text) <= 400, `review of ${example}: ${countWords(text)} words`);
+    const [answers = '', files = ''] = text.split('## Files to read first');
+    assert.ok(countWords(answers) <= 400, `review of ${example}: ${countWords(answers)} words`);
+    assert.match(files, /^- `lib\/\S+\.ex`: \w/m);
   }
   const { call } = await connect(t, directory(t, {}));
   for (const { id } of rules) {

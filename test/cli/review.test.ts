@@ -48,7 +48,7 @@ test('review of examples/inventory finds the cluster, and the distributed compon
     assert.ok(kinds.includes(kind), kind);
 });
 
-test('a review has a verdict, three first actions, a partition table and five answers and files to read, in at most 500 words', async () => {
+test('a review has a verdict, three first actions, a partition table and five answers in at most 450 words, and then the files to read', async () => {
   const markdown = await review(repository, 'examples/inventory');
   assert.deepEqual(
     [...markdown.matchAll(/^## (.*)$/gm)].map(([, title]) => title),
@@ -73,7 +73,7 @@ test('a review has a verdict, three first actions, a partition table and five an
     /\| `:ra` state machines \(`lib\S+`\) \| Available with a quorum \| Unavailable without a quorum \| Catches up \|/,
   );
   assert.match(markdown, /after 11 to 19 s/);
-  assert.ok(markdown.split(/\s+/).length <= 500, markdown);
+  assert.ok(markdown.replace(/## Files to read first.*/s, '').split(/\s+/).length <= 450, markdown);
 });
 
 test('review --evidence lists every finding that check reports', async () => {

@@ -25,7 +25,8 @@ test('each kind of code puts its file on the reading list, with a reason', () =>
   for (const [body, reason] of [
     [remoteCall, /^Calls to other nodes$/],
     ['def start, do: GenServer.start_link(__MODULE__, [], name: {:global, :one})', /^Cluster-wide names$/],
-    ['def leader?, do: node() == Enum.min([node() | Node.list()])', /an election or lock/i],
+    ['def leader?, do: node() == Enum.min([node() | Node.list()])', /^Coordination between nodes/],
+    ['def once(fun), do: :global.trans({:once, self()}, fun)', /^Coordination between nodes/],
     ['use GenServer', /^A process with state$/],
     ['use Oban.Worker', /^Jobs or timers$/],
     ['use Cluster.Strategy', /^Callbacks of a cluster library/],
