@@ -266,7 +266,10 @@ function clusterSizeOf(
   apps: readonly string[],
 ): ProjectFacts['clusterSize'] {
   const sizes = nodeListsInCode(code).map(({ nodes, ...place }) => ({ size: nodes.length, ...place }));
-  const scaled = new Set(workloads.filter((w) => w.kind === 'HorizontalPodAutoscaler').map((w) => w.name));
+  const scalers = workloads.filter(
+    ({ kind, targetKind = 'StatefulSet' }) => kind === 'HorizontalPodAutoscaler' && targetKind === 'StatefulSet',
+  );
+  const scaled = new Set(scalers.map((w) => w.name));
   const sets = workloads.filter((w) => w.kind === 'StatefulSet' && !scaled.has(w.name));
   for (const { count, path, range } of sets.filter((w) => isWorkloadNamedAfterApp(w, apps))) {
     if (count > 0) sizes.push({ size: count, path, range });

@@ -4,6 +4,7 @@ import path from 'node:path';
 import * as editor from '../../test/e2e/host/machine';
 import { elixirMissing } from '../../test/support/machine/elixir';
 import { neovimMissing } from '../../test/support/machine/neovim';
+import { platformToolsMissing } from '../../test/support/machine/platform-tools';
 import { hexMissing, labMissing, postgresMissing } from '../../test/support/machine/postgres';
 import { raMissing } from '../../test/support/ra';
 import { root } from '../root';
@@ -34,6 +35,7 @@ export const suites: readonly Suite[] = [
   { name: 'action', needs: 'product', missing: elixirMissing, downloads: true },
   { name: 'page', needs: 'product', missing: editor.chromiumMissing },
   { name: 'sql', missing: postgresMissing },
+  { name: 'platforms', missing: platformToolsMissing },
   { name: 'editors', needs: 'product', missing: neovimMissing },
 ];
 

@@ -207,7 +207,7 @@ test('KEDA decides how many pods keep running', async (t) => {
     ['minReplicaCount: $COUNT', 'unknown'],
     ['minReplicaCount: 3, maxReplicaCount: 3', 'met'],
   ]) {
-    const scaler = `apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nspec: {scaleTargetRef: {name: shop}, ${counts}}\n`;
+    const scaler = `apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nspec: {scaleTargetRef: {kind: StatefulSet, name: shop}, ${counts}}\n`;
     const files = { ...base, ...statefulSet, 'k8s/scale.yaml': scaler };
     assert.equal((await codeIn(t, files, 'ra')).result('members-keep-running').status, status, counts);
     assert.equal((await codeIn(t, files, 'delta-crdt')).result('never-all-stopped').status, status, counts);

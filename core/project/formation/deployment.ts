@@ -116,7 +116,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
 function composeReplicasOf(node: Node, nodes: readonly Node[]): Container['replicas'] {
   const keyOf = ({ container: each, release, distribution }: Node): string | undefined => {
     if (each?.platform !== 'compose' || distribution.value === 'none') return undefined;
-    return `${each.place.path} ${release?.name} ${each.dockerfile ?? each.image}`;
+    return `${each.composeFiles} ${each.environment} ${release?.name} ${each.dockerfile ?? each.image}`;
   };
   const [key, image] = [keyOf(node), node.container?.image];
   const like = nodes.filter((other) => {

@@ -65,7 +65,9 @@ const hasUnknownScale = ({ service, replicas }: Container): boolean =>
 
 export function hasUnknownVolumes(container: Container): boolean {
   const sources = itemsAt(container.service, 'volumes').map((volume) => textAt(volume) ?? textAt(volume, 'source') ?? '');
-  return container.platform === 'ecs' || sources.some((source) => isTemplated(source) || hasUnknownScale(container));
+  return (
+    container.platform === 'ecs' || container.isOpen === true || sources.some((source) => isTemplated(source) || hasUnknownScale(container))
+  );
 }
 
 /** `all` has the containers of the same environment, which may mount the same volume. */

@@ -197,7 +197,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       ...locate(place),
       name: pod ? writtenIn(place, nodeAtPath(pod.workload, 'metadata', 'name')) : plain(names[0]),
       hostname: plainValue([hostname]),
-      isOpen: pod?.bundle.unread !== undefined || nodeAtPath(service, 'extends') !== undefined,
+      isOpen: container.isOpen === true || pod?.bundle.unread !== undefined || nodeAtPath(service, 'extends') !== undefined,
       replicas: replicas?.min ?? (service && !isScaled ? 1 : undefined),
       maxReplicas: replicas?.max,
       autoscalerPlace: autoscaler && locate(autoscaler.place),

@@ -1,20 +1,28 @@
 /** Reads the services of Docker Compose files as containers. */
 import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
+import { mergeServices } from './compose-merge';
 import {
   type DocumentNode,
   documentsOf,
   entriesAt,
   isTemplated,
   itemsAt,
-  mergeDocuments,
   nodeAtPath,
   nonNegativeIntegerOf,
   textAt,
   textsAt,
 } from './documents';
-import { interpolate, readEnvFile, type SymbolicText, type UnreadSource, unreadPart, type Variable } from './values';
-import { type Container, deploymentEnvironmentOfPath, resolvePath, type TextsByPath, variablesIn } from './workload';
+import { interpolate, literalOf, readEnvFile, type SymbolicText, type UnreadSource, unreadPart, type Variable } from './values';
+import {
+  type Container,
+  deploymentEnvironmentOfPath,
+  isOneOffCommand,
+  ownContainers,
+  resolvePath,
+  type TextsByPath,
+  variablesIn,
+} from './workload';
 
 export const isCompose = (root: DocumentNode): boolean => nodeAtPath(root, 'services') !== undefined && !nodeAtPath(root, 'apiVersion');
 
@@ -31,17 +39,106 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
     const root = /^["']?services["']?:/m.test(text) ? documentsOf(path, text).roots.find(isCompose) : undefined;
     if (root) roots.set(path, root);
   }
-  const baseOf = (path: string): string => path.replace(/compose[.-][\w-]+\.(ya?ml)$/, 'compose.$1');
-  const extended = new Set([...roots.keys()].filter((path) => deploymentEnvironmentOfPath(path) && baseOf(path) !== path).map(baseOf));
-  return [...roots].flatMap(([path, root]) => {
-    if (extended.has(path)) return [];
-    return entriesAt(root, 'services').map(([name, service]) => {
-      const base = baseOf(path) === path ? undefined : nodeAtPath(roots.get(baseOf(path)), 'services', name);
-      const place = nodeAtPath(root, 'services')?.keys?.get(name) ?? service.place;
-      const container = containerOf(files, folder, name, place, base ? [base, service] : [service]);
+  const baseOf = (path: string): string | undefined => {
+    const [, stem, ending] = /^(.*compose)[.-][\w.-]+(\.ya?ml)$/.exec(path) ?? [];
+    return [ending, '.yaml', '.yml'].map((each) => `${stem}${each}`).find((each) => roots.has(each));
+  };
+  const read = (...paths: readonly string[]): readonly Container[] =>
+    [...servicesOf(paths.flatMap((path) => roots.get(path) ?? []))].map(([name, { place, layers }]) => {
+      const container = containerOf(files, folder, name, place, layers, paths);
       return startsRelease(container, files, releases) ? { ...container, isBuiltHere: true } : container;
     });
+  const replaced = new Set([...roots.keys()].filter(deploymentEnvironmentOfPath).map(baseOf));
+  return [...roots].flatMap(([path, root]) => {
+    const base = baseOf(path);
+    if (base === undefined) return replaced.has(path) ? [] : startedOf(read(path), files, releases);
+    const merged = read(base, path);
+    const isNamed = ({ place }: Container): boolean => place.path === path;
+    if (!ownContainers(merged, releases).containers.some(isNamed))
+      return startedOf(deploymentEnvironmentOfPath(path) ? merged : merged.filter(isNamed), files, releases);
+    if (!mayStandAlone(path, root)) return startedOf(merged, files, releases);
+    const alone = new Map(read(path).map((each) => [each.names[0], each]));
+    const ofBase = read(base);
+    const isRedefined = ({ names }: Container): boolean => alone.has(names[0]);
+    const own = ownContainers(ofBase, releases).containers;
+    // The base's other nodes may not run beside these, so they stay a deployment of their own.
+    const rest = replaced.has(base) && own.some(isRedefined) ? own.filter((each) => !isRedefined(each)) : [];
+    const named = merged.filter(isNamed).map((each) => withUncertainBase(each, alone.get(each.names[0]) ?? each, base));
+    return [named, rest]
+      .flatMap((some) => startedOf(some, files, releases))
+      .map((each) => (own.some(isRedefined) ? { ...each, isOpen: true } : each));
   });
+}
+
+interface Service {
+  readonly place: Place;
+  /** Its definition in each file that has one, the base first. */
+  readonly layers: readonly DocumentNode[];
+}
+
+function servicesOf(roots: readonly DocumentNode[]): ReadonlyMap<string, Service> {
+  const services = new Map<string, Service>();
+  for (const root of roots) {
+    for (const [name, service] of entriesAt(root, 'services')) {
+      const place = nodeAtPath(root, 'services')?.keys?.get(name) ?? service.place;
+      const earlier = service.mergeTag ? [] : (services.get(name)?.layers ?? []);
+      if (service.mergeTag === '!reset') services.delete(name);
+      else services.set(name, { place, layers: [...earlier, service] });
+    }
+  }
+  return services;
+}
+
+/** Whether Compose would accept the file without its base. No file then shows which of the two ways it is started. */
+const mayStandAlone = (path: string, root: DocumentNode): boolean =>
+  !/\.override\.ya?ml$/.test(path) &&
+  entriesAt(root, 'services').every(
+    ([, service]) =>
+      ['image', 'build', 'extends'].some((key) => nodeAtPath(service, key)) && !entriesAt(service).some(([, value]) => value.mergeTag),
+  );
+
+/** Makes unknown the variables that only the base sets. */
+function withUncertainBase(merged: Container, alone: Container, base: string): Container {
+  const uncertain = ({ place }: Variable): Variable => ({
+    value: [unreadPart(`it is set only if \`${merged.place.path}\` is merged onto \`${base}\``, place)],
+    place,
+  });
+  return {
+    ...merged,
+    variables: new Map([...merged.variables].map(([name, each]) => [name, alone.variables.get(name) ?? uncertain(each)])),
+  };
+}
+
+/**
+ * Drops the services behind a profile that `COMPOSE_PROFILES` in `.env` does not select. If the project runs only with a profile, each
+ * profile is a deployment.
+ */
+function startedOf(all: readonly Container[], files: TextsByPath, releases: readonly string[]): readonly Container[] {
+  const profilesOf = ({ service }: Container): readonly string[] => textsAt(service, 'profiles');
+  const profiled = all.find((each) => profilesOf(each).length > 0);
+  if (!profiled) return all;
+  const envPath = resolvePath(directoryOf(profiled.place.path), '.env');
+  const written = readEnvFile(envPath, files.get(envPath) ?? '').get('COMPOSE_PROFILES');
+  const selected =
+    literalOf(written?.value ?? [])
+      ?.split(',')
+      .map((each) => each.trim()) ?? [];
+  const isStarted = (each: Container): boolean =>
+    profilesOf(each).length === 0 || selected.includes('*') || profilesOf(each).some((profile) => selected.includes(profile));
+  const own = ownContainers(all, releases).containers;
+  if (own.length === 0 || own.some((each) => isStarted(each) && !isOneOffCommand(each.command?.words ?? []))) return all.filter(isStarted);
+  const profiles = [...new Set(own.flatMap(profilesOf))];
+  return profiles.flatMap((profile) =>
+    all
+      .filter((each) => isStarted(each) || profilesOf(each).includes(profile))
+      .map(
+        (each): Container => ({
+          ...each,
+          isOpen: true,
+          ...(profiles.length > 1 && { environment: `${each.environment}, profile ${profile}` }),
+        }),
+      ),
+  );
 }
 
 /** Whether the service calls the start script of one of these releases, which may have been built outside its image. */
@@ -53,8 +150,16 @@ function startsRelease({ command, entrypoint, dockerfile = '' }: Container, file
 const commandWordsOf = (command: DocumentNode | undefined): readonly string[] =>
   (command?.items ? textsAt(command) : ['sh', '-c', textAt(command) ?? '']).map((word) => word.replaceAll('$$', '$'));
 
-function containerOf(files: TextsByPath, folder: string, name: string, place: Place, layers: readonly DocumentNode[]): Container {
-  const service = layers.reduce((base, over) => mergeDocuments(base, over, false));
+function containerOf(
+  files: TextsByPath,
+  folder: string,
+  name: string,
+  place: Place,
+  layers: readonly DocumentNode[],
+  composeFiles: readonly string[],
+): Container {
+  const service = layers.reduce(mergeServices);
+  const top = composeFiles.at(-1) ?? place.path;
   const directory = directoryOf(place.path);
   const build = nodeAtPath(service, 'build');
   const context = resolvePath(directory, textAt(build) ?? textAt(build, 'context') ?? '.');
@@ -67,14 +172,15 @@ function containerOf(files: TextsByPath, folder: string, name: string, place: Pl
   const words = commandWordsOf(command);
   // An image with Elixir and no release is assumed to be for development, unless the service starts a named node.
   const runsNode = /\b(?:mix|distillery\.)[^\n]{0,200}?\brelease\b/.test(files.get(dockerfile) ?? '') || / --s?name /.test(words.join(' '));
-  const environment = serviceVariablesOf(files, directory, layers);
+  const environment = serviceVariablesOf(files, directory, service, layers);
   const isBuiltHere = (runsNode || environment.variables.has('RELEASE_NODE')) && (isHere(directoryOf(dockerfile)) || isHere(context));
   const [count] = replicaCountsOf(service);
   const replicas = nonNegativeIntegerOf(count);
   const hostname = textAt(service, 'hostname');
   return {
     platform: 'compose',
-    environment: deploymentEnvironmentOfPath(place.path) ?? place.path,
+    environment: deploymentEnvironmentOfPath(top) ?? top,
+    composeFiles,
     place,
     names: [name],
     service,
@@ -100,29 +206,28 @@ function containerOf(files: TextsByPath, folder: string, name: string, place: Pl
 function serviceVariablesOf(
   files: TextsByPath,
   directory: string,
+  service: DocumentNode,
   layers: readonly DocumentNode[],
 ): Pick<Container, 'variables' | 'unread'> {
   const variables = new Map<string, Variable>();
   let unread: UnreadSource | undefined;
-  for (const service of layers) {
-    const [listed, parent] = [nodeAtPath(service, 'env_file'), nodeAtPath(service, 'extends')];
-    if (parent) unread = { reason: 'the service that it extends may set it', place: parent.place };
-    for (const reference of listed?.items ?? (listed ? [listed] : [])) {
-      const written = textAt(reference) ?? textAt(reference, 'path') ?? '';
-      const path = resolvePath(directory, written);
-      if (!files.has(path)) unread = { reason: `it may come from \`${written}\``, place: reference.place };
-      for (const [name, variable] of readEnvFile(path, files.get(path) ?? '')) variables.set(name, variable);
-    }
+  const [listed, parent] = [nodeAtPath(service, 'env_file'), nodeAtPath(service, 'extends')];
+  if (parent) unread = { reason: 'the service that it extends may set it', place: parent.place };
+  for (const reference of listed?.items ?? (listed ? [listed] : [])) {
+    const written = textAt(reference) ?? textAt(reference, 'path') ?? '';
+    const path = resolvePath(directory, written);
+    if (!files.has(path)) unread = { reason: `it may come from \`${written}\``, place: reference.place };
+    for (const [name, variable] of readEnvFile(path, files.get(path) ?? '')) variables.set(name, variable);
   }
+  const declared = new Map<string, Variable>();
   for (const written of layers.flatMap((service) => nodeAtPath(service, 'environment') ?? [])) {
+    if (written.mergeTag) declared.clear();
     for (const { name, value, place } of variablesIn(written, files.get(written.place.path))) {
-      variables.set(name, {
-        value: interpolateComposeValue(textAt(value) ?? `$${name}`, place),
-        place,
-      });
+      if (value?.mergeTag === '!reset') declared.delete(name);
+      else declared.set(name, { value: interpolateComposeValue(textAt(value) ?? `$${name}`, place), place });
     }
   }
-  return { variables, ...(unread && { unread }) };
+  return { variables: new Map([...variables, ...declared]), ...(unread && { unread }) };
 }
 
 const interpolateComposeValue = (text: string, place: Place): SymbolicText =>

@@ -47,10 +47,11 @@ export function composeServicesIn(texts: readonly TextFile[], names: readonly st
   const understood = new Set([...all.map(({ place }) => place), ...ofOtherPlatforms].map(({ path }) => path));
   const { containers, isSure } = ownContainers(all, names);
   // Compose merges an override file by default, so the file beside it does not run alone.
-  const isOverridden = ({ place, names: [name] }: Container): boolean =>
-    all.some((other) => other.names[0] === name && other.place.path === place.path.replace(/\.ya?ml$/, '.override$&'));
+  const overridden = new Set(
+    containers.flatMap(({ composeFiles: [base, over = ''] = [] }) => (/\.override\.ya?ml$/.test(over) ? [base] : [])),
+  );
   return (isSure ? firstUpTo(containers, containerLimit, 'containers') : [])
-    .filter((each) => !isOverridden(each))
+    .filter((each) => !overridden.has(each.composeFiles?.at(-1)))
     .map((each) => ({ ...each, isSure, understood }));
 }
 
@@ -86,7 +87,7 @@ export function containersIn(
     composeContainers(textsByPath([...production, ...texts.filter(({ kind }) => kind === 'env' || kind === 'image')]), folder, names),
     names,
   );
-  const files = groupBy(compose.isSure ? compose.containers : [], ({ place }) => place.path);
+  const files = groupBy(compose.isSure ? compose.containers : [], ({ composeFiles, environment }) => `${composeFiles} ${environment}`);
   const hasOthers = platforms.some(({ containers }) => containers.length > 0);
   for (const containers of files.values()) {
     // A Compose file with one node is often for development, whatever its name.

@@ -16,6 +16,8 @@ export interface DocumentNode {
   readonly entries?: ReadonlyMap<string, DocumentNode>;
   readonly keys?: ReadonlyMap<string, Place>;
   readonly items?: readonly DocumentNode[];
+  /** Compose's tags, which remove or replace the value of an earlier file. */
+  readonly mergeTag?: '!reset' | '!override';
 }
 
 export interface Documents {
@@ -102,15 +104,21 @@ function toDocumentNode(tree: YamlTree, root: Node, text: string, locate: (range
     let end = last;
     while (end > start && /\s/.test(text.charAt(end - 1))) end--;
     const whole = locate({ start, end });
+    const tagged: Pick<DocumentNode, 'mergeTag'> = node.tag === '!reset' || node.tag === '!override' ? { mergeTag: node.tag } : {};
     if (isScalar(node)) {
       const quote = node.type === 'QUOTE_DOUBLE' || node.type === 'QUOTE_SINGLE' ? 1 : 0;
       const header = quote || node.type === 'PLAIN' ? 0 : (/^.*\s*/.exec(text.slice(start, end))?.[0].length ?? 0);
-      const scalar = node.tag?.startsWith('!') ? unknownMark : node.value;
+      const scalar = node.tag?.startsWith('!') && node.tag !== '!override' ? unknownMark : node.value;
       const isValue = typeof scalar === 'string' || typeof scalar === 'number' || typeof scalar === 'boolean';
-      return { place: locate({ start: start + quote + header, end: end - quote }), outer: whole.range, ...(isValue && { scalar }) };
+      return {
+        place: locate({ start: start + quote + header, end: end - quote }),
+        outer: whole.range,
+        ...tagged,
+        ...(isValue && { scalar }),
+      };
     }
     const [entries, keys, items] = [new Map<string, DocumentNode>(), new Map<string, Place>(), [] as DocumentNode[]];
-    const data: DocumentNode = { place: whole, outer: whole.range, ...(isMap(node) ? { entries, keys } : { items }) };
+    const data: DocumentNode = { place: whole, outer: whole.range, ...tagged, ...(isMap(node) ? { entries, keys } : { items }) };
     known.set(node, data);
     for (const [name, { key, value }] of tree.entries(node)) {
       const { place, outer } = convert(key);
@@ -128,10 +136,13 @@ function toDocumentNode(tree: YamlTree, root: Node, text: string, locate: (range
  * replaces the one in `base`.
  */
 export function mergeDocuments(base: DocumentNode | undefined, over: DocumentNode, byName: boolean, depth = 0): DocumentNode {
-  if (depth > 12) return over;
+  if (depth > 12 || over.mergeTag) return over;
   if (base?.entries && over.entries) {
     const entries = new Map(base.entries);
-    for (const [key, value] of over.entries) entries.set(key, mergeDocuments(entries.get(key), value, byName, depth + 1));
+    for (const [key, value] of over.entries) {
+      if (value.mergeTag === '!reset') entries.delete(key);
+      else entries.set(key, mergeDocuments(entries.get(key), value, byName, depth + 1));
+    }
     return { ...base, entries, keys: new Map([...(base.keys ?? []), ...(over.keys ?? [])]) };
   }
   if (!byName || !base?.items || !over.items?.every((item) => nodeAtPath(item, 'name'))) return over;

@@ -11,18 +11,25 @@ import { type Container, deploymentEnvironmentOfPath, resolvePath } from './work
 import type { DeploymentFacts, Workload } from './yaml';
 
 interface Entry {
-  /** The dotted key path, without array indices: `vm.count`. */
+  /** The dotted key path, without array indices: `mounts.source`. */
   readonly path: string;
   readonly pair: AST.TOMLKeyValue;
 }
 
-const machineCountKeys = /^(?:(?:http_service|services)\.min_machines_running|(?:vm|scale)\.count)$/;
+const machineCountKeys = /^(?:http_service|services)\.min_machines_running$/;
 
 const scalarKeys = /(?:kill_timeout|auto_stop_machines|max_unavailable)$/;
 
 export interface FlyFacts extends DeploymentFacts {
   /** All string values with their dotted paths, plus those of `scalarKeys` as strings. The path of an array item ends in `[]`. */
-  readonly strings?: readonly { readonly path: string; readonly value: string; readonly range: Range; readonly valueRange: Range }[];
+  readonly strings?: readonly {
+    readonly path: string;
+    readonly value: string;
+    readonly range: Range;
+    readonly valueRange: Range;
+    /** The offset of the table that has the key, which tells the items of `[[mounts]]` apart. */
+    readonly table: number;
+  }[];
 }
 
 export function readFly(text: string): FlyFacts {
@@ -39,24 +46,25 @@ export function readFly(text: string): FlyFacts {
   const named = app?.type === 'TOMLValue' && app.kind === 'string' && { name: app.value };
   for (const { path, pair } of entries) {
     const { value } = pair;
+    const [table] = pair.parent.range;
     for (const item of value.type === 'TOMLArray' ? value.elements : []) {
       if (item.type !== 'TOMLValue' || item.kind !== 'string') continue;
       const [start, end] = item.range;
-      strings.push({ path: `${path}[]`, value: item.value, range: { start, end }, valueRange: { start: start + 1, end: end - 1 } });
+      strings.push({ path: `${path}[]`, table, value: item.value, range: { start, end }, valueRange: { start: start + 1, end: end - 1 } });
     }
     if (value.type !== 'TOMLValue') continue;
     const [start, end] = value.range;
     if (value.kind === 'integer' && value.value >= 0 && machineCountKeys.test(path))
       workloads.push({ count: value.value, kind: 'fly', images: [], range: { start, end }, ...named });
     if (value.kind !== 'string' && scalarKeys.test(path))
-      strings.push({ path, value: String(value.value), range: { start: pair.range[0], end }, valueRange: { start, end } });
+      strings.push({ path, table, value: String(value.value), range: { start: pair.range[0], end }, valueRange: { start, end } });
     if (value.kind !== 'string') continue;
     const quotes = value.multiline ? 3 : 1;
     const [range, valueRange] = [
       { start: pair.range[0], end },
       { start: start + quotes, end: end - quotes },
     ];
-    strings.push({ path, value: value.value, range, valueRange });
+    strings.push({ path, table, value: value.value, range, valueRange });
     const name = path.startsWith('env.') ? path.slice('env.'.length) : '';
     if (isReleaseVariable(name)) settings.push(...variableSettings(name, value.value, range, text, valueRange));
   }
@@ -93,6 +101,11 @@ export function flyContainer(path: string, { strings = [], workloads }: FlyFacts
   }
   const [least] = [...workloads].sort((a, b) => b.count - a.count);
   const command = find('processes.app') ?? find('experimental.cmd');
+  const group = find('processes.app') ? 'app' : (find('http_service.processes[]') ?? find('services.processes[]'))?.value;
+  const isMounted = (table: number): boolean => {
+    const groups = strings.filter((each) => each.path === 'mounts.processes[]' && each.table === table);
+    return groups.length === 0 || group === undefined || groups.some(({ value }) => value === group);
+  };
   return {
     platform: 'fly',
     environment: deploymentEnvironmentOfPath(path) ?? (/fly\.toml$/.test(path) || !app ? 'prod' : app.value),
@@ -105,7 +118,7 @@ export function flyContainer(path: string, { strings = [], workloads }: FlyFacts
     ...(command && { command: { words: ['sh', '-c', command.value], place: { path, range: command.range } } }),
     hostname: { label: '<machine id>', host: 'hostname', isName: true, isSet: true },
     volumes: strings
-      .filter((each) => each.path === 'mounts.destination')
+      .filter((each) => each.path === 'mounts.destination' && isMounted(each.table))
       .map(({ value, range }) => ({ directory: value, place: { path, range } })),
     withoutMulticast: place,
   };

@@ -1,10 +1,19 @@
 /** Renders Helm charts to Kubernetes resources, like `helm template`, once per values file. */
 import { directoryOf } from '../../text/paths';
 import { lineAt, type Place, type Range } from '../../text/positions';
-import { isDevOrSamplePath } from '../manifests';
-import { type DocumentNode, documentsOf, maxYamlLength, mergeDocuments, nodeAtPath, parseDocuments, withValue } from './documents';
+import {
+  type DocumentNode,
+  type Documents,
+  documentsOf,
+  maxYamlLength,
+  mergeDocuments,
+  nodeAtPath,
+  parseDocuments,
+  withValue,
+} from './documents';
 import { definitionsIn, type OutputPiece, parseTemplate, render } from './go-template';
-import { podTemplateOf, resourcesIn } from './kubernetes';
+import { valuesFilesOf } from './helm-values';
+import { hasRelevantKind, podTemplateOf, resourcesIn } from './kubernetes';
 import { unknownMark } from './values';
 import type { ResourceBundle, TextsByPath } from './workload';
 
@@ -15,16 +24,19 @@ export const chartsIn = (files: TextsByPath): readonly string[] =>
 const renderedChartCache = new Map<string, readonly ResourceBundle[]>();
 
 export function helmBundles(files: TextsByPath, chart: string): readonly ResourceBundle[] {
-  const own = new Map([...files].filter(([path, text]) => path.startsWith(chart) && text.length <= maxYamlLength));
+  const environments = valuesFilesOf(files, chart, chartsIn(files));
+  const own = new Map(
+    [...files].filter(([path, text]) => (path.startsWith(chart) || environments.has(path)) && text.length <= maxYamlLength),
+  );
   // Cache by file contents: the project is rebuilt after every edit, and building this key is cheaper than rendering.
   const key = JSON.stringify([chart, ...own]);
-  const bundles = renderedChartCache.get(key) ?? renderChart(own, chart);
+  const bundles = renderedChartCache.get(key) ?? renderChart(own, chart, environments);
   if (renderedChartCache.size >= 100) renderedChartCache.clear();
   renderedChartCache.set(key, bundles);
   return bundles;
 }
 
-function renderChart(files: TextsByPath, chart: string): readonly ResourceBundle[] {
+function renderChart(files: TextsByPath, chart: string, environments: ReadonlyMap<string, string>): readonly ResourceBundle[] {
   const rootOf = (path: string): DocumentNode | undefined => documentsOf(path, files.get(path) ?? '').roots[0];
   const description = rootOf(`${chart}Chart.yaml`);
   if (!description) return [];
@@ -33,11 +45,11 @@ function renderChart(files: TextsByPath, chart: string): readonly ResourceBundle
     .map(([path, text]) => ({ path, nodes: parseTemplate(path, text) }));
   const definitions = new Map(templates.flatMap(({ nodes }) => definitionsIn(nodes)));
   const defaults = rootOf(`${chart}values.yaml`);
-  const overrides = [...files.keys()].flatMap((path) => {
-    const name = /^values[-._/]([\w.-]+)\.ya?ml$|^([\w.-]+)[-._]values\.ya?ml$/.exec(path.slice(chart.length));
-    const values = name && !isDevOrSamplePath(name[0]) ? rootOf(path) : undefined;
-    return name && values ? [{ environment: name[1] ?? name[2] ?? '', values: mergeDocuments(defaults, values, false) }] : [];
+  const overrides = [...environments].flatMap(([path, environment]) => {
+    const values = rootOf(path);
+    return values && !nodeAtPath(values, 'apiVersion') ? [{ environment, values: mergeDocuments(defaults, values, false) }] : [];
   });
+  const brokenValues = [`${chart}values.yaml`, ...environments.keys()].filter((path) => documentsOf(path, files.get(path) ?? '').error);
   const hasProduction = overrides.some(({ environment }) => environment.includes('prod'));
   return [...(hasProduction ? [] : [{ environment: 'prod', values: defaults }]), ...overrides].map(
     ({ environment, values }): ResourceBundle => {
@@ -57,20 +69,24 @@ function renderChart(files: TextsByPath, chart: string): readonly ResourceBundle
         description,
       );
       const resources: DocumentNode[] = [];
+      const unparsed = new Map(brokenValues.map((path) => [path, files.get(path) ?? '']));
       let gap: Place | undefined;
       for (const { path, nodes } of templates) {
         if (!/\.ya?ml$/.test(path) || directoryOf(path).endsWith('/tests')) continue;
         const { pieces, gaps } = render(nodes, root, definitions);
-        const { roots, unknownLine } = parseRenderedOutput(
+        const { roots, error, unknownLine } = parseRenderedOutput(
           pieces.filter(({ text }) => text !== ''),
           path,
         );
+        const text = files.get(path) ?? '';
+        if (error && hasRelevantKind(text)) unparsed.set(path, text);
         resources.push(...roots.flatMap(resourcesIn));
-        if (roots.some(podTemplateOf) || /kind: *ConfigMap/.test(files.get(path) ?? '')) gap ??= gaps[0] ?? unknownLine;
+        if (roots.some(podTemplateOf) || /kind: *ConfigMap/.test(text)) gap ??= gaps[0] ?? unknownLine;
       }
       return {
         environment,
         resources,
+        unparsed,
         isChart: true,
         ...(gap && { unread: { reason: 'a template or a value at install time may set it', place: gap } }),
       };
@@ -78,10 +94,7 @@ function renderChart(files: TextsByPath, chart: string): readonly ResourceBundle
   );
 }
 
-function parseRenderedOutput(
-  pieces: readonly OutputPiece[],
-  path: string,
-): { readonly roots: readonly DocumentNode[]; readonly unknownLine?: Place } {
+function parseRenderedOutput(pieces: readonly OutputPiece[], path: string): Documents & { readonly unknownLine?: Place } {
   let length = 0;
   const starts = pieces.map(({ text }) => (length += text.length) - text.length);
   if (length > maxYamlLength) return { roots: [] };
@@ -100,5 +113,5 @@ function parseRenderedOutput(
       unknownLine ??= locate({ start: start + line.indexOf(unknownMark), end: start + line.length });
       return ' '.repeat(line.length);
     });
-  return { roots: parseDocuments(text, locate).roots, ...(unknownLine && { unknownLine }) };
+  return { ...parseDocuments(text, locate), ...(unknownLine && { unknownLine }) };
 }

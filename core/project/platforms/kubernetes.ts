@@ -25,14 +25,18 @@ const podTemplatePaths: ReadonlyMap<string, readonly string[]> = new Map([
 
 export const kindOfResource = (resource: DocumentNode): string => textAt(resource, 'kind') ?? '';
 export const nameOfResource = (resource: DocumentNode): string => textAt(resource, 'metadata', 'name') ?? '';
+/** The names that a resource had before Kustomize renamed it, the original first. */
+export const formerNamesOf = (resource: DocumentNode): readonly string[] => textsAt(resource, 'formerNames');
 export const namespaceOf = (resource: DocumentNode): string | undefined => textAt(resource, 'metadata', 'namespace');
 export const resourcesIn = (root: DocumentNode): readonly DocumentNode[] =>
   kindOfResource(root) === 'List' ? itemsAt(root, 'items') : [root];
 export const resourcesOfKind = ({ resources }: ResourceBundle, kind: string): readonly DocumentNode[] =>
   resources.filter((each) => kindOfResource(each) === kind);
 
+export const podTemplatePathOf = (resource: DocumentNode): readonly string[] | undefined => podTemplatePaths.get(kindOfResource(resource));
+
 export function podTemplateOf(resource: DocumentNode): DocumentNode | undefined {
-  const path = podTemplatePaths.get(kindOfResource(resource));
+  const path = podTemplatePathOf(resource);
   return path && nodeAtPath(resource, ...path);
 }
 
@@ -45,11 +49,14 @@ const relevantKindPattern =
 export const resourcesOfFile = (path: string, text: string): readonly DocumentNode[] =>
   relevantKindPattern.test(text) ? documentsOf(path, text).roots.flatMap(resourcesIn) : [];
 
+export const hasRelevantKind = (text: string): boolean => relevantKindPattern.test(text);
+
 /** Groups manifests outside Helm and Kustomize into one bundle per environment named in their paths. */
 export function rawManifestBundles(files: TextsByPath): readonly ResourceBundle[] {
   const all = [...files].flatMap(([path, text]) => resourcesOfFile(path, text));
   const environments = new Set(all.flatMap(({ place }) => deploymentEnvironmentOfPath(place.path) ?? []));
   const hasShared = all.some((each) => podTemplateOf(each) && deploymentEnvironmentOfPath(each.place.path) === undefined);
+  const broken = [...files].filter(([path, text]) => hasRelevantKind(text) && documentsOf(path, text).error);
   if (hasShared) environments.add('prod');
   return [...environments].map((environment) => {
     const own = all.filter(({ place }) => deploymentEnvironmentOfPath(place.path) === environment);
@@ -60,7 +67,8 @@ export function rawManifestBundles(files: TextsByPath): readonly ResourceBundle[
     const resources = [...own, ...shared];
     const paths = new Set(resources.filter(podTemplateOf).map(({ place }) => place.path));
     const unread = [...paths].flatMap((path) => templateLineIn(path, files.get(path) ?? ''))[0];
-    return { environment, resources, ...(unread && { unread }) };
+    const unparsed = new Map(broken.filter(([path]) => (deploymentEnvironmentOfPath(path) ?? environment) === environment));
+    return { environment, resources, unparsed, ...(unread && { unread }) };
   });
 }
 
@@ -85,7 +93,9 @@ export function kubernetesContainers(bundle: ResourceBundle): readonly Container
         platform: 'kubernetes',
         environment: bundle.environment,
         place: (nodeAtPath(workload, 'kind') ?? workload).place,
-        names: [nameOfResource(workload), textAt(container, 'name') ?? ''].map((name) => name.replace(/^\uE000+-/, '')),
+        names: [formerNamesOf(workload)[0] ?? nameOfResource(workload), textAt(container, 'name') ?? ''].map((name) =>
+          name.replace(/^\uE000+-/, ''),
+        ),
         ...(image !== undefined && { image }),
         ...podVariablesOf(pod),
         ...(replicas && { replicas }),
@@ -109,13 +119,21 @@ const podName = (workload: DocumentNode): UnknownPart => ({
 });
 
 export function autoscalerOf(bundle: ResourceBundle, workload: DocumentNode): DocumentNode | undefined {
-  return [...resourcesOfKind(bundle, 'ScaledObject'), ...resourcesOfKind(bundle, 'HorizontalPodAutoscaler')].find(
-    (each) => textAt(each, 'spec', 'scaleTargetRef', 'name') === nameOfResource(workload),
-  );
+  const mayEqual = (a: string | undefined, b: string | undefined): boolean => !a || !b || a === b || isTemplated(a + b);
+  return [...resourcesOfKind(bundle, 'ScaledObject'), ...resourcesOfKind(bundle, 'HorizontalPodAutoscaler')].find((each) => {
+    const target = nodeAtPath(each, 'spec', 'scaleTargetRef');
+    const kind = textAt(target, 'kind') ?? (kindOfResource(each) === 'ScaledObject' ? 'Deployment' : undefined);
+    return (
+      textAt(target, 'name') === nameOfResource(workload) &&
+      mayEqual(kind, kindOfResource(workload)) &&
+      mayEqual(namespaceOf(each), namespaceOf(workload))
+    );
+  });
 }
 
 function replicasOf(bundle: ResourceBundle, workload: DocumentNode): Container['replicas'] {
   const scaler = autoscalerOf(bundle, workload);
+  if (!scaler && [...(bundle.unparsed?.values() ?? [])].some((text) => text.includes('scaleTargetRef'))) return undefined;
   if (scaler && kindOfResource(scaler) === 'ScaledObject') return kedaReplicasOf(scaler);
   const written = scaler ? nodeAtPath(scaler, 'spec', 'maxReplicas') : nodeAtPath(workload, 'spec', 'replicas');
   const max = nonNegativeIntegerOf(written);

@@ -12,7 +12,8 @@ import {
   textsAt,
   withValue,
 } from './documents';
-import { kindOfResource, nameOfResource, podTemplateOf, resourcesIn } from './kubernetes';
+import { formerNamesOf, kindOfResource, nameOfResource, podTemplateOf, resourcesIn } from './kubernetes';
+import { renameResources } from './kustomize-names';
 import { literalOf, readEnvFile, type UnreadSource, unknownMark } from './values';
 import { deploymentEnvironmentOfPath, type ResourceBundle, resolvePath, type TextsByPath, variablesIn } from './workload';
 
@@ -23,6 +24,9 @@ interface Build {
   /** The files and directories that were read. */
   readonly used: Set<string>;
   unread?: UnreadSource;
+  readonly unparsed: Map<string, string>;
+  /** The text of the files listed under `configurations` so far. */
+  configurations: string;
   /** The remaining number of kustomizations to build, which stops circular includes. */
   budget: number;
 }
@@ -39,11 +43,11 @@ export function kustomizeBundles(files: TextsByPath): {
   }
   const used = new Set<string>();
   const built = [...kustomizations].map(([directory, root]) => {
-    const build: Build = { files, kustomizations, used, budget: 50 };
+    const build: Build = { files, kustomizations, used, unparsed: new Map(), configurations: '', budget: 50 };
     const resources = buildKustomization(build, directory, root, []);
     const overlay = /(?:^|\/)(?:overlays|envs|environments)\/(.+)/.exec(directory)?.[1];
     const environment = overlay ?? deploymentEnvironmentOfPath(directory) ?? 'prod';
-    return { directory, root, bundle: { environment, resources, ...(build.unread && { unread: build.unread }) } };
+    return { directory, root, bundle: { environment, resources, unparsed: build.unparsed, ...(build.unread && { unread: build.unread }) } };
   });
   const tops = built.filter(({ directory, root }) => !used.has(`${directory}/`) && kindOfResource(root) !== 'Component');
   return { bundles: new Map(tops.map(({ root, bundle }) => [root.place.path, bundle])), used };
@@ -61,7 +65,9 @@ function buildKustomization(
     const text = build.files.get(path);
     build.used.add(path);
     if (text === undefined) giveUp(reference, 'a file that is not in the repository');
-    return documentsOf(path, text ?? '').roots;
+    const { roots, error } = documentsOf(path, text ?? '');
+    if (error) build.unparsed.set(path, text ?? '');
+    return roots;
   };
   let resources = [...inherited];
   for (const key of ['resources', 'bases', 'components']) {
@@ -80,18 +86,20 @@ function buildKustomization(
   for (const generator of itemsAt(root, 'configMapGenerator')) {
     const made = configMapOf(build.files, directory, generator);
     const before = resources.find((each) => isTarget(each, made));
-    resources = [
-      ...resources.filter((each) => each !== before),
-      textAt(generator, 'behavior') === 'merge' ? mergeDocuments(before, made, false) : made,
-    ];
+    const data = textAt(generator, 'behavior') === 'merge' ? mergeDocuments(before, made, false) : made;
+    // The map keeps the name that a base gave it.
+    const names = entriesAt(before).filter(([key]) => key === 'metadata' || key === 'formerNames');
+    resources = [...resources.filter((each) => each !== before), names.reduce((map, [key, value]) => withValue(map, [key], value), data)];
   }
   for (const entry of ['patchesStrategicMerge', 'patches', 'patchesJson6902'].flatMap((key) => itemsAt(root, key))) {
     const source = nodeAtPath(entry, 'path') ?? nodeAtPath(entry, 'patch') ?? entry;
     const text = textAt(source) ?? '';
     const patches = /[\n{[]/.test(text) ? parseDocuments(text, () => source.place).roots : read(source);
     const target = nodeAtPath(entry, 'target');
-    if (entriesAt(target).some(([key, value]) => key.endsWith('Selector') || (key === 'name' && /[*|(]/.test(textAt(value) ?? ''))))
+    if (target && !isEvaluable(target)) {
       giveUp(entry, 'a patch');
+      continue;
+    }
     for (const patch of patches) {
       resources = resources.flatMap((each) => {
         if (!isTarget(each, target ?? patch)) return [each];
@@ -111,14 +119,46 @@ function buildKustomization(
     const other = nodeAtPath(root, key);
     if (other) giveUp(other, `\`${key}\` of the kustomization`);
   }
-  return resources.map((each) => applyTransformers(each, root));
+  for (const path of textsAt(root, 'configurations')) build.configurations += build.files.get(resolvePath(directory, path)) ?? '';
+  return renameResources(
+    resources.map((each) => applyTransformers(each, root)),
+    root,
+    build.configurations,
+  );
 }
 
-/** Whether the resource has the kind and name of `target`, which is another resource or a patch's `target:`. */
+/** A name, or alternatives with one `.*` each. Other regular expressions are not run, since one can take any time. */
+const simpleNamePattern = /^[\w.-]*(?:\.\*[\w.-]*)?$/;
+
+const selectorsOf = (target: DocumentNode): readonly (readonly [field: string, term: string])[] =>
+  ['label', 'annotation'].flatMap(
+    (field) =>
+      textAt(target, `${field}Selector`)
+        ?.split(',')
+        .map((term) => [`${field}s`, term.trim()] as const) ?? [],
+  );
+
+const isEvaluable = (target: DocumentNode): boolean =>
+  [textAt(target, 'kind'), textAt(target, 'name')].every((text = '') => text.split('|').every((each) => simpleNamePattern.test(each))) &&
+  selectorsOf(target).every(([, term]) => /^[\w./-]+=[\w.-]*$/.test(term));
+
+function matchesName(pattern: string | undefined, name: string): boolean {
+  return (pattern ?? '.*').split('|').some((each) => {
+    const [start = '', end] = each.split('.*');
+    return end === undefined ? name === start : name.startsWith(start) && name.slice(start.length).endsWith(end);
+  });
+}
+
+/** Whether `target` selects the resource. It is another resource, or a patch's `target:`. */
 function isTarget(resource: DocumentNode, target: DocumentNode): boolean {
-  const [kind, name] = [textAt(target, 'kind'), textAt(target, 'name') ?? textAt(target, 'metadata', 'name')];
-  const names = [nameOfResource(resource), textAt(resource, 'originalName')];
-  return (kind === undefined || kind === kindOfResource(resource)) && (name === undefined || names.includes(name));
+  const name = textAt(target, 'name') ?? textAt(target, 'metadata', 'name');
+  return (
+    matchesName(textAt(target, 'kind'), kindOfResource(resource)) &&
+    [nameOfResource(resource), ...formerNamesOf(resource)].some((each) => matchesName(name, each)) &&
+    selectorsOf(target).every(([field, term]) =>
+      entriesAt(resource, 'metadata', field).some(([key, value]) => `${key}=${textAt(value)}` === term),
+    )
+  );
 }
 
 /** Builds the ConfigMap of a `configMapGenerator` entry. Adds the key `isPartial` if one of its env files is missing. */
@@ -158,10 +198,7 @@ function applyJsonPatchStep(data: DocumentNode, [key, ...rest]: readonly string[
   return { ...data, items };
 }
 
-/**
- * Applies the kustomization's namespace, replicas, labels, and name prefix and suffix. Only Services are renamed, so references to other
- * resources stay valid.
- */
+/** Applies the kustomization's namespace, replicas and labels. */
 function applyTransformers(resource: DocumentNode, root: DocumentNode): DocumentNode {
   let result = resource;
   const set = (path: readonly string[], value: DocumentNode | undefined): void =>
@@ -184,11 +221,6 @@ function applyTransformers(resource: DocumentNode, root: DocumentNode): Document
       if (selectors && isService) set(['spec', 'selector', key], value);
       if ((selectors || templates) && nodeAtPath(resource, 'spec', 'template')) set(['spec', 'template', 'metadata', 'labels', key], value);
     }
-  }
-  const name = nodeAtPath(resource, 'metadata', 'name');
-  if (isService && name) {
-    set(['originalName'], nodeAtPath(resource, 'originalName') ?? name);
-    set(['metadata', 'name'], { ...name, scalar: `${textAt(root, 'namePrefix') ?? ''}${textAt(name)}${textAt(root, 'nameSuffix') ?? ''}` });
   }
   return result;
 }

@@ -33,6 +33,10 @@ export interface Container {
   readonly isCloudFormation?: true;
   /** The service definition, for a container from a Compose file. */
   readonly service?: DocumentNode;
+  /** The Compose files that are started together, the base first. */
+  readonly composeFiles?: readonly string[];
+  /** Set if the files leave open how Compose is started: with which files, or with which profile. */
+  readonly isOpen?: true;
 }
 
 /** The texts of a project's deployment files by path. */
@@ -153,6 +157,8 @@ export interface ResourceBundle {
   readonly resources: readonly DocumentNode[];
   /** An unevaluated patch or template that may change the resources. */
   readonly unread?: UnreadSource;
+  /** The files that belong to the bundle but could not be parsed. */
+  readonly unparsed?: TextsByPath;
   /** Whether the resources come from a Helm chart, whose values can be overridden at install time. */
   readonly isChart?: true;
 }

@@ -3,7 +3,17 @@ import type { Range } from '../../text/positions';
 import type { ReadProblem } from '../../text/problem';
 import { isDevOrSamplePath } from '../manifests';
 import { isCompose, replicaCountsOf } from './compose';
-import { type DocumentNode, documentsOf, entriesAt, itemsAt, maxYamlLength, nodeAtPath, nonNegativeIntegerOf, textAt } from './documents';
+import {
+  type DocumentNode,
+  documentsOf,
+  entriesAt,
+  isTemplated,
+  itemsAt,
+  maxYamlLength,
+  nodeAtPath,
+  nonNegativeIntegerOf,
+  textAt,
+} from './documents';
 import { podSpecOf, resourcesIn } from './kubernetes';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
 import {
@@ -21,6 +31,8 @@ export interface Workload {
   /** `Deployment`, `StatefulSet`, `HorizontalPodAutoscaler`, `compose` or `fly`. */
   readonly kind: string;
   readonly name?: string;
+  /** For an autoscaler, the kind of the workload that it scales. */
+  readonly targetKind?: string;
   /** The container images. Empty if they are unknown or built from source by Compose. */
   readonly images: readonly string[];
   /** The release named by `RELEASE_NAME` or `RELEASE_NODE`, or `true` if the variables only show that the workload runs Elixir. */
@@ -48,7 +60,7 @@ export function isTooLongYaml(path: string, text: string): boolean {
 /** Reads a YAML file that may hold Kubernetes manifests or compose services. */
 export function readYaml(text: string, path = ''): DeploymentFacts {
   // Parse a small manifest even without relevant keys, to report its syntax errors.
-  const isSmallManifest = text.length < 10_000 && /^(?:apiVersion|services):/m.test(text);
+  const isSmallManifest = text.length < 10_000 && /^(?:apiVersion|kind|services):/m.test(text);
   if (text.length > maxYamlLength || !(isSmallManifest || relevantKeyPattern.test(text))) return emptyFacts;
   const to: Collector = { text, workloads: [], settings: [], seen: new Set() };
   const { roots, error } = documentsOf(path, text);
@@ -72,7 +84,9 @@ function collectFromManifest(to: Collector, root: DocumentNode): void {
   const name = textAt(root, 'metadata', 'name');
   if (kind === 'HorizontalPodAutoscaler') {
     const target = textAt(root, 'spec', 'scaleTargetRef', 'name') ?? name;
-    for (const key of ['minReplicas', 'maxReplicas']) addWorkload(to, nodeAtPath(root, 'spec', key), { kind, images: [] }, target);
+    const targetKind = textAt(root, 'spec', 'scaleTargetRef', 'kind');
+    const scaler = { kind, images: [], ...(targetKind && !isTemplated(targetKind) && { targetKind }) };
+    for (const key of ['minReplicas', 'maxReplicas']) addWorkload(to, nodeAtPath(root, 'spec', key), scaler, target);
   }
   // Count every ConfigMap: pods load them through `envFrom`, often from another file and under a generated name.
   if (kind === 'ConfigMap') collectEnvSettings(to, nodeAtPath(root, 'data'));
@@ -88,7 +102,9 @@ function collectFromCompose(to: Collector, root: DocumentNode): void {
   for (const [name, service] of entriesAt(root, 'services')) {
     const image = nodeAtPath(service, 'build') ? undefined : textAt(service, 'image');
     const release = releaseIn(variablesIn(nodeAtPath(service, 'environment')));
-    for (const count of replicaCountsOf(service)) addWorkload(to, count, { kind: 'compose', images: image ? [image] : [], release }, name);
+    // A service behind a profile does not show that the project runs as a single node.
+    const counts = replicaCountsOf(service).filter((count) => itemsAt(service, 'profiles').length === 0 || Number(count.scalar) > 1);
+    for (const count of counts) addWorkload(to, count, { kind: 'compose', images: image ? [image] : [], release }, name);
     collectEnvSettings(to, nodeAtPath(service, 'environment'));
   }
 }

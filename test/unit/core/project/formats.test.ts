@@ -59,7 +59,7 @@ test('replica counts are read through YAML merge keys, quotes and TOML inline ta
     'a 3',
     'b 1',
   ]);
-  assert.deepEqual(counts('fly.toml', "app='a'\nhttp_service.min_machines_running = 2\nvm = [{ count = 3 }]"), ['a 2', 'a 3']);
+  assert.deepEqual(counts('fly.toml', "app='a'\nhttp_service.min_machines_running = 2\nvm = [{ count = 3 }]"), ['a 2']);
 });
 
 test('file names that only resemble a Dockerfile or fly.toml are not treated as one', () => {
@@ -108,14 +108,20 @@ test('a syntax error in a manifest is reported with its position and cause', () 
   }
 });
 
+test('a deployment file whose template tags prevent parsing is named', () => {
+  for (const [path, text] of [
+    ['a.yaml', 'kind: Deployment\n{% if a %}\nspec:\n  replicas: 3\n'],
+    ['a.yaml', 'kind: Deployment\nspec:\n  replicas: 3\n  $EXTRA\n  a: 1\n'],
+    ['fly.toml', '[http_service]\nmin_machines_running = $COUNT\n'],
+  ] as const)
+    assert.equal(manifestProblemOf(path, text)?.cause, 'it cannot be parsed before its template is filled in', text);
+});
+
 test('templates and unrelated YAML are not reported as syntax errors', () => {
   for (const [path, text] of [
     ['chart/templates/a.yaml', 'kind: Deployment\n{{ if .a }}\nspec: [\n{{ else }}\nspec:\n  replicas: {{ .n }}\n'],
-    ['a.yaml', 'kind: Deployment\n{% if a %}\nspec:\n  replicas: 3\n'],
-    ['a.yaml', 'kind: Deployment\nspec:\n  replicas: 3\n  $EXTRA\n  a: 1\n'],
     ['notes.yaml', 'replicas: [\n'],
     ['Dockerfile.eex', '<%= if a do %>\nFROM a\n<% end %>\n'],
-    ['fly.toml', '[http_service]\nmin_machines_running = $COUNT\n'],
     ['mix.lock', ''],
   ] as const)
     assert.equal(manifestProblemOf(path, text), undefined, text);

@@ -69,7 +69,7 @@ const layouts: Readonly<Record<string, (variables: Variables) => Files>> = {
     'app.env': formatVariables(v, (name, value) => `${name}=${value}\n`),
   }),
   'fly.toml': (v) => ({
-    'fly.toml': `app = "shop"\n[vm]\ncount = 3\n[env]\n${formatVariables(v, (name, value) => `${name} = "${value}"\n`)}`,
+    'fly.toml': `app = "shop"\n[http_service]\nmin_machines_running = 3\n[env]\n${formatVariables(v, (name, value) => `${name} = "${value}"\n`)}`,
   }),
   ECS: (v) => ({
     'ecs/task.json': JSON.stringify({

@@ -171,7 +171,7 @@ test('fly.toml: minimum machine counts and environment variables are read', () =
     [[services]]
     min_machines_running = "1"
   `);
-  assert.deepEqual(counts(text, readFly), ['fly shop 2', 'fly shop 3']);
+  assert.deepEqual(counts(text, readFly), ['fly shop 2']);
   assert.deepEqual(settings(text, readFly(text).settings), [
     ['ERL_AFLAGS', '-proto_dist inet6_tcp', 'ERL_AFLAGS = "-proto_dist inet6_tcp"'],
     ['-proto_dist', 'inet6_tcp', '-proto_dist inet6_tcp'],

@@ -1,0 +1,44 @@
+/** Finds the files that override a Helm chart's `values.yaml`, inside the chart or elsewhere in the repository. */
+import { isDevOrSamplePath } from '../manifests';
+import { documentsOf, entriesAt, textAt } from './documents';
+import { deploymentEnvironmentOfPath, type TextsByPath } from './workload';
+
+const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[a-z\d]+/g) ?? [];
+
+/** Words of a path that say nothing about which chart a file is for. */
+const neutralWord = /^(?:values|ya?ml|envs?|environments?|helm|charts?|deploy|deployments?|k8s|kubernetes|config|overrides|infra|ops)$/;
+
+function environmentInChart(path: string): string | undefined {
+  if (/^(?:templates|charts|crds)\//.test(path)) return undefined;
+  const match =
+    /^(?:.*\/)?values[-._/]([\w.-]+)\.ya?ml$|^(?:.*\/)?([\w.-]+)[-._/]values\.ya?ml$|^(?:envs?|environments)\/([\w.-]+)\.ya?ml$/.exec(path);
+  return match?.slice(1).find(Boolean);
+}
+
+/** A file outside the chart may be for another one, such as `redis/values-prod.yaml`. So its path and its keys must both fit. */
+function environmentOutsideChart(files: TextsByPath, chart: string, path: string): string | undefined {
+  const rootOf = (file: string) => documentsOf(file, files.get(file) ?? '').roots[0];
+  const environment = deploymentEnvironmentOfPath(path);
+  if (!environment || !/values|(?:^|\/)(?:envs?|environments|helm)\//.test(path)) return undefined;
+  const own = wordsOf(`${chart} ${textAt(rootOf(`${chart}Chart.yaml`), 'name') ?? ''}`);
+  if (!wordsOf(path).every((word) => own.includes(word) || neutralWord.test(word) || deploymentEnvironmentOfPath(word))) return undefined;
+  const templates = [...files].flatMap(([file, text]) => (file.startsWith(`${chart}templates/`) ? text : []));
+  const defaults = rootOf(`${chart}values.yaml`)?.entries;
+  const keys = entriesAt(rootOf(path)).map(([key]) => key);
+  const known = keys.filter((key) => defaults?.has(key) || templates.some((text) => text.includes(`.Values.${key}`)));
+  return known.length * 2 > keys.length ? environment : undefined;
+}
+
+/** Returns the environment of each values file of `chart`, by path. `charts` has the directories of all charts. */
+export function valuesFilesOf(files: TextsByPath, chart: string, charts: readonly string[]): ReadonlyMap<string, string> {
+  const others = charts.filter((other) => !chart.startsWith(other));
+  return new Map(
+    [...files.keys()].flatMap((path) => {
+      const isInside = path.startsWith(chart) && !path.slice(chart.length).startsWith('../');
+      const rest = isInside ? path.slice(chart.length) : path;
+      if (!/\.ya?ml$/.test(path) || isDevOrSamplePath(rest) || others.some((other) => path.startsWith(other))) return [];
+      const environment = isInside ? environmentInChart(rest) : environmentOutsideChart(files, chart, path);
+      return environment === undefined ? [] : [[path, environment] as const];
+    }),
+  );
+}
