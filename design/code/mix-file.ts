@@ -86,8 +86,7 @@ export function withApplication(text: string, key: ApplicationsKey, name: string
   if (/\bextra_applications:\s*~/.test(text)) return undefined;
   if (!code.includes(`${key}:`)) return withApplicationKey(text, `${key}: [${key === 'extra_applications' ? ':logger, ' : ''}:${name}]`);
   const list = listAfter(code, new RegExp(`\\b${key}:\\s*\\[`));
-  // Keywords such as `wx: :optional` must stay last.
-  return list && withItems(text, list, [`:${name}`], list.items.filter(({ start }) => !/\w/.test(code.charAt(start))).length);
+  return list && withItems(text, list, [`:${name}`]);
 }
 
 /**
@@ -96,20 +95,20 @@ export function withApplication(text: string, key: ApplicationsKey, name: string
  */
 export function withTestIgnoreFilter(text: string): string | undefined {
   const code = maskLiterals(text);
-  const isClosed = (list: List) => !list.items.some((item) => /(?<!\|)\|(?![|>])/.test(slice(code, item)));
   const project = returnedList(text, 'project');
-  if (!project || !isClosed(project) || !/^\s*(?:end|defp?)\b|^\s*@/.test(code.slice(project.end))) return undefined;
+  if (!project || project.tail || !/^\s*(?:end|defp?)\b|^\s*@/.test(code.slice(project.end))) return undefined;
   if (!code.includes('test_ignore_filters')) return withItems(text, project, [testIgnoreFiltersOption]);
   const value = keywordIn(code, project.items, 'test_ignore_filters');
   const filters = value && asList(code, value);
-  return filters && isClosed(filters) ? withItems(text, filters, [testIgnoreFilter]) : undefined;
+  return filters && !filters.tail ? withItems(text, filters, [testIgnoreFilter]) : undefined;
 }
 
 function withApplicationKey(text: string, entry: string): string | undefined {
   const code = maskLiterals(text);
   if (/\bdef\s+application\b/.test(code)) {
     const list = returnedList(text, 'application');
-    return list && withItems(text, list, [entry]);
+    // A tail may have the key, and Mix reads only its first value.
+    return list && !list.tail ? withItems(text, list, [entry]) : undefined;
   }
   const at = /\bdef\s+project\b/.exec(code)?.index;
   if (at === undefined) return undefined;

@@ -49,9 +49,9 @@ function interpolationEnd(text: string, from: number): number {
   return at;
 }
 
-/** Yields each comma, `++` and newline at the nesting level of `from`, then the bracket or `end` that closes that level. */
+/** Yields each comma, `++`, operator with a `|` and newline at the nesting level of `from`, then the bracket or `end` that closes that level. */
 function* separators(code: string, from: number): Generator<{ readonly token: string; readonly at: number; readonly closes: boolean }> {
-  const pattern = /[()[\]{},\n]|<<|>>|\+\+|(?<![\w.:@])(?:do|fn|end)(?![\w?!:])/g;
+  const pattern = /[()[\]{},\n]|<<|>>|\+\+|<?\|+>?|(?<![\w.:@])(?:do|fn|end)(?![\w?!:])/g;
   pattern.lastIndex = from;
   let depth = 0;
   for (let found = pattern.exec(code); found; found = pattern.exec(code)) {
@@ -73,14 +73,15 @@ export function closingOffset(code: string, from: number): number | undefined {
 export function statementFrom(code: string, from: number): Range {
   for (const { token, at, closes } of separators(code, from)) {
     if (!closes && token !== '\n') continue;
-    const continues = /(?:^|[,=:+|&>])$/.test(code.slice(from, at).trim()) || /^\s*(?:\|>|\+\+|\|\|)/.test(code.slice(at));
+    const continues =
+      /(?:^|[,=:+|&>-]|\s(?:and|or))$/.test(code.slice(from, at).trim()) || /^\s*(?:\|>|\+\+|--|\|\||&&|(?:and|or)\s)/.test(code.slice(at));
     if (closes || !continues) return trimmedRange(code, from, at);
   }
   return trimmedRange(code, from, code.length);
 }
 
-/** Splits a range at its top-level commas or `++` operators. */
-export function splitTopLevel(code: string, { start, end }: Range, separator: ',' | '++' = ','): readonly Range[] {
+/** Splits a range at its top-level commas, or at an operator. */
+export function splitTopLevel(code: string, { start, end }: Range, separator: ',' | '++' | '|' | '|>' = ','): readonly Range[] {
   const parts: Range[] = [];
   let from = start;
   for (const { token, at } of separators(code, start)) {
@@ -105,12 +106,16 @@ export function slice(text: string, { start, end }: Range): string {
 /** A literal list or tuple. */
 export interface List extends Range {
   readonly items: readonly Range[];
+  /** The expression after `|`, which is not one of the items. */
+  readonly tail?: Range;
 }
 
 /** The list or tuple that opens at an offset. */
 export function listAt(code: string, start: number): List | undefined {
   const close = /[[{]/.test(code.charAt(start)) ? closingOffset(code, start + 1) : undefined;
-  return close === undefined ? undefined : { start, end: close + 1, items: splitTopLevel(code, { start: start + 1, end: close }) };
+  if (close === undefined) return undefined;
+  const [head, tail] = splitTopLevel(code, { start: start + 1, end: close }, '|');
+  return { start, end: close + 1, items: head ? splitTopLevel(code, head) : [], ...(tail && { tail }) };
 }
 
 /** Parses the range as a list literal. Returns undefined if it holds anything before or after the list. */
@@ -125,8 +130,27 @@ export function keywordIn(code: string, items: readonly Range[], key: string): R
   return item && trimmedRange(code, item.start + key.length + 1, item.end);
 }
 
-/** The text with items added to a list after its first `index` items, laid out as the formatter would. Comments stay with their items. */
+/** Whether the source of an item is `key: value`. */
+export const isKeyword = (item: string): boolean => /^(?:\w+[?!]?|"[^"]*"):\s/.test(item);
+
+/**
+ * The text with items added to a list after its first `index` items, laid out as the formatter would. Comments stay with their items.
+ * Elixir allows nothing after a tail, and only keywords after a keyword. So other items go before the keywords, and a keyword before a tail
+ * becomes a tuple.
+ */
 export function withItems(text: string, list: List, added: readonly string[], index = list.items.length): string {
+  if (list.tail)
+    return withItemsAt(
+      text,
+      list,
+      added.map((item) => item.replace(/^(\w+[?!]?): (.*)/s, '{:$1, $2}')),
+      index,
+    );
+  const keyword = added.every(isKeyword) ? -1 : list.items.findIndex((item) => isKeyword(slice(text, item)));
+  return withItemsAt(text, list, added, keyword < 0 ? index : Math.min(index, keyword));
+}
+
+function withItemsAt(text: string, list: List, added: readonly string[], index: number): string {
   const outer = indentationAt(text, list.start);
   const edited = (start: number, end: number, newText: string) => applyEdits(text, [{ range: { start, end }, newText }]);
   const lines = (items: readonly string[], indentation: string) => items.map((item) => `\n${indentation}${item}`).join(',');
@@ -134,12 +158,14 @@ export function withItems(text: string, list: List, added: readonly string[], in
   if (!slice(text, list).includes('\n')) {
     const items = list.items.map((item) => slice(text, item));
     items.splice(index, 0, ...added);
-    const flat = edited(list.start, list.end, `[${items.join(', ')}]`);
+    const tail = (space: string) => (list.tail ? `${space}| ${slice(text, list.tail)}` : '');
+    const broken = (indentation: string) => `[${lines(items, `${indentation}  `)}${tail(`\n${indentation}  `)}\n${indentation}]`;
+    const flat = edited(list.start, list.end, `[${items.join(', ')}${tail(' ')}]`);
     const line = flat.slice(flat.lastIndexOf('\n', list.start) + 1).split('\n', 1)[0] ?? '';
     if (first && line.length <= lineLength) return flat;
     const body = /\bdefp? .*,( do: )$/.exec(text.slice(text.lastIndexOf('\n', list.start) + 1, list.start))?.[1];
-    if (body) return edited(list.start - body.length, list.end, `\n${outer} ${body}[${lines(items, `${outer}    `)}\n${outer}  ]`);
-    return edited(list.start, list.end, `[${lines(items, `${outer}  `)}\n${outer}]`);
+    if (body) return edited(list.start - body.length, list.end, `\n${outer} ${body}${broken(`${outer}  `)}`);
+    return edited(list.start, list.end, broken(outer));
   }
   if (!first) {
     const comments = text.slice(list.start + 1, list.end - 1).trimEnd();

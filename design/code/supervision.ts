@@ -1,6 +1,17 @@
 /** Reads which children a project's supervision tree starts, and adds children to it. */
 import { applyEdits, indentationAt, type Range } from '../../core/text/positions';
-import { asList, type List, listAt, maskLiterals, slice, splitTopLevel, statementFrom, withItems, withoutAliases } from './source';
+import {
+  asList,
+  isKeyword,
+  type List,
+  listAt,
+  maskLiterals,
+  slice,
+  splitTopLevel,
+  statementFrom,
+  withItems,
+  withoutAliases,
+} from './source';
 
 /** Libraries that an application starts once, under whatever name and options. */
 const singletonLibraries = ['Oban', 'Cluster.Supervisor'];
@@ -40,10 +51,11 @@ export function withChildren(text: string, children: readonly string[], after: r
   const expanded = (range: Range) => withoutAliases(slice(code, range), code);
   const isNeeded = (range: Range) => after.some((child) => mentionsModule(expanded(range), identityOf(child)));
   const isServer = (range: Range) => webServer.test(expanded(range));
-  const lists = splitTopLevel(code, value, '++').flatMap((operand) => leadingListOf(code, operand) ?? []);
-  const list = lists.filter(isNeeded).at(-1) ?? lists.find(isServer) ?? lists.at(-1);
-  // A prerequisite child may be added by a function. Then only the end of the whole list is certain to come after it.
-  const isElsewhere = (child: string) => isStarted([text], child) && !lists.some((one) => mentionsModule(expanded(one), identityOf(child)));
+  const lists = operandsOf(code, value).flatMap((operand) => leadingListOf(code, operand) ?? []);
+  const list = lists.filter(({ items }) => items.some(isNeeded)).at(-1) ?? lists.find(isServer) ?? lists.at(-1);
+  // A prerequisite child may be added by a function, or be in a tail. Then only the end of the whole list is certain to come after it.
+  const isElsewhere = (child: string) =>
+    isStarted([text], child) && !lists.some(({ items }) => items.some((item) => mentionsModule(expanded(item), identityOf(child))));
   if (list && !after.some(isElsewhere)) {
     const needed = list.items.map(isNeeded).lastIndexOf(true);
     const server = list.items.findIndex(isServer);
@@ -119,19 +131,21 @@ export function withChildrenBeforeServer(
   const isServer = (range: Range) => webServer.test(sourceOf(range));
   const areIn = (ranges: readonly Range[]) => required.every((child) => ranges.some((range) => has(range, [child])));
   const into = (list: List, earlier: readonly Range[]) => {
-    const leading = list.items.slice(0, Math.max(list.items.findIndex(isServer), 0));
+    const parts = list.tail ? [...list.items, list.tail] : list.items;
+    const leading = parts.slice(0, Math.max(parts.findIndex(isServer), 0));
     const index = leading.map((item) => has(item, after)).lastIndexOf(true) + 1 || leading.length;
     return areIn([...earlier, ...leading]) ? withItems(text, list, children, index) : undefined;
   };
 
-  const operands = splitTopLevel(code, value, '++');
+  const operands = operandsOf(code, value);
   const server = operands.find(isServer);
   if (!server) return undefined;
   const earlier = operands.slice(0, operands.indexOf(server));
   const own = leadingListOf(code, server);
   if (own) return into(own, earlier);
   const previous = earlier.flatMap((operand) => asList(code, operand) ?? []).at(-1);
-  if (previous && !has(server, after) && areIn(earlier.filter(({ start }) => start <= previous.start)))
+  const later = previous?.tail ? [previous.tail, server] : [server];
+  if (previous && !later.some((range) => has(range, after)) && areIn(earlier.filter(({ start }) => start <= previous.start)))
     return withItems(text, previous, children, previous.items.length);
   // A list elsewhere may be for some nodes only, unless it is the only one with the repo and the PubSub.
   const reached = reachedFrom(code, value);
@@ -139,7 +153,8 @@ export function withChildrenBeforeServer(
     .flatMap(({ index }) => (reached.some(({ start, end }) => start <= index && index < end) && listAt(code, index)) || [])
     .filter((list) => has(list, shared));
   const [base, ...others] = lists.filter((list) => !lists.some(({ start, end }) => start < list.start && list.end <= end));
-  return base && others.length === 0 && isServer(base) ? into(base, earlier) : undefined;
+  const isOptions = base?.items.some((item) => isKeyword(slice(code, item)));
+  return base && !isOptions && others.length === 0 && isServer(base) ? into(base, earlier) : undefined;
 }
 
 /** An expression, and the definitions of the variables, attributes and local functions that it uses. */
@@ -161,6 +176,18 @@ function pipedInto(code: string, end: number): readonly Range[] {
   const starts = [...code.slice(0, end).matchAll(/^[ \t]*(?=\[|[a-z]\w*$)/gm)].map(({ index, 0: space }) => index + space.length);
   const ranges = starts.map((start) => ({ start, end }));
   return ranges.filter((range) => asList(code, range) ?? /^\w+$/.test(slice(code, range)));
+}
+
+/** A step of a pipeline that keeps every child spec as it is, such as `Enum.reject(&is_nil/1)`. */
+const keepsChildren =
+  /^Enum\.(?:concat\b|uniq\b(?!_)|(?:filter|reject)\((?:[\s&()!=]|1|\/1|is_nil|nil|false|not|fn (\w+) -> (?:is_nil\(\1\)|\1(?: [!=]= nil)?) end)*$)/;
+
+/** The operands of `++`. None if `Enum` goes on to transform or select the items, since they need not be child specs then. */
+function operandsOf(code: string, value: Range): readonly Range[] {
+  const steps = splitTopLevel(code, value, '|>')
+    .slice(1)
+    .map((step) => slice(code, step));
+  return steps.some((step) => step.startsWith('Enum.') && !keepsChildren.test(step)) ? [] : splitTopLevel(code, value, '++');
 }
 
 /** Returns the operand as a list literal, even if it is piped into a filter such as `Enum.reject(&is_nil/1)`. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { testIgnoreFilter, testIgnoreFiltersOption } from '../../../../core/text/ignore-filter';
 import { applyEdits } from '../../../../core/text/positions';
-import { dependenciesEdit, withTestIgnoreFilter } from '../../../../design/code/mix-file';
+import { dependenciesEdit, withApplication, withCallbackModule, withTestIgnoreFilter } from '../../../../design/code/mix-file';
 
 const ra = { name: 'ra', requirement: '~> 3.1' };
 const telemetry = { name: 'telemetry', requirement: '~> 1.0' };
@@ -31,6 +31,16 @@ function withDependenciesAdded(text: string): string | undefined {
 
 const cases: readonly { readonly title: string; readonly before: string; readonly after: string }[] = [
   { title: 'an empty list', before: '    []', after: '    [\n      {:ra, "~> 3.1"},\n      {:telemetry, "~> 1.0"}\n    ]' },
+  {
+    title: 'a list with a tail',
+    before: '    [{:plug, "~> 1.0"} | more()]',
+    after: '    [{:plug, "~> 1.0"}, {:ra, "~> 3.1"}, {:telemetry, "~> 1.0"} | more()]',
+  },
+  {
+    title: 'a list that ends in keywords',
+    before: '    [{:plug, "~> 1.0"}, jason: "~> 1.4"]',
+    after: '    [{:plug, "~> 1.0"}, {:ra, "~> 3.1"}, {:telemetry, "~> 1.0"}, jason: "~> 1.4"]',
+  },
   {
     title: 'a list on one line',
     before: '    [{:plug, "~> 1.0"}]',
@@ -105,4 +115,12 @@ test('computed options and filters are not edited', () => {
     '[{:test_ignore_filters, []}]',
   ])
     assert.equal(withTestIgnoreFilter(projectWith(body)), undefined, body);
+});
+
+test('an application goes before a tail or keywords, and a key is left to the user if a tail may have it', () => {
+  const application = (list: string) => `def application, do: ${list}`;
+  const added = (list: string) => withApplication(application(`[extra_applications: ${list}]`), 'extra_applications', 'mnesia');
+  assert.equal(added('[:logger | more()]'), application('[extra_applications: [:logger, :mnesia | more()]]'));
+  assert.equal(added('[:logger, wx: :optional]'), application('[extra_applications: [:logger, :mnesia, wx: :optional]]'));
+  assert.equal(withCallbackModule(application('[{:env, []} | more()]'), 'Shop.Application'), undefined);
 });

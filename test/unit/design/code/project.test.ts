@@ -6,7 +6,7 @@ import { camelCase, snakeCase } from '../../../../design/code/names';
 import { projectFacts } from '../../../../design/code/project';
 import { recipes } from '../../../../design/code/recipes';
 import { maskLiterals, withoutAliases } from '../../../../design/code/source';
-import { withChildren } from '../../../../design/code/supervision';
+import { withChildren, withChildrenBeforeServer } from '../../../../design/code/supervision';
 import type { GeneratedCode } from '../../../../design/code/types';
 import { decide } from '../../../../design/decide/decide';
 import type { OptionId } from '../../../../design/decide/ids';
@@ -423,6 +423,7 @@ test('the root of an umbrella gets no code; an application in it uses the shared
 
 test('supervisor children are inserted after their dependencies and before the endpoint, for common list shapes', () => {
   const start = (body: string) => `def start(_, _) do\n  ${body}\n  Supervisor.start_link(children, [])\nend\n`;
+  const long = 'A'.repeat(80);
   for (const [before, after] of [
     ['children = []', 'children = [\n    New\n  ]'],
     ['children = [A, Web.Endpoint]', 'children = [A, New, Web.Endpoint]'],
@@ -439,6 +440,18 @@ test('supervisor children are inserted after their dependencies and before the e
     ['children = if(x, do: [A], else: []) ++ [B]', 'children = if(x, do: [A], else: []) ++ [B, New]'],
     ['alias Shop.{A, Repo}\n  children = [Repo, A]', 'alias Shop.{A, Repo}\n  children = [Repo, New, A]'],
     ['children = [A, x && B] |> Enum.filter(& &1)', 'children = [A, x && B, New] |> Enum.filter(& &1)'],
+    ['children = [A | more()]', 'children = [A, New | more()]'],
+    ['children = [Shop.Repo | more()]', 'children = [Shop.Repo, New | more()]'],
+    ['children = [\n    A # first\n    | more()\n  ]', 'children = [\n    A, # first\n    New\n    | more()\n  ]'],
+    [`children = [${long} | more()]`, `children = [\n    ${long},\n    New\n    | more()\n  ]`],
+    ['children = [{A, %{a | b: 1}}, b || C, d |> e()]', 'children = [{A, %{a | b: 1}}, b || C, d |> e(), New]'],
+    ['children = [A, pg: []]', 'children = [A, New, pg: []]'],
+    ...[
+      'children = [A | more(Shop.Repo)]',
+      'children = [{A, true}] |> Enum.filter(&elem(&1, 1))',
+      'children = [:a] ++ [:b] |> Enum.map(&spec/1)',
+      'children = all() --\n    off()',
+    ].map((one) => [one, `${one}\n\n  children =\n    children ++\n      [\n        New\n      ]`] as const),
     ['children = all(:prod)', 'children = all(:prod)\n\n  children =\n    children ++\n      [\n        New\n      ]'],
   ] as const)
     assert.equal(withChildren(start(before), ['New'], ['Shop.Repo']), start(after));
@@ -448,6 +461,15 @@ test('supervisor children are inserted after their dependencies and before the e
   assert.equal(withChildren(`  children = [A]\n  children${piped}`, ['New'], []), `  children = [A, New]\n  children${piped}`);
   assert.equal(withChildren(`  all() |> wrap()${piped}`, ['New'], []), undefined);
   assert.equal(withChildren('def start(_, _), do: Shop.Tree.start_link()', ['New'], []), undefined);
+});
+
+test('children go before a tail that has the endpoint, unless the tail also starts what they need', () => {
+  const start = (head: string, tail: string) => `Supervisor.start_link([${head} | web()], [])\ndefp web, do: [${tail}]`;
+  const order = { after: ['Shop.Repo'], shared: ['Shop.Repo'], required: ['Shop.Repo'], supervisors: [] };
+  const edited = (text: string) => withChildrenBeforeServer(text, ['New'], order);
+  assert.equal(edited(start('Shop.Repo', 'Web.Endpoint')), start('Shop.Repo, New', 'Web.Endpoint'));
+  assert.equal(edited(start('A', 'Shop.Repo, Web.Endpoint')), undefined);
+  assert.equal(edited('Supervisor.start_link([A | db()] ++ List.wrap(Web.Endpoint), [])\ndefp db, do: [Shop.Repo]'), undefined);
 });
 
 test('children go into an empty supervisor only if there is no other', () => {
