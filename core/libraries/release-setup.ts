@@ -16,6 +16,23 @@ export interface ReleaseSetup {
   readonly composePaths?: readonly string[];
   /** From `.tool-versions` and the images that build the release. */
   readonly elixirPins?: readonly ElixirPin[];
+  /** The releases in mix.exs, each with the applications of the umbrella that it is known to lack. */
+  readonly releases?: readonly { readonly name: string; readonly foreignApps: readonly string[] }[];
+}
+
+/** What a Dockerfile copies into its build. The place is the end of the `COPY` that brings the project's mix.exs. */
+export interface ImageContents extends FilePlace {
+  /** The project's folder in the build context. Empty if it is the context. */
+  readonly prefix: string;
+  /** The wizard's folder in the project, such as `apps/shop`. Empty outside an umbrella. */
+  readonly folder: string;
+  /** Globs, relative to the build context. */
+  readonly sources: readonly string[];
+  /** The options of that `COPY`, and the folder that it copies to. */
+  readonly flags: readonly string[];
+  readonly destination: string;
+  /** The paths below `config` that any instruction names. */
+  readonly mentioned: readonly string[];
 }
 
 export interface ElixirPin {
@@ -41,10 +58,13 @@ export type HostForm = 'address' | 'long' | 'short' | 'unknown';
 /** One release in one environment. Here and below, a value is undefined if it is missing, computed, or comes from a template. */
 export interface ReleaseNode {
   readonly release: string | undefined;
+  /** The applications of the umbrella that this release lacks, if mix.exs tells. */
+  readonly foreignApps?: readonly string[] | undefined;
   /** The path of `env.sh.eex`, whether or not it exists. */
   readonly script: string;
   /** The file that keeps that script from running: it starts Mix, or builds the release without `rel`. */
   readonly scriptIgnoredBy: string | undefined;
+  readonly image?: ImageContents | undefined;
   /** Only `mix release` reads `env.sh.eex` and the `RELEASE_` variables. */
   readonly startedBy: 'release' | 'mix' | 'distillery';
   /** Whether the files show all of the node's environment, so that a variable which they lack is unset. */

@@ -93,12 +93,17 @@ function releaseOf({ name, value }: Entry): Release {
   };
 }
 
-/** Adds the dependencies that the release does not reach. `mixes` describes the applications of the umbrella. */
+/** Adds the dependencies and applications that the release does not reach. `mixes` describes the applications of the umbrella. */
 export function withForeignDependencies(release: Release, mixes: readonly MixFacts[]): Release {
   const declared = new Map(mixes.flatMap(({ app, dependencies }) => (app ? [[app, dependencies.map(({ name }) => name)] as const] : [])));
   if (!release.applications?.some((name) => declared.has(name))) return release;
   const reached = new Set(reachedFrom(release.applications, (name) => declared.get(name) ?? []));
-  return { ...release, foreignDependencies: [...declared.values()].flat().filter((name) => !reached.has(name)) };
+  const isForeign = (name: string) => !reached.has(name);
+  return {
+    ...release,
+    foreignDependencies: [...declared.values()].flat().filter(isForeign),
+    foreignApps: [...declared.keys()].filter(isForeign),
+  };
 }
 
 function cookieOf({ name, value, expr }: Entry): MixFacts['cookies'] {

@@ -82,6 +82,8 @@ export interface Release {
   readonly applications?: readonly string[];
   /** In an umbrella: the dependencies that only applications outside this release declare. */
   readonly foreignDependencies?: readonly string[];
+  /** In an umbrella: the applications that this release does not reach. */
+  readonly foreignApps?: readonly string[];
   /** The release's `rel_templates_path`. */
   readonly templates?: string;
   /** The release's `cookie:` option in `mix.exs`. `value` is set only for a literal. */

@@ -4,6 +4,7 @@ import { backtickedName } from '../../core/text/markdown';
 import { Configuration } from './config-file';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
+import { notesForImages } from './image-files';
 import { discoveryChildFor } from './libcluster/discovery';
 import { migrationPath } from './migrations';
 import { type ApplicationsKey, callbackModuleOf, withApplication, withCallbackModule, withTestIgnoreFilter } from './mix-file';
@@ -79,6 +80,12 @@ export function install(
   if (recipe.pieces.some(([path]) => path === drillPath)) ignoreDrillFiles(draft);
 
   addNotes(recipe, services, children, target);
+  draft.notes.push(
+    ...notesForImages(
+      [...draft.files, ...configuration].map(({ path }) => path),
+      project,
+    ),
+  );
   return {
     files: draft.files,
     children: unstarted.map(write),

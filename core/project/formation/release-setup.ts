@@ -21,6 +21,7 @@ import { type Pod, resolvePath, variablesIn } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
 import { isForDevelopment } from './deployed-nodes';
 import { formationOf, nodesOf, projectDiscoverySites } from './formation';
+import { imageContentsOf } from './image-contents';
 import { selectsOwnPods } from './kubernetes-discovery';
 import { selectorMatches, selectorOf } from './kubernetes-selectors';
 import { withLegacyFields } from './legacy-setup';
@@ -125,8 +126,10 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     const mayBeIpv6 = !family.value && node.script?.facts.settings.some((one) => one.name === '-proto_dist' && /^inet6/.test(one.value));
     return {
       release: release?.name,
+      foreignApps: release?.foreignApps,
       script: relative(resolvePath(release?.templates ?? 'rel', 'env.sh.eex')),
       scriptIgnoredBy: pathOf(node.mixStart ?? (image?.facts.withoutRel && !node.script ? image : undefined)),
+      image: imageContentsOf(project, node, relative),
       startedBy,
       isComplete: node.isComplete,
       executable: executableOf(node),
@@ -272,6 +275,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     unparsedPaths: leftOut.filter(({ reason }) => reason === 'unreadable').map(({ path }) => relative(path)),
     unusedPaths: [...new Set(unused.map(({ path }) => relative(path)))],
     elixirPins: elixirPinsOf(project, nodes).map((pin) => ({ ...pin, path: relative(pin.path) })),
+    releases: project.releases.map(({ name, foreignApps = [] }) => ({ name, foreignApps })),
     composePaths: services.map(({ place }) => relative(place.path)),
     hasWorkloads: [...bundled, ...resources].some(podTemplateOf),
     services: [...new Set([...bundled, ...resources].filter((one) => kindOfResource(one) === 'Service').map(nameOfResource))],

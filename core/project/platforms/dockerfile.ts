@@ -1,5 +1,16 @@
 /** Reads variables, base images and start commands from Dockerfiles. */
-import { Arg, Copy, DockerfileParser, Env, From, type Instruction, Keyword, type Property, Run } from 'dockerfile-ast';
+import {
+  Arg,
+  Copy,
+  DockerfileParser,
+  Env,
+  From,
+  type Instruction,
+  Keyword,
+  ModifiableInstruction,
+  type Property,
+  Run,
+} from 'dockerfile-ast';
 import { lineStarts, type Range } from '../../text/positions';
 import { type ReadProblem, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
@@ -23,7 +34,21 @@ export interface ImageFacts {
   readonly developmentStages?: readonly string[];
   /** The last `COPY` before `mix release`, if the stage copies the project piece by piece and leaves out `rel`. */
   readonly withoutRel?: Range;
+  /** What the stage has copied when it builds the release, or else what the last stage has. Absent if files may arrive in another way. */
+  readonly copies?: readonly ImageCopy[];
   readonly error?: ReadProblem;
+}
+
+/** A `COPY` or `ADD`. */
+export interface ImageCopy {
+  /** Globs. A variable whose value is not known matches anything. */
+  readonly sources: readonly string[];
+  /** Set for `--from`. The sources are then folders of the project, such as `priv/static`. */
+  readonly isFromStage: boolean;
+  readonly destination: string;
+  /** `--chown` and `--chmod`. */
+  readonly flags: readonly string[];
+  readonly range: Range;
 }
 
 export interface ImageVariable {
@@ -49,6 +74,9 @@ interface Stage {
   variables?: readonly ImageVariable[];
   lastCopy?: Range;
   hasRel?: boolean;
+  copies?: readonly ImageCopy[];
+  /** Whether project files may arrive that `copies` does not show. */
+  isOpen?: boolean;
   buildsRelease?: boolean;
   copiesRelease?: boolean;
 }
@@ -94,6 +122,7 @@ export function readDockerfile(text: string): ImageFacts {
   const argumentNames = new Set<string>();
   let release: Range | undefined;
   let withoutRel: Range | undefined;
+  let atRelease: Stage | undefined;
   let error: ReadProblem | undefined;
 
   function readFrom(from: From): void {
@@ -135,9 +164,12 @@ export function readDockerfile(text: string): ImageFacts {
     });
   }
 
-  function readCopy(range: Range): void {
+  function readCopy(range: Range, instruction: Instruction): void {
     const words = execForm(joined(range)) ?? joined(range).trim().split(/\s+/);
     const sources = words.slice(0, -1);
+    const copy = copyOf(words, instruction, range);
+    if (copy && (stage.copies?.length ?? 0) < 500) stage.copies = [...(stage.copies ?? []), copy];
+    else stage.isOpen = true;
     // Assume that these well-known directories and plain files do not contain `rel/`. Any other source may.
     const isPiece = (source: string): boolean =>
       /(?:^|\/)(?:mix\.[\w*]+|config|lib|priv|assets|apps|test|deps|[\w-]+\.\w+|[A-Z]+)(?:\/|$)/.test(source);
@@ -145,14 +177,17 @@ export function readDockerfile(text: string): ImageFacts {
     else stage.lastCopy = range;
   }
 
-  function readArguments(keyword: string, range: Range): void {
+  function readArguments(instruction: Instruction, range: Range): void {
+    const keyword = instruction.getKeyword();
     if (keyword === Keyword.RUN) {
       const found = /\bmix[\s\\`]+(?:do\s(?:[^\n]|(?<=\\\r?)\n){0,200})?release\b/.exec(code.slice(range.start, range.end));
       if (/\bgit clone|release\.init|gen\.release/.test(code.slice(range.start, range.end))) stage.hasRel = true;
+      if (/\bgit\s+(?:clone|checkout|pull)\b/.test(code.slice(range.start, range.end))) stage.isOpen = true;
+      if (found && /\brelease(?![.\w])/.test(code.slice(range.start + found.index, range.end))) atRelease ??= { ...stage };
       if (found) stage.buildsRelease = true;
       if (found && !release && !stage.hasRel) withoutRel = stage.lastCopy;
       if (found) release ??= { start: range.start + found.index, end: range.start + found.index + found[0].length };
-    } else if (keyword === Keyword.COPY || keyword === Keyword.ADD) readCopy(range);
+    } else if (keyword === Keyword.COPY || keyword === Keyword.ADD) readCopy(range, instruction);
     else if (keyword === Keyword.SHELL) stage.shell = execForm(joined(range)) ?? stage.shell;
     else if (keyword === Keyword.CMD || keyword === Keyword.ENTRYPOINT) {
       const command = { words: execForm(joined(range)) ?? [...stage.shell, joined(range)], range };
@@ -166,14 +201,14 @@ export function readDockerfile(text: string): ImageFacts {
   for (const instruction of dockerfile.getInstructions()) {
     const keyword = instruction.getKeyword();
     const written = instruction.getArgumentsRange();
-    if (hasBindMount(instruction)) stage.hasRel = true;
+    if (hasBindMount(instruction)) stage.hasRel = stage.isOpen = true;
     if (!Object.hasOwn(Keyword, keyword)) {
       const message = `unknown instruction \`${instruction.getInstruction().slice(0, 40)}\``;
       error ??= syntaxError(rangeOf(instruction.getRange()).start, message);
     } else if (instruction instanceof From) readFrom(instruction);
     else if (instruction instanceof Env || instruction instanceof Arg)
       for (const property of instruction.getProperties()) readProperty(property, instruction instanceof Arg);
-    else if (written) readArguments(keyword, rangeOf(written));
+    else if (written) readArguments(instruction, rangeOf(written));
     for (const from of stagesReadBy(instruction))
       if (from.includes('$') || hasRelease(stages.get(from.toLowerCase()) ?? all[Number(from)])) stage.copiesRelease = true;
   }
@@ -182,6 +217,7 @@ export function readDockerfile(text: string): ImageFacts {
   const { variables } = stage;
   const otherVariables = all.flatMap((each) => (each === stage || each.buildsRelease ? [] : (each.variables ?? [])));
   const developmentStages = release ? [...stages].flatMap(([name, each]) => (isDevelopmentStage(each) ? name : [])) : [];
+  const { copies, isOpen } = atRelease ?? stage;
   return {
     settings,
     versions,
@@ -190,10 +226,28 @@ export function readDockerfile(text: string): ImageFacts {
     ...(otherVariables.length > 0 && { otherVariables }),
     ...(developmentStages.length > 0 && { developmentStages }),
     ...(withoutRel && { withoutRel }),
+    ...(copies && !isOpen && { copies }),
     ...(base && { base }),
     ...(release && { release }),
     ...(error && { error }),
   };
+}
+
+/** Undefined for a copy from another stage or image that may hold the whole project. */
+function copyOf(words: readonly string[], instruction: Instruction, range: Range): ImageCopy | undefined {
+  const flags =
+    instruction instanceof ModifiableInstruction ? instruction.getFlags().map((flag) => `--${flag.getName()}=${flag.getValue()}`) : [];
+  const isFromStage = flags.some((flag) => flag.startsWith('--from'));
+  const sources = words.slice(0, -1).map((word) => {
+    const glob = word
+      .replace(/["']/g, '')
+      .replace(/\$(?:MIX_ENV\b|\{MIX_ENV\b[^}]{0,200}\})/gi, 'prod')
+      .replace(/\$.*/s, '**');
+    if (!isFromStage) return glob.replace(/^\/+|(?<=\/)\.$/g, '') || '.';
+    return /(?:^|\/)((?:config|lib|priv|assets|apps|rel|deps|_build|bin|node_modules)(?:\/.*)?)$/.exec(glob)?.[1];
+  });
+  if (!sources.every((source) => source !== undefined)) return undefined;
+  return { sources, isFromStage, destination: words.at(-1) ?? '.', flags: flags.filter((flag) => /^--ch(?:own|mod)=/.test(flag)), range };
 }
 
 /** Parses a command in exec form, a JSON array of strings. Returns undefined for anything else, which Docker treats as shell form. */

@@ -4,6 +4,7 @@ import type { Discovery, ReleaseNode, ReleaseSetup } from '../../../core/librari
 import type { Platform } from '../../decide/questions';
 import { isSampleList } from '../cluster-size';
 import { configPathsOf } from '../config-file';
+import { ignorePathsOf } from '../image-files';
 import { withoutGuards } from '../release-guard';
 import { maskLiterals } from '../source';
 import { isStarted } from '../supervision';
@@ -16,7 +17,16 @@ export function nodesOfApp(nodes: readonly ReleaseNode[], app: string | undefine
   const named = nodes.filter(({ release }) => release === app);
   // Of an umbrella's several releases, any may lack this application.
   const isOpen = root !== '' && new Set(nodes.map(({ release }) => release)).size > 1;
-  return named.length > 0 ? named : nodes.map((node) => (isOpen ? { ...node, container: undefined, isComplete: false } : node));
+  const foreign = nodes.filter(({ foreignApps }) => foreignApps?.includes(app ?? ''));
+  const rest = foreign.length < nodes.length ? nodes.filter((node) => !foreign.includes(node)) : nodes;
+  // A workload that does not say which release it starts is a node of each. The wizard names its own after the application.
+  const runsApp = ({ foreignApps, container }: ReleaseNode) =>
+    foreignApps?.includes(app ?? '') === false &&
+    (container?.name?.replaceAll('-', '_') === app ||
+      !foreign.some((one) => one.container?.path === container?.path && one.container?.line === container?.line));
+  return named.length > 0
+    ? named
+    : rest.map((node) => (isOpen && !runsApp(node) ? { ...node, container: undefined, isComplete: false } : node));
 }
 
 /** Without a platform, every node counts. */
@@ -34,6 +44,7 @@ export async function deploymentOf(
   const script = nodes[0]?.script ?? `${root}rel/env.sh.eex`;
   const start = (await keep(script)) ?? '';
   for (const path of new Set(nodes.flatMap(({ container }) => container?.path ?? []))) await keep(path);
+  for (const path of new Set(nodes.flatMap((node) => ignorePathsOf(node, root)))) await keep(path);
   const found = new Set(nodes.flatMap(({ container }) => container?.platform ?? []));
   if (/^[^#\n]*\bFLY_[A-Z]/m.test(start)) found.add('fly');
   // Files for two platforms leave the choice open. Compose is often kept beside another.

@@ -2,6 +2,7 @@
 import type { Platform } from '../../decide/questions';
 import { indented } from '../source';
 import { type Cluster, ipv6Line, isSet, type Layout, lines } from './layout';
+import { scriptForReleases } from './script-releases';
 import { stampedPlatformOf } from './stamp';
 import { nodesFromEnvironment } from './topology';
 
@@ -12,7 +13,8 @@ import { nodesFromEnvironment } from './topology';
 export function scriptLines(cluster: Cluster, layout: Layout, platform: Platform, setsEctoIpv6: boolean, earlier = ''): string {
   const { distribution, ipv6 } = cluster.deployed[0] ?? {};
   const byDefault = (variable: string, value: string) => `export ${variable}="\${${variable}:-${value}}"`;
-  const defaults = defaultsIn(earlier, platform);
+  const shared = scriptForReleases(cluster, stampedPlatformOf(earlier) === platform ? earlier : '');
+  const defaults = defaultsIn(shared.own);
   const missing = (variable: string, value = defaults.get(variable)) => value && !isSet(cluster, variable) && byDefault(variable, value);
   // A name of the wrong length would keep the node from booting.
   const namesNode = !cluster.name && (!distribution || distribution.mode === (layout.isShort ? 'short' : 'long'));
@@ -26,11 +28,11 @@ export function scriptLines(cluster: Cluster, layout: Layout, platform: Platform
     setsEctoIpv6 && missing('ECTO_IPV6', 'true'),
     platform === 'fly' && !ipv6 && ipv6Line,
   );
-  return text && layout.marker ? lines(`if [ -n "\${${layout.marker}:-}" ]; then`, indented(text), 'fi') : text;
+  return text && shared.with(layout.marker ? lines(`if [ -n "\${${layout.marker}:-}" ]; then`, indented(text), 'fi') : text);
 }
 
-/** The default of each variable in a script that the wizard wrote for this platform. */
-function defaultsIn(script: string, platform: Platform): ReadonlyMap<string, string> {
-  const found = stampedPlatformOf(script) === platform ? [...script.matchAll(/^ *export (\w+)="\$\{\1:-(.*)\}"$/gm)] : [];
+/** The default of each variable in lines that the wizard wrote. */
+function defaultsIn(script: string): ReadonlyMap<string, string> {
+  const found = [...script.matchAll(/^ *export (\w+)="\$\{\1:-(.*)\}"$/gm)];
   return new Map(found.map(([, variable = '', value = '']) => [variable, value]));
 }
