@@ -17,7 +17,7 @@ const elixirSteps = [
   elixirFormat('lab/agent'),
   elixirFormat('mix'),
   elixirFormat('doctor/probe', 'probe.exs'),
-  elixirFormat('client', 'local-node.exs'),
+  elixirFormat('client/local-cluster', '*.exs'),
 ];
 
 const unitTests: Step = ['unit tests', process.execPath, ['scripts/run.mjs', 'scripts/test.ts', 'unit']];

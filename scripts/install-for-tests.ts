@@ -41,6 +41,11 @@ const missingTools = [
     advice: 'For the tests in VS Code install Chromium, or say in CHROMIUM_PATH where it is.',
   },
   {
+    reason: canRunEditor && editor.direnvMissing(),
+    packages: ['direnv'],
+    advice: 'For the tests in VS Code install direnv: https://direnv.net.',
+  },
+  {
     reason: redis.redisMissing(),
     packages: redis.debianPackages,
     advice: 'For the tests of the code for Redis install `redis-server`.',

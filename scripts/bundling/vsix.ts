@@ -17,7 +17,7 @@ const builtParts = [...extensionBundles, builtSnippetsFile, 'dist/licenses.txt']
 export const assets = [
   'CHANGELOG.md',
   'LICENSE',
-  'client/local-node.exs',
+  'client/local-cluster',
   'client/media/icon.png',
   'client/media/walkthrough',
   'client/netsplit.schema.json',

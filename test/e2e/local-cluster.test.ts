@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -13,11 +13,21 @@ import { folder, story, workbench } from './window';
 /** The home of a new user, which has no cookie yet. */
 const home = path.join(folder, '../home');
 const terminalEnv = {
-  ...raEnv,
-  PATH: `${home}${path.delimiter}${raEnv.PATH}`,
   HOME: home,
+  XDG_DATA_HOME: path.join(home, 'data'),
   ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none',
 };
+
+/** Only direnv selects the Elixir that can load `:ra`. */
+const envrc = `export PATH="${home}:${raEnv.PATH}" ERL_LIBS="${raEnv.ERL_LIBS}" SHOP_KEY='two\nlines=$HOME'\n`;
+
+const productionOnly = `import Config
+config :shop, key: System.fetch_env!("SHOP_KEY")
+
+if config_env() == :prod do
+  config :libcluster, topologies: [shop: [strategy: Cluster.Strategy.Kubernetes.DNS, config: [service: "shop"]]]
+end
+`;
 
 const step = story('local cluster', {
   settings: {
@@ -26,6 +36,7 @@ const step = story('local cluster', {
     // The text is then in the page.
     'terminal.integrated.gpuAcceleration': 'off',
     'terminal.integrated.confirmOnKill': 'never',
+    'terminal.integrated.defaultProfile.linux': 'bash',
     'terminal.integrated.env.linux': terminalEnv,
   },
   viewport: { width: 1400, height: 1000 },
@@ -35,6 +46,9 @@ const step = story('local cluster', {
     mkdirSync(home);
     const packages = JSON.stringify(path.resolve('test/e2e/mix/local_packages.exs'));
     writeFileSync(path.join(home, 'mix'), `#!/usr/bin/env elixir\nCode.require_file(${packages})\nMix.CLI.main()\n`, { mode: 0o755 });
+    writeFileSync(path.join(home, '.bashrc'), 'eval "$(direnv hook bash)"\n');
+    writeFileSync(path.join(folder, '.envrc'), envrc);
+    execFileSync('direnv', ['allow'], { cwd: folder, env: { ...process.env, ...terminalEnv } });
     // Other tests use the same node names. VS Code inherits this variable.
     process.env.ERL_EPMD_PORT = String(await freePort());
   },
@@ -88,19 +102,51 @@ async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await isTrue())) await delay(100, undefined, { signal });
 }
 
+const epmdRuns = () => accepts('127.0.0.1', Number(process.env.ERL_EPMD_PORT));
+
+/** Replaces text in a file of the project, and returns a function that restores it. */
+function change(name: string, from: string | RegExp, to: string): () => void {
+  const file = path.join(folder, name);
+  const before = readFileSync(file, 'utf8');
+  writeFileSync(file, before.replace(from, to));
+  return () => writeFileSync(file, before);
+}
+
+async function reload(): Promise<void> {
+  const loaded = workbench.page.waitForEvent('load');
+  await workbench.run('Developer: Reload Window');
+  await loaded;
+  await workbench.page.locator('.explorer-folders-view').waitFor();
+  // The palette lists the extension's commands only once it is loaded.
+  await workbench.open('shop.ex');
+  await workbench.status.waitFor();
+}
+
 /** A read times out until the remaining nodes have a leader. */
 const readColour = '{:read, Enum.find(Stream.repeatedly(fn -> Shop.Raft.get(:colour) end), &match?({:ok, _}, &1))}';
 
-step('a compile error stops it, and stays on the screen', async () => {
+step('with direnv in bash, the nodes get its Elixir and variables, and are connected although only production has discovery', async () => {
+  const children = '[{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies, []), []]}';
+  const restores = [
+    change('mix.exs', /defp deps do\s+\[/, '$&{:libcluster, "~> 3.5"}'),
+    change('lib/shop/application.ex', 'children = [', `children = ${children}`),
+  ];
+  mkdirSync(path.join(folder, 'config'));
+  writeFileSync(path.join(folder, 'config/runtime.exs'), productionOnly);
   await workbench.open('shop.ex');
   await workbench.status.waitFor();
-  writeFileSync(path.join(folder, 'lib/broken.ex'), 'defmodule Broken do');
   await start();
-  await message('No node was started');
-  await workbench.page.locator('.xterm-rows:visible', { hasText: 'lib/broken.ex' }).waitFor();
-  assert.equal(await accepts('127.0.0.1', Number(process.env.ERL_EPMD_PORT)), false);
-  rmSync(path.join(folder, 'lib/broken.ex'));
-  await workbench.run('Terminal: Kill All Terminals');
+  await tab('c').waitFor();
+  await screenOf('a').waitFor();
+  for (const name of ['a', 'b', 'c']) await shows(name, 'This does not test your discovery.');
+  await enter('a', '{length(Node.list()), Application.get_env(:shop, :key)}', '{2, "two\\nlines=$HOME"}');
+  for (const restore of restores) restore();
+  rmSync(path.join(folder, 'config'), { recursive: true });
+});
+
+step('a reload leaves no node and no epmd', async () => {
+  await reload();
+  await until(async () => !(await epmdRuns()));
 });
 
 step('ra-cluster opens its preview at once, and Apply offers a cluster, whose nodes find each other', async () => {
@@ -117,10 +163,13 @@ step('ra-cluster opens its preview at once, and Apply offers a cluster, whose no
   } finally {
     busy.close();
   }
+  await tab('c').waitFor();
   await workbench.run('View: Toggle Maximized Panel');
   await screenOf('a').filter({ hasText: 'call this here, once: Shop.Raft.form()' }).waitFor();
+  await shows('a', 'on Erlang/OTP 27');
   await workbench.picture('local cluster');
   for (const name of ['a', 'b']) await shows(name, 'c@127.0.0.1 joined.');
+  assert.doesNotMatch(await screenOf('b').innerText(), /Netsplit connected/);
   for (const port of [...Object.values(portsOfNodes()), Number(process.env.ERL_EPMD_PORT)])
     assert.deepEqual([await accepts('127.0.0.1', port), await accepts('127.0.0.2', port)], [true, false]);
 });
@@ -164,6 +213,18 @@ step('the command then starts only the missing node, with its data', async () =>
   assert.deepEqual(others, before);
 });
 
+step('a compile error stays on the screen, and Restart All then stops no node', async () => {
+  const before = portsOfNodes();
+  writeFileSync(path.join(folder, 'lib/broken.ex'), 'defmodule Broken do');
+  await workbench.messages().filter({ hasText: 'Starting' }).waitFor({ state: 'hidden' });
+  await start();
+  await workbench.messages().getByRole('button', { name: 'Restart All' }).click();
+  await message('No node was started or stopped');
+  await workbench.page.locator('.xterm-rows:visible', { hasText: 'lib/broken.ex' }).waitFor();
+  assert.deepEqual(portsOfNodes(), before);
+  rmSync(path.join(folder, 'lib/broken.ex'));
+});
+
 step('when all nodes run, it offers to restart them, and the value survives that too', async () => {
   const before = portsOfNodes();
   await start();
@@ -175,5 +236,5 @@ step('when all nodes run, it offers to restart them, and the value survives that
 
 step('closing the terminals leaves no node and no epmd', async () => {
   await workbench.run('Terminal: Kill All Terminals');
-  await until(async () => !(await accepts('127.0.0.1', Number(process.env.ERL_EPMD_PORT))));
+  await until(async () => !(await epmdRuns()));
 });

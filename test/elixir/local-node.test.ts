@@ -6,6 +6,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
+import { createOwner } from '../../client/src/cluster/owner.node';
 import { codeForOption } from '../../design/code/code';
 import { directory, read, write } from '../cli/netsplit';
 import { freePort } from '../support/free-port';
@@ -13,7 +14,7 @@ import { fetchRa, raFolder, raPath, withRa } from '../support/ra';
 import { fetchStandIn } from '../support/stand-ins';
 import { run } from './beam';
 
-const script = path.resolve('client/local-node.exs');
+const scripts = path.resolve('client/local-cluster');
 const names = ['a', 'b', 'c'];
 
 const stops: (() => unknown)[] = [];
@@ -40,9 +41,14 @@ async function nodesOf(cwd: string, PATH = process.env.PATH) {
   const epmd = spawn('epmd', { env });
   stops.push(() => epmd.kill());
   run('mix', ['compile'], cwd, env);
-  return (name: string, PORT = '4001') => {
-    const args = ['--name', `${name}@127.0.0.1`, '-S', 'mix', 'run', '--no-compile', '--no-start', script];
-    const iex = spawn('iex', args, { cwd, env: { ...env, PORT } });
+  return async (name: string, PORT = '4001') => {
+    const owner = await createOwner();
+    stops.push(owner.close);
+    const mix = ['-S', 'mix', 'run', '--no-compile', '--no-start', `${scripts}/node.exs`];
+    const iex = spawn('iex', ['--name', `${name}@127.0.0.1`, '-r', `${scripts}/owner.exs`, ...mix], {
+      cwd,
+      env: { ...env, PORT, NETSPLIT_OWNER: owner.address },
+    });
     const ended = once(iex, 'close');
     let output = '';
     for (const stream of [iex.stdout, iex.stderr])
@@ -57,34 +63,48 @@ async function nodesOf(cwd: string, PATH = process.env.PATH) {
       while (!output.includes(text)) await once(iex, 'output', { signal }).catch(() => assert.fail(`No “${text}” in:\n${output}`));
       return output;
     }
-    return { shows, stop, ended, enter: (code: string) => iex.stdin.write(`${code}\n`) };
+    return { owner, shows, stop, ended, enter: (code: string) => iex.stdin.write(`${code}\n`) };
   };
 }
 
-const endpoint = (port: string) => ({ 'config/runtime.exs': `import Config\nconfig :shop, ShopWeb.Endpoint, http: [port: ${port}]\n` });
+const endpoint = {
+  'config/runtime.exs': 'import Config\nconfig :shop, ShopWeb.Endpoint, http: [port: 4001]\nconfig :shop, Shop.Client, http: [port: 80]\n',
+  'lib/endpoint.ex': 'defmodule ShopWeb.Endpoint do\n  def struct_url, do: %URI{}\nend\n',
+};
 const askServes = '{:serves, Application.get_env(:phoenix, :serve_endpoints)}';
+const warn = (node: string) => `Logger.warning(~s([libcluster:shop] unable to connect to :"#{"${node}"}"))`;
 
-test('nodes without discovery stay alone and say so, and only an endpoint that reads PORT is served', async (t) => {
+test('nodes without discovery are connected, only an endpoint on PORT is served, and a node halts with its owner', async (t) => {
   const cwd = newProject(t);
-  write(cwd, endpoint('4001'));
+  write(cwd, endpoint);
   const start = await nodesOf(cwd);
-  const [a, b] = [start('a'), start('b', '4002')];
-  a.enter(askServes);
-  b.enter(askServes);
-  await a.shows('{:serves, true}');
-  await b.shows('{:serves, nil}');
-  for (const node of [a, b]) assert.doesNotMatch(await node.shows('is alone. Nothing connects the nodes in development.'), /joined/);
+  const [a, b] = [await start('a'), await start('b', '4002')];
+  for (const node of [a, b]) assert.deepEqual(await node.owner.boot, { isReady: true });
+  for (const node of [a, b]) node.owner.connect();
+  for (const node of [a, b]) node.enter(askServes);
+  assert.doesNotMatch(await a.shows('{:serves, true}'), /stays off/);
+  assert.match(await b.shows('{:serves, nil}'), /ShopWeb\.Endpoint stays off: its http port is 4001 on every node/);
+
+  a.enter(`require Logger; ${warn('c@127.0.0.1')}; ${warn('other@127.0.0.1')}`);
+  assert.doesNotMatch(await a.shows('unable to connect to :"other@127.0.0.1"'), /unable to connect to :"c@/);
+
+  for (const node of [a, b]) await node.shows('Netsplit cannot connect to c@127.0.0.1');
+  for (const node of [a, b]) assert.equal((await node.shows('does not test your discovery')).match(/Netsplit connected/g)?.length, 1);
+  a.owner.close();
+  assert.equal((await a.ended)[0], 0);
 });
 
-test('an application with a fixed port names that cause on the second node', async (t) => {
+test('a boot that fails on a fixed port, or on Node.start, names that cause', async (t) => {
   const cwd = newProject(t);
-  const listen = `with {:ok, _} <- :gen_tcp.listen(${await freePort()}, ip: {127, 0, 0, 1}), do: Supervisor.start_link(children, opts)`;
+  const named = 'if System.get_env("PORT") == "4003", do: {:ok, _} = Node.start(:"shop@127.0.0.1")';
+  const listen = `${named}\nwith {:ok, _} <- :gen_tcp.listen(${await freePort()}, ip: {127, 0, 0, 1}), do: Supervisor.start_link(children, opts)`;
   write(cwd, { 'lib/shop/application.ex': read(cwd, 'lib/shop/application.ex').replace('Supervisor.start_link(children, opts)', listen) });
   const start = await nodesOf(cwd);
-  assert.doesNotMatch(await start('a').shows('iex(a@127.0.0.1)'), /in use/);
-  const b = start('b');
+  assert.doesNotMatch(await (await start('a')).shows('iex(a@127.0.0.1)'), /in use/);
+  const b = await start('b');
   await b.shows('A port is in use.');
   assert.equal((await b.ended)[0], 1);
+  assert.match((await (await start('c', '4003')).owner.boot).cause ?? '', /^The application calls Node\.start/);
 });
 
 test('the first node shows the call for each store that is not formed, and for no other', withRa, async (t) => {
@@ -107,8 +127,8 @@ test('the first node shows the call for each store that is not formed, and for n
   const start = await nodesOf(cwd, raPath);
   const callsIn = (output: string) => output.match(/(?<=once: |other node: )Shop\.\S+/g);
 
-  const first = start('a');
-  const others = [start('b'), start('c')];
+  const first = await start('a');
+  const others = [await start('b'), await start('c')];
   assert.deepEqual(callsIn(await first.shows('once: Shop.Two.Raft.form()')), [
     'Shop.One.Raft.form()',
     'Shop.Settings.form()',
@@ -120,5 +140,5 @@ test('the first node shows the call for each store that is not formed, and for n
   await first.shows('{:formed, :ok, :ok, :ok}');
   await first.stop();
   for (const node of others) assert.equal(callsIn(await node.shows('a@127.0.0.1 left.')), null);
-  assert.deepEqual(callsIn(await start('a').shows('once: Shop.Two.Raft.form()')), ['Shop.Two.Raft.form()']);
+  assert.deepEqual(callsIn(await (await start('a')).shows('once: Shop.Two.Raft.form()')), ['Shop.Two.Raft.form()']);
 });

@@ -1,15 +1,13 @@
 /** *Start a Local Cluster*: compiles a Mix project, and runs it on three nodes, each in a terminal. */
+import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
-  Disposable,
+  CancellationError,
+  type CancellationToken,
   type ExtensionContext,
-  ProcessExecution,
   ProgressLocation,
-  Task,
-  TaskScope,
   type Terminal,
   type TerminalOptions,
-  tasks,
   Uri,
   window,
   workspace,
@@ -17,12 +15,21 @@ import {
 import { joinWithAnd } from '../../../core/text/words';
 import { excludedFoldersGlob, projectsAmong } from '../lab/projects';
 import { pathWithin } from '../workspace/folders';
-import { epmdPort, isPortFree, registeredNames, stopEpmd } from './ports.node';
+import { compile, type Variables } from './compile.node';
+import { OwnEpmd } from './epmd.node';
+import { createOwner, type Owner } from './owner.node';
+import { epmdPort, isPortFree, registeredNames } from './ports.node';
+import { findStartedNode, killStartedNode, markOf } from './started-nodes.node';
+import { closing, firstOf } from './terminals';
 
 /** The names in the comments of generated code, so that nodes which are started by hand have the same data. */
 const names = ['a', 'b', 'c'];
 const nodeOf = (name: string): string => `${name}@127.0.0.1`;
 const firstPort = 4001;
+
+const vmStartMs = 60_000;
+/** After this time the next node starts anyway, because an application may wait for its peers while it boots. */
+const bootMs = 30_000;
 
 /** Runs its arguments, and keeps the terminal open after a failure. The trap leaves Ctrl+C to Erlang. */
 const keepOpen = `trap : INT; "$@" || { printf '\\nThe node stopped. Press Enter to close this terminal.'; read -r line; }`;
@@ -33,72 +40,107 @@ const terminalOf = (root: Uri, name: string): Terminal | undefined =>
   nodeTerminals().find((one) => envOf(one)?.NETSPLIT_LOCAL_NODE === `${name} ${root}`);
 
 /** Returns the command, which takes a folder of the project. */
-export function createLocalCluster({ extensionUri, subscriptions }: ExtensionContext): (folder: unknown) => Promise<void> {
-  const script = Uri.joinPath(extensionUri, 'client', 'local-node.exs').fsPath;
+export function createLocalCluster({ extensionUri }: ExtensionContext): (folder: unknown) => Promise<void> {
+  const scripts = Uri.joinPath(extensionUri, 'client', 'local-cluster').fsPath;
+  const epmd = new OwnEpmd();
   let isStarting = false;
-  let startedEpmd = false;
+  const stopIdleEpmd = (): Promise<void> => epmd.stopWhile(() => !isStarting && nodeTerminals().length === 0);
 
-  // An epmd that stayed on loopback would keep the user's later nodes from finding each other by host name.
-  subscriptions.push(
-    window.onDidCloseTerminal(async (closed) => {
-      if (!envOf(closed)?.NETSPLIT_LOCAL_NODE) return;
-      for (let tries = 0; tries < 20 && startedEpmd && !isStarting && nodeTerminals().length === 0; tries++)
-        if (await stopEpmd()) startedEpmd = false;
-        else await delay(250);
-    }),
-  );
-
+  /** Asks before it stops any node. */
   async function start(root: Uri): Promise<void> {
-    const registered = await registeredNames();
-    startedEpmd ||= registered === undefined;
-    const missing = names.filter((name) => !registered?.includes(name));
-    const taken = names.filter((name) => !missing.includes(name) && !terminalOf(root, name));
-    if (taken.length > 0)
+    const running = await runningNames();
+    const unseen = running.filter((name) => !terminalOf(root, name));
+    const started = await Promise.all(unseen.map((name) => findStartedNode(nodeOf(name))));
+    const foreign = unseen.filter((_name, index) => !started[index]);
+    if (foreign.length > 0)
       throw new Error(
-        `Another node on this machine has the name ${joinWithAnd(taken)}. Stop it, and try again. “epmd -names” lists the nodes.`,
+        `Another node on this machine has the name ${joinWithAnd(foreign)}. Stop it, and try again. “epmd -names” lists the nodes.`,
       );
-    if (missing.length === 0) return void offerRestart(root);
-    const title = `Starting ${joinWithAnd(missing)} with the development configuration, which may reach real services`;
-    await window.withProgress({ location: ProgressLocation.Notification, title }, async () => {
-      await compile(root);
-      for (const name of missing) {
-        terminalOf(root, name)?.dispose();
-        const terminal = openTerminal(root, name, await portFor(name), script);
-        terminal.show();
-        // One at a time: on a new machine, the first node creates the cookie file.
-        if (!(await waitForNames((running) => running.includes(name), terminal)))
-          throw new Error(`${nodeOf(name)} did not start. Its terminal shows why.`);
-      }
-    });
-    terminalOf(root, missing[0] ?? 'a')?.show();
+    if (unseen.length > 0) {
+      const message = `An earlier local cluster still runs ${joinWithAnd(unseen.map(nodeOf))}.`;
+      if (await window.showWarningMessage(message, 'Stop and Start Again')) await run(root, unseen);
+    } else if (running.length === names.length) {
+      const message = 'All three nodes run, with the code that they started with. A restart of all loses what is only in memory.';
+      if (await window.showInformationMessage(message, 'Restart All')) await run(root, names);
+    } else await run(root, []);
   }
 
-  async function offerRestart(root: Uri): Promise<void> {
-    const message = 'All three nodes run, with the code that they started with. A restart of all loses what is only in memory.';
-    if (await window.showInformationMessage(message, 'Restart All')) await run(root, names);
-  }
-
-  /** Stops the nodes in `stopped`, and starts all that are missing. */
-  async function run(root: Uri | undefined, stopped: readonly string[] = []): Promise<void> {
-    if (!root || isStarting) return;
+  /** Compiles, then stops the nodes in `replaced`, and starts all that are missing. */
+  async function run(root: Uri, replaced: readonly string[]): Promise<void> {
+    if (isStarting) return;
     isStarting = true;
-    const own = stopped.filter((name) => terminalOf(root, name));
-    for (const name of own) terminalOf(root, name)?.dispose();
-    await waitForNames((running) => !own.some((name) => running.includes(name)));
-    await start(root).catch((error: Error) => void window.showErrorMessage(error.message));
-    isStarting = false;
+    try {
+      const running = await runningNames();
+      const missing = names.filter((name) => replaced.includes(name) || !running.includes(name));
+      const title = `Starting ${joinWithAnd(missing)} with the development configuration, which may reach real services`;
+      await window.withProgress({ location: ProgressLocation.Notification, title, cancellable: true }, async (_progress, token) => {
+        const variables = await compile(root, path.join(scripts, 'compile.sh'), token);
+        await stop(root, replaced);
+        epmd.isOurs ||= (await registeredNames()) === undefined;
+        const owners: Owner[] = [];
+        for (const name of missing) owners.push(await startNode(root, name, variables, token));
+        for (const owner of owners) owner.connect();
+        terminalOf(root, missing[0] ?? 'a')?.show();
+      });
+    } finally {
+      isStarting = false;
+      void stopIdleEpmd();
+    }
   }
 
-  return async (folder) => run(await chooseProject(folder));
+  async function stop(root: Uri, stopped: readonly string[]): Promise<void> {
+    for (const name of stopped) {
+      const terminal = terminalOf(root, name);
+      const left = terminal ? undefined : await findStartedNode(nodeOf(name));
+      epmd.isOurs ||= left?.ownsEpmd ?? false;
+      terminal?.dispose();
+      if (left) killStartedNode(left);
+    }
+    for (let tries = 0; (await runningNames()).some((name) => stopped.includes(name)); tries++) {
+      if (tries === 300) throw new Error('A node did not stop. “epmd -names” lists the nodes.');
+      await delay(100);
+    }
+  }
+
+  /** Waits for the application, so that a failure shows once. On a new machine, the first node also creates the cookie file. */
+  async function startNode(root: Uri, name: string, variables: Variables, token: CancellationToken): Promise<Owner> {
+    terminalOf(root, name)?.dispose();
+    const port = await portFor(name);
+    const owner = await createOwner();
+    const terminal = openTerminal(root, name, scripts, epmd.isOurs, { ...variables, NETSPLIT_OWNER: owner.address, PORT: String(port) });
+    const closed = closing(terminal);
+    void closed.then(owner.close).then(stopIdleEpmd);
+    void owner.binFolder.then((folder) => epmd.stopWithExtension(folder));
+    terminal.show();
+    const isUp = await firstOf(
+      token,
+      owner.binFolder.then(() => true),
+      closed,
+      delay(vmStartMs, undefined),
+    );
+    const boot = isUp && (await firstOf(token, owner.boot, delay(bootMs, undefined)));
+    if (terminal.exitStatus) throw new CancellationError();
+    if (!isUp) throw new Error(`${nodeOf(name)} did not start. Its terminal shows why.`);
+    if (boot && !boot.isReady)
+      throw new Error(
+        `The application did not boot on ${nodeOf(name)}, so no further node was started. ${boot.cause ?? 'Its terminal shows why.'}`,
+      );
+    return owner;
+  }
+
+  return async (folder) => {
+    const root = await chooseProject(folder);
+    if (!root || isStarting) return;
+    // Not awaited, because a question may stay unanswered.
+    start(root).catch((error: Error) => {
+      if (!(error instanceof CancellationError)) void window.showErrorMessage(error.message);
+    });
+  };
 }
 
-/** Returns false after a minute, or when the terminal closes. */
-async function waitForNames(fits: (running: readonly string[]) => boolean, terminal?: Terminal): Promise<boolean> {
-  for (let tries = 0; tries < 600 && !terminal?.exitStatus; tries++) {
-    if (fits((await registeredNames()) ?? [])) return true;
-    await delay(100);
-  }
-  return false;
+async function runningNames(): Promise<readonly string[]> {
+  const registered = await registeredNames();
+  return names.filter((name) => registered?.includes(name));
 }
 
 /** An application of an umbrella starts from the umbrella's root. */
@@ -108,26 +150,6 @@ async function chooseProject(folder: unknown): Promise<Uri | undefined> {
   const [innermost] = around.sort((a, b) => b.root.path.length - a.root.path.length);
   if (all.length === 0) void window.showErrorMessage('A local cluster needs a Mix project. Open a folder that has a mix.exs.');
   return (innermost ?? (all.length > 1 ? await window.showQuickPick(all, { placeHolder: 'Which project should start?' }) : all[0]))?.root;
-}
-
-/** Runs as a task, which saves the open files, and whose terminal stays open after a failure. */
-async function compile(root: Uri): Promise<void> {
-  // `env` exits with 127 if the terminal's PATH lacks the program.
-  const command = ['MIX_ENV=dev', 'mix', 'do', 'deps.get', '+', 'compile'];
-  const execution = new ProcessExecution('/usr/bin/env', command, { cwd: root.fsPath });
-  const task = new Task({ type: 'process' }, workspace.getWorkspaceFolder(root) ?? TaskScope.Workspace, 'compile', 'Netsplit', execution);
-  task.presentationOptions = { clear: true, focus: true, showReuseMessage: false };
-  const isOwn = ({ source, name }: Task): boolean => source === task.source && name === task.name;
-  const listeners: Disposable[] = [];
-  const status = await new Promise<number | undefined>((resolve, reject) => {
-    tasks.onDidEndTaskProcess((end) => isOwn(end.execution.task) && resolve(end.exitCode), undefined, listeners);
-    // A task also ends without a process, if its terminal cannot start.
-    tasks.onDidEndTask((end) => isOwn(end.execution.task) && resolve(undefined), undefined, listeners);
-    tasks.executeTask(task).then(undefined, reject);
-  }).finally(() => Disposable.from(...listeners).dispose());
-  if (status === 127)
-    throw new Error('Elixir is not on the terminal’s PATH. Install it from https://elixir-lang.org/install.html, and restart VS Code.');
-  if (status !== 0) throw new Error('No node was started, because “mix deps.get” or “mix compile” failed. The terminal shows why.');
 }
 
 /** Each node has every third port, so that no two choose the same one. */
@@ -141,22 +163,28 @@ async function portFor(name: string): Promise<number> {
   throw new Error(`${nodeOf(name)} has no free port: other programs use those from ${usual} on.`);
 }
 
-function openTerminal(root: Uri, name: string, port: number, script: string): Terminal {
-  const iex = ['iex', '--name', nodeOf(name), '--erl', '-kernel inet_dist_use_interface {127,0,0,1}'];
+function openTerminal(root: Uri, name: string, scripts: string, ownsEpmd: boolean, variables: Variables): Terminal {
+  const iex = ['iex', '--name', nodeOf(name), '--erl', `${markOf(nodeOf(name), ownsEpmd)} -kernel inet_dist_use_interface {127,0,0,1}`];
+  // `-r` would read the path as a glob.
+  const owner = ['-e', 'Code.require_file(System.fetch_env!("NETSPLIT_OWNER_SCRIPT"))'];
+  const mix = ['-S', 'mix', 'run', '--no-compile', '--no-start', path.join(scripts, 'node.exs')];
   return window.createTerminal({
     name: nodeOf(name),
     cwd: root,
     shellPath: '/bin/sh',
-    shellArgs: ['-c', keepOpen, 'sh', ...iex, '-S', 'mix', 'run', '--no-compile', '--no-start', script],
+    shellArgs: ['-c', keepOpen, 'sh', ...iex, ...owner, ...mix],
     env: {
+      ...variables,
       CLUSTER_NODES: names.map(nodeOf).join(','),
       ERL_EPMD_ADDRESS: '127.0.0.1',
       ERL_EPMD_PORT: String(epmdPort),
       MIX_ENV: 'dev',
       NETSPLIT_LOCAL_NODE: `${name} ${root}`,
-      PORT: String(port),
+      NETSPLIT_OWNER_SCRIPT: path.join(scripts, 'owner.exs'),
     },
-    // VS Code would otherwise run the application again when it restores the window.
+    // A variable that the shell has unset must not come back.
+    strictEnv: true,
+    // VS Code would otherwise save the variables, and run the application again when it restores the window.
     isTransient: true,
   });
 }

@@ -1,6 +1,7 @@
-/** Checks the prerequisites of the browser tests: Chromium and the VS Code server. */
+/** Checks the prerequisites of the browser tests: Chromium, direnv and the VS Code server. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { isOnPath } from '../../support/machine/path';
 import { findInstallation, unsupportedReason } from './install';
 
 export { install, unsupportedReason } from './install';
@@ -22,7 +23,12 @@ export function findChromium(): string | undefined {
 export function missing(): string | undefined {
   const reason = unsupportedReason();
   if (reason) return reason;
-  return chromiumMissing() ?? (findInstallation() ? undefined : 'the VS Code server is not installed');
+  return chromiumMissing() ?? direnvMissing() ?? (findInstallation() ? undefined : 'the VS Code server is not installed');
+}
+
+/** Returns a message if direnv is not installed, else undefined. */
+export function direnvMissing(): string | undefined {
+  return isOnPath('direnv') ? undefined : 'there is no `direnv` on the PATH';
 }
 
 /** Returns a message if Chromium is not installed, else undefined. */

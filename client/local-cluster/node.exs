@@ -1,0 +1,159 @@
+Code.require_file("stores.exs", __DIR__)
+
+defmodule Netsplit.LocalNode do
+  @moduledoc """
+  Starts the application in a terminal of *Start a Local Cluster*, and reports on its peers.
+  It connects to those that the project's discovery has not found.
+  """
+
+  import Netsplit.LocalNode.Owner, only: [say: 1, tell: 1]
+
+  @discovery_ms 5_000
+
+  @spec start([node]) :: :ok
+  def start(nodes) do
+    port = System.fetch_env!("PORT")
+
+    say("#{node()} runs with MIX_ENV=dev and PORT=#{port}. To stop it, close this terminal.")
+
+    serve_endpoints(port)
+    # The debug messages of `:ra` would fill several screens at each start and election.
+    if Logger.level() == :debug, do: Logger.put_application_level(:ra, :notice)
+    start_application()
+    # Only now, because Mix may restart Logger, which drops filters.
+    :ok = :logger.add_primary_filter(__MODULE__, {&drop_retries/2, Enum.map(nodes, &inspect/1)})
+    spawn(fn -> watch(nodes) end)
+    :ok
+  end
+
+  # A Phoenix endpoint that ignores PORT stays off, because all nodes would ask for its port.
+  defp serve_endpoints(port) do
+    listeners =
+      for app <- applications(),
+          {endpoint, [{_, _} | _] = settings} <- Application.get_all_env(app),
+          endpoint?(endpoint),
+          {scheme, [{_, _} | _] = listener} when scheme in [:http, :https] <- settings,
+          do: {endpoint, scheme, listener[:port], settings[:server]}
+
+    own = [port, String.to_integer(port)]
+
+    if length(listeners) == 1 and elem(hd(listeners), 2) in own do
+      Application.put_env(:phoenix, :serve_endpoints, true)
+    else
+      for {endpoint, scheme, used, nil} <- listeners do
+        reason =
+          if used in own,
+            do: "PORT is one port, and the project has #{length(listeners)} listeners.",
+            else:
+              "its #{scheme} port is #{inspect(used)} on every node. To serve requests, " <>
+                ~s|set it to String.to_integer(System.get_env("PORT", "4000")).|
+
+        say("#{inspect(endpoint)} stays off: #{reason}")
+      end
+    end
+  end
+
+  defp endpoint?(key),
+    do: is_atom(key) and Code.ensure_loaded?(key) and function_exported?(key, :struct_url, 0)
+
+  # libcluster repeats this warning for as long as a peer is down. The terminal says so once.
+  defp drop_retries(%{msg: {:string, "[libcluster:" <> text}}, names) do
+    if String.ends_with?(text, Enum.map(names, &"] unable to connect to #{&1}")),
+      do: :stop,
+      else: :ignore
+  end
+
+  defp drop_retries(_event, _names), do: :ignore
+
+  defp start_application do
+    Mix.Task.rerun("app.start", ["--no-compile"])
+  rescue
+    error in Mix.Error ->
+      if cause = cause_of(error.message) do
+        say(cause)
+        tell("cause #{cause}")
+      end
+
+      reraise error, __STACKTRACE__
+  end
+
+  defp cause_of(message) do
+    distribution = for name <- [:net_sup, :net_kernel], do: inspect(Process.whereis(name))
+
+    cond do
+      message =~ ~r/eaddrinuse|already in use/ ->
+        "A port is in use. Each node needs its own: read it from the variable PORT."
+
+      String.contains?(message, Enum.map(distribution, &"{:already_started, #{&1}}")) ->
+        "The application calls Node.start, but this node has a name already. " <>
+          "Skip that call when Node.alive?() is true."
+
+      true ->
+        nil
+    end
+  end
+
+  defp watch(nodes) do
+    Process.register(self(), __MODULE__)
+    :ok = :net_kernel.monitor_nodes(true)
+    Enum.each(Node.list(), &say("#{&1} joined."))
+    if node() == hd(nodes), do: send(self(), :await)
+    tell("ready")
+    loop(nodes, false)
+  end
+
+  defp loop(nodes, explained?) do
+    message = receive do: (message -> message)
+
+    case message do
+      {:nodeup, peer} ->
+        say("#{peer} joined.")
+
+      {:nodedown, peer} ->
+        say("#{peer} left. If it has stopped, run Start a Local Cluster to bring it back.")
+
+      :all_started ->
+        if missing(nodes) != [], do: Process.send_after(self(), :connect, @discovery_ms)
+
+      :connect ->
+        Enum.each(missing(nodes), &connect/1)
+
+      :connected when not explained? ->
+        say("Netsplit connected #{node()} to its peers. This does not test your discovery.")
+
+      :await ->
+        await(nodes)
+
+      _other ->
+        :ok
+    end
+
+    loop(nodes, explained? or message == :connected)
+  end
+
+  defp missing(nodes), do: nodes -- [node() | Node.list()]
+
+  defp connect(peer) do
+    if Node.connect(peer) == true,
+      do: Enum.each([node(), peer], &send({__MODULE__, &1}, :connected)),
+      else: say("Netsplit cannot connect to #{peer}: it has stopped, or has another cookie.")
+  end
+
+  # A group can be formed only when the application runs on all of its nodes.
+  defp await(nodes) do
+    if missing(nodes) == [] and Enum.all?(nodes, &started?/1),
+      do: Enum.each(applications(), &Netsplit.LocalNode.Stores.show_unformed(&1, nodes)),
+      else: Process.send_after(self(), :await, 500)
+  end
+
+  defp started?(peer), do: is_pid(:rpc.call(peer, Process, :whereis, [__MODULE__], 5_000))
+
+  defp applications do
+    if paths = Mix.Project.apps_paths(), do: Map.keys(paths), else: [Mix.Project.config()[:app]]
+  end
+end
+
+System.fetch_env!("CLUSTER_NODES")
+|> String.split(",")
+|> Enum.map(&String.to_atom/1)
+|> Netsplit.LocalNode.start()

@@ -1,0 +1,68 @@
+/** The extension's end of a node's connection. The node halts when it closes: see `client/local-cluster/owner.exs`. */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+
+export interface Boot {
+  readonly isReady: boolean;
+  /** Why it failed, if the node could tell. */
+  readonly cause?: string | undefined;
+}
+
+export interface Owner {
+  /** The value of the node's `NETSPLIT_OWNER`. */
+  readonly address: string;
+  /** The folder of the node's `erl` and `epmd`. Resolves when the VM runs. */
+  readonly binFolder: Promise<string>;
+  /** Resolves when the application has started, or the VM has exited. */
+  readonly boot: Promise<Boot>;
+  /** Once the node is ready, lets it connect to the peers that discovery does not find. */
+  connect(): void;
+  /** Halts the node. */
+  close(): void;
+}
+
+/** Listens on loopback for one node, which proves itself with a token. */
+export async function createOwner(): Promise<Owner> {
+  const token = randomUUID();
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const sockets = new Set<Socket>();
+  let node: Socket | undefined;
+  let onStart: (binFolder: string) => void;
+  let onBoot: (boot: Boot) => void;
+  const binFolder = new Promise<string>((resolve) => (onStart = resolve));
+  const boot = new Promise<Boot>((resolve) => (onBoot = resolve));
+
+  server.on('connection', (socket) => {
+    sockets.add(socket);
+    let cause: string | undefined;
+    socket.on('close', () => socket === node && onBoot({ isReady: false, cause }));
+    createInterface({ input: socket })
+      .on('error', () => socket.destroy())
+      .on('line', (line) => {
+        const [word, ...rest] = line.split(' ');
+        if (!node && word === token) {
+          node = socket;
+          server.close();
+          onStart(rest.join(' '));
+        } else if (socket !== node) socket.destroy();
+        else if (word === 'cause') cause = rest.join(' ');
+        else if (word === 'ready') onBoot({ isReady: true });
+      });
+    // A node that is killed resets the connection.
+    socket.on('error', () => socket.destroy());
+  });
+
+  return {
+    address: `${(server.address() as AddressInfo).port} ${token}`,
+    binFolder,
+    boot,
+    connect: () => void boot.then(({ isReady }) => isReady && node?.write('connect\n')),
+    close() {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}
