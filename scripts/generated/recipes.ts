@@ -74,13 +74,19 @@ To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The genera
 
 Runtime settings go in the file that your release loads: its \`runtime_config_path\`, \`config/runtime.exs\`, or an existing \`config/releases.exs\`. If only a release loads that file, development and tests get a copy in \`config/dev_and_test.exs\`.
 
-All releases of an umbrella load the same file. So there, settings that need a variable, such as \`RA_DATA_DIR\`, \`REDIS_URL\` or \`DATABASE_URL\`, go inside \`if Code.ensure_loaded?(MyApp.Application)\`. A release without that application boots without them. If you rename the module, change that line too.
+All releases of an umbrella load the same file. So there, settings that need a variable, such as \`RA_DATA_DIR\`, \`REDIS_URL\` or \`DATABASE_URL\`, go inside \`if Code.ensure_loaded?(MyApp.Application)\`. A release without that application boots without them. If you rename the module, change that line too. The releases share \`rel/env.sh.eex\` as well, so its
+lines apply only if \`RELEASE_NAME\` is a release that has the application. If you rename that release, generate the code
+again.
+
+If your Dockerfile copies the project piece by piece, or \`.dockerignore\` excludes a file of the change, a step gives the
+line to add, such as \`COPY config/runtime.exs config/\`. The wizard edits neither file.
 
 A migration that you run with \`bin/my_app eval\` needs none of a node's new variables, such as \`RA_DATA_DIR\`. If it starts your whole application, the Raft, Khepri or Mnesia member stays off, so the task cannot use that store. Other children then need their variables, and so does a migration that you run with Mix. A store never starts without its directory.
 
 With a drill file, the wizard adds [\`test_ignore_filters\`](lab.md#keep-it) to \`mix.exs\`, after any filters that you have. Elixir before 1.19 ignores that option. If \`project/0\` or the filters are computed, a step asks you to add it.
 
-New children start before the endpoint. If the source shows no safe place for that, a step asks you to move them.
+New children start before the endpoint, and go before a list's \`| tail\`. If the source shows no safe place for that, a
+step asks you to move them.
 
 ### Rollouts on Kubernetes
 
