@@ -8,6 +8,10 @@ export interface ReleaseSetup {
   readonly unparsedPaths?: readonly string[];
   /** The deployment files that doctor does not read, or cannot tie to a release. */
   readonly unusedPaths?: readonly string[];
+  /** The Dockerfiles among them. */
+  readonly imagePaths?: readonly string[];
+  /** The variables for discovery and directories that a deployment file names, other than a container's manifest or a start script. */
+  readonly mentioned?: readonly string[];
   /** Whether any file has a Kubernetes workload, whatever it runs. */
   readonly hasWorkloads: boolean;
   /** The names of all Kubernetes Services. */
@@ -90,6 +94,10 @@ export interface ReleaseNode {
   readonly discovery: readonly Discovery[];
   /** Only a container that the files show to run the release. */
   readonly container: ReleaseContainer | undefined;
+  /** The one Compose service that runs the release, if nothing else deploys it. It may be for a laptop, so no file is written for it. */
+  readonly loneService?: ReleaseContainer | undefined;
+  /** An assignment that puts the image's id before the `@` of the name, on whichever branch of a script. */
+  readonly imageInName?: FilePlace | undefined;
 }
 
 /** The name that the node has when it runs, also by default. */
@@ -145,6 +153,8 @@ export interface ReleaseContainer extends FilePlace {
   /** Differs from `replicas` under an autoscaler. */
   readonly maxReplicas?: number | undefined;
   readonly autoscalerPlace: FilePlace | undefined;
+  /** Whether the autoscaler is KEDA's, whose fields have other names. */
+  readonly isKeda?: boolean;
   /** The setting with which Fly.io stops idle Machines. */
   readonly idleStop: FilePlace | undefined;
   readonly rollout: Rollout;

@@ -84,14 +84,12 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
   const write = (template: string) => placed(withMembers(rename(withSafeAliases(sized(fitted(template)), rename)), members));
   // The plan decides which discovery the project gets, if any.
   const own = plan?.isRequested ? { pieces: [], needs: [] } : recipe;
-  const deploymentSteps: string[] = [];
-  const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target, deploymentSteps)));
+  const installed = install(own, project, app, write, plan && ((target) => writeDeployment(plan, target)));
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
   const collision = collisionOf(installed.files, project.defined, isNamed);
   const unparsed = needsMesh ? (project.deployment?.unparsedPaths ?? []).map(unparsedNote) : [];
-  const needs = needsMesh && !isCutOff ? { ...needsOf(option, recipe, plan, project, answers, installed), deploymentSteps } : undefined;
+  const needs = needsMesh && !isCutOff ? needsOf(option, recipe, plan, project, answers, installed) : undefined;
   const runners = needs && option !== 'libcluster' && project.dependencies.includes('flame') ? [flameNote(needs)] : [];
-  deploymentSteps.push(...runners);
   const ignored = unloadedSettingsOf(installed.files, project);
   if (ignored) return { ...empty, none: ignored };
   // An earlier run may have added a package that is still not in mix.lock.
@@ -110,6 +108,11 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
         ...runners,
         ...(isCutOff ? [unconnectedNote] : []),
       ],
+      noteKinds: Object.fromEntries([
+        ...Object.entries(installed.noteKinds ?? {}),
+        ...unfetched.map((note) => [note, 'packages']),
+        ...runners.map((note) => [note, 'deploy']),
+      ]),
       ...(needsMesh && { needsMesh }),
       ...(needs && { needs }),
       tested: coverageOf(option, key),
@@ -121,9 +124,7 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
 
 function whatIsLeft({ manual, requirements = [] }: GeneratedCode): string {
   if (manual) return 'Only changes by hand are left.';
-  return requirements.every(({ status }) => status === 'met')
-    ? 'The project already has everything that this design needs.'
-    : 'The project has the code, but Netsplit could not confirm that the deployment meets every requirement.';
+  return requirements.length > 0 ? 'The project has the code already.' : 'The project already has everything that this design needs.';
 }
 
 /** Says why there is no code, if it needs a new runtime.exs that the release would not load. */
@@ -143,7 +144,7 @@ function flameNote({ disks, requiresList }: Pick<DeploymentNeeds, 'disks' | 'req
 }
 
 const unparsedNote = (path: string): string =>
-  `${backtickedName(path)} could not be parsed, so the code and steps ignore it. If it deploys this project, correct it, answer “Where do the nodes run?”, and generate the code again.`;
+  `${backtickedName(path)} could not be parsed, so the code and steps ignore it. If it deploys this project, check the list against it yourself.`;
 
 function noCode(name: string, project: ProjectFacts): GeneratedCode {
   const { module, repo } = namesOf(project);

@@ -1,14 +1,20 @@
 /** An in-memory overlay of the project's files that a recipe writes to, plus notes for the steps left to the user. */
 import { lineEnding } from '../../core/text/positions';
 import { withLineBreaks } from './line-breaks';
-import type { CodeFile, ManualEdit } from './types';
+import type { CodeFile, ManualEdit, StepKind } from './types';
 
 export class Draft {
   readonly notes: string[] = [];
+  readonly noteKinds: Record<string, StepKind> = {};
   readonly manual: ManualEdit[] = [];
   private readonly written = new Map<string, CodeFile>();
 
   constructor(private readonly existing: ReadonlyMap<string, string>) {}
+
+  note(kind: StepKind, ...texts: readonly string[]): void {
+    this.notes.push(...texts);
+    for (const text of texts) this.noteKinds[text] = kind;
+  }
 
   /** The current text of a file, with `\n` as its line end. */
   read(path: string): string | undefined {

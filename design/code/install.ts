@@ -2,6 +2,7 @@
 import { ignoreFilterAdviceFor, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { backtickedName } from '../../core/text/markdown';
 import { Configuration } from './config-file';
+import { diskVariablesIn } from './deployment/existing';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
 import { notesForImages } from './image-files';
@@ -13,7 +14,7 @@ import type { Addition, InstallTarget, Recipe, RecipeFile } from './recipe';
 import { completeRuntimeSettings, runtimeConfigOf } from './release-config';
 import { guardModuleOf, isInUmbrella } from './release-guard';
 import { applicationModule, isStarted, startsServer, withChildren, withChildrenBeforeServer } from './supervision';
-import type { GeneratedCode, ProjectFacts } from './types';
+import type { GeneratedCode, ProjectFacts, Step } from './types';
 
 const pubsubChild = '{Phoenix.PubSub, name: MyApp.PubSub}';
 
@@ -39,7 +40,7 @@ end
   ],
 ];
 
-type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes' | 'manual'>;
+type InstallResult = Pick<GeneratedCode, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes' | 'noteKinds' | 'manual'>;
 
 /** Applies a recipe to a draft of the project. `write` renders a template with the project's names. `deploy` runs after its files. */
 export function install(
@@ -80,7 +81,9 @@ export function install(
   if (recipe.pieces.some(([path]) => path === drillPath)) ignoreDrillFiles(draft);
 
   addNotes(recipe, services, children, target);
-  draft.notes.push(
+  draft.note(
+    // A store does not start without its settings.
+    configuration.some(({ text }) => diskVariablesIn(text).length > 0) ? 'boot' : 'deploy',
     ...notesForImages(
       [...draft.files, ...configuration].map(({ path }) => path),
       project,
@@ -92,6 +95,7 @@ export function install(
     dependencies,
     configuration,
     notes: [...new Set(draft.notes)],
+    noteKinds: draft.noteKinds,
     ...(draft.manual.length > 0 && { manual: draft.manual }),
   };
 }
@@ -168,7 +172,10 @@ function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readon
     note('Replace `{Agent, fn -> :the_work end}` in the supervision tree with your own child.');
   if (children.length > 0 && project.dependencies.includes('boundary'))
     note('Your project uses Boundary. Add the new children and libraries to the `exports` and `deps` that `mix compile` warns about.');
-  for (const text of recipe.notes ?? []) note(text.replace('config/runtime.exs', () => runtimeConfigOf(project)));
+  for (const one of recipe.notes ?? []) {
+    const { kind, text }: Step = typeof one === 'string' ? { kind: 'code', text: one } : one;
+    draft.note(kind, write(text.replace('config/runtime.exs', () => runtimeConfigOf(project))));
+  }
 }
 
 /** Adds one template to the draft. Returns its settings if it is a config template, otherwise nothing. */
@@ -240,7 +247,8 @@ function ignoreDrillFiles(draft: Draft): void {
   const edited = withTestIgnoreFilter(mix);
   if (edited !== undefined) draft.edit('mix.exs', edited, 'Keeps `mix test` from warning about drill files.');
   else
-    draft.notes.push(
+    draft.note(
+      'drill',
       `On Elixir 1.19 and later, add \`${testIgnoreFiltersOption}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`,
     );
 }

@@ -8,19 +8,18 @@ const maxFindings = 10;
 export function withOutlook<Code extends Pick<GeneratedCode, 'notes' | 'requirements'>>(
   code: Code,
   outlook: ChangeOutlook | undefined,
+  inEditor = false,
 ): Code {
-  if (!outlook)
-    return { ...code, notes: [...code.notes, 'The project could not be checked with this change. Run `netsplit check` afterwards.'] };
+  const [check, doctor] = inEditor ? ['the command “Netsplit: Check All Files”', 'doctor'] : ['`netsplit check`', '`netsplit doctor`'];
+  if (!outlook) return { ...code, notes: [...code.notes, `The project could not be checked with this change. Run ${check} afterwards.`] };
   const { findings, obstacles, becomesCluster } = outlook;
   const notes = [
     ...obstacles
       .filter(({ text, isNew }) => isNew && !code.requirements?.some(({ reason }) => text.includes(reason)))
-      .map(({ text }) => `After this change, \`netsplit doctor\` reports ${text}`),
+      .map(({ text }) => `After this change, ${doctor} reports ${text}`),
     ...findings.slice(0, maxFindings).map((text) => `After this change, \`check\` reports ${text}`),
-    ...(findings.length > maxFindings ? [`Run \`netsplit check\` afterwards for the rest of the ${findings.length} new findings.`] : []),
-    ...(becomesCluster
-      ? ['This change makes the project a cluster, so more rules apply to its other code. Run `netsplit check` afterwards.']
-      : []),
+    ...(findings.length > maxFindings ? [`Run ${check} afterwards for the rest of the ${findings.length} new findings.`] : []),
+    ...(becomesCluster ? [`This change makes the project a cluster, so more rules apply. Run ${check} afterwards.`] : []),
   ];
   return { ...code, notes: [...code.notes, ...notes] };
 }

@@ -35,7 +35,7 @@ export function addPackages(
   const edit = dependenciesEdit(mix, missing)?.edit;
   if (edit) draft.edit('mix.exs', applyEdits(mix, [edit]), `Adds ${missing.map(({ name }) => name).join(', ')}.`);
   const byHand = `Add ${missing.map((one) => `\`${dependencyText(one)}\``).join(', ')} to \`deps\` in mix.exs, and run \`mix deps.get\`.`;
-  draft.notes.push(edit ? 'Run `mix deps.get`.' : byHand);
+  draft.note('packages', edit ? 'Run `mix deps.get`.' : byHand);
   return missing;
 }
 
@@ -65,7 +65,8 @@ function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: s
   if (listed?.notInProduction) draft.notes.push(`mix.exs lists ${name} with \`only:\`. Remove that: the code needs it in production.`);
   const pinned = pinnedVersionOf(requirement);
   if (pinned) {
-    if (listed || (locked ?? pinned) !== pinned) draft.notes.push(...pinNotes({ name, requirement }, locked, listed?.requirement?.text));
+    if (listed || (locked ?? pinned) !== pinned)
+      draft.note('packages', ...pinNotes({ name, requirement }, locked, listed?.requirement?.text));
     return;
   }
   const bounds = [...requirement.matchAll(/(?:~>|>=)\s*([\d.]+)/g)].map(([, version = '0']) => version);
@@ -77,7 +78,8 @@ function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: s
   if (!allowed || manualUpgradePackages.includes(name))
     return void draft.notes.push(`${facts} Upgrade it, or check the code against that version.`);
   draft.edit('mix.exs', applyEdits(mix, [{ range: allowed.range, newText: JSON.stringify(requirement) }]), `Upgrades ${name}.`);
-  draft.notes.push(
+  draft.note(
+    'packages',
     `${facts} With the new requirement in mix.exs, run \`mix deps.update ${name}\`, and check its changelog for your existing calls.`,
   );
 }

@@ -3,7 +3,7 @@
 import type { Database } from '../decide/project';
 import type { Configuration } from './config-file';
 import type { Draft } from './draft';
-import type { GeneratedCode, ProjectFacts } from './types';
+import type { GeneratedCode, ProjectFacts, Step } from './types';
 
 /**
  * One file of a recipe: its path (with placeholders), its template, and its purpose in one sentence. A file under `config/` is merged into
@@ -37,7 +37,7 @@ export interface Recipe {
   /** Set if the generated code connects its nodes without distributed Erlang, and so needs no discovery or node names. */
   readonly connectsNodes?: true;
   /** Manual steps for the user. */
-  readonly notes?: readonly string[];
+  readonly notes?: readonly (string | Step)[];
   /** A hook for a library that the project may already use. Extends the existing setup, and returns the remainder of the recipe. */
   readonly adapt?: (recipe: Recipe, target: InstallTarget) => Recipe;
 }

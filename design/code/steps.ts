@@ -4,7 +4,7 @@ import { joinWithAnd } from '../../core/text/words';
 import type { KindId, OptionId } from '../decide/ids';
 import type { Recommendation } from '../decide/types';
 import { recipeLimitationOf } from './limits';
-import type { GeneratedCode } from './types';
+import type { GeneratedCode, StepKind } from './types';
 
 /** Matches an unqualified function or attribute in backticks, which refers to the generated module. */
 const unqualifiedNamePattern = /`(?:[a-z_]+[?!]?(?:\/\d|\([a-z_, ]*\))|@\w+)`/g;
@@ -27,38 +27,28 @@ export function withStepsFor(code: GeneratedCode, kind: KindId, selected: Recomm
   return { ...selected, steps: [`${write} ${first}`, ...rest], watch: selected.watch.map(yours) };
 }
 
-const fetchesPackages = (note: string): boolean => /`mix deps\.(?:get|update)\b/.test(note);
-/** A group is formed only once its members run. */
-const formsGroup = (note: string): boolean => note.includes('.form()`');
+export function stepsOfKind({ notes, noteKinds = {} }: GeneratedCode, ...kinds: readonly StepKind[]): readonly string[] {
+  return kinds.flatMap((kind) => notes.filter((note) => (noteKinds[note] ?? 'code') === kind));
+}
 
-/**
- * The notes and the pending requirements, in the order in which to do them. `local` are the host's steps for a trial on this machine, and
- * `howToAnswer` says how to give the platform where no page asks for it.
- */
-export function remainingSteps(
-  { notes, needs, manual = [], requirements = [] }: GeneratedCode,
-  { local = [], howToAnswer = '' }: { readonly local?: readonly string[]; readonly howToAnswer?: string } = {},
-): readonly string[] {
-  const has = (status: string) => requirements.some((one) => one.status === status);
-  const asksPlatform = needs !== undefined && !needs.platform && (has('unknown') || has('not-met'));
-  const unused = (needs?.unusedPaths ?? []).slice(0, 5).map((path) => backtickedName(path));
-  const elsewhere =
-    unused.length > 0 ? ` The answer may be in ${joinWithAnd(unused)}, which Netsplit does not read or could not tie to this release.` : '';
+/** What to do before the list “Before you deploy”, in order. `howToAnswer` says how to give the platform where no page asks for it. */
+export function nextSteps(code: GeneratedCode, howToAnswer = ''): readonly string[] {
+  const { needs, manual = [] } = code;
+  const asking = `For files and examples that fit your platform, answer “Where do the nodes run?”${howToAnswer}, and generate the code again.`;
   return [
-    ...notes.filter(fetchesPackages),
-    ...notes.filter((note) => !fetchesPackages(note) && !formsGroup(note) && !needs?.deploymentSteps.includes(note)),
-    ...[...new Set(manual.map(({ path }) => path))].map(
-      (path) => `Make the change by hand that the wizard shows for ${backtickedName(path)}.`,
-    ),
-    ...local,
-    ...(asksPlatform
-      ? [
-          `For files and examples that fit Kubernetes, Fly.io or fixed hosts, answer “Where do the nodes run?”${howToAnswer}, and generate the code again.`,
-        ]
-      : []),
-    ...notes.filter((note) => needs?.deploymentSteps.includes(note)),
-    ...(has('not-met') ? ['Before you deploy, make the change under each requirement that is not met.'] : []),
-    ...(has('unknown') ? [`Check each unknown requirement with its command, in staging before production.${elsewhere}`] : []),
-    ...notes.filter((note) => formsGroup(note) && !fetchesPackages(note)),
+    ...stepsOfKind(code, 'packages', 'code', 'drill'),
+    ...new Set(manual.map(({ path }) => `Make the change by hand that the wizard shows for ${backtickedName(path)}.`)),
+    ...(needs && !needs.platform ? [asking] : []),
+  ];
+}
+
+/** All steps, for the JSON, which has the requirements beside them. */
+export function remainingSteps(code: GeneratedCode): readonly string[] {
+  const isPending = code.requirements?.some(({ status }) => status !== 'met');
+  return [
+    ...nextSteps(code),
+    ...stepsOfKind(code, 'boot', 'deploy'),
+    ...(isPending ? ['Before you deploy, make the change under each requirement that is not met, and check each unknown one.'] : []),
+    ...stepsOfKind(code, 'running'),
   ];
 }

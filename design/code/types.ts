@@ -24,6 +24,8 @@ export interface GeneratedCode {
   readonly configuration: readonly { readonly path: string; readonly text: string }[];
   /** Manual steps, and edits that could not be made: sentences with code in backticks. */
   readonly notes: readonly string[];
+  /** The kind of each note, as its author gave it. The default is `code`. */
+  readonly noteKinds?: Readonly<Record<string, StepKind>>;
   /** Lines for Elixir code that is never edited, such as the user's own topology. */
   readonly manual?: readonly ManualEdit[];
   /** Why the files must not be written: the project has one of their modules or tables, or too old an Elixir. Repeated in `notes`. */
@@ -32,10 +34,29 @@ export interface GeneratedCode {
   readonly needsMesh?: true;
   /** What such code requires of the deployment. */
   readonly needs?: DeploymentNeeds;
-  /** The result for each of `needs`. While there are files to write, each is unknown until the host calls `withRequirements`. */
+  /** The result for each of `needs`. It ignores the deployment files until the host calls `withRequirements`. */
   readonly requirements?: readonly RequirementResult[];
+  /** The shell command that runs doctor's probe on a node. */
+  readonly probe?: string | undefined;
+  /** The deployment files that no result takes into account. */
+  readonly unusedPaths?: readonly string[];
   /** Whether the recipe was run or only compiled; absent where there is no code. */
   readonly tested?: TestCoverage;
+}
+
+/**
+ * When a step is due:
+ * - `packages`: first, since it fetches them.
+ * - `code`: before the code runs anywhere.
+ * - `drill`: only to keep the drill file.
+ * - `boot`, `deploy`: before a deploy. Without a step of the first kind, the release does not boot.
+ * - `running`: once the nodes run.
+ */
+export type StepKind = 'packages' | 'code' | 'drill' | 'boot' | 'deploy' | 'running';
+
+export interface Step {
+  readonly kind: StepKind;
+  readonly text: string;
 }
 
 export interface CodeFile {

@@ -23,6 +23,23 @@ export function answerMarkdown(report: Report): string {
   return joinLines([text, `**${unmigratedAnswersTitle}**: ${unmigratedAnswersExplanation}`, '', ...bullets(kept.map(codeSpan))]);
 }
 
+/** What precedes the files where the code is written: the decision and its cost. Without code, the summary's steps are all that there is. */
+export function briefMarkdown(report: Report): string {
+  const { decision, selected, code } = report;
+  if (code.files.length === 0 && !code.exists) return answerMarkdown(report);
+  const warning = decision.chosen?.ruledOut || decision.nothingFits ? [`**Score**: ${scoreLine(selected)}`, ''] : [];
+  return joinLines([
+    decisionLine(report),
+    '',
+    ...warning,
+    `**Cost in a partition**: ${proseMarkdown(selected.guarantee.partitionCost)}`,
+    '',
+  ]);
+}
+
+const decisionLine = ({ decision, selected }: Report): string =>
+  `**${decision.chosen?.ruledOut ? 'Your choice, not recommended' : 'Decision'}**: ${proseMarkdown(headlineOf(decision, selected))}`;
+
 /** Renders the "nothing fits" explanation, or returns undefined if an option fits or was picked. */
 export function nothingFitsMarkdown(decision: Decision): string | undefined {
   const { recommended, nothingFits } = decision;
@@ -76,14 +93,16 @@ export const unmigratedAnswersTitle = 'Kept from answers format 1';
 export const unmigratedAnswersExplanation =
   'These answers have no exact equivalent today. The closest one was used where there is one, so check the decision against them.';
 
-function renderSummary({ decision, selected, code: { module, files } }: Report, code: readonly string[], most: number): string {
+function renderSummary(report: Report, code: readonly string[], most: number): string {
+  const { decision, selected } = report;
+  const { module, files } = report.code;
   const { guarantee, steps, watch } = selected;
   const { chosen, assumed, nothingFits } = decision;
   const rival = rivalIn(decision);
   // The shortest form has no words to spare.
   const introducesModule = most > 1 && files.length > 0 && [...steps, ...watch].some(namesGeneratedCode);
   return joinLines([
-    `**${chosen?.ruledOut ? 'Your choice, not recommended' : 'Decision'}**: ${proseMarkdown(headlineOf(decision, selected))}`,
+    decisionLine(report),
     '',
     `**Score**: ${scoreLine(selected)}`,
     '',

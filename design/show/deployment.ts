@@ -1,66 +1,96 @@
-/** Renders a design's requirements of the deployment, and the steps that remain, as Markdown and as plain text. */
+/** The list “Before you deploy”, as data for the editor, as plain text and as Markdown. */
 import { backtickedName, codeSpan, fencedCodeLines, languageOf, proseMarkdown } from '../../core/text/markdown';
-import type { RequirementResult } from '../code/requirements/types';
+import { joinWithAnd } from '../../core/text/words';
+import type { Example, RequirementResult } from '../code/requirements/types';
 import { indented } from '../code/source';
+import { stepsOfKind } from '../code/steps';
 import type { GeneratedCode } from '../code/types';
 
-export const requirementsTitle = 'What the deployment must do';
+export const checklistTitle = 'Before you deploy';
 
-const labels: Readonly<Record<RequirementResult['status'], string>> = { 'not-met': 'Not met', unknown: 'Unknown', met: 'Met' };
-
-const placeText = ({ place }: RequirementResult): string => (place ? ` (${backtickedName(`${place.path}:${place.line}`)})` : '');
-
-/** The result in one line. Only a met requirement has its reason in it. */
-export function headlineOf(result: RequirementResult): string {
-  const { status, requirement, reason } = result;
-  return `${labels[status]}: ${requirement.slice(0, -1)}${placeText(result)}.${status === 'met' ? ` ${reason}` : ''}`;
+/** All texts are sentences with code in backticks. */
+export interface ChecklistItem {
+  readonly line: string;
+  readonly details?: string;
+  readonly examples?: readonly Example[] | undefined;
+  /** Set if the terminal shows only the line. */
+  readonly isFolded?: boolean;
 }
 
-/** The sentences between a headline and its examples. */
-export function detailsOf({ status, reason, check, advice }: RequirementResult): readonly string[] {
-  if (status === 'met') return [];
+export type Checklist = readonly { readonly title: string; readonly items: readonly ChecklistItem[] }[];
+
+function itemOf({ status, need, requirement, place, action, reason, advice = '', check, examples }: RequirementResult): ChecklistItem {
+  if (status === 'met') return { line: requirement };
+  const where = place ? ` (${backtickedName(`${place.path}:${place.line}`)})` : '';
+  if (status === 'not-met' && !need) return { line: `Not met: ${requirement.slice(0, -1)}${where}. ${reason}`, details: advice, examples };
+  // The title of its group gives the reason of what the release needs to boot.
+  const parts = [need !== 'boot' && reason, advice.slice(action.length).trim(), check && `Run \`${check.command}\`. ${check.expect}`];
+  return { line: action, details: parts.filter(Boolean).join(' '), examples, isFolded: !need };
+}
+
+/** `inEditor` selects the editor's command for the probe. */
+export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
+  const { requirements = [], probe, unusedPaths = [] } = code;
+  const results = (status: RequirementResult['status'], need?: RequirementResult['need']) =>
+    requirements.filter((one) => one.status === status && one.need === need && !one.cause).map(itemOf);
+  const lines = (...texts: readonly (string | false | undefined)[]) => texts.flatMap((line) => (line ? { line } : []));
+  const unused = joinWithAnd(unusedPaths.slice(0, 3).map((path) => backtickedName(path)));
+  const probing = inEditor
+    ? 'run “Netsplit: Doctor: Diagnose a Cluster Problem”, and choose “Copy the probe”'
+    : `\`${probe} | netsplit doctor -\``;
   return [
-    reason,
-    ...(check ? [`Run \`${check.command}\`. ${check.expect}`] : []),
-    ...(advice ? [check ? `If not: ${advice}` : advice] : []),
-  ];
+    {
+      title: 'The release does not boot until you do this',
+      items: [...results('not-met', 'boot'), ...lines(...stepsOfKind(code, 'boot'))],
+    },
+    { title: 'What this change needs', items: [...results('not-met', 'change'), ...lines(...stepsOfKind(code, 'deploy'))] },
+    { title: 'What your files contradict', items: results('not-met') },
+    {
+      title: 'What to check',
+      items: [
+        ...results('unknown'),
+        ...lines(unused && `Check these in ${unused}, which Netsplit does not read or could not tie to this release.`),
+      ],
+    },
+    { title: 'Met by the generated files', items: results('met') },
+    { title: 'Once it runs', items: lines(...stepsOfKind(code, 'running'), probe && `Check the cluster: ${probing}.`) },
+  ].filter(({ items }) => items.length > 0);
 }
 
 export const exampleTitleOf = (path: string | undefined): string =>
   path ? `In ${backtickedName(path)}:` : 'In the deployment’s settings:';
 
-export function requirementsText({ requirements = [] }: GeneratedCode): string {
-  return requirements
-    .flatMap((result) => [
-      `* ${headlineOf(result)}`,
-      ...detailsOf(result).map((text) => `  ${text}`),
-      ...(result.examples ?? []).flatMap(({ path, text }) => [`  ${exampleTitleOf(path)}`, indented(text.trimEnd(), '    ')]),
-    ])
-    .join('\n');
+/** For the terminal. `isBrief` leaves out all details and examples. */
+export function checklistText(list: Checklist, isBrief = false): string {
+  const linesOf = ({ line, details, examples = [], isFolded }: ChecklistItem) =>
+    isBrief || isFolded
+      ? `- ${line}`
+      : [
+          `- ${line} ${details ?? ''}`.trimEnd(),
+          ...examples.flatMap(({ path, text }) => [`  ${exampleTitleOf(path)}`, indented(text.trimEnd(), '    ')]),
+        ];
+  return list.flatMap(({ title, items }) => [`${title}:`, ...items.flatMap(linesOf)]).join('\n');
 }
 
-export function requirementLines({ requirements = [] }: GeneratedCode): readonly string[] {
-  const lines = requirements.flatMap((result) => [
-    `- ${proseMarkdown([headlineOf(result), ...detailsOf(result)].join(' ')).replace(/^[\w ]+/, '**$&**')}`,
-    ...(result.examples ?? [])
+export function checklistLines(list: Checklist): readonly string[] {
+  const linesOf = ({ line, details = '', examples = [] }: ChecklistItem) => [
+    `- ${proseMarkdown(`${line} ${details}`.trimEnd())}`,
+    ...examples
       .flatMap(({ path, text }) => [
         '',
         path ? `In ${codeSpan(path)}:` : exampleTitleOf(path),
         '',
         ...fencedCodeLines(languageOf(path ?? ''), text),
       ])
-      .map((line) => indented(line.trimEnd())),
-  ]);
-  return lines.length > 0 ? [...lines, ''] : [];
+      .map((one) => indented(one.trimEnd())),
+  ];
+  return list.flatMap(({ title, items }) => [`**${title}**`, '', ...items.flatMap(linesOf), '']);
 }
-
-/** For a summary: one line for each requirement. */
-export const requirementHeadlines = ({ requirements = [] }: GeneratedCode): readonly string[] => requirements.map(headlineOf);
 
 /** For the shortest answer: the ids of the requirements, by result. */
 export function requirementIdLines({ requirements = [] }: GeneratedCode): readonly string[] {
-  return Object.entries(labels).flatMap(([status, label]) => {
+  return ['not-met', 'unknown', 'met'].flatMap((status) => {
     const ids = requirements.flatMap((one) => (one.status === status ? one.id : []));
-    return ids.length > 0 ? `Deployment requirements, ${label.toLowerCase()}: ${ids.join(', ')}.` : [];
+    return ids.length > 0 ? `Deployment requirements, ${status.replace('-', ' ')}: ${ids.join(', ')}.` : [];
   });
 }

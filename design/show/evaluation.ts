@@ -1,9 +1,8 @@
 /**
  * Renders the sections of a saved decision as Markdown. They are abridged; the design page and the JSON output have the whole evaluation.
  */
-import { testIgnoreFiltersOption } from '../../core/text/ignore-filter';
 import { bullets, codeSpan, fencedCodeLines, languageOf, links, numberedList, proseMarkdown } from '../../core/text/markdown';
-import { remainingSteps } from '../code/steps';
+import { nextSteps, stepsOfKind } from '../code/steps';
 import { capChoiceText } from '../decide/cap-choice';
 import { isGoodFit, maxQuestionsAsked, rivalIn } from '../decide/decide';
 import { evaluationSummaryOf } from '../evaluate/brief';
@@ -14,7 +13,7 @@ import { loadQuestions } from '../evaluate/requirements';
 import type { ComparedOption, Evaluation, Listing } from '../evaluate/types';
 import type { LabelledText } from '../shared/labelled';
 import { unmigratedAnswersExplanation, unmigratedAnswersTitle } from './answer';
-import { requirementLines, requirementsTitle } from './deployment';
+import { checklistLines, checklistOf, checklistTitle } from './deployment';
 import type { Report } from './report';
 
 type Lines = readonly string[];
@@ -152,7 +151,7 @@ export function operationsSections({ decision, code, evaluation }: Report, level
   const subject = subjectOf(decision, code);
   const brief = evaluationSummaryOf(subject, code);
   const { design, quorum, cluster, plan, configuration, operations } = evaluation;
-  const steps = remainingSteps(code).filter((step) => !step.includes(testIgnoreFiltersOption));
+  const steps = nextSteps(code).filter((step) => !stepsOfKind(code, 'drill').includes(step));
   const failures = subject.assessment.failures.slice(0, 3).map(({ when, result }) => ({ label: when, text: result }));
   const signals = plan.monitoring.slice(0, 2).map(({ signal, alert }) => `${proseMarkdown(signal)}. **Alert**: ${proseMarkdown(alert)}`);
   return [
@@ -163,8 +162,8 @@ export function operationsSections({ decision, code, evaluation }: Report, level
     ...section(level, 'Monitoring', bullets(signals)),
     ...section(level, 'Rollback', numberedList(plan.rollback.map(proseMarkdown))),
     ...section(level, 'Configuration', mergeListingsByFile(configuration).flatMap(listing)),
-    ...section(level, requirementsTitle, requirementLines(code)),
     ...section(level, 'Remaining steps', numberedList(steps.map(proseMarkdown))),
+    ...section(level, checklistTitle, checklistLines(checklistOf(code))),
     ...section(level, 'Common operations', [
       ...(operations ? listing(operations) : []),
       ...[code.none ?? code.tested?.text].flatMap((text) => (text === undefined ? [] : [proseMarkdown(text), ''])),

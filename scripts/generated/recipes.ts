@@ -22,12 +22,17 @@ A design that needs connected nodes lists what it requires of any deployment:
 | State only in memory | They meet, a deploy stops one node at a time and lets its successor sync, and some node always runs. |
 | \`:ra\`, Khepri, Mnesia | Each member keeps its name and its disk, is listed, and keeps running. A deploy stops one at a time, and waits for it. |
 
-The wizard reads your files as [doctor](doctor.md) does, with its own change applied. Each requirement is:
+The wizard reads your files as [doctor](doctor.md) does, with its own change applied, and writes the list *Before you deploy*:
 
-- **Not met**, with the place and the consequence, and an example if your platform and workload are known.
-- **Unknown**, with a command that tells. A variable's name is no evidence of its value. A step names the deployment
-  files that the wizard does not read or could not tie to the release.
-- **Met**, with the place, if the files show it for every node.
+| Part | Contents | Status in the JSON |
+| --- | --- | --- |
+| What this change needs | A new variable, volume or health check that no deployment file supplies. What the release needs to boot comes first. | \`not-met\` |
+| What your files contradict | The place, the consequence, and an example if your platform and workload are known. A lone Compose service is one node. | \`not-met\` |
+| What to check | One line for each other requirement. The editor folds its reason, command and example; the plan and the JSON have them. | \`unknown\` |
+| Met by the generated files | Only the wizard's own unedited manifests, where no other deployment file could override them. | \`met\` |
+| Once it runs | How to form a group, and how to check the cluster with doctor's probe. | |
+
+A variable is new only in the run that adds it. Afterwards a secret store may have it, so it is a line to check, unless your files show the whole environment.
 
 It adds a libcluster topology, unless you have one. It keeps \`DNSCluster\` for production, unless the nodes need stable
 names. If the platform is known, it also creates these, where your project has no such setting or resource:
@@ -91,6 +96,8 @@ step asks you to move them.
 ### Rollouts on Kubernetes
 
 The StatefulSet's \`startupProbe\` holds a rollout until the restarted member has caught up with its Raft leader, or has loaded its Mnesia tables. It calls \`MyApp.StartupProbe.check!/0\`, which the wizard writes to \`lib/my_app/startup_probe.ex\`. Check the release's path in its command, and deploy it with an image that has this module.
+
+The wizard writes that module on every platform. Elsewhere, let your deploy wait for it, but use it in no check that restarts a node.
 
 The probe needs \`publishNotReadyAddresses: true\` in the headless Service, and \`podManagementPolicy: Parallel\` in the
 StatefulSet. Otherwise no pod becomes ready after a full restart. \`Kubernetes.DNSSRV\` also needs a port in that Service.

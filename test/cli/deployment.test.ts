@@ -242,7 +242,7 @@ end`,
 
 test('DNSCluster stays the only discovery in production, and a project that names its nodes gets no libcluster', async (t) => {
   const cwd = directory(t, phoenix);
-  assert.match((await generate(cwd, 'delta-crdt')).pending, /Discovery needs `DNS_CLUSTER_QUERY`/);
+  assert.match((await generate(cwd, 'delta-crdt')).pending, /Set `DNS_CLUSTER_QUERY`/);
   assert.ok(read(cwd, runtime).startsWith(`${phoenix[runtime]}\nif config_env() == :dev and Node.alive?() do\n`));
   const named = await generated(t, { ...phoenix, [script]: 'export RELEASE_NODE="shop@$(hostname -i)"\n' }, ['delta-crdt']);
   assert.doesNotMatch(read(named, 'mix.exs'), /libcluster/);
@@ -286,7 +286,7 @@ test('the Service fits an existing Deployment, which a store asks to become a St
   assert.ok(!paths.some((path) => path.startsWith('deploy/')));
   assert.match(
     lines('deploy/base/web.yml'),
-    /^kind: StatefulSet\n[\s\S]*serviceName: store-headless[\s\S]*- name: web\n[\s\S]*RA_DATA_DIR/,
+    /- name: web\n[\s\S]*RA_DATA_DIR[\s\S]*^kind: StatefulSet\n[\s\S]*serviceName: store-headless/m,
   );
 });
 
@@ -353,15 +353,11 @@ test('the environment overrides the start script, and a host with two addresses 
   assert.equal(value('CLUSTER_NODES', 'POD_NAME=shop-0 CLUSTER_NODES=shop@staging'), 'shop@staging');
 });
 
-test('a cookie in the start script stays, and a project has everything only if it meets every requirement', async (t) => {
+test('a cookie in the start script stays, and a second run does not call the deployment complete', async (t) => {
   const own = { 'compose.yaml': compose, Dockerfile: image, [script]: 'export RELEASE_COOKIE="$(cat /run/secrets/cookie)"\n' };
   const { notes, pending } = await generate(directory(t, { ...fresh, ...own }), 'libcluster');
   assert.doesNotMatch(JSON.stringify([notes, pending]), /RELEASE_COOKIE/);
-  assert.match(
-    (await generate(await generated(t, phoenix, ['libcluster']), 'libcluster')).none ?? '',
-    /could not confirm that the deployment meets/,
-  );
-  assert.match((await generate(await generated(t, phoenix, ['libcluster'], 'kubernetes'), 'libcluster')).none ?? '', /has everything/);
+  assert.match((await generate(await generated(t, phoenix, ['libcluster']), 'libcluster')).none ?? '', /has the code already/);
 });
 
 test('a change is checked before it is written, and only new findings are shown', async (t) => {
@@ -452,7 +448,7 @@ test('an unused topology is not started beside DNSCluster, and the names that it
   const unused = 'import Config\nconfig :libcluster, topologies: [g: [strategy: Cluster.Strategy.Gossip]]\n';
   const cwd = directory(t, { ...phoenix, 'config/config.exs': unused, [script]: 'export RELEASE_DISTRIBUTION=sname\n' });
   assert.deepEqual((await generate(cwd, 'libcluster')).paths, []);
-  assert.match((await generate(cwd, 'delta-crdt')).pending, /RELEASE_DISTRIBUTION=name/);
+  assert.match((await generate(cwd, 'delta-crdt')).pending, /`RELEASE_DISTRIBUTION` to `name`/);
 });
 
 test('a store cites the autoscaler, other platforms and the path of the release', async (t) => {

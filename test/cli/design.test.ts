@@ -276,14 +276,14 @@ test('--code creates missing files, and prints a diff for existing ones without 
   assert.deepEqual([first.status, first.stdout], [0, '']);
   const written = [...first.stderr.matchAll(/^(shop\/\S+): /gm)].map(([, file]) => file!);
   assert.ok(written.length > 0, first.stderr);
-  assert.match(first.stderr, /add to `deps` in mix\.exs:\n\{:\w+, ".*"\}/);
+  assert.match(first.stderr, /Add to `deps` in mix\.exs:\n\{:\w+, ".*"\}/);
   // The generated code must pass `netsplit check`.
   assert.equal((await netsplit(['check', 'shop'], { cwd })).status, 0);
   const [file = ''] = written;
   write(cwd, { [file]: elapsedSource });
   const again = await run();
   assert.equal(again.status, 0);
-  assert.match(again.stderr, /^netsplit: wrote 0 files\.$/m);
+  assert.match(again.stderr, /^Wrote 0 files\.$/m);
   assert.match(again.stderr, /exist and were not changed[\s\S]*^-defmodule Elapsed do$/m);
   assert.equal(read(cwd, file), elapsedSource);
 });
@@ -351,7 +351,7 @@ test('interactive decide filters use cases by keywords, and ends with a command 
   assert.equal(command, 'decide --kind job --set twice=harmless --code . --apply');
   const { stdout, stderr } = await netsplit(command.split(' '), { cwd });
   assert.ok(stdout.startsWith(decision));
-  assert.match(stderr, /wrote [1-9]/);
+  assert.match(stderr, /Wrote [1-9]/);
 });
 
 test('Ctrl-C or Ctrl-D in interactive decide exits with 2 and writes nothing', { skip: !hasTerminal }, async (t) => {

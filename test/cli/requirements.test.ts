@@ -1,11 +1,12 @@
-/** Tests each requirement's results on each platform, from doctor's reading of real files. Most rows are near misses of one that is met. */
+/** Tests each requirement's results on each platform, from doctor's reading of real files. Most rows are contradictions, or their near misses. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { parse } from 'yaml';
 import { judgedCode, mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
-import type { RequirementId, Verdict } from '../../design/code/requirements/types';
+import { requirementsByOption } from '../../design/code/requirements/designs';
+import type { RequirementId, RequirementResult } from '../../design/code/requirements/types';
 import { remainingSteps as stepsOf } from '../../design/code/steps';
 import type { OptionId } from '../../design/decide/ids';
 import type { Platform } from '../../design/decide/questions';
@@ -14,7 +15,7 @@ import { directory, netsplit, read } from './netsplit';
 type Files = Readonly<Record<string, string>>;
 /** Replaces a text in whichever file has it. */
 type Edit = readonly [from: string, to: string];
-type Row = readonly [RequirementId, Verdict['status'], what: string, ...Edit[]];
+type Row = readonly [RequirementId, RequirementResult['status'], what: string, ...Edit[]];
 
 const script = 'rel/env.sh.eex';
 const base: Files = {
@@ -57,25 +58,17 @@ function edited(files: Files, edits: readonly Edit[]): Files {
   return result;
 }
 
-/** `met` are the requirements that the unedited files meet. The others are unknown. */
-function table(
-  name: string,
-  option: OptionId,
-  files: Files,
-  met: readonly RequirementId[] | 'all',
-  rows: readonly Row[],
-  platform?: Platform,
-) {
+/** `unmet` are the requirements that the unedited files do not meet. The others are unknown. */
+function table(name: string, option: OptionId, files: Files, unmet: readonly RequirementId[], rows: readonly Row[], platform?: Platform) {
   test(name, async (t) => {
     const { requirements = [] } = await codeIn(t, { ...base, ...files }, option, platform);
     assert.ok(requirements.length > 0);
-    for (const { id, status, reason } of requirements)
-      assert.equal(status, met === 'all' || met.includes(id) ? 'met' : 'unknown', `${id}: ${reason}`);
+    for (const { id, status, reason } of requirements) assert.equal(status, unmet.includes(id) ? 'not-met' : 'unknown', `${id}: ${reason}`);
     const faults: string[] = [];
     for (const [id, status, what, ...edits] of rows) {
       const result = (await codeIn(t, edited({ ...base, ...files }, edits), option, platform)).result(id);
       if (result.status !== status) faults.push(`${id} with ${what} is ${result.status}: ${result.reason}`);
-      assert.ok(result.status === 'unknown' ? result.check : result.place, `${id} with ${what}`);
+      assert.ok(result.status === 'unknown' || result.need || result.place, `${id} with ${what}`);
       for (const { path, text } of result.examples ?? []) if (path?.endsWith('.yaml')) assert.equal(typeof parse(text), 'object');
     }
     assert.deepEqual(faults, []);
@@ -127,57 +120,62 @@ function secondWorkload(manifest: string): Edit {
   return ['apiVersion: v1', `${copy}---\napiVersion: v1`];
 }
 
-table('state in memory on Kubernetes', 'delta-crdt', deployment, 'all', [
-  ['nodes-connect', 'not-met', 'HOSTNAME as the pod’s name', [podAddress, '']],
-  ['nodes-connect', 'unknown', 'a variable that is only named POD_IP', ['$HOSTNAME', '$POD_IP'], fromSecret],
-  ['nodes-connect', 'not-met', 'short names', ['DISTRIBUTION=name', 'DISTRIBUTION=sname']],
-  ['nodes-connect', 'unknown', 'a script that is not read', ['@$HOSTNAME"', '@$HOSTNAME"\n. /etc/shop.sh']],
+table(
+  'state in memory on Kubernetes',
+  'delta-crdt',
+  deployment,
+  [],
   [
-    'nodes-connect',
-    'met',
-    'the address in a flag',
-    ['image: shop:1', 'image: shop:1\n          command: [elixir, --name, "shop@$(HOSTNAME)", -S, mix]'],
+    ['nodes-connect', 'not-met', 'HOSTNAME as the pod’s name', [podAddress, '']],
+    ['nodes-connect', 'unknown', 'a variable that is only named POD_IP', ['$HOSTNAME', '$POD_IP'], fromSecret],
+    ['nodes-connect', 'not-met', 'short names', ['DISTRIBUTION=name', 'DISTRIBUTION=sname']],
+    ['nodes-connect', 'unknown', 'a script that is not read', ['@$HOSTNAME"', '@$HOSTNAME"\n. /etc/shop.sh']],
+    [
+      'nodes-connect',
+      'unknown',
+      'the address in a flag',
+      ['image: shop:1', 'image: shop:1\n          command: [elixir, --name, "shop@$(HOSTNAME)", -S, mix]'],
+    ],
+    ['nodes-connect', 'unknown', 'flags from a Secret', fromSecret],
+    ['shared-cookie', 'not-met', 'no cookie', noCookie],
+    ['shared-cookie', 'unknown', 'a Secret that may have it', noCookie, fromSecret],
+    ['shared-cookie', 'unknown', 'the version after a secret', cookieFrom('$RELEASE_COOKIE-$RELEASE_VSN')],
+    ['shared-cookie', 'unknown', 'a fixed text after a secret', cookieFrom('$RELEASE_COOKIE-shop')],
+    ['shared-cookie', 'unknown', 'a computed cookie', ['export RELEASE_NODE', 'export RELEASE_COOKIE=$(cat /cookie)\nexport RELEASE_NODE']],
+    [
+      'shared-cookie',
+      'unknown',
+      'Mix, which ignores the variable',
+      ['image: shop:1', 'image: shop:1\n          command: [elixir, --name, shop, -S, mix]'],
+    ],
+    ['old-meets-new', 'not-met', 'the version in the name', ['"shop@', '"shop-$RELEASE_VSN@']],
+    ['old-meets-new', 'not-met', 'no cookie', noCookie],
+    ['one-at-a-time', 'not-met', 'Recreate', strategy('strategy: {type: Recreate}')],
+    ['one-at-a-time', 'not-met', 'the default for four pods', ['replicas: 3', 'replicas: 4']],
+    ['one-at-a-time', 'not-met', 'two extra pods', strategy('strategy: {rollingUpdate: {maxSurge: 2, maxUnavailable: 0}}')],
+    [
+      'one-at-a-time',
+      'unknown',
+      'one extra pod of many',
+      ['replicas: 3', 'replicas: 9\n  strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}'],
+    ],
+    ['one-at-a-time', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
+    ['one-at-a-time', 'unknown', 'two Deployments', secondWorkload(deployment['k8s/app.yaml'])],
+    ['time-to-sync', 'not-met', 'Recreate', strategy('strategy: {type: Recreate}')],
+    ['time-to-sync', 'unknown', 'a strategy from a template', strategy('strategy: {type: $TYPE}')],
+    ['time-to-sync', 'not-met', 'no pause', ['minReadySeconds: 20', '']],
+    ['time-to-sync', 'not-met', 'a short pause', ['minReadySeconds: 20', 'minReadySeconds: 2']],
+    [
+      'time-to-sync',
+      'not-met',
+      'a probe from before `ready?/0`',
+      ['minReadySeconds: 20', ''],
+      ['image: shop:1', 'image: shop:1\n          readinessProbe: {httpGet: {path: /ready}}'],
+    ],
+    ['never-all-stopped', 'not-met', 'one pod', ['replicas: 3', 'replicas: 1']],
+    ['never-all-stopped', 'unknown', 'no number', ['replicas: 3', '']],
   ],
-  ['nodes-connect', 'unknown', 'flags from a Secret', fromSecret],
-  ['shared-cookie', 'not-met', 'no cookie', noCookie],
-  ['shared-cookie', 'unknown', 'a Secret that may have it', noCookie, fromSecret],
-  ['shared-cookie', 'unknown', 'the version after a secret', cookieFrom('$RELEASE_COOKIE-$RELEASE_VSN')],
-  ['shared-cookie', 'met', 'a fixed text after a secret', cookieFrom('$RELEASE_COOKIE-shop')],
-  ['shared-cookie', 'unknown', 'a computed cookie', ['export RELEASE_NODE', 'export RELEASE_COOKIE=$(cat /cookie)\nexport RELEASE_NODE']],
-  [
-    'shared-cookie',
-    'unknown',
-    'Mix, which ignores the variable',
-    ['image: shop:1', 'image: shop:1\n          command: [elixir, --name, shop, -S, mix]'],
-  ],
-  ['old-meets-new', 'not-met', 'the version in the name', ['"shop@', '"shop-$RELEASE_VSN@']],
-  ['old-meets-new', 'not-met', 'no cookie', noCookie],
-  ['old-meets-new', 'unknown', 'Recreate', strategy('strategy: {type: Recreate}')],
-  ['one-at-a-time', 'not-met', 'Recreate', strategy('strategy: {type: Recreate}')],
-  ['one-at-a-time', 'not-met', 'the default for four pods', ['replicas: 3', 'replicas: 4']],
-  ['one-at-a-time', 'not-met', 'two extra pods', strategy('strategy: {rollingUpdate: {maxSurge: 2, maxUnavailable: 0}}')],
-  [
-    'one-at-a-time',
-    'met',
-    'one extra pod of many',
-    ['replicas: 3', 'replicas: 9\n  strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}'],
-  ],
-  ['one-at-a-time', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
-  ['one-at-a-time', 'unknown', 'two Deployments', secondWorkload(deployment['k8s/app.yaml'])],
-  ['time-to-sync', 'not-met', 'Recreate', strategy('strategy: {type: Recreate}')],
-  ['time-to-sync', 'unknown', 'a strategy from a template', strategy('strategy: {type: $TYPE}')],
-  ['time-to-sync', 'not-met', 'no pause', ['minReadySeconds: 20', '']],
-  ['time-to-sync', 'unknown', 'a short pause', ['minReadySeconds: 20', 'minReadySeconds: 2']],
-  [
-    'time-to-sync',
-    'unknown',
-    'some probe',
-    ['minReadySeconds: 20', ''],
-    ['image: shop:1', 'image: shop:1\n          readinessProbe: {httpGet: {path: /ready}}'],
-  ],
-  ['never-all-stopped', 'not-met', 'one pod', ['replicas: 3', 'replicas: 1']],
-  ['never-all-stopped', 'unknown', 'no number', ['replicas: 3', '']],
-]);
+);
 
 const pods = [0, 1, 2].map((index) => `shop@shop-${index}.peers.$(NS).svc.cluster.local`).join();
 const statefulSet = {
@@ -205,7 +203,7 @@ test('KEDA decides how many pods keep running', async (t) => {
     ['maxReplicaCount: 3', 'not-met'],
     ['minReplicaCount: 3, idleReplicaCount: 0, maxReplicaCount: 3', 'not-met'],
     ['minReplicaCount: $COUNT', 'unknown'],
-    ['minReplicaCount: 3, maxReplicaCount: 3', 'met'],
+    ['minReplicaCount: 3, maxReplicaCount: 3', 'unknown'],
   ]) {
     const scaler = `apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nspec: {scaleTargetRef: {kind: StatefulSet, name: shop}, ${counts}}\n`;
     const files = { ...base, ...statefulSet, 'k8s/scale.yaml': scaler };
@@ -214,38 +212,44 @@ test('KEDA decides how many pods keep running', async (t) => {
   }
 });
 
-table('a store on Kubernetes', 'ra', statefulSet, 'all', [
-  ['stable-name', 'not-met', 'a Deployment', ['kind: StatefulSet', 'kind: Deployment']],
-  ['stable-name', 'not-met', 'the pod’s address', ['hostname -f', 'hostname -i']],
-  ['stable-name', 'not-met', 'the version in the name', ['"shop@$(h', '"shop-$RELEASE_VSN@$(h']],
-  ['stable-name', 'unknown', 'a variable that is only named POD_NAME', ['$(hostname -f)', '$POD_NAME'], fromSecret],
-  ['own-disk', 'not-met', 'a directory beside the volume', ['/data/ra', '/database']],
-  ['own-disk', 'not-met', 'a read-only volume', ['mountPath: /data}', 'mountPath: /data, readOnly: true}']],
-  ['own-disk', 'not-met', 'no claim template', ['volumeClaimTemplates: [{metadata: {name: data}}]', '']],
-  ['own-disk', 'not-met', 'no variable', ['RA_DATA_DIR', 'OTHER']],
-  ['own-disk', 'unknown', 'a Secret that may have it', ['RA_DATA_DIR', 'OTHER'], fromSecret],
-  ['member-list', 'not-met', 'a pod that never runs', ['shop-2.', 'shop-3.']],
-  ['member-list', 'unknown', 'another cluster domain', [pods, pods.replaceAll('cluster.local', 'corp.example')]],
-  ['member-list', 'not-met', 'names without a domain', [pods, pods.replaceAll('.cluster.local', '')]],
-  ['member-list', 'met', 'members in two StatefulSets', secondWorkload(statefulSet['k8s/app.yaml']), inSecond, inSecond],
-  ['member-list', 'not-met', 'no variable', ['CLUSTER_NODES', 'OTHER']],
-  ['member-list', 'unknown', 'a namespace that may be another', ['shop-2.peers.$(NS)', 'shop-2.peers.sales']],
-  ['nodes-connect', 'not-met', 'a Service that is not headless', ['clusterIP: None', 'type: NodePort']],
-  ['nodes-connect', 'not-met', 'no namespace', ['metadata.namespace', 'metadata.uid']],
-  ['members-keep-running', 'not-met', 'two pods', ['replicas: 3', 'replicas: 2']],
-  ['members-keep-running', 'not-met', 'an autoscaler', ['apiVersion: v1', `${autoscaler}apiVersion: v1`]],
-  ['members-keep-running', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
-  ['one-at-a-time', 'not-met', 'two unavailable pods', strategy('updateStrategy: {rollingUpdate: {maxUnavailable: 2}}')],
-  ['one-at-a-time', 'unknown', 'OnDelete', strategy('updateStrategy: {type: OnDelete}')],
-  ['one-at-a-time', 'unknown', 'two StatefulSets', secondWorkload(statefulSet['k8s/app.yaml'])],
-  ['rollout-waits', 'unknown', 'OnDelete', strategy('updateStrategy: {type: OnDelete}')],
-  ['rollout-waits', 'not-met', 'a Service of ready pods', ['publishNotReadyAddresses: true', '']],
-  ['rollout-waits', 'not-met', 'a Service without a port', ['ports: [{name: epmd, port: 4369}]', '']],
-  ['rollout-waits', 'not-met', 'pods that start in order', ['podManagementPolicy: Parallel', '']],
-  ['rollout-waits', 'unknown', 'no headless Service', ['clusterIP: None', 'type: NodePort']],
-  ['rollout-waits', 'not-met', 'only a liveness probe', ['startupProbe', 'livenessProbe']],
-  ['rollout-waits', 'unknown', 'a probe of the application alone', ['Shop.StartupProbe.check!()', 'Application.started_applications()']],
-]);
+table(
+  'a store on Kubernetes',
+  'ra',
+  statefulSet,
+  [],
+  [
+    ['stable-name', 'not-met', 'a Deployment', ['kind: StatefulSet', 'kind: Deployment']],
+    ['stable-name', 'not-met', 'the pod’s address', ['hostname -f', 'hostname -i']],
+    ['stable-name', 'not-met', 'the version in the name', ['"shop@$(h', '"shop-$RELEASE_VSN@$(h']],
+    ['stable-name', 'unknown', 'a variable that is only named POD_NAME', ['$(hostname -f)', '$POD_NAME'], fromSecret],
+    ['own-disk', 'not-met', 'a directory beside the volume', ['/data/ra', '/database']],
+    ['own-disk', 'not-met', 'a read-only volume', ['mountPath: /data}', 'mountPath: /data, readOnly: true}']],
+    ['own-disk', 'not-met', 'no claim template', ['volumeClaimTemplates: [{metadata: {name: data}}]', '']],
+    ['own-disk', 'not-met', 'no variable', ['RA_DATA_DIR', 'OTHER']],
+    ['own-disk', 'not-met', 'a Secret from before the variable', ['RA_DATA_DIR', 'OTHER'], fromSecret],
+    ['member-list', 'not-met', 'a pod that never runs', ['shop-2.', 'shop-3.']],
+    ['member-list', 'unknown', 'another cluster domain', [pods, pods.replaceAll('cluster.local', 'corp.example')]],
+    ['member-list', 'not-met', 'names without a domain', [pods, pods.replaceAll('.cluster.local', '')]],
+    ['member-list', 'unknown', 'members in two StatefulSets', secondWorkload(statefulSet['k8s/app.yaml']), inSecond, inSecond],
+    ['member-list', 'not-met', 'no variable', ['CLUSTER_NODES', 'OTHER']],
+    ['member-list', 'unknown', 'a namespace that may be another', ['shop-2.peers.$(NS)', 'shop-2.peers.sales']],
+    ['nodes-connect', 'not-met', 'a Service that is not headless', ['clusterIP: None', 'type: NodePort']],
+    ['nodes-connect', 'not-met', 'no namespace', ['metadata.namespace', 'metadata.uid']],
+    ['members-keep-running', 'not-met', 'two pods', ['replicas: 3', 'replicas: 2']],
+    ['members-keep-running', 'not-met', 'an autoscaler', ['apiVersion: v1', `${autoscaler}apiVersion: v1`]],
+    ['members-keep-running', 'unknown', 'replicas from a template', ['replicas: 3', 'replicas: $COUNT']],
+    ['one-at-a-time', 'not-met', 'two unavailable pods', strategy('updateStrategy: {rollingUpdate: {maxUnavailable: 2}}')],
+    ['one-at-a-time', 'unknown', 'OnDelete', strategy('updateStrategy: {type: OnDelete}')],
+    ['one-at-a-time', 'unknown', 'two StatefulSets', secondWorkload(statefulSet['k8s/app.yaml'])],
+    ['rollout-waits', 'unknown', 'OnDelete', strategy('updateStrategy: {type: OnDelete}')],
+    ['rollout-waits', 'not-met', 'a Service of ready pods', ['publishNotReadyAddresses: true', '']],
+    ['rollout-waits', 'not-met', 'a Service without a port', ['ports: [{name: epmd, port: 4369}]', '']],
+    ['rollout-waits', 'not-met', 'pods that start in order', ['podManagementPolicy: Parallel', '']],
+    ['rollout-waits', 'unknown', 'no headless Service', ['clusterIP: None', 'type: NodePort']],
+    ['rollout-waits', 'not-met', 'only a liveness probe', ['startupProbe', 'livenessProbe']],
+    ['rollout-waits', 'not-met', 'a probe of the application alone', ['Shop.StartupProbe.check!()', 'Application.started_applications()']],
+  ],
+);
 
 const flyToml = `app = "shop"
 [deploy]
@@ -261,7 +265,8 @@ min_machines_running = 3
 [checks.up]
 type = "tcp"
 `;
-const onFly = (host: string) => ({ 'fly.toml': flyToml, [script]: `export ERL_AFLAGS="-proto_dist inet6_tcp"\n${named(`shop@${host}`)}` });
+const ipv6 = 'export ERL_AFLAGS="-proto_dist inet6_tcp"\n';
+const onFly = (host: string) => ({ 'fly.toml': flyToml, [script]: ipv6 + named(`shop@${host}`) });
 const deploy = (text: string): Edit => ['max_unavailable = 1', text];
 const noCheck: Edit = ['[checks.up]\ntype = "tcp"', ''];
 
@@ -269,7 +274,7 @@ table(
   'state in memory on Fly.io',
   'delta-crdt',
   onFly('$FLY_PRIVATE_IP'),
-  ['nodes-connect', 'shared-cookie', 'old-meets-new', 'one-at-a-time', 'never-all-stopped'],
+  ['time-to-sync'],
   [
     ['nodes-connect', 'not-met', 'IPv4', ['-proto_dist inet6_tcp', '']],
     ['nodes-connect', 'unknown', 'a variable that Fly.io does not set', ['$FLY_PRIVATE_IP', '$PRIVATE_IP']],
@@ -291,12 +296,12 @@ table(
   'a store on Fly.io',
   'ra',
   onFly('$FLY_MACHINE_ID.vm.$FLY_APP_NAME.internal'),
-  ['stable-name', 'own-disk', 'shared-cookie', 'one-at-a-time'],
+  ['member-list', 'nodes-connect', 'rollout-waits'],
   [
     ['stable-name', 'not-met', 'the address', ['$FLY_MACHINE_ID.vm.$FLY_APP_NAME.internal', '$FLY_PRIVATE_IP']],
     ['stable-name', 'unknown', 'the region', ['$FLY_MACHINE_ID.vm', '$FLY_REGION']],
     ['own-disk', 'not-met', 'no volume', ['destination', 'other']],
-    ['own-disk', 'unknown', 'a secret that may have it', ['RA_DATA_DIR', 'OTHER']],
+    ['own-disk', 'not-met', 'a secret from before the variable', ['RA_DATA_DIR', 'OTHER']],
     [
       'member-list',
       'not-met',
@@ -322,14 +327,14 @@ table(
   'a store in Compose',
   'ra',
   services,
-  ['stable-name', 'own-disk', 'member-list', 'nodes-connect', 'shared-cookie', 'members-keep-running'],
+  ['rollout-waits'],
   [
     ['stable-name', 'not-met', 'no hostname', ['hostname: two', '']],
     ['stable-name', 'not-met', 'one hostname twice', ['hostname: two', 'hostname: one']],
     ['stable-name', 'unknown', 'a hostname from the shell', ['hostname: two', 'hostname: $NAME']],
     ['own-disk', 'not-met', 'a shared volume', ['two-data', 'one-data']],
     ['own-disk', 'not-met', 'a read-only volume', ['two-data:/data', 'two-data:/data:ro,z']],
-    ['own-disk', 'met', 'a relabelled volume', ['two-data:/data', 'two-data:/data:rw,z']],
+    ['own-disk', 'unknown', 'a relabelled volume', ['two-data:/data', 'two-data:/data:rw,z']],
     ['own-disk', 'unknown', 'a volume from the shell', ['two-data:/data', `\${DISK:-./two}:/data`]],
     ['own-disk', 'unknown', 'replicas from the shell', ['hostname: two', 'hostname: two\n    deploy: {replicas: $COUNT}']],
     ['own-disk', 'unknown', 'a directory from the shell', ['=/data/ra', '=$DIR']],
@@ -352,7 +357,7 @@ table(
   'state in memory in Compose',
   'delta-crdt',
   replicas,
-  ['nodes-connect', 'shared-cookie', 'never-all-stopped'],
+  ['time-to-sync'],
   [
     ['nodes-connect', 'not-met', 'no query', ['CLUSTER_DNS', 'OTHER']],
     ['nodes-connect', 'unknown', 'another name', ['DNS=web', 'DNS=db']],
@@ -374,7 +379,7 @@ const stack = `Resources:
           Image: shop:1
 `;
 
-test('an example for ECS is a key of the container’s definition, and meets its requirement there', async (t) => {
+test('an example for ECS is a key of the container’s definition, and ends the contradiction there', async (t) => {
   const forms = [
     [task, '"image"', (text: string) => `${text}, `],
     [{ 'ecs/stack.yaml': stack }, 'Image:', (text: string) => text.replaceAll('\n', '\n          ')],
@@ -387,7 +392,7 @@ test('an example for ECS is a key of the container’s definition, and meets its
     assert.match(before.result('own-disk').reason, /does not boot/);
     assert.match(cookie + disk, files === task ? /secrets.*valueFrom.*environment/s : /Secrets.*ValueFrom.*Environment/s);
     const after = await codeIn(t, edited({ ...base, ...files }, [[key, placed(cookie) + placed(disk) + key]]), 'ra');
-    assert.equal(after.result('shared-cookie').status, 'met', key);
+    assert.equal(after.result('shared-cookie').status, 'unknown', key);
     assert.doesNotMatch(after.result('own-disk').reason, /does not boot/);
   }
 });
@@ -404,23 +409,120 @@ for (const platform of ['hosts', undefined] as const)
       `${option} on ${platform ?? 'a platform that is not known'}`,
       option,
       { [script]: named('shop@$(hostname -i)') },
-      [],
+      option === 'ra' ? ['own-disk', 'member-list', 'nodes-connect', 'rollout-waits'] : ['nodes-connect', 'old-meets-new', 'time-to-sync'],
       [
         option === 'ra'
           ? ['stable-name', 'not-met', 'the version in the name', ['"shop@', '"shop-$RELEASE_VSN@']]
           : ['old-meets-new', 'not-met', 'the version in the name', ['"shop@', '"shop-$RELEASE_VSN@']],
-        ['shared-cookie', 'met', 'a cookie in the script', ['export RELEASE_NODE', 'export RELEASE_COOKIE=abc\nexport RELEASE_NODE']],
+        ['shared-cookie', 'unknown', 'a cookie in the script', ['export RELEASE_NODE', 'export RELEASE_COOKIE=abc\nexport RELEASE_NODE']],
       ],
       platform,
     );
 
-test('the wizard’s own manifests meet every requirement, with or without a Dockerfile', async (t) => {
+test('only the wizard’s own files are met, while nobody edits them and no other file can override them', async (t) => {
   const { Dockerfile: _image, ...bare } = base;
-  for (const files of [base, bare])
-    for (const option of ['libcluster', 'delta-crdt', 'ra', 'khepri', 'mnesia'] as const) {
-      const { requirements = [] } = await codeIn(t, files, option, 'kubernetes');
-      assert.deepEqual([requirements.length > 0, requirements.filter(({ status }) => status !== 'met')], [true, []], option);
-    }
+  const metIn = async (files: Files, option: OptionId = 'ra') => {
+    const { requirements = [] } = await codeIn(t, files, option, 'kubernetes');
+    return requirements.flatMap(({ id, status }) => (status === 'met' ? id : []));
+  };
+  for (const option of ['libcluster', 'delta-crdt', 'ra', 'khepri', 'mnesia'] as const)
+    assert.deepEqual(await metIn(bare, option), requirementsByOption[option], option);
+  assert.deepEqual(await metIn(base), ['members-keep-running', 'one-at-a-time']);
+  const written = {
+    ...bare,
+    ...Object.fromEntries((await codeIn(t, bare, 'ra', 'kubernetes')).files.map(({ path, text }) => [path, text])),
+  };
+  assert.deepEqual(await metIn(written), requirementsByOption.ra);
+  assert.deepEqual(await metIn(edited(written, [['image: shop', 'image: shop:2']])), []);
+  assert.deepEqual(await metIn({ ...written, 'k8s/kustomization.yaml': 'resources: [shop.yaml]\n' }), []);
+});
+
+/** The statuses in the JSON of the default cart, or of Raft. */
+async function jsonIn(cwd: string, design: 'cart' | 'raft') {
+  const flags = design === 'cart' ? ['--kind', 'cart'] : ['--kind', 'inventory', '--option', 'ra'];
+  const { stdout } = await netsplit(['decide', ...flags, '--format', 'json'], { cwd });
+  const results: RequirementResult[] = JSON.parse(stdout).deployment;
+  return Object.assign((id: RequirementId) => results.find((one) => one.id === id) ?? assert.fail(id), { stdout, results });
+}
+
+test('what the change introduces is not met, unless a deployment file supplies it', async (t) => {
+  const render = (variables: string) => ({ ...base, 'render.yaml': `services:\n  - type: web\n    envVars: [${variables}]\n` });
+  const cwd = directory(t, render(''));
+  const raft = await jsonIn(cwd, 'raft');
+  assert.deepEqual(
+    raft.results.slice(0, 4).map(({ id, status, need, check }) => [id, status, need, check]),
+    [
+      ['own-disk', 'not-met', 'boot', undefined],
+      ['member-list', 'not-met', 'boot', undefined],
+      ['nodes-connect', 'not-met', 'change', undefined],
+      ['rollout-waits', 'not-met', 'change', undefined],
+    ],
+  );
+  assert.doesNotMatch(JSON.stringify(raft.results), /wall_clock|publishNotReadyAddresses|Kubernetes|fly /);
+  const cart = await jsonIn(cwd, 'cart');
+  assert.deepEqual([cart('nodes-connect').status, cart('time-to-sync').status], ['not-met', 'not-met']);
+  assert.match(cart('time-to-sync').action, /`Shop\.Cart\.ready\?\(\)`/);
+  const supplied = await jsonIn(directory(t, render('{key: RA_DATA_DIR, value: /data}')), 'raft');
+  assert.deepEqual([supplied('own-disk').status, supplied('member-list').status], ['unknown', 'not-met']);
+
+  // Once the code is in the project, a secret store may have its variables.
+  await netsplit(['decide', '--kind', 'inventory', '--option', 'ra', '--code', '.', '--apply'], { cwd });
+  assert.match(read(cwd, 'lib/shop/startup_probe.ex'), /def check!/);
+  assert.deepEqual([...new Set((await jsonIn(cwd, 'raft')).results.map(({ status }) => status))], ['unknown']);
+});
+
+test('a lone Compose service is one node, unless it is for development or Kamal deploys the release', async (t) => {
+  const lone = { ...base, 'compose.yaml': 'services:\n  web:\n    build: .\n' };
+  const { status, reason, place } = (await jsonIn(directory(t, lone), 'cart'))('never-all-stopped');
+  assert.deepEqual([status, place?.path], ['not-met', 'compose.yaml']);
+  assert.match(reason, /one container, which is one node/);
+  for (const files of [
+    edited(lone, [['build: .', 'build: .\n    command: mix phx.server']]),
+    { ...lone, 'config/deploy.yml': 'service: shop\nservers: [10.0.0.1]\n' },
+  ])
+    assert.equal((await codeIn(t, files, 'delta-crdt')).result('never-all-stopped').status, 'unknown');
+});
+
+test('the image’s id in a name is reported on any branch', async (t) => {
+  const branching = (lines: string) => ({ ...base, 'fly.toml': 'app = "shop"\n', [script]: `if [ "$MODE" = on ]; then\n${lines}fi\n` });
+  for (const [lines, status] of [
+    [named(`shop-\${FLY_IMAGE_REF##*-}@$FLY_PRIVATE_IP`), 'not-met'],
+    [`id=\${FLY_IMAGE_REF##*-}\n${named('shop-$id@$FLY_PRIVATE_IP')}`, 'not-met'],
+    [`id=\${FLY_IMAGE_REF##*-}\n# RELEASE_NODE=shop-$id\n${named('shop@$FLY_PRIVATE_IP')}`, 'unknown'],
+  ] as const) {
+    const result = (await jsonIn(directory(t, branching(`${ipv6}${lines}`)), 'cart'))('old-meets-new');
+    assert.equal(result.status, status, lines);
+    if (status === 'not-met') assert.match(JSON.stringify(result), /FLY_IMAGE_REF.*RELEASE_NODE=\\"shop@\$\{FLY_PRIVATE_IP/);
+  }
+});
+
+test('advice covers the autoscaler, and the Machines that a mount replaces', async (t) => {
+  const keda = 'apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nspec: {scaleTargetRef: {name: shop}, maxReplicaCount: 2}\n';
+  const scaled = await codeIn(t, { ...base, ...deployment, 'k8s/scale.yaml': keda }, 'ra');
+  const exampleOf = (id: RequirementId) => parse(scaled.result(id).examples?.find(({ path }) => path === 'k8s/scale.yaml')?.text ?? '');
+  assert.deepEqual(exampleOf('stable-name'), { spec: { scaleTargetRef: { kind: 'StatefulSet' } } });
+  assert.deepEqual(exampleOf('members-keep-running'), { spec: { minReplicaCount: 3, maxReplicaCount: 3 } });
+  const adviceWith = async (toml: string) => (await codeIn(t, { ...base, 'fly.toml': toml }, 'ra')).result('member-list').advice ?? '';
+  assert.match(await adviceWith('app = "shop"\n'), /replaces the Machines.*Deploy first.*then set it/);
+  assert.doesNotMatch(await adviceWith(flyToml), /replaces/);
+});
+
+test('`--code` prints the decision, the files and the list in few words, with the user’s command', async (t) => {
+  for (const [flags, most] of [
+    ['--kind cart', 450],
+    ['--kind inventory --option ra', 600],
+  ] as const) {
+    const args = ['decide', ...flags.split(' '), '--code', '.', '--apply'];
+    const { stdout, stderr } = await netsplit(args, { cwd: directory(t, base), env: { NETSPLIT_UNDER_MIX: '1' } });
+    assert.ok(`${stdout}${stderr}`.split(/\s+/).length <= most, stdout + stderr);
+    assert.match(stdout, /^Decision: .*\n\nCost in a partition: /);
+    assert.doesNotMatch(stdout, /defmodule|Steps/);
+    assert.match(
+      stderr,
+      /^Wrote \d files[\s\S]*^Before you deploy\n[\s\S]*"\$\(mix netsplit doctor --probe\)" \| mix netsplit doctor -`\.\n$/m,
+    );
+    assert.doesNotMatch(stderr, /`netsplit /);
+  }
 });
 
 test('exactly the code that needs connected nodes has requirements', async (t) => {
@@ -461,7 +563,7 @@ test('an application of an umbrella is judged by the umbrella’s release', asyn
     'apps/shop/mix.exs': base['mix.exs']?.replace('app: :shop,', '$& config_path: "../../config/config.exs",') ?? '',
   });
   const { stdout } = await netsplit(['decide', '--kind', 'cluster'], { cwd: `${cwd}/apps/shop` });
-  assert.match(stdout, /Met: All nodes share a cookie.*`\.\.\/\.\.\/mix\.exs:3`/);
+  assert.match(stdout, /Check that all nodes have one cookie/);
 });
 
 test('the terminal, the JSON and the saved decision have the list, also in a second run', async (t) => {
@@ -473,7 +575,7 @@ test('the terminal, the JSON and the saved decision have the list, also in a sec
     ]),
   );
   const decide = (...flags: string[]) => netsplit(['decide', '--kind', 'state', '--name', 'Tally', '--option', 'ra', ...flags], { cwd });
-  const order = /Not met\W+A deploy waits[\s\S]*Unknown\W[\s\S]*Met\W+The nodes find each other \(`config\/runtime\.exs:\d+`\)/;
+  const order = /Before you deploy[\s\S]*\n- .*Add a `startupProbe`[\s\S]*What to check[\s\S]*Once it runs[\s\S]*doctor --probe/;
   assert.match((await decide()).stdout, order);
   const { deployment: results, remainingSteps } = JSON.parse((await decide('--format', 'json', '--write')).stdout);
   assert.deepEqual([results[0].id, results[0].status, remainingSteps[0]], ['rollout-waits', 'not-met', 'Run `mix deps.get`.']);
@@ -481,7 +583,7 @@ test('the terminal, the JSON and the saved decision have the list, also in a sec
   for (const run of ['first', 'second']) {
     const { stderr } = await decide('--code', '.', '--apply');
     assert.match(stderr, order, run);
-    assert.match(stderr, /^1\. Run `mix deps\.get`[\s\S]*^\d\. Before you deploy[\s\S]*^\d\. Check each unknown.*\n\d\. .*form\(\)/m, run);
+    assert.match(stderr, /^1\. Run `mix deps\.get`[\s\S]*^Once it runs:\n- .*form\(\)/m, run);
   }
 });
 
@@ -494,13 +596,12 @@ const withLibcluster: Edit[] = [
 test('a probe is advised only with the settings that let all members restart', async (t) => {
   const adviceFor = async (files: Files) => (await codeIn(t, files, 'ra')).result('rollout-waits').advice ?? '';
   const noProbe = edited({ ...base, ...statefulSet }, [['startupProbe', 'livenessProbe']]);
-  assert.match(await adviceFor(noProbe), /^Add this probe/);
+  assert.match(await adviceFor(noProbe), /^Add a `startupProbe`[^.]*\.StartupProbe\.check!\(\)`\.$/);
   const ordered = edited(noProbe, [
     ['podManagementPolicy: Parallel', ''],
     ['publishNotReadyAddresses: true', ''],
   ]);
-  assert.match(await adviceFor(ordered), /publishNotReadyAddresses: true.*`peers`.*Parallel.*--cascade=orphan.*Add this probe/);
-  assert.match(await adviceFor(base), /publishNotReadyAddresses: true.*Parallel.*health check/);
+  assert.match(await adviceFor(ordered), /startupProbe.*First set `publishNotReadyAddresses: true.*`peers`.*Parallel.*--cascade=orphan/);
 });
 
 test('no example renames a node blindly, or copies a Compose service', async (t) => {
@@ -510,7 +611,7 @@ test('no example renames a node blindly, or copies a Compose service', async (t)
     [],
   );
   assert.match(unknown.result('stable-name').advice ?? '', /Change discovery/);
-  assert.match(unknown.result('member-list').reason, /raises at boot/);
+  assert.match(unknown.result('member-list').reason, /does not boot/);
   const lone = 'services:\n  shop:\n    build: .\n    ports: ["4000:4000"]\n  worker:\n    build: .\n    deploy: {replicas: 0}\n';
   const { status, advice = '', examples } = (await codeIn(t, { ...base, 'compose.yaml': lone }, 'delta-crdt')).result('never-all-stopped');
   assert.deepEqual([status, examples], ['not-met', []]);
@@ -526,7 +627,7 @@ test('a step says what FLAME runners must skip', async (t) => {
 
 test('the settings for development in releases.exs are not judged', async (t) => {
   const code = await codeIn(t, { ...base, ...configOf('config :shop, a: 1', 'config/releases.exs') }, 'libcluster');
-  assert.match(code.result('nodes-connect').reason, /^Discovery needs `CLUSTER_DNS`, a `RELEASE_NODE`.*this discovery connects no nodes/);
+  assert.match(code.result('nodes-connect').action, /^Set `CLUSTER_DNS` .*`RELEASE_NODE`/);
 });
 
 test('only a list of the cluster becomes the members', async (t) => {
@@ -551,8 +652,8 @@ if System.get_env("IN_CLUSTER") do
   config :libcluster, topologies: [pods: [strategy: Cluster.Strategy.Kubernetes.DNS, config: [service: "peers", application_name: "shop"]]]
 end`);
   const code = await codeIn(t, edited({ ...base, ...deployment, ...config }, withLibcluster), 'libcluster');
-  const { status, place, reason } = code.result('nodes-connect');
-  assert.deepEqual([status, place?.line], ['unknown', 6], reason);
+  const { status, reason } = code.result('nodes-connect');
+  assert.deepEqual([status, /Gossip|multicast/.test(reason)], ['unknown', false], reason);
 });
 
 test('a workload counts if discovery selects its pods, and a step names a file that does not count', async (t) => {
@@ -567,7 +668,11 @@ test('a workload counts if discovery selects its pods, and a step names a file t
     ),
   });
   assert.equal((await codeIn(t, files('site'), 'delta-crdt')).result('never-all-stopped').status, 'not-met');
-  const untied = await codeIn(t, { ...files('other'), 'config/deploy.yml': 'service: shop\nservers: [10.0.0.1]\n' }, 'delta-crdt');
+  const untied = await codeIn(
+    t,
+    { ...files('other'), '.terraform.lock.hcl': 'provider "aws" {}\n', 'config/deploy.yml': 'service: shop\nservers: [10.0.0.1]\n' },
+    'delta-crdt',
+  );
   assert.equal(untied.result('never-all-stopped').status, 'unknown');
-  assert.match(stepsOf(untied).join('\n'), /may be in `config\/deploy\.yml` and `k8s\/app\.yaml`/);
+  assert.deepEqual(untied.unusedPaths, ['config/deploy.yml', 'k8s/app.yaml']);
 });

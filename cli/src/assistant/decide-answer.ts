@@ -3,7 +3,7 @@ import { codeSpan, fencedCodeLines, languageOf, numberedList } from '../../../co
 import { childrenToStartText } from '../../../design/code/code';
 import { isUnedited } from '../../../design/code/deployment/stamp';
 import { dependencyText } from '../../../design/code/mix-file';
-import { remainingSteps } from '../../../design/code/steps';
+import { nextSteps } from '../../../design/code/steps';
 import type { GeneratedCode } from '../../../design/code/types';
 import { optionFor, useCaseOf } from '../../../design/decide/decide';
 import type { OptionId } from '../../../design/decide/ids';
@@ -11,7 +11,7 @@ import { kinds } from '../../../design/decide/kinds/index';
 import { minFitScore, needsNewService } from '../../../design/decide/rank';
 import type { ConsideredOption } from '../../../design/decide/types';
 import { manualEditLines } from '../../../design/show/code';
-import { requirementLines, requirementsTitle } from '../../../design/show/deployment';
+import { checklistLines, checklistOf, checklistTitle } from '../../../design/show/deployment';
 import type { Report } from '../../../design/show/report';
 
 /** If the selected option needs a service that the user does not run, names the best option that needs none. */
@@ -28,10 +28,11 @@ export function newServiceLines({ decision, selected }: Report): readonly string
 /** Lists the new files and what to add to existing ones. Edited files are not quoted, because a configuration can hold secrets. */
 export function codeMarkdown(code: GeneratedCode): string {
   if (code.refused) return code.refused;
-  const requirements = code.requirements ? [`${requirementsTitle}:`, ...requirementLines(code)] : [];
-  const steps = numberedList([childrenToStartText(code) ?? [], remainingSteps(code, { howToAnswer: ' (`platform`)' })].flat());
+  const list = checklistLines(checklistOf(code));
+  const requirements = list.length > 0 ? [`${checklistTitle}:`, ...list] : [];
+  const steps = numberedList([childrenToStartText(code) ?? [], nextSteps(code, ' (`platform`)')].flat());
   if (code.files.length === 0 && !code.manual)
-    return [`No files were generated. ${code.none ?? ''}`.trimEnd(), ...requirements, ...steps].join('\n').trimEnd();
+    return [`No files were generated. ${code.none ?? ''}`.trimEnd(), ...steps, ...requirements].join('\n').trimEnd();
   const block = (title: string, path: string, text: string) => [`${title} ${codeSpan(path)}:`, ...fencedCodeLines(languageOf(path), text)];
   const settingsPaths = code.configuration.map(({ path }) => path);
   return [
@@ -41,7 +42,7 @@ export function codeMarkdown(code: GeneratedCode): string {
     ...code.configuration.flatMap(({ path, text }) => block('Add to', path, text)),
     ...(code.dependencies.length > 0 ? block('Add to `deps` in', 'mix.exs', code.dependencies.map(dependencyText).join(',\n')) : []),
     ...manualEditLines(code),
-    ...requirements,
     ...steps,
+    ...requirements,
   ].join('\n');
 }

@@ -11,8 +11,8 @@ import { kindHint } from '../../../design/decide/kind-search';
 import { situationFromProject } from '../../../design/decide/project';
 import { allQuestions, nameField, optionError, parseAnswer, unknownAnswer } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
-import { answerMarkdown } from '../../../design/show/answer';
-import { requirementHeadlines, requirementsTitle } from '../../../design/show/deployment';
+import { answerMarkdown, briefMarkdown } from '../../../design/show/answer';
+import { checklistOf, checklistText, checklistTitle } from '../../../design/show/deployment';
 import { decisionRecord, documentMarkdown, partMarkdown } from '../../../design/show/document';
 import { format1Json } from '../../../design/show/format1-json';
 import { reopen } from '../../../design/show/reopen';
@@ -106,7 +106,9 @@ async function run(parsed: ParsedArguments, host: Host): Promise<ExitStatus> {
   if (directory !== undefined) rejectOptionsWithoutCode(reports);
   if (knowledgeBase) saveDecisions(knowledgeBase, [first, ...others], design, project, host);
   const format = chosenFormat ?? defaultFormatFor(given);
-  if (chosenFormat || !knowledgeBase) host.stdout.write(renderReports([first, ...others], design, format, host));
+  const isBrief = format === 'text' && directory !== undefined;
+  if (chosenFormat || !knowledgeBase)
+    host.stdout.write(isBrief ? renderBriefs(reports, host) : renderReports([first, ...others], design, format, host));
   if (format === 'text' && (chosenFormat || !knowledgeBase) && directory === undefined) printRequirements(reports, host);
   if (given && !knowledgeBase) noteOpenQuestions(reports, design, host);
   noteIrrelevantAnswers(given, set, host);
@@ -150,15 +152,14 @@ function noteInputProblems(design: Format1 | undefined, reports: readonly Return
 function printRequirements(reports: readonly Report[], host: Host): void {
   for (const { code, verbatim } of reports) {
     if (!code.requirements || verbatim !== undefined) continue;
-    const lines = [
-      `\n**${requirementsTitle}**`,
-      '',
-      ...requirementHeadlines(code).map((line) => `- ${line}`),
-      '',
-      '`--format markdown` says why, and what to do.\n',
-    ];
-    host.stdout.write(markdownForTerminal(printableLines(lines.join('\n')), coloursFor(host.stdout, host.env)));
+    const list = withMixPrefix(printableLines(checklistText(checklistOf({ ...code, notes: [] }), true)), host.env);
+    host.stdout.write(`\n${coloursFor(host.stdout, host.env).bold(checklistTitle)}\n${list}\n\n\`--format markdown\` says why, and how.\n`);
   }
+}
+
+function renderBriefs(reports: readonly Report[], { stdout, env }: Host): string {
+  const text = `${reports.map(briefMarkdown).join('\n')}\n\`--format markdown\` has the plan, with its reasons and examples.\n`;
+  return markdownForTerminal(printableLines(text), coloursFor(stdout, env));
 }
 
 function rejectOptionsWithoutCode(reports: readonly Report[]): void {

@@ -4,20 +4,20 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
-import { countWithNoun, lowercaseFirst } from '../../../core/text/words';
+import { countWithNoun } from '../../../core/text/words';
 import { type Change, type Changes, changesFor, conflictIn } from '../../../design/code/changes';
 import { childrenToStartText } from '../../../design/code/code';
 import { dependencyText } from '../../../design/code/mix-file';
-import { remainingSteps } from '../../../design/code/steps';
+import { nextSteps } from '../../../design/code/steps';
 import type { CodeFile, GeneratedCode } from '../../../design/code/types';
-import { requirementsText, requirementsTitle } from '../../../design/show/deployment';
+import { checklistOf, checklistText, checklistTitle } from '../../../design/show/deployment';
 import { disk, reasonOf } from '../../../host/disk';
 import { isWithin, selfAndAncestors } from '../../../host/paths';
 import { Failure } from '../failure';
 import { resolveWriteTarget, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
-import { printableLines } from '../terminal/text';
+import { printableLines, withMixPrefix } from '../terminal/text';
 import { checkedCode, type LazyWorkspace } from './mix-project';
 
 /**
@@ -43,30 +43,24 @@ export async function writeCode(
   const conflict = conflictIn(changes);
   const created = conflict ? [] : [...changes.created, ...changes.edited.filter((file) => own.has(file.path))];
   if (apply && conflict) throw new Failure(`nothing was written: ${conflict}`);
-  const steps = remainingSteps(await checkedCode(code, root, workspace), {
-    howToAnswer: ' with `--set platform=kubernetes`, `fly` or `hosts`',
-  });
+  const checked = await checkedCode(code, root, workspace);
   writeAll([...created, ...(apply ? edited : [])], root, host);
   for (const file of created) own.add(file.path);
 
+  const say = (...lines: readonly string[]) => host.stderr.write(`\n${withMixPrefix(printableLines(lines.join('\n')), host.env)}\n`);
   const listed = (files: readonly CodeFile[]) => files.map((file) => `${shown(file)}: ${file.what}`);
-  const none = `wrote no files. ${code.none ?? ''}`.trimEnd();
+  const none = `Wrote no files. ${code.none ?? ''}`.trimEnd();
   const start = apply && edited.length > 0 ? undefined : childrenToStartText(code);
-  host.note(
-    [
-      code.files.length === 0 ? none : `wrote ${countWithNoun(created.length, 'file')}.`,
-      ...listed(created),
-      ...(start ? [start] : []),
-    ].join('\n'),
-  );
-  if (apply && edited.length > 0) host.note([`changed ${countWithNoun(edited.length, 'file')}.`, ...listed(edited)].join('\n'));
+  say(code.files.length === 0 ? none : `Wrote ${countWithNoun(created.length, 'file')}.`, ...listed(created), ...(start ? [start] : []));
+  if (apply && edited.length > 0) say(`Changed ${countWithNoun(edited.length, 'file')}.`, ...listed(edited));
+  if (apply && differing.length > 0) say(`Kept your version of ${differing.map(shown).join(', ')}.`);
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
-    host.note(`add to \`deps\` in mix.exs:\n${code.dependencies.map(dependencyText).join(',\n')}`);
-  for (const edit of code.manual ?? [])
-    host.note(printableLines(`change ${shown(edit)} by hand. ${edit.what}\n${edit.text.trimEnd().replace(/^(?=.)/gm, '  ')}`));
-  if (code.requirements) host.note(printableLines(`${lowercaseFirst(requirementsTitle)}:\n${requirementsText(code)}`));
-  if (steps.length > 0) host.note(`remaining steps:\n${steps.map((step, index) => `${index + 1}. ${step}`).join('\n')}`);
-  if (apply && differing.length > 0) host.note(`kept your version of ${differing.map(shown).join(', ')}.`);
+    say('Add to `deps` in mix.exs:', code.dependencies.map(dependencyText).join(',\n'));
+  for (const edit of code.manual ?? []) say(`Change ${shown(edit)} by hand. ${edit.what}`, edit.text.trimEnd().replace(/^(?=.)/gm, '  '));
+  const steps = nextSteps(checked, ' with `--set platform=kubernetes`, `fly` or `hosts`');
+  if (steps.length > 0) say('Next steps', ...steps.map((step, index) => `${index + 1}. ${step}`));
+  const list = checklistOf(checked);
+  if (list.length > 0) say(checklistTitle, checklistText(list));
   if (apply || edited.length + differing.length === 0) return;
 
   // Neither `patch` nor git accepts a path with `..`, so make the paths relative to a folder that contains all files.

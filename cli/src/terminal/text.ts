@@ -47,7 +47,7 @@ export const shellQuote = (word: string): string => (/^[\w=/.,:@-]+$/.test(word)
 
 /** Under `mix netsplit`, prefixes the commands in the text with `mix`, because `netsplit` may not be on the PATH. */
 export const withMixPrefix = (text: string, env: Readonly<Record<string, string | undefined>>): string =>
-  env.NETSPLIT_UNDER_MIX ? text.replace(/(?<=`)netsplit [a-z]|(?<=: )netsplit decide /g, 'mix $&') : text;
+  env.NETSPLIT_UNDER_MIX ? text.replace(/(?<=`|\$\(|\| )netsplit [a-z]|(?<=: )netsplit decide /g, 'mix $&') : text;
 
 /** Colours the headings and code blocks of Markdown. All other lines are passed through `prose`. */
 export function highlightMarkdown(markdown: string, colours: Colours, prose: (line: string) => string = (line) => line): string {

@@ -5,11 +5,11 @@ import { countWithNoun, joinWithAnd } from '../../../core/text/words';
 import { changesFor, conflictIn } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
 import { withOutlook } from '../../../design/code/outlook';
-import { remainingSteps } from '../../../design/code/steps';
+import { nextSteps } from '../../../design/code/steps';
 import type { GeneratedCode, ProjectFacts } from '../../../design/code/types';
 import type { Decision } from '../../../design/decide/types';
 import { manualEditLines } from '../../../design/show/code';
-import { requirementLines, requirementsTitle } from '../../../design/show/deployment';
+import { checklistLines, checklistOf, checklistTitle } from '../../../design/show/deployment';
 import { section } from '../../../design/show/evaluation';
 import { reportOf } from '../../../design/show/report';
 import { type TrialSubject, trialSubjectOf } from '../../webview/design/trial-state';
@@ -62,18 +62,20 @@ export async function previewGeneratedFiles(
   const unlisted = project.files.has('mix.exs') ? [] : code.dependencies;
   const hasMixFile = project.files.has('mix.exs');
   const judged = hasMixFile ? await judgedIn(folder, code, [...created, ...edited]) : code;
-  const checked = first && hasMixFile ? withOutlook(judged, await outlookIn(folder, [...created, ...edited])) : judged;
+  const checked = first && hasMixFile ? withOutlook(judged, await outlookIn(folder, [...created, ...edited]), true) : judged;
+  const checklist = checklistOf(checked, true);
   const remaining = [
     ...(differing.length > 0 ? [`Your version of ${paths(differing)} was kept. Compare it with the wizard’s.`] : []),
     ...(unlisted.length > 0 ? [`Add ${unlisted.map(dependencyText).join(', ')} to your dependencies.`] : []),
-    ...remainingSteps(checked, { local: hasMixFile ? localRunSteps(code) : [] }),
+    ...nextSteps(checked),
+    ...(hasMixFile ? localRunSteps(code) : []),
   ];
   const edits = [...created.map((file) => ({ ...file, before: undefined })), ...edited];
   const steps = joinLines([
     ...section(1, 'Next steps', [proseMarkdown([selected.sentence, first ? [] : (code.none ?? [])].flat().join(' ')), '']),
     ...section(2, 'Remaining steps', numberedList(remaining.map(proseMarkdown))),
     ...section(2, 'Change by hand', manualEditLines(code)),
-    ...section(2, requirementsTitle, requirementLines(checked)),
+    ...section(2, checklistTitle, checklistLines(checklist)),
     ...section(2, 'Implementation', numberedList(selected.steps.map(proseMarkdown))),
     ...section(2, 'Files', bullets(code.files.map(({ path, what }) => `${codeSpan(shown(path))}: ${proseMarkdown(what)}`))),
   ]);
@@ -99,7 +101,7 @@ export async function previewGeneratedFiles(
     title: `Create the files for ${code.module}`,
     caveats: left ? [left.trim()] : [],
     steps: remaining,
-    requirements: checked.requirements ?? [],
+    checklist,
     files: edits.map(({ path, before, text }) => ({ uri: uriOf(path), before, text })),
     saves: true,
     again: 'Create the files',

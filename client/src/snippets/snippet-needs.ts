@@ -159,7 +159,7 @@ async function preview(offer: Offer): Promise<Outcome | undefined> {
     if (await hasDecodingErrors(Uri.joinPath(folder, path), before))
       return { done: false, text: `Nothing was added: ${path} is not UTF-8. Save it as UTF-8.` };
   const edits = [...changes.created.map((file) => ({ ...file, before: undefined })), ...changes.edited];
-  const { notes } = edits.length > 0 ? withOutlook({ notes: offer.notes }, await outlookIn(folder, edits)) : offer;
+  const { notes } = edits.length > 0 ? withOutlook({ notes: offer.notes }, await outlookIn(folder, edits), true) : offer;
   const steps = [...notes, ...changes.differing.map(({ path }) => `Kept your version of ${path}.`)];
   if (document.isUntitled) steps.push('Save the snippet in the project.');
   const page = joinLines(section(1, 'Next steps', bullets(steps.map(proseMarkdown))));

@@ -28,7 +28,7 @@ export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
     ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes]) : nothing}
     ${
       requirements.length > 0
-        ? html`<p>The deployment must meet these requirements. The preview of the files checks each against your project.</p>
+        ? html`<p>The deployment must meet these requirements. The preview of the files says what to do before you deploy.</p>
             ${bullets(requirements.map(({ requirement }) => requirement))}`
         : nothing
     }

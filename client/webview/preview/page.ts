@@ -3,8 +3,7 @@ import { structuredPatch } from 'diff';
 import { pageDocument, proseToHtml, sharedPageCss } from '../../../core/picture/look';
 import { escapeXml } from '../../../core/text/svg';
 import { countWithNoun } from '../../../core/text/words';
-import type { RequirementResult } from '../../../design/code/requirements/types';
-import { detailsOf, exampleTitleOf, headlineOf, requirementsTitle } from '../../../design/show/deployment';
+import { type Checklist, type ChecklistItem, checklistTitle, exampleTitleOf } from '../../../design/show/deployment';
 import { tokensOf } from '../tokens';
 import tokensStyle from '../tokens.css';
 import style from './preview.css';
@@ -17,7 +16,7 @@ export interface PreviewText {
   readonly caveats: readonly string[];
   /** What to do after applying, in order. */
   readonly steps?: readonly string[];
-  readonly requirements?: readonly RequirementResult[];
+  readonly checklist?: Checklist;
   /** Whether applying also saves the files. */
   readonly saves: boolean;
 }
@@ -38,7 +37,7 @@ scrollTo(0, api.getState()?.top ?? 0);
 onscroll = () => api.setState({ top: scrollY });`;
 
 export function previewPage(
-  { title, caveats, steps = [], requirements = [], saves }: PreviewText,
+  { title, caveats, steps = [], checklist = [], saves }: PreviewText,
   files: readonly PreviewFile[],
   nonce: string,
 ): string {
@@ -58,7 +57,7 @@ export function previewPage(
 ${caveat && `<div class="callout caution" role="note" tabindex="0">${caveat}</div>`}
 <div class="actions"><button id="apply">Apply <kbd>Ctrl+Enter</kbd></button><button id="discard">Discard <kbd>Esc</kbd></button>
 <span class="quiet">${amounts.join(', ')}. ${saves ? 'Apply also saves.' : 'Apply does not save.'}</span></div></header>
-<main>${stepsSection(steps)}${requirementsSection(requirements)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
+<main>${stepsSection(steps)}${checklistSection(checklist)}${ordered.map(fileSection).join('')}</main><script nonce="${nonce}">${script}</script>`,
   });
 }
 
@@ -67,18 +66,18 @@ function stepsSection(steps: readonly string[]): string {
   return items && `<section class="after"><h2>After you apply</h2><ol>${items}</ol></section>`;
 }
 
-/** A requirement takes one line, until it is opened, so that the diffs stay in sight. */
-function requirementsSection(results: readonly RequirementResult[]): string {
-  const items = results.map((result) => {
-    const headline = proseToHtml(headlineOf(result));
-    if (result.status === 'met') return `<p>${headline}</p>`;
-    const examples = (result.examples ?? []).map(
-      ({ path, text }) => `<p>${proseToHtml(exampleTitleOf(path))}</p><pre><code>${escapeXml(text.trimEnd())}</code></pre>`,
-    );
-    const details = `<p>${proseToHtml(detailsOf(result).join(' '))}</p>${examples.join('')}`;
-    return `<details><summary>${headline}</summary>${details}</details>`;
-  });
-  return items.length > 0 ? `<section class="after"><h2>${requirementsTitle}</h2>${items.join('')}</section>` : '';
+function checklistSection(list: Checklist): string {
+  const groups = list.map(({ title, items }) => `<h3>${title}</h3>${items.map(checklistItem).join('')}`).join('');
+  return groups && `<section class="after"><h2>${checklistTitle}</h2>${groups}</section>`;
+}
+
+/** An item takes one line, until it is opened, so that the diffs stay in sight. */
+function checklistItem({ line, details = '', examples = [] }: ChecklistItem): string {
+  if (!details && examples.length === 0) return `<ul><li>${proseToHtml(line)}</li></ul>`;
+  const listings = examples.map(
+    ({ path, text }) => `<p>${proseToHtml(exampleTitleOf(path))}</p><pre><code>${escapeXml(text.trimEnd())}</code></pre>`,
+  );
+  return `<details><summary>${proseToHtml(line)}</summary><p>${proseToHtml(details)}</p>${listings.join('')}</details>`;
 }
 
 function fileSection({ path, before, text }: PreviewFile): string {

@@ -1,6 +1,7 @@
 /** What the files prove about a node's name and discovery. The checks look for faults; the wizard also needs evidence that a part works. */
 import type { Discovery, NodeIdentity } from '../../libraries/release-setup';
 import { isOneOf } from '../../text/one-of';
+import type { Place } from '../../text/positions';
 import { itemsAt, textAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource, namespaceOf, resourcesOfKind } from '../platforms/kubernetes';
 import { displayText, isEmpty, literalOf, type SymbolicText, unknownPartsIn, withDefaults } from '../platforms/values';
@@ -55,6 +56,19 @@ export function identityOf(node: Node): NodeIdentity {
     base: changes(base) ? 'changing' : isFixed(base) ? 'fixed' : 'unknown',
     host: hostSourceOf(node, host),
   };
+}
+
+/** Follows `FLY_IMAGE_REF` through the script's own variables, whatever the conditions around their assignments. */
+export function imageInNameOf({ script, wrappers }: Node): Place | undefined {
+  const carriers = new Set(['FLY_IMAGE_REF']);
+  for (const { path, text } of [...wrappers, ...(script ? [script] : [])])
+    for (const { 0: line, index: start } of text.matchAll(/^[^#\n]*/gm)) {
+      const [, variable = '', value = ''] = /\b(\w+)=([^@]*)/.exec(line) ?? [];
+      if (![...value.matchAll(/\$\{?(\w+)/g)].some(([, read = '']) => carriers.has(read))) continue;
+      if (variable === 'RELEASE_NODE') return { path, range: { start, end: start + line.length } };
+      carriers.add(variable);
+    }
+  return undefined;
 }
 
 export function unsetVariablesOf(

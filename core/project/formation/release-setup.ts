@@ -19,7 +19,7 @@ import { commandFlagsVariable } from '../platforms/shell';
 import { displayText, literalOf, type SymbolicText, unknownPartsIn, withDefaults } from '../platforms/values';
 import { type Pod, resolvePath, variablesIn } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
-import { isForDevelopment } from './deployed-nodes';
+import { isDevelopmentService, isForDevelopment } from './deployed-nodes';
 import { formationOf, nodesOf, projectDiscoverySites } from './formation';
 import { imageContentsOf } from './image-contents';
 import { selectsOwnPods } from './kubernetes-discovery';
@@ -28,7 +28,7 @@ import { withLegacyFields } from './legacy-setup';
 import type { HostKind } from './model';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
 import { runsOneOffCommand } from './problem';
-import { findsPeers, identityOf, isShownToRun, unsetVariablesOf } from './release-evidence';
+import { findsPeers, identityOf, imageInNameOf, isShownToRun, unsetVariablesOf } from './release-evidence';
 import { hasUnknownVolumes, idleStopOf, ownVolumesOf, rolloutOf } from './release-rollout';
 
 const hostForms: Partial<Record<HostKind, HostForm>> = {
@@ -103,6 +103,12 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     line: lineAt(lineStarts(project.textOf(path) ?? ''), range.start) + 1,
   });
   const [nodes, files, formation] = [nodesOf(project), project.deploymentFiles, formationOf(project)];
+  const leftOut = (formation.deployments[0]?.leftOut ?? []).filter(({ path }) => !/[.-]lock\b/.test(path));
+  const isLoneService = (node: Node) =>
+    node.container?.platform === 'compose' &&
+    !node.container.isSure &&
+    !isDevelopmentService(node) &&
+    !leftOut.some(({ reason }) => reason === 'format');
   const peersOf = ({ environment, container, release }: Node) =>
     nodes.filter(
       (one) =>
@@ -117,6 +123,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     const named = name.value ? (distribution.value === 'none' ? undefined : name.place) : start.variable('RELEASE_NODE')?.place;
     const moded = pathOf(distribution.value && !node.mixStart ? distribution.place : start.variable('RELEASE_DISTRIBUTION')?.place);
     const startedBy = starterOf(project, node);
+    const imageInName = imageInNameOf(node);
     // Doctor fills in the name of the Fly app, but staging has another.
     const isPerApp = /FLY_APP_NAME[^@\n]{0,80}@/.test(project.textOf(name.place?.path ?? '') ?? '');
     // A topology that nothing starts yet counts, since the wizard adds its supervisor.
@@ -160,7 +167,9 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
         .filter(({ deployments }) => deployments.includes(nodes.indexOf(node)))
         .map((one) => ({ id: one.id, text: one.message, place: locate(one.place), ...('confirm' in one && { confirm: one.confirm }) })),
       discovery: dialers.filter(({ finder }) => finder.mechanism !== 'runners').map((dialer) => discoveryOf(node, dialer)),
-      container: containerOf(node),
+      container: isProduction(node) ? containerOf(node) : undefined,
+      loneService: isLoneService(node) ? containerOf(node) : undefined,
+      imageInName: imageInName && locate(imageInName),
     };
   }
 
@@ -187,7 +196,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
 
   function containerOf(node: Node): ReleaseContainer | undefined {
     const { container } = node;
-    if (!container || !isProduction(node)) return undefined;
+    if (!container) return undefined;
     const { platform, environment, place, names, hostname, replicas, pod, service } = container;
     const autoscaler = pod && autoscalerOf(pod.bundle, pod.workload);
     const idleStop = idleStopOf(project, container);
@@ -204,6 +213,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       replicas: replicas?.min ?? (service && !isScaled ? 1 : undefined),
       maxReplicas: replicas?.max,
       autoscalerPlace: autoscaler && locate(autoscaler.place),
+      isKeda: autoscaler !== undefined && kindOfResource(autoscaler) === 'ScaledObject',
       idleStop: idleStop && locate(idleStop),
       rollout: { ...rollout, place: locate(ofRollout) },
       volumes: ownVolumesOf(
@@ -263,15 +273,20 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
   const forCompose = files.filter(({ kind, text }) => kind === 'image' || (kind === 'yaml' && /^services:/m.test(text)));
   const names = [...project.releases, ...project.apps].map(({ name }) => name);
   const services = containersIn(forCompose, names, project.root.slice(project.root.lastIndexOf('/') + 1));
-  const leftOut = formation.deployments[0]?.leftOut ?? [];
   const isTied = nodes.some(isProduction);
   const unused = [
     ...leftOut.filter(({ reason }) => reason === 'format' || (reason === 'unmatched' && !isTied)),
     ...nodes.flatMap(({ container }) => (isTied ? [] : (container?.place ?? []))),
   ];
+  const evaluated = nodes.flatMap(({ container, script }) => [container?.place.path, script?.path]);
+  const mentioned = files.flatMap(({ path, text }) =>
+    evaluated.includes(path) ? [] : (text.replace(/^[ \t]*#.*/gm, '').match(/\b(?:CLUSTER_\w+|POD_NAMESPACE|[A-Z_]+_DIR)\b/g) ?? []),
+  );
   return {
     nodes: nodes.filter(({ container }) => !runsOneOffCommand(container)).map((node) => withLegacyFields(releaseNodeOf(node), node)),
     paths: files.map(({ path }) => relative(path)),
+    imagePaths: files.flatMap(({ kind, path }) => (kind === 'image' ? relative(path) : [])),
+    mentioned: [...new Set(mentioned)],
     unparsedPaths: leftOut.filter(({ reason }) => reason === 'unreadable').map(({ path }) => relative(path)),
     unusedPaths: [...new Set(unused.map(({ path }) => relative(path)))],
     elixirPins: elixirPinsOf(project, nodes).map((pin) => ({ ...pin, path: relative(pin.path) })),

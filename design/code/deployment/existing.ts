@@ -26,7 +26,7 @@ export function nodesOfApp(nodes: readonly ReleaseNode[], app: string | undefine
       !foreign.some((one) => one.container?.path === container?.path && one.container?.line === container?.line));
   return named.length > 0
     ? named
-    : rest.map((node) => (isOpen && !runsApp(node) ? { ...node, container: undefined, isComplete: false } : node));
+    : rest.map((node) => (isOpen && !runsApp(node) ? { ...node, container: undefined, loneService: undefined, isComplete: false } : node));
 }
 
 /** Without a platform, every node counts. */
@@ -43,7 +43,8 @@ export async function deploymentOf(
   const nodes = nodesOfApp(setup.nodes, app, root);
   const script = nodes[0]?.script ?? `${root}rel/env.sh.eex`;
   const start = (await keep(script)) ?? '';
-  for (const path of new Set(nodes.flatMap(({ container }) => container?.path ?? []))) await keep(path);
+  const manifests = nodes.flatMap(({ container }) => [container?.path ?? [], container?.pod?.headless?.path ?? []].flat());
+  for (const path of new Set(manifests)) await keep(path);
   for (const path of new Set(nodes.flatMap((node) => ignorePathsOf(node, root)))) await keep(path);
   const found = new Set(nodes.flatMap(({ container }) => container?.platform ?? []));
   if (/^[^#\n]*\bFLY_[A-Z]/m.test(start)) found.add('fly');

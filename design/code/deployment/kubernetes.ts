@@ -111,6 +111,8 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
   if (!cluster.deployed[0]?.cookie) notes.push(`Create the cookie once: \`${createCookieSecret(name)}\`.`);
   if (isStateful && workload?.kind === 'Deployment')
     notes.push(`Once the StatefulSet runs, delete the Deployment \`${name}\`: applying the one does not remove the other.`);
+  if (isStateful && workload?.kind === 'Deployment' && workload.autoscalerPlace)
+    notes.push(`In ${backtickedName(workload.autoscalerPlace.path)}, set \`kind: StatefulSet\` in \`scaleTargetRef\`.`);
   return { manifests, notes };
 }
 

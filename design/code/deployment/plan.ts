@@ -50,6 +50,7 @@ export interface Plan {
   readonly addsDevelopment: boolean;
   /** Whether the user asked for discovery itself, and not for code that needs it. */
   readonly isRequested: boolean;
+  readonly addsStore: boolean;
 }
 
 const layouts: Readonly<Record<Platform, (cluster: Cluster) => Layout>> = { kubernetes, fly, hosts };
@@ -124,7 +125,7 @@ export function planFor(recipe: Recipe, project: ProjectFacts, answers: Answers,
   const target = platform && { platform, layout: layouts[platform](cluster) };
   const production = productionSettingsFor(cluster, target?.layout, written);
   const settings = withLineBreaks(hasDevelopmentTopology(project, earlier) ? production : withDevelopment(production, app));
-  return { cluster, target, settings, earlier, unsuitable, addsDevelopment: lacksDevelopment && !unsuitable, isRequested };
+  return { cluster, target, settings, earlier, unsuitable, addsDevelopment: lacksDevelopment && !unsuitable, isRequested, addsStore };
 }
 
 const withDevelopment = (production: string, app: string): string => `${production}\n\n${developmentSettings(app)}`;

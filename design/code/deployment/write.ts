@@ -27,27 +27,25 @@ export function withPlannedMembers(text: string, { cluster: { listed, isStable, 
     : text;
 }
 
-/** Adds the notes that concern only production to `steps` too. */
-export function writeDeployment(plan: Plan, install: InstallTarget, steps: string[]): Addition {
+export function writeDeployment(plan: Plan, install: InstallTarget): Addition {
   const { draft, project } = install;
-  const earlier = draft.notes.length;
   const { cluster, target } = plan;
   const runtime = runtimeConfigOf(project);
   const addition = writeDiscovery(plan, runtime, install);
   const text = draft.read(runtime);
   if (text !== undefined && target) draft.edit(runtime, withPlannedMembers(text, plan), 'Lists the members’ node names.');
-  if (cluster.isStable && (target?.platform === 'kubernetes' || project.files.has(probePathOf(cluster.app))))
+  const isAskedFor = plan.addsStore && project.files.has('mix.exs');
+  if (cluster.isStable && (isAskedFor || target?.platform === 'kubernetes' || project.files.has(probePathOf(cluster.app))))
     addProbeModule(cluster.disks, install);
   // If the names that a discovery dials are not known, any name could be the wrong one.
   if (target && (cluster.kept?.dials !== 'unknown' || cluster.isStable)) writeRelease(cluster, target.layout, target.platform, install);
   const elsewhere = target?.platform === 'hosts' ? [] : cluster.facts.composePaths;
-  if (!plan.isRequested && project.files.has('mix.exs')) draft.notes.push(...notesForWorkloads(cluster.disks, elsewhere));
+  if (!plan.isRequested && project.files.has('mix.exs')) draft.note('deploy', ...notesForWorkloads(cluster.disks, elsewhere));
   if (
     addition.configuration.some(({ text }) => text.includes('Cluster.Strategy.Epmd')) &&
     /^(?:[0-2]\.|3\.[0-2]\.|3\.3\.[0-2]$)/.test(project.locked?.libcluster ?? '')
   )
-    draft.notes.push('Update libcluster to 3.3.3 or later. Before that, the `Epmd` strategy does not reconnect.');
-  steps.push(...draft.notes.slice(earlier));
+    draft.note('deploy', 'Update libcluster to 3.3.3 or later. Before that, the `Epmd` strategy does not reconnect.');
   return addition;
 }
 
@@ -106,13 +104,14 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
     }
     // While the user's files name the nodes by address, `DNSCluster` is what connects them.
     const isRemoved = target !== undefined && !cluster.name && removeDnsCluster(install);
-    draft.notes.push(
+    draft.note(
+      'deploy',
       `${problem} libcluster replaces it: remove its ${isRemoved || unsuitable.library === 'other' ? '' : 'child, '}settings and package${isRemoved ? '' : ', once the nodes have their new names'}.`,
     );
   }
   if (!mayAdd && !earlier) return nothing;
   if (!earlier && setsTopologies.test(productionCodeOf(project)))
-    draft.notes.push('Remove your unused `:libcluster` topology, or the new `Cluster.Supervisor` starts it too.');
+    draft.note('deploy', 'Remove your unused `:libcluster` topology, or the new `Cluster.Supervisor` starts it too.');
   draft.edit(
     path,
     earlier ? (draft.read(path) ?? '').replace(earlier, () => settings) : append(text),
@@ -145,11 +144,11 @@ function writeRelease(cluster: Cluster, layout: Layout, platform: Platform, { dr
   if (script) put({ path: facts.script, text: script, what: 'Sets the node up for discovery.' });
   if (script && earlier === undefined) {
     draft.notes.push('If anyone builds on Windows, add `*.sh.eex text eol=lf` to `.gitattributes`.');
-    if (lacksIpv6 && !setsIpv6) draft.notes.push('If the database is on the private network of Fly.io, set `ECTO_IPV6=true`.');
+    if (lacksIpv6 && !setsIpv6) draft.note('deploy', 'If the database is on the private network of Fly.io, set `ECTO_IPV6=true`.');
   }
   for (const manifest of layout.manifests ?? []) put(manifest);
-  draft.notes.push(...(layout.notes ?? []));
+  draft.note('deploy', ...(layout.notes ?? []));
   const written = (layout.manifests ?? []).filter(({ path }) => draft.read(path) !== project.files.get(path));
   if (written.length > 0)
-    draft.notes.push(`When you deploy, apply ${joinWithAnd(written.map(({ path }) => backtickedName(path)))} to the cluster.`);
+    draft.note('deploy', `When you deploy, apply ${joinWithAnd(written.map(({ path }) => backtickedName(path)))} to the cluster.`);
 }

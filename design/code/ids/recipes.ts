@@ -15,7 +15,7 @@ export const recipes: Recipes = {
     ],
     children: ['MyApp.Thing'],
     needs: [],
-    notes: ['In production, give each running node its own `NODE_NUMBER`, from 0 to 1023.'],
+    notes: [{ kind: 'deploy', text: 'In production, give each running node its own `NODE_NUMBER`, from 0 to 1023.' }],
   },
   other: { pieces: [['lib/my_app/schema.ex', schema, 'Gives schemas ids that sort by time.']], needs: ['ecto'] },
 };

@@ -14,7 +14,10 @@ const recipe: Recipe = {
   children: ['MyApp.Thing'],
   needs: ['khepri'],
   notes: [
-    'With several members, call `MyApp.Thing.form()` once on the first member, and `MyApp.Thing.join/1` once on each further member. A store of one member accepts writes only with `khepri_alone: true`.',
+    {
+      kind: 'running',
+      text: 'With several members, call `MyApp.Thing.form()` once on the first member, and `MyApp.Thing.join/1` once on each further member. A store of one member accepts writes only with `khepri_alone: true`.',
+    },
     'If `mix release` reports "Unknown application :erts", as on Elixir 1.19, add this to the release in mix.exs: `steps: [&put_in(&1.applications[:erts], vsn: &1.erts_version, path: :code.lib_dir(:erts), otp_app?: true), :assemble]`.',
   ],
 };

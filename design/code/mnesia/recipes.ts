@@ -20,7 +20,7 @@ const recipe: Recipe = {
   children: ['MyApp.Thing', 'MyApp.Thing.Heal'],
   includedApplications: ['mnesia'],
   notes: [
-    'With several members, call `MyApp.Thing.form()` once when all of them run.',
+    { kind: 'running', text: 'With several members, call `MyApp.Thing.form()` once when all of them run.' },
     '`:mnesia` belongs under `included_applications` in mix.exs, so that it never starts by itself on a node that lost its disk. If a dependency starts Mnesia, `mix release` needs it under `extra_applications`: then start such a node last.',
   ],
   needs: [],

@@ -41,7 +41,7 @@ export function raftRecipe(
     ],
     children: ['MyApp.Thing.Raft'],
     needs: ['ra'],
-    notes: ['With several members, call `MyApp.Thing.Raft.form()` once when all of them run.'],
+    notes: [{ kind: 'running', text: 'With several members, call `MyApp.Thing.Raft.form()` once when all of them run.' }],
   };
   return drill === undefined ? recipe : withDrill(recipe, drill, drillSettings);
 }

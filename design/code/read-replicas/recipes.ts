@@ -19,6 +19,6 @@ export const recipes: Recipes = {
     ],
     children: ['MyApp.Repo.Replica'],
     needs: ['ecto_sql', 'postgrex'],
-    notes: ['Set `REPLICA_DATABASE_URL` in each region.'],
+    notes: [{ kind: 'deploy', text: 'Set `REPLICA_DATABASE_URL` in each region.' }],
   },
 };

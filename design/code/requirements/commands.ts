@@ -1,7 +1,5 @@
 /** Commands that tell what the files do not, for each platform. */
-import type { Subject, Verdict } from './types';
-
-type Check = NonNullable<Verdict['check']>;
+import type { Guide, Subject } from './types';
 
 export const namespaceFlagOf = ({ node }: Subject): string => (node.container?.pod?.namespace ? ` -n ${node.container.pod.namespace}` : '');
 
@@ -18,21 +16,24 @@ export function onNode(subject: Subject, command: string): string {
   if (platform === 'kubernetes') return `kubectl exec POD${namespaceFlagOf(subject)}${container ? ` -c ${container}` : ''} -- ${command}`;
   if (platform === 'compose') return `docker compose exec ${node.container?.name ?? 'SERVICE'} ${command}`;
   if (platform === 'ecs') return `aws ecs execute-command --cluster CLUSTER --task TASK --interactive --command ${quoted}`;
-  return platform === 'fly' ? `fly ssh console -C ${quoted}` : command;
+  return platform === 'fly' ? `fly ssh console --select -C ${quoted}` : command;
+}
+
+/** Runs Elixir code on a running node. `quoted` is that code as a word of the shell. */
+export function rpcOf({ node, needs, platform }: Subject, quoted: string): string {
+  const release = node.executable ?? `${platform === 'fly' ? '/app/' : ''}bin/${node.release ?? needs.app}`;
+  return `${node.startedBy === 'mix' ? 'elixir --name probe@127.0.0.1 --cookie COOKIE --rpc-eval NODE' : `${release} rpc`} ${quoted}`;
+}
+
+/** Passes doctor's probe to a node. The user's own shell expands it. */
+export function probeCommandOf(subject: Subject): string {
+  const probe = '$(netsplit doctor --probe)';
+  const remote = `"${rpcOf(subject, `'${probe}'`)}"`;
+  if (subject.platform === 'fly') return `fly ssh console -C ${remote}`;
+  return subject.platform === 'ecs' ? rpcOf(subject, `"${probe}"`) : onNode(subject, rpcOf(subject, `"${probe}"`));
 }
 
 /** Prints the value of an Elixir expression on a running node. */
-export function evaluating(subject: Subject, code: string, expect: string): Check {
-  const { node, needs, platform } = subject;
-  const release = node.executable ?? `${platform === 'fly' ? '/app/' : ''}bin/${node.release ?? needs.app}`;
-  const start = node.startedBy === 'mix' ? 'elixir --name probe@127.0.0.1 --cookie COOKIE --rpc-eval NODE' : `${release} rpc`;
-  return { command: onNode(subject, `${start} 'IO.inspect(${code})'`), expect };
+export function evaluating(subject: Subject, code: string, expect: string): Guide['check'] {
+  return { command: onNode(subject, rpcOf(subject, `'IO.inspect(${code})'`)), expect };
 }
-
-/** Shows how a deploy went, where no file says how it goes. */
-export const startTimes = (subject: Subject, expect: string): Check =>
-  evaluating(
-    subject,
-    ':rpc.multicall(:erlang, :statistics, [:wall_clock])',
-    `After a deploy, the first number of each pair is a node’s uptime in milliseconds. ${expect}`,
-  );

@@ -1,4 +1,5 @@
 /** Lines that meet a requirement, in the syntax of the node's platform. */
+import type { FilePlace } from '../../../core/libraries/release-setup';
 import { capitalize } from '../../../core/text/words';
 import { block, firstAddress, lines } from '../deployment/layout';
 import { indented } from '../source';
@@ -125,4 +126,13 @@ export function nameExamples(subject: Subject, form: 'address' | 'stable'): read
 export function scriptExamples({ node: { script, scriptIgnoredBy, startedBy } }: Subject, text: string): readonly Example[] {
   if (startedBy !== 'release') return [{ text }];
   return [{ path: script, text }, ...(scriptIgnoredBy ? [{ path: scriptIgnoredBy, text: '# Before `mix release`:\nCOPY rel rel' }] : [])];
+}
+
+/** Says that the part of the node's name before the `@` changes with each deploy, at least on one branch of the start script. */
+export function changingNameOf({ node }: Subject): { readonly place: FilePlace | undefined; readonly text: string } | undefined {
+  const { name, identity, imageInName } = node;
+  const changes = 'so the part before the `@` changes with each deploy.';
+  if (identity.base === 'changing') return { place: name ?? node.container, text: `The node is named \`${identity.text}\`, ${changes}` };
+  if (identity.base === 'fixed' || !imageInName) return undefined;
+  return { place: imageInName, text: `Where this line runs, the name has the image’s id from \`FLY_IMAGE_REF\`, ${changes}` };
 }

@@ -1,6 +1,8 @@
 /** Judges a design's requirements from doctor's reading of the project. */
 import type { ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
-import { isOn, nodesOfApp } from '../deployment/existing';
+import { isOn, nodesOfApp, unread } from '../deployment/existing';
+import type { GeneratedCode } from '../types';
+import { probeCommandOf } from './commands';
 import { membersKeepRunning, neverAllStopped } from './keeps-running';
 import { memberList } from './member-list';
 import { nodesConnect } from './nodes-connect';
@@ -10,7 +12,7 @@ import { ownDisk } from './own-disk';
 import { rolloutWaits, timeToSync } from './rollout-waits';
 import { sharedCookie } from './shared-cookie';
 import { stableName } from './stable-name';
-import type { DeploymentNeeds, Requirement, RequirementId, RequirementResult, Subject, Verdict } from './types';
+import type { DeploymentNeeds, Requirement, RequirementId, RequirementResult, Subject } from './types';
 
 const requirements: Readonly<Record<RequirementId, Requirement>> = {
   'stable-name': stableName,
@@ -26,37 +28,61 @@ const requirements: Readonly<Record<RequirementId, Requirement>> = {
   'members-keep-running': membersKeepRunning,
 };
 
-const statuses: readonly Verdict['status'][] = ['not-met', 'unknown', 'met'];
-const worstFirst = (a: Verdict, b: Verdict): number => statuses.indexOf(a.status) - statuses.indexOf(b.status);
+const statuses: readonly RequirementResult['status'][] = ['not-met', 'unknown', 'met'];
+const rankOf = ({ status, need }: RequirementResult): number => (need ? ['boot', 'change'].indexOf(need) : 2 + statuses.indexOf(status));
+const worstFirst = (a: RequirementResult, b: RequirementResult): number => rankOf(a) - rankOf(b);
 const isStateful = ({ container }: ReleaseNode): boolean => container?.pod?.kind === 'StatefulSet';
 
-/** A requirement is met only if it is met for every node. Without `setup`, each is unknown. What is not met comes first. */
-export function judged(needs: DeploymentNeeds, setup: ReleaseSetup | undefined): readonly RequirementResult[] {
-  const subjects = subjectsOf(needs, nodesOfApp(setup?.nodes ?? [], needs.app, needs.root));
+/** Gives each requirement the result of its worst node, in the order of the list. Also returns the command that probes a node. */
+export function judged(
+  needs: DeploymentNeeds,
+  setup: ReleaseSetup = unread,
+): Pick<GeneratedCode, 'requirements' | 'probe' | 'unusedPaths'> {
+  const subjects = subjectsOf(needs, setup);
   const members = subjects.flatMap((one) =>
     one.peers.some(isStateful) ? (isStateful(one.node) ? { ...one, peers: one.peers.filter(isStateful) } : []) : one,
   );
-  return needs.ids
-    .flatMap((id) => {
-      const { text, isForMembers, judge } = requirements[id];
-      const [worst] = (isForMembers && needs.members > 0 ? members : subjects)
-        .map((subject) => verdictFor(subject, judge))
-        .sort(worstFirst);
-      return worst ? { id, requirement: text, ...worst } : [];
-    })
-    .sort(worstFirst);
+  const worstOf = (id: RequirementId) =>
+    (requirements[id].isForMembers && needs.members > 0 ? members : subjects).map((one) => resultFor(id, one, setup)).sort(worstFirst)[0];
+  return {
+    requirements: needs.ids.flatMap((id) => worstOf(id) ?? []).sort(worstFirst),
+    probe: subjects[0] && probeCommandOf(subjects[0]),
+    unusedPaths: (setup.unusedPaths ?? []).filter((path) => !subjects.some(({ node }) => node.container?.path === path)),
+  };
 }
 
-/** An example for a platform or a workload that is not identified could break a deployment that works. */
-function verdictFor(subject: Subject, judge: Requirement['judge']): Verdict {
-  const isIdentified = subject.node.container || subject.platform === 'hosts' || subject.platform === 'fly';
-  const { place, ...verdict } = judge(subject);
+function resultFor(id: RequirementId, subject: Subject, setup: ReleaseSetup): RequirementResult {
+  const { text: requirement, guide, fault: faultOf, isOfWorkload } = requirements[id];
+  const { node, needs, platform } = subject;
+  const fault = faultOf(subject);
+  const { place: found, advice, check, examples = [], ...rest } = { place: node.container, ...guide(subject), ...fault };
   // A place can be a whole container or name, whose other fields are not part of the report.
-  return { ...verdict, ...(place && { place: { path: place.path, line: place.line } }), ...(!isIdentified && { examples: [] }) };
+  const common = { id, requirement, place: found && { path: found.path, line: found.line } };
+  const others = setup.paths.filter((path) => !needs.ownPaths.includes(path));
+  // An image or a start script of the user's can change what the node does, but not how Kubernetes replaces it.
+  const isSealed = isOfWorkload
+    ? others.every((path) => path === node.script || setup.imagePaths?.includes(path))
+    : others.length === 0 && needs.ownsDiscovery;
+  if (!fault && isSealed && needs.ownPaths.includes(node.container?.path ?? ''))
+    return { ...common, status: 'met', reason: 'The generated files see to it.', action: rest.action };
+  // An example for a platform or a workload that is not identified could break a deployment that works.
+  const isIdentified = node.container || platform === 'hosts' || platform === 'fly';
+  return {
+    ...common,
+    ...(fault ? { status: 'not-met' } : { status: 'unknown', check }),
+    ...rest,
+    advice: advice ? `${rest.action} ${advice}` : rest.action,
+    examples: isIdentified ? examples : [],
+  };
 }
 
-function subjectsOf(needs: DeploymentNeeds, all: readonly ReleaseNode[]): readonly Subject[] {
-  const choices = [all.filter((node) => node.container && isOn(needs.platform, node)), all.filter(({ container }) => !container)];
+function subjectsOf(needs: DeploymentNeeds, { nodes: read, mentioned = [] }: ReleaseSetup): readonly Subject[] {
+  const all = nodesOfApp(read, needs.app, needs.root);
+  const choices = [
+    all.filter((node) => node.container && isOn(needs.platform, node)),
+    all.map((node) => ({ ...node, container: node.loneService })).filter((node) => node.container && isOn(needs.platform, node)),
+    all.filter(({ container }) => !container),
+  ];
   const nodes = choices.find((some) => some.length > 0) ?? [unreadNode(needs)];
   const environmentOf = ({ container }: ReleaseNode) => `${container?.platform} ${container?.environment}`;
   return nodes.map((node) => ({
@@ -64,6 +90,7 @@ function subjectsOf(needs: DeploymentNeeds, all: readonly ReleaseNode[]): readon
     node,
     peers: nodes.filter((other) => environmentOf(other) === environmentOf(node)),
     platform: node.container?.platform ?? needs.platform,
+    mentioned,
   }));
 }
 

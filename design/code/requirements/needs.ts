@@ -4,9 +4,11 @@ import type { OptionId } from '../../decide/ids';
 import type { Answers } from '../../decide/questions';
 import { diskVariablesIn, nodesOn, productionCodeOf } from '../deployment/existing';
 import type { Plan } from '../deployment/plan';
+import { isUnedited } from '../deployment/stamp';
 import { requiredCountIn } from '../deployment/topology';
 import { namesOf } from '../names';
 import type { Recipe } from '../recipe';
+import { probeCallOf, probePathOf } from '../startup-probe/probe';
 import type { GeneratedCode, ProjectFacts } from '../types';
 import { requirementsByOption } from './designs';
 import { judged } from './judge';
@@ -19,8 +21,8 @@ export function needsOf(
   plan: Plan | undefined,
   project: ProjectFacts,
   { platform = project.deployment?.platform }: Answers,
-  { configuration }: Pick<GeneratedCode, 'configuration'>,
-): Omit<DeploymentNeeds, 'deploymentSteps'> {
+  { configuration, files }: Pick<GeneratedCode, 'configuration' | 'files'>,
+): DeploymentNeeds {
   const { app, module } = namesOf(project);
   const [node] = nodesOn(platform, project);
   const { basename = node?.discovery[0]?.basename ?? node?.name?.basename ?? app, members = 0, listed } = plan?.cluster ?? {};
@@ -28,24 +30,36 @@ export function needsOf(
   const own = diskVariablesIn(recipe.pieces.map(([, template]) => template).join('\n'));
   // The project may have its own setting for the directory, which the wizard keeps.
   const disks = own.filter((disk) => diskVariablesIn(settings).includes(disk));
-  const { root = '', unusedPaths = [] } = project.deployment ?? {};
-  const requiresList = requiredCountIn(settings) > 0;
+  const ids = requirementsByOption[option] ?? [];
+  const after = new Map([...project.files, ...files.map(({ path, text }) => [path, text] as const)]);
+  const known = variablesIn(productionCodeOf(project));
+  const [, ready] = /^defmodule ([\w.]+) do\n[\s\S]*^ {2}def ready\?/m.exec(files[0]?.text ?? '') ?? [];
+  const [path = '', call] = ids.includes('rollout-waits')
+    ? [probePathOf(app), probeCallOf(module)]
+    : [ready && files[0]?.path, `${ready}.ready?()`];
   return {
-    ids: requirementsByOption[option] ?? [],
+    ids,
     app,
     module,
-    root,
+    root: project.deployment?.root ?? '',
     platform,
     basename,
     members,
     listed,
-    requiresList,
-    unusedPaths,
+    requiresList: requiredCountIn(settings) > 0,
     disks,
+    newVariables: variablesIn(productionCodeOf({ ...project, files: after })).filter((name) => !known.includes(name)),
+    health: after.has(path)
+      ? { call, isNew: !(project.defined?.modules[call.replace(/\.[^.]+$/, '')] ?? project.files.has(path)) }
+      : undefined,
+    ownPaths: [...after].flatMap(([one, text]) => (isUnedited(text) ? one : [])),
+    ownsDiscovery: plan ? !plan.cluster.kept && !plan.unsuitable : false,
   };
 }
 
+const variablesIn = (code: string): readonly string[] => code.match(/(?<=System\.\w+_env!?\(")\w+/g) ?? [];
+
 /** `setup` is doctor's reading of the project with this code in it. */
 export function withRequirements(code: GeneratedCode, setup: ReleaseSetup | undefined): GeneratedCode {
-  return code.needs ? { ...code, requirements: judged(code.needs, setup) } : code;
+  return code.needs ? { ...code, ...judged(code.needs, setup) } : code;
 }

@@ -13,67 +13,80 @@ import {
   variablesExample,
   withDiscovery,
 } from './examples';
-import { listsOwnNodes } from './listed-nodes';
-import type { Example, Requirement, Subject, Verdict } from './types';
+import { listsOtherNodes } from './listed-nodes';
+import type { Example, Fault, Guide, Requirement, Subject } from './types';
+import { isIntroduced } from './variables';
 
 /** Doctor's remarks that other requirements cover, or that do not keep the nodes apart. */
 const unrelated = /^cookie|^(?:name-changes-with-disk-state|image-ref-in-name|remote-without-proto-dist|discovery-off|names-unknown)$/;
+
+const meanings = {
+  query: 'a DNS name that lists all nodes',
+  hosts: 'the names of all nodes',
+  basename: 'the part of the node names before the `@`',
+  namespace: 'the namespace of the pods',
+};
 
 const placeOf = ({ path, line }: Discovery) => (path && line ? { path, line } : undefined);
 const formFor = ({ needs }: Subject, { dials }: Discovery) => (dials === 'address' && needs.members === 0 ? 'address' : 'stable');
 
 export const nodesConnect: Requirement = {
   text: 'The nodes find each other.',
-  judge(subject) {
-    const { node, needs } = subject;
+  guide(subject) {
+    const { main, remarks } = discoveryFor(subject);
+    const [doubt] = remarks;
     const check = evaluating(subject, 'Node.list()', 'It must list the other nodes.');
-    const discoveries = decisiveOf(subject);
-    const isOfOther = ({ place }: FormationRemark) =>
-      node.discovery.some((one) => !discoveries.includes(one) && one.path === place.path && one.line === place.line);
-    const remarks = node.remarks.filter((remark) => !unrelated.test(remark.id) && !isOfOther(remark));
-    const main = discoveries.find(({ runs }) => runs) ?? discoveries.find(({ library }) => library === 'libcluster') ?? discoveries[0];
-    if (!main) return { status: 'unknown', reason: 'Netsplit found no discovery in the files that it reads.', check };
+    const lack = main && lackOf(main, subject);
+    if (lack && !lack.cause) return { action: lack.action, reason: lack.reason, examples: lack.examples, check };
+    const action = 'Check that the nodes connect to each other.';
+    return main && doubt
+      ? { action, reason: doubt.text, check: doubt.confirm ?? check, examples: examplesFor(doubt, main, subject) }
+      : { action, reason: 'A node that is not connected works alone.', check };
+  },
+  fault(subject) {
+    const { node, needs } = subject;
+    const { main, remarks } = discoveryFor(subject);
+    if (!main) return undefined;
     const place = placeOf(main);
     if (needs.members > 0 && main.dials === 'address' && node.container)
       return {
-        status: 'not-met',
         place,
         reason: 'This discovery finds only nodes that are named after their IP address, so it finds no member with a stable name.',
-        advice: `Replace it with the topology for stable names, which the wizard shows as a change by hand.`,
+        action: 'Replace it with the topology for stable names, which the wizard shows as a change by hand.',
+        examples: [],
       };
+    const lack = node.discovery.some(({ runs, findsPeers }) => runs && findsPeers) ? undefined : lackOf(main, subject);
+    const isNew = main.unset?.some(([variable]) => isIntroduced(subject, variable));
     const fault = remarks.find(({ confirm, id }) => !confirm || id === 'not-distributed');
     if (fault) {
       const service = remarks.find((one) => one !== fault && one.id === 'service-not-found');
       const examples = [fault, service].flatMap((one) => (one ? examplesFor(one, main, subject) : []));
-      return { status: 'not-met', place: fault.place, reason: fault.text, ...(service && { advice: service.text }), examples };
+      const action = isNew && lack && !lack.cause ? lack.action : 'Correct that, so that the nodes connect.';
+      return { place: fault.place, reason: fault.text, action, advice: service?.text, examples };
     }
-    const working = discoveries.find((one) => connects(one, subject));
-    const [doubt] = remarks;
-    if (working && !doubt) return { status: 'met', place: placeOf(working), reason: 'Discovery dials the names that the nodes have.' };
-    const lack = working ? undefined : lackOf(main, subject);
-    if (lack) return { place, ...lack, ...(lack.status === 'unknown' && { check }) };
-    if (main.dials === 'list' && listsOwnNodes(main.hosts ?? [], subject) === false)
-      return {
-        status: 'not-met',
-        place,
-        reason: `Discovery dials \`${main.hosts?.[0]}\`, but the node is named \`${node.identity.text}\`, so the nodes never connect.`,
-        advice: `Give each node a stable name. ${withDiscovery}`,
-        examples: node.identity.host === 'fixed' || node.identity.host === 'pod' ? [] : nameExamples(subject, 'stable'),
-      };
-    if (doubt)
-      return {
-        status: 'unknown',
-        place: doubt.place,
-        reason: doubt.text,
-        check: doubt.confirm ?? check,
-        examples: examplesFor(doubt, main, subject),
-      };
-    const open = main.runs
-      ? `this discovery reaches ${node.identity.text ? `\`${node.identity.text}\`` : 'the nodes'}`
-      : 'this discovery runs in production';
-    return { status: 'unknown', place, reason: `Netsplit cannot tell from the files that it reads whether ${open}.`, check };
+    if (lack && (isNew || node.isComplete)) return { place, ...lack, need: isNew ? 'change' : undefined };
+    if (main.dials !== 'list' || !listsOtherNodes(main.hosts ?? [], subject)) return undefined;
+    return {
+      place,
+      reason: `Discovery dials \`${main.hosts?.[0]}\`, but the node is named \`${node.identity.text}\`, so the nodes never connect.`,
+      action: 'Give each node a stable name.',
+      advice: withDiscovery,
+      examples: node.identity.host === 'fixed' || node.identity.host === 'pod' ? [] : nameExamples(subject, 'stable'),
+    };
   },
 };
+
+/** The discovery that is meant for this deployment, and doctor's remarks other than those on another one. */
+function discoveryFor(subject: Subject): { readonly main: Discovery | undefined; readonly remarks: readonly FormationRemark[] } {
+  const { discovery, remarks } = subject.node;
+  const decisive = decisiveOf(subject);
+  const isOfOther = ({ place }: FormationRemark) =>
+    discovery.some((one) => !decisive.includes(one) && one.path === place.path && one.line === place.line);
+  return {
+    main: decisive.find(({ runs }) => runs) ?? decisive.find(({ library }) => library === 'libcluster') ?? decisive[0],
+    remarks: remarks.filter((remark) => !unrelated.test(remark.id) && !isOfOther(remark)),
+  };
+}
 
 /** Of several discoveries, those that are meant for this deployment. */
 function decisiveOf({ node: { discovery, container }, needs }: Subject): readonly Discovery[] {
@@ -87,33 +100,25 @@ function decisiveOf({ node: { discovery, container }, needs }: Subject): readonl
   return [byName, fitting, announced].find((some) => some.length > 0) ?? discovery;
 }
 
-function connects({ runs, findsPeers, dials, hosts = [] }: Discovery, subject: Subject): boolean {
-  const { node, peers, platform } = subject;
-  if (!runs || !(node.container || platform === 'fly')) return false;
-  const networks = node.container?.service?.networks;
-  if (networks && !networks.some((name) => peers.every(({ container }) => container?.service?.networks.includes(name)))) return false;
-  if (dials !== 'list') return findsPeers === true && (platform !== 'compose' || peers.length === 1);
-  const resolves = ({ container, identity }: Subject['node']) =>
-    container?.pod ? container.pod.headless !== undefined : [container?.name, container?.hostname].includes(identity.text?.split('@')[1]);
-  return hosts.length > 1 && listsOwnNodes(hosts, subject) === true && peers.every(resolves);
-}
-
-/** The settings that discovery needs and that no file has. Only where the files show the whole environment is that a fault. */
-function lackOf(discovery: Discovery, subject: Subject): Verdict | undefined {
+/** The settings that discovery needs and that no file has. */
+function lackOf(
+  discovery: Discovery,
+  subject: Subject,
+): (Required<Pick<Guide, 'action' | 'reason' | 'examples'>> & Pick<Fault, 'cause'>) | undefined {
   const { node, peers, platform, needs } = subject;
   const { unset = [], dials } = discovery;
   const hasUsableDefault =
     dials === 'any' || dials === 'unknown' || (dials === 'list' && (node.identity.host === 'fixed' || discovery.hosts !== undefined));
   const isUnnamed = !node.name && !hasUsableDefault;
-  const byAddress = discovery.basename ? `of the form \`${discovery.basename}@IP_ADDRESS\`` : 'with the node’s IP address';
-  const nameForm = formFor(subject, discovery) === 'address' ? byAddress : 'that it can dial';
+  const byAddress = discovery.basename ? `\`${discovery.basename}@IP_ADDRESS\`` : 'a name with the node’s IP address';
+  const nameForm = formFor(subject, discovery) === 'address' ? byAddress : 'a name that the others can reach';
   const needsLongNames = dials !== 'list' && node.startedBy === 'release' && node.distribution?.mode !== 'long';
   const lacksIpv6 = platform === 'fly' && !node.ipv6;
   const missing = [
-    ...unset.map(([variable]) => `\`${variable}\``),
-    ...(isUnnamed ? [`a ${node.startedBy === 'release' ? '`RELEASE_NODE`' : 'node name'} ${nameForm}`] : []),
-    ...(isUnnamed && needsLongNames ? ['`RELEASE_DISTRIBUTION=name`'] : []),
-    ...(lacksIpv6 ? ['IPv6'] : []),
+    ...unset.map(([variable, option]) => `\`${variable}\` to ${meanings[option]}`),
+    ...(isUnnamed ? [`${node.startedBy === 'release' ? '`RELEASE_NODE`' : 'the node’s name'} to ${nameForm}`] : []),
+    ...(isUnnamed && needsLongNames ? ['`RELEASE_DISTRIBUTION` to `name`'] : []),
+    ...(lacksIpv6 ? ['distribution to IPv6'] : []),
   ];
   if (missing.length === 0) return undefined;
   // A Compose service's name lists only its own containers.
@@ -132,8 +137,6 @@ function lackOf(discovery: Discovery, subject: Subject): Verdict | undefined {
   };
   const variables: Variables = Object.fromEntries(unset.map(([variable, option]) => [variable, values[option]]));
   const network = node.container?.service?.networks[0] ?? 'default';
-  const one = missing.length === 1 ? 'it' : 'them';
-  const lacking = node.isComplete ? `No file sets ${one}, so` : `Netsplit did not find ${one} in the files that it reads. Without ${one},`;
   // The examples for a store's names and members are under those requirements.
   const isShown = needs.ids.includes('member-list') && unset.every(([variable]) => variable === 'CLUSTER_NODES');
   const examples = [
@@ -143,11 +146,12 @@ function lackOf(discovery: Discovery, subject: Subject): Verdict | undefined {
     ...(isUnnamed && !needs.ids.includes('stable-name') ? nameExamples(subject, formFor(subject, discovery)) : []),
     ...(lacksIpv6 ? scriptExamples(subject, ipv6Line) : []),
   ];
+  const isImplied = isShown && unset.length > 0 && examples.length === 0;
   return {
-    status: node.isComplete ? 'not-met' : 'unknown',
-    reason: `Discovery needs ${joinWithAnd(missing)}. ${lacking} this discovery connects no nodes.`,
-    advice: examples.length > 0 ? `Set ${one} for every node.` : 'Meet the requirements on the members’ names and their list.',
+    action: `Set ${joinWithAnd(missing)}.`,
+    reason: 'Otherwise this discovery connects no nodes.',
     examples,
+    cause: isImplied ? 'member-list' : undefined,
   };
 }
 

@@ -2,74 +2,70 @@ import { joinWithAnd } from '../../../core/text/words';
 import { block, directoryFor, diskOwner, lines, volumeClaim } from '../deployment/layout';
 import { onNode } from './commands';
 import { inManifest, inService, podTemplate, recreating, variableLines } from './examples';
-import type { Requirement, Subject, Verdict } from './types';
+import type { Guide, Requirement, Subject } from './types';
+import { isMissing } from './variables';
 
 const isBelow = (directory: string, volume: string): boolean =>
   !directory.includes('..') && `${directory}/`.startsWith(volume.replace(/\/?$/, '/'));
 
+const namesOf = (disks: readonly string[]): string => joinWithAnd(disks.map((disk) => `\`${disk}\``));
+
+/** The directories that no file puts on a volume of the node's own. */
+const openDisksOf = ({ node: { container, directories }, needs }: Subject): readonly string[] =>
+  needs.disks.filter((disk) => !container?.volumes.some((volume) => isBelow(directories[disk] ?? '', volume)));
+
 export const ownDisk: Requirement = {
   text: 'Each member has a disk of its own that outlives a deploy.',
   isForMembers: true,
-  judge(subject) {
+  guide(subject) {
     const { node, needs } = subject;
-    const { container, directories } = node;
-    const { volumes = [] } = container ?? {};
-    const open = needs.disks.filter((disk) => !volumes.some((volume) => isBelow(directories[disk] ?? '', volume)));
-    const names = joinWithAnd((open.length > 0 ? open : needs.disks).map((disk) => `\`${disk}\``));
-    if (open.length === 0 && needs.disks.length > 0) return { status: 'met', place: container, reason: `Its volume holds ${names}.` };
-    const unset = open.filter((disk) => !node.variables.some(([name]) => name === disk));
-    const remedy = remedyFor(subject, open, names);
-    const fails = (reason: string): Verdict => ({ status: 'not-met', place: container, reason, ...remedy });
-    const withoutVariable = unset.length > 0 ? ` Without ${names}, the release does not boot.` : '';
-    if (container && !container.hasUnknownVolumes && !container.isOpen) {
-      if (volumes.length === 0) return fails(`The node has no volume of its own, so its data may not outlive a deploy.${withoutVariable}`);
-      const outside = open.find((disk) => directories[disk]);
-      if (outside)
-        return fails(
-          `\`${outside}\` is \`${directories[outside]}\`, which is not on the node’s own volume, so a deploy can erase its data.`,
-        );
-      if (unset.length > 0 && node.isComplete) return fails(`No file sets ${names}, so the release does not boot.`);
-    }
+    const open = openDisksOf(subject);
+    const directory = node.directories[open[0] ?? needs.disks[0] ?? ''];
+    const expect = 'It must show a persistent disk that no other member has.';
     return {
-      status: 'unknown',
-      place: container,
-      reason: `Netsplit cannot tell from the files that it reads where a member keeps its data.${withoutVariable}`,
-      check: {
-        command: onNode(subject, `df ${directories[open[0] ?? ''] ?? 'DIRECTORY'}`),
-        expect: `For the directory in ${names || 'the store’s settings'}, it must show a persistent disk that no other member has.`,
-      },
-      ...remedy,
+      action: `${open.length > 0 ? `Set ${namesOf(open)} to a directory` : 'Keep the store’s directory'} on a persistent disk, one for each member.`,
+      reason: 'A member that loses its disk loses its data.',
+      check: directory ? { command: onNode(subject, `df ${directory}`), expect } : undefined,
+      ...(open.length > 0 && remedyFor(subject, open)),
     };
+  },
+  fault(subject) {
+    const { container: place, directories } = subject.node;
+    const open = openDisksOf(subject);
+    const unset = open.filter((disk) => isMissing(subject, disk));
+    if (unset.length > 0) return { place, need: 'boot', reason: `The release does not boot without ${namesOf(unset)}.` };
+    if (!place || place.hasUnknownVolumes || place.isOpen) return undefined;
+    if (place.volumes.length === 0) return { place, reason: 'The node has no volume of its own, so its data may not outlive a deploy.' };
+    const outside = open.find((disk) => directories[disk]);
+    const reason = `\`${outside}\` is \`${directories[outside ?? '']}\`, which is not on the node’s own volume, so a deploy can erase its data.`;
+    return outside ? { place, reason } : undefined;
   },
 };
 
-function remedyFor(subject: Subject, disks: readonly string[], names: string): Pick<Verdict, 'advice' | 'examples'> {
+function remedyFor(subject: Subject, disks: readonly string[]): Pick<Guide, 'advice' | 'examples'> {
   const { node, needs, platform } = subject;
   const { name = 'SERVICE', volumes = [], pod } = node.container ?? {};
   // A Compose service's other volumes may hold anything, such as the sources.
   const own = platform === 'compose' ? undefined : volumes[0];
   const volume = own ?? (platform === 'fly' ? '/data' : '/member-data');
   const variables = variableLines(subject, Object.fromEntries(disks.map((disk) => [disk, directoryFor(disk, volume)])));
-  const remedy = (advice: string, text: string) => ({ advice, examples: [inManifest(subject, text)] });
-  const onVolume = `Put ${names} on a volume for each member.`;
-  if (disks.length === 0) return {};
+  const remedy = (advice: string | false, text: string) => ({ advice, examples: [inManifest(subject, text)] });
   if (platform === 'kubernetes') {
     const mount = !own && block('volumeMounts', `- name: member-data\n  mountPath: ${volume}`);
     const template = podTemplate(subject, lines(variables, mount), !own && diskOwner);
-    const isRunning = !own && pod?.kind === 'StatefulSet';
-    const recreate = isRunning ? ` ${recreating('the claims')}` : '';
-    return remedy(onVolume + recreate, block('spec', template, !own && volumeClaim('member-data')));
+    return remedy(
+      !own && (pod?.kind === 'StatefulSet' ? recreating('the claims') : 'Only a StatefulSet has claim templates.'),
+      block('spec', template, !own && volumeClaim('member-data')),
+    );
   }
-  if (platform === 'fly')
-    return own
-      ? remedy(onVolume, variables)
-      : remedy(
-          `${onVolume} Create them first, in the Machines’ regions: \`fly volumes create data --count ${needs.members}\`.`,
-          lines(variables, `[mounts]\n  source = "data"\n  destination = "${volume}"`),
-        );
-  if (platform !== 'compose') return remedy(`Set ${names} to a directory on a persistent disk.`, variables);
+  if (platform === 'fly' && !own)
+    return remedy(
+      `Create the volumes first, in the Machines’ regions: \`fly volumes create data --count ${needs.members}\`.`,
+      lines(variables, `[mounts]\n  source = "data"\n  destination = "${volume}"`),
+    );
+  if (platform !== 'compose') return remedy(false, variables);
   return remedy(
-    `${onVolume} In the image, create \`${volume}\` for the user that runs the release.`,
+    `In the image, create \`${volume}\` for the user that runs the release.`,
     lines(inService(subject, variables, block('volumes', `- ${name}-data:${volume}`)), block('volumes', `${name}-data:`)),
   );
 }

@@ -1,88 +1,89 @@
 /** Two requirements on what a deploy waits for before it stops the next node. */
 import { joinWithAnd } from '../../../core/text/words';
 import { block, syncSeconds } from '../deployment/layout';
-import { probeCallOf, probeFor } from '../startup-probe/probe';
-import { startTimes, workloadOf } from './commands';
-import { headlessServiceOf, inManifest, podTemplate, recreating } from './examples';
-import type { Requirement, Subject, Verdict } from './types';
+import { probeFor } from '../startup-probe/probe';
+import { rpcOf } from './commands';
+import { inManifest, podTemplate, recreating } from './examples';
+import type { Fault, Guide, Requirement, Subject } from './types';
 
 /** Discovery looks for new nodes every five seconds, and the copies sync after that. */
 const leastSyncSeconds = 15;
 
-/** Only in a rolling update does Kubernetes wait for one pod before it stops the next. */
-const isRollingUpdate = ({ node }: Subject): boolean => (node.container?.rollout.strategy ?? 'RollingUpdate') === 'RollingUpdate';
+const lostCopy = 'the last copy can stop before a new node has the data';
+const lostMajority = 'two members can be away together, and the rest can lack a majority';
 
 export const timeToSync: Requirement = {
   text: 'A deploy gives each new node time to copy the data.',
-  judge(subject) {
-    const { container } = subject.node;
-    const seconds = Number(container?.rollout.minReadySeconds);
-    if (container?.rollout.strategy === 'Recreate')
-      return {
-        status: 'not-met',
-        place: container.rollout.place,
-        reason: '`Recreate` stops all pods before it starts new ones, so no node is left to copy the data from.',
-        advice: `Use a rolling update, with a \`minReadySeconds\` of at least ${syncSeconds}.`,
-      };
-    if (seconds >= leastSyncSeconds && isRollingUpdate(subject))
-      return { status: 'met', place: container, reason: `Kubernetes waits ${seconds} seconds for each new pod.` };
-    const onKubernetes = {
-      advice: 'Let the rollout pause.',
-      examples: [inManifest(subject, block('spec', `minReadySeconds: ${syncSeconds}`))],
-    };
-    return waitsFor(
-      subject,
-      'has copied the data',
-      'the last copy can stop before that',
-      subject.platform === 'kubernetes' && isRollingUpdate(subject) && onKubernetes,
-    );
+  isOfWorkload: true,
+  guide(subject) {
+    const { needs, platform } = subject;
+    const reason = `Otherwise ${lostCopy}.`;
+    const examples = [inManifest(subject, block('spec', `minReadySeconds: ${syncSeconds}`))];
+    if (platform === 'kubernetes') return { action: `Use a rolling update with \`minReadySeconds: ${syncSeconds}\`.`, reason, examples };
+    if (!needs.health) return { action: `Let a deploy pause for ${syncSeconds} seconds after each new node.`, reason };
+    const action = `Let a deploy wait for a health check that passes once \`${needs.health.call}\` is true.`;
+    return { action, reason, ...(platform === 'fly' && flyCheck(subject, `true = ${needs.health.call}`)) };
+  },
+  fault(subject) {
+    const { strategy, place, minReadySeconds = '0' } = subject.node.container?.rollout ?? {};
+    if (strategy === 'Recreate')
+      return { place, reason: '`Recreate` stops all pods before it starts new ones, so no node is left to copy the data from.' };
+    return Number(minReadySeconds) < leastSyncSeconds ? doesNotWait(subject, lostCopy) : undefined;
   },
 };
 
 export const rolloutWaits: Requirement = {
   text: 'A deploy waits for each restarted member.',
   isForMembers: true,
-  judge(subject) {
-    const { node, needs } = subject;
-    const { container, release = needs.app, executable } = node;
-    const call = probeCallOf(needs.module);
-    const first = restartAdviceFor(subject);
-    if (container?.rollout.probes.some((command) => command.endsWith(` rpc ${call}`))) {
-      const reason = `The probe calls \`${call}\`.`;
-      if (!first && isRollingUpdate(subject)) return { status: 'met', place: container, reason };
-      if (!first)
-        return {
-          status: 'unknown',
-          place: container.rollout.place,
-          reason: `${reason} Kubernetes waits for it only in a rolling update.`,
-          check: startTimes(subject, 'Each gap between them must be longer than a pod takes to become ready.'),
-          advice: 'Delete the next pod only once the last one is ready.',
-        };
-      const open = { place: container, reason: `${reason} Netsplit did not find every setting that this probe needs.`, advice: first };
-      if (container.pod?.headless && !container.isOpen) return { status: 'not-met', ...open };
-      const command = `kubectl get service/${headlessServiceOf(subject)} ${workloadOf(subject)} -o yaml`;
-      const expect = 'It must show `publishNotReadyAddresses: true`, a port of the Service, and `podManagementPolicy: Parallel`.';
-      return { status: 'unknown', check: { command, expect }, ...open };
-    }
-    // The wizard writes the probe's module only for Kubernetes, and only a release has `rpc`.
-    const probe = needs.platform === 'kubernetes' &&
-      node.startedBy === 'release' && {
-        advice: `Add this probe${executable ? '' : ', with the path that the release has in your image'}.`,
-        examples: [inManifest(subject, block('spec', podTemplate(subject, probeFor(needs.module, release, executable))))],
+  guide(subject) {
+    const { node, needs, platform } = subject;
+    const { release = needs.app, executable } = node;
+    const reason = `Otherwise ${lostMajority}.`;
+    const call = needs.health?.call;
+    if (!call) return { action: 'Stop the next member only once the last one has rejoined.', reason };
+    if (platform === 'fly')
+      return { action: `Let a deploy wait for a health check that calls \`${call}\`.`, reason, ...flyCheck(subject, call) };
+    // Only a release has `rpc`.
+    if (platform !== 'kubernetes' || node.startedBy !== 'release')
+      return {
+        action: `Let a deploy stop the next member only once \`${rpcOf(subject, `'${call}'`)}\` succeeds on the last one.`,
+        advice: 'It fails without a majority, so use it in no check that restarts a node.',
+        reason,
       };
-    const verdict = waitsFor(
-      subject,
-      'has rejoined the others',
-      'two members can be away together, and the rest can lack a majority',
-      probe,
-    );
-    return first ? { ...verdict, advice: `${first} ${verdict.advice}` } : verdict;
+    if (isCalled(subject))
+      return { action: 'Use a rolling update, which waits for the `startupProbe`.', advice: restartAdviceFor(subject), reason };
+    return {
+      action: `Add a \`startupProbe\` that calls \`${call}\`${executable ? '' : ', with the path that the release has in your image'}.`,
+      advice: restartAdviceFor(subject),
+      examples: [inManifest(subject, block('spec', podTemplate(subject, probeFor(needs.module, release, executable))))],
+      reason,
+    };
+  },
+  fault(subject) {
+    const { container: place } = subject.node;
+    if (!isCalled(subject)) return doesNotWait(subject, lostMajority);
+    const action = place?.pod?.headless && !place.isOpen && restartAdviceFor(subject);
+    return action ? { place, reason: 'The probe lacks a setting that it needs.', action, advice: false } : undefined;
   },
 };
 
-/** What Kubernetes needs so that members who wait for each other can all start again. Undefined if the files have it, or elsewhere. */
-function restartAdviceFor({ node: { container, discovery }, platform }: Subject): string | undefined {
-  if (platform && platform !== 'kubernetes') return undefined;
+const isCalled = ({ node, needs: { health } }: Subject): boolean =>
+  health !== undefined && (node.container?.rollout.probes ?? []).some((command) => command.includes(health.call.replace('()', '')));
+
+/** No health check calls a function that this change adds, unless a file shows that it does. */
+function doesNotWait(subject: Subject, consequence: string): Fault | undefined {
+  const { node, needs, platform } = subject;
+  const { container: place } = node;
+  if (isCalled(subject)) return undefined;
+  if (needs.health?.isNew) return { place, need: 'change', reason: `Otherwise ${consequence}.` };
+  const { probes = [], minReadySeconds = '0', strategy } = place?.rollout ?? {};
+  const isAutomatic = (platform === 'kubernetes' && strategy !== 'OnDelete') || platform === 'fly';
+  if (!place || !isAutomatic || place.isOpen || probes.length > 0 || minReadySeconds !== '0') return undefined;
+  return { place, reason: `Without a ${platform === 'fly' ? 'health check' : 'probe'}, a deploy does not wait. So ${consequence}.` };
+}
+
+/** What Kubernetes needs so that members who wait for each other can all start again. Undefined if the files have it. */
+function restartAdviceFor({ node: { container, discovery } }: Subject): string | undefined {
   const { headless, isParallel, kind } = container?.pod ?? {};
   const needsPort = !discovery.some(({ dials }) => dials === 'list') || discovery.some(({ dials }) => dials === 'pod');
   const service = `the headless Service${headless ? ` \`${headless.name}\`` : ''}`;
@@ -93,38 +94,15 @@ function restartAdviceFor({ node: { container, discovery }, platform }: Subject)
   ];
   if (missing.length === 0) return undefined;
   const recreate = kind === 'StatefulSet' && !isParallel ? ` ${recreating('that policy')}` : '';
-  return `On Kubernetes, first set ${joinWithAnd(missing)}. Otherwise a probe that waits for other members keeps every pod unready after a full restart.${recreate}`;
+  return `First set ${joinWithAnd(missing)}, or the probe keeps every pod unready after a full restart.${recreate}`;
 }
 
-const flyCheck = '[checks.ready]\n  type = "http"\n  port = 8080\n  path = "/ready"\n  interval = "5s"\n  timeout = "2s"';
-
-function waitsFor(subject: Subject, event: string, consequence: string, remedy: Pick<Verdict, 'advice' | 'examples'> | false): Verdict {
-  const { node, platform } = subject;
-  const { container } = node;
-  const { probes = [], minReadySeconds = '0', strategy } = container?.rollout ?? {};
-  const general = {
-    advice: `Let the deploy wait for a health check that passes only once the node ${event}.`,
-    examples: platform === 'fly' && probes.length === 0 ? [inManifest(subject, `# With your own port and path.\n${flyCheck}`)] : [],
-  };
-  const isAutomatic = (platform === 'kubernetes' && strategy !== 'OnDelete') || platform === 'fly';
-  if (container && isAutomatic && !container.isOpen && probes.length === 0 && minReadySeconds === '0')
-    return {
-      status: 'not-met',
-      place: container,
-      reason: `Without a ${platform === 'fly' ? 'health check' : 'probe'}, a deploy goes on before the new node ${event}. So ${consequence}.`,
-      ...(remedy || general),
-    };
-  const expect = `A probe or health check must pass only once the node ${event}.`;
-  const commands: Partial<Record<NonNullable<Subject['platform']>, string>> = {
-    kubernetes: `kubectl describe ${workloadOf(subject)}`,
-    fly: 'fly checks list',
-  };
-  const command = commands[platform ?? 'hosts'];
+/** A check under `[checks]` holds a deploy, and neither restarts a Machine nor takes its requests away. `code` raises until it may pass. */
+function flyCheck(subject: Subject, code: string): Pick<Guide, 'advice' | 'examples'> {
+  const check =
+    '[checks.ready]\n  type = "http"\n  port = 8080 # Your internal_port.\n  path = "/ready"\n  interval = "10s"\n  timeout = "8s"';
   return {
-    status: 'unknown',
-    place: container,
-    reason: `Netsplit cannot tell from the files that it reads whether a deploy waits until the new node ${event}. If it does not, ${consequence}.`,
-    check: command ? { command, expect } : startTimes(subject, `Each gap between them must be longer than it takes until a node ${event}.`),
-    ...(remedy || general),
+    advice: `Serve \`/ready\` with an action that runs \`${code}\`, and then responds with 200.`,
+    examples: [inManifest(subject, `${check}\n  headers = { X-Forwarded-Proto = "https" }`)],
   };
 }

@@ -1,6 +1,15 @@
 import { block, statefulSetLines } from '../deployment/layout';
 import { evaluating } from './commands';
-import { headlessServiceOf, inManifest, nameExamples, namespaceField, podTemplate, variableLines, withDiscovery } from './examples';
+import {
+  changingNameOf,
+  headlessServiceOf,
+  inManifest,
+  nameExamples,
+  namespaceField,
+  podTemplate,
+  variableLines,
+  withDiscovery,
+} from './examples';
 import type { Requirement, Subject } from './types';
 
 const consequence = 'a node that restarts is no longer a member, and does not find its data';
@@ -13,67 +22,44 @@ const ownService: Partial<Record<NonNullable<Subject['platform']>, string>> = {
 export const stableName: Requirement = {
   text: 'Each member keeps its node name.',
   isForMembers: true,
-  judge(subject) {
+  guide: (subject) => ({
+    action: `Give each member a node name that outlasts a deploy${ownService[subject.platform ?? 'hosts'] ?? ''}.`,
+    reason: `If the name changes, ${consequence}.`,
+    advice: subject.node.name && withDiscovery,
+    check: evaluating(subject, 'node()', 'Each member must print a name of its own, and the same one after a deploy.'),
+    // Discovery may dial the present name.
+    examples: subject.node.name ? [] : nameExamples(subject, 'stable'),
+  }),
+  fault(subject) {
     const { node, peers, platform } = subject;
     const { name, identity, container } = node;
-    const { text, base, host } = identity;
-    const place = name ?? container;
+    const { text, host } = identity;
     const examples = nameExamples(subject, 'stable');
     if (container?.pod && container.pod.kind !== 'StatefulSet' && host !== 'fixed') {
       const { kind, fields } = container.pod;
+      const scaler = container.autoscalerPlace;
       // Discovery by the pods' names asks in their namespace.
       const namespace = !fields['metadata.namespace'] && podTemplate(subject, variableLines(subject, { POD_NAMESPACE: namespaceField }));
       return {
-        status: 'not-met',
         place: container,
         reason: `A ${kind} gives each new pod another name and address, so ${consequence}.`,
-        advice: `Run the members in a StatefulSet, which has no \`strategy\`, and name each node after its pod. ${withDiscovery} \`Kubernetes.DNSSRV\` does. Once the StatefulSet runs, delete the ${kind}.`,
+        action: 'Run the members in a StatefulSet, which has no `strategy`, and name each node after its pod.',
+        advice: `${withDiscovery} \`Kubernetes.DNSSRV\` does. ${scaler ? 'Give the autoscaler’s target the new `kind`. ' : ''}Once the StatefulSet runs, delete the ${kind}.`,
         examples: [
           inManifest(subject, `kind: StatefulSet\n${block('spec', statefulSetLines(headlessServiceOf(subject)), namespace)}`),
+          ...(scaler ? [{ path: scaler.path, text: block('spec', block('scaleTargetRef', 'kind: StatefulSet')) }] : []),
           ...examples,
         ],
       };
     }
-    const isShared =
-      host === 'fixed' && ((container?.replicas ?? 1) > 1 || peers.some((peer) => peer !== node && peer.identity.text === text));
-    const advice = `Give each member a name that outlasts a deploy${ownService[platform ?? 'hosts'] ?? ''}. ${withDiscovery}`;
+    const changing = changingNameOf(subject);
+    if (changing) return { place: changing.place, reason: `${changing.text} Then ${consequence}.`, examples };
+    const place = name ?? container;
     // A server can keep its address. A container does not.
-    const isInContainer = platform !== undefined && platform !== 'hosts';
-    if (base === 'changing' || host === 'changing' || (host === 'address' && isInContainer))
-      return {
-        status: 'not-met',
-        place,
-        reason: `The node is named \`${text}\`, which can change with a deploy. Then ${consequence}.`,
-        advice,
-        examples,
-      };
-    if (isShared && container)
-      return {
-        status: 'not-met',
-        place,
-        reason: `Several nodes are named \`${text}\`, so they cannot be different members.`,
-        advice,
-        examples,
-      };
-    const isOwn =
-      host === 'pod' ||
-      (host === 'machine' && platform === 'fly') ||
-      (host === 'fixed' && platform === 'compose' && container?.replicas === 1);
-    if (base === 'fixed' && isOwn) return { status: 'met', place, reason: `It is \`${text}\`.` };
-    const open =
-      name?.host === 'address'
-        ? 'The node is named after its IP address, which changes in a container'
-        : name
-          ? 'Netsplit cannot tell from the files that it reads whether this name stays the same'
-          : 'Netsplit found no node name in the files that it reads';
-    return {
-      status: 'unknown',
-      place,
-      reason: `${open}. If the name changes, ${consequence}.`,
-      check: evaluating(subject, 'node()', 'Each member must print a name of its own, and the same one after a deploy.'),
-      advice,
-      // Discovery may dial the present name.
-      examples: name ? [] : examples,
-    };
+    if (host === 'changing' || (host === 'address' && platform !== undefined && platform !== 'hosts'))
+      return { place, reason: `The node is named \`${text}\`, which can change with a deploy. Then ${consequence}.`, examples };
+    const isShared = (container?.replicas ?? 1) > 1 || peers.some((peer) => peer !== node && peer.identity.text === text);
+    const reason = `Several nodes are named \`${text}\`, so they cannot be different members.`;
+    return container && host === 'fixed' && isShared ? { place, reason, examples } : undefined;
   },
 };

@@ -34,12 +34,16 @@ export interface DeploymentNeeds {
   readonly listed: readonly string[] | undefined;
   /** Whether the settings raise at boot without `CLUSTER_NODES`. */
   readonly requiresList: boolean;
-  /** The deployment files that no result takes into account. */
-  readonly unusedPaths: readonly string[];
   /** The variables of the stores' directories. */
   readonly disks: readonly string[];
-  /** Those of the code's notes that concern only production. */
-  readonly deploymentSteps: readonly string[];
+  /** The environment variables that the configuration reads only after this change. */
+  readonly newVariables: readonly string[];
+  /** The generated function that tells whether a node has caught up, such as `Shop.Cart.ready?()`. */
+  readonly health: { readonly call: string; readonly isNew: boolean } | undefined;
+  /** The start script and the manifests that the wizard wrote, and nobody has edited. */
+  readonly ownPaths: readonly string[];
+  /** Whether the topology for production is the wizard's. */
+  readonly ownsDiscovery: boolean;
 }
 
 export interface Example {
@@ -48,22 +52,37 @@ export interface Example {
   readonly text: string;
 }
 
-/** All texts are sentences with code in backticks. */
-export interface Verdict {
-  readonly status: 'met' | 'not-met' | 'unknown';
-  readonly place?: FilePlace | undefined;
-  /** The evidence, the fault with its consequence, or what the files leave open. */
+/** How to meet a requirement, whatever the files show. All texts are sentences with code in backticks. */
+export interface Guide {
+  /** One imperative line. */
+  readonly action: string;
+  /** What goes wrong otherwise. */
   readonly reason: string;
-  /** Only for `unknown`: the command that tells, and what it shows if the requirement is met. */
-  readonly check?: { readonly command: string; readonly expect: string };
-  /** What to do. For `unknown`, it applies only if the check fails. */
-  readonly advice?: string;
+  /** What to know beyond the action. */
+  readonly advice?: string | false | undefined;
   readonly examples?: readonly Example[];
+  /** A command that tells, and what it shows if the requirement is met. */
+  readonly check?: { readonly command: string; readonly expect: string } | undefined;
 }
 
-export interface RequirementResult extends Verdict {
+/** Why a requirement is not met. Its fields replace those of the guide. */
+export interface Fault extends Partial<Guide> {
+  readonly reason: string;
+  readonly place: FilePlace | undefined;
+  /** Absent if the files contradict the design. Otherwise they lack something that the release needs to boot, or that the change adds. */
+  readonly need?: 'boot' | 'change' | undefined;
+  /** The requirement whose remedy meets this one too. */
+  readonly cause?: RequirementId | undefined;
+}
+
+export interface RequirementResult extends Omit<Fault, 'place'> {
   readonly id: RequirementId;
   readonly requirement: string;
+  readonly status: 'met' | 'not-met' | 'unknown';
+  readonly place?: FilePlace | undefined;
+  readonly action: string;
+  /** Begins with the action. */
+  readonly advice?: string;
 }
 
 /** One node of one environment. */
@@ -73,6 +92,8 @@ export interface Subject {
   /** The nodes of that environment, this one included. */
   readonly peers: readonly ReleaseNode[];
   readonly platform: ReleaseContainer['platform'] | 'hosts' | undefined;
+  /** The words of the deployment files that are not read for any node, as far as they may name a variable of the generated code. */
+  readonly mentioned: readonly string[];
 }
 
 export interface Requirement {
@@ -80,5 +101,8 @@ export interface Requirement {
   readonly text: string;
   /** Set if a workload that only calls the members of a StatefulSet is exempt. */
   readonly isForMembers?: true;
-  judge(subject: Subject): Verdict;
+  /** Set if only the workload's manifest decides, and no image or start script. */
+  readonly isOfWorkload?: true;
+  guide(subject: Subject): Guide;
+  fault(subject: Subject): Fault | undefined;
 }

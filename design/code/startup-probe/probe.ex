@@ -1,10 +1,10 @@
 defmodule MyApp.StartupProbe do
   @moduledoc """
-  Holds the rollout of a StatefulSet until this node is back. The pod's `startupProbe` runs:
+  Holds a deploy until this node is back. Before it stops the next node, let it wait for:
 
       bin/RELEASE rpc "MyApp.StartupProbe.check!()"
 
-  Do not use it as a readiness or liveness probe: every pod would fail without a majority.
+  Do not use it as a readiness or liveness probe: every node would fail without a majority.
   """
 
   @doc """

@@ -46,8 +46,8 @@ export function addProbeModule(disks: readonly string[], { app, draft, project, 
   const wanted = checks.filter((check) => present.includes(check) || check.disks.some((disk) => disks.includes(disk)));
   // A module of this name without the function is reported as a collision.
   if (!before.includes(write('defmodule MyApp.StartupProbe do')) || !/^ *def check!(?:\(\))?(?: do|,)/m.test(before))
-    draft.create(path, render(wanted), 'Tells the startup probe whether this node has rejoined after a restart.');
-  else if (before === render(present)) draft.edit(path, render(wanted), 'Waits for the new store too.');
+    draft.create(path, render(wanted), 'Tells a deploy whether this node has rejoined.');
+  else if (withoutModuledoc(before) === withoutModuledoc(render(present))) draft.edit(path, render(wanted), 'Waits for the new store too.');
   else
     for (const check of wanted.filter((one) => !present.includes(one)))
       draft.manual.push({
@@ -56,6 +56,9 @@ export function addProbeModule(disks: readonly string[], { app, draft, project, 
         what: 'Add this function, and call it in `check!/0`. Otherwise a rollout does not wait for this store.',
       });
 }
+
+/** Releases differ in it. */
+const withoutModuledoc = (text: string): string => text.replace(/@moduledoc """[\s\S]*?"""/, '');
 
 const definitionOf = ({ name }: Check): string =>
   new RegExp(`\\n  #.*\\n  defp ${name} do\\n[\\s\\S]*?\\n  end\\n`).exec(template)?.[0] ?? '';

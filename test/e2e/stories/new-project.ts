@@ -57,7 +57,7 @@ async function save(slug: string): Promise<string> {
 async function createAndApply(file: string): Promise<void> {
   await designPage().getByRole('button', { name: 'Create the files' }).click();
   await workbench.preview.locator('ol li', { hasText: 'Start a Local Cluster' }).waitFor();
-  await workbench.preview.locator('summary', { hasText: 'The nodes find each other' }).click();
+  await workbench.preview.locator('summary', { hasText: 'Give every node the same' }).click();
   await workbench.picture(`story-requirements ${path.basename(file)}`);
   await previewButton('Apply').click();
   await workbench.messages().filter({ hasText: 'Show Next Steps' }).getByRole('button', { name: 'Start a Local Cluster' }).waitFor();

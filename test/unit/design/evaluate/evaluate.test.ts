@@ -6,7 +6,7 @@ import { kinds } from '../../../../design/decide/kinds/index';
 import type { Situation } from '../../../../design/decide/types';
 import { tradeOffPosition } from '../../../../design/evaluate/guarantee';
 import { answerMarkdown } from '../../../../design/show/answer';
-import { requirementLines } from '../../../../design/show/deployment';
+import { checklistLines, checklistOf } from '../../../../design/show/deployment';
 import { decisionRecord, documentMarkdown } from '../../../../design/show/document';
 import { reportOf } from '../../../../design/show/report';
 
@@ -186,8 +186,8 @@ test('the rationale says when an option is weaker than the requirement', () => {
 
 test('a saved decision has at most 1,650 words and 700 on its deployment, with Consistency, Gotchas and Debugging sections', () => {
   for (const report of reports) {
-    const deployment = requirementLines(report.code).join('\n');
-    const text = documentMarkdown({ ...report, code: { ...report.code, requirements: [] } });
+    const deployment = checklistLines(checklistOf(report.code)).join('\n');
+    const text = documentMarkdown({ ...report, code: { ...report.code, requirements: [], probe: undefined } });
     const where = JSON.stringify(report.decision.situation);
     assert.ok(deployment.split(/\s+/).length <= 700, where);
     assert.ok(text.split(/\s+/).length <= 1650, `${where}: ${text.split(/\s+/).length} words`);

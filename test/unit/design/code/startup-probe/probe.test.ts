@@ -22,12 +22,12 @@ test('the manifest calls one function, which checks only the stores of the proje
     assert.match(after['k8s/shop.yaml'] ?? '', /- rpc\n +- Shop\.StartupProbe\.check!\(\)\n/);
     assert.deepEqual([checks, after[path]?.match(/(?<=defp check_)\w+/g)], [[check], [check]]);
   }
-  assert.equal((await generate(fresh, 'ra', 'hosts')).after[path], undefined);
+  assert.deepEqual((await generate(fresh, 'ra', 'hosts')).checks, ['raft']);
   assert.equal((await generate(fresh, 'horde')).after[path], undefined);
 });
 
 test('a store that has no such module gets it with the probe, and a further store extends it', async () => {
-  const { after } = await generate(fresh, 'mnesia', 'hosts');
+  const { [path]: _probe, ...after } = (await generate(fresh, 'mnesia', 'hosts')).after;
   assert.deepEqual((await generate(after, 'libcluster')).checks, ['mnesia']);
   const second = await generate((await generate(fresh, 'mnesia')).after, 'ra');
   assert.deepEqual(second.checks, ['raft', 'mnesia']);
