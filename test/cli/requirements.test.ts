@@ -610,7 +610,7 @@ test('no example renames a node blindly, or copies a Compose service', async (t)
     unknown.requirements?.flatMap(({ examples = [] }) => examples),
     [],
   );
-  assert.match(unknown.result('stable-name').advice ?? '', /Change discovery/);
+  assert.match(unknown.result('stable-name').advice ?? '', /`rel\/env\.sh\.eex:2` names it.*Change discovery/);
   assert.match(unknown.result('member-list').reason, /does not boot/);
   const lone = 'services:\n  shop:\n    build: .\n    ports: ["4000:4000"]\n  worker:\n    build: .\n    deploy: {replicas: 0}\n';
   const { status, advice = '', examples } = (await codeIn(t, { ...base, 'compose.yaml': lone }, 'delta-crdt')).result('never-all-stopped');

@@ -1,3 +1,4 @@
+import { backtickedName } from '../../../core/text/markdown';
 import { block, statefulSetLines } from '../deployment/layout';
 import { evaluating } from './commands';
 import {
@@ -19,11 +20,16 @@ const ownService: Partial<Record<NonNullable<Subject['platform']>, string>> = {
   ecs: ': run it as a service of its own, and use that service’s DNS name in Cloud Map',
 };
 
+function presentNameOf({ node: { name } }: Subject): string {
+  const how = name?.host === 'address' ? 'after its IP address' : 'now';
+  return name ? ` ${backtickedName(`${name.path}:${name.line}`)} names it ${how}.` : '';
+}
+
 export const stableName: Requirement = {
   text: 'Each member keeps its node name.',
   isForMembers: true,
   guide: (subject) => ({
-    action: `Give each member a node name that outlasts a deploy${ownService[subject.platform ?? 'hosts'] ?? ''}.`,
+    action: `Give each member a node name that outlasts a deploy${ownService[subject.platform ?? 'hosts'] ?? ''}.${presentNameOf(subject)}`,
     reason: `If the name changes, ${consequence}.`,
     advice: subject.node.name && withDiscovery,
     check: evaluating(subject, 'node()', 'Each member must print a name of its own, and the same one after a deploy.'),
