@@ -18,7 +18,7 @@ import { planFor } from './deployment/plan';
 import { withPlannedMembers, writeDeployment } from './deployment/write';
 import { withElixirChecked } from './elixir-version';
 import { install } from './install';
-import { recipeLimitationOf } from './limits';
+import { loadLimitationOf, recipeLimitationOf } from './limits';
 import { camelCase, fillProjectNames, hasNonLatinLetters, namesOf, nonCollidingName, snakeCase } from './names';
 import { recipes } from './recipes';
 import { runtimeConfigOf } from './release-config';
@@ -41,11 +41,17 @@ export function codeForDecision({ situation, recommended, chosen = recommended }
   if (limit && 'none' in limit) return { ...noCode(name, { app, ...project }), none: limit.none };
   const code = codeForOption(option, recipe, name, { app, ...project }, answers);
   if (code.files.length === 0) return code;
+  const overload = known && loadLimitationOf(kind as KindId, option, answers);
   if (limit?.instead && chosen === recommended) return { ...noCode(name, { app, ...project }), none: limit.instead };
+  if (overload && situation.option !== option)
+    return { ...noCode(name, { app, ...project }), none: `${overload} To get this code anyway, give \`option: ${option}\`.` };
   const isRenamed =
     given.trim() !== '' && (!isSpelled || hasNonLatinLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
   const renamed = `The module is called \`${code.module}\`, because a module name needs Latin letters. To change it, name the design in Latin letters.`;
-  return { ...code, notes: [...(isRenamed ? [renamed] : []), ...(limit ? [limit.note] : []), ...code.notes] };
+  return {
+    ...code,
+    notes: [...(isRenamed ? [renamed] : []), ...(overload ? [overload] : []), ...(limit ? [limit.note] : []), ...code.notes],
+  };
 }
 
 /** Generates the files for an option. `kind` selects the recipe, and may be empty. */

@@ -1,6 +1,7 @@
 /** Pairs of a kind and an option whose general recipe is only a starting point, or would do harm. */
 
 import type { KindId, OptionId } from '../decide/ids';
+import { type Answers, amountOf, thousandsFormat } from '../decide/questions';
 
 /**
  * - `note`: the work that the generated code leaves to the user.
@@ -183,6 +184,26 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
     ),
   },
 };
+
+/** The commands a second for which one member holds two hours of replies. docs/contributing/design.md has the measurement. */
+const raftCommandsPerSecond = 200;
+
+/** The changes a second that the generated Raft code holds, or undefined if it does not log a command for each. */
+function raftRateOf(kind: KindId, option: OptionId, { nodes = 3 }: Answers): number | undefined {
+  if (kind === 'leader' || kind === 'job') return undefined;
+  // Each of the 64 groups is on three nodes. They are placed by hash, so this allows for a node with twice its share.
+  if (option === 'raft-groups') return raftCommandsPerSecond * Math.max(1, Math.floor(Math.min(nodes, 64) / 6));
+  if (option !== 'ra' && option !== 'followers') return undefined;
+  // A lock is taken with one command, and released with another.
+  return kind === 'lock' ? raftCommandsPerSecond / 2 : raftCommandsPerSecond;
+}
+
+/** Says that the generated code does not fit the load, although its design may. */
+export function loadLimitationOf(kind: KindId, option: OptionId, answers: Answers): string | undefined {
+  const [most, { writesPerSecond = 0 }] = [raftRateOf(kind, option, answers), answers];
+  if (most === undefined || writesPerSecond <= most) return undefined;
+  return `The generated code does not fit ${amountOf('writesPerSecond', writesPerSecond)}: it holds ${thousandsFormat.format(most)}, because each member remembers two hours of replies. Raft can do more with a state machine that remembers less, such as the snippet \`ra-machine\`, whose retries must come within 10,000 commands.`;
+}
 
 export function recipeLimitationOf(kind: KindId, option: OptionId): RecipeLimitation | undefined {
   return limitationsByKind[kind]?.[option];

@@ -78,6 +78,8 @@ export interface Option {
   readonly recipe?: string;
   /** Upper limits, each with a reason such as `one primary orders all writes`. Exceeding one rules the option out. */
   readonly most?: Limits;
+  /** Stricter upper limits for a cluster of more than this many nodes. */
+  readonly mostAbove?: readonly [nodes: number, most: Limits];
   /** Lower limits, each with a reason. Below one, the option loses points. */
   readonly least?: Limits;
   /** The behaviour on each side of a partition, and after it heals. */

@@ -49,8 +49,13 @@ const maxPoorFitScore = 6;
 /** Returns the option with the kind's overrides, and those for missing infrastructure, applied. */
 export function optionFor({ fits }: Kind, id: OptionId, answers: Answers): Option {
   const difference = fits[id]?.[2];
-  const option = withOverrides(options[id], typeof difference === 'function' ? difference(answers) : difference);
+  const option = withLimitsFor(withOverrides(options[id], typeof difference === 'function' ? difference(answers) : difference), answers);
   return missingInfrastructureFor(option, answers).reduce((result, absent) => withOverrides(result, option.without?.[absent]), option);
+}
+
+function withLimitsFor(option: Option, { nodes = 0 }: Answers): Option {
+  const { most, mostAbove } = option;
+  return withOverrides(option, mostAbove && nodes > mostAbove[0] && { most: { ...most, ...mostAbove[1] } });
 }
 
 /** Copies the option only if there are overrides: a decision scores hundreds of options, and copying costs more than scoring. */

@@ -107,9 +107,20 @@ That one function covers all stores of the project, also those that an earlier v
 - Before you call \`form/0\`, it passes as soon as the application runs.
 - Once it has passed, it does not run again, so a running pod stays ready without a majority.
 - A member that restarts without a majority stays unready, and keeps running.
+- A Raft member whose new code cannot apply its log stays unready, so the rollout stops there. Deploy code that can, and delete that pod.
 - A member that has lost its disk stays unready until you restore it. The probe learns of that loss only from connected peers.
 
 The probe's command was tested on real releases, but not on Kubernetes.
+
+### Measured limits
+
+| Code | Limit | Beyond it |
+| --- | --- | --- |
+| \`ra\`, \`followers\` | 200 commands a second, with 3 GB on each member. A lock takes two commands. | Commands time out while a member copies its two hours of replies. |
+| \`raft-groups\` | 200 commands a second for each 6 nodes, up to 64 nodes. This is derived from the limit of one group. | The replies outgrow those 3 GB. |
+| \`delta-crdt\` | 20,000 entries on up to 5 nodes, or 4,000 on up to 20 | Writes time out on a node that has just joined. |
+
+Even at Raft's limit, commands can wait four seconds for a snapshot, every five to ten minutes. Above its rate, the wizard may still recommend Raft as a design. It says that the code does not fit, and writes it only if you name the option. See [the measurements](contributing/design.md#measure-a-limit).
 
 ### How the code was tested
 

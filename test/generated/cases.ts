@@ -1,6 +1,7 @@
 /** The cases that run generated code on its real libraries: a folder each in `cases`, with a `case.json`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Answers } from '../../design/decide/questions';
 
 /** Replaces a text that the project's file holds exactly once. */
 export interface Edit {
@@ -22,6 +23,8 @@ export interface Case {
   readonly suite: 'ci' | 'hex';
   /** The wizard's recipes by name: `"stock": "ra inventory"` writes `Shop.Stock`. */
   readonly recipes?: Readonly<Record<string, string>>;
+  /** The answers with which the wizard writes the recipes. */
+  readonly answers?: Answers;
   /** Snippet prefixes by the file that gets them. */
   readonly snippets?: Readonly<Record<string, string>>;
   /** Applications to start besides the recipes' packages. */

@@ -57,7 +57,8 @@ export async function createProject(one: Case): Promise<Project> {
     assert.ok(typeof recipe === 'object', `There is no recipe "${id}".`);
     // The cases connect their nodes themselves. With a package for discovery, the project gets no libcluster.
     const project = await mixProjectAt(root);
-    const { files, dependencies } = codeForOption(option, kind, name, { ...project, dependencies: [...project.dependencies, 'peerage'] });
+    const connected = { ...project, dependencies: [...project.dependencies, 'peerage'] };
+    const { files, dependencies } = codeForOption(option, kind, name, connected, one.answers);
     for (const file of files) if (one.generatedDrills || !file.path.startsWith('test/')) writeProject({ [file.path]: file.text }, root);
     for (const { name } of dependencies) applications.add(name);
     included.push(...(recipe.includedApplications ?? []).filter((name) => !applications.has(name)));

@@ -4,6 +4,9 @@ defmodule MyApp.Thing do
 
   `id` must be unique to one connection or job. Its slot expires after a minute, so that a crash
   frees it: call `take/3` again every 20 seconds, and stop if that fails.
+
+  After you lower `limit`, every renewal fails while the client holds more slots than that. Call
+  `release/2` as soon as one fails, or all holders can stop, not only those above the limit.
   """
 
   alias MyApp.Repo

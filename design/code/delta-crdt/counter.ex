@@ -5,7 +5,8 @@ defmodule MyApp.Thing do
   Each replica writes only its own `{increments, decrements}`, so merging loses no count. Counts that
   no other node has received are lost with their node, and all are lost when all nodes stop at once.
   A restarted node is a new replica: the map grows by one entry for each key that it counts.
-  Writes wait while a joining node syncs, so keep to about 20,000 entries.
+  Writes wait while a joining node syncs, so keep to 20,000 entries on up to 5 nodes, or 4,000 on up
+  to 20.
   """
 
   use GenServer

@@ -19,8 +19,9 @@ defmodule MyApp.Thing.Machine do
   require Logger
 
   # Each command, even a refused one, keeps about 230 bytes on every member for up to twice this
-  # time: 1.7 GB at 1,000 commands a second. Long ids and replies take more, and so does garbage
-  # collection. Only a later command frees the memory.
+  # time, and more with long ids or replies. Only a later command frees the memory. Snapshots and
+  # garbage collection copy it all while commands wait. So keep to 200 commands a second on each
+  # node, with 3 GB of memory for them, or lower this time in proportion.
   @remembered :timer.hours(1)
 
   # The format of the log: version 0 has no outcomes. A new command needs no new version.
@@ -64,7 +65,22 @@ defmodule MyApp.Thing.Machine do
   def apply(_meta, _unknown, state), do: {state, {:error, :unknown_command}}
 
   # Lets `:ra` periodically take a snapshot and truncate the log.
-  defp commit(meta, state, reply), do: {state, reply, {:release_cursor, meta.index, state}}
+  defp commit(%{index: index}, state, reply) do
+    due? = rem(index, snapshot_interval(state)) == 0
+    {state, reply, if(due?, do: {:release_cursor, index, state}, else: [])}
+  end
+
+  # A snapshot copies every reply, so many replies need more commands between snapshots than the
+  # 4,096 of `:ra`: one for each 8 to 16 replies. A power of two stays the same while they grow.
+  @spec snapshot_interval(map) :: pos_integer
+  defp snapshot_interval(%{recent: recent, older: older}) do
+    replies = div(map_size(recent) + map_size(older), 2)
+
+    case div(replies, 65_536) do
+      0 -> 1
+      blocks -> 8_192 * 2 ** trunc(:math.log2(blocks))
+    end
+  end
 
   defp enqueue(state, position, request, outcome),
     do: catch_up(%{state | last: position, backlog: :queue.in({request, outcome}, state.backlog)})

@@ -4,6 +4,9 @@ defmodule MyApp.Thing do
 
   `id` must be unique to one connection or job. Its slot expires after a minute, so that a crash
   frees it: call `take/3` again every 20 seconds, and stop if that fails.
+
+  After you lower `limit`, holders keep and renew their slots. A new one is refused until the
+  client has fewer than that.
   """
 
   alias MyApp.Thing.Key

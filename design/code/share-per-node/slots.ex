@@ -2,6 +2,9 @@ defmodule MyApp.Thing do
   @moduledoc """
   A concurrency limit for each client on this node. A slot belongs to the process that took it,
   and is freed when that process exits. `share` is the limit per node, rounded up to an integer.
+
+  After you lower `share`, holders keep their slots. Those numbered above it no longer count, so a
+  client can exceed the new share until they are freed.
   """
 
   def child_spec(_options), do: Registry.child_spec(keys: :unique, name: __MODULE__)

@@ -12,6 +12,7 @@ defmodule MyApp.StartupProbe do
   Until then it raises or exits. Before a store is formed, it does not wait for that store.
 
   A member that has lost its disk fails until you restore it, if a connected peer knows of it.
+  A Raft member whose code cannot apply its log fails until you deploy code that can.
   """
   @spec check!() :: :ok
   def check! do
@@ -38,6 +39,21 @@ defmodule MyApp.StartupProbe do
     # A follower learns of a commit a moment after its leader.
     Process.sleep(500)
     for {name, index} <- commits, do: true = :ra.key_metrics({name, node()}).last_applied >= index
+
+    # `:ra` also counts a command as applied that a generated `Machine` has put into its backlog.
+    backlog? = &match?(%{older: _, stale: _, backlog: queue} when queue != {[], []}, &1)
+
+    for {name, _index} <- commits do
+      server = {name, node()}
+      {:ok, {_at, waiting?}, _leader} = :ra.local_query(server, backlog?)
+
+      # A backlog from a snapshot may be one that this code can apply. Any query tells.
+      if waiting? do
+        {:ok, %{effective_machine_module: machine}, _server} = :ra.member_overview(server)
+        {:ok, {_at, answer}, _leader} = :ra.local_query(server, &machine.read(:new, [], &1))
+        if answer == {machine, :behind}, do: raise("#{name} cannot apply its log with this code")
+      end
+    end
   end
 
   # The peers know of a replica that has lost its disk.

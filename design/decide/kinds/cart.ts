@@ -23,6 +23,7 @@ export const cart = kindFrom(page, {
           'Put `ready?/0` into the readiness probe, and deploy one node at a time.',
         ],
         watch: [
+          'It holds 20,000 items over all carts on up to 5 nodes, or 4,000 on up to 20. For more, choose a database or Redis.',
           'Both sides of a partition can check out one cart: give the order an idempotency key.',
           'Only nodes merge carts: an offline client must keep its changes and send them later.',
           ...deltaCrdt.watch.slice(0, 1),
@@ -32,7 +33,9 @@ export const cart = kindFrom(page, {
           twice !== 'merges' && {
             against: [
               2,
-              `Carts in memory can be lost: a needless risk when ${shared ? 'nobody edits carts offline' : 'only one browser reads each cart'}.`,
+              shared
+                ? 'Carts in memory can be lost: if they must last, choose a database or Redis.'
+                : 'Carts in memory can be lost, and a cookie is enough when only one browser reads each cart.',
             ],
           }),
       }),

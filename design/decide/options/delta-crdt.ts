@@ -14,6 +14,7 @@ export const deltaCrdt = optionFrom(page, {
     writesPerSecond: [1_000, 'one process on each node merges every node’s changes'],
     gigabytes: [1, 'each node holds all of it in memory'],
   },
+  mostAbove: [5, { count: [4_000, 'with more than 5 nodes, writes wait while a joining node merges all of them from each other node'] }],
   partition: library.partition,
   references: library.references,
 });

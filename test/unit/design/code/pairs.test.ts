@@ -364,3 +364,30 @@ test("the kind that a limit's `instead` text refers to generates the same templa
       assert.equal(expected[base][option]?.split(' ')[0], template.split(' ')[0], `${kind} ${option}`);
     }
 });
+
+test('above its measured rate Raft stays the design, and its code is written only on request', () => {
+  const project = { dependencies: [], files: new Map<string, string>() };
+  const stock = { kind: 'inventory', runs: ['embedded'] };
+  assert.equal(codeForDecision(decide({ ...stock, writesPerSecond: 200 }), project).none, undefined);
+  const busy = decide({ ...stock, writesPerSecond: 50_000 });
+  assert.equal(busy.recommended?.option, 'ra');
+  const { files, none = '' } = codeForDecision(busy, project);
+  assert.deepEqual(files, []);
+  assert.match(none, /^The generated code does not fit 50,000 changes a second: it holds 200,.*`option: ra`/);
+
+  for (const [kind, option, nodes, most] of [
+    ['inventory', 'ra', 3, 200],
+    ['state', 'ra', 20, 200],
+    ['lock', 'ra', 3, 100],
+    ['metadata', 'followers', 30, 200],
+    ['state', 'raft-groups', 3, 200],
+    ['state', 'raft-groups', 30, 1_000],
+    ['state', 'raft-groups', 200, 2_000],
+  ] as const) {
+    const warns = (writesPerSecond: number) =>
+      codeForDecision(decide({ ...stock, kind, option, nodes, writesPerSecond }), project).notes.some((note) => /does not fit/.test(note));
+    assert.deepEqual([warns(most), warns(most + 1)], [false, true], `${kind} ${option} ${nodes}`);
+  }
+  // The scheduler's election logs nothing for a job.
+  assert.doesNotMatch(codeForDecision(decide({ kind: 'job', option: 'ra', writesPerSecond: 1_000 }), project).notes.join(), /does not fit/);
+});

@@ -296,3 +296,18 @@ test('every decision except `cluster` has a simulation scenario', () => {
     assert.ok(decision.situation.kind === 'cluster' || scenarioOfDecision(decision), decision.situation.kind);
   assert.equal(scenarioOfDecision(decide({ kind: 'inventory', held: 'minutes' }))?.way, 'claim');
 });
+
+test('a CRDT holds fewer entries on more nodes, and the default cart states both limits', () => {
+  const cart = { kind: 'cart', runs: ['none'] };
+  for (const [nodes, most] of [
+    [5, 20_000],
+    [6, 4_000],
+    [20, 4_000],
+  ] as const) {
+    const isCrdt = (count: number) => decide({ ...cart, nodes, count }).recommended?.option === 'delta-crdt';
+    assert.deepEqual([isCrdt(most), isCrdt(most + 1)], [true, false], `${nodes} nodes`);
+  }
+  const summary = answerMarkdown(reportOf(decide(cart), project));
+  assert.match(summary, /20,000 items over all carts on up to 5 nodes, or 4,000 on up to 20\. For more, choose a database or Redis/);
+  assert.doesNotMatch(summary, /needless/);
+});
