@@ -271,6 +271,25 @@ def handle_info({:put, row}, s), do: {:ets.insert(:rows, row), s}`,
         `${kind}-copy :rows`,
       ] as const,
   ),
+  ...[
+    ['announces itself again and again', 'A.put(s.user)', 'resynced'],
+    ['reports that it has become idle', 'if s.idle?, do: A.put(s.user)', 'synced'],
+    ['passes on what it could load', 'if user = App.Repo.get(User, s.id), do: A.put(user)', 'resynced'],
+  ].map(
+    ([how, body, kind]) =>
+      [
+        `a registry with a session that ${how}`,
+        {
+          A: `use GenServer
+def start_link(_), do: GenServer.start_link(A, %{users: []}, name: A)
+def put(user), do: GenServer.abcast(A, {:put, user})
+def handle_cast({:put, user}, s), do: {:noreply, %{s | users: [user | s.users]}}
+def handle_call(:all, _, s), do: {:reply, s.users, s}`,
+          B: `use GenServer\ndef handle_info(:tick, s) do\n${body}\nProcess.send_after(self(), :tick, 9)\n{:noreply, s}\nend`,
+        },
+        `${kind}-copy the state of A`,
+      ] as const,
+  ),
   [
     'a lease in Lua without a telling name',
     { A: `@s "local v = redis.call('GET', KEYS[1]) if not v or v == ARGV[1] then redis.call('SET', KEYS[1], ARGV[1], 'EX', 9) end"` },
