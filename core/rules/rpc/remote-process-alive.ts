@@ -22,7 +22,7 @@ import type { Finding, RelatedPlace, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { constantsOf, startSitesOfModule } from '../../project/sites';
 import { checksNodeOfPid, ownRegistration } from '../../project/usage/cluster-names';
-import { clusterLookupFlow, messagesBehind } from './analysis/found-processes';
+import { clusterLookupFlow, messagesBehind, resolverGetting } from './analysis/found-processes';
 import { isStoredWithThisNode } from './analysis/stored-node';
 import { runOnPidNodeSuggestions } from './edits/remote-pid';
 
@@ -111,6 +111,8 @@ function remotePidMessageFor({ module, name }: Call | Capture, arity: number): s
 const lookupEvidence = ({ at }: FlowSource<string>): RelatedPlace => ({ message: 'This lookup returns pids from any node.', ...at });
 
 function remotePidEvidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): RelatedPlace | undefined {
+  const resolver = resolverGetting(file, pid, codeAround(file, project));
+  if (resolver) return { message: 'This resolver gets two pids of different nodes.', ...resolver };
   const module = moduleOf(file, pid);
   const broadcast = module && findFunction(module, 'handle_info', 2) && broadcastOf(file, pid, project);
   if (broadcast) return broadcast;

@@ -1,13 +1,16 @@
 /** Traces pids that may be remote: those from cluster-wide lookups, and those received in messages. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { definitionOf } from '../../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
 import { withPath } from '../../../analysis/values/flow/parts';
 import { messageTagOf } from '../../../analysis/values/flow/places';
-import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
-import { libraryFunctions } from '../../../libraries/functions';
-import { checksNodeOfPid, lookupOf } from '../../../project/usage/cluster-names';
+import { functionsWhere, libraryFunctions } from '../../../libraries/functions';
+import { checksNodeOfPid, lookupOf, registrationsIn } from '../../../project/usage/cluster-names';
+import type { Place } from '../../../text/positions';
 
 /**
  * Traces a pid back to a cluster-wide lookup, and gives the lookup's module. Stops at functions that check a pid's node, which are assumed
@@ -42,3 +45,24 @@ const receivedMessageFlow: Flow<true> = {
 /** Returns the patterns of the received messages that the value comes from, directly or through the state or an ETS table. */
 export const messagesBehind = (file: FileFacts, e: Expr): readonly Expr[] =>
   traceBack(file, receivedMessageFlow, [[e, []]]).sources.map(({ at }) => at.e);
+
+const resolversIn = (file: FileFacts) =>
+  registrationsIn(file).flatMap(({ resolver }) => {
+    const fun = resolver && definitionOf(file, resolver);
+    const name = fun?.kind === 'capture' ? `${fun.module ?? moduleOf(file, fun)?.name}.${fun.name}` : `${file.path} ${fun?.id}`;
+    return resolver ? { name, at: { path: file.path, range: resolver.range } } : [];
+  });
+
+/** Returns where `:global` is given the conflict resolver whose second or third parameter the value comes from. */
+export function resolverGetting(file: FileFacts, pid: Expr, code: Code): Place | undefined {
+  const resolvers = functionsWhere(({ resolver }) => resolver !== undefined).flatMap((name) => code.gatherCalling(name, resolversIn));
+  const from: Flow<Place>['from'] = (_, e, path) => {
+    const clause = parentOf(file, e);
+    if (path.length > 0 || clause?.kind !== 'clause' || clause.patterns.length !== 3 || clause.patterns.indexOf(e) < 1) return false;
+    const def = parameterAt(file, e)?.owner.def;
+    const name = def ? `${moduleOf(file, e)?.name}.${def.name}` : `${file.path} ${parentOf(file, clause)?.id}`;
+    return resolvers.find((each) => each.name === name)?.at;
+  };
+  const stopAt: Flow<Place>['stopAt'] = (_, e) => checksNodeOfPid(file, e);
+  return resolvers.length > 0 ? traceBack(file, { from, stopAt }, [[pid, []]]).sources[0]?.found : undefined;
+}
