@@ -10,7 +10,7 @@ import { followsStoredCheck, isDecidedByCaller } from './analysis/deciding-check
 import { type Database, databaseOf, hasRepoFunction, immediateTransactionOf, lockAdviceFor } from './analysis/repos';
 import { fieldChecksBefore, unguardedIncrements } from './analysis/row-checks';
 import { isCheckedByCaller, reloadMayLoseChanges } from './analysis/row-history';
-import { fieldUpdates, isSpendable, possibleRowSourcesOf, spendableWords } from './analysis/row-updates';
+import { fieldUpdates, isSpendable, mapUpdates, possibleRowSourcesOf, spendableWords } from './analysis/row-updates';
 import { lockProtectionTest } from './analysis/schemas';
 import { schemaOfRow } from './edits/ecto-query';
 import { harmOfReload, usesQueryPrefixes } from './edits/locking/reload';
@@ -77,6 +77,16 @@ export default {
           return [...(losesChanges ? [] : offered(safe, update)), ...offered(locks, read ?? update)];
         },
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
+      });
+      yield downgradeIfOneOff(file, update, finding);
+    }
+    for (const { update, row, field, value, read } of mapUpdates(file, project)) {
+      const checked = [...possibleRowSourcesOf(file, row), ...(read ? [read] : [])];
+      const race = { write: update, checked, field, isProtectedBy: lockProtectionTest(code, file, row) };
+      const finding = rankRaceFinding(file, project, race, {
+        range: value.range,
+        silencedBy: optimisticLockOf(code, file, update, row) ?? immediateTransactionOf(file, update, read),
+        message: `Lost update: all of \`${field}\` is written, so a concurrent change to another key is lost. ${lockAdviceFor(databaseOf(file, project, read ?? update))}`,
       });
       yield downgradeIfOneOff(file, update, finding);
     }

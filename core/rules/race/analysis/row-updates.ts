@@ -15,8 +15,8 @@ import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow
 import { returnedBy } from '../../../analysis/values/flow/containers';
 import { type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { comesOnlyFrom, originsOf } from '../../../analysis/values/origins';
-import { callsIn, collect, type FileFacts, type FunctionDef, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
-import { type Call, calledName, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
+import { callsIn, callsTo, collect, type FileFacts, type FunctionDef, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
+import { type Call, calledName, descendants, type Expr, type Field, pairsOf, stringValue } from '../../../elixir/ir';
 import { ectoFunctions, isMulti } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
@@ -55,6 +55,35 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
       }),
     );
   });
+}
+
+const mapEdits = ['put', 'put_new', 'merge', 'delete', 'drop', 'update', 'update!'].map((name) => `Map.${name}`).concat('Kernel.put_in');
+
+/** Returns `row.options` for `Map.put(row.options || %{}, key, value)`, also after several such changes. */
+function editedFieldOf(file: FileFacts, value: Expr, isEdited = false): Field | undefined {
+  const e = resolveUpToLoad(file, value);
+  if (e.kind === 'binary' && e.operator === '||') return editedFieldOf(file, e.left, isEdited);
+  if (e.kind === 'call' && e.args[0] && mapEdits.includes(calledName(e))) return editedFieldOf(file, e.args[0], true);
+  return isEdited && e.kind === 'field' ? e : undefined;
+}
+
+/** Returns the updates that write a whole map column, after some of its keys were changed in memory. */
+export function mapUpdates(file: FileFacts, project: ProjectFacts | undefined) {
+  const code = codeAround(file, project);
+  const clauses = new Set(callsTo(file, mapEdits).flatMap((edit) => (editedFieldOf(file, edit) && functionClauseOf(file, edit)) || []));
+  return collect(
+    [...clauses].flatMap((clause) => callsIn(file, clause)),
+    (update) =>
+      updatesBy(file, update, project, 3).flatMap(({ row, changes }) =>
+        changes.flatMap(({ field, value }) => {
+          const old = value && editedFieldOf(file, value);
+          if (!row || !value || old?.name !== field || !sameValue(file, old.subject, row)) return [];
+          const source = loadingCallOf(code, file, row);
+          const read = source && functionClauseOf(file, source) === functionClauseOf(file, update) ? source : undefined;
+          return source || isPassedIn(file, row) ? { update, row, field, value, read } : [];
+        }),
+      ),
+  );
 }
 
 /**
