@@ -22,6 +22,17 @@ export const callsHang: Symptom = symptomOf(page, [
     suggests: () => [likely('swarm-tracker-blocked')],
   },
   {
+    origin: 'FLAME: pool.ex',
+    causes: ['flame-runner-does-not-connect', 'flame-pool-full'],
+    forms: ['call', 'place_child'].flatMap((name) => [`FLAME.Pool.${name}(…(EXIT) time out`, `timeout, {FLAME.Pool, :${name},`]),
+  },
+  {
+    origin: 'FLAME: fly_backend.ex',
+    causes: ['flame-runner-does-not-connect'],
+    forms: ['failed to connect to fly machine within'],
+    suggests: () => [likely('flame-runner-does-not-connect')],
+  },
+  {
     origin: 'phoenix_pubsub: tracker/shard.ex',
     causes: ['mailbox-grows', 'schedulers-saturated'],
     forms: ['_shard<number>, {…(EXIT) time out…Phoenix.', 'Presence_shard<number>,…(EXIT) time out'],

@@ -38,6 +38,13 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
     'eheap_alloc: Cannot allocate 8162366936 bytes of memory (of type "heap").\nCrash dump is being written to: erl_crash.dump',
     'node-out-of-memory',
   ],
+  'a clock that steps back': ['OS monotonic time stepped backwards!\nPrevious time: 81200455100420', 'monotonic-clock-stepped-back'],
+  'a FLAME call without a runner': [
+    '** (exit) exited in: FLAME.Pool.call(Shop.Runner, #Function<43.1/0 in :erl_eval.expr/6>, [])\n    ** (EXIT) time out',
+    'flame-runner-does-not-connect',
+    'flame-pool-full',
+  ],
+  'a FLAME runner that never connects': ['[error] failed to connect to fly machine within 30000ms', 'flame-runner-does-not-connect'],
   'an OOM kill': ['Reason: OOMKilled', 'node-out-of-memory'],
   'no atoms': ['Slogan: no more index entries in atom_tab (max=1048576)', 'atom-table-full'],
   'no processes': ['[error] Too many processes\n** (SystemLimitError) a system limit has been reached', 'process-limit-reached'],

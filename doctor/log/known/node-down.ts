@@ -60,6 +60,8 @@ const heartTimeoutLine = fatalErrorLine('heart-ended-node', 'OTP: heart.c', [
   'Erlang is crashing .. (waiting for crash dump file)',
 ]);
 
+const clockSteppedBackLine = fatalErrorLine('monotonic-clock-stepped-back', 'OTP: erts', ['OS monotonic time stepped backwards']);
+
 const startFailed = fatalErrorLine('application-start-failed', 'OTP: application_controller.erl', [
   'application_start_failure, <word>,',
   'Application <word> exited: <module>(:normal',
@@ -85,7 +87,15 @@ const applicationExitedLine: KnownLine = {
   },
 };
 
-const exitReasonLines = [outOfMemory, oomKilledLine, atomTableFull, startFailed, applicationTerminatedLine, heartTimeoutLine];
+const exitReasonLines = [
+  outOfMemory,
+  oomKilledLine,
+  atomTableFull,
+  startFailed,
+  applicationTerminatedLine,
+  heartTimeoutLine,
+  clockSteppedBackLine,
+];
 
 const vmCrashedLine: KnownLine = {
   origin: 'OTP: erts',
