@@ -2,11 +2,23 @@
 
 import { callPathsTo, sameFileUses } from '../../analysis/solver/call-paths';
 import { isTestOrScript } from '../../analysis/sources/file-role';
-import { directDefinitionsOf } from '../../analysis/values/data-flow';
+import { conjunctsOf } from '../../analysis/values/control-dependence';
+import { definitionOf, directDefinitionsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { envVariableReadBy, textOf as literalOf, type UnknownValue } from '../../analysis/values/evaluation/value';
 import { ancestorPairsOf, collect, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, hasPart, isAlias, isAtom, isVariable, stringValue, tupleItems } from '../../elixir/ir';
+import {
+  type Call,
+  calledName,
+  descendants,
+  type Expr,
+  hasPart,
+  isAlias,
+  isAtom,
+  isVariable,
+  stringValue,
+  tupleItems,
+} from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { backtickedName } from '../../text/markdown';
 import { isOneOf } from '../../text/one-of';
@@ -17,13 +29,24 @@ export interface DiscoveryCondition {
   readonly text: string;
   /** The source of the expression that must be truthy, under `if`, `and` or `&&`. */
   readonly truthy?: string;
-  /** Whether the code is in an `else`, or in an `unless`. */
+  /** Whether the code is in an `else` or an `unless`, or its condition has a `!=`. */
   readonly mayBeNegated?: true;
   /**
    * The environment variable that the condition reads. `isCompared` means that it is compared with a string literal, so its value is
-   * assumed safe to display.
+   * assumed safe to display. `accepts` has the strings for which the condition tests.
    */
-  readonly variable?: { readonly name: string; readonly fallback?: string; readonly isCompared: boolean };
+  readonly variable?: {
+    readonly name: string;
+    readonly fallback?: string;
+    readonly isCompared: boolean;
+    readonly accepts: readonly string[];
+  };
+}
+
+/** A test of an environment variable. Without `accepts`, any value passes. */
+export interface Switch {
+  readonly name: string;
+  readonly accepts?: readonly string[];
 }
 
 /** A value with more uses than this counts as unconditional. */
@@ -70,25 +93,58 @@ const isComputedStrategy = (e: Expr): boolean => e.kind === 'pair' && isAtom(e.k
 const comparesWithString = (e: Expr): boolean =>
   e.kind === 'binary' && /^[=!]==?$/.test(e.operator) && e.right.kind === 'string' && stringValue(e.right) !== '';
 
+/** Returns the strings on the right of `==` or `in`. */
+function stringsAcceptedBy(file: FileFacts, e: Expr): readonly string[] {
+  const right = e.kind === 'binary' && /^(?:===?|in)$/.test(e.operator) ? evaluate(file, e.right) : undefined;
+  return (right?.kind === 'list' ? right.items : [right]).flatMap((each) => (each?.kind === 'text' ? (literalOf(each) ?? []) : []));
+}
+
+/** Returns the switches that select the expression in production. Undefined if there are none, or if anything else has a say. */
+export function switchesAround(file: FileFacts, e: Expr): readonly Switch[] | undefined {
+  const switchOn = (read: Expr, accepts?: readonly string[]): Switch | undefined => {
+    const call = definitionOf(file, read);
+    const name = call.kind === 'call' && /^System\.(?:get_env|fetch_env!)$/.test(calledName(call)) && stringValue(call.args[0]);
+    return name ? { name, ...(accepts && { accepts }) } : undefined;
+  };
+  const switches = [...ancestorPairsOf(file, e)].flatMap(([parent, child]) => {
+    if (!describeBranch(file, parent, child)) return [];
+    if (parent.kind === 'case' && child.kind === 'clause' && !child.guard)
+      return switchOn(
+        parent.subject,
+        child.patterns.flatMap((pattern) => stringValue(pattern) ?? []),
+      );
+    if (parent.kind !== 'if') return undefined;
+    return conjunctsOf(parent.condition, child === parent.consequent).flatMap(([part, holds]) => {
+      const test = definitionOf(file, part);
+      if (test.kind === 'binary' && test.left.kind === 'call' && test.left.name === 'config_env') return [];
+      return !holds ? undefined : test.kind === 'binary' ? switchOn(test.left, stringsAcceptedBy(file, test)) : switchOn(test);
+    });
+  });
+  const isInOneClause = (functionClauseOf(file, e)?.def.clauses.length ?? 0) > 1;
+  return switches.length > 0 && !isInOneClause && switches.every((each) => each !== undefined) ? switches : undefined;
+}
+
 function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCondition | undefined {
   const shown = ({ range }: Expr): string => {
     const source = textOf(file, range).replace(/\s+/g, ' ');
     return backtickedName(source.length > 100 ? `${source.slice(0, 100)}…` : source);
   };
-  const only = (text: string, subject?: Expr, isCompared = false): DiscoveryCondition => {
+  const only = (text: string, subject?: Expr, isCompared = false, accepts: readonly string[] = []): DiscoveryCondition => {
     const variable = subject && envVariableIn(file, subject);
     const isOpen = hasPart(parent, isComputedStrategy);
     return {
       text: `it runs only if ${text}${isOpen ? ', and another branch chooses the strategy at run time' : ''}`,
-      ...(variable && { variable: { ...variable, isCompared } }),
+      ...(variable && { variable: { ...variable, isCompared, accepts } }),
     };
   };
   if (parent.kind === 'if' && child !== parent.condition) {
     const holds = parent.unless ? undefined : child === parent.consequent;
     const text =
       holds === undefined ? `${shown(parent.condition)} selects it` : `${shown(parent.condition)} ${holds ? 'is true' : 'is false'}`;
-    const condition = only(text, parent.condition, hasPart(parent.condition, comparesWithString));
-    return holds ? { ...condition, truthy: textOf(file, parent.condition.range) } : { ...condition, mayBeNegated: true };
+    const accepts = [...descendants(parent.condition)].flatMap((part) => stringsAcceptedBy(file, part));
+    const condition = only(text, parent.condition, hasPart(parent.condition, comparesWithString), accepts);
+    const isNegated = !holds || hasPart(parent.condition, (part) => part.kind === 'binary' && part.operator.startsWith('!='));
+    return { ...condition, ...(holds && { truthy: textOf(file, parent.condition.range) }), ...(isNegated && { mayBeNegated: true }) };
   }
   if (parent.kind === 'binary' && child === parent.right && /^(?:&&|and)$/.test(parent.operator))
     return { ...only(`${shown(parent.left)} is true`, parent.left), truthy: textOf(file, parent.left.range) };
@@ -103,7 +159,7 @@ function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCo
     pattern.kind === 'variable'
       ? `no earlier clause matches ${shown(parent.subject)}`
       : `${shown(parent.subject)} matches ${shown(pattern)}`;
-  return only(text, parent.subject, pattern.kind === 'string');
+  return only(text, parent.subject, pattern.kind === 'string', [stringValue(pattern) ?? []].flat());
 }
 
 /**

@@ -25,7 +25,7 @@ import { runsInProduction } from '../environment';
 import type { ConfigEntry } from '../project';
 import { startsIn } from '../sites';
 import { hostsOf, isGatedByEnvVariable, isInLibclusterConfig, topologiesIn } from '../topologies';
-import { conditionIncludingUses, type DiscoveryCondition } from './conditions';
+import { conditionIncludingUses, type DiscoveryCondition, type Switch, switchesAround } from './conditions';
 
 /** A value as a concatenation of literal text, environment variables and application settings. `{}` is an unknown piece. */
 export type SymbolicValue = readonly (string | SymbolicReference)[];
@@ -53,8 +53,10 @@ export interface DiscoverySite extends Place {
   readonly isSwitched: boolean;
   /** That variable, if any value of it switches the discovery on. */
   readonly switchVariable?: string;
+  /** The tests of the environment on which the site depends, if it depends on nothing else. */
+  readonly switches?: readonly Switch[] | undefined;
   /** Whether the site is in a branch or function clause that production might not take. */
-  readonly isConditional?: true;
+  readonly isConditional?: boolean;
   /** The condition of the branch that contains or uses the site. */
   readonly condition?: DiscoveryCondition;
   /** Whether project code replaces the library's name resolution or connect function. */
@@ -182,6 +184,7 @@ function topologySites(file: FileFacts): readonly DiscoverySite[] {
       ...given,
       isSwitched: isGatedByEnvVariable(file, topology),
       ...switchVariableOf(file, topology.options),
+      switches: switchesAround(file, topology.options),
       ...conditionFieldOf(file, topology.options),
       ...(isConditional(file, topology.options) && { isConditional: true }),
       isCustom: given.options.resolver !== undefined || (connect !== undefined && !hasPart(connect, isStandardConnect)),
@@ -216,6 +219,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
       range: start.at,
       module: start.module,
       ...conditionFieldOf(file, start.whole),
+      switches: switchesAround(file, start.whole),
       options: query ? { query: { ...query, value }, ...(basename && { basename: { ...query, value: symbolicValueOf(basename) } }) } : {},
       ...(first !== given && { hasMoreQueries: true }),
       isOpen,

@@ -91,7 +91,8 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
       others: others.map((other) => ({ ...locate(other), message: other.message })),
       deployments: indexes(some),
     })),
-    checks: doubts.map(({ id, message, place, confirm, nodes: some }) => ({
+    checks: doubts.map(({ id, message, place, strategy, confirm, nodes: some }) => ({
+      ...(strategy && { strategy }),
       id,
       message,
       place: locate(place),

@@ -163,6 +163,8 @@ export interface Check {
   /** One or two sentences with code in backticks: what to check, and what happens if it is wrong. */
   readonly message: string;
   readonly place: Location;
+  /** The module of the discovery that the check is about, if `place` is elsewhere. */
+  readonly strategy?: string;
   /** A shell command with which the user can do the check, and its expected output. */
   readonly confirm: { readonly command: string; readonly expect: string };
   /** Indexes into `Formation.deployments`. */

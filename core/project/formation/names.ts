@@ -131,7 +131,7 @@ function checkDistributionMode(subject: CheckContext, dialer: DiscoveryDialer): 
   }
   const isByName = dialer.host?.host === 'fqdn' || hostsOf(dialer).some((host) => hostKindOf([host]) === 'fqdn');
   const message =
-    distribution.origin === '`-sname`'
+    distribution.setBy === 'flag'
       ? 'Node discovery needs long names, but `-sname` gives the node a short one, so no cluster forms. Remove it and set `RELEASE_DISTRIBUTION=name`.'
       : `Discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${suggestedBasename(subject)}@<${isByName ? 'FQDN' : 'address'}>\`.`;
   const ignoredFlag = relatedLocation(node.start.flag('-name')?.place, 'The VM ignores this flag, since it prefers the short name.');
@@ -151,13 +151,9 @@ function isDiscoveryRequested({ node: { start }, project }: CheckContext, dialer
   const { condition, topology, hosts } = dialer.site;
   if (dialer.enabled.value === false || hosts?.nodes.length === 0) return false;
   if (!condition?.variable) return isIntendedToRun(dialer) || (!topology && start.variable('DNS_CLUSTER_QUERY') !== undefined);
-  const { name, fallback = '', isCompared } = condition.variable;
+  const { name, fallback = '', isCompared, accepts } = condition.variable;
   const turnsOn = (value: string): boolean =>
-    !condition.mayBeNegated &&
-    !condition.text.includes('!=') &&
-    (isCompared
-      ? [`== "${value}"`, `matches \`"${value}"`].some((test) => condition.text.includes(test))
-      : !/^(?:|false|0|off|no)$/i.test(value));
+    !condition.mayBeNegated && (isCompared ? accepts.includes(value) : !/^(?:|false|0|off|no)$/i.test(value));
   const value = literalOf(start.lookUp(name));
   if (value !== undefined) return turnsOn(value || fallback);
   const isNamed = ({ path, text }: TextFile) => !isDevOrSamplePath(path) && text.split(/\W+/).includes(name);
@@ -192,6 +188,7 @@ function checkUndistributedNode(subject: CheckContext): readonly ManualCheck[] {
   return [
     {
       id: 'not-distributed',
+      strategy: dialer.site.module,
       message: `\`${dialer.site.module}\` needs distribution, but ${cause}, so no cluster forms. ${advice}`,
       place: placeOf(distribution.place ?? dialer.site),
       confirm: { command: commandOnNode(node, 'epmd -names'), expect: 'It lists the name of the node.' },

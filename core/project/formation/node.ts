@@ -25,7 +25,7 @@ import {
   withDefaults,
 } from '../platforms/values';
 import type { ProjectFacts } from '../project';
-import { conditionIncludingUses, type DiscoveryCondition } from './conditions';
+import { conditionIncludingUses, type DiscoveryCondition, type Switch } from './conditions';
 import { type DiscoverySite, isOwnDnsCluster, type SymbolicValue, symbolicValueOf } from './discovery-sites';
 import type { CommandEnvironment, Flag, Launch } from './launch';
 import type { CookieSource, HostKind, PortRange } from './model';
@@ -50,7 +50,7 @@ export interface Node extends Launch {
   /** Whether the name is considered final: the platform's variables are in the project's files, or they cannot override the name. */
   readonly isNameCertain: boolean;
   /** `isOffByDefault` marks a mode that is unknown because the platform may override a default of `none`. */
-  readonly distribution: Setting<'long' | 'short' | 'none'> & { readonly isOffByDefault?: true };
+  readonly distribution: Setting<'long' | 'short' | 'none'> & { readonly isOffByDefault?: true; readonly setBy?: 'flag' | 'code' };
   readonly family: Setting<'ipv4' | 'ipv6'>;
   readonly cookie: Setting<CookieSource>;
   /** The cookie's value. It is a secret, and must not be exposed outside this folder. */
@@ -186,10 +186,10 @@ function nameFlagOf(project: ProjectFacts, launch: Launch): NameFlag | undefined
 }
 
 function distributionOf(project: ProjectFacts, launch: Launch, flag: NameFlag | undefined): Node['distribution'] {
-  if (flag) return { value: flag.mode, origin: flag.mode === 'long' ? '`-name`' : '`-sname`', place: flag.place };
+  if (flag) return { value: flag.mode, origin: flag.mode === 'long' ? '`-name`' : '`-sname`', place: flag.place, setBy: 'flag' };
   if (launch.mixStart) {
     const started = findSetupCall(project, 'start');
-    if (started) return { reason: 'the code starts distribution itself', place: started };
+    if (started) return { reason: 'the code starts distribution itself', place: started, setBy: 'code' };
     const unread = launch.start.unreadFlag('-name') ?? launch.start.unreadFlag('-sname');
     return unread ?? { value: 'none', origin: 'Mix starts it without `--name`', place: launch.mixStart };
   }
@@ -202,7 +202,7 @@ function distributionOf(project: ProjectFacts, launch: Launch, flag: NameFlag | 
   ] as const);
   const setting = parseSetting(given, '`RELEASE_DISTRIBUTION`', (text) => modes.get(text as 'name'));
   const started = setting.value === 'none' && findSetupCall(project, 'start');
-  if (started) return { reason: 'the code starts distribution itself', place: started };
+  if (started) return { reason: 'the code starts distribution itself', place: started, setBy: 'code' };
   const isDefault = unknownPartsIn(launch.start.lookUp('RELEASE_DISTRIBUTION')).some((hole) => hole.fallback);
   // If the script only defaults to `sname` or `none`, the platform probably overrides it, so the mode is unknown.
   if (!isDefault || setting.value === 'long') return setting;
@@ -213,7 +213,7 @@ function distributionOf(project: ProjectFacts, launch: Launch, flag: NameFlag | 
 function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distribution'], flag: Flag | undefined): Node['name'] {
   const { start, release } = launch;
   if (distribution.value === 'none') return { ...distribution, value: { base: ['nonode'], host: ['nohost'] } };
-  if (distribution.value === undefined && /starts distribution/.test(distribution.reason)) return distribution;
+  if (distribution.value === undefined && distribution.setBy === 'code') return distribution;
   if (launch.mixStart && distribution.value === undefined) return distribution;
   const variable = readVariable(start, 'RELEASE_NODE') && { ...start.variable('RELEASE_NODE'), value: start.lookUp('RELEASE_NODE') };
   const given = flag ?? variable;
@@ -368,8 +368,9 @@ export function resolveSymbolicValue(project: ProjectFacts, start: CommandEnviro
 }
 
 function dialerOf(project: ProjectFacts, { start }: Launch, written: DiscoverySite, own: SymbolicNodeName | undefined): DiscoveryDialer {
-  const isSwitchedOn = written.switchVariable && isEmpty(start.lookUp(written.switchVariable)) === false;
-  const site = isSwitchedOn ? { ...written, isSwitched: false } : written;
+  const isSet = ({ name, accepts }: Switch): boolean =>
+    accepts ? accepts.some((value) => value === literalOf(start.lookUp(name))) : isEmpty(start.lookUp(name)) === false;
+  const site = written.switches?.every(isSet) ? { ...written, isSwitched: false, isConditional: false } : written;
   const finder = finders.get(site.module) ?? (isOwnDnsCluster(site.module) ? ownDnsCluster : otherStrategy);
   const option = (name: string | undefined): SymbolicText | undefined => {
     const given = name !== undefined && Object.hasOwn(site.options, name) ? site.options[name] : undefined;

@@ -89,3 +89,7 @@ function namesText(names: readonly string[]): string {
   const shown = [...new Set(names)].slice(0, 5).map((name) => `\`${name}\``);
   return shown.join(', ') + (names.length > shown.length ? ` (${names.length} nodes in all)` : '');
 }
+
+/** What `review` and `doctor` tell a project without discovery. */
+export const secondNodeAdvice =
+  'To go from one node to two, add discovery, long node names and a shared cookie (`netsplit decide --kind cluster`). To find state that stays on one node, run `netsplit drill --from-tests`.';

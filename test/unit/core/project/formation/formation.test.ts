@@ -1053,6 +1053,35 @@ test('a diagnosis of a project says how much it checked', () => {
   assert.match(checkedIn({ ...base, ...script('export RELEASE_DISTRIBUTION=none') })?.text ?? '', /each node runs alone/);
 });
 
+test('discovery behind a switch is checked only if the manifest turns it on', () => {
+  const read = 'System.get_env("CLUSTER")';
+  for (const [opening, value, isOn] of [
+    [`if ${read} == "on" do`, 'on', true],
+    [`if ${read} in ~w(on yes) and config_env() == :prod do`, 'yes', true],
+    [`mode = ${read}\nif mode do`, 'any', true],
+    [`case ${read} do\n"off" -> nil\n"on" ->`, 'on', true],
+    [`if ${read} == "on" do`, 'off', false],
+    [`if ${read} != "on" do`, 'on', false],
+    [`unless ${read} == "on" do`, 'on', false],
+    [`if ${read} == "on" do\nnil\nelse`, 'on', false],
+    [`if ${read} == "on" and Shop.ready?() do`, 'on', false],
+    ['if System.get_env("OTHER") == "on" do', 'on', false],
+  ] as const) {
+    const { contradictions } = formationIn({
+      ...base,
+      ...dns,
+      ...podIpNameScript,
+      ...k8s(workload({ env: podIp + cookie + variable('CLUSTER', `"${value}"`) }), service({ name: 'shop-headless' })),
+      'config/runtime.exs': `${dns['config/runtime.exs']?.replace('\n', `\n${opening}\n`)}end\n`,
+    });
+    assert.deepEqual(
+      contradictions.map(({ id }) => id),
+      isOn ? ['service-name-differs'] : [],
+      `${opening} with ${value}`,
+    );
+  }
+});
+
 test('doctor cannot tell unless the files show that discovery dials the name of the node', () => {
   const verdictOn = (...files: readonly Files[]) =>
     diagnoseProject({ findings: [], formation: formationIn(Object.assign({}, base, ...files)) }).cannotTell;
