@@ -92,6 +92,9 @@ export interface Observation {
   readonly rule?: string;
 }
 
+/** The observation's text, followed by its rule if it has one. */
+export const textWithRule = ({ text, rule }: Observation): string => (rule ? `${text} (${rule})` : text);
+
 export interface NodeView {
   readonly name: string;
   /** The nodes that it is connected to; undefined if it did not answer or was not asked. */

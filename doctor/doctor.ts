@@ -13,7 +13,7 @@ import { formationClueCauses } from './probe/formation';
 import { createProbeReader } from './probe/output';
 import { cookiesNotCompared } from './probe/views';
 import { commonPort, runsWithoutEpmd, wordingWithoutEpmd } from './probe/without-epmd';
-import { doctorRules, type KnownProject, namesIn, withProjectAdvice, withProjectEvidence } from './project';
+import { diagnoseProject, doctorRules, type KnownProject, namesIn, withProjectAdvice, withProjectEvidence } from './project';
 import { symptoms } from './symptoms';
 
 export { ProbeOutputError } from './probe/output';
@@ -32,6 +32,8 @@ export interface Doctor {
 
 const symptomLogLines = symptoms.flatMap((symptom) => symptom.lines ?? []);
 const allLogLinePatterns = [...symptomLogLines, ...contextLines];
+
+const onlyInFilesNote = 'The log itself shows no fault that doctor knows. The evidence comes from the project’s files alone.';
 
 const mnesiaRejoinedNote =
   'Mnesia logged a partition, and now runs on all its nodes together. The input does not show whether anything was written in between: if so, compare the tables on the nodes.';
@@ -74,7 +76,12 @@ export function createDoctor(): Doctor {
     },
     finish(project) {
       const { log, probed, logged, open, standing, suspects } = examine(project?.formation);
-      const ranked = foldEffects([...(project ? standing(withProjectEvidence(suspects, project)) : suspects)].sort(compareWithEffects));
+      const supported = project ? standing(withProjectEvidence(suspects, project)) : suspects;
+      const ranked = foldEffects([...supported].sort(compareWithEffects));
+      // Many faults log nothing. The probe is different: it shows the running cluster, which may not match the files.
+      const ofFiles = (project && !probed ? diagnoseProject(project).causes : []).filter(
+        ({ id, likelihood }) => likelihood === 'certain' && !supported.some((suspect) => suspect.id === id),
+      );
       const isOpen = (id: string) => ranked.some((suspect) => suspect.id === id && suspect.likelihood !== 'certain');
       const hasRejoined = logged.some(({ id }) => id === 'mnesia-diverged') && probed && isMnesiaFullyJoined(probed.cluster);
       const truncated = `A line occurs with more than ${maxMatchesPerPattern} different names, and only the first were used. Pass a shorter part of the log.`;
@@ -87,8 +94,12 @@ export function createDoctor(): Doctor {
       return {
         source: probed ? 'probe' : 'log',
         checked: inputCoverage(log, probed?.nodes),
-        causes: causes.map((cause) => withProjectAdvice(probed ? withEpmdPort(cause, probed.cluster) : cause, project?.formation)),
+        causes: [
+          ...causes.map((cause) => withProjectAdvice(probed ? withEpmdPort(cause, probed.cluster) : cause, project?.formation)),
+          ...ofFiles,
+        ],
         unknown: [
+          ...(causes.length === 0 && ofFiles.length > 0 ? [onlyInFilesNote] : []),
           ...(probed?.unknown ?? []),
           ...(probed && !log.hasLogs && logged.length === 0 && isOpen('cookies-differ') ? [cookiesNotCompared] : []),
           ...new Set(open.filter(({ guesses }) => guesses.some(isOpen)).map(({ text }) => text)),

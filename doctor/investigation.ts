@@ -107,13 +107,6 @@ function observationOf({ message, path, line, rule }: FindingFacts): Observation
   return { text: mask(message), place: { path, line }, rule: rule.id };
 }
 
-/** Moves the rule id from evidence of the form `message (rule)` into the `rule` field, so that the page can link to it. */
-function withRule(observation: Observation, { rules }: Cause): Observation {
-  const { text, place } = observation;
-  const rule = place && rules.find((id) => text.endsWith(` (${id})`));
-  return rule === undefined ? observation : { ...observation, text: text.slice(0, -` (${rule})`.length), rule };
-}
-
 function buildInvestigation(
   diagnosis: Diagnosis,
   symptom: Symptom | undefined,
@@ -124,7 +117,7 @@ function buildInvestigation(
   const own = (text: string) => withProjectNames(text, names);
   const causes = diagnosis.causes.map((cause) => ({
     ...cause,
-    evidence: [...new Map(cause.evidence.map((one) => [JSON.stringify(one), withRule(one, cause)])).values()],
+    evidence: [...new Map(cause.evidence.map((one) => [JSON.stringify(one), one])).values()],
   }));
   const guide = symptom && {
     looksLike: symptom.looksLike,

@@ -1,5 +1,6 @@
 /** Uses a project's files as evidence for or against the catalogue's causes. */
 import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../core/project/formation/model';
+import { secondNodeAdvice } from '../core/project/formation/rows';
 import { backtickedName } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
 import { splitProse } from '../core/text/words';
@@ -187,9 +188,7 @@ function longNamesSetting({ distribution }: Deployment): Fact<unknown> | false {
  * that the files already take.
  */
 export function withProjectAdvice(cause: Cause, formation: Formation | undefined): Cause {
-  const rules = [...cause.rules, ...(formation?.contradictions ?? []).map(({ rule }) => rule)];
-  const [fix] = cause.evidence.flatMap(({ text, place, rule = rules.find((id) => text.endsWith(` (${id})`)) }) => {
-    const message = text.replace(` (${rule})`, '');
+  const [fix] = cause.evidence.flatMap(({ text: message, place, rule }) => {
     const [, advice] = splitProse(message, '. ');
     if (!place || !rule || !advice) return [];
     const file = formation?.contradictions.find((one) => one.place.path === place.path && mask(one.message) === message)?.fileToEdit;
@@ -206,9 +205,10 @@ export function withProjectAdvice(cause: Cause, formation: Formation | undefined
   return places[0] && places.every(Boolean) ? { ...cause, fix: `${rest} ${backtickedName(places[0].path)} already ${done}.` } : cause;
 }
 
-const observationAt = (message: string, { path, line }: Pick<Location, 'path' | 'line'>): Observation => ({
+const observationAt = (message: string, { path, line }: Pick<Location, 'path' | 'line'>, rule?: string): Observation => ({
   text: mask(message),
   place: { path, line },
+  ...(rule && { rule }),
 });
 
 /** Returns the lint findings for a cause. Skips those that duplicate a contradiction, which identifies its cause more precisely. */
@@ -220,14 +220,14 @@ export function findingsFor(cause: string, { findings, formation }: KnownProject
     );
   return findings
     .filter((finding) => rules.includes(finding.rule) && !isContradiction(finding))
-    .map((finding) => observationAt(`${finding.message} (${finding.rule})`, finding));
+    .map((finding) => observationAt(finding.message, finding, finding.rule));
 }
 
 function contradictionsFor(matches: (causes: readonly string[]) => boolean, { formation }: KnownProject): readonly Observation[] {
   return (formation?.contradictions ?? [])
     .filter(({ id }) => matches(causesOfContradiction[id]))
     .flatMap(({ message, rule, place, others }) => [
-      observationAt(`${message} (${rule})`, place),
+      observationAt(message, place, rule),
       ...others.map((other) => observationAt(other.message, other)),
     ]);
 }
@@ -242,8 +242,8 @@ function evidenceOfChecks(cause: string, { formation }: KnownProject): readonly 
   if (!formation) return [];
   return formation.checks
     .filter(({ id }) => causeShownByCheck[id] === cause)
-    .flatMap(({ message, place, deployments: [index = 0] }) => {
-      const discovery = formation.deployments[index]?.discovery.find(({ strategy }) => message.includes(`\`${strategy}\``));
+    .flatMap(({ message, place, strategy, deployments: [index = 0] }) => {
+      const discovery = formation.deployments[index]?.discovery.find((each) => each.strategy === strategy);
       return [observationAt(message, place), ...(discovery ? [observationAt('Discovery is configured here.', discovery.place)] : [])];
     });
 }
@@ -308,6 +308,7 @@ export function withProjectEvidence(suspects: readonly Suspect[], project: Known
 export function diagnoseProject(project: KnownProject): Diagnosis {
   const obstacles = [...obstaclesIn(project)].sort((a, b) => Number(b.likelihood === 'certain') - Number(a.likelihood === 'certain'));
   const cannotTell = project.formation && whatIsMissing(project.formation);
+  const isAlone = project.formation?.deployments.every(({ discovery }) => discovery.length === 0);
   return {
     source: 'project',
     ...(cannotTell && { cannotTell }),
@@ -319,6 +320,7 @@ export function diagnoseProject(project: KnownProject): Diagnosis {
       .filter(({ id }) => !causeShownByCheck[id])
       .map(
         ({ message, place, confirm }) => `${place.path}:${place.line}: ${message} Run \`${confirm.command}\`. Expected: ${confirm.expect}`,
-      ),
+      )
+      .concat(isAlone ? `mix.exs:1: Found no node discovery. ${secondNodeAdvice}` : []),
   };
 }

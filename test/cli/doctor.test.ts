@@ -170,6 +170,28 @@ test('doctor diagnoses a project without a log, and uses the project to explain 
   assert.equal(JSON.parse(without.stdout).causes[0].id, 'base-name-differs');
 });
 
+test('doctor shows a cause that the files prove beside those of any log', async (t) => {
+  const logs = { 'quiet.log': 'GET /\n', 'oom.log': 'Reason: OOMKilled\n' };
+  const causesIn = async (files: Record<string, string>, log: string) => {
+    const { stdout } = await inProcess(doctor, [log, '--format', 'json'], directory(t, { ...files, ...logs }));
+    return JSON.parse(stdout).causes.flatMap(({ id, likelihood }: Cause) => (likelihood === 'possible' ? [] : `${likelihood} ${id}`));
+  };
+  assert.deepEqual(await causesIn(misnamedRelease, 'quiet.log'), ['certain short-name-dials-long']);
+  assert.deepEqual(await causesIn(misnamedRelease, 'oom.log'), ['likely node-out-of-memory', 'certain short-name-dials-long']);
+  assert.deepEqual(await causesIn({ 'mix.exs': mix }, 'quiet.log'), []);
+});
+
+test('doctor says how to get a second node only to a project without discovery', async (t) => {
+  const advice = /from one node to two.*`netsplit decide --kind cluster`/;
+  assert.match((await inProcess(doctor, [], directory(t, { 'mix.exs': mix }))).stdout, advice);
+  assert.doesNotMatch((await inProcess(doctor, [], directory(t, misnamedRelease))).stdout, advice);
+});
+
+test("doctor's Markdown keeps a path as text", async (t) => {
+  const cwd = directory(t, { 'mix.exs': mix, '[a](b)/fly.toml': 'app = "app"\n' });
+  assert.match((await inProcess(doctor, ['--format', 'markdown'], cwd)).stdout, /\(\\\[a\\\]\(b\)\/fly\.toml\)/);
+});
+
 test('doctor rejects a project file given as a log, and diagnoses the whole project for a subdirectory', async (t) => {
   const files = { ...misnamedRelease, 'deploy/app.yaml': 'kind: Service\n', 'rel/app.log': healthyLog, 'deploy/log.yaml': shortNames };
   const cwd = directory(t, Object.fromEntries(Object.entries(files).map(([file, text]) => [`shop/${file}`, text])));
@@ -179,7 +201,7 @@ test('doctor rejects a project file given as a log, and diagnoses the whole proj
     assert.deepEqual(await inShop(file), { status: 2, stdout: '', stderr });
   }
   assert.match((await inProcess(doctor, ['shop/mix.exs'], cwd)).stderr, /run `netsplit doctor shop`/);
-  assert.deepEqual([(await inShop('rel/app.log')).status, (await inShop('deploy/log.yaml')).status], [0, 1]);
+  assert.deepEqual([(await inShop('rel/app.log')).status, (await inShop('deploy/log.yaml')).status], [1, 1]);
   const below = await inShop('lib');
   assert.deepEqual([below.status, below.stdout], [1, (await inShop()).stdout]);
   assert.match(below.stderr, /^diagnosing the whole Mix project that `lib` is in/);

@@ -131,6 +131,7 @@ test('review of a project without a cluster lists the signs it looked for', asyn
   );
   assert.match(markdown, /## Recommendations\n\nThe enabled rules report no error or warning\./);
   assert.match(markdown, /Any of these would be a sign of a cluster:\n\n- a dependency.*libcluster/s);
+  assert.match(markdown, /To go from one node to two, .*`netsplit decide --kind cluster`/);
   assert.doesNotMatch(markdown, /In a partition|Do first/);
 });
 
@@ -141,6 +142,7 @@ test('review identifies a package meant for clustered applications', async (t) =
   });
   const markdown = await review(cwd, '--evidence');
   assert.match(markdown, /A package with code for clustered applications\. No known discovery library was found/);
+  assert.doesNotMatch(markdown, /from one node to two/);
 });
 
 /** Singletons and stores of every kind, in a cluster of four. */

@@ -2,7 +2,7 @@
 import type { UserSettings } from '../../../core/lint/configuration';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';
-import type { Cause, Likelihood, Observation } from '../../../doctor/diagnosis';
+import { type Cause, type Likelihood, type Observation, textWithRule } from '../../../doctor/diagnosis';
 import { comparePaths, type PathFormatter } from '../files/shown-paths';
 import { type Document, documentOf, type Findings, lineRange } from '../output/report';
 import { oneLine, printable } from '../terminal/text';
@@ -60,8 +60,9 @@ export function findingsFrom(
   return { results, documents };
 }
 
-function locateEvidence({ text, log, place }: Observation, { input, shown }: EvidenceSources): EvidenceLocation {
-  const message = oneLine(text);
+function locateEvidence(observation: Observation, { input, shown }: EvidenceSources): EvidenceLocation {
+  const { log, place } = observation;
+  const message = oneLine(textWithRule(observation));
   if (place) return { message, path: shown(place.path), line: place.line, inProject: place.path };
   return { message, path: printable(log ? (log.file ?? '-') : input), line: log?.line ?? 1 };
 }

@@ -72,7 +72,7 @@ export function deploymentSummariesOf(formation: Formation): readonly Deployment
 }
 
 /**
- * If no cause was found, returns the first input that is really an Elixir or deployment file of a project. "No known cause" would wrongly
+ * If the logs show no cause, returns the first input that is really an Elixir or deployment file of a project. "No known cause" would wrongly
  * suggest that the file had been checked.
  */
 export async function findFileMistakenForLog(
@@ -82,7 +82,7 @@ export async function findFileMistakenForLog(
 ): Promise<{ readonly file: string; readonly root: string } | undefined> {
   // Exclude logs by extension first, because `manifestKindOf` classifies nearly any file in `rel` as a script.
   const candidates = files.filter((file) => file !== '-' && !/\.(?:log|txt)(?:\.\d{1,9})?$/.test(file));
-  if (source !== 'log' || causes.length > 0 || candidates.length === 0) return undefined;
+  if (source !== 'log' || causes.some(({ evidence }) => evidence.some(({ log }) => log)) || candidates.length === 0) return undefined;
   const { workspace } = await openWorkspace(cwd, candidates);
   for (const file of candidates) {
     const root = await workspace.projects.rootOf(directoryAt(file, cwd));

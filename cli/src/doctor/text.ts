@@ -7,6 +7,7 @@ import {
   type Diagnosis,
   type NodeView,
   type Observation,
+  textWithRule,
   tiedCausesWarning,
 } from '../../../doctor/diagnosis';
 import type { PathFormatter } from '../files/shown-paths';
@@ -148,9 +149,10 @@ function causeLines(cause: Cause, rank: number, colours: Colours): readonly stri
   ];
 }
 
-export function observationText({ text, log, place }: Observation, colours: Colours): string {
+export function observationText(observation: Observation, colours: Colours): string {
+  const { log, place } = observation;
   const inLog = log && (log.file === undefined ? `line ${log.line}` : `${log.file}:${log.line}`);
   const where = place ? `${place.path}:${place.line}` : inLog;
   const times = log && log.count > 1 ? colours.dim(` (${log.count} times)`) : '';
-  return `${where === undefined ? '' : `${oneLine(where)}: `}${oneLine(text)}${times}`;
+  return `${where === undefined ? '' : `${oneLine(where)}: `}${oneLine(textWithRule(observation))}${times}`;
 }

@@ -19,7 +19,7 @@ export function formatMarkdown(report: Report): string {
     return [finding.severity, codeSpan(`${path}:${line}:${column}`), codeSpan(finding.rule.id), proseMarkdown(finding.message)];
   });
   const fixes = describeFixes(report);
-  const summary = describeSummary(report) + (fixes ? ` ${fixes}` : '');
+  const summary = proseMarkdown(describeSummary(report) + (fixes ? ` ${fixes}` : ''));
   const lines = [
     '## Netsplit',
     '',

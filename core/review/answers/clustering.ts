@@ -6,6 +6,7 @@ import { shortStrategy } from '../../libraries/libcluster';
 import { neverConnecting } from '../../libraries/others';
 import { dnsClusterPackage } from '../../libraries/phoenix';
 import { isInProduction } from '../../project/environment';
+import { secondNodeAdvice } from '../../project/formation/rows';
 import { backtickedName } from '../../text/markdown';
 import { joinWithAnd, lowercaseFirst } from '../../text/words';
 import type { ReviewedCluster, ReviewFacts } from '../facts';
@@ -21,14 +22,23 @@ export function clusteringAnswer({ cluster, scope }: ReviewFacts): Answer {
   ];
   const isOpen = unread.length > 0 && cluster.discovery.every(({ state }) => state === 'not started') && cluster.declared !== false;
   const text = `Not read, and may connect nodes: ${joinWithAnd(unread.map(({ name }) => backtickedName(name)))}.`;
+  const advice = lacksDiscovery(cluster) ? ` ${secondNodeAdvice}` : '';
   return {
     id: 'clustering-strategy',
     title: 'Clustering strategy',
-    brief: { text: cluster.evidence === 'signs' ? briefOf(cluster) : summary },
-    summary,
+    brief: { text: (cluster.evidence === 'signs' ? briefOf(cluster) : summary) + advice },
+    summary: summary + advice,
     points: [...(isOpen ? [{ text, at: unread.map(placeOf) }] : []), ...points],
   };
 }
+
+/** Whether this is an application in which nothing connects nodes, and which is not declared to be a cluster or a single node. */
+const lacksDiscovery = (cluster: ReviewedCluster): boolean =>
+  cluster.declared === undefined &&
+  cluster.evidence !== 'package' &&
+  !cluster.package &&
+  !transportOf(cluster) &&
+  cluster.connects.length + cluster.discovery.length === 0;
 
 type SummaryAndPoints = readonly [summary: string, points: readonly Point[]];
 

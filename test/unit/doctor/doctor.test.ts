@@ -200,15 +200,15 @@ test('project files reorder the causes, but do not override what the log proves'
   assert.equal(idsOf(logOf('an IPv6 peer'), projectWith({ addressFamily: known('ipv6') })).at(-1), 'ipv6-without-inet6');
 });
 
-test("a problem in project files appears in the project's diagnosis, but not for a healthy or unrelated log", () => {
+test("a problem in project files appears in the project's diagnosis, and after the causes of a healthy or unrelated log", () => {
   const finding = { rule: shortNames.rule, message: 'Short.', path: place.path, line: place.line };
   const project = { ...projectWith({}, { contradictions: [shortNames] }), findings: [finding] };
   assert.deepEqual(
     diagnoseProject(project).causes.map(({ id, evidence }) => [id, evidence.length]),
     [['short-name-dials-long', 1]],
   );
-  assert.deepEqual(idsOf(healthyLog, project), []);
-  assert.deepEqual(idsOf(logOf('Swoosh'), project), ['swoosh-local-storage']);
+  assert.deepEqual(idsOf(healthyLog, project), ['short-name-dials-long']);
+  assert.deepEqual(idsOf(logOf('Swoosh'), project), ['swoosh-local-storage', 'short-name-dials-long']);
 });
 
 test("doctor's advice omits what the project already does, and reuses the advice of a matching finding", () => {
