@@ -4,10 +4,12 @@ import { type FileFacts, moduleOf } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { knownBehaviours } from '../libraries/functions';
 import type { Range } from '../text/positions';
-import { type CallSite, callSiteOf, placeOf } from './calls/call-graph';
+import { type CallSite, callSiteOf, placeOf, stepAt } from './calls/call-graph';
 import type { Condition } from './conditions';
 import { isInOwnProcess, isOneOff, isRunByMany, type ProcessEntryPoint } from './processes/entry-points';
+import { isSharedByNodes, storageKindsOf } from './stores/backing';
 import { type CriticalSection, type Guard, guardAt, lockLikeCallAround, lockProtecting, type ProjectContext } from './stores/guards';
+import { hasSharingAdapter } from './stores/local-caches';
 import { dependsOnThisNode, isSumOf, isWrittenByEveryNode } from './stores/lost-updates';
 import { mayCheckLeadership, productionEntryPointsOf, writerOnEveryNode } from './stores/single-writer';
 import { type Stake, stakeOfValue } from './stores/stakes';
@@ -107,6 +109,20 @@ export function downgradeIfOneOff<const Finding extends RankableFinding>(file: F
   const isTask = moduleOf(file, write)?.name.startsWith('Mix.Tasks.');
   if (isTask) return { ...finding, silencedBy: guardAt(file, write, 'Only a manually run Mix task runs this.') };
   return isOneOff(file, write) ? { ...finding, severity: 'info' } : finding;
+}
+
+/**
+ * Whether the write stores a sum of what was read, in a store that nodes share. A store whose code is not in the project counts as shared.
+ * Other races in a key-value store are `info`, unless the ranking raises them.
+ */
+export function isSharedCounter(code: Code, file: FileFacts, { read, write, value }: RaceToRank): boolean {
+  const call = callSiteOf(file, write);
+  if (!call || !read || !value || !isSumOf(file, value, read)) return false;
+  return (
+    isSharedByNodes(code, call) ||
+    hasSharingAdapter(code, write.module ?? '') ||
+    [...storageKindsOf(code, stepAt(call))].join() === 'unknown'
+  );
 }
 
 /** A key that is named like a pid is probably the caller's own. */

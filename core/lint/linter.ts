@@ -18,7 +18,6 @@ import { localStoreCommentAt } from './local-on-purpose';
 import { formerRulesOf, retiredRule } from './retired';
 import type { Context, Finding, Rule, Suggestion, SuppressedRule, Suppression } from './rule';
 import { assignSeverity } from './severity';
-import { onePerSharedFault } from './shared-faults';
 import { type Directive, type NamedRule, parseDirectives } from './suppression';
 
 export type { LintFinding };
@@ -30,6 +29,8 @@ export interface LintResult {
   readonly suppressed: readonly (LintFinding & { readonly reason?: string })[];
   /** Rules that threw (a bug in the rule), ran out of steps or reached a cap. Other rules are unaffected. */
   readonly failures: readonly RuleFailure[];
+  /** Rules whose search ended at a fixed depth. They count as finished, and only `--why` names them. */
+  readonly depths?: readonly RuleFailure[];
   /** Findings that were dropped because of `silencedBy` or an `unless` condition, with the reason in `by`. */
   readonly settled: readonly (Finding & { readonly rule: Rule; readonly by: ConditionResult })[];
 }
@@ -38,6 +39,7 @@ export interface RuleFailure {
   readonly rule: Rule;
   /** What the rule threw, or the text of the cap that it reached. */
   readonly error: unknown;
+  readonly isDepth?: boolean;
 }
 
 export const isCap = ({ error }: RuleFailure): boolean => typeof error === 'string';
@@ -111,7 +113,7 @@ export function lintProject(project: ProjectFacts, rules: readonly Rule[]): Proj
   for (const rule of rules) {
     const { found, failure } = collectWithinBudget(rule, () => rule.checkProject?.(project) ?? []);
     if (failure) failures.push(failure);
-    for (const { path, ...finding } of onePerSharedFault(project, rule, found)) {
+    for (const { path, ...finding } of found) {
       const ofFile = findings.get(path) ?? new Map<Rule, Finding[]>();
       findings.set(path, ofFile);
       addToGroup(ofFile, rule, finding);
@@ -152,7 +154,7 @@ function collectWithinBudget<Answer>(
         for (const answer of ask()) found.push(answer);
       }),
     );
-    return { found, ...(cap !== undefined && { failure: { rule, error: cap } }) };
+    return { found, ...(cap && { failure: { rule, error: cap.clause, ...(cap.isDepth && { isDepth: true }) } }) };
   } catch (error) {
     return { found: error instanceof OutOfSteps ? found : [], failure: { rule, error } };
   }
@@ -178,6 +180,7 @@ function runRules(
   const findings: LintFinding[] = [];
   const suppressed: (LintFinding & { readonly reason?: string })[] = [];
   const failures: RuleFailure[] = [];
+  const depths: RuleFailure[] = [];
   const settled: LintResult['settled'][number][] = [];
   const directives = parseDirectives(file);
   /** The ids of the rules whose check was complete. Only their suppressions can be reported as unused. */
@@ -191,7 +194,7 @@ function runRules(
     if ((directives.length === 0 && !triggeredRules.has(rule)) || !isEnabled(rule, options)) return;
     const own = { level: options.levelOf(rule), isConfigured: options.isConfigured?.(rule) ?? false };
     const answer = ask(rule, context);
-    if (answer.failure) failures.push(answer.failure);
+    if (answer.failure) (answer.failure.isDepth ? depths : failures).push(answer.failure);
     if (answer.decided && own.level !== 'off') decided.add(rule.id);
     if (answer.findings.length === 0) return;
     const commentsOn = (finding: Finding) => directives.flatMap((directive) => matchingSuppressions(directive, rule, finding));
@@ -253,7 +256,7 @@ function runRules(
     const suppressions = suppressionOutcomes(directives, options.rules, used, decided);
     for (const rule of options.rules) if (rule.last) run(rule, { ...options.context, suppressions });
   }
-  return { findings: onePerDefect(findings.sort(byPlace), suppressed), suppressed: suppressed.sort(byPlace), failures, settled };
+  return { findings: onePerDefect(findings.sort(byPlace), suppressed), suppressed: suppressed.sort(byPlace), failures, depths, settled };
 }
 
 /** Wraps a context so that `missed()` reports whether the rule read `project` when there is none. Its check is then incomplete. */

@@ -177,6 +177,8 @@ export interface Finding {
    * edits.
    */
   readonly cause?: string;
+  /** Like `cause`, for several files of a project. One edit, at the first related place, corrects them all. */
+  readonly sharedFault?: string;
   /**
    * A key shared by different rules that detect the same problem in a file. Only one rule's findings are shown, and a suppression comment
    * or baseline entry for any of the rules applies to all.
@@ -197,8 +199,6 @@ export interface Finding {
 export interface ProjectFinding extends Finding {
   /** The file's path relative to the project's root, with `/` separators. */
   readonly path: string;
-  /** A key for a fault that one edit corrects for several files. It is reported in one of them, with the others as related places. */
-  readonly sharedFault?: string;
 }
 
 /** A secondary location that helps to explain a finding, such as the write that follows a stale read. */

@@ -86,7 +86,8 @@ export function createLinter(rules: readonly Rule[], { projects }: { readonly pr
     const current = projects.textOf(root, path) === text ? project : project && projects.withText(root, path, text);
     const answer = current && projectResultOf(withClusterSetting(current, cluster));
     const result = lintManifest({ path, text }, answer, options);
-    return { ...result, failures: [...result.failures, ...(answer?.failures ?? [])] };
+    const all = [...result.failures, ...(answer?.failures ?? [])];
+    return { ...result, failures: all.filter(({ isDepth }) => !isDepth), depths: all.filter(({ isDepth }) => isDepth) };
   }
 
   const factsOf = ({ subject, root, path }: FileSettings, text: string): FileFacts =>

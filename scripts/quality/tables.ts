@@ -13,6 +13,7 @@ const labelTables = [
   'unseen-findings.tsv',
   'replication-findings.tsv',
   'clustered-findings.tsv',
+  'recent-findings.tsv',
 ];
 const scoreColumns = ['repository', 'place', 'rule', 'severity', 'edit'] as const;
 

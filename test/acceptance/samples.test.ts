@@ -11,6 +11,8 @@ import { agentStore } from '../support/versioned-stores';
 
 interface Sample {
   readonly rule: string;
+  /** Set if the sample itself shows that its store is in the memory of one node. */
+  readonly isInfo?: true;
   /** A package whose absence is a warning of its own. */
   readonly dependency?: string;
   readonly faulty: string;
@@ -136,6 +138,7 @@ const samples: Readonly<Record<string, Sample>> = {
   'a counter': counter,
   'a counter beside its store': {
     ...counter,
+    isInfo: true,
     faulty: counter.faulty + agentStore,
     corrected: counter.corrected.map((code) => code + agentStore),
   },
@@ -247,12 +250,12 @@ async function assertQuiet(cwd: string, file: string, except: readonly string[] 
   assert.deepEqual(found, except, `${found.join(', ')} in\n${readFileSync(path.join(cwd, file), 'utf8')}`);
 }
 
-/** Asserts that the rule has an error or a warning. Applies the first edit of each finding of the rule, and returns the folder. */
-async function findAndFix(t: TestContext, files: Readonly<Record<string, string>>, rule: string): Promise<string> {
+/** Asserts that the rule has a finding as grave as expected. Applies the first edit of each of its findings, and returns the folder. */
+async function findAndFix(t: TestContext, files: Readonly<Record<string, string>>, rule: string, isInfo = false): Promise<string> {
   const cwd = directory(t, files);
   const own = async () => (await findingsIn(cwd)).filter((finding) => finding.rule === rule);
   const found = await own();
-  assert.ok(found.some(({ severity }) => severity === 'error' || severity === 'warning'));
+  assert.ok(found.some(({ severity }) => (isInfo ? severity === 'info' : severity === 'error' || severity === 'warning')));
   for (const _ of found) {
     const next = (await own()).find(({ fix, suggestions }) => fix || suggestions?.length);
     if (!next) break;
@@ -264,13 +267,13 @@ async function findAndFix(t: TestContext, files: Readonly<Record<string, string>
   return cwd;
 }
 
-for (const [name, { rule, faulty, corrected, dependency, left = [], leftInProject = [], file = 'lib/sample.ex' }] of Object.entries(
+for (const [name, { rule, faulty, isInfo, corrected, dependency, left = [], leftInProject = [], file = 'lib/sample.ex' }] of Object.entries(
   samples,
 )) {
   for (const [where, others] of Object.entries({ 'a lone file': {}, 'a new project': newProject(dependency) })) {
     test(`${name} in ${where} is reported, and its edit fixes it`, async (t) => {
       const expected = 'mix.exs' in others ? [...leftInProject, ...left] : left;
-      await assertQuiet(await findAndFix(t, { ...others, [file]: faulty }, rule), file, expected);
+      await assertQuiet(await findAndFix(t, { ...others, [file]: faulty }, rule, isInfo), file, expected);
     });
 
     test(`${name} in ${where} is quiet once corrected by hand`, async (t) => {

@@ -162,7 +162,7 @@ end
   const why = async () => (await netsplit(['check', '--strict', '--why', 'lib/hits.ex:5'], { cwd })).stdout;
   assert.match(await why(), /^ets-read-modify-write: not reported\..*\n {2}lib\/counter\.ex:4: Only Counter reaches this code/);
   write(cwd, { 'lib/page.ex': 'defmodule Page do\n  def show(conn, key), do: text(conn, Hits.add(key))\nend\n' });
-  assert.match(await why(), /^ets-read-modify-write \(warning\)/);
+  assert.match(await why(), /^ets-read-modify-write \(info\)/);
 });
 
 test('--why notes when a file is checked without a project', async (t) => {

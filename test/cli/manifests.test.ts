@@ -186,7 +186,9 @@ test('a start script that several Dockerfiles run is one finding, and their comm
   const cwd = directory(t, { ...files, 'run.sh': start, Dockerfile: runs('run.sh'), 'Dockerfile.arm': runs('run.sh') });
   const at = (place: string) => `${place}: warning[shutdown-signal-lost]`;
   assert.deepEqual(await check(cwd), [at('Dockerfile:2:5')]);
-  assert.match((await netsplit(['check', '--why', 'Dockerfile.arm:2'], { cwd })).stdout, /Dockerfile:2: The same fault is reported here/);
+  assert.deepEqual(await check(cwd, 'Dockerfile.arm'), [at('Dockerfile.arm:2:5')]);
+  await netsplit(['check', 'Dockerfile', '--write-baseline', 'one.json'], { cwd });
+  assert.deepEqual(await check(cwd, '--baseline', 'one.json'), []);
 
   write(cwd, { 'Dockerfile.arm': disabled });
   assert.deepEqual(await check(cwd), [at('Dockerfile:2:5')]);
@@ -200,6 +202,29 @@ test('a start script that several Dockerfiles run is one finding, and their comm
   write(cwd, { 'Dockerfile.arm': runs('run.sh') });
   const { status, stdout } = await netsplit(['check', '--baseline', 'known.json'], { cwd });
   assert.deepEqual([status, stdout], [0, '']);
+});
+
+test('the services of a file that lack a grace period are one finding with one edit, and a comment covers only its own', async (t) => {
+  const service = (name: string) => `  ${name}:\n    build: .\n    environment:\n      RELEASE_NODE: app@${name}.local\n`;
+  const compose = (comment = '') => `services:\n${comment}${['one', 'two', 'three'].map(service).join('')}`;
+  const cwd = directory(t, {
+    'mix.exs': 'defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app, deps: [{:bandit, "~> 1.5"}]]\nend\n',
+    'lib/app.ex': 'defmodule App do\n  def children, do: [{Bandit, plug: App, thousand_island_options: [shutdown_timeout: 25_000]}]\nend\n',
+    Dockerfile: 'FROM elixir:1.19\nRUN mix release\nCMD ["_build/prod/rel/app/bin/app", "start"]\n',
+    'compose.yaml': compose(),
+  });
+  const shown = async (): Promise<unknown> => {
+    const { findings } = JSON.parse((await netsplit(['check', '--format', 'json'], { cwd })).stdout);
+    const own = findings.filter(({ rule }: { rule: string }) => rule === 'grace-period-too-short');
+    return own.map((one: { range: { start: { line: number } }; suggestions?: { edits: unknown[] }[] }) => [
+      one.range.start.line,
+      one.suggestions?.[0]?.edits.length,
+    ]);
+  };
+  assert.deepEqual(await shown(), [[2, 3]]);
+  write(cwd, { 'compose.yaml': compose('  # netsplit:disable-for-next-line grace-period-too-short -- no requests\n') });
+  // The edit is withheld, because it would leave the comment unused.
+  assert.deepEqual(await shown(), [[7, undefined]]);
 });
 
 test('the cookie of a Compose file for local use is reported only in the strict profile', async (t) => {

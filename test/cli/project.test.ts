@@ -100,6 +100,8 @@ end
     .replaceAll('Agent.get(__MODULE__, &Map.get(&1, key))', '{key, 1}')
     .replace('Agent.update(__MODULE__, &Map.put(&1, key, value))', '{key, value}');
   const found = (text: string) => directory(t, { 'mix.exs': mix, 'lib/storage.ex': text, 'lib/counter.ex': counter });
-  assert.deepEqual(await severities(found(storage), 'lib/counter.ex'), { 'lib/counter.ex': 'warning' });
+  assert.deepEqual(await severities(found(storage), 'lib/counter.ex'), { 'lib/counter.ex': 'info' });
+  const shared = storage.replaceAll('(__MODULE__, &', '({:global, __MODULE__}, &');
+  assert.deepEqual(await severities(found(shared), 'lib/counter.ex'), { 'lib/counter.ex': 'warning' });
   assert.deepEqual(await severities(found(pure), 'lib/counter.ex'), {});
 });

@@ -95,7 +95,13 @@ test('a rule that does not finish leaves its file unchecked', async (t) => {
   const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsedSource });
   const opened = await openWorkspace(cwd, ['lib']);
   const { targets } = await findTargets(['lib'], opened.workspace, { levels: new Map() }, cwd);
-  const { notes } = await lintTargets({ ...opened, targets, rules: [{ ...elapsedRule, check: () => assert.fail('a bug') }], cwd });
+  const { notes, incomplete } = await lintTargets({
+    ...opened,
+    targets,
+    rules: [{ ...elapsedRule, check: () => assert.fail('a bug') }],
+    cwd,
+  });
+  assert.equal(incomplete, 1);
   assert.deepEqual(
     notes.map(({ path, cause }) => [path, cause]),
     [['lib/a.ex', 'the rule `clock-wall-elapsed` did not finish']],
@@ -121,6 +127,19 @@ end
   for (const line of [6, 22]) assert.match((await netsplit(['check', '--why', `lib/rooms.ex:${line}`], { cwd })).stdout, new RegExp(cap));
   const { unchecked } = JSON.parse((await netsplit(['review', '--format', 'json'], { cwd })).stdout);
   assert.equal(unchecked[0].rule, 'horde-cast-after-start');
+});
+
+test('the fixed depth of a search is named only by `--why`', async (t) => {
+  const clauses = Array.from({ length: 70 }, (_, at) => `defp find(${at}), do: Other.pid_${at}()`).join('\n');
+  const source = `defmodule A do\ndef up?(id), do: Process.alive?(find(id))\n${clauses}\ndef handle_info(_, s), do: {:noreply, s}\nend\n`;
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': source });
+  const { stdout, stderr } = await netsplit(['check', '--format', 'json'], { cwd });
+  assert.equal(JSON.parse(stdout).unchecked, undefined);
+  assert.doesNotMatch(stderr, /missing|not fully/);
+  assert.match(
+    (await netsplit(['check', '--why', 'lib/a.ex:2'], { cwd })).stdout,
+    /reached a fixed limit in this file: it does not follow/,
+  );
 });
 
 test('an unfinished rule makes the split-brain risk unknown only if that rule reports split brain', async (t) => {

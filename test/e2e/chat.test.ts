@@ -59,7 +59,7 @@ async function takeChatInput(): Promise<string> {
 async function goToFinding(file: string): Promise<void> {
   await workbench.open(file);
   // The underline lies behind the text, and the cursor may cover it too.
-  await workbench.underlined('warning').or(workbench.underlined('error')).first().click({ force: true });
+  await workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first().click({ force: true });
 }
 
 async function assertNotOffered(file: string): Promise<void> {

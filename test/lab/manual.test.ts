@@ -26,13 +26,13 @@ test('a new user sees a race, applies the fix and sees it pass', () => {
   const runs = commands.map(run);
   assert.deepEqual(
     runs.map(({ status }) => status),
-    [1, 1, 0, 0],
+    [1, 0, 0, 0],
     runs.map(({ stdout, stderr }) => stdout + stderr).join('\n'),
   );
   const [raced = '', checked = '', , passed = ''] = runs.map(({ stdout }) => stdout);
   assert.equal(raced.slice(0, failure.length), failure);
   const [, write] = /This confirms `ets-read-modify-write` at (\S+)\.\n/.exec(raced) ?? [];
-  assert.match(checked, new RegExp(`^${write}:\\d+: warning\\[ets-read-modify-write]`));
+  assert.match(checked, new RegExp(`^${write}:\\d+: info\\[ets-read-modify-write]`));
   assert.match(readFileSync(path.join(cwd, 'examples/polls/lib/polls/tally.ex'), 'utf8'), /:ets\.update_counter\(/);
   assert.match(pass, /^The saved race passed/m);
   assert.equal(passed.slice(0, pass.length), pass);

@@ -76,6 +76,7 @@ function describeLineResults(
     ]);
   const looked = createLinter(rules, workspace).candidates(target.settings, text, project);
   const explained = new Set([...result.findings, ...result.suppressed, ...result.settled].filter(isHere).map(({ rule }) => rule));
+  const stopped = [...result.failures, ...(result.depths ?? [])];
   const silent = rules.filter((rule) => !explained.has(rule) && !result.failures.some((failure) => failure.rule === rule));
   const inquiry = { linted, line: lineRange(documentOf(text), line), rules: silent, ran: looked, parsed: [...lowered] };
   const near = line > starts.length ? [] : nearMissesAt(inquiry);
@@ -85,9 +86,9 @@ function describeLineResults(
       `${rule.id}: not reported.${finding ? ` The message would be: ${finding.message}` : ''}`,
       `  ${at ? `${place(at)}: ` : ''}${reason}`,
     ]);
-  const unfinished = result.failures.flatMap(({ rule, error }) => [
+  const unfinished = stopped.flatMap(({ rule, error, isDepth }) => [
     `${rule.id}: findings may be missing.`,
-    `  The rule did not finish on this file: ${error instanceof Error ? error.message : error}.`,
+    `  The rule ${isDepth ? 'reached a fixed limit in' : 'did not finish on'} this file: ${error instanceof Error ? error.message : error}.`,
   ]);
   const all = [...found, ...off, ...settled, ...unfinished, ...misses];
   const file = facts();

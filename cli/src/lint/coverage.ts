@@ -16,8 +16,11 @@ export function createSyntaxCoverageTracker(linter: FileLinter) {
   return {
     coverage: coverage as SyntaxCoverage,
     notes,
-    /** Checks a file for syntax problems, once. `isParsed` means that a rule needs its AST anyway, so it costs no budget. */
-    examine({ file, shown, named, settings }: Target, text: string, isParsed: boolean): void {
+    /**
+     * Checks a file for syntax problems, once. `isParsed` means that a rule needs its AST anyway, so it costs no budget. `isUnfinished`
+     * means that a rule did not finish on it.
+     */
+    examine({ file, shown, named, settings }: Target, text: string, isParsed: boolean, isUnfinished = false): void {
       if (seen.has(file)) return;
       seen.add(file);
       const isExtra = !isParsed && !named && settings.subject === 'elixir';
@@ -28,7 +31,8 @@ export function createSyntaxCoverageTracker(linter: FileLinter) {
       else if (problem) {
         coverage.incomplete++;
         notes.push(problemNote(shown, text, problem));
-      } else if (isScanned) coverage.nothingToCheck++;
+      } else if (isUnfinished) coverage.incomplete++;
+      else if (isScanned) coverage.nothingToCheck++;
     },
   };
 }

@@ -210,7 +210,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       await setImmediate();
       try {
         const linted = timings.measure('run rules', () => steps.lint(job));
-        timings.measure('check syntax', () => examine(target, job.text, true));
+        timings.measure('check syntax', () => examine(target, job.text, true, linted.result.failures.length > 0));
         found.set(target.file, linted);
       } catch (error) {
         const cause = error instanceof Error ? error.message : String(error);

@@ -25,7 +25,7 @@ import { createFingerprints } from '../format/fingerprint';
 import { outputNameByFlag, writeOrFail } from '../options/output-paths';
 import { commandOfRule, type RunKind, runKindOfRule, runKinds } from '../options/rule-commands';
 import type { ReportOptions } from './destinations';
-import { type Findings, findingsOf, severities } from './report';
+import { type Findings, findingsOf, severities, sharedFaultOf } from './report';
 
 /** Returns the baseline that applies to a file, given its display path. */
 export type BaselineLookup = (shown: string) => Baseline | undefined;
@@ -127,8 +127,9 @@ export function withoutKnownFindings(
     createFormerPlaceMatcher(baseline.entries, all, (shown) => recordedPathOf(baseline, absolutePathOf(shown, cwd))),
   );
   const found = new Set<BaselineEntry>();
+  const knownFaults = new Set<string | undefined>();
   let known = 0;
-  const results = all.results.flatMap((result) => {
+  const unlisted = all.results.map((result) => {
     const baseline = baselineOf(result.path);
     const text = all.documents.get(result.path)?.text ?? '';
     const matches = baseline && matchBaseline(baseline, absolutePathOf(result.path, cwd), text, result.findings);
@@ -137,8 +138,14 @@ export function withoutKnownFindings(
       const before = old.size > 0 ? old.get(fingerprintOf(result.path, finding)) : undefined;
       const isKnown = baseline && (matches?.has(finding) || formerPlacesOf(baseline)(finding));
       if (isKnown) known++;
+      if (isKnown && finding.sharedFault) knownFaults.add(sharedFaultOf(finding));
       return !isKnown && (before === undefined || severities.indexOf(before) > severities.indexOf(finding.severity));
     });
+    return { ...result, findings };
+  });
+  // An entry for a shared fault covers all its files: older baselines list only one of them.
+  const results = unlisted.flatMap((result) => {
+    const findings = result.findings.filter((finding) => !knownFaults.has(sharedFaultOf(finding)));
     return findings.length + result.suppressed.length === 0 ? [] : [{ ...result, findings }];
   });
   return { findings: { results, documents: all.documents }, known, gone: countStaleEntries(found, baselineOf, linted, cwd) };

@@ -47,7 +47,7 @@ export function findingsRow(state: ServerState, status: FileStatus | undefined, 
   const others = elsewhere === 0 ? [] : [`${elsewhere} in other files`];
   const detail = [...parts, ...others].join(', ');
   return {
-    text: `Netsplit: ${total === 0 ? (status?.problem ? 'not fully checked' : 'no findings') : countWithNoun(total, 'finding')}`,
+    text: `Netsplit: ${total === 0 ? (status?.problem || status?.unfinished?.length ? 'not fully checked' : 'no findings') : countWithNoun(total, 'finding')}`,
     ...(detail && { detail }),
     command: { title: 'Problems', command: 'workbench.actions.view.problems' },
   };

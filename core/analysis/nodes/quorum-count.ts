@@ -2,7 +2,7 @@
 
 import { type FileFacts, onceFor, parentOf } from '../../elixir/facts';
 import { arrowValuesOf, bothOrders, calledName, children, type Expr, isAtom } from '../../elixir/ir';
-import { firstUpTo } from '../../incremental/caps';
+import { firstUpTo, noteDepth } from '../../incremental/caps';
 import { fieldWritesAround } from '../summaries/field-writes';
 import { testOutcomesAt } from '../values/control-dependence';
 import { calledFunction, definitionOf, directDefinitionsOf, inputsOf, reachedFrom, resultsOf } from '../values/data-flow';
@@ -92,7 +92,7 @@ const isSizePlusOne = (e: Expr): boolean =>
 const maxFieldWrites = 20;
 
 const writesOf = (file: FileFacts, near: Expr, field: string): readonly Expr[] =>
-  firstUpTo(fieldWritesAround(file, near, field), maxFieldWrites, 'writes of a field');
+  firstUpTo(fieldWritesAround(file, near, field), maxFieldWrites, 'writes of a field', noteDepth);
 
 /** Returns the collections and numbers that determine a count. */
 const countedPartsOf = onceFor((count: Expr, file: FileFacts): readonly Expr[] => [

@@ -3,7 +3,7 @@
 import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
-import { noteCap } from '../../incremental/caps';
+import { noteDepth } from '../../incremental/caps';
 import type { LibraryEffect } from '../../libraries/library';
 import {
   type CallSite,
@@ -99,7 +99,7 @@ export function* callPathsTo<Site>(
     if (stop !== undefined) return stop ? 'found' : 'excluded';
     const own = key ? key(site) : site;
     if (followed.has(own)) return undefined;
-    if (followed.add(own).size > functions) noteCap(`it follows the callers of only ${functions} functions`);
+    if (followed.add(own).size > functions) noteDepth(`it follows the callers of only ${functions} functions`);
     if (followed.size > functions || path.length > hops) return 'limit';
     const next = callers(site);
     countSteps(path.length * next.length);

@@ -5,7 +5,7 @@
 
 import { callsAt, callsTo, type FileFacts, findFunction, findModule, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { countSteps } from '../../elixir/step-budget';
-import { noteCap } from '../../incremental/caps';
+import { noteDepth } from '../../incremental/caps';
 import { splitName } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
@@ -77,7 +77,7 @@ export function defineForwardFlow<Found>(
       )
         continue;
       if (!question || asked.add(key).size > maxSegments) {
-        if (question) noteCap(`it follows a value through only ${maxSegments} calls between files`);
+        if (question) noteDepth(`it follows a value through only ${maxSegments} calls between files`);
         isOpen = true;
         continue;
       }

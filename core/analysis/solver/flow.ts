@@ -18,7 +18,7 @@
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
-import { noteCap } from '../../incremental/caps';
+import { noteDepth } from '../../incremental/caps';
 import type { Place } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import type { Code, Find } from '../summaries/project-code';
@@ -186,7 +186,7 @@ class CrossFileSearch<Found> {
     const isTooDeep = port?.kind === 'result' && pending.callers.length >= Math.max(maxCrossFileCallDepth, flow.frames ?? 0);
     const isCut = this.queue.length > maxSegments || isTooDeep;
     const mayCross = port && code && flow.crosses?.includes(port.kind) !== false;
-    if (mayCross && this.queue.length > maxSegments) noteCap(`it follows a value back through only ${maxSegments} calls between files`);
+    if (mayCross && this.queue.length > maxSegments) noteDepth(`it follows a value back through only ${maxSegments} calls between files`);
     this.isPartial ||= isCut && port !== undefined;
     if (mayCross && !isCut) this.crossPort(code, pending, end, port, path);
     else if (!end.isSupplied || isCut) this.ends.add(end.kind);

@@ -13,7 +13,7 @@ import {
   tupleItems,
   type With,
 } from '../../elixir/ir';
-import { noteCap } from '../../incremental/caps';
+import { noteDepth } from '../../incremental/caps';
 import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
 import type { Code } from '../summaries/project-code';
@@ -60,7 +60,7 @@ export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '
   visits.set(start, { e: start, by: start, at: start, shape: first, entered: [] });
   for (const visit of visits.values()) {
     if (visits.size > maxVisits) {
-      noteCap(`it follows a result through only ${maxVisits} expressions`);
+      noteDepth(`it follows a result through only ${maxVisits} expressions`);
       return [];
     }
     visit.by = parentOf(file, visit.e) ?? visit.e;

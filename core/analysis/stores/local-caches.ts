@@ -263,11 +263,15 @@ export function hasLongLivedEntries(code: Code, change: CallSite): boolean {
     .some((fn) => fn.steps.some((_, at) => fills({ function: fn, at }) && hasShortTtl({ function: fn, at })));
 }
 
+/** Whether the module defines a cache whose adapter shares entries between nodes, or may do so. */
+export function hasSharingAdapter(code: Code, name: string): boolean {
+  const use = code.moduleNamed(name)?.uses.find(({ module }) => cachesDefinedByUse.includes(module));
+  return use !== undefined && !isLocalCache(use.module, use.options.adapter);
+}
+
 /** Whether the cache's entries expire, or are shared between nodes. */
 export function expiresOrIsShared(code: Code, name: string): ConditionEvidence {
-  const use = code.moduleNamed(name)?.uses.find(({ module }) => cachesDefinedByUse.includes(module));
-  if (use && !isLocalCache(use.module, use.options.adapter))
-    return { holds: true, because: 'Its adapter shares entries between nodes, or may do so.' };
+  if (hasSharingAdapter(code, name)) return { holds: true, because: 'Its adapter shares entries between nodes, or may do so.' };
   if (isRouted(code, name)) return { holds: true, because: 'Its router sends each change to the node that owns the key.' };
   const at = cacheNamed(code, name).expiring;
   return at ? { holds: true, because: 'Entries expire.', at } : { holds: false };

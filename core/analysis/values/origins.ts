@@ -6,7 +6,7 @@
 import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
 import { type Call, calledName, children, type Expr, type List } from '../../elixir/ir';
 import { countSteps } from '../../elixir/step-budget';
-import { answerNotingCap, type Capped, noteCap, withCap } from '../../incremental/caps';
+import { answerNotingCap, type Capped, noteDepth, withCap } from '../../incremental/caps';
 import { isMulti } from '../../libraries/ecto';
 import { hasAnyEffect, libraryFunctionOf } from '../../libraries/functions';
 import { isOneOf } from '../../text/one-of';
@@ -92,7 +92,7 @@ function deduplicateOrigins(origins: readonly Origin[]): readonly Origin[] {
   const keyOf = (o: Origin) => JSON.stringify({ ...o, at: 'at' in o && o.at.id, clause: 'clause' in o && o.clause.clause.id });
   const found = new Map(origins.map((origin) => [keyOf(origin), origin]));
   if (found.size <= originLimit) return [...found.values()];
-  noteCap(`it does not follow a value with more than ${originLimit} origins`);
+  noteDepth(`it does not follow a value with more than ${originLimit} origins`);
   return unknownOrigins;
 }
 

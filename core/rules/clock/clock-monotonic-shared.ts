@@ -1,10 +1,14 @@
+import { tableWrittenBy } from '../../analysis/stores/mnesia-tables';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { containedIn } from '../../analysis/values/contained-values';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
 import type { FileFacts } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { calledName, type Expr } from '../../elixir/ir';
+import { isOfMnesia } from '../../libraries/mnesia';
 import type { Rule } from '../../lint/rule';
-import { sinksIn } from '../../project/usage/sinks';
+import { parseNameTuple } from '../../project/usage/cluster-names';
+import { type Sink, sinksIn } from '../../project/usage/sinks';
 import { contains } from '../../text/positions';
 import { isMonotonic, readingOf } from './analysis/clocks';
 import { systemTimeSuggestions } from './edits/reading';
@@ -22,6 +26,8 @@ export default {
     for (const sink of sinksIn(file, project?.code.versions)) {
       for (const value of sink.data.flatMap((data) => containedIn(file, data))) {
         if (reported.has(value.id) || !isMonotonic(file, value)) continue;
+        const table = isOfMnesia(calledName(sink.call)) ? tableWrittenBy(codeAround(file, project), file, sink.call) : undefined;
+        if (table?.storage === 'local') continue;
         reported.add(value.id);
         const reading = readingOf(file, value);
         const deadline = isDeadline(file, value);
@@ -30,8 +36,8 @@ export default {
         const elsewhere = !contains(sink.call.range, value.range);
         yield {
           range: value.range,
-          // The called module is unknown, so only names suggest that this is a store.
-          ...(sink.call.module === undefined && { severity: 'warning' as const }),
+          ...(table?.name && { cause: `table ${table.name}` }),
+          ...((table?.storage === 'unknown' || isDestinationAssumed(sink)) && { severity: 'warning' as const }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `Monotonic time ${sink.what}: it is meaningless on another node or after a restart. ${advice}`,
           suggestions: () => (isMessage ? [] : systemTimeSuggestions(file, value, sink.call, project)),
@@ -44,6 +50,10 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** Whether only names suggest that the callee is a store, or the receiver has a cluster-wide name and may run on this node. */
+const isDestinationAssumed = ({ call }: Sink): boolean =>
+  call.module === undefined || (call.args[0]?.kind === 'tuple' && parseNameTuple(call.args[0]) !== undefined);
 
 /** Whether the value is a sum such as `now + ttl`, which the receiver will compare with its own clock. */
 function isDeadline(file: FileFacts, e: Expr): boolean {

@@ -27,7 +27,7 @@ export default {
       ({ platform, environment }) => `${platform} ${environment}`,
     );
     const drains = deployments.size > 0 ? drainsOf(project) : [];
-    const seen = new Set<string>();
+    const byPlace = new Map<string, ProjectFinding>();
     for (const deployment of deployments.values()) {
       const workloads = deployment.map((container) => ({ container, grace: gracePeriodOf(container, project.deploymentFiles) }));
       for (const { container, grace } of workloads) {
@@ -39,13 +39,24 @@ export default {
         );
         const finding = grace && findingOf(project, container, grace, own);
         const place = finding && `${finding.path} ${finding.range.start}`;
-        if (!finding || !place || seen.has(place)) continue;
-        seen.add(place);
-        yield finding;
+        if (finding && place && !byPlace.has(place)) byPlace.set(place, finding);
       }
     }
+    for (const same of groupBy([...byPlace.values()], (finding) => (finding.cause ? `${finding.path} ${finding.cause}` : finding)).values())
+      yield* same.map((finding) => withEditsOfAll(finding, same));
   },
 } satisfies Rule;
+
+/** Extends a finding's suggestion to all workloads of its file that lack the same setting. */
+function withEditsOfAll(finding: ProjectFinding, all: readonly ProjectFinding[]): ProjectFinding {
+  const suggestions = () => {
+    const edits = all.flatMap((each) => each.suggestions?.()[0]?.edits ?? []);
+    // Workloads of one image share the edit that adds `exec`.
+    const distinct = [...new Map(edits.map((edit) => [`${edit.path} ${edit.range.start}`, edit])).values()];
+    return (finding.suggestions?.() ?? []).map((own) => ({ ...own, edits: distinct }));
+  };
+  return { ...finding, suggestions };
+}
 
 interface Workload {
   readonly container: OwnContainer;
@@ -100,6 +111,7 @@ function findingOf(
   const advice = seconds < drain.seconds ? `Fly.io waits at most ${seconds} s.` : `${value ? 'Raise' : 'Set'} \`${key}\`.`;
   return {
     ...place,
+    ...(!value && { cause: key }),
     ...(!isLost(drain) &&
       !isGraceDefeated && { severity: 'info', strict: !drain.place && !value && !sleep && !interrupt && drain.of === 'requests' }),
     message: interrupt

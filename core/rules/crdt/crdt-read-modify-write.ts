@@ -1,5 +1,6 @@
-import { rankRaceFinding } from '../../analysis/ranking';
+import { isSharedCounter, rankRaceFinding } from '../../analysis/ranking';
 import { lostUpdates, type StoreAccesses } from '../../analysis/stores/lost-updates';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
@@ -14,7 +15,7 @@ export default {
   id: 'crdt-read-modify-write',
   summary: 'A value is read from a delta CRDT, changed and written back under the same key.',
   category: 'consistency',
-  severity: 'warning',
+  severity: 'info',
   hasSuggestions: true,
   triggers: { calls: writeFunctions },
 
@@ -24,6 +25,7 @@ export default {
       const race = { read: read.call, write: write.call, value: write.value };
       yield rankRaceFinding(file, project, race, {
         range: write.call.range,
+        ...(isSharedCounter(codeAround(file, project), file, race) && { severity: 'warning' }),
         message:
           'Lost update in a CRDT: when two nodes write this key at once, only one value survives. Use a key per replica, new at each restart, and combine them on read.',
         related: read.call.range.start < write.call.range.start ? [{ message: 'The value is read here.', range: read.call.range }] : [],

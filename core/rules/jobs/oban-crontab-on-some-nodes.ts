@@ -3,7 +3,7 @@ import { type BranchChooser, evaluatorWhere } from '../../analysis/values/evalua
 import { keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { addToGroup, ancestorPairsOf, type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import { type Call, children, containsLabel, type Expr, type If } from '../../elixir/ir';
-import { firstUpTo } from '../../incremental/caps';
+import { firstUpTo, noteDepth } from '../../incremental/caps';
 import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -116,7 +116,7 @@ function nodeRolesIn(file: FileFacts): readonly (readonly BranchChooser[])[] {
     const among = (e: Expr): e is If => all.has(e);
     roles.push([(e) => (among(e) ? (e.consequent ?? null) : undefined), (e) => (among(e) ? (e.alternative ?? null) : undefined)]);
   }
-  return firstUpTo(roles, maxRoleConditions, 'conditions on environment variables');
+  return firstUpTo(roles, maxRoleConditions, 'conditions on environment variables', noteDepth);
 }
 
 const readsEnvVariable = (file: FileFacts, condition: Expr): boolean =>

@@ -12,8 +12,7 @@ export default {
   id: 'oban-notifier-behind-pooler',
   summary: 'Oban uses Postgres notifications, which a transaction pooler does not deliver.',
   category: 'availability',
-  severity: 'warning',
-  onlyInCluster: true,
+  severity: 'info',
   triggers: { words: ['repo'], pattern: /\bqueues\b|\bOban\b/ },
 
   *check(file, { project }) {
@@ -25,17 +24,22 @@ export default {
       );
       const pooled = poolerOf(project, moduleOfSetting(entry.evaluated));
       if (!pooled || !settings.some(({ keys }) => keys[1] === 'queues') || hasOtherNotifier(settings)) continue;
-      const twice = settings.some(hasCrontab) && compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0;
+      const crontab = compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0 ? settings.find(hasCrontab) : undefined;
       const isConnected = nodesAlwaysConnect(project);
       yield {
         range: entry.value.range,
-        ...(!twice && { severity: 'info' }),
-        message: `${pooled.isNamed ? 'Oban behind a pooler (`prepare: :unnamed`)' : 'If `prepare: :unnamed` means a pooler, Oban'} gets no LISTEN/NOTIFY: ${twice ? 'two leaders can insert each cron job twice' : 'nodes miss cancelled jobs and paused queues'}. ${isConnected ? 'Set `notifier: Oban.Notifiers.PG`.' : 'Give Oban a repo that bypasses the pooler.'}`,
-        related: [{ message: 'This setting is usual for a transaction pooler.', path: pooled.path, range: pooled.range }],
+        message: `${pooled.isNamed ? 'Oban behind a pooler (`prepare: :unnamed`)' : 'If `prepare: :unnamed` means a pooler, Oban'} gets no LISTEN/NOTIFY: nodes miss cancelled jobs and paused queues. ${isConnected ? 'Set `notifier: Oban.Notifiers.PG`.' : 'Give Oban a repo that bypasses the pooler.'}`,
+        related: [
+          { message: 'This setting is usual for a transaction pooler.', path: pooled.path, range: pooled.range },
+          ...(crontab ? [{ message: twoLeadersMessage, path: crontab.path, range: crontab.value.range }] : []),
+        ],
       };
     }
   },
 } satisfies Rule;
+
+const twoLeadersMessage =
+  'With or without a pooler, Oban before 2.23.1 can keep two leaders, which insert each cron job twice. Upgrade Oban.';
 
 /** Matches signs of a cluster that do not imply that the nodes are connected. */
 const nonConnectingSigns = /^(?:-name|RELEASE_DISTRIBUTION=name|\d+ replicas)$/;

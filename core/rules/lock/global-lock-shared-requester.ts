@@ -34,6 +34,7 @@ export default {
       const fix = fixes.get(written);
       yield {
         range: isHere ? requester.range : id.range,
+        cause: written,
         silencedBy: startsSingleton(file, call)
           ? { message: 'The start under this lock takes a unique name.', range: call.callee }
           : undefined,

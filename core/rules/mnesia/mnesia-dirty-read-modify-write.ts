@@ -1,11 +1,11 @@
 import { callSiteOf } from '../../analysis/calls/call-graph';
 import { entryPointsOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
-import { rankRaceFinding } from '../../analysis/ranking';
+import { isSharedCounter, rankRaceFinding } from '../../analysis/ranking';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { cannotUndoOtherUpdates, rowUpdates } from './analysis/mnesia';
+import { rowUpdates } from './analysis/mnesia';
 import { rowClaimsIn } from './analysis/mnesia-claims';
 import { transactionSuggestions } from './edits/mnesia-transaction';
 
@@ -13,7 +13,7 @@ export default {
   id: 'mnesia-dirty-read-modify-write',
   summary: 'A Mnesia row is read, changed and written back without a transaction around both.',
   category: 'consistency',
-  severity: 'warning',
+  severity: 'info',
   hasSuggestions: true,
   yieldsTo: ['kv-get-then-put'],
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
@@ -28,7 +28,7 @@ export default {
       const race = { read, write, isDirty: true, ...lost };
       yield rankRaceFinding(file, project, race, {
         range: write.range,
-        ...((cannotUndoOtherUpdates(file, update, updates) || !mayRunConcurrently(code, file, write)) && { severity: 'info' as const }),
+        ...(isSharedCounter(code, file, race) && mayRunConcurrently(code, file, write) && { severity: 'warning' as const }),
         ...(update.isClaim && { about: `claim ${read.id}` }),
         message: update.isClaim
           ? 'Check-then-act race: two processes can both find the row free in a dirty read, and both claim it. Read and write in one transaction, with a write lock.'

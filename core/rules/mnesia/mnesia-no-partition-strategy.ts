@@ -1,5 +1,6 @@
 import { defineFlow } from '../../analysis/solver/flow';
 import { roleOf } from '../../analysis/sources/file-role';
+import { type MnesiaTable, tablesIn } from '../../analysis/stores/mnesia-tables';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts } from '../../elixir/facts';
@@ -8,7 +9,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
 import { contains, type Range } from '../../text/positions';
-import { healsPartitions, isOptionEnabled, keepsDeadCopies, type MnesiaTable, tablesIn } from './analysis/mnesia';
+import { healsPartitions, isOptionEnabled, keepsDeadCopies } from './analysis/mnesia';
 import { changeMajoritySuggestions, majoritySuggestions } from './edits/mnesia-setup';
 
 export default {

@@ -1,11 +1,11 @@
 import { nodeListingCallBehind } from '../../analysis/nodes/visible-nodes';
+import { tablesIn } from '../../analysis/stores/mnesia-tables';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { startCallbackOf } from '../../project/usage/startup';
-import { tablesIn } from './analysis/mnesia';
 import { stopFirstSuggestions } from './edits/mnesia-setup';
 
 export default {

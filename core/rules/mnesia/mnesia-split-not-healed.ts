@@ -1,8 +1,9 @@
+import { tablesIn } from '../../analysis/stores/mnesia-tables';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { isAtom } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
-import { healsPartitions, isOptionEnabled, tablesIn } from './analysis/mnesia';
+import { healsPartitions, isOptionEnabled } from './analysis/mnesia';
 
 export default {
   id: 'mnesia-split-not-healed',

@@ -1,5 +1,4 @@
-import { callSiteOf, defineCallSearch, findInExpr, libraryEntryOf } from '../../analysis/calls/call-graph';
-import { clientOrWordsPattern } from '../../analysis/calls/external-effects';
+import { callSiteOf } from '../../analysis/calls/call-graph';
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
 import { findOnEveryCallPath } from '../../analysis/solver/call-paths';
 import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
@@ -16,7 +15,7 @@ export default {
   id: 'ets-emptied-then-filled',
   summary: 'An ETS table is cleared and refilled while other processes read it.',
   category: 'consistency',
-  severity: 'warning',
+  severity: 'info',
   triggers: { calls: [':ets.delete_all_objects/1'] },
 
   *check(file, { project }) {
@@ -36,14 +35,8 @@ export default {
       // Skip a refill that runs only at process start, when the table is presumably empty anyway.
       if (!fill || (site && findOnEveryCallPath(project.code, site, isAtStart))) continue;
       told.add(clause);
-      const end = functionClauseOf(file, fill) === clause ? fill.range.start : clause.clause.range.end;
-      const between = callsIn(file, clause).filter(({ range }) => clear.range.start < range.start && range.start < end);
-      const isSlow = project && between.some((call) => findInExpr(slowCallSearch, project.code, file, call));
       yield {
         range: clear.range,
-        // Only `info` if no query or request is found between the delete and the refill, so the gap is short, and for a test double in
-        // `lib`.
-        ...((!isSlow || clause.def.module.name.endsWith('Test')) && { severity: 'info' as const }),
         message:
           'Non-atomic ETS refresh: readers see missing rows between this delete and the last insert. Insert the new rows first, then delete the stale ones.',
         suggestions: () => refillSuggestions(file, clear, fill),
@@ -60,11 +53,6 @@ const etsReadFunctions = 'lookup lookup_element member select select_count match
   .split(' ')
   .map((name) => `:ets.${name}`);
 const etsInsertFunctions = [':ets.insert/2', ':ets.insert_new/2'];
-
-/** Searches for slow calls: database reads and requests to external systems. */
-const slowCallSearch = defineCallSearch(clientOrWordsPattern('Repo'), (code, step) =>
-  /^(?:asks another system|reads rows)$/.test(libraryEntryOf(code, step)?.does ?? ''),
-);
 
 /** Identifies the tables that a call may access: by constant name, or else by their `:ets.new` call. */
 function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | Call)[] {

@@ -1,13 +1,12 @@
 import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
-import { rankRaceFinding } from '../../analysis/ranking';
+import { isSharedCounter, rankRaceFinding } from '../../analysis/ranking';
 import { isPrivateStore, isThreadedValue, usesDifferentKeys } from '../../analysis/stores/accessors';
 import { agentLostUpdates } from '../../analysis/stores/agent-updates';
 import { guardAt } from '../../analysis/stores/guards';
-import { changesValue, isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
+import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { accessorLostUpdates, isAccessorUpdate, isPairedOnlyByInlinedSum } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { allOrigins, originsOf } from '../../analysis/values/origins';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
@@ -22,7 +21,7 @@ export default {
   id: 'kv-get-then-put',
   summary: 'A value in a shared store is read, changed and written back, so concurrent updates are lost.',
   category: 'consistency',
-  severity: 'warning',
+  severity: 'info',
   hasSuggestions: true,
   isFallback: true,
   triggers: {
@@ -59,32 +58,17 @@ export default {
         message: `${defect} Use ${advice ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
         suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
-        ...((isOneOff(file, write.call) ||
-          (libraryFunctionOf(write.call)?.settled && !(write.value && isSumOf(file, write.value, read.call))) ||
-          isNamedHarmless(file, update) ||
-          (isAccessorUpdate(update) && isPairedOnlyByInlinedSum(file, update)) ||
-          isArrayInStruct(file, write.call) ||
-          mayHaveOneWriter(code, file, write.call)) && {
-          severity: 'info',
-        }),
+        ...(isSharedCounter(code, file, race) &&
+          !isOneOff(file, write.call) &&
+          !isNamedHarmless(file, update) &&
+          !(isAccessorUpdate(update) && isPairedOnlyByInlinedSum(file, update)) &&
+          !mayHaveOneWriter(code, file, write.call) && { severity: 'warning' }),
       });
     }
   },
 } satisfies Rule;
 
 const isAtomicsOrCountersCall = ({ module }: Call): boolean => module === ':atomics' || module === ':counters';
-
-/**
- * Whether the `:atomics` or `:counters` array comes from inside a data structure. Such an array is often just one process's mutable array.
- */
-function isArrayInStruct(file: FileFacts, call: Call): boolean {
-  const [array] = call.args;
-  return (
-    isAtomicsOrCountersCall(call) &&
-    array !== undefined &&
-    allOrigins(originsOf(file, array), (origin) => origin.kind === 'field' || (origin.kind === 'parameter' && origin.path.length > 0))
-  );
-}
 
 /** Returns the reason why the update cannot be lost, if there is one. `--why` shows it. */
 function whyNoRace(code: Code, file: FileFacts, update: LostUpdate, isPackage: boolean): string | undefined {

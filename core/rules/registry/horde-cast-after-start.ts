@@ -4,7 +4,7 @@ import { clausesCalledBy, exprsRunBy, localCallsOf, precedes } from '../../analy
 import { branchesMatchingResultOf } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { atomOrTagOf, type Call, type Clause, calledName, descendants, type Expr } from '../../elixir/ir';
-import { firstUpTo, noteCap } from '../../incremental/caps';
+import { firstUpTo, noteDepth } from '../../incremental/caps';
 import { genServerLikeModules } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
@@ -18,8 +18,7 @@ export default {
   id: 'horde-cast-after-start',
   summary: "A cast by name follows Horde's `start_child`, and is dropped if the name has not reached this node.",
   category: 'consistency',
-  severity: 'warning',
-  onlyInCluster: true,
+  severity: 'info',
   hasSuggestions: true,
   triggers: { calls: startFunctions },
 
@@ -67,7 +66,7 @@ function* findingsAfter(file: FileFacts, code: Code, start: Call, spec: Term, ho
       };
     } else if (mayWait(file, e) || code.mayReach(calledName(e), waitPattern, 1)) return;
   }
-  if (name && end < clause.ids.end) noteCap(`it checks only the first ${maxExprsAfterStart} expressions after a start`);
+  if (name && end < clause.ids.end) noteDepth(`it checks only the first ${maxExprsAfterStart} expressions after a start`);
   // Code that was not scanned may wait.
   if (hops === 0 || end < clause.ids.end) return;
   for (const call of firstInEachClause(file, localCallsOf(file, clause.def)))

@@ -1,7 +1,7 @@
 import { callSiteOf, placeOf } from '../../analysis/calls/call-graph';
 import { ownProcessGuardOf } from '../../analysis/ranking';
 import { alreadyStartedResult, outcomesAcrossFiles, outcomesOf, type TrackedResult } from '../../analysis/solver/outcomes';
-import { lockLikeCallAround, lockProtecting } from '../../analysis/stores/guards';
+import { lockProtecting } from '../../analysis/stores/guards';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { branchesOf, calledFunction, clausesCalledBy, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
@@ -41,10 +41,6 @@ export default {
       const advice = registration
         ? 'Stop the new process if its registration fails'
         : 'Treat `{:error, {:already_started, pid}}` as success';
-      // The race is mild if one server per node does the starting and has a clause for the error: the loser neither crashes nor leaves a
-      // duplicate.
-      const isMild =
-        ownProcessGuardOf(file, start) && !registration && outcomesOf(file, start, alreadyStartedResult).some(({ branch }) => branch);
       yield {
         range: call.callee,
         about: String(start.id),
@@ -53,7 +49,6 @@ export default {
           (indirect ? handlingCallerOf(code, file, start, indirect.result) : silencingReasonOf(code, file, start)) ??
           lockProtecting(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
         message: `Check-then-act race: two ${who} can both find no process and both start one. ${advice}${lookup.registry === ':global' ? ', or take a lock' : ''}.`,
-        ...(lookup.registry === ':global' && isDirect && !isMild && !lockLikeCallAround(file, start) && { severity: 'warning' as const }),
         ...(lookup.registry !== undefined && { designKind: 'entity' as const }),
         related: [
           { message: 'The process is started here, after the lookup.', ...(indirect ? placeOf(indirect.start) : { range: start.callee }) },

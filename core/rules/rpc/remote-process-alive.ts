@@ -41,7 +41,7 @@ export default {
   id: 'remote-process-alive',
   summary: 'A function that accepts only local pids is given a pid that may be remote.',
   category: 'correctness',
-  severity: 'error',
+  severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
 

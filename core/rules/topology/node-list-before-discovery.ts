@@ -5,7 +5,7 @@ import { branchesAround, dependenciesInFileOf, precedes } from '../../analysis/v
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, enclosing, exprsAt, exprsIn, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { arrowValuesOf, type Call, conditionOf, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
-import { firstUpTo } from '../../incremental/caps';
+import { firstUpTo, noteDepth } from '../../incremental/caps';
 import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import type { ProjectFacts } from '../../project/project';
@@ -58,7 +58,7 @@ function checkConfigReads(file: FileFacts): readonly Finding[] {
  */
 const firstSupervisorCalls = (file: FileFacts): readonly Call[] =>
   [...groupBy(supervisorCallsIn(file), (call) => functionClauseOf(file, call)).values()].flatMap((calls) =>
-    firstUpTo(calls, 4, 'supervisors that a function starts'),
+    firstUpTo(calls, 4, 'supervisors that a function starts', noteDepth),
   );
 
 const childModulesIn = onceFor(

@@ -103,7 +103,7 @@ step('races are listed without running any code, and a declined run runs none', 
 
 step('Write a race file for this writes a second race file, and the Testing view tracks edits to it', async () => {
   await workbench.open('hits.ex');
-  await workbench.underlined('warning').waitFor();
+  await workbench.underlined('info').waitFor();
   await workbench.line('count + 1').getByText('insert').click();
   await workbench.quickFix('Write a race file for this');
   await workbench.line('page = raise("TODO: a value for page")').waitFor();

@@ -12,7 +12,7 @@ import {
 } from '../../../elixir/facts';
 import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
-import { noteCap } from '../../../incremental/caps';
+import { noteDepth } from '../../../incremental/caps';
 import { isMulti } from '../../../libraries/ecto';
 import { bindingOf } from '../bindings';
 import {
@@ -197,7 +197,7 @@ class Tracer<Found> {
     for (const [count, at] of visits.entries()) {
       countSteps();
       const { e, path } = at;
-      if (count > this.limit) noteCap(`it follows a value back through only ${this.limit} expressions`);
+      if (count > this.limit) noteDepth(`it follows a value back through only ${this.limit} expressions`);
       if (count > this.limit || path.length > pathLimit) this.end('unknown', at);
       else if (this.hasTooManyPaths(at)) this.widen(at);
       else if (flow.stopAt?.(file, e, path)) this.end('barrier', at);
@@ -211,7 +211,7 @@ class Tracer<Found> {
   }
 
   private endAtTooManyWriters(at: Visit): readonly ValuePart[] {
-    noteCap(`it does not follow a value that is set in more than ${this.writers} places`);
+    noteDepth(`it does not follow a value that is set in more than ${this.writers} places`);
     return this.end('unknown', at);
   }
 

@@ -14,7 +14,7 @@ import {
   type Match,
 } from '../../../elixir/ir';
 import { countSteps } from '../../../elixir/step-budget';
-import { noteCap } from '../../../incremental/caps';
+import { noteDepth } from '../../../incremental/caps';
 import { usesOfPattern } from '../bindings';
 import { calledFunction, capturesOf, localCallsOf } from '../data-flow';
 import { parameterPatternsAt } from './backward';
@@ -242,7 +242,7 @@ export function traceForward<Found>(
   add(start, undefined, calls);
   for (const at of holders) {
     countSteps();
-    if (holders.length > holderLimit) noteCap(`it follows a value through only ${holderLimit} expressions`);
+    if (holders.length > holderLimit) noteDepth(`it follows a value through only ${holderLimit} expressions`);
     if (holders.length > holderLimit || at.path.length > pathLimit) return { sinks, open, isCut: true };
     add(nextOf(at), at, at.calls);
   }

@@ -22,7 +22,7 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionDef, groupBy, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
-import { answerNotingCap, type Capped, noteCap, withCap } from '../../../incremental/caps';
+import { answerNotingCap, type Capped, noteDepth, withCap } from '../../../incremental/caps';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
 import { etsSelectResultsOf, matchSpecColumn } from './match-specs';
@@ -220,7 +220,7 @@ class TimeFlow implements Flow<never> {
     const updates = (module && nestedUpdatesByField(module, file).get(field)) ?? [];
     const count = set.length + updates.length;
     const isTooMany = count > writerLimit && this.limit === maxTracedParts;
-    if (isTooMany) noteCap(`it does not follow a field that is set in more than ${writerLimit} places`);
+    if (isTooMany) noteDepth(`it does not follow a field that is set in more than ${writerLimit} places`);
     if (count === 0 || isTooMany) return this.end('isUnknown');
     return [...set, ...updates.flatMap(([value, way]) => partWithin(way.slice(1), value, rest))];
   }

@@ -20,7 +20,7 @@ import {
   onceFor,
 } from '../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
-import { firstUpTo } from '../../../incremental/caps';
+import { firstUpTo, noteDepth } from '../../../incremental/caps';
 import { functionsWithEffect, hasAnyEffect, splitName } from '../../../libraries/functions';
 import type { RelatedPlace } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -96,7 +96,7 @@ function findRemoteUseByCallers(code: Code, makers: readonly FunctionDef[], chec
   if (remote) return { message: 'Another node runs the function here.', path: remote.path, range: remote.range };
   const calls = makers.flatMap((def) => (def.callback ? [] : code.callsTo(fullNameOf(def))));
   const sink = firstFound(
-    firstUpTo(calls, maxCallSitesTraced, 'calls of a function that returns a time'),
+    firstUpTo(calls, maxCallSitesTraced, 'calls of a function that returns a time', noteDepth),
     (call) => traceOutOfVm(code, call).sinks[0],
   );
   return sink && { message: 'The time leaves the VM here.', ...sink };

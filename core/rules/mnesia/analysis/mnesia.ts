@@ -1,48 +1,15 @@
 import { type OperationSite, operationSitesOf } from '../../../analysis/stores/helper-calls';
+import { type MnesiaTable, optionOf } from '../../../analysis/stores/mnesia-tables';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { boundTo } from '../../../analysis/values/bindings';
+import { boundTo, pathInPatternOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { isExemptByArgument } from '../../../analysis/values/lock-arguments';
 import { ancestorsOf, callsTo, collect, type FileFacts, onceFor } from '../../../elixir/facts';
-import { type Call, calledName, type Expr, isAtom, type Pair, tupleItems } from '../../../elixir/ir';
+import { type Call, calledName, type Expr, tupleItems } from '../../../elixir/ir';
 import { hasAnyEffect } from '../../../libraries/functions';
-import { copyTypes, dirtyActivities, healers, tableCreations } from '../../../libraries/mnesia';
+import { dirtyActivities, healers } from '../../../libraries/mnesia';
 import type { ProjectFacts } from '../../../project/project';
-import { independentlySetColumns, isColumn } from './columns';
-
-export interface MnesiaTable {
-  /** The call of `:mnesia.create_table/2` or `Memento.Table.create/2`. */
-  readonly created: Call;
-  readonly name: Expr;
-  /** Undefined unless the options are a list literal. */
-  readonly options: Expr | undefined;
-  /** The replica options, such as `disc_copies: nodes`. */
-  readonly copies: readonly Pair[];
-}
-
-/** Tables that the file creates. */
-export function tablesIn(file: FileFacts): readonly MnesiaTable[] {
-  return callsTo(file, tableCreations).flatMap((created) => {
-    const [name, given] = created.args;
-    const value = given && definitionOf(file, given);
-    const options = value?.kind === 'list' && !value.tail ? value : undefined;
-    const copies = optionPairsOf(options).filter(({ key }) => key.kind === 'atom' && copyTypes.some((type) => type === key.value));
-    return name ? [{ created, name, options, copies }] : [];
-  });
-}
-
-/** Returns the options as pairs, including Erlang-style tuples such as `{:disc_copies, nodes}`. */
-function optionPairsOf(options: Expr | undefined): readonly Pair[] {
-  return (options?.kind === 'list' ? options.items : []).flatMap((item): readonly Pair[] => {
-    if (item.kind === 'pair') return [item];
-    const [key, value] = tupleItems(item);
-    return key && value ? [{ kind: 'pair', id: item.id, range: item.range, key, value }] : [];
-  });
-}
-
-export const optionOf = ({ options }: MnesiaTable, name: string): Expr | undefined =>
-  optionPairsOf(options).find(({ key }) => isAtom(key, name))?.value;
 
 /** Whether the table has the option, with a value not known to be `false` or `nil`. */
 export function isOptionEnabled(file: FileFacts, table: MnesiaTable, option: string): boolean {
@@ -72,8 +39,6 @@ export interface RowUpdate {
   readonly isClaim?: true;
   readonly table: Expr | undefined;
   readonly record: Expr;
-  /** The indexes of the columns set independently of the read, if all others are copied unchanged. */
-  readonly sets?: readonly number[] | undefined;
   /** If `read` or `write` calls a helper, the Mnesia calls inside that helper. */
   readonly helped: readonly Call[];
 }
@@ -143,19 +108,8 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
       transaction && call === operation ? transaction !== transactionAround(file, call) : isDirtyOperation(file, operation);
     const inputs = [...reachedFrom([record, ...items], (e) => inputsOf(file, e))].flatMap((e) => reads.get(e) ?? []);
     const read = inputs.find((each) => precedes(file, each.call, write.call) && isUnguarded(each) && changesRow(file, each, write));
-    return read
-      ? { ...updateOf(read, write), sets: read.call === read.operation ? independentlySetColumns(file, record, read.call) : undefined }
-      : [];
+    return read ? updateOf(read, write) : [];
   });
-}
-
-/**
- * Whether this update cannot undo other updates of the table: its new values do not depend on the read, and no other update sets a column
- * that it copies.
- */
-export function cannotUndoOtherUpdates(file: FileFacts, { write, sets, table }: RowUpdate, updates: readonly RowUpdate[]): boolean {
-  const undone = updates.filter((other) => other.write !== write && !other.sets?.every((column) => sets?.includes(column)));
-  return sets !== undefined && !undone.some((other) => !table || !other.table || sameTerm(file, table, other.table));
 }
 
 /** Whether the write stores the same row that was read, with a value derived from the read. */
@@ -180,6 +134,12 @@ function isModifiedRow(file: FileFacts, value: Expr, read: Call): boolean {
     if (index?.kind !== 'integer' || index.value < 2) return false;
   }
   return true;
+}
+
+/** Whether `e` is a variable bound at position `index` of a tuple pattern. */
+function isColumn(file: FileFacts, e: Expr, index: number): boolean {
+  const last = pathInPatternOf(file, e).at(-1);
+  return last?.step === 'tuple' && last.index === index;
 }
 
 export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {

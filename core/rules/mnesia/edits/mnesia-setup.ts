@@ -1,5 +1,6 @@
 /** Suggestions for the code that creates a schema and its tables. */
 
+import { type MnesiaTable, optionOf } from '../../../analysis/stores/mnesia-tables';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { statementConsistsOf, statementOf } from '../../../analysis/values/result-branches';
@@ -14,7 +15,6 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Range, TextEdit } from '../../../text/positions';
-import { type MnesiaTable, optionOf } from '../analysis/mnesia';
 
 const threeReplicasCaveat = 'Give the table at least three replicas, or one failure stops all writes.';
 

@@ -15,7 +15,7 @@ import { type ValuePart, withPath } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
 import { type FileFacts, findFunction, findModule, fullNameOf, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
 import { calledName, children, type Expr } from '../../../elixir/ir';
-import { noteCap } from '../../../incremental/caps';
+import { noteDepth } from '../../../incremental/caps';
 import type { ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
@@ -55,7 +55,7 @@ export function tracedUsesOfNumber(file: FileFacts, number: Expr, project: Proje
   for (const step of steps) {
     if (!('name' in step) || followed.has(JSON.stringify(step))) continue;
     followed.add(JSON.stringify(step));
-    if (followed.size > maxExits) noteCap(`it follows a number into only ${maxExits} other functions`);
+    if (followed.size > maxExits) noteDepth(`it follows a number into only ${maxExits} other functions`);
     steps.push(...(followed.size > maxExits ? [lostTrace] : stepsBeyond(file, step, project?.code)));
   }
   const uses = steps.flatMap((step) => ('name' in step ? [] : step));
@@ -109,7 +109,7 @@ function entriesOf(file: FileFacts, exit: Exit): readonly Expr[] {
 const stepsOfEntries = onceFor((entries: readonly Expr[], file: FileFacts): readonly Step[] => {
   const parts = entries.flatMap((e): readonly ValuePart[] => (e.kind === 'pair' ? patternVariableUses(file, e.value) : [[e, []]]));
   const { sinks, isCut } = traceForward(file, numberFlow, parts);
-  if (sinks.length > maxUses) noteCap(`it does not follow a number with more than ${maxUses} uses`);
+  if (sinks.length > maxUses) noteDepth(`it does not follow a number with more than ${maxUses} uses`);
   return isCut || sinks.length > maxUses ? [lostTrace] : sinks.map(({ found }) => found);
 });
 

@@ -10,7 +10,7 @@ import { withPath } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
 import { addToGroup, collect, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
 import { bothOrders, children, conditionOf, type Expr } from '../../../elixir/ir';
-import { firstUpTo } from '../../../incremental/caps';
+import { firstUpTo, noteDepth } from '../../../incremental/caps';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
 import { callsKnownLibrary, isThisNode } from './claims';
@@ -45,7 +45,9 @@ function picksStoredIn({ file, code }: GuardScope, read: Expr): readonly NodePic
 const maxValuesPerName = 20;
 
 const valuesNamed = (file: FileFacts, name: string): readonly Expr[] =>
-  firstUpTo(valuesByName(file).get(name) ?? [], maxValuesPerName, 'values of a field').flatMap(({ value }) => inlinedCopiesOf(file, value));
+  firstUpTo(valuesByName(file).get(name) ?? [], maxValuesPerName, 'values of a field', noteDepth).flatMap(({ value }) =>
+    inlinedCopiesOf(file, value),
+  );
 
 const valuesByName = onceFor((file: FileFacts) =>
   groupBy(

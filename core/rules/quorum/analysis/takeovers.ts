@@ -45,7 +45,7 @@ import {
   tagOf,
   tupleItems,
 } from '../../../elixir/ir';
-import { firstUpTo } from '../../../incremental/caps';
+import { firstUpTo, noteDepth } from '../../../incremental/caps';
 import { hasAnyEffect } from '../../../libraries/functions';
 import { isOneOf } from '../../../text/one-of';
 import {
@@ -142,7 +142,7 @@ const maxCallersAndSenders = 100;
 /** Returns the code that triggers the clause around `e`: local calls to it, or places where the module sends its message. */
 export function callersAndSendersOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
-  return clause ? firstUpTo(callersAndSendersOfClause(clause, file), maxCallersAndSenders, 'callers of a function') : [];
+  return clause ? firstUpTo(callersAndSendersOfClause(clause, file), maxCallersAndSenders, 'callers of a function', noteDepth) : [];
 }
 
 const callersAndSendersOfClause = onceFor((clause: FunctionClause, file: FileFacts): readonly Expr[] => {

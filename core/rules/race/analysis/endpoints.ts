@@ -17,7 +17,7 @@ import type { Step, Summary } from '../../../analysis/summaries/summary';
 import { keyOf } from '../../../analysis/values/evaluation/value';
 import { collect, type FileFacts, firstFound } from '../../../elixir/facts';
 import { descendants, keywordValue, tupleItems } from '../../../elixir/ir';
-import { noteCap } from '../../../incremental/caps';
+import { noteDepth } from '../../../incremental/caps';
 import { knownBehaviours, splitName } from '../../../libraries/functions';
 import type { LibraryEffect } from '../../../libraries/library';
 import * as web from '../../../libraries/web-servers';
@@ -172,7 +172,7 @@ function firstUseReachedByClient(
   const use = uses.find(
     ([start]) => someCallPath(start, { callers, stopAt: (fn) => isClient(fn) || (mayFollow(fn) ? undefined : false) }).found,
   )?.[1];
-  if (!use && followed.size > 4 * maxFunctionsVisited) noteCap(`it follows the callers of only ${4 * maxFunctionsVisited} functions`);
+  if (!use && followed.size > 4 * maxFunctionsVisited) noteDepth(`it follows the callers of only ${4 * maxFunctionsVisited} functions`);
   return use;
 }
 

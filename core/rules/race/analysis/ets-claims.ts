@@ -6,7 +6,7 @@ import { definitionOf, dependsOn, precedes, sameValue } from '../../../analysis/
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { bothOrders, type Call, descendants, type Expr, tupleItems } from '../../../elixir/ir';
-import { noteCap } from '../../../incremental/caps';
+import { noteDepth } from '../../../incremental/caps';
 import { contains } from '../../../text/positions';
 import { rowWrittenBy } from './ets-columns';
 import { returnsSuccessAndFailure } from './ets-conditional-inserts';
@@ -41,7 +41,7 @@ export function etsRowClaimsIn(code: Code, file: FileFacts): readonly EtsRowClai
         return at > 0 && value && /^:(?!_$|"?\$)/.test(old ?? '') && constantOf(file, value) !== old && !dependsOn(file, value, read);
       });
     });
-    if (!asked && reads.length > maxReads) noteCap(`it checks only the last ${maxReads} reads before a write`);
+    if (!asked && reads.length > maxReads) noteDepth(`it checks only the last ${maxReads} reads before a write`);
     return asked ? { asked, write, table } : [];
   });
 }

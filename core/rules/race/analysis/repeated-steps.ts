@@ -12,7 +12,7 @@ import { dependenciesInFileOf, precedes } from '../../../analysis/values/data-fl
 import { hasWord, splitIntoWords, wordsOfExprs } from '../../../analysis/values/name-words';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
 import { type Call, descendants, stringValue } from '../../../elixir/ir';
-import { firstUpTo } from '../../../incremental/caps';
+import { firstUpTo, noteDepth } from '../../../incremental/caps';
 import { bareFunctionNames, hasAnyEffect, knownBehaviours, modulesWithEffect, splitName } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import type { ConditionalInsert } from './repo-conditional-inserts';
@@ -49,7 +49,7 @@ export function worstRepeatedEffect(
   const { update, test, guarded, row } = transition;
   const start = Math.max(test.range.start, guarded.range.start);
   const afterCheck = noticed.filter(({ at }) => at.range.start >= start && at.range.end <= guarded.range.end);
-  const all = firstUpTo(afterCheck, maxEffectsPerCheck, 'effects after a check').filter(({ at, isSum }) => {
+  const all = firstUpTo(afterCheck, maxEffectsPerCheck, 'effects after a check', noteDepth).filter(({ at, isSum }) => {
     if (at === update) return !isSum;
     const isOnTheWay = precedes(file, update, at) || precedes(file, at, update);
     return isOnTheWay && (!isSum || additionBy(file, at, row, project) !== undefined);

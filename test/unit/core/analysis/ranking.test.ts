@@ -164,6 +164,8 @@ testFindings('a transition in a server that runs on every node is a warning', /^
   Orders: `${server('settle(id)')}${transition(mail).replace('def', 'defp')}`,
 });
 
+/** A race in memory that is reported, and whose data counts as neither a statistic nor a copy. */
+const undismissed = /^info (?!.*This is a (?:statistic|copy))/;
 const counter = (more: string, table = ':hits') => `
   def bump(key) do
     [{_, n}] = :ets.lookup(${table}, key)
@@ -172,8 +174,8 @@ const counter = (more: string, table = ':hits') => `
   ${more}`;
 const count = 'def count(key), do: :ets.lookup_element(:hits, key, 2)';
 
-testFindings('a counter with no known reader is a warning', /^warning/, { Hits: counter('') });
-testFindings('a counter whose getter has no caller is a warning', /^warning/, { Hits: counter(count) });
+testFindings('a counter with no known reader is not dismissed', undismissed, { Hits: counter('') });
+testFindings('a counter whose getter has no caller is not dismissed', undismissed, { Hits: counter(count) });
 testFindings('a counter that is only displayed is info', /^info.*statistic/, {
   Hits: counter(count),
   Web: request('%{hits: Hits.count(id)}'),
@@ -192,14 +194,14 @@ for (const decision of [
   'Queue.push_back(Hits.count(id))',
   'case Hits.count(id) do\n0 -> :a\n_ -> :b\nend',
 ])
-  testFindings(`a counter that is shown, and ${decision}`, /^warning/, {
+  testFindings(`a counter that is shown, and ${decision}`, undismissed, {
     Hits: counter(count),
     Web: request('Hits.count(id)'),
     Gate: `def pass(id), do: (${decision})`,
     Limit: 'def check(n) when n < 5, do: :ok',
   });
 testFindings('a counter in a metrics table is info', /^info/, { Hits: counter('', ':metrics') });
-testFindings('a metrics table used in a condition is a warning', /^warning/, {
+testFindings('a metrics table used in a condition is not dismissed', undismissed, {
   Hits: counter('def hot?(key), do: :ets.lookup_element(:metrics, key, 2) > 9', ':metrics'),
 });
 testFindings('a balance is a warning even if it is only displayed', /^warning.*money/, {
@@ -213,7 +215,7 @@ testFindings('a sequence number returned to the caller is a warning', /^warning/
 testFindings('timings that are only logged are info', /^info.*statistic/, {
   Probe: 'def add(id, elapsed), do: Store.put(id, [elapsed | Store.get(id)])\ndef log(id), do: Logger.info(inspect(Store.get(id)))',
 });
-testFindings('a list of user data is a warning even if it is only displayed', /^warning/, {
+testFindings('a list of user data is not dismissed even if it is only displayed', undismissed, {
   Inbox: 'def add(id, note), do: Store.put(id, [note | Store.get(id)])\ndef all(id), do: Store.get(id)',
   Web: request('Inbox.all(id)'),
 });
@@ -241,16 +243,19 @@ testFindings('a periodically overwritten value is info', /^info.*copy/, {
   Hits: counter(''),
   Sync: server(':ets.insert(:hits, {id, Upstream.count(id)})'),
 });
-testFindings('a periodically reset counter is a warning', /^warning/, { Hits: counter(''), Sync: server(':ets.insert(:hits, {id, 0})') });
-testFindings('a cache that is loaded only at startup is a warning', /^warning/, {
+testFindings('a periodically reset counter is not dismissed', undismissed, {
+  Hits: counter(''),
+  Sync: server(':ets.insert(:hits, {id, 0})'),
+});
+testFindings('a cache that is loaded only at startup is not dismissed', undismissed, {
   Tags: cached(fill()),
   App: application('[Tags.fill()]'),
 });
-testFindings('a cache entry is a warning if only another key is rebuilt', /^warning/, {
+testFindings('a cache entry is not dismissed if only another key is rebuilt', undismissed, {
   Tags: cached(fill(':brands')),
   Refresh: server('Tags.fill()'),
 });
-testFindings('cached stock used in a condition is a warning even if it is rebuilt', /^warning/, {
+testFindings('cached stock used in a condition is not dismissed even if it is rebuilt', undismissed, {
   Tags: cached(`${fill(':stock')}\ndef left?, do: length(Cachex.get!(:shop, :stock)) > 0`, 'stock'),
   Refresh: server('Tags.fill()'),
 });
@@ -277,7 +282,7 @@ for (const [store, Hits] of Object.entries(stores)) {
   for (const [how, owner] of Object.entries(singletons)) {
     if (store !== 'repo' || !how.includes('key'))
       testFindings(`${store}, one writer by ${how}`, /^nothing Only Owner reaches/, { Hits, ...owner });
-    testFindings(`${store}, ${how} and a request`, /^warning/, { Hits, ...owner, Web: request(bump) });
+    testFindings(`${store}, ${how} and a request`, store === 'ets' ? undismissed : /^warning/, { Hits, ...owner, Web: request(bump) });
   }
   for (const [how, owner] of Object.entries(perNode))
     testFindings(`${store}, a writer on each node by ${how}`, store === 'ets' ? /^nothing Only Owner/ : /Every node runs this process/, {
@@ -290,7 +295,7 @@ testFindings('a single writer that registers its own name is not reported', /^no
   Hits: stores.ets,
   Loop: `def run(id) do\nProcess.register(self(), :loop)\n${bump}\nend`,
 });
-testFindings('a pool of writers is a warning', /^warning/, {
+testFindings('a pool of writers is not dismissed', undismissed, {
   Hits: stores.ets,
   Owner: server(bump, ''),
   App: application('for(n <- 1..4, do: {Owner, n})'),
@@ -308,7 +313,7 @@ testFindings('a key that is always the pid of the caller is not reported', /^not
   Hits: stores.ets,
   Web: request('Hits.bump(self())'),
 });
-testFindings('a pid key is a warning if one caller passes another key', /^warning/, {
+testFindings('a pid key is not dismissed if one caller passes another key', undismissed, {
   Hits: stores.ets,
   Web: request('[Hits.bump(self()), Hits.bump(id)]'),
 });

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { codeAround } from '../../../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../../../core/elixir/extract';
 import { callsTo, type FileFacts, onceFor } from '../../../../core/elixir/facts';
-import { firstUpTo } from '../../../../core/incremental/caps';
+import { firstUpTo, noteDepth } from '../../../../core/incremental/caps';
 import { lint } from '../../../../core/lint/linter';
 import type { Rule } from '../../../../core/lint/rule';
 import clockWallElapsedState from '../../../../core/rules/clock/clock-wall-elapsed-state';
@@ -39,11 +39,29 @@ for (const [name, find] of Object.entries({ 'a memo': onceFor(firstBugs), 'gathe
   });
 }
 
-test('the origins of a pid reach their cap only in a module that can receive a broadcast', () => {
+test('a depth does not hide a later cap that drops findings', () => {
+  const rule = ruleOf('deep', (file) => {
+    noteDepth('it follows only one call');
+    return firstBugs(file);
+  });
+  const { failures } = lint(extract('lib/a.ex', 'Bug.here(1)\nBug.here(2)'), {
+    rules: [rule],
+    context: { rpcWrappers: [] },
+    levelOf: () => 'info',
+  });
+  assert.deepEqual(
+    failures.map(({ error }) => error),
+    ['it checks only the first 1 bugs'],
+  );
+});
+
+test('the origins of a pid reach their depth, which is no failure, only in a module that can receive a broadcast', () => {
   const clauses = Array.from({ length: 70 }, (_, at) => `defp find(${at}), do: Other.pid_${at}()`).join('\n');
   const capsWith = (handler: string): number => {
     const file = extract('lib/a.ex', `defmodule A do\ndef up?(id), do: Process.alive?(find(id))\n${clauses}\n${handler}\nend`);
-    return lint(file, { rules: [remoteProcessAlive], context: { rpcWrappers: [] }, levelOf: () => 'info' }).failures.length;
+    const { failures, depths = [] } = lint(file, { rules: [remoteProcessAlive], context: { rpcWrappers: [] }, levelOf: () => 'info' });
+    assert.deepEqual(failures, []);
+    return depths.length;
   };
   assert.deepEqual(['', 'def handle_info(_, state), do: {:noreply, state}'].map(capsWith), [0, 1]);
 });
@@ -70,6 +88,6 @@ test('a time in the state of a server with 25 handlers is followed without a cap
     end`,
   );
   const context = { rpcWrappers: [], project: parsedProject({ facts: [timer, game] }) };
-  const { findings, failures } = lint(timer, { rules: [clockWallElapsedState], context, strict: true, levelOf: () => 'info' });
-  assert.deepEqual([findings.length, failures], [1, []]);
+  const { findings, depths } = lint(timer, { rules: [clockWallElapsedState], context, strict: true, levelOf: () => 'info' });
+  assert.deepEqual([findings.length, depths], [1, []]);
 });

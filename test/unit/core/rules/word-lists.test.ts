@@ -173,7 +173,7 @@ const lists: Readonly<Record<string, List>> = {
       {
         after: 'Rutaba/picsello',
         rule: 'kv-get-then-put',
-        says: 'warning',
+        says: 'info',
         code: 'def note(album, photo), do: UploadCache.put(album, [photo | UploadCache.get(album)])',
       },
     ],

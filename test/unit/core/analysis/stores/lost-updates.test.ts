@@ -79,7 +79,7 @@ defp put_all(all), do: :ets.insert(:t, {:all, all})`;
 test('two rules and two callers give one finding, which a comment for either rule silences', () => {
   assert.deepEqual(
     check(twoRules()).findings.map(({ rule }) => rule.id),
-    [kv],
+    [ets],
   );
   for (const names of [kv, ets, `${kv}, ${ets}`])
     assert.equal(check(twoRules(`# netsplit:disable-for-this-line ${names} -- one writer`)).findings.length, 0, names);

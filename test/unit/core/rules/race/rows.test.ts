@@ -23,22 +23,10 @@ const mnesia = (name: string, change: string): string => `
     end
   end`;
 
-test('a sole Mnesia update that sets one column and copies the rest is info', () => {
-  assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)')), ['info']);
+test('two Mnesia updates that set different columns are both info', () => {
+  assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)'), mnesia('move', 'put_elem(row, 3, value)')), ['info', 'info']);
 });
 
-test('two Mnesia updates that set different columns are both warnings', () => {
-  assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)'), mnesia('move', 'put_elem(row, 3, value)')), [
-    'warning',
-    'warning',
-  ]);
-});
-
-test('a Mnesia update that sets every column that the other update sets is only info', () => {
-  const both = 'row |> put_elem(2, value) |> put_elem(3, value)';
-  assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)'), mnesia('replace', both)), ['warning', 'info']);
-});
-
-test('a Mnesia update that computes a column from the old row is a warning', () => {
+test('a Mnesia update that adds to a column of a table that may be replicated is a warning', () => {
   assert.deepEqual(severitiesOf(mnesia('add', 'put_elem(row, 2, elem(row, 2) + value)')), ['warning']);
 });

@@ -254,6 +254,10 @@ function findingsIn(text: string, other = '') {
   return findings;
 }
 
+/** The spellings whose store is on one node, or whose value is no sum. */
+const areInfo =
+  /agent|^(?:a list that grows|two calls of a server|a call and a cast|a store that has an update function|persistent_term|atomics|ETS|ConCache|CubDB)$/;
+
 const isLostUpdate = ({ message }: { message: string }) => message.startsWith('Lost update');
 
 for (const [name, { bad, fixed, offers, other }] of Object.entries(spellings)) {
@@ -261,7 +265,7 @@ for (const [name, { bad, fixed, offers, other }] of Object.entries(spellings)) {
     const text = moduleWith(bad);
     const before = findingsIn(text, other);
     const finding = before.find(isLostUpdate);
-    assert.equal(finding?.severity, 'warning');
+    assert.equal(finding?.severity, areInfo.test(name) ? 'info' : 'warning');
     const suggested = resultsOfSuggestions(finding, {}, text).map(({ files }) => files['lib/example.ex'] ?? text);
     const results = finding.fix ? [applyEdits(text, finding.fix.edits)] : suggested;
     assert.ok(results[0]?.includes(offers), results[0]);
@@ -338,7 +342,7 @@ const verdicts: Record<string, { body: string; other?: string; are: readonly str
   },
   'an addition to a read-through cache': {
     body: 'items = Cache.fetch(key, fn -> Db.load(key) end)\nCache.put(key, [amount | items])',
-    are: ['warning'],
+    are: ['info'],
   },
   'a memo': {
     body: 'memo = Cache.get(key)\ncase Map.get(memo, :size) do\n  nil -> Cache.put(key, Map.put(memo, :size, amount.()))\n  size -> size\nend',
@@ -362,7 +366,7 @@ const verdicts: Record<string, { body: string; other?: string; are: readonly str
     are: ['warning'],
   },
   'statistics in ETS': { body: row('{_, n, _}', ':ets.insert(:rows, {key, n + 1, amount})'), are: ['info'] },
-  'a checked count in ETS': { body: row('{_, n, _}', 'if n < 9, do: :ets.insert(:rows, {key, n + 1, amount})'), are: ['warning'] },
+  'a checked count in ETS': { body: row('{_, n, _}', 'if n < 9, do: :ets.insert(:rows, {key, n + 1, amount})'), are: ['info'] },
 };
 
 for (const [name, { body, other, are }] of Object.entries(verdicts)) {
