@@ -1,13 +1,14 @@
 /** Gives each caller of a `:global` lock a requester of its own. */
 
-import { isOnlyUse } from '../../../analysis/values/bindings';
+import { bindingOf, isOnlyUse, usesOfPattern } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { mayHaveDistinctRequester } from '../../../analysis/values/lock-arguments';
+import { isLogged } from '../../../analysis/values/logging';
 import { type Shape, shapesOverlap } from '../../../analysis/values/pattern-matching';
 import { isSameCode } from '../../../analysis/values/same-code';
 import { callsTo, enclosing, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
-import { type Call, type Expr, type Tuple, tupleItems } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom, type Tuple, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
@@ -41,16 +42,19 @@ export function requesterFix(file: FileFacts, pair: Tuple, project: ProjectFacts
 
 /**
  * Suggests `self()` as the requester where `requesterFix` is not safe. Empty if the resource is also locked in another file or with a
- * per-caller requester, or if another process may release it.
+ * per-caller requester, or if another process, or code that the edit does not change, may release it.
  */
 export function requesterSuggestions(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined): readonly Suggestion[] {
   const resource = resourceOf(file, pair);
-  const isSame = (other: Shape) => other !== undefined && shapesOverlap(other, resource);
+  const isSame = (other: Shape) => shapesOverlap(other, resource);
   const users = callsTo(file, globalLockFunctions).flatMap((call) => {
     const [id] = call.args;
     return id && isSame(resourceOf(file, id)) ? { call, id } : [];
   });
-  if (users.some(({ call }) => mayHaveDistinctRequester(file, call)) || resourcesLockedElsewhere(file, project).some(isSame)) return [];
+  if (users.some(({ call, id }) => resourceOf(file, id) === undefined || mayHaveDistinctRequester(file, call))) return [];
+  if (resourcesLockedElsewhere(file, project).some(isSame) || file.exprs.some(namesDelLock)) return [];
+  const uses = users.flatMap(({ id }) => bindingOf(file, id)?.at ?? []).flatMap((variable) => usesOfPattern(file, variable));
+  if (uses.some((use) => !isLogged(file, use) && !users.some(({ id }) => id === use))) return [];
   // Only the requester can release the lock, so each release must run in the process that took it.
   const processOf = (call: Call) => {
     const own = functionClauseOf(file, call);
@@ -66,6 +70,9 @@ export function requesterSuggestions(file: FileFacts, pair: Tuple, project: Proj
 }
 
 const globalLockFunctions = [':global.trans', ':global.set_lock', ':global.del_lock'];
+
+/** A capture, or the name in a call such as `:erpc.call(node, :global, :del_lock, [id])`. */
+const namesDelLock = (e: Expr): boolean => isAtom(e, 'del_lock') || (e.kind === 'capture' && e.name === 'del_lock');
 
 const locksIn = (file: FileFacts) =>
   callsTo(file, globalLockFunctions).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id) }));
