@@ -158,6 +158,7 @@ function startSession(connection: Connection, place: ServerHost, params: Initial
     workspace,
     support,
     pages: support.options.pages ?? place.pages,
+    onOutdated: (uri) => fileChanged(uri) && diagnostics.refresh(),
     log,
   });
   const { diagnose, diagnoseClosed } = answers;

@@ -225,3 +225,19 @@ test('findings with one cause form one diagnostic, and each related location has
   await editor.apply(file!);
   assert.deepEqual(await editor.diagnostics(uri), []);
 });
+
+test('an edit to a closed file is made for its text on disk, although no event has reported the change', async (t) => {
+  const application =
+    'defmodule App do\n  use Application\n  def start(_, _), do: Supervisor.start_link([Repo], strategy: :one_for_one)\nend\n';
+  const text = 'defmodule Workers do\n  def all, do: :pg.get_members(:workers)\nend\n';
+  const before = { 'lib/application.ex': application, '.netsplit.json': '{}' };
+  const { editor, folder, uri, actionsOn } = await openDocument(t, text, snippetCapabilities, before);
+  await editor.diagnostics(uri);
+  const after = { 'lib/application.ex': `# Starts the shop.\n${application}`, '.netsplit.json': '// Why.\n{}' };
+  for (const [name, content] of Object.entries(after)) writeFileSync(path.join(folder, name), content);
+  const changes = (await actionsOn(':pg.get_members')).flatMap((action) => (action.edit ? changesOf(action) : []));
+  const edited = (name: keyof typeof after) =>
+    applyTextEdits(after[name], changes.find((change) => change.textDocument.uri === uriOf(folder, name)).edits);
+  assert.match(edited('lib/application.ex'), /^# Starts the shop\.\ndefmodule App do\n.*start_link\(\s*\[[^R]*:pg.*Repo\s*\]/s);
+  assert.match(edited('.netsplit.json'), /^\/\/ Why\.\n\{.*"cluster"|^\/\/ Why\.\n\{.*"off"/s);
+});

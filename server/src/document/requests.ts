@@ -61,7 +61,7 @@ export interface DocumentHandlers {
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
   /** Like a complete `diagnose`, for a file that is not open. */
   diagnoseClosed(uri: string, text: string, pass: CachedPass | undefined): Promise<readonly Diagnostic[]>;
-  codeActions(params: CodeActionParams & BaselineParams, token: CancellationToken): Promise<CodeAction[]>;
+  codeActions(params: CodeActionParams & BaselineParams, token: CancellationToken, isRetry?: boolean): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
   status(uri: string): Promise<FileStatus>;
 }
@@ -75,6 +75,8 @@ export interface DocumentHandlerOptions {
   readonly support: ClientSupport;
   /** URI of the folder with the rules' pages. */
   readonly pages: string | undefined;
+  /** Called with a file that has changed without an event. */
+  onOutdated(uri: string): void;
   log(message: string): void;
 }
 
@@ -86,6 +88,7 @@ export function createDocumentHandlers({
   workspace,
   support,
   pages,
+  onOutdated,
   log,
 }: DocumentHandlerOptions): DocumentHandlers {
   const { documentSettingsOf: standingOf } = linting;
@@ -157,16 +160,21 @@ export function createDocumentHandlers({
     return new Map(findings.map((finding) => [finding, prepareUserSuggestions(formatting, finding, linted, failed)]));
   }
 
-  /** Groups an action's edits by file. `own` is the document of the request. */
-  async function editsOf({ edits = [], elsewhere }: Action, own: Omit<FileEdit, 'edits'>, root = ''): Promise<readonly FileEdit[]> {
-    const documentAt = (file: string) => ({
-      uri: files.document(file)?.uri ?? uriOf(file).toString(),
-      version: files.document(file)?.version ?? null,
-    });
-    const all: FileEdit[] = elsewhere ? [{ ...documentAt(elsewhere.file), text: elsewhere.text, edits: elsewhere.edits }] : [];
+  /**
+   * Groups an action's edits by file. `own` is the document of the request. Returns undefined if another file no longer has the text that
+   * the edits were made for: not every editor reports changes on disk.
+   */
+  async function editsOf({ edits = [], elsewhere }: Action, own: Omit<FileEdit, 'edits'>, { settings, project }: LintedFile) {
+    const all: FileEdit[] = [];
+    const others = elsewhere ? [elsewhere] : [];
     for (const [path, ofFile] of groupBy(edits, (edit) => edit.path)) {
-      const file = path && placeIn(root, path);
-      all.push({ ...(file ? { ...documentAt(file), text: await textOf(files, file) } : own), edits: ofFile });
+      if (path) others.push({ file: placeIn(settings.root ?? '', path), text: project?.textOf(path), edits: ofFile });
+      else all.push({ ...own, edits: ofFile });
+    }
+    for (const { file, ...change } of others) {
+      const { uri = uriOf(file).toString(), version = null } = files.document(file) ?? {};
+      if ((await textOf(files, file)) !== change.text) return void onOutdated(uri);
+      all.push({ uri, version, ...change });
     }
     return all;
   }
@@ -192,7 +200,9 @@ export function createDocumentHandlers({
       return lintText ? toDiagnostics(uri, lintText(text)) : [];
     },
 
-    async codeActions({ textDocument: { uri }, range, context, includeBaseline }, token) {
+    async codeActions(params, token, isRetry) {
+      const { range, context, includeBaseline } = params;
+      const { uri } = params.textDocument;
       // Each move of the caret cancels a request. Preparing its edits would delay the one that the user waits for.
       if (token.isCancellationRequested) return [];
       const opened = support.codeActionLiterals ? await openLinted(uri, includeBaseline) : undefined;
@@ -224,12 +234,14 @@ export function createDocumentHandlers({
         const own = toDiagnostic(lines, shownAs(finding), uri, linted);
         return asked.find((diagnostic) => diagnostic.code === own.code && haveSameStart(diagnostic, own)) ?? own;
       };
-      return Promise.all(
+      const converted = await Promise.all(
         actions.map(async (action) => {
-          const edits = await editsOf(action, { uri, version, text: linted.text }, linted.settings.root);
-          return convert.toCodeAction(action, toWorkspaceEdit(action, edits, uri, support), diagnosticOf);
+          const edits = await editsOf(action, { uri, version, text: linted.text }, linted);
+          return edits && convert.toCodeAction(action, toWorkspaceEdit(action, edits, uri, support), diagnosticOf);
         }),
       );
+      const current = converted.filter((action) => action !== undefined);
+      return isRetry || current.length === actions.length ? current : this.codeActions(params, token, true);
     },
 
     async hover({ textDocument: { uri }, position }) {
