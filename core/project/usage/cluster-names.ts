@@ -5,7 +5,8 @@ import { lookUpDefinitionData, perModule } from '../../analysis/summaries/descri
 import type { Code } from '../../analysis/summaries/project-code';
 import { callBehind } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
-import { definitionOf } from '../../analysis/values/data-flow';
+import { conditionsOf, testOutcomesAt } from '../../analysis/values/control-dependence';
+import { definitionOf, dependenciesOf, dependsOn, sameValue } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { type Flow, parameterAt } from '../../analysis/values/flow/backward';
 import { withPath } from '../../analysis/values/flow/parts';
@@ -13,6 +14,7 @@ import { isPidOrRefName } from '../../analysis/values/name-words';
 import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/origins';
 import { optionDefault } from '../../analysis/values/process-state';
 import {
+  ancestorsOf,
   callsIn,
   callsTo,
   type FileFacts,
@@ -33,7 +35,7 @@ import {
   libraryFunctionOf,
   modulesWithEffect,
 } from '../../libraries/functions';
-import type { Place } from '../../text/positions';
+import { contains, type Place } from '../../text/positions';
 import type { ProjectFacts } from '../project';
 import { type NameTakenResult, resultWhenNameTaken } from './already-started';
 
@@ -264,12 +266,19 @@ export function lookupOf(file: FileFacts, call: Call): Lookup | undefined {
   return name && { call, registry: name.registry, name: name.term, absent: 'nil' };
 }
 
-const callsNodeOfPid = onceFor(
-  (clause: FunctionClause, file: FileFacts) => callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause).length > 0,
-);
+const nodeCallsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause));
 
-/** Whether the function clause around `e` calls `node/1`, which suggests that it distinguishes local from remote processes. */
+/** Whether `node/1` of a pid in `e` decides if or where `e` runs, or is in a filter that the pid has passed. */
 export function checksNodeOfPid(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e);
-  return clause !== undefined && callsNodeOfPid(clause, file);
+  const calls = clause ? nodeCallsIn(clause, file) : [];
+  if (calls.length === 0) return false;
+  const inputs = [...dependenciesOf(file, e)];
+  const isOfPid = (pid: Expr) => inputs.some((input) => sameValue(file, input, pid) || dependsOn(file, pid, input));
+  const targets = [...ancestorsOf(file, e)].flatMap((above) =>
+    above.kind === 'call' ? above.args.filter((arg) => !contains(arg.range, e.range)) : [],
+  );
+  const deciding = [...[...conditionsOf(file, e), ...testOutcomesAt(file, e)].map(([test]) => test), ...targets];
+  const isInFilter = (call: Call) => inputs.some(({ kind, range }) => kind === 'fn' && contains(range, call.range));
+  return calls.some((call) => isInFilter(call) || (deciding.some((test) => dependsOn(file, test, call)) && call.args.some(isOfPid)));
 }

@@ -125,7 +125,7 @@ function* remotePidFindings(file: FileFacts, call: Call): Iterable<Finding> {
   const pid = call.args.at(-1);
   if (!pid) return;
   const origins = originsOf(file, pid);
-  if (!allOrigins(origins, (origin) => mayBeRemotePid(file, origin)) || checksNodeOfPid(file, call)) return;
+  if (!allOrigins(origins, (origin) => mayBeRemotePid(file, origin)) || checksNodeOfPid(file, pid)) return;
   const { name } = call;
   const areMembers = origins.some(({ kind }) => kind === 'nodes');
   yield {

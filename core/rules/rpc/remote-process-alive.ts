@@ -59,7 +59,7 @@ export default {
     ]) {
       const stop = use.kind === 'call' && use.name === 'terminate_child' ? use : undefined;
       const given = use.kind === 'call' ? use.args[stop ? 1 : 0] : listGivenTo(file, use);
-      if (!given || enclosingRunnersOf(file, use).includes('rescue') || checksNodeOfPid(file, use)) continue;
+      if (!given || enclosingRunnersOf(file, use).includes('rescue') || checksNodeOfPid(file, given)) continue;
       if (stop && !isLocalName(file, stop.args[0])) continue;
       const [source] = clusterLookupFlow.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
       const evidence = source ? lookupEvidence(source) : use.kind === 'call' && remotePidEvidenceFor(file, given, project);

@@ -6,19 +6,18 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
 import { withPath } from '../../../analysis/values/flow/parts';
 import { messageTagOf } from '../../../analysis/values/flow/places';
-import { type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
+import { type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
 import { functionsWhere, libraryFunctions } from '../../../libraries/functions';
 import { checksNodeOfPid, lookupOf, registrationsIn } from '../../../project/usage/cluster-names';
 import type { Place } from '../../../text/positions';
 
 /**
- * Traces a pid back to a cluster-wide lookup, and gives the lookup's module. Stops at functions that check a pid's node, which are assumed
- * to pass on only usable pids.
+ * Traces a pid back to a cluster-wide lookup, and gives the lookup's module. Stops where the pid has passed a check of its node.
  */
 export const clusterLookupFlow = defineFlow<string>('processes of any node', {
   crosses: ['result', 'caller', 'argument'],
-  stopAt: (file, e) => functionClauseOf(file, e) !== undefined && checksNodeOfPid(file, e),
+  stopAt: checksNodeOfPid,
   from: (file, e) => e.kind === 'call' && mayReturnRemotePids(file, e) && e.module,
   beyond: (_file, { at: { e } }) =>
     e.kind === 'call' && /^(?:Enum|Stream|List|Keyword|Map)$/.test(e.module ?? '') ? withPath([e.args[0]], []) : undefined,
