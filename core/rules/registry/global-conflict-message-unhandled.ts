@@ -1,8 +1,12 @@
 import { hasClauseForMessage, mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { codeAround } from '../../analysis/summaries/project-code';
+import { testedValuesIn, testOutcomesAt } from '../../analysis/values/control-dependence';
+import { clausesOf, dependsOn, exprsRunBy, localCallsOf } from '../../analysis/values/data-flow';
+import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { mayComeFrom } from '../../analysis/values/origins';
-import { callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { branchesMatchingResultOf } from '../../analysis/values/result-branches';
+import { callsTo, enclosing, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, type Clause, type Expr, isAtom, labelOf } from '../../elixir/ir';
 import type { RelatedPlace, Rule } from '../../lint/rule';
 import { lookupFunctions, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
 import { onlyChoosesWinner } from './analysis/resolvers';
@@ -24,7 +28,7 @@ export default {
       if (onlyChoosesWinner(file, codeAround(file, project), resolver)) {
         yield {
           range: resolver.range,
-          silencedBy: ownershipCheckOf(file, module),
+          silencedBy: ownershipCheckOf(file, module, call),
           message:
             '`:global` resolver never stops the losing process: after a partition it only loses the name, so both keep running. Stop or notify the loser in the resolver.',
         };
@@ -40,19 +44,45 @@ export default {
   },
 } satisfies Rule;
 
-/** Returns the module's lookup of a name if the module also compares a value with its own pid or node, and so can notice the loss. */
-function ownershipCheckOf(file: FileFacts, module: ModuleDef): RelatedPlace | undefined {
+/** Returns a lookup by which the holder can notice the loss, because it also compares a value with its own pid or node. */
+function ownershipCheckOf(file: FileFacts, module: ModuleDef, registration: Call): RelatedPlace | undefined {
+  const test = enclosing(file, registration, 'if');
+  const onSuccess = branchesMatchingResultOf(file, registration).flatMap(({ pattern, body }) => (isAtom(pattern, 'yes') && body) || []);
+  if (test?.consequent && dependsOn(file, test.condition, registration)) onSuccess.push(test.consequent);
+  const won = new Set(exprsRunBy(file, onSuccess).flatMap((e) => (e.kind === 'atom' ? e.value : [])));
+  const isRunByHolder = (e: Expr): boolean => won.size === 0 || mayRunInState(file, e, won);
+  const name = constantOf(file, registration.args[0]);
+  const isOfName = ({ args }: Call): boolean => !name || (constantOf(file, args.at(-1)) ?? name) === name;
   const comparedIn = (e: Expr): readonly Expr[] => {
     if (e.kind === 'binary') return /^[=!]==?$/.test(e.operator) ? [e.left, e.right] : [];
     return e.kind === 'unary' && e.operator === '^' ? [e.operand] : [];
   };
-  const [lookup] = callsTo(file, lookupFunctions, module);
+  const lookup = callsTo(file, lookupFunctions, module).find((call) => isOfName(call) && isRunByHolder(call));
   const isChecked =
     lookup &&
     exprsIn(file, module)
       .flatMap(comparedIn)
-      .some((e) => mayComeFrom(file, e, 'self', 'this-node'));
+      .some((e) => mayComeFrom(file, e, 'self', 'this-node') && isRunByHolder(e));
   return isChecked ? { message: 'The process checks whether it still has the name.', range: lookup.callee } : undefined;
+}
+
+/** Whether `e` may run in the state whose keys and values are `atoms`, judging by tests of a field and by the heads of callbacks. */
+function mayRunInState(file: FileFacts, e: Expr, atoms: ReadonlySet<string>, hops = 2): boolean {
+  const isOfState = (part: Expr): boolean => atoms.has(labelOf(part));
+  const isRuledOut = testOutcomesAt(file, e).some(([test, holds]) => {
+    const [field, value] = test.kind === 'binary' && test.operator === '==' ? [test.left, test.right] : [test];
+    return field.kind === 'field' && isOfState(field) && holds !== (!value || isOfState(value));
+  });
+  const own = functionClauseOf(file, e);
+  if (isRuledOut || !own) return !isRuledOut;
+  const callers = hops > 0 ? localCallsOf(file, own.def) : [];
+  if (!own.def.callback) return callers.length === 0 || callers.some((call) => mayRunInState(file, call, atoms, hops - 1));
+  const takesState = ({ patterns }: Clause): boolean => {
+    const tested = patterns.slice(-1).flatMap(testedValuesIn);
+    const isTaken = tested.length === 0 ? patterns === own.clause.patterns : tested.some(isOfState);
+    return isTaken && atomOrTagOf(patterns[0]) === atomOrTagOf(own.clause.patterns[0]);
+  };
+  return clausesOf(own.def).find(takesState) === own.clause;
 }
 
 function conflictMessageSizeOf(resolver: Expr): 2 | 3 | undefined {
