@@ -7,7 +7,6 @@ import { libraryFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { findOnEveryStart, isContinuedConditionally } from './analysis/cold-start';
-import { isRefilled } from './analysis/replaced-tables';
 
 export default {
   id: 'rows-wiped-at-start',
@@ -47,10 +46,7 @@ export default {
 
 const startCallbackPattern = /^(?:Application\.start\/2|GenServer\.(?:init\/1|handle_continue\/2))$/;
 
-const tableWipeSearch = defineCallSearch(
-  /delete_all|clear_table|truncate|delete\s+from/i,
-  (code, step, site) => isWipe(code, step) && !isRefilled(code, site),
-);
+const tableWipeSearch = defineCallSearch(/delete_all|clear_table|truncate|delete\s+from/i, isWipe);
 
 /** Whether the call deletes every row of a table. */
 function isWipe(code: Code, { calls, args }: Step): boolean {
