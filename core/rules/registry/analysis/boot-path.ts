@@ -9,18 +9,14 @@ import {
   placeOf,
   stepAt,
 } from '../../../analysis/calls/call-graph';
-import { compositionOf, extendAcrossFiles, type ValueComposition } from '../../../analysis/calls/value-composition';
 import { runsConcurrently } from '../../../analysis/processes/entry-points';
 import { instancesOf } from '../../../analysis/processes/instances';
 import { roleOf } from '../../../analysis/sources/file-role';
 import { messagesToItself } from '../../../analysis/stores/local-caches';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { utilityModules } from '../../../analysis/summaries/summary';
 import { conditionsAt } from '../../../analysis/values/control-dependence';
-import { settingReaders } from '../../../analysis/values/known-functions';
-import { collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { collect, type FileFacts, parentOf } from '../../../elixir/facts';
 import { countSteps } from '../../../elixir/step-budget';
-import { splitName } from '../../../libraries/functions';
 import { startedOnDemand } from '../../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../../project/project';
 import { isOneOf } from '../../../text/one-of';
@@ -30,7 +26,7 @@ import { contains } from '../../../text/positions';
  * - `boot`: the application's start leads to it.
  * - `unseen`: the project does not show what starts it, as in a package.
  * - `conditional`: a call on the way is in a branch, or waits for a request, a job or a message that any node can get.
- * - `later`: only code that the application's start does not run starts it, or a process decides so on a message.
+ * - `later`: only code that the application's start does not run starts it, or a message from elsewhere does.
  */
 export type BootPath = (typeof strongestFirst)[number];
 
@@ -65,19 +61,7 @@ function pathToCall(project: ProjectFacts, site: CallSite, hops: number): BootPa
   const path = pathToClause(project, site, hops);
   if (path === 'later') return path;
   const place = placeOf(site);
-  const branches = project.code.gatherIn(place.path, branchesIn).filter(({ range }) => contains(range, place.range));
-  if (branches.length === 0) return path;
-  return branches.some(({ tested }) => tested && mayElect(project.code, tested)) ? 'later' : 'conditional';
-}
-
-/** Whether a condition may select one node. False if it reads only settings, local names and the list of peers. */
-function mayElect(code: Code, tested: ValueComposition): boolean {
-  const isNeutral = (name: string): boolean =>
-    settingReaders.has(name) ||
-    isOneOf(name, 'Process.whereis', 'Node.list') ||
-    (utilityModules.has(splitName(name).module) && name !== 'Kernel.node') ||
-    code.functionsNamed(name).length > 0;
-  return tested.isGiven || !extendAcrossFiles(code, tested).calls.every(isNeutral);
+  return project.code.gatherIn(place.path, branchesIn).some((range) => contains(range, place.range)) ? 'conditional' : path;
 }
 
 function pathToClause(project: ProjectFacts, site: CallSite, hops: number): BootPath {
@@ -88,11 +72,14 @@ function pathToClause(project: ProjectFacts, site: CallSite, hops: number): Boot
   if (isOneOf(name, 'init', 'handle_continue', 'start_phase')) return ofProcess();
   const tag = heads[stepAt(site).clause]?.[0] ?? '';
   if (name === 'handle_info') {
-    const arrivesOnEveryNode = isOneOf(tag, ':timeout', ':nodeup') || messagesToItself(code, module).has(tag);
-    return arrivesOnEveryNode && ofProcess() !== 'later' ? 'conditional' : 'later';
+    const ofServer = ofProcess();
+    if (tag === ':timeout' || ofServer === 'later') return ofServer;
+    const sends = sendsIn(code, module, tag, ['Kernel.send', 'Process.send_after']).filter((send) => send.function !== site.function);
+    const paths = hops > 0 ? sends.map((send) => pathToCall(project, send, hops - 1)) : [];
+    return strongestOf([...paths, tag === ':nodeup' || messagesToItself(code, module).has(tag) ? 'conditional' : 'later']);
   }
   const isFollowed = behaviour === undefined || (isOneOf(name, 'handle_call', 'handle_cast') && ofProcess() !== 'later');
-  const casts = name === 'handle_cast' ? castsIn(code, module, tag) : [];
+  const casts = name === 'handle_cast' ? sendsIn(code, module, tag, ['GenServer.cast']) : [];
   const callers = isFollowed ? [...callersOf(code, site), ...casts].filter((caller) => caller.function !== site.function) : [];
   if (callers.length > 0) return hops > 0 ? strongestOf(callers.map((caller) => pathToCall(project, caller, hops - 1))) : 'unseen';
   // The spec of a child without `start_link` names another function.
@@ -101,19 +88,15 @@ function pathToClause(project: ProjectFacts, site: CallSite, hops: number): Boot
   return isInSpec || isOneOf(name, 'start', 'start_link', 'child_spec') ? pathToModule(project, module, hops) : 'later';
 }
 
-/** Returns the module's own casts of the message. The call graph lacks those to a pid, such as `self()`. */
-const castsIn = (code: Code, module: string, tag: string): readonly CallSite[] =>
+/** Returns the module's own casts or sends of the message. The call graph lacks those to a pid, such as `self()`. */
+const sendsIn = (code: Code, module: string, tag: string, functions: readonly string[]): readonly CallSite[] =>
   code
     .functionsOf(module)
     .flatMap(callSitesInFunction)
-    .filter((site) => stepAt(site).calls === 'GenServer.cast' && stepAt(site).args[1]?.constant === tag);
+    .filter((site) => functions.includes(stepAt(site).calls) && stepAt(site).args[1]?.constant === tag);
 
-/** Only a branch in `handle_info/2` has `tested`, the inputs of its conditions. */
 const branchesIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     const parent = parentOf(file, e);
-    const conditions = parent ? conditionsAt(parent, e) : [];
-    if (conditions.length === 0) return [];
-    const isOnMessage = functionClauseOf(file, e)?.def.name === 'handle_info';
-    return { range: e.range, tested: isOnMessage ? compositionOf(file, conditions) : undefined };
+    return parent && conditionsAt(parent, e).length > 0 ? e.range : [];
   });

@@ -44,15 +44,18 @@ const cases: Record<string, readonly [BootPath, Parts]> = {
   'a request that boot does not make': ['later', { server: onCall }],
   'a cast from init/1': ['boot', { server: onCast }],
   'a cast in a singleton': ['later', { server: onCast, name: '{:global, __MODULE__}' }],
-  'a timeout': ['conditional', { server: starting('handle_info(:timeout, _)') }],
+  'a timeout': ['boot', { server: starting('handle_info(:timeout, _)') }],
+  'a message from init/1': ['boot', { server: `def init(_), do: send(self(), :go)\n${starting('handle_info(:go, _)')}` }],
+  'a message that init/1 may send': [
+    'conditional',
+    { server: `def init(go), do: go && send(self(), :go)\n${starting('handle_info(:go, _)')}` },
+  ],
   'a new node': ['conditional', { server: starting('handle_info({:nodeup, _}, _)') }],
   'a message from elsewhere': ['later', { server: starting('handle_info(:elected, _)') }],
   'a controller': ['conditional', { setup: `use Phoenix.Controller\n${starting('create(conn, _params)')}` }],
   'a branch on a setting': ['conditional', { server: onTimeoutIf('Application.get_env(:app, :plans)') }],
-  'a wait for peers': ['conditional', { server: onTimeoutIf('Setup.ready?()'), setup: 'def ready?, do: Node.list() != []' }],
-  'a branch on the state': ['later', { server: onTimeoutIf('state.won') }],
-  'a branch on the order of nodes': ['later', { server: onTimeoutIf('node() < Enum.min(Node.list())') }],
-  'a branch on a lease': ['later', { server: onTimeoutIf('Setup.ready?()'), setup: 'def ready?, do: Lease.take()' }],
+  'a branch on the state': ['conditional', { server: onTimeoutIf('state.ready') }],
+  'a wait for the database': ['conditional', { server: onTimeoutIf('Repo.query("SELECT 1")') }],
   'a function in a child spec': ['boot', { setup: starting('run') }],
 };
 
