@@ -11,6 +11,7 @@ import { isSharedByNodes, storageKindsOf } from './stores/backing';
 import { type CriticalSection, type Guard, guardAt, lockLikeCallAround, lockProtecting, type ProjectContext } from './stores/guards';
 import { hasSharingAdapter } from './stores/local-caches';
 import { dependsOnThisNode, isSumOf, isWrittenByEveryNode } from './stores/lost-updates';
+import { isKeyOfOnePage } from './stores/own-keys';
 import { mayCheckLeadership, productionEntryPointsOf, writerOnEveryNode } from './stores/single-writer';
 import { type Stake, stakeOfValue } from './stores/stakes';
 import { type Code, codeAround } from './summaries/project-code';
@@ -59,11 +60,14 @@ export function rankRaceFinding<const Finding extends RankableFinding>(
   const silencedBy = finding.silencedBy ?? guardOf(file, project, race);
   if (silencedBy || !call) return { ...finding, silencedBy };
   const code = codeAround(file, project);
-  const named = lockLikeCallAround(file, write);
+  const named = lockLikeCallAround(code, file, write);
   const other = race.isProtectedBy && lockProtecting(file, project, { reads: race.checked ?? [], write });
   const stake = race.stake ?? (read && !finding.strict ? stakeOfValue(code, file, read, write, value) : undefined);
   const everyNode = isWrittenByEveryNode(code, file, write) ? writerOnEveryNode(code, call) : undefined;
-  const racer = everyNode ?? concurrentEntryPointOf(code, call, race, stake);
+  const concurrent = everyNode ?? concurrentEntryPointOf(code, call, race, stake);
+  const keys = race.key ? [race.key] : (read?.args ?? []);
+  const hasOwnKey = concurrent && keys.some((key) => isKeyOfOnePage(code, file, key));
+  const racer = hasOwnKey ? undefined : concurrent;
   const isMild = stake !== undefined && 'at' in stake;
   // Raise the severity only for a sum: in any other value, the lost part may not be the valuable one that the names suggest.
   const isGrave = stake && !isMild && racer && !race.isApproximate && (!read || !value || isSumOf(file, value, read));
@@ -77,7 +81,7 @@ export function rankRaceFinding<const Finding extends RankableFinding>(
   const unless = [...(finding.unless ?? []), ...(project && !project.package ? oneWriterConditions(file, call, race) : [])];
   return {
     ...finding,
-    ...(isMild || named || other || isNamedLikePid(race.key) || (everyNode && mayCheckLeadership(code, everyNode))
+    ...(isMild || named || other || hasOwnKey || isNamedLikePid(race.key) || (everyNode && mayCheckLeadership(code, everyNode))
       ? { severity: 'info' }
       : isGrave && { severity: 'warning' }),
     defect: `race ${(read ?? write).callee.start}`,

@@ -17,13 +17,23 @@ import { libraryFunctionOf, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
-import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt } from '../calls/call-graph';
+import {
+  type CallSite,
+  calleesOf,
+  callSiteOf,
+  libraryEntryOf,
+  maxCallDepth,
+  placeOf,
+  runsInOtherProcess,
+  stepAt,
+} from '../calls/call-graph';
 import { findOnEveryCallPath } from '../solver/call-paths';
 import { type Code, codeAround } from '../summaries/project-code';
 import { utilityModules } from '../summaries/summary';
 import { wrapperOf } from '../summaries/wrappers';
 import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
 import { isLockName } from '../values/name-words';
+import { type CallTarget, storageKindsOf } from './backing';
 import { isScopedLock } from './lock-operations';
 import {
   isInTransaction,
@@ -112,13 +122,21 @@ export function optimisticLockOf(code: Code, file: FileFacts, update: Call, row:
 export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | undefined =>
   [...descendants(body)].find((e) => lockScopesTakenBy(code, file, e, 'held', 0).length > 0);
 
-/** Returns a call around or before the write that is only named like a lock or transaction. Such a call just lowers the severity. */
-export function lockLikeCallAround(file: FileFacts, write: Call): Call | undefined {
+/** Returns a call around or before the write that is named like a lock or transaction, and may be one. It just lowers the severity. */
+export function lockLikeCallAround(code: Code, file: FileFacts, write: Call): Call | undefined {
   const clause = functionClauseOf(file, write);
-  return (
-    enclosingBlockCalls(file, write).find((call) => isOnlyNamedLikeLock(file, call)) ??
-    (clause && lockLikeCallsIn(clause, file).find((call) => precedes(file, call, write)))
-  );
+  return [
+    ...enclosingBlockCalls(file, write).filter((call) => isOnlyNamedLikeLock(file, call)),
+    ...(clause ? lockLikeCallsIn(clause, file).filter((call) => precedes(file, call, write)) : []),
+  ].find((call) => mayExcludeOthers(code, callTargetOf(file, call)));
+}
+
+/** False if the code of the call only computes and reads. */
+function mayExcludeOthers(code: Code, call: CallTarget, hops = maxCallDepth): boolean {
+  const reads = libraryEntryOf(code, call)?.does.startsWith('reads ') || /Repo\.(?:aggregate|exists\?)$/.test(call.calls);
+  if (reads || storageKindsOf(code, call).size === 0) return false;
+  const callees = hops > 0 ? calleesOf(code, call) : [];
+  return callees.length === 0 || callees.some(({ steps }) => steps.some((step) => mayExcludeOthers(code, step, hops - 1)));
 }
 
 const isOnlyNamedLikeLock = (file: FileFacts, call: Call): boolean =>

@@ -10,7 +10,7 @@ import { type Step, type Summary, utilityModules } from '../summaries/summary';
 import { usesOfPattern } from '../values/bindings';
 import { definitionOf } from '../values/data-flow';
 import { type CallTarget, storageKindsOf } from './backing';
-import { lockOf, lockPrefilter } from './lock-operations';
+import { ignoresLockFailure, lockOf, lockPrefilter } from './lock-operations';
 import { queryOf } from './queries';
 
 /**
@@ -26,6 +26,7 @@ export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
   if (e.kind === 'try') return e.after && 'release';
   if (e.kind === 'call' && e.name === 'optimistic_lock') return 'optimistic';
   const lock = lockOf(file, e.kind === 'attribute' ? definitionOf(file, e) : e);
+  if (e.kind === 'call' && e.name === 'set_lock' && lock?.waits === false && ignoresLockFailure(file, e)) return undefined;
   return lock && (lock.form !== 'scoped' ? 'held' : lock.keeper === 'mnesia' ? 'mnesia' : 'scoped');
 }
 

@@ -1,6 +1,7 @@
 /** Groups and recognises standard functions for value tracing: clocks, conversions, filters, sizes, settings and timers. */
-import { type Call, type Expr, tupleItems } from '../../elixir/ir';
+import { type Call, calledName, type Expr, tupleItems } from '../../elixir/ir';
 import { functionsWithEffect, libraryFunctionOf } from '../../libraries/functions';
+import { idFunctions } from '../../libraries/uuid';
 
 export type Clock = 'wall' | 'monotonic';
 
@@ -88,3 +89,7 @@ export const functionsNamedBy = (e: Expr): readonly string[] =>
     const [name, prefix] = [parts[at + 1], module.kind === 'alias' ? module.name : module.kind === 'atom' && `:${module.value}`];
     return prefix && name?.kind === 'atom' ? `${prefix}.${name.value}` : [];
   });
+
+/** Whether `e` makes a UUID, a reference or a unique integer. */
+export const makesUniqueValue = (e: Expr): boolean =>
+  e.kind === 'call' && (idFunctions.test(calledName(e)) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name));

@@ -1,10 +1,10 @@
 import { guardAt } from '../../analysis/stores/guards';
+import { logOnlyFailureBranchOf } from '../../analysis/stores/lock-operations';
 import { numberOf } from '../../analysis/values/evaluation/evaluate';
-import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { isStatement } from '../../analysis/values/result-branches';
-import { callsTo, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, type Expr, statementsOf } from '../../elixir/ir';
+import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { sharesRequester } from './analysis/requesters';
 import { lockFailureSuggestions } from './edits/global-lock';
@@ -49,14 +49,6 @@ function unhandledFailureSuffix(file: FileFacts, call: Call): string | undefined
   if (parent?.kind !== 'case' || parent.subject !== call) return undefined;
   if (parent.clauses.some(({ patterns: [pattern] }) => mayMatch(pattern, refusal))) return undefined;
   return ', which no clause matches';
-}
-
-/** Returns the failure branch of a `set_lock`, if it only logs and the following code runs anyway. */
-function logOnlyFailureBranchOf(file: FileFacts, call: Call): Expr | undefined {
-  const refused = call.name === 'set_lock' ? notFoundBranches(file, { call, absent: 'false' }) : [];
-  const branching = refused[0] && enclosing(file, refused[0], 'if', 'case');
-  if (!branching || !isStatement(file, branching)) return undefined;
-  return refused.flatMap(statementsOf).every((e) => e.kind === 'call' && e.module === 'Logger') ? refused[0] : undefined;
 }
 
 const leftToHolderMessage = 'This callback tries once and has no caller to answer, so it leaves the work to the holder of the lock.';

@@ -1,11 +1,11 @@
 import { defineFlow } from '../../analysis/solver/flow';
 import { resultsOf } from '../../analysis/values/data-flow';
 import { everything } from '../../analysis/values/flow/parts';
+import { makesUniqueValue } from '../../analysis/values/known-functions';
 import { isStatement, isStatementOrEachResult } from '../../analysis/values/result-branches';
 import { enclosing, type FileFacts, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, calledName } from '../../elixir/ir';
+import { atomOrTagOf, type Call } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
-import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
 import { registerFunctions, registrationsIn } from '../../project/usage/cluster-names';
 
@@ -34,10 +34,7 @@ export default {
 } satisfies Rule;
 
 /** Traces a name back to a unique value: a UUID, a reference or a unique integer. */
-const uniqueNameFlow = defineFlow('fresh names', {
-  from: (_file, e) =>
-    e.kind === 'call' && (idFunctions.test(calledName(e)) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name)),
-});
+const uniqueNameFlow = defineFlow('fresh names', { from: (_file, e) => makesUniqueValue(e) });
 
 function isResultDiscarded(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);

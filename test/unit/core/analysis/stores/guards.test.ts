@@ -33,6 +33,8 @@ const pay = (...steps: string[]) => `def pay(id) do\n${steps.join('\n')}\nend\n`
 const multi = (query: string) =>
   pay(`Ecto.Multi.new() |> Ecto.Multi.one(:a, ${query}) |> Ecto.Multi.update(:b, fn %{a: a} -> ${changed} end) |> Repo.transaction()`);
 const [lookup, insert] = ['[{_, n}] = :ets.lookup(:hits, id)', ':ets.insert(:hits, {id, n + 1})'];
+const tryLock = ':global.set_lock({id, self()}, [node()], 0)';
+const hold = `defp hold(id) do id = id + 1; if id, do: ${tryLock} end`;
 
 const cases: readonly (readonly [title: string, code: string, verdict: string])[] = [
   ['a row lock before the read', pay(inTransaction(lockRow, read, write)), '"FOR UPDATE"'],
@@ -63,6 +65,12 @@ const cases: readonly (readonly [title: string, code: string, verdict: string])[
   ['a global lock around both', pay(`:global.trans({id, self()}, fn -> ${lookup}; ${insert} end)`), ':global.trans'],
   ['a global lock around the write', pay(lookup, `:global.trans({id, self()}, fn -> ${insert} end)`), 'reported'],
   ['a global lock that all callers share', pay(`:global.trans({:hits, :all}, fn -> ${lookup}; ${insert} end)`), 'reported'],
+  ['a global lock that waits', pay(':global.set_lock({id, self()})', lookup, insert), ':global.set_lock'],
+  ['a global lock whose failure is handled', pay(`if ${tryLock} do ${lookup}; ${insert} end`), ':global.set_lock'],
+  ['a global lock whose failure is ignored', pay(tryLock, lookup, insert), 'reported'],
+  ['a global lock whose failure is only logged', pay(`unless ${tryLock}, do: Logger.error("busy")`, lookup, insert), 'reported'],
+  ['a helper whose failure to lock is handled', `${pay('true = hold(id)', lookup, insert)}${hold}`, 'hold'],
+  ['a helper whose failure to lock is ignored', `${pay('hold(id)', lookup, insert)}${hold}`, 'reported'],
   ['a database transaction around ETS', pay(inTransaction(lookup, insert)), 'reported'],
   ['a default row', pay(':ets.insert_new(:hits, {id, 0})', lookup, insert), 'reported'],
   ['a row that only one caller inserts', pay(`if :ets.insert_new(:busy, {id}) do ${lookup}; ${insert} end`), ':ets.insert_new'],
