@@ -19,11 +19,14 @@ defmodule Netsplit.LocalNode do
     serve_endpoints(port)
     # The debug messages of `:ra` would fill several screens at each start and election.
     if Logger.level() == :debug, do: Logger.put_application_level(:ra, :notice)
+    # An application may wait for its peers while it boots.
+    Process.register(spawn(fn -> watch(nodes) end), __MODULE__)
     start_application()
     # Only now, because Mix may restart Logger, which drops filters.
     :ok = :logger.add_primary_filter(__MODULE__, {&drop_retries/2, Enum.map(nodes, &inspect/1)})
-    spawn(fn -> watch(nodes) end)
-    :ok
+    :persistent_term.put(__MODULE__, :started)
+    if node() == hd(nodes), do: send(__MODULE__, :await)
+    tell("ready")
   end
 
   # A Phoenix endpoint that ignores PORT stays off, because all nodes would ask for its port.
@@ -35,18 +38,20 @@ defmodule Netsplit.LocalNode do
           {scheme, [{_, _} | _] = listener} when scheme in [:http, :https] <- settings,
           do: {endpoint, scheme, listener[:port], settings[:server]}
 
-    own = [port, String.to_integer(port)]
+    own = [port, String.to_integer(port), {:system, "PORT"}]
 
     if length(listeners) == 1 and elem(hd(listeners), 2) in own do
       Application.put_env(:phoenix, :serve_endpoints, true)
     else
       for {endpoint, scheme, used, nil} <- listeners do
+        usual = if is_integer(used), do: used, else: 4000
+
         reason =
-          if used in own,
+          if length(listeners) > 1,
             do: "PORT is one port, and the project has #{length(listeners)} listeners.",
             else:
               "its #{scheme} port is #{inspect(used)} on every node. To serve requests, " <>
-                ~s|set it to String.to_integer(System.get_env("PORT", "4000")).|
+                ~s|set it to String.to_integer(System.get_env("PORT", "#{usual}")).|
 
         say("#{inspect(endpoint)} stays off: #{reason}")
       end
@@ -94,11 +99,8 @@ defmodule Netsplit.LocalNode do
   end
 
   defp watch(nodes) do
-    Process.register(self(), __MODULE__)
     :ok = :net_kernel.monitor_nodes(true)
     Enum.each(Node.list(), &say("#{&1} joined."))
-    if node() == hd(nodes), do: send(self(), :await)
-    tell("ready")
     loop(nodes, false)
   end
 
@@ -146,7 +148,8 @@ defmodule Netsplit.LocalNode do
       else: Process.send_after(self(), :await, 500)
   end
 
-  defp started?(peer), do: is_pid(:rpc.call(peer, Process, :whereis, [__MODULE__], 5_000))
+  defp started?(peer),
+    do: :rpc.call(peer, :persistent_term, :get, [__MODULE__, nil], 5_000) == :started
 
   defp applications do
     if paths = Mix.Project.apps_paths(), do: Map.keys(paths), else: [Mix.Project.config()[:app]]

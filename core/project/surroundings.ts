@@ -47,6 +47,7 @@ function clusterNotes(project: ProjectFacts): readonly ProjectNote[] {
     .filter(({ hosts }) => hosts?.length !== 0);
   if (discovery.length > 0) return discovery.map((each) => noteAt(project, each.place, describeDiscovery(each)));
   const [sign] = project.signs;
+  if (sign?.path === '.netsplit.json') return [{ text: 'The project declares that it runs as a cluster.' }];
   if (sign) return [noteAt(project, sign, `No known discovery was found, but this suggests connected nodes: ${sign.what}.`)];
   return project.package ? [] : [{ text: 'Nothing shows that the nodes connect. Several instances may still share a database.' }];
 }

@@ -199,7 +199,7 @@ export type ProjectReview =
 export const fileContextRequest = 'netsplit/fileContext';
 
 export interface FileContext {
-  /** Absent if the file is not linted. Lines count from 1. */
+  /** Absent if the file is not linted, or only in part and without a finding. Lines count from 1. */
   readonly findings?: readonly { readonly rule: string; readonly message: string; readonly line: number }[];
   /** Absent without a Mix project, or if it is too large. Paths are relative to the URI `root`. */
   readonly project?: Surroundings & { readonly root: string };

@@ -7,6 +7,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
 import { createOwner } from '../../client/src/cluster/owner.node';
+import { findStartedNode, killStartedNode, markOf } from '../../client/src/cluster/started-nodes.node';
 import { codeForOption } from '../../design/code/code';
 import { directory, read, write } from '../cli/netsplit';
 import { freePort } from '../support/free-port';
@@ -105,6 +106,34 @@ test('a boot that fails on a fixed port, or on Node.start, names that cause', as
   await b.shows('A port is in use.');
   assert.equal((await b.ended)[0], 1);
   assert.match((await (await start('c', '4003')).owner.boot).cause ?? '', /^The application calls Node\.start/);
+});
+
+test('an application that waits for its peer at boot is connected', async (t) => {
+  const cwd = newProject(t);
+  const wait = ':net_kernel.monitor_nodes(true)\nIO.puts("waiting")\nreceive do: ({:nodeup, _} -> Supervisor.start_link(children, opts))';
+  write(cwd, { 'lib/shop/application.ex': read(cwd, 'lib/shop/application.ex').replace('Supervisor.start_link(children, opts)', wait) });
+  const start = await nodesOf(cwd);
+  const nodes = [await start('a'), await start('b')];
+  for (const node of nodes) await node.shows('waiting');
+  for (const node of nodes) node.owner.connect();
+  for (const node of nodes) assert.deepEqual(await node.owner.boot, { isReady: true });
+});
+
+test('only a VM with our mark is found and killed', async (t) => {
+  const node = `test-${process.pid}@127.0.0.1`;
+  async function vmWith(flags: string) {
+    const vm = spawn('erl', ['+S', '1', '-noshell', ...flags.split(' '), '-eval', 'io:format("up")']);
+    t.after(() => vm.kill('SIGKILL'));
+    await once(vm.stdout, 'data');
+    return vm;
+  }
+  await vmWith(`-stranger ${node}`);
+  assert.equal(await findStartedNode(node), undefined);
+  const ours = await vmWith(markOf(node, true));
+  const found = await findStartedNode(node);
+  assert.deepEqual(found, { pids: [ours.pid], ownsEpmd: true });
+  killStartedNode(found);
+  assert.deepEqual(await once(ours, 'exit'), [null, 'SIGKILL']);
 });
 
 test('the first node shows the call for each store that is not formed, and for no other', withRa, async (t) => {

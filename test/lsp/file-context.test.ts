@@ -49,5 +49,7 @@ test('the prompt claims nothing that the files do not show', async (t) => {
   const plain = await promptIn(t, { 'mix.exs': mix.replace(/\[\{.*\}\]/, '[]'), '.netsplit.json': '{ "exclude": ["lib/**"] }' });
   assert.match(plain, /Nothing shows that the nodes connect.*No child list.*No deployment file/s);
   assert.doesNotMatch(plain, /rules/);
-  assert.doesNotMatch(await promptIn(t, {}), /project’s files/);
+  assert.doesNotMatch(await promptIn(t, { [name]: 'defmodule Broken do' }), /project’s files|rules/);
+  const declared = await promptIn(t, { 'mix.exs': mix.replace(/\[\{.*\}\]/, '[]'), '.netsplit.json': '{ "cluster": true }' });
+  assert.match(declared, /declares that it runs as a cluster/);
 });

@@ -51,7 +51,9 @@ async function compileIn(root: Uri, script: string, token: CancellationToken, sh
     if (status === undefined) throw new CancellationError();
     if (status === '127')
       throw new Error(
-        'Elixir is not on the terminal’s PATH in this folder. Activate it there, or install it from https://elixir-lang.org/install.html.',
+        shellPath
+          ? 'Elixir is not on VS Code’s own PATH. Start VS Code from a shell that has it, or make bash, zsh or fish your default terminal.'
+          : 'Elixir is not on the terminal’s PATH in this folder. Activate it there, or install it from https://elixir-lang.org/install.html.',
       );
     if (status !== '0')
       throw new Error('No node was started or stopped, because “mix deps.get” or “mix compile” failed. The terminal shows why.');

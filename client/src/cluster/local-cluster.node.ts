@@ -125,6 +125,11 @@ export function createLocalCluster({ extensionUri }: ExtensionContext): (folder:
       throw new Error(
         `The application did not boot on ${nodeOf(name)}, so no further node was started. ${boot.cause ?? 'Its terminal shows why.'}`,
       );
+    if (!boot)
+      void owner.boot.then(({ isReady, cause = 'Its terminal shows why.' }) => {
+        if (!isReady && terminalOf(root, name) === terminal)
+          void window.showErrorMessage(`The application did not boot on ${nodeOf(name)}. ${cause}`);
+      });
     return owner;
   }
 

@@ -17,7 +17,7 @@ export interface Owner {
   readonly binFolder: Promise<string>;
   /** Resolves when the application has started, or the VM has exited. */
   readonly boot: Promise<Boot>;
-  /** Once the node is ready, lets it connect to the peers that discovery does not find. */
+  /** Lets the node connect to the peers that discovery does not find, also while it boots. */
   connect(): void;
   /** Halts the node. */
   close(): void;
@@ -59,7 +59,7 @@ export async function createOwner(): Promise<Owner> {
     address: `${(server.address() as AddressInfo).port} ${token}`,
     binFolder,
     boot,
-    connect: () => void boot.then(({ isReady }) => isReady && node?.write('connect\n')),
+    connect: () => void (node?.writable && node.write('connect\n')),
     close() {
       server.close();
       for (const socket of sockets) socket.destroy();

@@ -70,7 +70,9 @@ export function createSuspicionSquiggles(): SuspicionSquiggles {
     watcher.onDidCreate(reopen),
     watcher.onDidChange(reopen),
     watcher.onDidDelete(clearBelow),
-    workspace.onDidOpenTextDocument((document) => relocate(document, ({ range }) => [range.start.line])),
+    workspace.onDidOpenTextDocument((document) =>
+      relocate(document, (mark) => [mark.range.start.line, ...onlyLineWith(mark.text, document.getText())]),
+    ),
     workspace.onDidChangeTextDocument((event) => relocate(event.document, (mark) => linesAfter(event, mark))),
     commands.registerCommand(dismissCommand, (uri: Uri, id: number) =>
       publish(
@@ -104,9 +106,13 @@ export function createSuspicionSquiggles(): SuspicionSquiggles {
 function linesAfter(event: TextDocumentChangeEvent, { range, text }: Mark): readonly number[] {
   const line = movedLine(event, range.start);
   const replacement = event.contentChanges.find((change) => change.range.contains(range));
-  if (!replacement) return [line];
-  const kept = replacement.text.split('\n').flatMap((each, index) => (each.trim() === text ? line + index : []));
-  return kept.length === 1 ? kept : [];
+  return replacement ? onlyLineWith(text, replacement.text).map((index) => line + index) : [line];
+}
+
+/** Returns the zero-based line of `source` that has this text, or none if there are several. */
+function onlyLineWith(text: string, source: string): readonly number[] {
+  const lines = source.split('\n').flatMap((each, index) => (each.trim() === text ? index : []));
+  return lines.length === 1 ? lines : [];
 }
 
 function codeRangeAt(document: TextDocument, line: number): Range {

@@ -82,7 +82,8 @@ export default {
   },
 } satisfies Rule;
 
-const whyNoEdit = 'No edit is offered: a `:global` name picks the leader here, and a second election beside it could disagree.';
+const whyNoEdit =
+  'No edit is offered: beside a `:global` name, one needs a plain function that runs on every node, with nothing else that decides who leads.';
 
 const fieldClaimedBy = (file: FileFacts, code: readonly Expr[]): string =>
   firstFound(exprsRunBy(file, code), (e) => claimedField(file, e))?.key ?? '';
