@@ -27,6 +27,9 @@ export function withDevelopmentFirst(snippets: readonly Snippet[], projects: rea
 
 /** The steps that concern the project's own discovery. */
 export function discoveryNotes({ prefix }: Snippet, applications: readonly ProjectFacts[]): readonly string[] {
+  const starting = applications.map(productionCodeOf).filter((code) => isStarted([code], 'Cluster.Supervisor'));
+  if (prefix === developmentPrefix && starting.some((code) => !/_env!?\(:libcluster,\s+:topologies/.test(code)))
+    return ['This takes effect only if your `Cluster.Supervisor` gets `Application.get_env(:libcluster, :topologies, [])`.'];
   const owner = applications.find((one) => isStarted([productionCodeOf(one)], 'DNSCluster'));
   if (!owner) return [];
   if (prefix === developmentPrefix) return ['Production keeps `DNSCluster`.'];

@@ -259,7 +259,9 @@ test('the topology for development is the wizard’s, and is offered first only 
     assert.deepEqual((await offeredIn(files)).slice(0, 3), ['ra-cluster', 'libcluster-dev!', 'libcluster-topology']);
   const { notes } = await needsOf(await withSnippet(withDnsCluster, 'libcluster-dev', runtime), runtime);
   assert.match(notes.join(), /Production keeps `DNSCluster`/);
-  assert.doesNotMatch(notes.join(), /remove|next deploy/);
+  assert.doesNotMatch(notes.join(), /remove|next deploy|takes effect/);
+  const own = { ...fresh, [application]: applicationModule('Shop').replace('children = [', 'children = [{Cluster.Supervisor, [own()]}') };
+  assert.match((await needsOf(await withSnippet(own, 'libcluster-dev', runtime), runtime)).notes.join(), /takes effect only if/);
 });
 
 test('the first step names the variables of the next deploy, as they were typed', async () => {
