@@ -22,6 +22,25 @@ export interface ReleaseSetup {
   readonly elixirPins?: readonly ElixirPin[];
   /** The releases in mix.exs, each with the applications of the umbrella that it is known to lack. */
   readonly releases?: readonly { readonly name: string; readonly foreignApps: readonly string[] }[];
+  readonly application?: ApplicationOutline | undefined;
+  /** The largest number of nodes that the review states. A minimum is no such number. */
+  readonly nodeCount?: NodeCount | undefined;
+}
+
+/** The application in the wizard's folder. */
+export interface ApplicationOutline {
+  /** The packages that its mix.exs lists. */
+  readonly dependencies: readonly string[];
+  /** Those that any mix.exs of its umbrella lists. */
+  readonly umbrellaDependencies?: readonly string[];
+  /** The file of its callback module and, after it, those that list the children below. */
+  readonly supervisors: readonly string[];
+}
+
+export interface NodeCount {
+  readonly count: number;
+  readonly path: string;
+  readonly source: 'replicas' | 'list';
 }
 
 /** What a Dockerfile copies into its build. The place is the end of the `COPY` that brings the project's mix.exs. */
@@ -121,6 +140,10 @@ export interface Discovery {
   readonly library: 'dns_cluster' | 'libcluster' | 'other';
   /** `address` is `app@<IP address>`, and `pod` a StatefulSet's DNS name. `any` lets nodes announce their names. */
   readonly dials: 'address' | 'pod' | 'list' | 'any' | 'unknown';
+  /** The module of its strategy, or `DNSCluster`. */
+  readonly strategy?: string;
+  /** Whether the names that it dials change with the nodes' addresses. */
+  readonly isByAddress?: boolean;
   readonly path?: string;
   readonly line?: number;
   readonly basename?: string | undefined;

@@ -84,7 +84,10 @@ const regionsIn = (file: FileFacts) =>
  * Returns the exact `size` used for quorums, and the `scale` of the largest deployment. A size that the project declares wins for `size`,
  * even if the manifests run more nodes.
  */
-function sizeAndScaleOf({ project, spotOf }: AnalysedProject, isDeclared: boolean): Pick<ReviewedCluster, 'size' | 'scale'> {
+export function sizeAndScaleOf(
+  { project, spotOf }: Pick<AnalysedProject, 'project' | 'spotOf'>,
+  isDeclared: boolean,
+): Pick<ReviewedCluster, 'size' | 'scale'> {
   const listed = isDeclared && project.clusterSize?.size === 1 ? undefined : project.clusterSize;
   const fixed = listed && { ...spotOf(listed), least: listed.size, most: listed.size, isOpen: false };
   const deployed = replicasOf(project);

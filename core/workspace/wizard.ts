@@ -1,9 +1,10 @@
 /** Answers the wizard's questions about the Mix project in a folder: how it is deployed, and what a change would do to it. */
 import { roleOf } from '../analysis/sources/file-role';
 import { once } from '../incremental/reads';
-import type { ChangeOutlook, ReleaseSetup } from '../libraries/release-setup';
+import type { ChangeOutlook, NodeCount, ReleaseSetup } from '../libraries/release-setup';
 import { type LintFinding, lintManifest, lintProject } from '../lint/linter';
 import type { Rule } from '../lint/rule';
+import { applicationAt } from '../project/application';
 import { clusterEvidenceOf, withClusterSetting } from '../project/evidence';
 import { formationOf, projectDiscoverySites } from '../project/formation/formation';
 import type { Contradiction, Formation } from '../project/formation/model';
@@ -11,7 +12,8 @@ import { releaseSetupOf } from '../project/formation/release-setup';
 import { isManifest } from '../project/manifests';
 import { resolvePath } from '../project/platforms/workload';
 import type { ProjectFacts } from '../project/project';
-import { lineAt, lineStarts } from '../text/positions';
+import { sizeAndScaleOf } from '../review/cluster';
+import { lineAt, lineStarts, type Place } from '../text/positions';
 import { createLinter } from './linting';
 import { pathWithin, placeIn } from './places';
 import type { FileSettings, Workspace } from './workspace';
@@ -34,12 +36,20 @@ type ChangedFiles = readonly { readonly path: string; readonly text: string }[];
 
 const textsOf = (inner: string, files: ChangedFiles) => new Map(files.map(({ path, text }) => [resolvePath(inner, path), text]));
 
-/** Reads the deployment as it would be with these files. Runs no rule, and writes nothing. */
+function nodeCountOf(project: ProjectFacts, relative: (path: string) => string): NodeCount | undefined {
+  const spotOf = ({ path, range }: Place) => ({ path, line: lineAt(lineStarts(project.textOf(path) ?? ''), range.start) + 1 });
+  const { size, scale } = sizeAndScaleOf({ project, spotOf }, false);
+  const stated = scale && !scale.isOpen ? { path: scale.path, nodes: scale.most } : size;
+  return stated && { count: stated.nodes, path: relative(stated.path), source: /\.exs?$/.test(stated.path) ? 'list' : 'replicas' };
+}
+
+/** Reads the application and its deployment as they would be with these files. Runs no rule, and writes nothing. */
 export async function releaseSetupAt(workspace: Workspace, folder: string, files: ChangedFiles = []): Promise<ReleaseSetup | undefined> {
   const opened = await open(workspace, folder);
   if (!opened) return undefined;
   const { project, inner, relative } = opened;
-  return releaseSetupOf(files.length > 0 ? project.supposing(textsOf(inner, files)) : project, relative);
+  const supposed = files.length > 0 ? project.supposing(textsOf(inner, files)) : project;
+  return { ...releaseSetupOf(supposed, relative), application: applicationAt(supposed, inner), nodeCount: nodeCountOf(supposed, relative) };
 }
 
 /** Doctor's contradictions or, without any, what `whatIsMissing` says that the files leave open. */

@@ -1,21 +1,17 @@
-/** Reads the facts that code generation needs from a Mix project's files. */
+/** Gathers what code generation needs: core's facts about a Mix project, and the files that the code edits. */
 
-import { byAddress } from '../../core/libraries/libcluster';
 import { readLockedVersions } from '../../core/libraries/versions';
-import { backtickedName } from '../../core/text/markdown';
 import type { Database } from '../decide/project';
+import { clusterAnswersOf } from './cluster-answers';
 import { configFiles, settingsIn } from './config-file';
 import { readDefinedNames } from './defined';
-import { deploymentOf, prefersListedNodes } from './deployment/existing';
-import { developmentSettings, productionSettings, releasedFormsOf, topologyNameIn } from './deployment/topology';
+import { deploymentOf } from './deployment/existing';
 import { buildpackPins } from './elixir-version';
 import { mentionsLibrary } from './in-use';
 import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
 import { underscored } from './names';
-import { nodeCountOf } from './node-count';
 import { obanFiles } from './oban/instance';
 import { localConfigName, runtimeConfigPathIn } from './release-config';
-import { withoutGuards } from './release-guard';
 import { maskLiterals, slice, withoutAliases } from './source';
 import { probePathOf } from './startup-probe/probe';
 import { pubsubIn } from './supervision';
@@ -42,7 +38,9 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const app = applicationOf(mix);
   const appsPath = pathUnder('apps_path');
   const module = /\bdefmodule\s+([A-Z][\w.]*)\.(?:MixProject|Mixfile)\b/.exec(maskLiterals(mix))?.[1];
-  const dependencies = [...new Set(mixDependenciesIn(mix).map(({ name }) => name))];
+  const releases = files.has('mix.exs') ? await reading.setup?.() : undefined;
+  const { application } = releases ?? {};
+  const dependencies = application?.dependencies ?? [...new Set(mixDependenciesIn(mix).map(({ name }) => name))];
   const lock = readLockedVersions((await read(pathUnder('lockfile') ?? 'mix.lock')) ?? '');
   const configFolder = pathUnder('config_path')?.replace(/\/[^/]*$/, '') ?? 'config';
   for (const name of [...configFiles, localConfigName]) await keep(`${configFolder}/${name}`);
@@ -70,18 +68,16 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     files.set(`${migrationsFolder}/${name}`, mentionsLibrary(text) ? text : '');
   }
 
-  const supervisors = app === undefined ? new Map<string, string>() : await supervisorsOf(app, callbackModuleOf(mix), read);
-  for (const [path, text] of supervisors) files.set(path, text);
-  const setup = new Map([...files].filter(([path]) => !path.startsWith(`${migrationsFolder}/`)));
-  const namedByAddress = discoveryByAddress(setup, dependencies);
-  if (app !== undefined) for (const [path, text] of await obanFiles(app, [...setup.values()], { read, list })) files.set(path, text);
+  const known = application?.supervisors ?? [];
+  const supervisors = known.length > 0 || app === undefined ? known : await conventionalSupervisors(app, callbackModuleOf(mix), read);
+  for (const path of supervisors) await keep(path);
+  const setup = [...files].flatMap(([path, text]) => (path.startsWith(`${migrationsFolder}/`) ? [] : text));
+  if (app !== undefined) for (const [path, text] of await obanFiles(app, setup, { read, list })) files.set(path, text);
   if (app !== undefined) await keep(probePathOf(app));
   const pubsub =
-    [...supervisors.values()].flatMap((text) => pubsubIn(text) ?? [])[0] ??
+    supervisors.flatMap((path) => pubsubIn(files.get(path) ?? '') ?? [])[0] ??
     settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(maskLiterals(text))?.[1] ?? [])[0];
-  const releases = files.has('mix.exs') ? await reading.setup?.() : undefined;
   const elixirPins = [...(releases?.elixirPins ?? []), ...(await buildpackPins(root, read))];
-  const umbrellaDependencies = root === '' ? undefined : await umbrellaDependenciesOf(root, reading);
   const facts: ProjectFacts = {
     ...(elixirPins.length > 0 && { elixirPins }),
     deployment: await deploymentOf(releases, app, root, keep),
@@ -92,55 +88,26 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     ...(pubsub !== undefined && { pubsub }),
     ...(appsPath !== undefined && { appsPath }),
     phoenix: dependencies.includes('phoenix'),
-    ...(namedByAddress !== undefined && { namedByAddress }),
     dependencies,
-    ...(umbrellaDependencies && { umbrellaDependencies }),
+    ...(application?.umbrellaDependencies && { umbrellaDependencies: application.umbrellaDependencies }),
     locked: Object.fromEntries([...lock].map(([name, version]) => [name, version ?? ''])),
     configFolder,
     ...(runtimeConfigPath !== undefined && { runtimeConfigPath }),
     migrationsFolder,
-    supervisors: [...supervisors.keys()],
+    supervisors,
     ...(files.has('mix.exs') && { defined: await readDefinedNames(reading, migrationsFolder) }),
     now,
     files,
   };
-  return { ...facts, ...nodeCountOf(facts) };
+  return { ...facts, ...clusterAnswersOf(facts) };
 }
 
-/**
- * Returns the discovery strategy, with its file, if it names nodes by IP address. Skips projects that already run Raft, since their member
- * names are settled. `libcluster-topology` and what the wizard writes without a platform say nothing about the deployment, and do not count.
- */
-function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: readonly string[]): string | undefined {
-  if (dependencies.includes('ra') || dependencies.includes('khepri') || [...setup.values()].map(withoutGuards).some(prefersListedNodes))
-    return undefined;
-  const sources = [...setup].map(([path, text]) => ({ path, code: withoutAliases(maskLiterals(withoutDefaultTopologies(text))) }));
-  const find = (pattern: RegExp) => sources.flatMap(({ path, code }) => (code.match(pattern) ?? []).map((name) => ({ path, name })));
-  if (find(/\bKubernetes\.DNSSRV\b|\bmode:\s*:hostname\b/g).length > 0) return undefined;
-  const strategies = find(/\bCluster\.Strategy\.[\w.]+/g);
-  const [found] = strategies.length > 0 ? strategies.filter(({ name }) => byAddress.test(name)) : find(/\bDNSCluster\b/g);
-  return found && `\`${found.name.replace('Cluster.Strategy.', '')}\` in ${backtickedName(found.path)}`;
-}
-
-function withoutDefaultTopologies(text: string): string {
-  const app = topologyNameIn(text);
-  const blocks = app === undefined ? [] : [productionSettings(app, undefined), developmentSettings(app)];
-  return blocks.flatMap(releasedFormsOf).reduce((rest, block) => rest.replace(block, ''), text.replaceAll('\r\n', '\n'));
-}
-
-/** Returns undefined if the folder of the applications cannot be listed. */
-async function umbrellaDependenciesOf(root: string, { read, peek = read, list }: MixProjectReader): Promise<readonly string[] | undefined> {
-  const applications = await list('..');
-  const texts = await Promise.all([root, ...applications.map((name) => `../${name}/`)].map((folder) => peek(`${folder}mix.exs`)));
-  return applications.length > 0 ? texts.flatMap((text) => mixDependenciesIn(text ?? '').map(({ name }) => name)) : undefined;
-}
-
-/** Reads the application module and the supervisors below it. Finds only modules at their conventional paths. */
-async function supervisorsOf(
+/** Where to add children if core names no application module, as while a snippet is typed. Looks below it, so that none is started twice. */
+async function conventionalSupervisors(
   app: string,
   callback: string | undefined,
   read: MixProjectReader['read'],
-): Promise<ReadonlyMap<string, string>> {
+): Promise<readonly string[]> {
   const found = new Map<string, string>();
   for (const path of [...(callback ? [`lib/${underscored(callback)}.ex`] : []), `lib/${app}/application.ex`, `lib/${app}.ex`]) {
     const text = found.size === 0 ? await read(path) : undefined;
@@ -155,7 +122,7 @@ async function supervisorsOf(
       if (child !== undefined && /\bSupervisor\.(?:init|start_link)\b/.test(maskLiterals(child))) found.set(path, child);
     }
   }
-  return found;
+  return [...found.keys()];
 }
 
 /** Keeps the file that `runtime_config_path` names, in the application's mix.exs or else in its umbrella's, and returns its path. */

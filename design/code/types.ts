@@ -109,7 +109,7 @@ export interface ProjectFacts {
   readonly phoenix?: boolean;
   /** The discovery strategy and its file, if it names nodes `app@<ip>`. A node's name then changes with its address. */
   readonly namedByAddress?: string;
-  /** The largest number of nodes that its files state. */
+  /** The number of nodes that the review states, or the members of a generated store if they are more. */
   readonly nodes?: number;
   /** Where that number is, as a phrase. */
   readonly nodesSource?: string;
@@ -119,7 +119,7 @@ export interface ProjectFacts {
   readonly appsPath?: string;
   /** Names of the packages that mix.exs lists. */
   readonly dependencies: readonly string[];
-  /** Those that the mix.exs files of its umbrella list, if it has one and they could be read. */
+  /** Those that the mix.exs files of its umbrella list, if it has one and core has read it. */
   readonly umbrellaDependencies?: readonly string[];
   /** The version of every package in mix.lock, including transitive ones. An empty string for a Git dependency without a version. */
   readonly locked?: Readonly<Record<string, string>>;
@@ -146,7 +146,7 @@ export interface MixProjectReader {
   peek?(path: string): Promise<string | undefined>;
   /** The names of the files and folders in a folder; none where there is no such folder. */
   list(path: string): Promise<readonly string[]>;
-  /** Doctor's reading of the project. Without it, no workload is identified. */
+  /** Core's reading of the project. Without it, nothing is known of workloads, discovery or the number of nodes. */
   setup?(): Promise<ReleaseSetup | undefined>;
   readonly now: number;
 }

@@ -10,6 +10,7 @@ const servicesByDatabase = { PostgreSQL: ['postgres'], MySQL: ['mysql'], 'SQL Se
 
 interface Project {
   readonly dependencies: Iterable<string>;
+  readonly umbrellaDependencies?: readonly string[];
   readonly app?: string;
   readonly nodes?: number;
   readonly nodesSource?: string;
@@ -17,19 +18,23 @@ interface Project {
   readonly namedByAddress?: string;
 }
 
+/** Any application of an umbrella may connect the nodes. */
+export const discoveryPackageOf = ({ dependencies, umbrellaDependencies = [] }: Project): string | undefined =>
+  [...dependencies, ...umbrellaDependencies].find((name) => packageOf(name)?.discovery);
+
 /** Infers answers from the facts in mix.exs and the deployment manifests, such as the dependencies and the node count. */
 export function situationFromProject(project: Project): Situation {
-  const packages = [...project.dependencies].flatMap((name) => packageOf(name) ?? []);
+  const names = (project.app === undefined && project.umbrellaDependencies) || project.dependencies;
+  const packages = [...names].flatMap((name) => packageOf(name) ?? []);
   const listed = services.filter((one) => packages.some(({ service }) => service === one));
   const runs =
     project.database === undefined ? listed : [...servicesByDatabase[project.database], ...listed.filter((one) => one !== 'postgres')];
   return {
     ...(project.app !== undefined && { app: project.app }),
-    // Assume that an application without a known driver runs no service. Infer nothing at an umbrella root (no `app`), whose drivers are
-    // elsewhere.
+    // Assume that an application without a known driver runs no service. An umbrella root has no `app`.
     ...(runs.length > 0 ? { runs } : project.app !== undefined && { runs: ['none'] }),
     ...(project.nodes !== undefined && { nodes: project.nodes }),
-    ...(packages.some(({ discovery }) => discovery) && { network: 'private' }),
+    ...(discoveryPackageOf(project) && { network: 'private' }),
     ...(project.namedByAddress && { disks: false }),
   };
 }
@@ -43,10 +48,9 @@ export type AnswerSources = Readonly<Partial<Record<QuestionId, string>>>;
  */
 export function inferredAnswerSourcesOf(situation: Situation, project: Project): AnswerSources {
   const inferred = situationFromProject(project);
-  const discovery = [...project.dependencies].find((name) => packageOf(name)?.discovery);
   const sources: AnswerSources = {
     runs: 'the dependencies',
-    network: `\`${discovery}\` in \`mix.exs\``,
+    network: `\`${discoveryPackageOf(project)}\` in \`mix.exs\``,
     ...(project.nodesSource && { nodes: project.nodesSource }),
     disks: `${project.namedByAddress}, which names nodes by IP address; disks were not checked`,
   };

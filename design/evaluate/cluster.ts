@@ -5,6 +5,7 @@ import type { ProjectFacts } from '../code/types';
 import type { UseCase } from '../decide/assessment';
 import { bestRecommendationFor, useCaseOf } from '../decide/decide';
 import type { Option } from '../decide/option';
+import { discoveryPackageOf } from '../decide/project';
 import { amountOf } from '../decide/questions';
 import type { LabelledText } from '../shared/labelled';
 import { assumedNodes } from './requirements';
@@ -73,8 +74,8 @@ function setupOf({ connected, sends }: Option, favoursPartisan: boolean, network
   return `Distributed Erlang. ${matrix}, but this option does not run over Partisan: ${advice}.`;
 }
 
-function discoveryOf({ decides }: Option, { dependencies }: ProjectFacts): string {
-  const library = dependencies.find((name) => packageOf(name)?.discovery);
+function discoveryOf({ decides }: Option, project: ProjectFacts): string {
+  const library = discoveryPackageOf(project);
   const present = library === undefined ? '' : `The project has \`${library}\`. `;
   if (decides === 'majority')
     return `${present}Voters need stable node names: a fixed list with libcluster’s \`Cluster.Strategy.Epmd\`, or \`Cluster.Strategy.Kubernetes.DNSSRV\` with a StatefulSet.`;

@@ -13,7 +13,7 @@ const autoscaler = 'kind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name:
 const keda = (counts: string): string => `kind: ScaledObject\nspec: {scaleTargetRef: {name: shop}, ${counts}}\n`;
 const compose = `services:\n  db: {image: postgres}\n${['a', 'b', 'c', 'd'].map((name) => `  ${name}: {build: .}\n`).join('')}`;
 const hostList = (host: string) =>
-  `import Config\nconfig :shop, hosts: [${['a', 'b', 'c', 'd'].map((name) => `:"${name}@${host}"`).join(', ')}]\n`;
+  `import Config\nconfig :libcluster, topologies: [shop: [strategy: Cluster.Strategy.Epmd, config: [hosts: [${['a', 'b', 'c', 'd'].map((name) => `:"${name}@${host}"`).join(', ')}]]]]\n`;
 
 async function decide(cwd: string, flags: string) {
   const result = await netsplit(['decide', ...flags.split(' ')], { cwd });
@@ -24,8 +24,9 @@ async function decide(cwd: string, flags: string) {
 test('the manifests give the number, unless they leave it open', async (t) => {
   const cases: readonly (readonly [Readonly<Record<string, string>>, number | undefined])[] = [
     [{ 'k8s/app.yaml': workload('shop', 8) }, 8],
-    [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/worker.yaml': workload('shop-worker', 2) }, 5],
-    [{ 'k8s/prod/app.yaml': workload('shop', 4), 'k8s/staging/app.yaml': workload('shop', 6) }, 4],
+    // As in the review, the largest deployment counts.
+    [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/worker.yaml': workload('shop-worker', 4) }, 4],
+    [{ 'k8s/prod/app.yaml': workload('shop', 4), 'k8s/staging/app.yaml': workload('shop', 6) }, 6],
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': autoscaler }, 12],
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': keda('maxReplicaCount: 12') }, 12],
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': keda('minReplicaCount: 3') }, undefined],

@@ -22,7 +22,6 @@ import { requirementIdLines } from '../../../design/show/deployment';
 import { documentMarkdown } from '../../../design/show/document';
 import { reopen } from '../../../design/show/reopen';
 import { type Report, reportOf } from '../../../design/show/report';
-import { withForwardSlashes } from '../../../host/disk';
 import { reviewOf } from '../commands/review';
 import { loadAnswers, savedDecisionPattern } from '../design/answers-file';
 import { checkedCode, judgedCode, type LazyWorkspace, mixProjectAt, workspaceAround } from '../design/mix-project';
@@ -128,7 +127,7 @@ interface DecisionExtras {
 export async function decide(cwd: string, situation: Situation, extras: DecisionExtras = {}): Promise<string> {
   const workspace = workspaceAround(cwd);
   const project = await mixProjectAt(cwd, workspace);
-  const known = { ...(await situationFromDependencies(cwd)), ...situationFromProject(project) };
+  const known = situationFromProject(project);
   return decisionText(reportOf(decisionFor(validateSituation(situation), known), project), extras, cwd, workspace);
 }
 
@@ -191,14 +190,6 @@ function briefDecision(report: Report, includesCode: boolean): string {
       ? ['', `Ask next: ${formatQuestion(next)} ${assumed.find(({ question }) => question === next.id)?.otherwise ?? ''}`.trimEnd()]
       : []),
   ].join('\n');
-}
-
-/** Infers answers from the dependencies of the whole project, which an umbrella's own mix.exs does not list. */
-async function situationFromDependencies(cwd: string): Promise<Situation> {
-  const { projects } = (await openProject(cwd)).workspace;
-  const root = await projects.rootOf(withForwardSlashes(cwd));
-  const project = root === undefined ? undefined : await projects.factsOf(root);
-  return project ? situationFromProject({ dependencies: project.dependencies.keys() }) : {};
 }
 
 /** Formats a question with its id and choices: "What do you already run? (`runs`: postgres, redis)". */

@@ -58,14 +58,16 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
   let shown: Offer | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
-  async function offersFor(document: TextDocument, wantsSteps = unread.has(document)): Promise<readonly Offer[]> {
+  async function offersFor(document: TextDocument, isCommand = false): Promise<readonly Offer[]> {
+    const wantsSteps = isCommand || unread.has(document);
     const snippets = await shipped();
     const { isUntitled, uri } = document;
     if (snippetsInDocument(snippets, { path: isUntitled ? undefined : uri.path, text: document.getText() }).length === 0) return [];
     const root = await mixFolderOf(document);
     if (!root) return [];
-    const project = await projectIn(root, migrations);
-    const applications = await applicationsIn(root, project, migrations);
+    const reading = { migrations, asksServer: isCommand };
+    const project = await projectIn(root, reading);
+    const applications = await applicationsIn(root, project, reading);
     return snippetOffers(
       snippets,
       { path: isUntitled ? undefined : pathWithin(root, uri), text: document.getText() },

@@ -1,14 +1,21 @@
 /** Finds and reads the Mix project of a document, quickly enough to do so while the user types. */
 import { type TextDocument, Uri, window, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
+import { unread } from '../../../design/code/deployment/existing';
 import { projectFacts } from '../../../design/code/project';
 import type { Application } from '../../../design/code/snippet-needs';
 import type { ProjectFacts } from '../../../design/code/types';
+import { releaseSetupIn } from '../design/analysis';
 import { mixFolder } from '../design/project';
 import { readRegularFile } from '../workspace/files';
 import { exists } from '../workspace/folders';
 
-type MigrationTexts = Map<string, string | undefined>;
+interface Reading {
+  /** A cache for the texts of the migrations. They are read only with one. */
+  readonly migrations?: Map<string, string | undefined>;
+  /** Whether to wait for the server's outline of the application, as a command may. */
+  readonly asksServer?: boolean;
+}
 
 export function mixFolderOf({ isUntitled, uri }: TextDocument): Promise<Uri | undefined> {
   return (isUntitled ? mixFolder() : mixFolderAbove(uri)).catch(() => undefined);
@@ -24,11 +31,12 @@ export function readTextOrUndefined(file: Uri): Promise<string | undefined> {
   return readRegularFile(file).then(decodeLossy, () => undefined);
 }
 
-/** Reads the project with its unsaved changes, but not all of `lib`. It reads the migrations only if it is given a cache for their texts. */
-export function projectIn(root: Uri, migrations?: MigrationTexts): Promise<ProjectFacts> {
+/** Reads the project with its unsaved changes, but not all of `lib`. */
+export function projectIn(root: Uri, { migrations, asksServer }: Reading = {}): Promise<ProjectFacts> {
   const unsaved = new Map(workspace.textDocuments.filter(({ isDirty }) => isDirty).map((document) => [`${document.uri}`, document]));
   return projectFacts({
     now: Date.now(),
+    setup: async () => (asksServer ? { ...unread, application: (await releaseSetupIn(root))?.application } : undefined),
     async read(path) {
       const file = Uri.joinPath(root, path);
       const text = unsaved.get(`${file}`)?.getText() ?? migrations?.get(`${file}`) ?? (await readTextOrUndefined(file));
@@ -44,9 +52,9 @@ async function namesIn(folder: Uri): Promise<readonly string[]> {
 }
 
 /** Reads the applications of an umbrella. Any other project has none. */
-export async function applicationsIn(root: Uri, { appsPath }: ProjectFacts, migrations?: MigrationTexts): Promise<Application[]> {
+export async function applicationsIn(root: Uri, { appsPath }: ProjectFacts, reading?: Reading): Promise<Application[]> {
   const folders = appsPath === undefined ? [] : (await namesIn(Uri.joinPath(root, appsPath))).map((name) => `${appsPath}/${name}`);
-  const read = async (folder: string) => ({ folder, project: await projectIn(Uri.joinPath(root, folder), migrations) });
+  const read = async (folder: string) => ({ folder, project: await projectIn(Uri.joinPath(root, folder), reading) });
   return (await Promise.all(folders.sort().map(read))).filter(({ project }) => project.app !== undefined);
 }
 

@@ -182,6 +182,8 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     return {
       library: site.topology ? 'libcluster' : finder.library === 'dns_cluster' ? 'dns_cluster' : 'other',
       dials: finder.isAnnounced ? 'any' : finder.mechanism === 'hosts' ? 'list' : byHost,
+      strategy: site.module,
+      isByAddress: finder.byAddress === true && byHost !== 'pod',
       ...locate(site),
       hosts: dialer.hosts,
       unset: unsetVariablesOf(project, node, dialer),

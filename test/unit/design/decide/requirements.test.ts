@@ -1,7 +1,6 @@
 /** Tests that the answers on CAP choice, durability and stable node names affect the ranking, the plan and the code. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { projectFacts } from '../../../../design/code/project';
 import { decide, isGoodFit } from '../../../../design/decide/decide';
 import { kinds } from '../../../../design/decide/kinds/index';
 import { situationFromProject } from '../../../../design/decide/project';
@@ -81,30 +80,8 @@ test('a plan mentions an idle timeout exactly if its code has one', () => {
       }
 });
 
-test('discovery by IP address rules out Raft, until the user says that names are stable', async () => {
-  const projectWith = async (strategy: string) => {
-    const config = `# Not Cluster.Strategy.DNSPoll\nconfig :libcluster, topologies: [shop: [strategy: Cluster.Strategy.${strategy}]]`;
-    return situationFromProject(
-      await projectFacts({ now: 0, list: async () => [], read: async (path) => (path === 'config/runtime.exs' ? config : undefined) }),
-    );
-  };
-  const stock = { kind: 'inventory', runs: ['none'] };
-  for (const strategy of ['DNSPoll', 'Kubernetes.DNS', 'Kubernetes']) {
-    const project = await projectWith(strategy);
-    assert.equal(decide(stock, project).recommended?.option, 'postgres');
-    assert.equal(decide({ ...stock, disks: true }, project).recommended?.option, 'ra');
-  }
-  for (const strategy of ['Epmd', 'Kubernetes.DNSSRV', 'Kubernetes, config: [mode: :hostname]'])
-    assert.equal(decide(stock, await projectWith(strategy)).recommended?.option, 'ra');
-});
-
-test('a document separates inferred answers from given ones, and has the CAP choice', async () => {
-  const config = 'config :libcluster, topologies: [shop: [strategy: Cluster.Strategy.DNSPoll]]';
-  const project = await projectFacts({
-    now: 0,
-    list: async () => [],
-    read: async (path) => (path === 'config/prod.exs' ? config : undefined),
-  });
+test('a document separates inferred answers from given ones, and has the CAP choice', () => {
+  const project = { dependencies: [], files: new Map(), namedByAddress: '`DNSPoll` in `config/prod.exs`' };
   const document = (given: Situation) =>
     documentMarkdown(reportOf(decide({ kind: 'inventory', ...given }, situationFromProject(project)), project));
   assert.match(document({}), /\*\*Inferred from the project\*\*: .*`DNSPoll` in `config\/prod\.exs`/);

@@ -1,0 +1,41 @@
+/** Outlines one application of a project for the wizard: its packages, its callback module and the supervisors below that. */
+import { reachedFrom } from '../analysis/values/data-flow';
+import type { FileFacts } from '../elixir/facts';
+import { keywordValue, tupleItems } from '../elixir/ir';
+import type { ApplicationOutline } from '../libraries/release-setup';
+import { readMix } from './mix';
+import { appAt, type ProjectFacts } from './project';
+
+/** The modules that `mod:` names anywhere in a mix.exs, since `application/0` may choose among several. */
+const callbackModulesIn = (file: FileFacts): readonly string[] =>
+  file.exprs.flatMap((e) => {
+    const [module] = tupleItems(keywordValue(e, 'mod'));
+    return module?.kind === 'alias' ? module.name : [];
+  });
+
+const modulesNamedIn = (file: FileFacts): readonly string[] =>
+  file.exprs.flatMap((e) => (e.kind === 'alias' ? e.name : (e.kind === 'call' && e.module) || []));
+
+/** The file of the callback module, then those with a list of children that it leads to. Only the application's own files count. */
+function supervisorsOf({ apps, code, children, sources }: ProjectFacts, folder: string, mixPath: string): readonly string[] {
+  const isOwn = (path: string) => appAt(apps, path)?.root === folder;
+  const named = sources.at(mixPath)?.derived(callbackModulesIn) ?? [];
+  const [main] = named.flatMap((module) => code.functionsNamed(`${module}.start`).map(({ path }) => path)).filter(isOwn);
+  if (main === undefined) return [];
+  const listing = new Map([...children.values()].flat().flatMap(({ supervisor, path }) => (isOwn(path) ? [[supervisor, path]] : [])));
+  const below = (path: string) => (sources.at(path)?.derived(modulesNamedIn) ?? []).flatMap((module) => listing.get(module) ?? []);
+  return [...new Set([main, ...reachedFrom([main], below)])];
+}
+
+/** `folder` is the application's, from the project's root. Returns undefined if its mix.exs describes no project. */
+export function applicationAt(project: ProjectFacts, folder: string): ApplicationOutline | undefined {
+  const prefix = folder === '' ? '' : `${folder}/`;
+  const mix = project.sources.at(`${prefix}mix.exs`)?.derived(readMix);
+  if (!mix) return undefined;
+  const declared = [...project.dependencies.values()].flatMap(({ name, place }) => (place ? name : []));
+  return {
+    dependencies: [...new Set(mix.dependencies.map(({ name }) => name))],
+    ...(project.umbrella && { umbrellaDependencies: declared }),
+    supervisors: supervisorsOf(project, folder, `${prefix}mix.exs`).map((path) => path.slice(prefix.length)),
+  };
+}

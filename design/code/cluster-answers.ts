@@ -1,0 +1,48 @@
+/** Decides which of core's facts about the cluster answer a question of the wizard. */
+import type { Discovery } from '../../core/libraries/release-setup';
+import { backtickedName } from '../../core/text/markdown';
+import { lineAt, lineStarts } from '../../core/text/positions';
+import { prefersListedNodes, productionCodeOf } from './deployment/existing';
+import { stampedPlatformOf } from './deployment/stamp';
+import { productionSettings, releasedFormsOf, requiredCountIn, topologyNameIn } from './deployment/topology';
+import { runtimeConfigOf } from './release-config';
+import type { ProjectFacts } from './types';
+
+/** Fewer nodes are no answer to how far the cluster will grow, and would give a store too few members. */
+const minNodes = 3;
+
+export function clusterAnswersOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodesSource' | 'namedByAddress'> {
+  const namedByAddress = discoveryByAddress(project);
+  return { ...nodeCountOf(project), ...(namedByAddress && { namedByAddress }) };
+}
+
+/** The wizard asks for the maximum, so the members of a store that it generated count if they are more. */
+function nodeCountOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodesSource'> {
+  const { count = 0, path = '', source } = project.deployment?.nodeCount ?? {};
+  const members = requiredCountIn(productionCodeOf(project));
+  const isAnswer = count >= minNodes || (count > 0 && stampedPlatformOf(project.files.get(path) ?? '') !== undefined);
+  if (isAnswer && count >= members)
+    return { nodes: count, nodesSource: `the ${source === 'list' ? 'list of nodes' : 'replicas'} in ${backtickedName(path)}` };
+  return members > 0 ? { nodes: members, nodesSource: `the members in ${backtickedName(runtimeConfigOf(project))}` } : {};
+}
+
+/** The strategy and its file, if it names nodes by IP address. A project that runs Raft already has settled its members' names. */
+function discoveryByAddress(project: ProjectFacts): string | undefined {
+  const { dependencies, deployment } = project;
+  if (dependencies.includes('ra') || dependencies.includes('khepri') || prefersListedNodes(productionCodeOf(project))) return undefined;
+  const own = (deployment?.nodes ?? []).flatMap(({ discovery }) => discovery).filter((one) => !isDefaultTopology(one, project));
+  if (own.some(({ dials }) => dials === 'pod')) return undefined;
+  const topologies = own.filter(({ library }) => library === 'libcluster');
+  const { strategy, path = '' } = (topologies.length > 0 ? topologies : own).find(({ isByAddress }) => isByAddress) ?? {};
+  return strategy && `\`${strategy.replace('Cluster.Strategy.', '')}\` in ${backtickedName(path)}`;
+}
+
+/** What the wizard writes without a platform says nothing about the deployment. */
+function isDefaultTopology({ path = '', line = 0 }: Discovery, { files }: ProjectFacts): boolean {
+  const text = files.get(path)?.replaceAll('\r\n', '\n') ?? '';
+  const lineOf = (offset: number) => lineAt(lineStarts(text), offset) + 1;
+  return releasedFormsOf(productionSettings(topologyNameIn(text) ?? '', undefined)).some((block) => {
+    const start = text.indexOf(block);
+    return start >= 0 && lineOf(start) <= line && line <= lineOf(start + block.length);
+  });
+}

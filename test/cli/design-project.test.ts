@@ -1,0 +1,86 @@
+/** Tests that the wizard has core's facts about a project, wherever its files keep them. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import test from 'node:test';
+import { decide as decideTool } from '../../cli/src/assistant/tools';
+import { mixProjectAt } from '../../cli/src/design/mix-project';
+import { codeForOption } from '../../design/code/code';
+import { projectFacts } from '../../design/code/project';
+import { decide } from '../../design/decide/decide';
+import { situationFromProject } from '../../design/decide/project';
+import { directory, netsplit } from './netsplit';
+
+const mix = (deps: string, project = 'app: :shop') => `defmodule Shop.MixProject do
+  use Mix.Project
+  def project, do: [${project}, deps: [${deps}]]
+  def application, do: [mod: {Shop.Application, []}]
+end
+`;
+const supervisor = (module: string, children: string) => `defmodule ${module} do
+  def start(_type, _args) do
+    children = [${children}]
+    Supervisor.start_link(children, strategy: :one_for_one)
+  end
+end
+`;
+const libcluster = '{:libcluster, "~> 3.4"}';
+const withTopology = (options: string) => ({
+  'mix.exs': mix(libcluster),
+  'lib/shop/application.ex': supervisor('Shop.Application', '{Cluster.Supervisor, [Shop.Topology.list()]}'),
+  'lib/shop/topology.ex': `defmodule Shop.Topology do\n  # Not Cluster.Strategy.DNSPoll\n  def list, do: [shop: [strategy: Cluster.Strategy.${options}]]\nend\n`,
+});
+const stock = { kind: 'inventory', runs: ['none'] };
+
+test('discovery by IP address rules out Raft, until the user says that names are stable', async (t) => {
+  const knownWith = async (options: string) => situationFromProject(await mixProjectAt(directory(t, withTopology(options))));
+  for (const options of ['DNSPoll', 'Kubernetes.DNS', 'Kubernetes', 'Kubernetes, config: [mode: :dns]']) {
+    const known = await knownWith(options);
+    assert.equal(decide(stock, known).recommended?.option, 'postgres', options);
+    assert.equal(decide({ ...stock, disks: true }, known).recommended?.option, 'ra');
+  }
+  for (const options of ['Epmd', 'Kubernetes.DNSSRV', 'Kubernetes, config: [mode: :hostname]'])
+    assert.equal(decide(stock, await knownWith(options)).recommended?.option, 'ra', options);
+});
+
+test('the command, the MCP tool and the review count the hosts in a module', async (t) => {
+  const cwd = directory(t, withTopology(`Epmd, config: [hosts: [${[1, 2, 3, 4, 5].map((n) => `:"shop@n${n}.lan"`)}]]`));
+  const source = /there are 5 nodes \(from the list of nodes in `lib\/shop\/topology\.ex`\)/i;
+  assert.match((await netsplit(['decide', '--kind', 'inventory', '--format', 'markdown'], { cwd })).stdout, source);
+  assert.match(await decideTool(cwd, { kind: 'inventory' }, { full: true }), source);
+  assert.match((await netsplit(['review', '--format', 'json'], { cwd })).stdout, /"most": ?5/);
+});
+
+test('children go into the application module at any path, unless a supervisor below it starts them', async (t) => {
+  const cwd = directory(t, {
+    'mix.exs': mix('{:phoenix_pubsub, "~> 2.1"}'),
+    'lib/boot.ex': supervisor('Shop.Application', 'Shop.Tree'),
+    'lib/trees/main.ex': supervisor('Shop.Tree', '{Phoenix.PubSub, name: Shop.Bus}'),
+    'lib/trees/unused.ex': supervisor('Shop.Unused', '{Cluster.Supervisor, [[]]}'),
+  });
+  const project = await mixProjectAt(cwd);
+  assert.deepEqual([project.supervisors, project.pubsub], [['lib/boot.ex', 'lib/trees/main.ex'], 'Shop.Bus']);
+  const edited = codeForOption('pubsub-cache', 'cache', 'prices', project).files.find((file) => file.path === 'lib/boot.ex')?.text ?? '';
+  assert.match(edited, /\[Shop\.Tree, Shop\.Prices\]/);
+  assert.doesNotMatch(edited, /Phoenix\.PubSub/);
+});
+
+test('an umbrella has the services of its applications, and each has the discovery of the others', async (t) => {
+  const root = directory(t, {
+    'mix.exs': mix('', 'apps_path: "apps"'),
+    'apps/shop/mix.exs': mix('{:redix, "~> 1.5"}'),
+    'apps/edge/mix.exs': mix(libcluster, 'app: :edge'),
+  });
+  for (const folder of ['.', 'apps/shop']) {
+    const { runs, network } = situationFromProject(await mixProjectAt(path.join(root, folder)));
+    assert.deepEqual([runs, network], [['redis'], 'private'], folder);
+  }
+});
+
+test('without core, the wizard infers nothing about the nodes', async () => {
+  const files: Record<string, string> = {
+    ...withTopology('Epmd'),
+    'config/prod.exs': 'config :libcluster, topologies: [shop: [strategy: Cluster.Strategy.DNSPoll]]',
+  };
+  const { nodes, disks } = situationFromProject(await projectFacts({ now: 0, list: async () => [], read: async (file) => files[file] }));
+  assert.deepEqual([nodes, disks], [undefined, undefined]);
+});
