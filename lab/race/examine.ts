@@ -59,13 +59,9 @@ export class Examination {
     return this.#trials.doubt;
   }
 
-  get summary(): Pick<ScenarioResult, 'failures' | 'accepted' | 'schedules' | 'switches' | 'nodes' | 'notes' | 'returned'> {
+  get summary(): Pick<ScenarioResult, 'failures' | 'accepted' | 'schedules' | 'switches' | 'nodes' | 'notCompared' | 'notes' | 'returned'> {
     const { masked } = outcomeNormalizerOf(this.#trials.history);
-    const notes = [
-      ...this.#trials.notes,
-      ...(masked.length > 0 ? [`Not compared, because they differ from run to run: ${masked.join(', ')}.`] : []),
-      ...(this.#unfollowed > 0 ? ['Some schedules could not be followed, and are not counted.'] : []),
-    ];
+    const notes = [...this.#trials.notes, ...(this.#unfollowed > 0 ? ['Some schedules could not be followed, and are not counted.'] : [])];
     const switches = this.#switches.length > 0 ? Math.min(...this.#switches) : 0;
     return {
       failures: this.failures,
@@ -73,6 +69,7 @@ export class Examination {
       schedules: this.#schedules,
       switches,
       nodes: this.#explored,
+      notCompared: masked,
       notes,
       ...returnShapesOf(this.#trials.history.runs),
     };

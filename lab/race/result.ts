@@ -32,7 +32,9 @@ export interface ScenarioResult {
   readonly nodes: readonly NodeCount[];
   /** The shape of each call's result when `a` ran before `b`, with data removed: `{:ok, _}` or `a value`. */
   readonly returned?: Readonly<Record<Side, string>>;
-  /** Caveats about the result, such as values that were not compared. */
+  /** The values that differ from run to run, such as `users.hash` or `observe[1]`. */
+  readonly notCompared?: readonly string[];
+  /** Other caveats about the result. */
   readonly notes: readonly string[];
   readonly durationMs: number;
 }

@@ -9,7 +9,7 @@ import type { Report } from '../output/report';
 import { jsonFunctionCoverage } from './checked';
 import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';
-import { coverageLines, raceStatuses } from './text';
+import { coverageLines, notComparedNotes, raceStatuses } from './text';
 
 export function jsonRace(report: Report, race: RaceReport, shown: PathFormatter) {
   const { findings, summary, ...rest } = jsonReport(report);
@@ -38,6 +38,7 @@ export function jsonScenario({ id, name, place }: Scenario, shown: PathFormatter
   return { id, name, ...jsonPlace(place, shown) };
 }
 
-export function jsonResult({ scenario, failures, ...rest }: ScenarioResult, shown: PathFormatter): object {
-  return { ...jsonScenario(scenario, shown), ...rest, failures: failures.map((failure) => jsonFailure(failure, shown)) };
+export function jsonResult({ scenario, failures, notCompared = [], ...rest }: ScenarioResult, shown: PathFormatter): object {
+  const notes = [...rest.notes, ...notComparedNotes(notCompared)];
+  return { ...jsonScenario(scenario, shown), ...rest, notes, failures: failures.map((failure) => jsonFailure(failure, shown)) };
 }

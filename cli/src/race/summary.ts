@@ -14,7 +14,7 @@ import { describeLeftOutReason } from './checked';
 import { isInterleaved } from './covered';
 import { mostSeriousFirst, raceFindingsOf } from './findings';
 import { overviewLines } from './overview';
-import { acceptedFailureLines, findingTexts, notComparedPrefix } from './text';
+import { acceptedFailureLines, findingTexts } from './text';
 import { describeBudgetCoverage } from './unfinished';
 
 /** `known` means that the scenario failed, but a baseline, a comment or the configuration hides its finding. */
@@ -160,7 +160,7 @@ function notRacedLines(reasons: readonly string[]): readonly string[] {
 export function coverageGapsOf(race: RaceReport, shown: PathFormatter): readonly string[] {
   const missed = describeUnracedFunctions(race, shown);
   const passed = race.results.filter(({ status }) => status === 'passed');
-  const unobserved = passed.filter(({ notes }) => notes.some((note) => note.startsWith(notComparedPrefix) && / observe\b/.test(note)));
+  const unobserved = passed.filter(({ notCompared = [] }) => notCompared.some((path) => /^observe\b/.test(path)));
   return [
     ...(unobserved.length > 0
       ? [

@@ -101,19 +101,17 @@ export function acceptedFailureLines(results: readonly ScenarioResult[]): readon
   });
 }
 
-export const notComparedPrefix = 'Not compared, because they differ from run to run: ';
+export function notComparedNotes(values: readonly string[], most = values.length): readonly string[] {
+  const more = values.length > most ? ` and ${values.length - most} more, which --format json lists` : '';
+  return values.length > 0 ? [`Not compared, because they differ from run to run: ${values.slice(0, most).join(', ')}${more}.`] : [];
+}
 
-/** Returns the scenarios' notes without duplicates, merging their "Not compared" notes into one list. */
+/** Returns the scenarios' notes without duplicates, and one for all values that were not compared. */
 function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {
   const distinct = (texts: readonly string[]) => tally(texts).map(([text]) => text);
-  const notes = results.flatMap((result) => result.notes);
-  const masked = distinct(
-    notes.flatMap((note) => (note.startsWith(notComparedPrefix) ? note.slice(notComparedPrefix.length, -1).split(', ') : [])),
-  );
-  const more = masked.length > maxListed ? ` and ${masked.length - maxListed} more, which --format json lists` : '';
   return [
-    ...truncateList(distinct(notes.filter((note) => !note.startsWith(notComparedPrefix)))),
-    ...(masked.length > 0 ? [`${notComparedPrefix}${masked.slice(0, maxListed).join(', ')}${more}.`] : []),
+    ...truncateList(distinct(results.flatMap(({ notes }) => notes))),
+    ...notComparedNotes(distinct(results.flatMap(({ notCompared = [] }) => notCompared)), maxListed),
   ];
 }
 

@@ -11,25 +11,28 @@ import { openStatusLine } from '../../../../cli/src/terminal/status-line';
 import { coloursFor } from '../../../../cli/src/terminal/text';
 import type { Coverage } from '../../../../lab/race/result';
 
-const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
-const summaryOf = (...scenarios: string[][]) =>
+const summaryOf = (...scenarios: { notCompared?: string[]; notes?: string[] }[]) =>
   coverageLines(
     {
       root: '/',
       notes: [],
       checked: { functions: [], writers: { raced: 0, total: 0 } },
-      results: scenarios.map((notes) => ({ status: 'failed', accepted: [], notes }) as never),
+      results: scenarios.map((own) => ({ status: 'failed', accepted: [], notes: [], ...own }) as never),
     },
     (file) => file,
   );
 
 test('values that are not compared are named once, the most frequent first', () => {
   const details = 'Another note.';
-  assert.deepEqual(summaryOf([masked('a[1].hash', 'users.hash'), details], [masked('b[1].hash', 'users.hash')], [details]), [
-    details,
-    masked('users.hash', 'a[1].hash', 'b[1].hash'),
-  ]);
-  const many = summaryOf(...Array.from({ length: 12 }, (_, index) => [masked(`t${index}.token`)]));
+  assert.deepEqual(
+    summaryOf(
+      { notCompared: ['a[1].hash', 'users.hash'], notes: [details] },
+      { notCompared: ['b[1].hash', 'users.hash'] },
+      { notes: [details] },
+    ),
+    [details, 'Not compared, because they differ from run to run: users.hash, a[1].hash, b[1].hash.'],
+  );
+  const many = summaryOf(...Array.from({ length: 12 }, (_, index) => ({ notCompared: [`t${index}.token`] })));
   assert.match(many.join('\n'), /^Not compared.* t9\.token and 2 more, which --format json lists\.$/);
 });
 
