@@ -1,6 +1,7 @@
 /** Adapts the cluster formation model for the review: display rows, manual checks and the node count. */
 
-import { formationOf } from '../project/formation/formation';
+import { groupBy } from '../elixir/facts';
+import { formationOf, nodesOf } from '../project/formation/formation';
 import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
 import type { ProjectFacts } from '../project/project';
 import { backtickedName } from '../text/markdown';
@@ -81,7 +82,7 @@ export function topologiesOf({ project, spotOf }: AnalysedProject): ReviewedClus
 
 /** Returns the node count of the largest deployment, or undefined if none is known to have more than one node. */
 export function replicasOf(project: ProjectFacts): ReviewedCluster['scale'] {
-  const known = formationOf(project).deployments.flatMap(({ replicas, platform }) => {
+  const known = formationOf(project).deployments.flatMap(({ replicas, platform, release }, index) => {
     if (replicas.kind !== 'known') return [];
     const { min, max } = replicas.value;
     return {
@@ -90,12 +91,20 @@ export function replicasOf(project: ProjectFacts): ReviewedCluster['scale'] {
       most: max ?? min,
       isOpen: max === undefined,
       isCompose: platform.kind === 'known' && platform.value === 'compose',
+      // Kubernetes workloads that run one release in one environment, such as `web` and `worker`, are one cluster.
+      cluster:
+        platform.kind === 'known' && platform.value === 'kubernetes' ? `${nodesOf(project)[index]?.environment} ${release}` : `${index}`,
     };
   });
-  const [largest] = known.filter(({ most }) => most > 1).sort((a, b) => b.most - a.most);
+  const clusters = [...groupBy(known, ({ cluster }) => cluster).values()].flatMap((all) => {
+    const workloads = [...new Map(all.map((one) => [`${one.path} ${one.line}`, one])).values()].sort((a, b) => b.most - a.most);
+    const sumOf = (key: 'least' | 'most'): number => workloads.reduce((sum, one) => sum + one[key], 0);
+    return workloads.slice(0, 1).map((main) => ({ ...main, least: sumOf('least'), most: sumOf('most') }));
+  });
+  const [largest] = clusters.filter(({ most }) => most > 1).sort((a, b) => b.most - a.most);
   if (!largest) return undefined;
-  const { isCompose, ...scale } = largest;
-  const hasOthers = known.some((other) => !other.isCompose && (other.path !== scale.path || other.line !== scale.line));
+  const { isCompose, cluster: _, ...scale } = largest;
+  const hasOthers = clusters.some((other) => !other.isCompose && (other.path !== scale.path || other.line !== scale.line));
   const where = isCompose ? 'in Docker Compose' : hasOthers ? 'in the largest deployment' : undefined;
   return { ...scale, ...(where && { where }) };
 }

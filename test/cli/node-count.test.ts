@@ -24,8 +24,8 @@ async function decide(cwd: string, flags: string) {
 test('the manifests give the number, unless they leave it open', async (t) => {
   const cases: readonly (readonly [Readonly<Record<string, string>>, number | undefined])[] = [
     [{ 'k8s/app.yaml': workload('shop', 8) }, 8],
-    // As in the review, the largest deployment counts.
-    [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/worker.yaml': workload('shop-worker', 4) }, 4],
+    [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/worker.yaml': workload('shop-worker', 2) }, 5],
+    // As in the review, the largest environment counts.
     [{ 'k8s/prod/app.yaml': workload('shop', 4), 'k8s/staging/app.yaml': workload('shop', 6) }, 6],
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': autoscaler }, 12],
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': keda('maxReplicaCount: 12') }, 12],
