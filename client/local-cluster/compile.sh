@@ -9,6 +9,7 @@ compile() {
   cd "$NETSPLIT_PROJECT" || return 1
   command -v mix >/dev/null || return 127
   export MIX_ENV=dev
+  echo '[netsplit] Compiling with MIX_ENV=dev.'
   # A project that has its packages needs no network, and keeps its mix.lock.
   if mix deps.loadpaths --no-compile </dev/null >/dev/null 2>&1; then
     mix compile

@@ -115,13 +115,16 @@ defmodule Netsplit.LocalNode do
         say("#{peer} left. If it has stopped, run Start a Local Cluster to bring it back.")
 
       :all_started ->
-        if missing(nodes) != [], do: Process.send_after(self(), :connect, @discovery_ms)
+        if missing(nodes) != [] do
+          say("Waiting #{div(@discovery_ms, 1000)} seconds for the nodes to find each other…")
+          Process.send_after(self(), :connect, @discovery_ms)
+        end
 
       :connect ->
         Enum.each(missing(nodes), &connect/1)
 
       :connected when not explained? ->
-        say("Netsplit connected #{node()} to its peers. This does not test your discovery.")
+        say("Netsplit connected this node itself. This does not test your discovery.")
 
       :await ->
         await(nodes)

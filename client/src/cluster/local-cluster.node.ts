@@ -60,7 +60,7 @@ export function createLocalCluster({ extensionUri }: ExtensionContext): (folder:
       const message = `An earlier local cluster still runs ${joinWithAnd(unseen.map(nodeOf))}.`;
       if (await window.showWarningMessage(message, 'Stop and Start Again')) await run(root, unseen);
     } else if (running.length === names.length) {
-      const message = 'All three nodes run, with the code that they started with. A restart of all loses what is only in memory.';
+      const message = 'All three nodes are running. A restart loads new code, packages and settings, and loses what is only in memory.';
       if (await window.showInformationMessage(message, 'Restart All')) await run(root, names);
     } else await run(root, []);
   }
@@ -72,7 +72,7 @@ export function createLocalCluster({ extensionUri }: ExtensionContext): (folder:
     try {
       const running = await runningNames();
       const missing = names.filter((name) => replaced.includes(name) || !running.includes(name));
-      const title = `Starting ${joinWithAnd(missing)} with the development configuration, which may reach real services`;
+      const title = `Starting ${missing.length === 1 ? 'node' : 'nodes'} ${joinWithAnd(missing)} with the development configuration, which may reach real services`;
       await window.withProgress({ location: ProgressLocation.Notification, title, cancellable: true }, async (_progress, token) => {
         const variables = await compile(root, path.join(scripts, 'compile.sh'), token);
         await stop(root, replaced);
