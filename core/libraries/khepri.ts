@@ -20,7 +20,7 @@ export const functions: LibraryFunctionTable = [
   [':khepri', 'writes store', 'put create update delete'],
 ];
 
-export const packages: Packages = { khepri: { cluster: true, version: '0.18.0', requirement: '~> 0.17', recoversInMs: 30_000 } };
+export const packages: Packages = { khepri: { cluster: true, version: '0.18.0', requirement: '~> 0.17', otp: '26', recoversInMs: 30_000 } };
 
 export const hovers: readonly Hover[] = [
   hoverOf(

@@ -20,6 +20,8 @@ export interface Package {
   /** `version` is the release that the library file describes. `requirement` is the range for generated code; `==` pins it. */
   readonly version?: string;
   readonly requirement?: string;
+  /** The oldest OTP that the newest release within `requirement` supports. */
+  readonly otp?: string;
   /** `exports.tsv` covers every function of the releases from this one up to `version`. If absent, only the listed versions are known. */
   readonly exportsSince?: string;
   /** `discovery` is set if the package finds other nodes. `transport` is its display name if it replaces distributed Erlang. */

@@ -29,7 +29,9 @@ export const functions: LibraryFunctionTable = [
 
 // 2.16.0 was the last version for OTP 25.
 // Before 2.4.6, a new leader can answer a consistent query with stale data (rabbitmq/ra cc797663).
-export const packages: Packages = { ra: { cluster: true, version: '3.1.10', requirement: '>= 2.4.6 and < 4.0.0', recoversInMs: 30_000 } };
+export const packages: Packages = {
+  ra: { cluster: true, version: '3.1.10', requirement: '>= 2.4.6 and < 4.0.0', otp: '26', recoversInMs: 30_000 },
+};
 
 export const hovers: readonly Hover[] = [
   hoverOf(

@@ -61,6 +61,8 @@ export interface ImageContents extends FilePlace {
 export interface ElixirPin {
   readonly path: string;
   readonly version: string;
+  /** Set if the version is that of Erlang/OTP. */
+  readonly isOtp?: true;
 }
 
 export interface FilePlace {
@@ -159,6 +161,8 @@ export interface Discovery {
   readonly unset?: readonly (readonly [variable: string, option: 'query' | 'basename' | 'namespace' | 'hosts'])[];
   /** Whether the files show that it runs on this node. */
   readonly runs?: boolean;
+  /** Whether it is a topology, and no code starts `Cluster.Supervisor`. */
+  readonly isUnstarted?: boolean;
   /** Whether the files show that its lookup returns this deployment's nodes, and that it dials the names which they have. */
   readonly findsPeers?: boolean;
 }
@@ -187,7 +191,16 @@ export interface ReleaseContainer extends FilePlace {
   readonly hasUnknownVolumes: boolean;
   readonly isCloudFormation: boolean;
   readonly pod: ReleasePod | undefined;
-  readonly service: { readonly networks: readonly string[]; readonly listsVariables: boolean } | undefined;
+  readonly service: ReleaseService | undefined;
+  /** Fly.io's `internal_port`, if the file has only one for HTTP. */
+  readonly port?: string | undefined;
+}
+
+export interface ReleaseService {
+  readonly networks: readonly string[];
+  readonly listsVariables: boolean;
+  /** The keys whose values come from a YAML anchor. A key that is written in the service replaces such a value whole. */
+  readonly inherited?: readonly string[];
 }
 
 /** How a deploy replaces the nodes, in the platform's own words. A value that a template supplies is `?`. */
@@ -209,6 +222,8 @@ export interface ReleasePod {
   readonly serviceName: string | undefined;
   /** Whether `podManagementPolicy` is `Parallel`. */
   readonly isParallel: boolean;
+  /** Whether a chart's value or an overlay supplies `replicas`. */
+  readonly hasSuppliedReplicas?: boolean;
   readonly labels: Readonly<Record<string, string>> | undefined;
   /** The variable that passes each field of the pod, such as `status.podIP`. */
   readonly fields: Readonly<Record<string, string>>;

@@ -13,13 +13,13 @@ const oldestTested = '1.14';
 /** The pin of the buildpack for Heroku and Gigalixir, which doctor does not read. */
 export async function buildpackPins(root: string, read: MixProjectReader['read']): Promise<readonly ElixirPin[]> {
   const path = `${root}elixir_buildpack.config`;
-  const version = /^\uFEFF?elixir_version=["']?v?(\d+\.[\d.]+)/m.exec((await read(path)) ?? '')?.[1];
-  return version ? [{ path, version }] : [];
+  const pins = ((await read(path)) ?? '').matchAll(/^\uFEFF?(elixir|erlang)_version=["']?v?(\d+\.[\d.]+)/gm);
+  return [...pins].map(([, tool, version = '']) => ({ path, version, ...(tool === 'erlang' && { isOtp: true as const }) }));
 }
 
 /** Refuses the files if a pinned Elixir cannot run them, and adds a note if they were not tested on it. */
 export function withElixirChecked(code: GeneratedCode, pins: readonly ElixirPin[] = []): GeneratedCode {
-  const olderThan = (least: string) => pins.filter(({ version }) => compareVersions(version, least) < 0);
+  const olderThan = (least: string) => pins.filter(({ version, isOtp }) => !isOtp && compareVersions(version, least) < 0);
   const places = new Set(olderThan(oldestTested).map(({ path, version }) => `${backtickedName(path)} pins Elixir ${version}`));
   if (places.size === 0 || code.files.length === 0) return code;
   const pinned = joinWithAnd([...places]);

@@ -12,7 +12,11 @@ export function withOutlook<Code extends Pick<GeneratedCode, 'notes' | 'requirem
 ): Code {
   const [check, doctor] = inEditor ? ['the command “Netsplit: Check All Files”', 'doctor'] : ['`netsplit check`', '`netsplit doctor`'];
   if (!outlook) return { ...code, notes: [...code.notes, `The project could not be checked with this change. Run ${check} afterwards.`] };
-  const { findings, obstacles, becomesCluster } = outlook;
+  const { becomesCluster } = outlook;
+  // The list already says how to name the nodes.
+  const { place } = code.requirements?.find(({ id, status }) => id === 'stable-name' && status === 'not-met') ?? {};
+  const findings = outlook.findings.filter((text) => !(text.startsWith(`\`${place?.path}:${place?.line}\``) && /node name/i.test(text)));
+  const obstacles = outlook.obstacles.filter(({ text }) => !(place && text.includes('Node name mismatch')));
   const notes = [
     ...obstacles
       .filter(({ text, isNew }) => isNew && !code.requirements?.some(({ reason }) => text.includes(reason)))

@@ -2,7 +2,9 @@
 
 import { packageOf } from '../../core/libraries/functions';
 import { compareVersions } from '../../core/libraries/versions';
+import { backtickedName } from '../../core/text/markdown';
 import { applyEdits } from '../../core/text/positions';
+import { joinWithAnd } from '../../core/text/words';
 import type { Draft } from './draft';
 import { dependenciesEdit, dependencyText, mixDependenciesIn } from './mix-file';
 import type { GeneratedCode, ProjectFacts } from './types';
@@ -29,6 +31,7 @@ export function addPackages(
   const missing = wanted
     .filter(({ name }) => ![name, parentPackageOf[name] ?? name].some((one) => project.dependencies.includes(one)))
     .map((one) => keepingLockedVersion(one, project.locked?.[one.name]));
+  for (const one of wanted) draft.note('packages', ...otpNotes(one, project));
   for (const one of wanted) checkVersion(draft, one, project.locked?.[one.name]);
   const mix = draft.read('mix.exs');
   if (mix === undefined || missing.length === 0) return missing;
@@ -37,6 +40,20 @@ export function addPackages(
   const byHand = `Add ${missing.map((one) => `\`${dependencyText(one)}\``).join(', ')} to \`deps\` in mix.exs, and run \`mix deps.get\`.`;
   draft.note('packages', edit ? 'Run `mix deps.get`.' : byHand);
   return missing;
+}
+
+/** The step for a project whose OTP is too old for the release that Mix would fetch. */
+function otpNotes({ name, requirement }: Dependency, { elixirPins = [], locked }: ProjectFacts): readonly string[] {
+  const [least, kept] = [packageOf(name)?.otp, locked?.[name]];
+  if (!least || kept === '' || (kept && compareVersions(kept, lowestOf(requirement)) >= 0)) return [];
+  const old = elixirPins.filter(({ isOtp, version }) => isOtp && compareVersions(version, least) < 0);
+  const pins = joinWithAnd([...new Set(old.map(({ path, version }) => `${backtickedName(path)} pins OTP ${version}`))]);
+  return old.length > 0 ? [`Move to OTP ${least} or later first. ${pins}, on which the newest ${name} does not compile.`] : [];
+}
+
+function lowestOf(requirement: string): string {
+  const bounds = [...requirement.matchAll(/(?:~>|>=)\s*([\d.]+)/g)].map(([, version = '0']) => version);
+  return bounds.sort(compareVersions).at(-1) ?? '0';
 }
 
 const pinnedVersionOf = (requirement: string): string | undefined => /^(?:==\s*)?(\d\S*)$/.exec(requirement)?.[1];
@@ -69,8 +86,7 @@ function checkVersion(draft: Draft, { name, requirement }: Dependency, locked: s
       draft.note('packages', ...pinNotes({ name, requirement }, locked, listed?.requirement?.text));
     return;
   }
-  const bounds = [...requirement.matchAll(/(?:~>|>=)\s*([\d.]+)/g)].map(([, version = '0']) => version);
-  const lowest = bounds.sort(compareVersions).at(-1) ?? '0';
+  const lowest = lowestOf(requirement);
   const allowed = listed?.requirement;
   const isTooOld = locked ? compareVersions(locked, lowest) < 0 : allowed !== undefined && allowsOnlyOlderThan(allowed.text, lowest);
   if (!isTooOld) return;

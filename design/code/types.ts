@@ -15,7 +15,7 @@ export interface GeneratedCode {
   /** Child specs that the supervision tree must start, in this order. */
   readonly children?: readonly string[];
   /** Explains why there are no files. */
-  readonly none?: string;
+  readonly none?: string | undefined;
   /** Set if `files` is empty only because the project already has everything, or because it is an umbrella root. */
   readonly exists?: true;
   /** The packages that the files need and that the project does not list. */

@@ -26,7 +26,8 @@ export function answerMarkdown(report: Report): string {
 /** What precedes the files where the code is written: the decision and its cost. Without code, the summary's steps are all that there is. */
 export function briefMarkdown(report: Report): string {
   const { decision, selected, code } = report;
-  if (code.files.length === 0 && !code.exists) return answerMarkdown(report);
+  // The list of the files says why there are none.
+  if (code.files.length === 0 && !code.exists) return answerMarkdown({ ...report, code: { ...code, none: undefined } });
   const warning = decision.chosen?.ruledOut || decision.nothingFits ? [`**Score**: ${scoreLine(selected)}`, ''] : [];
   return joinLines([
     decisionLine(report),

@@ -68,7 +68,8 @@ store needs its members and its directory on every platform. FLAME runners start
 to guard with \`FLAME.Parent.get()\`.
 
 The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.11,
-or if the code needs a new \`config/runtime.exs\` under Distillery.
+or if the code needs a new \`config/runtime.exs\` under Distillery. If one of those files pins an OTP before 26, the first
+step for \`:ra\` and Khepri is to upgrade it.
 
 Before it previews or writes a change, it checks the project as it would be afterwards, and lists new errors and
 warnings. It writes no cookie to a file.

@@ -503,7 +503,7 @@ test('advice covers the autoscaler, and the Machines that a mount replaces', asy
   assert.deepEqual(exampleOf('stable-name'), { spec: { scaleTargetRef: { kind: 'StatefulSet' } } });
   assert.deepEqual(exampleOf('members-keep-running'), { spec: { minReplicaCount: 3, maxReplicaCount: 3 } });
   const adviceWith = async (toml: string) => (await codeIn(t, { ...base, 'fly.toml': toml }, 'ra')).result('member-list').advice ?? '';
-  assert.match(await adviceWith('app = "shop"\n'), /replaces the Machines.*Deploy first.*then set it/);
+  assert.match(await adviceWith('app = "shop"\n'), /replaces the Machines.*deploy the rest of this list.*then set it/);
   assert.doesNotMatch(await adviceWith(flyToml), /replaces/);
 });
 
@@ -542,7 +542,7 @@ test('an example has the form of the user’s environment, and the names of a Co
   const mapped = await codeIn(t, edited(files, [['- PORT=1', 'PORT: 1']]), 'libcluster');
   assert.match(mapped.result('shared-cookie').examples?.[0]?.text ?? '', /environment:\n +RELEASE_COOKIE: /);
   const lone = await codeIn(t, edited({ ...base, ...replicas }, [['deploy: {replicas: 3}', '']]), 'libcluster');
-  assert.deepEqual([lone.paths.includes(script), lone.requirements?.map(({ status }) => status)], [false, ['unknown', 'unknown']]);
+  assert.deepEqual([lone.paths.includes(script), lone.requirements?.map(({ status }) => status)], [false, ['not-met', 'unknown']]);
 });
 
 test('no file is written that takes a used name, or that the release does not read', async (t) => {
@@ -675,4 +675,100 @@ test('a workload counts if discovery selects its pods, and a step names a file t
   );
   assert.equal(untied.result('never-all-stopped').status, 'unknown');
   assert.deepEqual(untied.unusedPaths, ['config/deploy.yml', 'k8s/app.yaml']);
+});
+
+test('the first step is to leave an OTP that the fetched release does not support', async (t) => {
+  const firstStep = async (files: Files, option: OptionId = 'ra') => stepsOf(await codeIn(t, { ...base, ...files }, option))[0] ?? '';
+  const old = edited(base, [['FROM elixir', 'FROM hexpm/elixir:1.14.0-erlang-24.0.1-debian-bullseye']]);
+  assert.match(await firstStep(old), /^Move to OTP 26 .*`Dockerfile` pins OTP 24\.0\.1.* ra /);
+  assert.match(await firstStep({ '.tool-versions': 'erlang 25.3\n' }, 'khepri'), /^Move to OTP 26 .* khepri /);
+  assert.match(await firstStep({ 'elixir_buildpack.config': 'erlang_version=25.3\n' }), /^Move to OTP 26 /);
+  assert.doesNotMatch(await firstStep({ '.tool-versions': 'erlang 26.0\n' }), /OTP/);
+  assert.doesNotMatch(await firstStep(old, 'delta-crdt'), /OTP/);
+  const lock = '%{\n  "ra": {:hex, :ra, "2.6.3", "0", [:rebar3], [], "hexpm", "0"},\n}\n';
+  assert.doesNotMatch(await firstStep({ ...old, 'mix.lock': lock }), /OTP/);
+});
+
+const twoServices = `x-app: &app
+  build: .
+  environment:
+    - RELEASE_COOKIE=abc
+services:
+  a:
+    <<: *app
+    hostname: a
+    volumes: ["./a:/a"]
+  b:
+    <<: *app
+    hostname: b
+`;
+
+test('a Compose example keeps what a service inherits, and has hosts that exist and suit long names', async (t) => {
+  const { result } = await codeIn(t, { ...base, 'compose.yaml': twoServices, [script]: named('shop@$(hostname -i)') }, 'ra');
+  const textOf = (id: RequirementId) => result(id).examples?.[0]?.text ?? '';
+  assert.match(textOf('own-disk'), /environment: # Repeat the entries that the service inherits.*\n.*\n +volumes:\n/);
+  assert.match(textOf('member-list'), /=shop@a\.internal,shop@b\.internal,shop@a-3\.internal\n/);
+  assert.match(result('member-list').advice ?? '', /Add a service with the `hostname` `a-3\.internal`\.$/);
+  assert.deepEqual(parse(textOf('stable-name')), { services: { a: { hostname: 'a.internal' } } });
+});
+
+test('a listed host that may be the node’s is no contradiction, but a topology that nothing starts is', async (t) => {
+  const resultOf = async (host: string, edits: readonly Edit[]) => {
+    const config = configOf(`config :libcluster, topologies: [a: [strategy: Cluster.Strategy.Epmd, config: [hosts: [:"shop@${host}"]]]]`);
+    const files = { ...edited(base, edits), ...config, 'compose.yaml': twoServices, [script]: named('shop@$(hostname -i)') };
+    return (await codeIn(t, files, 'delta-crdt')).result('nodes-connect');
+  };
+  assert.equal((await resultOf('#{Shop.peer()}', withLibcluster)).status, 'unknown');
+  assert.equal((await resultOf('10.0.0.2', withLibcluster)).status, 'unknown');
+  assert.equal((await resultOf('b.internal', withLibcluster)).status, 'not-met');
+  const { status, reason } = await resultOf('#{Shop.peer()}', withLibcluster.slice(0, 1));
+  assert.deepEqual([status, reason.startsWith('No code starts `Cluster.Supervisor`')], ['not-met', true]);
+});
+
+test('no example overwrites the count that a chart supplies', async (t) => {
+  const resultOf = async (count: string) => {
+    const chart = {
+      'chart/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n',
+      'chart/values.yaml': 'replicaCount: 1\n',
+      'chart/templates/app.yaml': workload('Deployment', '', '').replace('replicas: 3', `replicas: ${count}`),
+    };
+    return (await codeIn(t, { ...base, ...chart }, 'delta-crdt')).result('never-all-stopped');
+  };
+  const { examples, advice = '' } = await resultOf('{{ .Values.replicaCount }}');
+  assert.deepEqual(examples, []);
+  assert.match(advice, /supplies `replicas`.*local to a node then splits/);
+  assert.match((await resultOf('1')).examples?.[0]?.text ?? '', /replicas: 2/);
+});
+
+const namedAfterImage = {
+  'fly.toml': 'app = "shop"\n[[services]]\n  internal_port = 4000\n',
+  [script]: `export ERL_AFLAGS="-proto_dist inet6_tcp"\n${named(`shop-\${FLY_IMAGE_REF##*-}@$FLY_PRIVATE_IP`)}`,
+};
+const withDnsCluster: Edit[] = [
+  ['    []', '    [{:dns_cluster, "~> 0.1"}]'],
+  ['children = []', 'children = [{DNSCluster, query: "shop.internal"}]'],
+];
+
+test('on Fly.io, the port and the path are those of the files, and `DNSCluster` follows a new name', async (t) => {
+  const files = edited({ ...base, ...namedAfterImage }, [...withDnsCluster, ['["/app/bin/shop", "start"]', '/app/entry start']]);
+  const { result, probe = '' } = await codeIn(t, files, 'delta-crdt');
+  assert.match(result('time-to-sync').examples?.[0]?.text ?? '', /port = 4000\n/);
+  assert.match(probe, /"\/PATH\/TO\/bin\/shop rpc/);
+  assert.equal(result('old-meets-new').advice, 'Use a fixed name before the `@`.');
+});
+
+test('the terminal says a fault or a refusal once', async (t) => {
+  const outputIn = async (files: Files) => {
+    const args = 'decide --kind inventory --option ra --code . --apply'.split(' ');
+    const { stdout, stderr } = await netsplit(args, { cwd: directory(t, files) });
+    return stdout + stderr;
+  };
+  const unused = configOf(
+    'config :libcluster, topologies: [a: [strategy: Cluster.Strategy.DNSPoll, config: [query: "shop.internal", node_basename: "shop"]]]',
+  );
+  const output = await outputIn(edited({ ...base, ...namedAfterImage, ...unused }, withDnsCluster));
+  assert.match(output, /Remove your unused[\s\S]*Not met: Each member keeps its node name/);
+  assert.doesNotMatch(output, /Unstable node name|Node name mismatch/);
+  const refusal = await outputIn(edited(base, [['    []', '    [{:distillery, "~> 2.1"}]']]));
+  assert.equal(refusal.match(/Distillery builds this release/g)?.length, 1);
 });

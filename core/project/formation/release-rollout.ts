@@ -54,6 +54,12 @@ export function idleStopOf(project: ProjectFacts, container: Container): Place |
   return stop && { path: container.place.path, range: stop.range };
 }
 
+export function flyPortOf(project: ProjectFacts, container: Container): string | undefined {
+  const portsOf = (table: string) => flySettingsOf(project, container).filter(({ path }) => path === `${table}.internal_port`);
+  const [port, another] = portsOf('http_service').length > 0 ? portsOf('http_service') : portsOf('services');
+  return another ? undefined : /^\d+$/.exec(port?.value ?? '')?.[0];
+}
+
 const mountsOf = ({ service }: Container) =>
   itemsAt(service, 'volumes').flatMap((volume) => {
     const [source, target, mode = ''] = textAt(volume)?.split(':') ?? ['source', 'target', 'read_only'].map((key) => textAt(volume, key));

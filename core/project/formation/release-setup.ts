@@ -19,6 +19,7 @@ import { commandFlagsVariable } from '../platforms/shell';
 import { displayText, literalOf, type SymbolicText, unknownPartsIn, withDefaults } from '../platforms/values';
 import { type Pod, resolvePath, variablesIn } from '../platforms/workload';
 import type { ProjectFacts } from '../project';
+import { startsNoTopology } from '../topologies';
 import { isDevelopmentService, isForDevelopment } from './deployed-nodes';
 import { formationOf, nodesOf, projectDiscoverySites } from './formation';
 import { imageContentsOf } from './image-contents';
@@ -29,7 +30,7 @@ import type { HostKind } from './model';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
 import { runsOneOffCommand } from './problem';
 import { findsPeers, identityOf, imageInNameOf, isShownToRun, unsetVariablesOf } from './release-evidence';
-import { hasUnknownVolumes, idleStopOf, ownVolumesOf, rolloutOf } from './release-rollout';
+import { flyPortOf, hasUnknownVolumes, idleStopOf, ownVolumesOf, rolloutOf } from './release-rollout';
 
 const hostForms: Partial<Record<HostKind, HostForm>> = {
   ipv4: 'address',
@@ -88,12 +89,20 @@ function cookieSourceOf(node: Node, peers: readonly Node[], startedBy: ReleaseNo
 }
 
 function elixirPinsOf(project: ProjectFacts, nodes: readonly Node[]): readonly ElixirPin[] {
-  const tool = readToolVersions(project.textOf('.tool-versions') ?? '').get('elixir');
-  const ofImages = nodes.flatMap(
-    ({ image }) => image?.facts.versions.flatMap(({ elixir }) => (elixir ? { path: image.path, version: elixir } : [])) ?? [],
-  );
-  return tool ? [...ofImages, { path: '.tool-versions', version: tool.version }] : ofImages;
+  const tools = readToolVersions(project.textOf('.tool-versions') ?? '');
+  const pinsOf = (path: string, elixir: string | undefined, otp: string | undefined): readonly ElixirPin[] => [
+    ...(elixir ? [{ path, version: elixir }] : []),
+    ...(otp ? [{ path, version: otp, isOtp: true as const }] : []),
+  ];
+  return [
+    ...nodes.flatMap(({ image }) => image?.facts.versions.flatMap(({ elixir, otp }) => pinsOf(image.path, elixir, otp)) ?? []),
+    ...pinsOf('.tool-versions', tools.get('elixir')?.version, tools.get('erlang')?.version),
+  ];
 }
+
+/** An anchor is defined before its use. */
+const inheritedKeysOf = (service: DocumentNode, { path, range }: Place): readonly string[] =>
+  entriesAt(service).flatMap(([key, { place }]) => (place.path === path && place.range.start < range.start ? key : []));
 
 /** `relative` converts a path of the project to one from the wizard's folder. */
 export function releaseSetupOf(project: ProjectFacts, relative: (path: string) => string): ReleaseSetup {
@@ -188,6 +197,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       hosts: dialer.hosts,
       unset: unsetVariablesOf(project, node, dialer),
       runs: isShownToRun(project, node, dialer),
+      isUnstarted: Boolean(site.topology) && startsNoTopology(project),
       findsPeers: findsPeers(node, dialer),
       basename: plainValue(basename),
       service: /^[a-z\d-]+(?=$|\..*\bsvc\b)/.exec(displayText(withDefaults(option('kubernetes_service_name') ?? query ?? [])))?.[0],
@@ -228,7 +238,9 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       service: service && {
         networks: nodeAtPath(service, 'network_mode') ? [] : networks.length > 0 ? networks : ['default'],
         listsVariables: nodeAtPath(service, 'environment')?.items !== undefined,
+        inherited: inheritedKeysOf(service, place),
       },
+      port: flyPortOf(project, container),
     };
   }
 
@@ -253,12 +265,14 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       textAt(item, 'valueFrom', 'fieldRef', 'fieldPath'),
       plain(name),
     ]);
+    const replicas = nodeAtPath(workload, 'spec', 'replicas');
     return {
       kind: kindOfResource(workload),
       container: plain(textAt(container, 'name')),
       namespace: writtenIn(place, nodeAtPath(workload, 'metadata', 'namespace')),
       serviceName,
       isParallel: textAt(workload, 'spec', 'podManagementPolicy') === 'Parallel',
+      hasSuppliedReplicas: replicas !== undefined && writtenIn(place, replicas) === undefined,
       labels: selector.length > 0 && selector.flat().every(Boolean) ? Object.fromEntries(selector) : undefined,
       fields: Object.fromEntries(fields.filter((entry) => entry.every(Boolean))),
       headless: headless && {

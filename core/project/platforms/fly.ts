@@ -18,7 +18,7 @@ interface Entry {
 
 const machineCountKeys = /^(?:http_service|services)\.min_machines_running$/;
 
-const scalarKeys = /(?:kill_timeout|auto_stop_machines|max_unavailable)$/;
+const scalarKeys = /(?:kill_timeout|auto_stop_machines|max_unavailable|internal_port)$/;
 
 export interface FlyFacts extends DeploymentFacts {
   /** All string values with their dotted paths, plus those of `scalarKeys` as strings. The path of an array item ends in `[]`. */

@@ -21,7 +21,7 @@ export function onNode(subject: Subject, command: string): string {
 
 /** Runs Elixir code on a running node. `quoted` is that code as a word of the shell. */
 export function rpcOf({ node, needs, platform }: Subject, quoted: string): string {
-  const release = node.executable ?? `${platform === 'fly' ? '/app/' : ''}bin/${node.release ?? needs.app}`;
+  const release = node.executable ?? `${node.container || platform === 'fly' ? '/PATH/TO/' : ''}bin/${node.release ?? needs.app}`;
   return `${node.startedBy === 'mix' ? 'elixir --name probe@127.0.0.1 --cookie COOKIE --rpc-eval NODE' : `${release} rpc`} ${quoted}`;
 }
 

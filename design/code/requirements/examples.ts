@@ -1,6 +1,6 @@
 /** Lines that meet a requirement, in the syntax of the node's platform. */
 import type { FilePlace } from '../../../core/libraries/release-setup';
-import { capitalize } from '../../../core/text/words';
+import { capitalize, joinWithAnd } from '../../../core/text/words';
 import { block, firstAddress, lines } from '../deployment/layout';
 import { indented } from '../source';
 import type { Example, Subject } from './types';
@@ -21,8 +21,11 @@ export function podTemplate({ node }: Subject, container: string, ofPod: string 
   );
 }
 
-export const inService = ({ node }: Subject, ...parts: readonly (string | false)[]): string =>
-  block('services', block(node.container?.name ?? 'SERVICE', ...parts));
+export function inService({ node: { container } }: Subject, ...parts: readonly (string | false)[]): string {
+  const warned = (line: string, key: string) =>
+    container?.service?.inherited?.includes(key) ? `${line} # Repeat the entries that the service inherits, or this replaces them.` : line;
+  return block('services', block(container?.name ?? 'SERVICE', ...parts.map((part) => (part || '').replace(/^(\w+):$/gm, warned))));
+}
 
 /** A list of an ECS container's definition, as JSON, which a YAML file accepts too. */
 export function ecsList({ container }: Subject['node'], list: string, valueKey: string, variables: Variables): string {
@@ -66,8 +69,8 @@ export function headlessServiceOf({ node: { container, discovery }, needs }: Sub
 }
 
 /** Erlang rejects a long name whose host has no dot. */
-const composeHostOf = ({ node }: Subject, service: string): string =>
-  node.distribution?.mode === 'long' ? `${service}.internal` : service;
+const composeHostOf = ({ node }: Subject, host: string): string =>
+  node.distribution?.mode === 'long' && !host.includes('.') ? `${host}.internal` : host;
 
 /** The names that the nodes have once each has a stable one. */
 export function stableNamesOf(subject: Subject): string {
@@ -79,10 +82,17 @@ export function stableNamesOf(subject: Subject): string {
     const hosts: Partial<Record<NonNullable<Subject['platform']>, string>> = {
       kubernetes: `${name}-${index}.${headlessServiceOf(subject)}.${pod?.namespace ?? 'NAMESPACE'}.svc.cluster.local`,
       fly: `ID${index + 1}.vm.${name}.internal`,
-      compose: peer?.container?.hostname ?? composeHostOf(subject, peer?.container?.name ?? `${name}-${index + 1}`),
+      compose: composeHostOf(subject, peer?.container?.hostname ?? peer?.container?.name ?? `${name}-${index + 1}`),
     };
     return `${needs.basename}@${hosts[platform ?? 'hosts'] ?? `host${index + 1}${node.name?.host === 'short' ? '' : '.example.com'}`}`;
   }).join();
+}
+
+/** The step for those of these names that no Compose service has yet. */
+export function newServicesOf(subject: Subject): string | false {
+  const names = subject.platform === 'compose' ? stableNamesOf(subject).split(',').slice(subject.peers.length) : [];
+  const hosts = joinWithAnd(names.map((name) => `\`${name.split('@')[1]}\``));
+  return names.length > 0 && `Add a service with the \`hostname\` ${hosts}${names.length > 1 ? ', one for each' : ''}.`;
 }
 
 export const withDiscovery = 'Change discovery in the same deploy, so that it dials the new names.';
@@ -99,8 +109,9 @@ export function nameExamples(subject: Subject, form: 'address' | 'stable'): read
   const isInCompose = platform === 'compose' && form === 'stable';
   const onFly = form === 'address' ? `\${FLY_PRIVATE_IP}` : `\${FLY_MACHINE_ID}.vm.\${FLY_APP_NAME}.internal`;
   const host = platform === 'fly' ? onFly : form === 'address' ? firstAddress : isInCompose ? '$(hostname)' : '$(hostname -f)';
-  const hostname = container?.hostname ?? composeHostOf(subject, container?.name ?? 'SERVICE');
-  const ofService = isInCompose && !container?.hostname ? [inManifest(subject, inService(subject, `hostname: ${hostname}`))] : [];
+  const hostname = composeHostOf(subject, container?.hostname ?? container?.name ?? 'SERVICE');
+  const ofService =
+    isInCompose && hostname !== container?.hostname ? [inManifest(subject, inService(subject, `hostname: ${hostname}`))] : [];
   if (identity.base === 'fixed' && identity.text?.endsWith(isInCompose ? '@<container id>' : '@<FQDN>') && form === 'stable')
     return ofService;
   const name = `${needs.basename}@${host}`;

@@ -5,6 +5,8 @@ import { evaluating } from './commands';
 import { inManifest } from './examples';
 import type { Fault, Requirement, Subject } from './types';
 
+const splitting = 'If you run one node today, other state that is local to it then splits.';
+
 export const neverAllStopped = keepsRunning('The platform never stops all nodes.', () => 2, 'one stop can lose all the data');
 
 export const membersKeepRunning: Requirement = {
@@ -25,6 +27,7 @@ function keepsRunning(text: string, leastOf: (subject: Subject) => number, conse
       return {
         action: `Keep at least ${countWithNoun(least, 'node')} running, also when idle.`,
         reason: `With fewer, ${consequence}.`,
+        advice: splitting,
         check: evaluating(subject, 'length(Node.list()) + 1', `It must print at least ${least}, also when idle.`),
       };
     },
@@ -49,7 +52,7 @@ function tooFew(subject: Subject, least: number, consequence: string): Fault | u
     return {
       place,
       reason: `The autoscaler may run fewer than ${least} pods, so ${consequence}.`,
-      advice: isKeda && 'Remove any `idleReplicaCount`.',
+      advice: `${isKeda ? 'Remove any `idleReplicaCount`. ' : ''}${splitting}`,
       examples: [{ path: place.path, text: block('spec', `${min}: ${least}`, maxReplicas < least && `${max}: ${least}`) }],
     };
   if (isOpen) return undefined;
@@ -57,7 +60,13 @@ function tooFew(subject: Subject, least: number, consequence: string): Fault | u
   return {
     place: container,
     reason: `${few}, so ${consequence}.`,
-    advice: !pod && 'Run each as a service with its own node name, hostname and host ports. Discovery must find them all.',
-    examples: pod ? [inManifest(subject, block('spec', `replicas: ${least}`))] : [],
+    advice: [
+      !pod && 'Run each as a service with its own node name, hostname and host ports. Discovery must find them all.',
+      pod?.hasSuppliedReplicas && 'Change the value or the overlay that supplies `replicas`.',
+      count < 2 && 'Other state that is local to a node then splits.',
+    ]
+      .filter(Boolean)
+      .join(' '),
+    examples: pod && !pod.hasSuppliedReplicas ? [inManifest(subject, block('spec', `replicas: ${least}`))] : [],
   };
 }

@@ -5,9 +5,11 @@ import type { Subject } from './types';
 /** Whether the list has a name that no node of this deployment gets. False if the files do not show their names. */
 export function listsOtherNodes(list: readonly string[], { node, peers }: Subject): boolean {
   const { identity, container } = node;
-  if (list.length === 0 || !container) return false;
+  if (list.length === 0 || !container || list.some((name) => /[#$]|<(?!namespace>)/.test(name))) return false;
+  // Compose can give a container a fixed address.
+  if (identity.host === 'address' && container.platform === 'compose' && list.some((name) => /@(?!127\.)[\d.]+$/.test(name))) return false;
   if (identity.host === 'address' || identity.host === 'changing' || identity.base === 'changing') return true;
-  if (identity.base !== 'fixed' || list.some((name) => /[#$]|<(?!namespace>)/.test(name))) return false;
+  if (identity.base !== 'fixed') return false;
   if (identity.host === 'pod') return listsOtherPods(list, node, peers);
   if (container.platform !== 'compose' || !peers.every((peer) => peer.identity.host === 'fixed')) return false;
   // The other nodes may run on other machines.

@@ -1,5 +1,5 @@
 import { evaluating } from './commands';
-import { stableNamesOf, variablesExample } from './examples';
+import { newServicesOf, stableNamesOf, variablesExample } from './examples';
 import { listsOtherNodes } from './listed-nodes';
 import type { Requirement, Subject } from './types';
 import { isIntroduced, isMissing, isSupplied } from './variables';
@@ -26,8 +26,9 @@ export const memberList: Requirement = {
       action: `${isSupplied(subject, variable) ? `Check that \`${variable}\` has` : `Set \`${variable}\` to`} the names of the ${needs.members} members, on every node.`,
       reason: withoutList(subject),
       advice:
-        platform === 'fly' &&
-        `${mounting}Deploy first, scale to at least ${needs.members} Machines, and then set it with the ids from \`fly machine list\`.`,
+        platform === 'fly'
+          ? `${mounting}Do this last: deploy the rest of this list, scale to at least ${needs.members} Machines, and then set it with the ids from \`fly machine list\`.`
+          : newServicesOf(subject),
       check: isSupplied(subject, variable) ? evaluating(subject, `{node(), System.get_env("${variable}")}`, expect) : undefined,
       examples: [variablesExample(subject, { [variable]: stableNamesOf(subject) })],
     };

@@ -6,6 +6,7 @@ import {
   headlessServiceOf,
   nameExamples,
   namespaceField,
+  newServicesOf,
   recreating,
   scriptExamples,
   stableNamesOf,
@@ -37,7 +38,7 @@ export const nodesConnect: Requirement = {
     const [doubt] = remarks;
     const check = evaluating(subject, 'Node.list()', 'It must list the other nodes.');
     const lack = main && lackOf(main, subject);
-    if (lack && !lack.cause) return { action: lack.action, reason: lack.reason, examples: lack.examples, check };
+    if (lack && !lack.cause) return { action: lack.action, reason: lack.reason, advice: lack.advice, examples: lack.examples, check };
     const action = 'Check that the nodes connect to each other.';
     return main && doubt
       ? { action, reason: doubt.text, check: doubt.confirm ?? check, examples: examplesFor(doubt, main, subject) }
@@ -64,7 +65,16 @@ export const nodesConnect: Requirement = {
       const action = isNew && lack && !lack.cause ? lack.action : 'Correct that, so that the nodes connect.';
       return { place: fault.place, reason: fault.text, action, advice: service?.text, examples };
     }
-    if (lack && (isNew || node.isComplete)) return { place, ...lack, need: isNew ? 'change' : undefined };
+    if (lack && isNew) return { place, ...lack, need: 'change' };
+    if (node.discovery.every(({ isUnstarted }) => isUnstarted))
+      return {
+        place,
+        reason: 'No code starts `Cluster.Supervisor`, so this topology connects no nodes.',
+        action: 'Start it in the supervision tree, with this topology.',
+        advice: lack?.action,
+        examples: lack?.examples ?? [],
+      };
+    if (lack && node.isComplete) return { place, ...lack };
     if (main.dials !== 'list' || !listsOtherNodes(main.hosts ?? [], subject)) return undefined;
     return {
       place,
@@ -80,7 +90,9 @@ export const nodesConnect: Requirement = {
 function discoveryFor(subject: Subject): { readonly main: Discovery | undefined; readonly remarks: readonly FormationRemark[] } {
   const { discovery, remarks } = subject.node;
   const decisive = decisiveOf(subject);
-  const isOfOther = ({ place }: FormationRemark) =>
+  // A list has no basename.
+  const isOfOther = ({ id, place }: FormationRemark) =>
+    (id === 'basename-differs' && decisive.every(({ dials }) => dials === 'list')) ||
     discovery.some((one) => !decisive.includes(one) && one.path === place.path && one.line === place.line);
   return {
     main: decisive.find(({ runs }) => runs) ?? decisive.find(({ library }) => library === 'libcluster') ?? decisive[0],
@@ -104,7 +116,7 @@ function decisiveOf({ node: { discovery, container }, needs }: Subject): readonl
 function lackOf(
   discovery: Discovery,
   subject: Subject,
-): (Required<Pick<Guide, 'action' | 'reason' | 'examples'>> & Pick<Fault, 'cause'>) | undefined {
+): (Required<Pick<Guide, 'action' | 'reason' | 'examples'>> & Pick<Fault, 'advice' | 'cause'>) | undefined {
   const { node, peers, platform, needs } = subject;
   const { unset = [], dials } = discovery;
   const hasUsableDefault =
@@ -150,6 +162,7 @@ function lackOf(
   return {
     action: `Set ${joinWithAnd(missing)}.`,
     reason: 'Otherwise this discovery connects no nodes.',
+    advice: !isShown && unset.some(([, option]) => option === 'hosts') && newServicesOf(subject),
     examples,
     cause: isImplied ? 'member-list' : undefined,
   };

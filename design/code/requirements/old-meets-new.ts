@@ -12,12 +12,14 @@ export const oldMeetsNew: Requirement = {
     const { identity, discovery } = subject.node;
     const changing = changingNameOf(subject);
     const isByAddress = identity.host === 'address' || (identity.host === 'unknown' && discovery.some(({ dials }) => dials === 'address'));
+    // `DNSCluster` dials the node's own basename, unless it is given one.
+    const adapts = isByAddress && discovery.every(({ library, basename }) => library === 'dns_cluster' && !basename);
     if (changing && discovery.length > 0 && discovery.every(({ dials }) => dials !== 'any' && dials !== 'unknown'))
       return {
         place: changing.place,
         reason: `${changing.text} Discovery dials only one such name, so ${consequence}.`,
         action: 'Use a fixed name before the `@`.',
-        advice: withDiscovery,
+        advice: !adapts && withDiscovery,
         examples: nameExamples(subject, isByAddress ? 'address' : 'stable'),
       };
     const apart = nodesConnect.fault(subject);

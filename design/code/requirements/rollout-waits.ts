@@ -99,8 +99,8 @@ function restartAdviceFor({ node: { container, discovery } }: Subject): string |
 
 /** A check under `[checks]` holds a deploy, and neither restarts a Machine nor takes its requests away. `code` raises until it may pass. */
 function flyCheck(subject: Subject, code: string): Pick<Guide, 'advice' | 'examples'> {
-  const check =
-    '[checks.ready]\n  type = "http"\n  port = 8080 # Your internal_port.\n  path = "/ready"\n  interval = "10s"\n  timeout = "8s"';
+  const port = subject.node.container?.port ?? '8080 # Change to the port of your endpoint.';
+  const check = `[checks.ready]\n  type = "http"\n  port = ${port}\n  path = "/ready"\n  interval = "10s"\n  timeout = "8s"`;
   return {
     advice: `Serve \`/ready\` with an action that runs \`${code}\`, and then responds with 200.`,
     examples: [inManifest(subject, `${check}\n  headers = { X-Forwarded-Proto = "https" }`)],
