@@ -117,6 +117,8 @@ export interface ReleaseNode {
   readonly container: ReleaseContainer | undefined;
   /** The one Compose service that runs the release, if nothing else deploys it. It may be for a laptop, so no file is written for it. */
   readonly loneService?: ReleaseContainer | undefined;
+  /** The flag that fixes the distribution port for `bin/RELEASE rpc` too. */
+  readonly sharedPort?: FilePlace | undefined;
   /** An assignment that puts the image's id before the `@` of the name, on whichever branch of a script. */
   readonly imageInName?: FilePlace | undefined;
 }

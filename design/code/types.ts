@@ -38,6 +38,8 @@ export interface GeneratedCode {
   readonly requirements?: readonly RequirementResult[];
   /** The shell command that runs doctor's probe on a node. */
   readonly probe?: string | undefined;
+  /** Why that command fails until a file is corrected. */
+  readonly probeFault?: string | undefined;
   /** The deployment files that no result takes into account. */
   readonly unusedPaths?: readonly string[];
   /** Whether the recipe was run or only compiled; absent where there is no code. */

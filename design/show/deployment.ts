@@ -30,7 +30,7 @@ function itemOf({ status, need, requirement, place, action, reason, advice = '',
 
 /** `inEditor` selects the editor's command for the probe. */
 export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
-  const { requirements = [], probe, unusedPaths = [] } = code;
+  const { requirements = [], probe, probeFault, unusedPaths = [] } = code;
   const results = (status: RequirementResult['status'], need?: RequirementResult['need']) =>
     requirements.filter((one) => one.status === status && one.need === need && !one.cause).map(itemOf);
   const lines = (...texts: readonly (string | false | undefined)[]) => texts.flatMap((line) => (line ? { line } : []));
@@ -53,7 +53,10 @@ export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
       ],
     },
     { title: 'Met by the generated files', items: results('met') },
-    { title: 'Once it runs', items: lines(...stepsOfKind(code, 'running'), probe && `Check the cluster: ${probing}.`) },
+    {
+      title: 'Once it runs',
+      items: lines(...stepsOfKind(code, 'running'), probe && `Check the cluster: ${probing}.${probeFault ? ` ${probeFault}` : ''}`),
+    },
   ].filter(({ items }) => items.length > 0);
 }
 

@@ -8,8 +8,10 @@ import { recipes } from '../../design/code/recipes';
 import { requirementsByOption } from '../../design/code/requirements/designs';
 import type { RequirementId, RequirementResult } from '../../design/code/requirements/types';
 import { remainingSteps as stepsOf } from '../../design/code/steps';
+import type { GeneratedCode } from '../../design/code/types';
 import type { OptionId } from '../../design/decide/ids';
 import type { Platform } from '../../design/decide/questions';
+import { checklistOf, checklistText } from '../../design/show/deployment';
 import { directory, netsplit, read } from './netsplit';
 
 type Files = Readonly<Record<string, string>>;
@@ -503,7 +505,7 @@ test('advice covers the autoscaler, and the Machines that a mount replaces', asy
   assert.deepEqual(exampleOf('stable-name'), { spec: { scaleTargetRef: { kind: 'StatefulSet' } } });
   assert.deepEqual(exampleOf('members-keep-running'), { spec: { minReplicaCount: 3, maxReplicaCount: 3 } });
   const adviceWith = async (toml: string) => (await codeIn(t, { ...base, 'fly.toml': toml }, 'ra')).result('member-list').advice ?? '';
-  assert.match(await adviceWith('app = "shop"\n'), /replaces the Machines.*deploy the rest of this list.*then set it/);
+  assert.match(await adviceWith('app = "shop"\n'), /replaces the Machines.*deploy only the mount.*then take the ids/);
   assert.doesNotMatch(await adviceWith(flyToml), /replaces/);
 });
 
@@ -771,4 +773,73 @@ test('the terminal says a fault or a refusal once', async (t) => {
   assert.doesNotMatch(output, /Unstable node name|Node name mismatch/);
   const refusal = await outputIn(edited(base, [['    []', '    [{:distillery, "~> 2.1"}]']]));
   assert.equal(refusal.match(/Distillery builds this release/g)?.length, 1);
+});
+
+const listOf = (code: GeneratedCode): string => checklistText(checklistOf(code));
+const topologyOf = (strategy: string, options: string) =>
+  configOf(`config :libcluster, topologies: [a: [strategy: Cluster.Strategy.${strategy}, config: [${options}]]]`);
+
+test('beside a discovery that is not read, no network is prescribed, and a new name needs that discovery to follow', async (t) => {
+  const listWith = async (config: Files) =>
+    listOf(
+      await codeIn(
+        t,
+        { ...edited(base, withLibcluster), ...config, 'fly.toml': 'app = "shop"\n', [script]: named('shop@$(vpn-ip)') },
+        'ra',
+      ),
+    );
+  const unread = await listWith(topologyOf('Tailscale', 'tag: "beam"'));
+  assert.match(unread, /Give each member a node name.*must find the new names too, or be replaced, in the same deploy/);
+  assert.doesNotMatch(unread, /\.internal|IPv6/);
+  const known = await listWith(topologyOf('Epmd', 'hosts: Enum.map(String.split(System.get_env("CLUSTER_NODES")), &String.to_atom/1)'));
+  assert.match(known, /distribution to IPv6/);
+  assert.doesNotMatch(known, /cannot read your discovery/);
+});
+
+test('a fixed port that breaks `rpc` is named wherever `rpc` is advised, and does not keep the nodes apart', async (t) => {
+  const codeWith = (max: number, ...edits: Edit[]) => {
+    const flags = `export ERL_AFLAGS="-kernel inet_dist_listen_min 9100 inet_dist_listen_max ${max}"\nexport RELEASE_NODE`;
+    return codeIn(t, edited({ ...base, ...statefulSet }, [['export RELEASE_NODE', flags], ...edits]), 'ra');
+  };
+  const list = listOf(await codeWith(9100, ['startupProbe', 'livenessProbe']));
+  assert.match(list, /Add a `startupProbe`.*First move .*`rel\/env\.sh\.eex:\d`.*eaddrinuse/);
+  assert.match(list, /Check the cluster.*eaddrinuse/);
+  const { result } = await codeWith(9100);
+  assert.deepEqual([result('rollout-waits').status, result('nodes-connect').status], ['not-met', 'unknown']);
+  const unread = await codeWith(9100, ['export ERL_AFLAGS', 'export ELIXIR_ERL_OPTIONS="$(more-flags)"\nexport ERL_AFLAGS']);
+  assert.equal(unread.result('rollout-waits').status, 'unknown');
+  assert.match(listOf(unread), /Check the cluster.*eaddrinuse/);
+  assert.doesNotMatch(listOf(await codeWith(9155)), /eaddrinuse/);
+});
+
+test('on Fly.io, a working discovery stays until the list of members is set', async (t) => {
+  const polling = topologyOf('DNSPoll', 'query: "shop.internal", node_basename: "shop"');
+  const code = await codeIn(t, { ...edited(base, withLibcluster), ...polling, ...onFly('$FLY_PRIVATE_IP') }, 'ra');
+  assert.match(JSON.stringify(code), /Remove it, and add this one\. Keep the old one until the deploy that sets `CLUSTER_NODES`/);
+  assert.match(code.result('member-list').advice ?? '', /code that runs today.*`fly machine list`\. Keep the old discovery and node names/);
+});
+
+test('a name that is not read is unknown under Distillery, and missing in a Mix release', async (t) => {
+  const resultWith = async (unnamed: Files, ...edits: Edit[]) => {
+    const config = topologyOf('Kubernetes.DNS', 'service: "peers", application_name: "shop"');
+    const files = { ...edited(base, [...withLibcluster, ...edits]), ...config, 'k8s/app.yaml': workload('Deployment', '', '') };
+    return (await codeIn(t, { ...files, ...unnamed }, 'delta-crdt')).result('nodes-connect');
+  };
+  const { status, examples } = await resultWith({}, ['[{:libcluster', '[{:distillery, "~> 2.1"}, {:libcluster']);
+  assert.deepEqual([status, examples], ['unknown', []]);
+  const missing = await resultWith({ [script]: 'export RELEASE_DISTRIBUTION=name\n' });
+  assert.equal(missing.status, 'not-met');
+  assert.doesNotMatch(missing.reason, /^Otherwise/);
+});
+
+test('an autoscaler’s new minimum comes with the step for the workload’s own count', async (t) => {
+  const { result } = await codeIn(t, { ...base, ...statefulSet, 'k8s/scale.yaml': autoscaler }, 'ra');
+  assert.match(result('members-keep-running').advice ?? '', /Remove any `replicas` from the workload/);
+});
+
+test('advice to run more nodes says that SQLite then splits', async (t) => {
+  const listWith = async (driver: string) =>
+    listOf(await codeIn(t, { ...edited(base, [['    []', `    [{:${driver}, "~> 0.1"}]`]]), 'fly.toml': 'app = "shop"\n' }, 'ra'));
+  assert.match(await listWith('ecto_sqlite3'), /3 Machines \(which splits the SQLite[\s\S]*Keep at least 3 nodes.*splits the database/);
+  assert.doesNotMatch(await listWith('postgrex'), /SQLite/);
 });

@@ -1,6 +1,7 @@
 import { pruning } from '../../libraries/libcluster';
 import { flyContainer } from '../platforms/fly';
 import { displayText, literalOf } from '../platforms/values';
+import type { Flag } from './launch';
 import { addressFamilyOf, type DiscoveryDialer, hostKindOf, type Node } from './node';
 import { flyAppOf } from './own-nodes';
 import {
@@ -90,13 +91,23 @@ function* checkAddressFamily(subject: CheckContext): Iterable<Problem | ManualCh
   }
 }
 
-/** Reports a fixed distribution port that also applies to `bin/app rpc`, whose second VM on the same host cannot bind it. */
-function* checkSharedPort(subject: CheckContext): Iterable<Problem> {
-  const { rpc, ports, release } = subject.node;
+/** The flags that give `bin/app rpc` the server's fixed port. A flag that is not read may keep it from listening. */
+export function sharedPortOf({
+  rpc,
+  ports,
+}: Node): { readonly min: Flag; readonly max: Flag | undefined; readonly port: number } | undefined {
   const [min, max] = ['min', 'max'].map((bound) => rpc.flag(`-kernel inet_dist_listen_${bound}`));
   const port = Number(min && literalOf(min.value));
   const isFixed = typeof ports.value === 'object' && ports.value.min === port && Number(literalOf((max ?? min)?.value ?? [])) === port;
-  if (!min || !release || !isFixed || port === 0 || rpc.flag('-dist_listen') || rpc.unreadFlag('-dist_listen')) return;
+  return min && isFixed && port !== 0 && !rpc.flag('-dist_listen') ? { min, max, port } : undefined;
+}
+
+/** Reports a fixed distribution port that also applies to `bin/app rpc`, whose second VM on the same host cannot bind it. */
+function* checkSharedPort(subject: CheckContext): Iterable<Problem> {
+  const { rpc, release } = subject.node;
+  const shared = sharedPortOf(subject.node);
+  if (!shared || !release || rpc.unreadFlag('-dist_listen')) return;
+  const { min, max, port } = shared;
   const pattern = max ? /inet_dist_listen_max[\s\\]{1,99}([^\s"'\\]{1,99})/ : /inet_dist_listen_min[\s\\]{1,99}([^\s"'\\]{1,99})/;
   const { place } = max ?? min;
   const last = locateMatch(subject, place, pattern) ?? locateMatch(subject, { path: place.path }, pattern);

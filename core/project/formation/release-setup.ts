@@ -27,6 +27,7 @@ import { selectsOwnPods } from './kubernetes-discovery';
 import { selectorMatches, selectorOf } from './kubernetes-selectors';
 import { withLegacyFields } from './legacy-setup';
 import type { HostKind } from './model';
+import { sharedPortOf } from './network';
 import { type DiscoveryDialer, hostKindOf, type Node, nodeOf, resolveSymbolicValue } from './node';
 import { runsOneOffCommand } from './problem';
 import { findsPeers, identityOf, imageInNameOf, isShownToRun, unsetVariablesOf } from './release-evidence';
@@ -133,6 +134,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
     const moded = pathOf(distribution.value && !node.mixStart ? distribution.place : start.variable('RELEASE_DISTRIBUTION')?.place);
     const startedBy = starterOf(project, node);
     const imageInName = imageInNameOf(node);
+    const sharedPort = startedBy === 'release' ? sharedPortOf(node) : undefined;
     // Doctor fills in the name of the Fly app, but staging has another.
     const isPerApp = /FLY_APP_NAME[^@\n]{0,80}@/.test(project.textOf(name.place?.path ?? '') ?? '');
     // A topology that nothing starts yet counts, since the wizard adds its supervisor.
@@ -178,6 +180,7 @@ export function releaseSetupOf(project: ProjectFacts, relative: (path: string) =
       discovery: dialers.filter(({ finder }) => finder.mechanism !== 'runners').map((dialer) => discoveryOf(node, dialer)),
       container: isProduction(node) ? containerOf(node) : undefined,
       loneService: isLoneService(node) ? containerOf(node) : undefined,
+      sharedPort: sharedPort && locate(sharedPort.min.place),
       imageInName: imageInName && locate(imageInName),
     };
   }

@@ -95,10 +95,11 @@ function writeDiscovery(plan: Plan, path: string, install: InstallTarget): Addit
     if (isTopology || !mayAdd) {
       const start = 'Start `Cluster.Supervisor` with `Application.get_env(:libcluster, :topologies, [])`.';
       const isRead = /:libcluster,\s+:topologies/.test(productionCodeOf(project));
+      const when = target?.platform === 'fly' && !cluster.listed ? ' Keep the old one until the deploy that sets `CLUSTER_NODES`.' : '';
       draft.manual.push({
         path,
         text,
-        what: `${problem} Remove it, and add ${isTopology && !lacksLibcluster(project) ? 'this one' : 'libcluster and this topology'}.${isRead ? '' : ` ${start}`}`,
+        what: `${problem} Remove it, and add ${isTopology && !lacksLibcluster(project) ? 'this one' : 'libcluster and this topology'}.${isRead ? '' : ` ${start}`}${when}`,
       });
       return nothing;
     }

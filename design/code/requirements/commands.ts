@@ -1,4 +1,5 @@
 /** Commands that tell what the files do not, for each platform. */
+import { backtickedName } from '../../../core/text/markdown';
 import type { Guide, Subject } from './types';
 
 export const namespaceFlagOf = ({ node }: Subject): string => (node.container?.pod?.namespace ? ` -n ${node.container.pod.namespace}` : '');
@@ -23,6 +24,14 @@ export function onNode(subject: Subject, command: string): string {
 export function rpcOf({ node, needs, platform }: Subject, quoted: string): string {
   const release = node.executable ?? `${node.container || platform === 'fly' ? '/PATH/TO/' : ''}bin/${node.release ?? needs.app}`;
   return `${node.startedBy === 'mix' ? 'elixir --name probe@127.0.0.1 --cookie COOKIE --rpc-eval NODE' : `${release} rpc`} ${quoted}`;
+}
+
+/** Why `rpc` may not reach the node, with the remedy. */
+export function rpcFaultOf({ node: { sharedPort: place } }: Subject): string | undefined {
+  return (
+    place &&
+    `First move the \`inet_dist_listen\` flags from ${backtickedName(`${place.path}:${place.line}`)} to \`vm.args.eex\`, or \`rpc\` can fail with \`eaddrinuse\` on the node’s own port.`
+  );
 }
 
 /** Passes doctor's probe to a node. The user's own shell expands it. */

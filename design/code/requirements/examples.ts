@@ -97,6 +97,17 @@ export function newServicesOf(subject: Subject): string | false {
 
 export const withDiscovery = 'Change discovery in the same deploy, so that it dials the new names.';
 
+/** Whether the project keeps a discovery of its own, and the files do not show which names it dials. */
+export const hasUnreadDiscovery = ({ needs, node: { discovery } }: Subject): boolean =>
+  !needs.ownsDiscovery && (discovery.length === 0 || discovery.some(({ dials }) => dials === 'unknown'));
+
+export const withUnreadDiscovery =
+  'Netsplit cannot read your discovery: if a name changes, it must find the new names too, or be replaced, in the same deploy.';
+
+/** Such nodes may be on any network, so the platform's own names and addresses may not suit them. */
+export const hasUnreadNetwork = (subject: Subject): boolean =>
+  hasUnreadDiscovery(subject) && subject.node.name !== undefined && subject.node.identity.host === 'unknown';
+
 export const recreating = (change: string): string =>
   `Kubernetes cannot change ${change} of a running StatefulSet: delete it with \`--cascade=orphan\`, and apply it again.`;
 

@@ -2,7 +2,7 @@
 import type { ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
 import { isOn, nodesOfApp, unread } from '../deployment/existing';
 import type { GeneratedCode } from '../types';
-import { probeCommandOf } from './commands';
+import { probeCommandOf, rpcFaultOf } from './commands';
 import { membersKeepRunning, neverAllStopped } from './keeps-running';
 import { memberList } from './member-list';
 import { nodesConnect } from './nodes-connect';
@@ -37,7 +37,7 @@ const isStateful = ({ container }: ReleaseNode): boolean => container?.pod?.kind
 export function judged(
   needs: DeploymentNeeds,
   setup: ReleaseSetup = unread,
-): Pick<GeneratedCode, 'requirements' | 'probe' | 'unusedPaths'> {
+): Pick<GeneratedCode, 'requirements' | 'probe' | 'probeFault' | 'unusedPaths'> {
   const subjects = subjectsOf(needs, setup);
   const members = subjects.flatMap((one) =>
     one.peers.some(isStateful) ? (isStateful(one.node) ? { ...one, peers: one.peers.filter(isStateful) } : []) : one,
@@ -47,6 +47,7 @@ export function judged(
   return {
     requirements: needs.ids.flatMap((id) => worstOf(id) ?? []).sort(worstFirst),
     probe: subjects[0] && probeCommandOf(subjects[0]),
+    probeFault: subjects[0] && rpcFaultOf(subjects[0]),
     unusedPaths: (setup.unusedPaths ?? []).filter((path) => !subjects.some(({ node }) => node.container?.path === path)),
   };
 }

@@ -7,6 +7,9 @@ import type { Fault, Requirement, Subject } from './types';
 
 const splitting = 'If you run one node today, other state that is local to it then splits.';
 
+const splitDatabase =
+  'Each node has its own SQLite file, so more than one node splits the database. Move to a shared one first, unless you replicate it.';
+
 export const neverAllStopped = keepsRunning('The platform never stops all nodes.', () => 2, 'one stop can lose all the data');
 
 export const membersKeepRunning: Requirement = {
@@ -25,7 +28,7 @@ function keepsRunning(text: string, leastOf: (subject: Subject) => number, conse
     guide(subject) {
       const least = leastOf(subject);
       return {
-        action: `Keep at least ${countWithNoun(least, 'node')} running, also when idle.`,
+        action: `Keep at least ${countWithNoun(least, 'node')} running, also when idle.${subject.needs.usesSqlite ? ` ${splitDatabase}` : ''}`,
         reason: `With fewer, ${consequence}.`,
         advice: splitting,
         check: evaluating(subject, 'length(Node.list()) + 1', `It must print at least ${least}, also when idle.`),
@@ -52,7 +55,7 @@ function tooFew(subject: Subject, least: number, consequence: string): Fault | u
     return {
       place,
       reason: `The autoscaler may run fewer than ${least} pods, so ${consequence}.`,
-      advice: `${isKeda ? 'Remove any `idleReplicaCount`. ' : ''}${splitting}`,
+      advice: `${isKeda ? 'Remove any `idleReplicaCount`. ' : ''}Remove any \`replicas\` from the workload, or a deploy can reset the count to it. ${splitting}`,
       examples: [{ path: place.path, text: block('spec', `${min}: ${least}`, maxReplicas < least && `${max}: ${least}`) }],
     };
   if (isOpen) return undefined;

@@ -1,5 +1,5 @@
 import { evaluating } from './commands';
-import { newServicesOf, stableNamesOf, variablesExample } from './examples';
+import { hasUnreadNetwork, newServicesOf, stableNamesOf, variablesExample } from './examples';
 import { listsOtherNodes } from './listed-nodes';
 import type { Requirement, Subject } from './types';
 import { isIntroduced, isMissing, isSupplied } from './variables';
@@ -9,11 +9,20 @@ const variable = 'CLUSTER_NODES';
 const withoutList = ({ needs }: Subject): string =>
   `${needs.requiresList ? 'The release does not boot' : 'The members cannot form a group'} without \`${variable}\`.`;
 
+/** The names have the Machines' ids. An app that runs already would have no cluster between a new discovery and its list. */
+function orderOnFly({ node: { container }, needs }: Subject): string {
+  const mounting = container?.volumes.length ? '' : 'Adding `[mounts]` replaces the Machines, so their ids change. ';
+  const scale = `scale to at least ${needs.members} Machines${needs.usesSqlite ? ' (which splits the SQLite database)' : ''}`;
+  if (!container)
+    return `${mounting}Do this last: deploy the rest of this list, ${scale}, and then set it with the ids from \`fly machine list\`.`;
+  return `${mounting}First, with the code that runs today, ${mounting && 'deploy only the mount, '}${scale}, and then take the ids from \`fly machine list\`. Keep the old discovery and node names until the deploy that sets the list.`;
+}
+
 export const memberList: Requirement = {
   text: 'Every node has the same list of the members’ names.',
   isForMembers: true,
   guide(subject) {
-    const { node, needs, platform } = subject;
+    const { needs, platform } = subject;
     const expect = 'Each member’s name must be in the list, and all lists must be the same.';
     if (needs.listed)
       return {
@@ -21,16 +30,17 @@ export const memberList: Requirement = {
         reason: 'A member’s data does not follow it to a new name.',
         check: evaluating(subject, 'node()', expect),
       };
-    const mounting = node.container?.volumes.length ? '' : 'Adding `[mounts]` replaces the Machines, so their ids change. ';
+    const isUnread = hasUnreadNetwork(subject);
     return {
       action: `${isSupplied(subject, variable) ? `Check that \`${variable}\` has` : `Set \`${variable}\` to`} the names of the ${needs.members} members, on every node.`,
       reason: withoutList(subject),
-      advice:
-        platform === 'fly'
-          ? `${mounting}Do this last: deploy the rest of this list, scale to at least ${needs.members} Machines, and then set it with the ids from \`fly machine list\`.`
+      advice: isUnread
+        ? 'Use the names that `node()` returns on them, which must outlast a deploy.'
+        : platform === 'fly'
+          ? orderOnFly(subject)
           : newServicesOf(subject),
       check: isSupplied(subject, variable) ? evaluating(subject, `{node(), System.get_env("${variable}")}`, expect) : undefined,
-      examples: [variablesExample(subject, { [variable]: stableNamesOf(subject) })],
+      examples: isUnread ? [] : [variablesExample(subject, { [variable]: stableNamesOf(subject) })],
     };
   },
   fault(subject) {

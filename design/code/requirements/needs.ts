@@ -47,6 +47,7 @@ export function needsOf(
     members,
     listed,
     requiresList: requiredCountIn(settings) > 0,
+    usesSqlite: project.database === 'SQLite',
     disks,
     newVariables: variablesIn(productionCodeOf({ ...project, files: after })).filter((name) => !known.includes(name)),
     health: after.has(path)

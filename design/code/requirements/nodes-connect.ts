@@ -3,6 +3,8 @@ import { joinWithAnd } from '../../../core/text/words';
 import { block, headlessService, ipv6Line } from '../deployment/layout';
 import { evaluating } from './commands';
 import {
+  hasUnreadDiscovery,
+  hasUnreadNetwork,
   headlessServiceOf,
   nameExamples,
   namespaceField,
@@ -13,13 +15,18 @@ import {
   type Variables,
   variablesExample,
   withDiscovery,
+  withUnreadDiscovery,
 } from './examples';
 import { listsOtherNodes } from './listed-nodes';
 import type { Example, Fault, Guide, Requirement, Subject } from './types';
 import { isIntroduced } from './variables';
 
 /** Doctor's remarks that other requirements cover, or that do not keep the nodes apart. */
-const unrelated = /^cookie|^(?:name-changes-with-disk-state|image-ref-in-name|remote-without-proto-dist|discovery-off|names-unknown)$/;
+const unrelated =
+  /^cookie|^(?:name-changes-with-disk-state|image-ref-in-name|remote-without-proto-dist|fixed-port-shared|discovery-off|names-unknown)$/;
+
+/** Doctor's remarks whose remedy is another name. */
+const renaming = /^(?:short-names|host-differs|same-node-name|not-distributed)$/;
 
 const meanings = {
   query: 'a DNS name that lists all nodes',
@@ -63,7 +70,8 @@ export const nodesConnect: Requirement = {
       const service = remarks.find((one) => one !== fault && one.id === 'service-not-found');
       const examples = [fault, service].flatMap((one) => (one ? examplesFor(one, main, subject) : []));
       const action = isNew && lack && !lack.cause ? lack.action : 'Correct that, so that the nodes connect.';
-      return { place: fault.place, reason: fault.text, action, advice: service?.text, examples };
+      const advice = service?.text ?? (renaming.test(fault.id) && hasUnreadDiscovery(subject) && withUnreadDiscovery);
+      return { place: fault.place, reason: fault.text, action, advice, examples };
     }
     if (lack && isNew) return { place, ...lack, need: 'change' };
     if (node.discovery.every(({ isUnstarted }) => isUnstarted))
@@ -74,7 +82,7 @@ export const nodesConnect: Requirement = {
         advice: lack?.action,
         examples: lack?.examples ?? [],
       };
-    if (lack && node.isComplete) return { place, ...lack };
+    if (lack && node.isComplete) return { place, ...lack, reason: 'This discovery lacks a setting, so it connects no nodes.' };
     if (main.dials !== 'list' || !listsOtherNodes(main.hosts ?? [], subject)) return undefined;
     return {
       place,
@@ -121,11 +129,12 @@ function lackOf(
   const { unset = [], dials } = discovery;
   const hasUsableDefault =
     dials === 'any' || dials === 'unknown' || (dials === 'list' && (node.identity.host === 'fixed' || discovery.hosts !== undefined));
-  const isUnnamed = !node.name && !hasUsableDefault;
+  // Distillery can take its `vm.args` from any path, also from a mounted one.
+  const isUnnamed = !node.name && !hasUsableDefault && node.startedBy !== 'distillery';
   const byAddress = discovery.basename ? `\`${discovery.basename}@IP_ADDRESS\`` : 'a name with the node’s IP address';
   const nameForm = formFor(subject, discovery) === 'address' ? byAddress : 'a name that the others can reach';
   const needsLongNames = dials !== 'list' && node.startedBy === 'release' && node.distribution?.mode !== 'long';
-  const lacksIpv6 = platform === 'fly' && !node.ipv6;
+  const lacksIpv6 = platform === 'fly' && !node.ipv6 && !hasUnreadNetwork(subject);
   const missing = [
     ...unset.map(([variable, option]) => `\`${variable}\` to ${meanings[option]}`),
     ...(isUnnamed ? [`${node.startedBy === 'release' ? '`RELEASE_NODE`' : 'the node’s name'} to ${nameForm}`] : []),
@@ -171,8 +180,7 @@ function lackOf(
 function examplesFor({ id }: FormationRemark, discovery: Discovery, subject: Subject): readonly Example[] {
   const { container } = subject.node;
   if (id === 'ipv6-without-proto-dist') return scriptExamples(subject, ipv6Line);
-  if (/^(?:short-names|host-differs|same-node-name|not-distributed)$/.test(id) && !subject.needs.ids.includes('stable-name'))
-    return nameExamples(subject, formFor(subject, discovery));
+  if (renaming.test(id) && !subject.needs.ids.includes('stable-name')) return nameExamples(subject, formFor(subject, discovery));
   if (!/^service-not-(?:headless|found)$/.test(id) || !container?.pod) return [];
   const { pod, name = 'NAME', path } = container;
   const service = id === 'service-not-found' ? (discovery.service ?? headlessServiceOf(subject)) : `${name}-headless`;

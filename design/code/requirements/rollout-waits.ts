@@ -2,7 +2,7 @@
 import { joinWithAnd } from '../../../core/text/words';
 import { block, syncSeconds } from '../deployment/layout';
 import { probeFor } from '../startup-probe/probe';
-import { rpcOf } from './commands';
+import { rpcFaultOf, rpcOf } from './commands';
 import { inManifest, podTemplate, recreating } from './examples';
 import type { Fault, Guide, Requirement, Subject } from './types';
 
@@ -43,18 +43,20 @@ export const rolloutWaits: Requirement = {
     if (!call) return { action: 'Stop the next member only once the last one has rejoined.', reason };
     if (platform === 'fly')
       return { action: `Let a deploy wait for a health check that calls \`${call}\`.`, reason, ...flyCheck(subject, call) };
+    const rpcFault = rpcFaultOf(subject);
+    const after = (advice: string | undefined) => [rpcFault, advice].filter(Boolean).join(' ');
     // Only a release has `rpc`.
     if (platform !== 'kubernetes' || node.startedBy !== 'release')
       return {
         action: `Let a deploy stop the next member only once \`${rpcOf(subject, `'${call}'`)}\` succeeds on the last one.`,
-        advice: 'It fails without a majority, so use it in no check that restarts a node.',
+        advice: after('It fails without a majority, so use it in no check that restarts a node.'),
         reason,
       };
     if (isCalled(subject))
-      return { action: 'Use a rolling update, which waits for the `startupProbe`.', advice: restartAdviceFor(subject), reason };
+      return { action: 'Use a rolling update, which waits for the `startupProbe`.', advice: after(restartAdviceFor(subject)), reason };
     return {
       action: `Add a \`startupProbe\` that calls \`${call}\`${executable ? '' : ', with the path that the release has in your image'}.`,
-      advice: restartAdviceFor(subject),
+      advice: after(restartAdviceFor(subject)),
       examples: [inManifest(subject, block('spec', podTemplate(subject, probeFor(needs.module, release, executable))))],
       reason,
     };
@@ -62,6 +64,8 @@ export const rolloutWaits: Requirement = {
   fault(subject) {
     const { container: place } = subject.node;
     if (!isCalled(subject)) return doesNotWait(subject, lostMajority);
+    if (place?.pod && subject.node.remarks.some(({ id }) => id === 'fixed-port-shared'))
+      return { place, reason: 'The probe cannot reach the node, so a rollout hangs.' };
     const action = place?.pod?.headless && !place.isOpen && restartAdviceFor(subject);
     return action ? { place, reason: 'The probe lacks a setting that it needs.', action, advice: false } : undefined;
   },

@@ -3,6 +3,7 @@ import { block, statefulSetLines } from '../deployment/layout';
 import { evaluating } from './commands';
 import {
   changingNameOf,
+  hasUnreadDiscovery,
   headlessServiceOf,
   inManifest,
   nameExamples,
@@ -10,6 +11,7 @@ import {
   podTemplate,
   variableLines,
   withDiscovery,
+  withUnreadDiscovery,
 } from './examples';
 import type { Requirement, Subject } from './types';
 
@@ -29,9 +31,9 @@ export const stableName: Requirement = {
   text: 'Each member keeps its node name.',
   isForMembers: true,
   guide: (subject) => ({
-    action: `Give each member a node name that outlasts a deploy${ownService[subject.platform ?? 'hosts'] ?? ''}.${presentNameOf(subject)}`,
+    action: `Give each member a node name that outlasts a deploy${ownService[subject.platform ?? 'hosts'] ?? ''}.${presentNameOf(subject)}${hasUnreadDiscovery(subject) ? ` ${withUnreadDiscovery}` : ''}`,
     reason: `If the name changes, ${consequence}.`,
-    advice: subject.node.name && withDiscovery,
+    advice: subject.node.name && !hasUnreadDiscovery(subject) && withDiscovery,
     check: evaluating(subject, 'node()', 'Each member must print a name of its own, and the same one after a deploy.'),
     // Discovery may dial the present name.
     examples: subject.node.name ? [] : nameExamples(subject, 'stable'),
@@ -50,7 +52,7 @@ export const stableName: Requirement = {
         place: container,
         reason: `A ${kind} gives each new pod another name and address, so ${consequence}.`,
         action: 'Run the members in a StatefulSet, which has no `strategy`, and name each node after its pod.',
-        advice: `${withDiscovery} \`Kubernetes.DNSSRV\` does. ${scaler ? 'Give the autoscaler’s target the new `kind`. ' : ''}Once the StatefulSet runs, delete the ${kind}.`,
+        advice: `${hasUnreadDiscovery(subject) ? withUnreadDiscovery : `${withDiscovery} \`Kubernetes.DNSSRV\` does.`} ${scaler ? 'Give the autoscaler’s target the new `kind`. ' : ''}Once the StatefulSet runs, delete the ${kind}.`,
         examples: [
           inManifest(subject, `kind: StatefulSet\n${block('spec', statefulSetLines(headlessServiceOf(subject)), namespace)}`),
           ...(scaler ? [{ path: scaler.path, text: block('spec', block('scaleTargetRef', 'kind: StatefulSet')) }] : []),

@@ -34,6 +34,8 @@ export interface DeploymentNeeds {
   readonly listed: readonly string[] | undefined;
   /** Whether the settings raise at boot without `CLUSTER_NODES`. */
   readonly requiresList: boolean;
+  /** Whether the project's database is SQLite, a file that nodes cannot share. */
+  readonly usesSqlite?: boolean;
   /** The variables of the stores' directories. */
   readonly disks: readonly string[];
   /** The environment variables that the configuration reads only after this change. */
