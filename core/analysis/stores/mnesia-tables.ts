@@ -61,7 +61,10 @@ export function tableWrittenBy(
 const storagesIn = (file: FileFacts): readonly { readonly name: string | undefined; readonly storage: Storage }[] =>
   tablesIn(file).map(({ name, options, copies }) => {
     const storages = copies.map((copy) => storageOfCopies(file, copy));
-    const isLocal = options !== undefined && storages.every((storage) => storage === 'local');
+    // An option that cannot be read, such as `{type, nodes}`, may name the copies.
+    const isRead =
+      options?.kind === 'list' && optionPairsOf(options).filter(({ key }) => key.kind === 'atom').length === options.items.length;
+    const isLocal = isRead && storages.every((storage) => storage === 'local');
     return { name: constantOf(file, name), storage: storages.includes('beyond') ? 'beyond' : isLocal ? 'local' : 'unknown' };
   });
 
