@@ -5,6 +5,7 @@ import {
   type Call,
   calledName,
   type Expr,
+  hasPart,
   isAtom,
   isUnderscored,
   keywordValue,
@@ -70,7 +71,11 @@ export function ignoresLockFailure(file: FileFacts, call: Call, hops = 2): boole
   const def = functionClauseOf(file, call)?.def;
   const isIgnoredByCaller = () => hops > 0 && !!def && localCallsOf(file, def).some((each) => ignoresLockFailure(file, each, hops - 1));
   const isIgnored = ({ kind }: ResultUse) => kind === 'unused' || (kind === 'returned' && isIgnoredByCaller());
-  return logOnlyFailureBranchOf(file, call) !== undefined || usesOfValue(file, call).every(isIgnored);
+  const logged = logOnlyFailureBranchOf(file, call);
+  const branching = logged && enclosing(file, logged, 'if', 'case');
+  // Work in the branch for success runs under the lock.
+  const isWork = (e: Expr) => e.kind === 'call' && e.range.start >= call.range.end && !isLogged(file, e);
+  return branching ? !hasPart(branching, isWork) : usesOfValue(file, call).every(isIgnored);
 }
 
 const advisoryLockOf = (text: string): Lock => ({

@@ -67,6 +67,16 @@ const cases: readonly (readonly [title: string, code: string, verdict: string])[
   ['a global lock that all callers share', pay(`:global.trans({:hits, :all}, fn -> ${lookup}; ${insert} end)`), 'reported'],
   ['a global lock that waits', pay(':global.set_lock({id, self()})', lookup, insert), ':global.set_lock'],
   ['a global lock whose failure is handled', pay(`if ${tryLock} do ${lookup}; ${insert} end`), ':global.set_lock'],
+  [
+    'a global lock whose failure skips the work and is logged',
+    pay(`if ${tryLock} do ${lookup}; ${insert} else Logger.error("busy") end`, ':ok'),
+    ':global.set_lock',
+  ],
+  [
+    'a global lock whose failure is logged with details',
+    pay(`unless ${tryLock}, do: Logger.error(inspect(id))`, lookup, insert),
+    'reported',
+  ],
   ['a global lock whose failure is ignored', pay(tryLock, lookup, insert), 'reported'],
   ['a global lock whose failure is only logged', pay(`unless ${tryLock}, do: Logger.error("busy")`, lookup, insert), 'reported'],
   ['a helper whose failure to lock is handled', `${pay('true = hold(id)', lookup, insert)}${hold}`, 'hold'],
