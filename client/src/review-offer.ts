@@ -1,5 +1,5 @@
 /** Offers *Review the Cluster* once in a workspace whose project has discovery. Its open files alone often have no finding. */
-import { ConfigurationTarget, commands, type Disposable, type Event, type Memento, window, workspace } from 'vscode';
+import { ConfigurationTarget, commands, Disposable, type Event, type Memento, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { type ClusterFacts, type ClusterFactsParams, clusterFactsRequest } from '../../core/workspace/protocol';
 
@@ -27,7 +27,15 @@ export function offerReview(state: Memento, client: BaseLanguageClient, onDidLin
     if (choice === buttons.never) await workspace.getConfiguration().update(setting, false, ConfigurationTarget.Global);
   }
 
-  return onDidLint(() => void consider());
+  // A file can be linted before its editor is active.
+  let hasLinted = false;
+  return Disposable.from(
+    onDidLint(() => {
+      hasLinted = true;
+      void consider();
+    }),
+    window.onDidChangeActiveTextEditor(() => hasLinted && consider()),
+  );
 }
 
 function hasDiscovery(facts: ClusterFacts): boolean {

@@ -8,6 +8,8 @@ import { story, workbench } from '../window';
 const step = story('review', {
   settings: { 'workbench.colorTheme': 'Dark Modern', 'netsplit.offerReview': true },
   viewport: { width: 1440, height: 900 },
+  // The offer depends on the workspace's state.
+  newWindow: true,
 });
 
 function visibleWebview(): FrameLocator {
