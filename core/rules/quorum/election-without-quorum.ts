@@ -82,8 +82,7 @@ export default {
   },
 } satisfies Rule;
 
-const whyNoEdit =
-  'No edit is offered: beside a `:global` name, one needs a plain function that runs on every node, with nothing else that decides who leads.';
+const whyNoEdit = 'No edit: beside a `:global` name, it needs a plain function on every node, and nothing else that picks the leader.';
 
 const fieldClaimedBy = (file: FileFacts, code: readonly Expr[]): string =>
   firstFound(exprsRunBy(file, code), (e) => claimedField(file, e))?.key ?? '';

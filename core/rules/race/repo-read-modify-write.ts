@@ -86,7 +86,7 @@ export default {
       const finding = rankRaceFinding(file, project, race, {
         range: value.range,
         silencedBy: optimisticLockOf(code, file, update, row) ?? immediateTransactionOf(file, update, read),
-        message: `Lost update: all of \`${field}\` is written, so a concurrent change to another key is lost. ${lockAdviceFor(databaseOf(file, project, read ?? update))}`,
+        message: `Lost update: all of \`${field}\` is written, over concurrent changes to other keys. ${lockAdviceFor(databaseOf(file, project, read ?? update))}`,
       });
       yield downgradeIfOneOff(file, update, finding);
     }

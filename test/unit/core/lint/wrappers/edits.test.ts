@@ -42,9 +42,15 @@ test("an edit to the caller's pattern leaves the wrapper alone, in any module an
 });
 
 test('an edit to an argument is made at the call', () => {
+  const store = 'def push(id, command, correlation), do: :ra.pipeline_command(id, command, correlation, :low)';
+  const after = edited('ra-pipeline-correlation-atom', shop('def add(server), do: Store.push(server, :add, :mine)'), store);
+  assert.match(after ?? '', /Store\.push\(server, :add, (?!:mine)/);
+});
+
+test('a lock keeps its id if other callers of its wrapper may use the old one', () => {
   const run = (id: string) => shop(`def run(job), do: Store.locked(fn -> Job.run(job) end, ${id})`);
   const store = 'def locked(work, id), do: :global.trans(id, work)';
-  assert.equal(edited('global-lock-shared-requester', run('{:job, :only}'), store), run('{{:job, :only}, self()}'));
+  assert.equal(edited('global-lock-shared-requester', run('{:job, :only}'), store), undefined);
 });
 
 const send = 'def add(server, item), do: push(server, {:add, item}, :low)';
