@@ -44,6 +44,7 @@ defmodule :ra do
       do: unreachable()
 
   def members(_server, _timeout \\ 5_000), do: unreachable()
+  def member_overview(_server, _timeout \\ 5_000), do: unreachable()
   def add_member(_server, {_, _}, _timeout \\ 5_000), do: unreachable()
   def remove_member(_server, {_, _}, _timeout \\ 5_000), do: unreachable()
 
