@@ -58,14 +58,13 @@ export default {
     for (const takeover of takeovers) {
       const { reason, site, claim } = takeover;
       const isByName = electsByGlobalName(scope.code, file, takeover);
-      const lacksEdit = isByName && takeoverSuggestions(file, takeover, project).length === 0;
       yield {
         range: reason.range,
         cause: electionKeyOf(file, claim),
         silencedBy: guardOfTakeover(isByName ? besidesName : scope, takeover) ?? loopbackClusterOf(project),
         message:
           'Leader election without a quorum check: a partition can produce two leaders. Require replies from a majority of all nodes, a lease or consensus.',
-        related: [{ message: `This node makes itself the leader.${lacksEdit ? ` ${whyNoEdit}` : ''}`, range: site.range }],
+        related: [{ message: `This node makes itself the leader.${isByName ? ` ${whenEdited}` : ''}`, range: site.range }],
         suggestions: () => takeoverSuggestions(file, takeover, project),
       };
     }
@@ -82,7 +81,7 @@ export default {
   },
 } satisfies Rule;
 
-const whyNoEdit = 'No edit: beside a `:global` name, it needs a plain function on every node, and nothing else that picks the leader.';
+const whenEdited = 'It gets an edit only in a plain function on every node, where nothing but the `:global` name picks the leader.';
 
 const fieldClaimedBy = (file: FileFacts, code: readonly Expr[]): string =>
   firstFound(exprsRunBy(file, code), (e) => claimedField(file, e))?.key ?? '';
