@@ -125,10 +125,19 @@ export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | und
 /** Returns a call around or before the write that is named like a lock or transaction, and may be one. It just lowers the severity. */
 export function lockLikeCallAround(code: Code, file: FileFacts, write: Call): Call | undefined {
   const clause = functionClauseOf(file, write);
-  return [
-    ...enclosingBlockCalls(file, write).filter((call) => isOnlyNamedLikeLock(file, call)),
-    ...(clause ? lockLikeCallsIn(clause, file).filter((call) => precedes(file, call, write)) : []),
-  ].find((call) => mayExcludeOthers(code, callTargetOf(file, call)));
+  // Each function is judged once, however often the clause calls it.
+  const harmless = new Set<string>();
+  const mayBeLock = (call: Call, isPlaced: () => boolean): boolean => {
+    const key = `${call.module}.${call.name}/${call.args.length}`;
+    if (harmless.has(key) || !isPlaced()) return false;
+    if (mayExcludeOthers(code, callTargetOf(file, call))) return true;
+    harmless.add(key);
+    return false;
+  };
+  return (
+    enclosingBlockCalls(file, write).find((call) => mayBeLock(call, () => isOnlyNamedLikeLock(file, call))) ??
+    (clause && lockLikeCallsIn(clause, file).find((call) => mayBeLock(call, () => precedes(file, call, write))))
+  );
 }
 
 /** False if the code of the call only computes and reads. */

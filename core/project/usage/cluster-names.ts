@@ -24,7 +24,7 @@ import {
   moduleOf,
   onceFor,
 } from '../../elixir/facts';
-import { type Call, type Expr, isAlias } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isAlias } from '../../elixir/ir';
 import { type Memo, memoIn } from '../../incremental/reads';
 import {
   argumentOf,
@@ -266,19 +266,25 @@ export function lookupOf(file: FileFacts, call: Call): Lookup | undefined {
   return name && { call, registry: name.registry, name: name.term, absent: 'nil' };
 }
 
-const nodeCallsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause));
+const nodeCallsIn = onceFor(
+  (clause: FunctionClause, file: FileFacts) => new Set<Expr>(callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause)),
+);
 
 /** Whether `node/1` of a pid in `e` decides if or where `e` runs, or is in a filter that the pid has passed. */
-export function checksNodeOfPid(file: FileFacts, e: Expr): boolean {
+export const checksNodeOfPid = (file: FileFacts, e: Expr): boolean => isCheckedByNode(e, file);
+
+const isCheckedByNode = onceFor((e: Expr, file: FileFacts): boolean => {
   const clause = functionClauseOf(file, e);
-  const calls = clause ? nodeCallsIn(clause, file) : [];
-  if (calls.length === 0) return false;
+  const calls = clause && nodeCallsIn(clause, file);
+  if (!calls?.size) return false;
   const inputs = [...dependenciesOf(file, e)];
   const isOfPid = (pid: Expr) => inputs.some((input) => sameValue(file, input, pid) || dependsOn(file, pid, input));
   const targets = [...ancestorsOf(file, e)].flatMap((above) =>
     above.kind === 'call' ? above.args.filter((arg) => !contains(arg.range, e.range)) : [],
   );
-  const deciding = [...[...conditionsOf(file, e), ...testOutcomesAt(file, e)].map(([test]) => test), ...targets];
-  const isInFilter = (call: Call) => inputs.some(({ kind, range }) => kind === 'fn' && contains(range, call.range));
-  return calls.some((call) => isInFilter(call) || (deciding.some((test) => dependsOn(file, test, call)) && call.args.some(isOfPid)));
-}
+  const isFilter = (input: Expr) => input.kind === 'fn' && [...descendants(input)].some((part) => calls.has(part));
+  const asksPid = (part: Expr) => part.kind === 'call' && calls.has(part) && part.args.some(isOfPid);
+  const decides = (test: Expr) => [...dependenciesOf(file, test)].some(asksPid);
+  if (inputs.some(isFilter) || targets.some(decides) || [...conditionsOf(file, e)].some(([test]) => decides(test))) return true;
+  return testOutcomesAt(file, e).some(([test]) => decides(test));
+});

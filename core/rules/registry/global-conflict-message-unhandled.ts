@@ -50,7 +50,8 @@ function ownershipCheckOf(file: FileFacts, module: ModuleDef, registration: Call
   const onSuccess = branchesMatchingResultOf(file, registration).flatMap(({ pattern, body }) => (isAtom(pattern, 'yes') && body) || []);
   if (test?.consequent && dependsOn(file, test.condition, registration)) onSuccess.push(test.consequent);
   const won = new Set(exprsRunBy(file, onSuccess).flatMap((e) => (e.kind === 'atom' ? e.value : [])));
-  const isRunByHolder = (e: Expr): boolean => won.size === 0 || mayRunInState(file, e, won);
+  const known = new Map<string, boolean>();
+  const isRunByHolder = (e: Expr): boolean => won.size === 0 || mayRunInState(file, e, won, known);
   const name = constantOf(file, registration.args[0]);
   const isOfName = ({ args }: Call): boolean => !name || (constantOf(file, args.at(-1)) ?? name) === name;
   const comparedIn = (e: Expr): readonly Expr[] => {
@@ -66,8 +67,11 @@ function ownershipCheckOf(file: FileFacts, module: ModuleDef, registration: Call
   return isChecked ? { message: 'The process checks whether it still has the name.', range: lookup.callee } : undefined;
 }
 
-/** Whether `e` may run in the state whose keys and values are `atoms`, judging by tests of a field and by the heads of callbacks. */
-function mayRunInState(file: FileFacts, e: Expr, atoms: ReadonlySet<string>, hops = 2): boolean {
+/**
+ * Whether `e` may run in the state whose keys and values are `atoms`, judging by tests of a field and by the heads of callbacks.
+ * `known` keeps the answers for helper functions.
+ */
+function mayRunInState(file: FileFacts, e: Expr, atoms: ReadonlySet<string>, known: Map<string, boolean>, hops = 2): boolean {
   const isOfState = (part: Expr): boolean => atoms.has(labelOf(part));
   const isRuledOut = testOutcomesAt(file, e).some(([test, holds]) => {
     const [field, value] = test.kind === 'binary' && test.operator === '==' ? [test.left, test.right] : [test];
@@ -75,8 +79,13 @@ function mayRunInState(file: FileFacts, e: Expr, atoms: ReadonlySet<string>, hop
   });
   const own = functionClauseOf(file, e);
   if (isRuledOut || !own) return !isRuledOut;
-  const callers = hops > 0 ? localCallsOf(file, own.def) : [];
-  if (!own.def.callback) return callers.length === 0 || callers.some((call) => mayRunInState(file, call, atoms, hops - 1));
+  if (!own.def.callback) {
+    const key = `${own.def.name}/${own.def.arity} ${hops}`;
+    const callers = hops > 0 && !known.has(key) ? localCallsOf(file, own.def) : [];
+    const mayRun = known.get(key) ?? (callers.length === 0 || callers.some((call) => mayRunInState(file, call, atoms, known, hops - 1)));
+    known.set(key, mayRun);
+    return mayRun;
+  }
   const takesState = ({ patterns }: Clause): boolean => {
     const tested = patterns.slice(-1).flatMap(testedValuesIn);
     const isTaken = tested.length === 0 ? patterns === own.clause.patterns : tested.some(isOfState);
