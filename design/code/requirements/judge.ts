@@ -1,5 +1,5 @@
 /** Judges a design's requirements from doctor's reading of the project. */
-import type { ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
+import type { FilePlace, ReleaseNode, ReleaseSetup } from '../../../core/libraries/release-setup';
 import { isOn, nodesOfApp, unread } from '../deployment/existing';
 import type { GeneratedCode } from '../types';
 import { probeCommandOf, rpcFaultOf } from './commands';
@@ -56,7 +56,13 @@ function resultFor(id: RequirementId, subject: Subject, setup: ReleaseSetup): Re
   const { text: requirement, guide, fault: faultOf, isOfWorkload } = requirements[id];
   const { node, needs, platform } = subject;
   const fault = faultOf(subject);
-  const { place: found, advice, check, examples = [], ...rest } = { place: node.container, ...guide(subject), ...fault };
+  const {
+    place: found,
+    advice,
+    check,
+    examples = [],
+    ...rest
+  } = { place: node.container ?? settingOf(id, node), ...guide(subject), ...fault };
   // A place can be a whole container or name, whose other fields are not part of the report.
   const common = { id, requirement, place: found && { path: found.path, line: found.line } };
   const others = setup.paths.filter((path) => !needs.ownPaths.includes(path));
@@ -75,6 +81,13 @@ function resultFor(id: RequirementId, subject: Subject, setup: ReleaseSetup): Re
     advice: advice ? `${rest.action} ${advice}` : rest.action,
     examples: isIdentified ? examples : [],
   };
+}
+
+/** The place that configures what a requirement is about, for a node that has no container. */
+function settingOf(id: RequirementId, { cookie, discovery }: ReleaseNode): FilePlace | undefined {
+  const { path, line } = discovery[0] ?? {};
+  if (id === 'nodes-connect' && path && line) return { path, line };
+  return id === 'shared-cookie' ? cookie : undefined;
 }
 
 function subjectsOf(needs: DeploymentNeeds, { nodes: read, mentioned = [] }: ReleaseSetup): readonly Subject[] {
