@@ -36,6 +36,8 @@ export interface GeneratedCode {
   readonly needs?: DeploymentNeeds;
   /** The result for each of `needs`. It ignores the deployment files until the host calls `withRequirements`. */
   readonly requirements?: readonly RequirementResult[];
+  /** What to do before any requirement that starts a second node. */
+  readonly caution?: string | undefined;
   /** The shell command that runs doctor's probe on a node. */
   readonly probe?: string | undefined;
   /** Why that command fails until a file is corrected. */

@@ -30,7 +30,7 @@ function itemOf({ status, need, requirement, place, action, reason, advice = '',
 
 /** `inEditor` selects the editor's command for the probe. */
 export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
-  const { requirements = [], probe, probeFault, unusedPaths = [] } = code;
+  const { requirements = [], caution, probe, probeFault, unusedPaths = [] } = code;
   const results = (status: RequirementResult['status'], need?: RequirementResult['need']) =>
     requirements.filter((one) => one.status === status && one.need === need && !one.cause).map(itemOf);
   const lines = (...texts: readonly (string | false | undefined)[]) => texts.flatMap((line) => (line ? { line } : []));
@@ -43,7 +43,10 @@ export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
       title: 'The release does not boot until you do this',
       items: [...results('not-met', 'boot'), ...lines(...stepsOfKind(code, 'boot'))],
     },
-    { title: 'What this change needs', items: [...results('not-met', 'change'), ...lines(...stepsOfKind(code, 'deploy'))] },
+    {
+      title: 'What this change needs',
+      items: [...lines(caution), ...results('not-met', 'change'), ...lines(...stepsOfKind(code, 'deploy'))],
+    },
     { title: 'What your files contradict', items: results('not-met') },
     {
       title: 'What to check',
@@ -63,16 +66,20 @@ export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
 export const exampleTitleOf = (path: string | undefined): string =>
   path ? `In ${backtickedName(path)}:` : 'In the deployment’s settings:';
 
-/** For the terminal. `isBrief` leaves out all details and examples. */
+/** For the terminal. The examples come before the last group, so that the rest fits a screen. `isBrief` leaves out them and all details. */
 export function checklistText(list: Checklist, isBrief = false): string {
-  const linesOf = ({ line, details, examples = [], isFolded }: ChecklistItem) =>
-    isBrief || isFolded
-      ? `- ${line}`
-      : [
-          `- ${line} ${details ?? ''}`.trimEnd(),
-          ...examples.flatMap(({ path, text }) => [`  ${exampleTitleOf(path)}`, indented(text.trimEnd(), '    ')]),
-        ];
-  return list.flatMap(({ title, items }) => [`${title}:`, ...items.flatMap(linesOf)]).join('\n');
+  const open = isBrief ? [] : list.flatMap(({ items }) => items.filter(({ isFolded }) => !isFolded));
+  const shown = open.filter(({ examples }) => examples?.length);
+  const lineOf = (item: ChecklistItem) =>
+    [`- ${item.line}`, open.includes(item) && item.details, shown.includes(item) && `See example ${shown.indexOf(item) + 1}.`]
+      .filter(Boolean)
+      .join(' ');
+  const examples = shown.flatMap(({ examples = [] }, index) => [
+    `Example ${index + 1}:`,
+    ...examples.flatMap(({ path, text }) => [`  ${exampleTitleOf(path)}`, indented(text.trimEnd(), '    ')]),
+  ]);
+  const groups = list.map(({ title, items }) => [`${title}:`, ...items.map(lineOf)]);
+  return [...groups.slice(0, -1).flat(), ...examples, ...(groups.at(-1) ?? [])].join('\n');
 }
 
 export function checklistLines(list: Checklist): readonly string[] {

@@ -738,7 +738,7 @@ test('no example overwrites the count that a chart supplies', async (t) => {
   };
   const { examples, advice = '' } = await resultOf('{{ .Values.replicaCount }}');
   assert.deepEqual(examples, []);
-  assert.match(advice, /supplies `replicas`.*local to a node then splits/);
+  assert.match(advice, /supplies `replicas`/);
   assert.match((await resultOf('1')).examples?.[0]?.text ?? '', /replicas: 2/);
 });
 
@@ -816,7 +816,7 @@ test('on Fly.io, a working discovery stays until the list of members is set', as
   const polling = topologyOf('DNSPoll', 'query: "shop.internal", node_basename: "shop"');
   const code = await codeIn(t, { ...edited(base, withLibcluster), ...polling, ...onFly('$FLY_PRIVATE_IP') }, 'ra');
   assert.match(JSON.stringify(code), /Remove it, and add this one\. Keep the old one until the deploy that sets `CLUSTER_NODES`/);
-  assert.match(code.result('member-list').advice ?? '', /code that runs today.*`fly machine list`\. Keep the old discovery and node names/);
+  assert.match(code.result('member-list').advice ?? '', /code that runs today.*`fly machine list`\. Rename the nodes.*only in the deploy/);
 });
 
 test('a name that is not read is unknown under Distillery, and missing in a Mix release', async (t) => {
@@ -837,9 +837,41 @@ test('an autoscaler’s new minimum comes with the step for the workload’s own
   assert.match(result('members-keep-running').advice ?? '', /Remove any `replicas` from the workload/);
 });
 
-test('advice to run more nodes says that SQLite then splits', async (t) => {
+test('advice to run more nodes comes after a caution about SQLite', async (t) => {
   const listWith = async (driver: string) =>
     listOf(await codeIn(t, { ...edited(base, [['    []', `    [{:${driver}, "~> 0.1"}]`]]), 'fly.toml': 'app = "shop"\n' }, 'ra'));
-  assert.match(await listWith('ecto_sqlite3'), /3 Machines \(which splits the SQLite[\s\S]*Keep at least 3 nodes.*splits the database/);
+  assert.match(await listWith('ecto_sqlite3'), /Before a second node runs.*SQLite[\s\S]*at least 3 Machines/);
   assert.doesNotMatch(await listWith('postgrex'), /SQLite/);
+});
+
+test('files that run one node get a caution, and `Recreate` gets no example that would replace it', async (t) => {
+  const codeWith = (...edits: Edit[]) => codeIn(t, edited({ ...base, ...deployment }, edits), 'delta-crdt');
+  const lone = await codeWith(['replicas: 3', 'replicas: 1\n  strategy: {type: Recreate}']);
+  assert.match(listOf(lone), /Before a second node runs.*ReadWriteOnce[\s\S]*First remove what keeps old and new pods from running/);
+  assert.deepEqual([lone.result('one-at-a-time').examples, lone.result('time-to-sync').examples], [[], []]);
+  assert.equal((await codeWith(['replicas: 3', 'replicas: 2'])).caution, undefined);
+});
+
+test('a volume that the project has is proposed only if nothing empties it', async (t) => {
+  const adviceWith = async (mounts: string) =>
+    (await codeIn(t, { ...base, 'fly.toml': `app = "shop"\n${mounts}` }, 'ra')).result('own-disk').advice ?? '';
+  assert.match(await adviceWith('[mounts]\nsource = "old"\ndestination = "/opt/data"\n'), /Use `\/opt\/data` only if nothing empties it/);
+  assert.doesNotMatch(await adviceWith(''), /empties/);
+});
+
+test('the terminal lists all that is to do before the examples, and ends with the probe', async (t) => {
+  const lines = listOf(await codeIn(t, { ...base, ...deployment }, 'ra')).split('\n');
+  const rest = lines.slice(lines.indexOf('Example 1:'), lines.indexOf('Once it runs:'));
+  assert.ok(rest.length > 0 && !rest.some((line) => line.startsWith('- ')));
+  assert.deepEqual(
+    lines.flatMap((line) => /See example (\d+)\.$/.exec(line)?.[1] ?? []),
+    rest.flatMap((line) => /^Example (\d+):$/.exec(line)?.[1] ?? []),
+  );
+  assert.match(lines.at(-1) ?? '', /doctor --probe/);
+});
+
+test('without a container, a requirement has the place of its setting', async (t) => {
+  const config = topologyOf('Gossip', '');
+  const { result } = await codeIn(t, { ...edited(base, withLibcluster), ...config, [script]: 'export RELEASE_COOKIE=abc\n' }, 'delta-crdt');
+  assert.deepEqual(result('shared-cookie').place, { path: script, line: 1 });
 });

@@ -3,7 +3,7 @@ import type { FilePlace, ReleaseNode, ReleaseSetup } from '../../../core/librari
 import { isOn, nodesOfApp, unread } from '../deployment/existing';
 import type { GeneratedCode } from '../types';
 import { probeCommandOf, rpcFaultOf } from './commands';
-import { membersKeepRunning, neverAllStopped } from './keeps-running';
+import { beforeSecondNode, membersKeepRunning, neverAllStopped } from './keeps-running';
 import { memberList } from './member-list';
 import { nodesConnect } from './nodes-connect';
 import { oldMeetsNew } from './old-meets-new';
@@ -37,7 +37,7 @@ const isStateful = ({ container }: ReleaseNode): boolean => container?.pod?.kind
 export function judged(
   needs: DeploymentNeeds,
   setup: ReleaseSetup = unread,
-): Pick<GeneratedCode, 'requirements' | 'probe' | 'probeFault' | 'unusedPaths'> {
+): Pick<GeneratedCode, 'requirements' | 'caution' | 'probe' | 'probeFault' | 'unusedPaths'> {
   const subjects = subjectsOf(needs, setup);
   const members = subjects.flatMap((one) =>
     one.peers.some(isStateful) ? (isStateful(one.node) ? { ...one, peers: one.peers.filter(isStateful) } : []) : one,
@@ -46,6 +46,7 @@ export function judged(
     (requirements[id].isForMembers && needs.members > 0 ? members : subjects).map((one) => resultFor(id, one, setup)).sort(worstFirst)[0];
   return {
     requirements: needs.ids.flatMap((id) => worstOf(id) ?? []).sort(worstFirst),
+    caution: subjects.map(beforeSecondNode).find(Boolean),
     probe: subjects[0] && probeCommandOf(subjects[0]),
     probeFault: subjects[0] && rpcFaultOf(subjects[0]),
     unusedPaths: (setup.unusedPaths ?? []).filter((path) => !subjects.some(({ node }) => node.container?.path === path)),

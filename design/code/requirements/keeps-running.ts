@@ -7,8 +7,17 @@ import type { Fault, Requirement, Subject } from './types';
 
 const splitting = 'If you run one node today, other state that is local to it then splits.';
 
-const splitDatabase =
-  'Each node has its own SQLite file, so more than one node splits the database. Move to a shared one first, unless you replicate it.';
+const countOf = ({ peers }: Subject): number => peers.reduce((sum, peer) => sum + (peer.container?.replicas ?? Number.NaN), 0);
+
+/** What must come before any advice that starts a second node, if the project may rely on having one. */
+export function beforeSecondNode(subject: Subject): string | undefined {
+  const { needs, platform } = subject;
+  const before = 'Before a second node runs, even for a moment during a deploy,';
+  if (needs.usesSqlite) return `${before} replace or replicate SQLite: nodes cannot share its file, and a file for each splits the data.`;
+  const isAlone = platform !== 'fly' && countOf(subject) === 1;
+  const claim = platform === 'kubernetes' ? 'a `ReadWriteOnce` claim' : 'host ports';
+  return isAlone ? `${before} check what relies on a single one: local files, ${claim}, state in memory and scheduled jobs.` : undefined;
+}
 
 export const neverAllStopped = keepsRunning('The platform never stops all nodes.', () => 2, 'one stop can lose all the data');
 
@@ -28,7 +37,7 @@ function keepsRunning(text: string, leastOf: (subject: Subject) => number, conse
     guide(subject) {
       const least = leastOf(subject);
       return {
-        action: `Keep at least ${countWithNoun(least, 'node')} running, also when idle.${subject.needs.usesSqlite ? ` ${splitDatabase}` : ''}`,
+        action: `Keep at least ${countWithNoun(least, 'node')} running, also when idle.`,
         reason: `With fewer, ${consequence}.`,
         advice: splitting,
         check: evaluating(subject, 'length(Node.list()) + 1', `It must print at least ${least}, also when idle.`),
@@ -40,7 +49,7 @@ function keepsRunning(text: string, leastOf: (subject: Subject) => number, conse
 
 function tooFew(subject: Subject, least: number, consequence: string): Fault | undefined {
   const { container } = subject.node;
-  const count = subject.peers.reduce((sum, peer) => sum + (peer.container?.replicas ?? Number.NaN), 0);
+  const count = countOf(subject);
   if (container?.idleStop && !(count >= least))
     return {
       place: container.idleStop,
@@ -66,7 +75,6 @@ function tooFew(subject: Subject, least: number, consequence: string): Fault | u
     advice: [
       !pod && 'Run each as a service with its own node name, hostname and host ports. Discovery must find them all.',
       pod?.hasSuppliedReplicas && 'Change the value or the overlay that supplies `replicas`.',
-      count < 2 && 'Other state that is local to a node then splits.',
     ]
       .filter(Boolean)
       .join(' '),

@@ -12,10 +12,10 @@ const withoutList = ({ needs }: Subject): string =>
 /** The names have the Machines' ids. An app that runs already would have no cluster between a new discovery and its list. */
 function orderOnFly({ node: { container }, needs }: Subject): string {
   const mounting = container?.volumes.length ? '' : 'Adding `[mounts]` replaces the Machines, so their ids change. ';
-  const scale = `scale to at least ${needs.members} Machines${needs.usesSqlite ? ' (which splits the SQLite database)' : ''}`;
+  const scale = `scale to at least ${needs.members} Machines`;
   if (!container)
     return `${mounting}Do this last: deploy the rest of this list, ${scale}, and then set it with the ids from \`fly machine list\`.`;
-  return `${mounting}First, with the code that runs today, ${mounting && 'deploy only the mount, '}${scale}, and then take the ids from \`fly machine list\`. Keep the old discovery and node names until the deploy that sets the list.`;
+  return `${mounting}First, with the code that runs today, ${mounting && 'deploy only the mount, '}${scale}, and then take the ids from \`fly machine list\`. Rename the nodes, and replace any discovery, only in the deploy that sets the list.`;
 }
 
 export const memberList: Requirement = {

@@ -29,6 +29,14 @@ export const oneAtATime: Requirement = {
         return { place, reason: 'The strategy `canary` starts an extra Machine, which has no member’s name or volume.' };
       return Number(unavailable) > 1 ? fails(`\`max_unavailable\` lets ${unavailable} Machines stop together`) : undefined;
     }
+    // Nobody has `Recreate` by default, so something may keep two pods from running together.
+    if (strategy === 'Recreate')
+      return {
+        ...fails('`Recreate` stops all pods before it starts new ones'),
+        action:
+          'First remove what keeps old and new pods from running together, such as a `ReadWriteOnce` claim. Then use a rolling update.',
+        examples: [],
+      };
     const fault = tooManyPods(subject);
     return fault === undefined ? undefined : fails(fault);
   },
@@ -71,7 +79,6 @@ function strategyExamples(subject: Subject): readonly Example[] {
 function tooManyPods({ node }: Subject): string | undefined {
   const { pod, rollout, maxReplicas = Number.NaN, isOpen } = node.container ?? {};
   const { strategy = 'RollingUpdate', unavailable, surge } = rollout ?? {};
-  if (strategy === 'Recreate') return '`Recreate` stops all pods before it starts new ones';
   if (!/^(?:StatefulSet|Deployment)$/.test(pod?.kind ?? '') || strategy !== 'RollingUpdate' || isOpen) return undefined;
   const pods = (value: string, round: (count: number) => number) =>
     value.endsWith('%') ? round((Number.parseInt(value, 10) * maxReplicas) / 100) : Number(value);

@@ -50,15 +50,19 @@ function remedyFor(subject: Subject, disks: readonly string[]): Pick<Guide, 'adv
   const volume = own ?? (platform === 'fly' ? '/data' : '/member-data');
   const variables = variableLines(subject, Object.fromEntries(disks.map((disk) => [disk, directoryFor(disk, volume)])));
   const remedy = (advice: string | false, text: string) => ({ advice, examples: [inManifest(subject, text)] });
+  // The files do not show what else the project does with a volume that it has.
+  if (own) {
+    const text = platform === 'kubernetes' ? block('spec', podTemplate(subject, variables)) : variables;
+    return remedy(`Use \`${own}\` only if nothing empties it, such as an entry point or an init container.`, text);
+  }
   if (platform === 'kubernetes') {
-    const mount = !own && block('volumeMounts', `- name: member-data\n  mountPath: ${volume}`);
-    const template = podTemplate(subject, lines(variables, mount), !own && diskOwner);
+    const mount = block('volumeMounts', `- name: member-data\n  mountPath: ${volume}`);
     return remedy(
-      !own && (pod?.kind === 'StatefulSet' ? recreating('the claims') : 'Only a StatefulSet has claim templates.'),
-      block('spec', template, !own && volumeClaim('member-data')),
+      pod?.kind === 'StatefulSet' ? recreating('the claims') : 'Only a StatefulSet has claim templates.',
+      block('spec', podTemplate(subject, lines(variables, mount), diskOwner), volumeClaim('member-data')),
     );
   }
-  if (platform === 'fly' && !own)
+  if (platform === 'fly')
     return remedy(
       `Create the volumes first, in the Machines’ regions: \`fly volumes create data --count ${needs.members}\`.`,
       lines(variables, `[mounts]\n  source = "data"\n  destination = "${volume}"`),

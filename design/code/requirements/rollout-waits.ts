@@ -27,7 +27,12 @@ export const timeToSync: Requirement = {
   fault(subject) {
     const { strategy, place, minReadySeconds = '0' } = subject.node.container?.rollout ?? {};
     if (strategy === 'Recreate')
-      return { place, reason: '`Recreate` stops all pods before it starts new ones, so no node is left to copy the data from.' };
+      return {
+        place,
+        reason: '`Recreate` stops all pods before it starts new ones, so no node is left to copy the data from.',
+        action: `Once deploys are rolling updates, set \`minReadySeconds: ${syncSeconds}\`.`,
+        examples: [],
+      };
     return Number(minReadySeconds) < leastSyncSeconds ? doesNotWait(subject, lostCopy) : undefined;
   },
 };
