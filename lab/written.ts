@@ -10,7 +10,7 @@ import { appsPathOf } from './nodes/project';
 
 type ScenarioFileKind = 'race' | 'drill';
 
-const docPageByKind: Readonly<Record<ScenarioFileKind, string>> = { race: 'docs/lab.md', drill: 'docs/drill.md' };
+const docPageByKind: Readonly<Record<ScenarioFileKind, string>> = { race: 'docs/lab/race.md', drill: 'docs/lab/drill.md' };
 
 /** An absolute file path, with an optional line that selects one race or drill in it. */
 export interface FileArgument {

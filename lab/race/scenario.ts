@@ -163,7 +163,7 @@ export interface ApplicationCode {
 export type SkipReason =
   'process-argument' | 'closure-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state' | 'live-event';
 
-/** Why a write was not raced. docs/race-reference.md explains each reason. */
+/** Why a write was not raced. docs/lab/race-reference.md explains each reason. */
 export type LeftOutReason =
   | ('fixture' | 'library' | 'web' | 'process' | 'startup' | 'unrecorded' | 'raised' | 'refused')
   | SkipReason

@@ -22,6 +22,7 @@ import { qualityPage } from './quality-page';
 import { rulesPage } from './rules-page';
 import { schema } from './settings';
 import { readSnippets, snippetFiles } from './snippets/index';
+import { snippetsPage } from './snippets-page';
 import { suitesJson } from './suites';
 import { wrapMarkdown } from './wrap';
 
@@ -35,7 +36,8 @@ const pages = new Map<string, string>([
   ['docs/rules/quality.md', qualityPage()],
   ['docs/rules/README.md', rulesPage()],
   ['docs/cli.md', cliPage()],
-  ['docs/design-reference.md', designPage(snippets)],
+  ['docs/design-reference.md', designPage()],
+  ['docs/snippets.md', snippetsPage(snippets)],
 ]);
 
 /** The expected content of each generated file, by path. */

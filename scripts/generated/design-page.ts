@@ -1,9 +1,8 @@
-/** docs/design-reference.md: the snippets, the wizard's code, and its terms and tools. */
+/** docs/design-reference.md: the CAP switch, the wizard's code, and its terms and tools. */
 import { conceptsSections } from './concepts';
 import { recipesSection } from './recipes';
-import { type Snippets, snippetsSection } from './snippets/index';
 
-export const designPage = (snippets: Snippets): string => `# Design reference
+export const designPage = (): string => `# Design reference
 
 <!-- Written by \`npm run generate\` from scripts/generated/design-page.ts. -->
 
@@ -27,4 +26,4 @@ The wizard answers your choice in one of four ways:
 
 Where duplicate work causes damage, a cached copy wins only if you allow stale reads, as with \`late=seconds\`.
 
-${[snippetsSection(snippets), recipesSection(), conceptsSections()].join('\n')}`;
+${[recipesSection(), conceptsSections()].join('\n')}`;

@@ -9,7 +9,7 @@ import { root } from '../root';
 
 export function fileSyntaxSource(): string {
   const scenarios = Object.entries(drillScenarios).map(([name, meaning]) => `- \`:${name.replaceAll('-', '_')}\`: ${meaning}`);
-  const race = ['# Race files', example('lab', 'Keep it'), withFlagHelp(section('race-reference', 'Race files'), raceFlags)];
+  const race = ['# Race files', example('race', 'Keep it'), withFlagHelp(section('race-reference', 'Race files'), raceFlags)];
   const drill = [
     '# Drill files',
     example('drill', 'Fix it and keep it'),
@@ -26,11 +26,11 @@ export function fileSyntaxSource(): string {
   return JSON.stringify({ 'race-file': `${race.join('\n\n')}\n`, 'drill-file': `${drill.join('\n\n')}\n` });
 }
 
-/** The text below a heading, without links. */
+/** The text below a heading of a page in docs/lab, without links. */
 function section(page: string, heading: string): string {
-  const sections = readFileSync(path.join(root, `docs/${page}.md`), 'utf8').split(/^## /m);
+  const sections = readFileSync(path.join(root, `docs/lab/${page}.md`), 'utf8').split(/^## /m);
   const found = sections.find((text) => text.startsWith(`${heading}\n`));
-  if (!found) throw new Error(`docs/${page}.md has no section "${heading}", which scripts/generated/file-syntax.ts reads.`);
+  if (!found) throw new Error(`docs/lab/${page}.md has no section "${heading}", which scripts/generated/file-syntax.ts reads.`);
   return found
     .slice(heading.length)
     .replace(/\[([^[\]]+)\]\([^)]+\)/g, '$1')
@@ -39,7 +39,7 @@ function section(page: string, heading: string): string {
 
 function example(page: string, heading: string): string {
   const block = /```elixir\nversion[\s\S]*?```/.exec(section(page, heading));
-  if (!block) throw new Error(`"${heading}" in docs/${page}.md has no example file, which scripts/generated/file-syntax.ts reads.`);
+  if (!block) throw new Error(`"${heading}" in docs/lab/${page}.md has no example file, which scripts/generated/file-syntax.ts reads.`);
   return block[0];
 }
 

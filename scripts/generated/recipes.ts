@@ -89,7 +89,7 @@ line to add, such as \`COPY config/runtime.exs config/\`. The wizard edits neith
 
 A migration that you run with \`bin/my_app eval\` needs none of a node's new variables, such as \`RA_DATA_DIR\`. If it starts your whole application, the Raft, Khepri or Mnesia member stays off, so the task cannot use that store. Other children then need their variables, and so does a migration that you run with Mix. A store never starts without its directory.
 
-With a drill file, the wizard adds [\`test_ignore_filters\`](lab.md#keep-it) to \`mix.exs\`, after any filters that you have. Elixir before 1.19 ignores that option. If \`project/0\` or the filters are computed, a step asks you to add it.
+With a drill file, the wizard adds [\`test_ignore_filters\`](lab/race.md#keep-it) to \`mix.exs\`, after any filters that you have. Elixir before 1.19 ignores that option. If \`project/0\` or the filters are computed, a step asks you to add it.
 
 New children start before the endpoint, and go before a list's \`| tail\`. If the source shows no safe place for that, a
 step asks you to move them.
@@ -134,7 +134,7 @@ Beside each recipe, the wizard names the strongest test that runs it.
 
 ### Generated drill files
 
-Most code that keeps state or roles in the cluster comes with a [drill file](drill.md), which checks what the design promises. The library suite runs these files. Some recipes have none, for example if:
+Most code that keeps state or roles in the cluster comes with a [drill file](lab/drill.md), which checks what the design promises. The library suite runs these files. Some recipes have none, for example if:
 
 - The guarantee comes entirely from a database transaction or another server.
 - The code promises nothing across nodes.

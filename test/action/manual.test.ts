@@ -19,7 +19,8 @@ import { action, defaults, mapValues, type Step, type StringMap } from './defini
 
 const skip = (process.env.CI !== 'true' && actionlintMissing()) || false;
 
-const pages = ['README.md', ...readdirSync('docs').flatMap((name) => (name.endsWith('.md') ? `docs/${name}` : []))];
+const pagesIn = (folder: string) => readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? `${folder}/${name}` : []));
+const pages = ['README.md', ...pagesIn('docs'), ...pagesIn('docs/lab')];
 const blocks = pages.flatMap((page) =>
   [...readFileSync(page, 'utf8').matchAll(/^( *)```ya?ml.*\n([\s\S]*?)^\1```/gm)].map(([, , text = '']) => ({ page, text })),
 );

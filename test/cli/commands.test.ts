@@ -59,19 +59,19 @@ test('--help lists all commands, and each command has its own help', async (t) =
   const names = [...all.stdout.matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name!);
   assert.deepEqual(names, [
     'check',
+    'rules',
+    'explain',
+    'init',
+    'decide',
+    'simulate',
+    'review',
+    'doctor',
+    'learn',
+    'lsp',
+    'mcp',
     'race',
     'drill',
     'verify',
-    'rules',
-    'explain',
-    'review',
-    'doctor',
-    'decide',
-    'simulate',
-    'learn',
-    'init',
-    'lsp',
-    'mcp',
   ]);
   for (const command of names) {
     const { status, stdout, stderr } = await netsplit([command, '--help'], { cwd });

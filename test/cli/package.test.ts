@@ -37,7 +37,9 @@ test('the npm tarball installs offline, and lints through npx', async (t) => {
     'dist/parser-thread.js',
     'dist/server.js',
     'docs/editors.md',
+    'docs/lab/race.md',
     'docs/rules/clock-wall-elapsed.md',
+    'docs/upgrading/older.md',
     'LICENSE',
     'README.md',
   ])

@@ -13,7 +13,7 @@ import { mixNew } from './namespaces/release';
 import type { Terminal } from './namespaces/terminal';
 import { prepareLibraries } from './project';
 
-const [, clusterStep = ''] = readFileSync('docs/tutorial.md', 'utf8').split(/^## \d+\. Start three nodes/m);
+const [clusterStep = ''] = /^## \d+\. Start three nodes.*?(?=^## )/ms.exec(readFileSync('docs/tutorial.md', 'utf8')) ?? [];
 const [writes = [], reads = []] = [...clusterStep.matchAll(/^```\w+\n(.*?)\n```/gms)].map(([, text = '']) => text.split('\n'));
 
 /** In place of ~/.erlang.cookie, which nodes that start at the same moment race to create. */

@@ -1,4 +1,4 @@
-/** Runs the examples/polls walkthrough of docs/lab.md on a copy, and compares the output with the page. */
+/** Runs the examples/polls walkthrough of docs/lab/race.md on a copy, and compares the output with the page. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
 test('a new user sees a race, applies the fix and sees it pass', () => {
-  const [, section = ''] = /^### See a race.*\n([\s\S]*?)^#+ /m.exec(readFileSync('docs/lab.md', 'utf8')) ?? [];
+  const [, section = ''] = /^### See a race.*\n([\s\S]*?)^#+ /m.exec(readFileSync('docs/lab/race.md', 'utf8')) ?? [];
   const blocks = (language: string) =>
     [...section.matchAll(new RegExp(`^\`{3}${language}\n(.*?)^\`{3}$`, 'gms'))].map(([, text = '']) => text);
   const [enter, ...commands] = blocks('sh').join('').trim().split('\n');
@@ -51,5 +51,6 @@ test('the advised `test_ignore_filters` line silences the mix test warning on a 
 
   writeProject({ 'mix.exs': readFileSync('examples/polls/mix.exs', 'utf8').replace(testIgnoreFiltersOption, '') }, cwd);
   assert.match(warnings(), /warning: .*test_ignore_filters[\s\S]*polls\.race\.exs/);
-  for (const text of [ignoreFilterAdvice(cwd), readFileSync('docs/lab.md', 'utf8')]) assert.ok(text?.includes(testIgnoreFiltersOption));
+  for (const text of [ignoreFilterAdvice(cwd), readFileSync('docs/lab/race.md', 'utf8')])
+    assert.ok(text?.includes(testIgnoreFiltersOption));
 });

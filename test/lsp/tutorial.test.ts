@@ -37,13 +37,13 @@ test("the tutorial's snippet completes in its file, and expands to the code that
   const [first] = completionAt(snippets, fromTutorial(/Type `(\S+)`/), `/src/gifts/${file}`)?.snippets ?? [];
   assert.ok(first);
   const typed = { ':cut, :kill, :rolling': fromTutorial(/scenarios to `(\S+)`/), 'MyApp.Store': fromTutorial(/the module `(\S+)`/) };
-  assert.equal(expand(first, file, typed).trimEnd(), fromTutorial(/```elixir\n([\s\S]*?)\n```/));
+  assert.equal(expand(first, file, typed).trimEnd(), fromTutorial(/Save the file:\s+```elixir\n([\s\S]*?)\n```/));
 });
 
 test("the wizard finds the tutorial's use case, and recommends a cache only if a delay is acceptable", () => {
   const { commands } = JSON.parse(readFileSync('package.json', 'utf8')).contributes;
   assert.equal(
-    commands.find(({ title }: { title: string }) => title === fromTutorial(/\*Netsplit: ([^*]+)\*/))?.command,
+    commands.find(({ title }: { title: string }) => title === fromTutorial(/`F1`,\s+run\s+\*Netsplit: ([^*]+)\*/))?.command,
     'netsplit.design',
   );
   const [first] = offeredKinds(fromTutorial(/type `(\w+)`/));

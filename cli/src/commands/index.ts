@@ -18,19 +18,19 @@ import { verify } from './verify';
 
 export const commands: Readonly<Record<string, Command>> = {
   check,
+  rules,
+  explain,
+  init,
+  decide,
+  simulate,
+  review,
+  doctor,
+  learn,
+  lsp,
+  mcp,
   race,
   drill,
   verify,
-  rules,
-  explain,
-  review,
-  doctor,
-  decide,
-  simulate,
-  learn,
-  init,
-  lsp,
-  mcp,
 };
 
 export const help = `Netsplit finds bugs in distributed Elixir that are triggered by network partitions, clock jumps and races between nodes.

@@ -24,7 +24,7 @@ Usage: netsplit verify [FLAG…] [FILE[:LINE]…] [--against REF]
 FILE is a race file, a drill file or a directory of them (default: test/netsplit), or the directory of a project.
 
 This runs both versions of your code, as race and drill do. Ecto Repos use a scratch database; mail, HTTP calls and
-other stores are real without --offline. Ctrl-C stops it and reports the results so far. docs/verify.md is the manual.
+other stores are real without --offline. Ctrl-C stops it and reports the results so far. docs/lab/verify.md is the manual.
 
 Flags:
 ${describeFlags(verifyFlags)}

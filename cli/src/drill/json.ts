@@ -1,4 +1,4 @@
-/** The JSON report of `netsplit drill`: that of `check`, plus the drills. See docs/formats.md. */
+/** The JSON report of `netsplit drill`: that of `check`, plus the drills. See docs/lab/json.md. */
 
 import type { DrillFailure } from '../../../lab/drill/result';
 import type { DrillHistory, DrillOutline } from '../../../lab/history/drill';

@@ -1,4 +1,4 @@
-/** The JSON report of `netsplit race` (that of `check`, plus the scenarios), and the payloads of its events. See docs/formats.md. */
+/** The JSON report of `netsplit race` (that of `check`, plus the scenarios), and the payloads of its events. See docs/lab/json.md. */
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
 import type { PathFormatter } from '../files/shown-paths';

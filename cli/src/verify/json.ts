@@ -1,4 +1,4 @@
-/** The JSON report of `netsplit verify`: that of `check`, plus the verdict and the results. See docs/verify-reference.md. */
+/** The JSON report of `netsplit verify`: that of `check`, plus the verdict and the results. See docs/lab/json.md. */
 import type { Check, SuiteResult, Verdict, VerifyRun } from '../../../lab/verify/result';
 import { jsonFailure as jsonDrillFailure } from '../drill/json';
 import type { PathFormatter } from '../files/shown-paths';

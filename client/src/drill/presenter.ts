@@ -1,4 +1,4 @@
-/** Presents the results of `netsplit drill` as text and in the drill panel. See docs/drill.md. */
+/** Presents the results of `netsplit drill` as text and in the drill panel. See docs/lab/drill.md. */
 import type { ExtensionContext } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Place } from '../../../core/picture/types';

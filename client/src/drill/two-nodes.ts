@@ -1,6 +1,6 @@
 /**
  * Presents `drill --from-tests`, which runs the tests on two nodes, as one result in the Testing view. Its findings open in the race panel.
- * See docs/drill.md.
+ * See docs/lab/drill.md.
  */
 import type { Place } from '../../../core/picture/types';
 import { type Failure, isShownRace, pageStateVersion, type ShownRace, type Step } from '../../webview/race/messages';
@@ -11,7 +11,7 @@ import type { RacePanel } from '../race/panel';
 
 export const showTwoNodesCommand = 'netsplit.showTwoNodes';
 
-/** A finding in the JSON of `drill --from-tests`. See docs/formats.md. */
+/** A finding in the JSON of `drill --from-tests`. See docs/lab/json.md. */
 interface StoreFinding extends Finding {
   readonly design?: NonNullable<Failure['store']>['design'];
   readonly twoNodes: Place & {

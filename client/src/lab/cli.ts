@@ -1,6 +1,6 @@
 /**
  * Types for the `--format events` output common to `netsplit race` and `netsplit drill`, and the interface for running the CLI. See
- * docs/formats.md.
+ * docs/lab/json.md.
  */
 import type { CancellationToken } from 'vscode';
 import type { Place } from '../../../core/picture/types';

@@ -1,4 +1,4 @@
-/** Presents the results of `netsplit race` as text and in the race panel. See docs/lab.md. */
+/** Presents the results of `netsplit race` as text and in the race panel. See docs/lab/race.md. */
 import type { ExtensionContext } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import { callName } from '../../../core/text/race-calls';

@@ -1,4 +1,4 @@
-/** Converts the report of `netsplit verify` into the data for the result page. See docs/verify.md. */
+/** Converts the report of `netsplit verify` into the data for the result page. See docs/lab/verify.md. */
 import type { Verification } from '../../webview/messages';
 import { rewordForEditor } from '../../webview/wording';
 import type { Report } from '../lab/cli';

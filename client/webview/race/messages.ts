@@ -15,7 +15,7 @@ export interface Step extends Partial<Place> {
   readonly isRestart?: boolean;
 }
 
-/** A race failure as in `--format json`, located at the stale read, or else at the write. See docs/formats.md. */
+/** A race failure as in `--format json`, located at the stale read, or else at the write. See docs/lab/json.md. */
 export interface Failure extends Place {
   readonly rule: string;
   readonly severity?: string;
@@ -45,7 +45,7 @@ export interface Failure extends Place {
   };
 }
 
-/** The result of *Find a fix*. See docs/formats.md. */
+/** The result of *Find a fix*. See docs/lab/json.md. */
 export interface Fix {
   readonly title?: string;
   readonly caveats?: readonly string[];

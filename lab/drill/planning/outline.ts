@@ -59,7 +59,7 @@ export function outlineOf(spec: DrillSpec, root: string, application: string, na
     throw new LabError(`${where}the scenario \`deploy\` needs the old version. Give its git ref with --from.`);
   const script = spec.scenarios?.includes('steps') ? spec.script : undefined;
   if (spec.scenarios?.includes('steps') && !script)
-    throw new LabError(`${where}the scenario \`steps\` needs a drill file with \`steps do … end\`. See docs/drill.md.`);
+    throw new LabError(`${where}the scenario \`steps\` needs a drill file with \`steps do … end\`. See docs/lab/drill.md.`);
   if (spec.put && !/\bi\b/.test(spec.put.text)) throw new LabError(`${where}\`put\` must store \`i\`, as in Prices.put(key, i).`);
   if (usesKey(spec.put) !== usesKey(spec.get)) throw new LabError(`${where}only one of \`put\` and \`get\` uses \`key\`. Use it in both.`);
   const name = spec.name ?? application;

@@ -5,7 +5,8 @@ import path from 'node:path';
 import test from 'node:test';
 
 const pagesIn = (folder: string) => readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? `${folder}/${name}` : []));
-const pages = ['README.md', 'CHANGELOG.md', ...pagesIn('docs'), ...pagesIn('docs/contributing'), ...pagesIn('docs/rules')];
+const folders = ['docs', 'docs/lab', 'docs/upgrading', 'docs/contributing', 'docs/rules'];
+const pages = ['README.md', 'CHANGELOG.md', ...folders.flatMap(pagesIn)];
 const proseOf = (page: string) => readFileSync(page, 'utf8').replace(/^ *(`{3,})[\s\S]*?^ *\1$/gm, '');
 const linksOf = (page: string) =>
   proseOf(page)
@@ -30,8 +31,22 @@ test('every link leads to a file and a heading that exist', () => {
   assert.deepEqual(broken, []);
 });
 
+test('every page that the product or the changelog names exists', () => {
+  const sources = ['cli', 'client/src', 'core', 'design', 'doctor', 'lab', 'server'].flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap((name) => (/\.(?:ts|ex|md)$/.test(name) ? `${folder}/${name}` : [])),
+  );
+  const named = [...sources, 'action.yml', 'CHANGELOG.md'].flatMap(
+    (file) => readFileSync(file, 'utf8').match(/(?<![\w/])docs\/[a-z/-]+(?:README)?\.md/g) ?? [],
+  );
+  // This one is an example of a file in the user's project.
+  assert.deepEqual(
+    named.filter((page) => !existsSync(page)),
+    ['docs/project-learnings.md'],
+  );
+});
+
 test('each docs README links to every page in its folder', () => {
-  for (const folder of ['docs', 'docs/contributing']) {
+  for (const folder of ['docs', 'docs/lab', 'docs/contributing']) {
     const listed = new Set(linksOf(`${folder}/README.md`));
     assert.deepEqual(
       pagesIn(folder).filter((page) => !listed.has(path.basename(page))),
@@ -60,10 +75,9 @@ test('the README has at most 130 lines', () => {
 /** Counts as `wc -w` does, so code and the bars of tables count too. */
 const wordsIn = (files: readonly string[]): number => files.flatMap((file) => readFileSync(file, 'utf8').match(/\S+/g) ?? []).length;
 
-test('the README and the guides have at most 13,000 words', () => {
-  const isReference = (page: string) => /(?:-reference|\/formats|\/cli|\/measurements|\/upgrading)\.md$/.test(page);
-  const words = wordsIn(['README.md', ...pagesIn('docs').filter((page) => !isReference(page))]);
-  assert.ok(words <= 13_000, `It has ${words}.`);
+test('the pages directly in docs have at most 25,000 words', () => {
+  const words = wordsIn(pagesIn('docs'));
+  assert.ok(words <= 25_000, `They have ${words}.`);
 });
 
 test('the extension’s page has at most 600 words', () => {

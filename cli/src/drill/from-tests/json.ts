@@ -1,4 +1,4 @@
-/** The JSON report of `netsplit drill --from-tests`: that of `check`, plus the stores and tests. See docs/formats.md. */
+/** The JSON report of `netsplit drill --from-tests`: that of `check`, plus the stores and tests. See docs/lab/json.md. */
 
 import type { Store, Test } from '../../../../lab/history/steps';
 import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';

@@ -85,7 +85,7 @@ defmodule Netsplit.Patch do
         names = Enum.map_join(functions, " or ", fn {name, arity} -> "#{name}/#{arity}" end)
 
         raise "the lab cannot isolate this version of #{inspect(module)}: it needs #{names}, " <>
-                "compiled with debug_info. See docs/lab-reference.md for tested versions."
+                "compiled with debug_info. See docs/lab/README.md for tested versions."
     end
   end
 

@@ -105,7 +105,7 @@ defmodule Netsplit.Race.Instrument do
       Application.load(:db_connection)
 
       raise "DBConnection #{Application.spec(:db_connection, :vsn)} is not supported: #{reason}, " <>
-              "so SQL statements cannot be paused. See docs/lab-reference.md for tested versions."
+              "so SQL statements cannot be paused. See docs/lab/README.md for tested versions."
     end
   end
 

@@ -1,0 +1,16 @@
+/** Generates docs/snippets.md by filling snippets-page.md with lists of the snippets. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { root } from '../root';
+import type { Snippets } from './snippets/index';
+
+export function snippetsPage(snippets: Snippets): string {
+  const all = Object.values(snippets);
+  const described = (family: RegExp): string =>
+    all.flatMap(({ prefix, title }) => (family.test(prefix) ? `- \`${prefix}\`: ${title}` : [])).join('\n');
+  const families = new Set(all.map(({ prefix }) => `\`${prefix.replace(/-.*/, '')}\``));
+  return readFileSync(path.join(root, 'scripts/generated/snippets-page.md'), 'utf8')
+    .replace('{{ra}}', () => described(/^ra-/))
+    .replace('{{discovery}}', () => described(/^(?:libcluster|dns)-/))
+    .replace('{{families}}', () => [...families].join(', '));
+}
