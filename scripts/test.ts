@@ -47,11 +47,13 @@ const results = new Results(
   remember,
 );
 const env = selectedFiles.length > 0 ? await build() : {};
-await runNodeOnly(selectedFiles.filter(({ suite }) => !suite.missing));
+const nodeOnly = nodeOnlyRun(selectedFiles.filter(({ suite }) => !suite.missing));
 await runInLanes(
   selectedFiles.filter(({ suite }) => suite.missing),
   runAlone,
+  nodeOnly.onCore,
 );
+nodeOnly.end?.();
 if (!results.finish(leftOut)) process.exitCode = 1;
 
 function resolveSince(): string | undefined {
@@ -127,17 +129,16 @@ async function build(): Promise<NodeJS.ProcessEnv> {
   };
 }
 
-/** Runs the suites that need only Node. They are CPU-bound, so they get one process per core. */
-async function runNodeOnly(some: readonly TestFile[]): Promise<void> {
+/** Prepares the suites that need only Node. They are CPU-bound, so `onCore` is called once for each core. */
+function nodeOnlyRun(some: readonly TestFile[]): { onCore(core: number): Promise<void>; end?(): void } {
   const longestFirst = [...new Set([...longFiles.flatMap((long) => some.filter(({ file }) => file === long)), ...some])];
-  const onEachCore = (run: (core: number) => Promise<void>) => Promise.all(Array.from({ length: cores }, (_, index) => run(index + 1)));
   // Share processes only if there are no options: each file becomes a suite there, so `--test-name-pattern` would also match file names.
-  if (options.length > 0 || some.length <= cores) {
-    await onEachCore(async () => {
-      for (let next = longestFirst.shift(); next; next = longestFirst.shift()) await runAlone(next);
-    });
-    return;
-  }
+  if (options.length > 0 || some.length <= cores)
+    return {
+      async onCore() {
+        for (let next = longestFirst.shift(); next; next = longestFirst.shift()) await runAlone(next);
+      },
+    };
   const queue = createQueue(
     longestFirst.map(({ file }) => ({ name: file, bundle: bundleOf(file) })),
     10 * 60_000,
@@ -150,8 +151,7 @@ async function runNodeOnly(some: readonly TestFile[]): Promise<void> {
     downloads: false,
     isVerbose,
   };
-  await onEachCore((core) => results.run(`shared process ${core}`, run));
-  queue.remove();
+  return { onCore: (core) => results.run(`shared process ${core}`, run), end: queue.remove };
 }
 
 function runAlone({ file, suite: { minutes = 10, downloads = false } }: TestFile): Promise<void> {
