@@ -6,8 +6,8 @@ import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import type { GeneratedCode, MixProjectReader } from './types';
 
-/** The first version with `config_env/0` and config/runtime.exs. */
-const required = '1.11';
+/** Settings need `config_env/0` and config/runtime.exs. Modules also use such functions as `Map.filter/2`. */
+const requiredBy = ({ files }: GeneratedCode): string => (files.some(({ path, edit }) => path.endsWith('.ex') && !edit) ? '1.13' : '1.11');
 const oldestTested = '1.14';
 
 /** The pin of the buildpack for Heroku and Gigalixir, which doctor does not read. */
@@ -23,7 +23,7 @@ export function withElixirChecked(code: GeneratedCode, pins: readonly ElixirPin[
   const places = new Set(olderThan(oldestTested).map(({ path, version }) => `${backtickedName(path)} pins Elixir ${version}`));
   if (places.size === 0 || code.files.length === 0) return code;
   const pinned = joinWithAnd([...places]);
-  if (olderThan(required).length === 0)
+  if (olderThan(requiredBy(code)).length === 0)
     return {
       ...code,
       notes: [...code.notes, `${pinned}. The code was not tested before ${oldestTested}: run it on your version before you deploy.`],

@@ -33,7 +33,9 @@ const repoSettings: readonly RecipeFile[] = [
 if config_env() in [:dev, :test] do
   config :my_app, MyApp.Repo, url: "ecto://postgres:postgres@localhost/my_app_#{config_env()}"
 else
-  config :my_app, MyApp.Repo, url: System.fetch_env!("DATABASE_URL")
+  config :my_app, MyApp.Repo,
+    url: System.fetch_env!("DATABASE_URL"),
+    socket_options: if(System.get_env("ECTO_IPV6") in ~w(true 1), do: [:inet6], else: [])
 end
 `,
     'The address of the database.',
@@ -153,10 +155,7 @@ function repoAndPubSubNotes(
     notes.push(`The code needs \`${pubsubChild}\` in the supervision tree, as a Phoenix application has it.`);
   if (usesRepo && hasMixFile(project) && !lacksRepo && !starts('MyApp.Repo') && !(isInUmbrella(project) && hasOwnRepo))
     notes.push('The code needs the Ecto repo `MyApp.Repo`, which was not found in the supervision tree. Make sure that it starts first.');
-  if (lacksRepo)
-    notes.push(
-      '`MyApp.Repo` is new: it needs PostgreSQL on localhost, and `DATABASE_URL` in production. Run `mix ecto.create`, also with `MIX_ENV=test`.',
-    );
+  if (lacksRepo) notes.push('`MyApp.Repo` is new: it needs PostgreSQL on localhost. Run `mix ecto.create`, also with `MIX_ENV=test`.');
   return notes;
 }
 
@@ -168,6 +167,10 @@ function addNotes(recipe: Recipe, services: RepoAndPubSubNeeds, children: readon
   for (const text of repoAndPubSubNotes(services, target)) note(text);
   if (draft.files.some(({ path }) => path.includes('/migrations/')))
     note(`Run \`mix ecto.migrate\` before the application starts${lacksRepo ? ', also with `MIX_ENV=test`' : ''}.`);
+  if (lacksRepo) {
+    draft.note('boot', 'Set `DATABASE_URL`, and `ECTO_IPV6=true` if the database has only an IPv6 address.');
+    draft.note('deploy', 'Run the migrations at each deploy. A release has no Mix: call `Ecto.Migrator` with its `eval` command.');
+  }
   if (children.some((child) => child.includes('{Agent, fn -> :the_work end}')))
     note('Replace `{Agent, fn -> :the_work end}` in the supervision tree with your own child.');
   if (children.length > 0 && project.dependencies.includes('boundary'))

@@ -72,7 +72,7 @@ function pinNotes(one: Dependency, locked: string | undefined, allowed: string |
   if (isPinned && locked === undefined) return [];
   const has = locked || (allowed ? `\`${allowed}\`` : 'an unknown version');
   return [
-    `${facts}, and the project has ${has}. ${pin} and run \`mix deps.update ${one.name}\`, or test the code on your version with several nodes.`,
+    `${facts}, and the project has ${has}. ${pin} and run \`mix deps.update ${one.name}\`, which changes it for every library that uses it, or test the code on your version with several nodes.`,
   ];
 }
 

@@ -440,6 +440,8 @@ test('an old Elixir refuses the code, and Mix is not given the variables of a re
     Procfile: 'web: MIX_ENV=prod mix run --no-halt\n',
   });
   assert.equal(refused, undefined);
+  const cartOn = (version: string) => generate(directory(t, { ...fresh, '.tool-versions': `elixir ${version}\n` }), 'delta-crdt');
+  assert.deepEqual([!(await cartOn('1.12.3')).refused, !(await cartOn('1.13.0')).refused], [false, true]);
   assert.match(pending, /node name|--name/);
   assert.doesNotMatch(pending, /RELEASE_NODE/);
 });

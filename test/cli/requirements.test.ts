@@ -598,7 +598,10 @@ const withLibcluster: Edit[] = [
 test('a probe is advised only with the settings that let all members restart', async (t) => {
   const adviceFor = async (files: Files) => (await codeIn(t, files, 'ra')).result('rollout-waits').advice ?? '';
   const noProbe = edited({ ...base, ...statefulSet }, [['startupProbe', 'livenessProbe']]);
-  assert.match(await adviceFor(noProbe), /^Add a `startupProbe`[^.]*\.StartupProbe\.check!\(\)`\.$/);
+  assert.match(
+    await adviceFor(noProbe),
+    /^Add a `startupProbe`[^.]*\.StartupProbe\.check!\(\)`\. It replaces any that the container has\.$/,
+  );
   const ordered = edited(noProbe, [
     ['podManagementPolicy: Parallel', ''],
     ['publishNotReadyAddresses: true', ''],
@@ -874,4 +877,27 @@ test('without a container, a requirement has the place of its setting', async (t
   const config = topologyOf('Gossip', '');
   const { result } = await codeIn(t, { ...edited(base, withLibcluster), ...config, [script]: 'export RELEASE_COOKIE=abc\n' }, 'delta-crdt');
   assert.deepEqual(result('shared-cookie').place, { path: script, line: 1 });
+});
+
+test('a StatefulSet is added beside the Deployment, which a tool that prunes would delete', async (t) => {
+  const { advice = '', examples } = (await codeIn(t, { ...base, ...deployment }, 'ra')).result('stable-name');
+  assert.match(advice, /Keep the Deployment in the files until the StatefulSet runs/);
+  assert.match(examples?.[0]?.text ?? '', /^# Add a copy of the Deployment/);
+});
+
+test('the list of members comes with the hostname that a Compose service lacks', async (t) => {
+  const exampleWith = async (more: string) =>
+    (await codeIn(t, { ...base, 'compose.yaml': `services:\n  shop:\n    build: .\n${more}` }, 'ra')).result('member-list').examples?.[0]
+      ?.text;
+  assert.match((await exampleWith('')) ?? '', /CLUSTER_NODES: shop@shop,[\s\S]*hostname: shop\n/);
+  assert.doesNotMatch((await exampleWith('    hostname: one\n')) ?? 'hostname', /hostname/);
+});
+
+test('discovery dials the node’s own basename if a variable decides it, whatever the host', async (t) => {
+  const { files } = await codeIn(t, { ...base, 'fly.toml': 'app = "shop"\n', [script]: named('$FLY_APP_NAME@ip') }, 'delta-crdt');
+  assert.match(files.find(({ path }) => path === 'config/runtime.exs')?.text ?? '', /node_basename: hd\(/);
+});
+
+test('a new repo says that the release needs its address, and how it migrates', async (t) => {
+  assert.match(listOf(await codeIn(t, base, 'postgres')), /does not boot.*\n- Set `DATABASE_URL`[\s\S]*`Ecto.Migrator`/);
 });

@@ -135,7 +135,7 @@ function productionSettingsFor(
   layout: Layout | undefined,
   members: readonly string[] | undefined,
 ): string {
-  const own = (name?.host === 'address' || name?.host === 'unknown') && name.basename === undefined ? undefined : basename;
+  const own = name && name.basename === undefined ? undefined : basename;
   const query = layout?.query?.replace(/\$\{(\w+)\}/, '#{System.fetch_env!("$1")}');
   const polling = query === undefined ? undefined : addressStrategy(query, own, layout?.isService);
   const isNamed = isStable || name?.host === 'long' || name?.host === 'short';

@@ -9,7 +9,10 @@ import keyValueRecords from './records.ex';
 function awsRecipe(template: string, what: string, service: string): Recipe {
   return {
     ...moduleRecipe(template, what, service),
-    notes: ['ExAws needs a region, credentials, an HTTP client and a JSON library: set them up as its README says.'],
+    notes: [
+      'ExAws needs a region, credentials, an HTTP client and a JSON library: set them up as its README says.',
+      `Create the ${service === 'ex_aws_s3' ? 'S3 bucket' : 'DynamoDB table'} that \`MyApp.Thing\` names, and let those credentials read and write it.`,
+    ],
   };
 }
 

@@ -30,7 +30,7 @@ export function rpcOf({ node, needs, platform }: Subject, quoted: string): strin
 export function rpcFaultOf({ node: { sharedPort: place } }: Subject): string | undefined {
   return (
     place &&
-    `First move the \`inet_dist_listen\` flags from ${backtickedName(`${place.path}:${place.line}`)} to \`vm.args.eex\`, or \`rpc\` can fail with \`eaddrinuse\` on the node’s own port.`
+    `First move the \`inet_dist_listen\` flags from ${backtickedName(`${place.path}:${place.line}`)} to a \`rel/vm.args.eex\` that the release is built with, or \`rpc\` can fail with \`eaddrinuse\` on the node’s own port.`
   );
 }
 

@@ -72,6 +72,13 @@ export function headlessServiceOf({ node: { container, discovery }, needs }: Sub
 const composeHostOf = ({ node }: Subject, host: string): string =>
   node.distribution?.mode === 'long' && !host.includes('.') ? `${host}.internal` : host;
 
+/** The `hostname` that a Compose service needs for a stable name, unless it has that one. */
+export function hostnameLineOf(subject: Subject): string | false {
+  const { container } = subject.node;
+  const hostname = composeHostOf(subject, container?.hostname ?? container?.name ?? 'SERVICE');
+  return subject.platform === 'compose' && hostname !== container?.hostname && `hostname: ${hostname}`;
+}
+
 /** The names that the nodes have once each has a stable one. */
 export function stableNamesOf(subject: Subject): string {
   const { needs, node, peers, platform } = subject;
@@ -114,15 +121,14 @@ export const recreating = (change: string): string =>
 /** Names the node after its address, or with a name that outlasts a deploy. */
 export function nameExamples(subject: Subject, form: 'address' | 'stable'): readonly Example[] {
   const { needs, node, platform } = subject;
-  const { container, identity, startedBy, scriptIgnoredBy } = node;
+  const { identity, startedBy, scriptIgnoredBy } = node;
   // An ECS task's hostname changes with its address.
   if (platform === 'ecs' && form === 'stable') return [];
   const isInCompose = platform === 'compose' && form === 'stable';
   const onFly = form === 'address' ? `\${FLY_PRIVATE_IP}` : `\${FLY_MACHINE_ID}.vm.\${FLY_APP_NAME}.internal`;
   const host = platform === 'fly' ? onFly : form === 'address' ? firstAddress : isInCompose ? '$(hostname)' : '$(hostname -f)';
-  const hostname = composeHostOf(subject, container?.hostname ?? container?.name ?? 'SERVICE');
-  const ofService =
-    isInCompose && hostname !== container?.hostname ? [inManifest(subject, inService(subject, `hostname: ${hostname}`))] : [];
+  const hostname = isInCompose && hostnameLineOf(subject);
+  const ofService = hostname ? [inManifest(subject, inService(subject, hostname))] : [];
   if (identity.base === 'fixed' && identity.text?.endsWith(isInCompose ? '@<container id>' : '@<FQDN>') && form === 'stable')
     return ofService;
   const name = `${needs.basename}@${host}`;

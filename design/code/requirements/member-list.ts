@@ -1,5 +1,5 @@
 import { evaluating } from './commands';
-import { hasUnreadNetwork, newServicesOf, stableNamesOf, variablesExample } from './examples';
+import { hasUnreadNetwork, hostnameLineOf, newServicesOf, stableNamesOf, variablesExample } from './examples';
 import { listsOtherNodes } from './listed-nodes';
 import type { Requirement, Subject } from './types';
 import { isIntroduced, isMissing, isSupplied } from './variables';
@@ -31,8 +31,9 @@ export const memberList: Requirement = {
         check: evaluating(subject, 'node()', expect),
       };
     const isUnread = hasUnreadNetwork(subject);
+    const hostname = subject.node.identity.host !== 'fixed' && hostnameLineOf(subject);
     return {
-      action: `${isSupplied(subject, variable) ? `Check that \`${variable}\` has` : `Set \`${variable}\` to`} the names of the ${needs.members} members, on every node.`,
+      action: `${isSupplied(subject, variable) ? `Check that \`${variable}\` has` : `Set \`${variable}\` to`} the names of the ${needs.members} members, on every node. A node with another name is no member.`,
       reason: withoutList(subject),
       advice: isUnread
         ? 'Use the names that `node()` returns on them, which must outlast a deploy.'
@@ -40,7 +41,7 @@ export const memberList: Requirement = {
           ? orderOnFly(subject)
           : newServicesOf(subject),
       check: isSupplied(subject, variable) ? evaluating(subject, `{node(), System.get_env("${variable}")}`, expect) : undefined,
-      examples: isUnread ? [] : [variablesExample(subject, { [variable]: stableNamesOf(subject) })],
+      examples: isUnread ? [] : [variablesExample(subject, { [variable]: stableNamesOf(subject) }, hostname)],
     };
   },
   fault(subject) {

@@ -59,7 +59,11 @@ function remedyFor(subject: Subject, disks: readonly string[]): Pick<Guide, 'adv
     const mount = block('volumeMounts', `- name: member-data\n  mountPath: ${volume}`);
     return remedy(
       pod?.kind === 'StatefulSet' ? recreating('the claims') : 'Only a StatefulSet has claim templates.',
-      block('spec', podTemplate(subject, lines(variables, mount), diskOwner), volumeClaim('member-data')),
+      block(
+        'spec',
+        podTemplate(subject, lines(variables, mount), `${diskOwner.trimEnd()} # Keep your own, if the pod has one.`),
+        volumeClaim('member-data'),
+      ),
     );
   }
   if (platform === 'fly')

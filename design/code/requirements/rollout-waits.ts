@@ -60,7 +60,7 @@ export const rolloutWaits: Requirement = {
     if (isCalled(subject))
       return { action: 'Use a rolling update, which waits for the `startupProbe`.', advice: after(restartAdviceFor(subject)), reason };
     return {
-      action: `Add a \`startupProbe\` that calls \`${call}\`${executable ? '' : ', with the path that the release has in your image'}.`,
+      action: `Add a \`startupProbe\` that calls \`${call}\`${executable ? '' : ', with the path that the release has in your image'}. It replaces any that the container has.`,
       advice: after(restartAdviceFor(subject)),
       examples: [inManifest(subject, block('spec', podTemplate(subject, probeFor(needs.module, release, executable))))],
       reason,

@@ -52,9 +52,12 @@ export const stableName: Requirement = {
         place: container,
         reason: `A ${kind} gives each new pod another name and address, so ${consequence}.`,
         action: 'Run the members in a StatefulSet, which has no `strategy`, and name each node after its pod.',
-        advice: `${hasUnreadDiscovery(subject) ? withUnreadDiscovery : `${withDiscovery} \`Kubernetes.DNSSRV\` does.`} ${scaler ? 'Give the autoscaler’s target the new `kind`. ' : ''}Once the StatefulSet runs, delete the ${kind}.`,
+        advice: `${hasUnreadDiscovery(subject) ? withUnreadDiscovery : `${withDiscovery} \`Kubernetes.DNSSRV\` does.`} ${scaler ? 'Give the autoscaler’s target the new `kind`. ' : ''}Keep the ${kind} in the files until the StatefulSet runs: Flux, Argo CD and Helm can delete it as soon as it is gone from them. Then remove it, and delete it.`,
         examples: [
-          inManifest(subject, `kind: StatefulSet\n${block('spec', statefulSetLines(headlessServiceOf(subject)), namespace)}`),
+          inManifest(
+            subject,
+            `# Add a copy of the ${kind}, with these changes.\nkind: StatefulSet\n${block('spec', statefulSetLines(headlessServiceOf(subject)), namespace)}`,
+          ),
           ...(scaler ? [{ path: scaler.path, text: block('spec', block('scaleTargetRef', 'kind: StatefulSet')) }] : []),
           ...examples,
         ],
