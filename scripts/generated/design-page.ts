@@ -15,7 +15,7 @@ The switch chooses whether a node that a partition cuts off refuses writes to st
 Until you flip the switch, it shows what the selected design does, and is marked *Assumed*. If that design is neither
 CP nor AP, no side is marked, and choosing one may change the winner. *Reset* takes your choice back. The use cases \`cache\`, \`files\`, \`ids\` and \`cluster\` have no switch, because their nodes make no conflicting writes.
 
-The wizard answers your choice in one of four ways:
+Your choice gets one of four answers:
 
 - **It names a design on that side, and what the design gives up.** The best one wins if it scores at least 5. For
   example, feature flags can go on in a CRDT, but return to their defaults if all nodes stop.

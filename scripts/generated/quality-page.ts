@@ -1,19 +1,23 @@
 // Generates docs/rules/quality.md by filling quality-page.md with figures from test/corpus.
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { groupBy } from '../../core/elixir/facts';
 import { isErrorOrWarning, readScore } from '../quality/tables';
 import { root } from '../root';
 import { corpusFolder, readTsv, type TsvRow, verdicts } from './corpus';
 
 export function qualityPage(): string {
-  const findings = readTsv('clustered-findings.tsv');
+  const findings = readTsv('recent-findings.tsv');
+  const warnings = findings.filter(({ severity }) => severity !== 'info');
+  const byRepository = groupBy(warnings, ({ repository }) => repository);
   const decided = latestSampleRows('decisions.tsv', 'round');
   const share = (rows: readonly TsvRow[], column: string, value: string) => `${rowsWith(rows, column, value).length} of ${rows.length}`;
   const planted = readScore(corpusFolder).filter(({ rule }) => rule === 'planted');
   const reviews = latestSampleRows('reviews.tsv', 'sample');
   const statements = (label: string) => sum(reviews.map((one) => Number(one[label])));
   const figures: Readonly<Record<string, string | number>> = {
-    warnings: verdictCells(findings.filter(({ severity }) => severity !== 'info')),
+    warnings: verdictCells([...byRepository.values()].flatMap((rows) => rows.slice(0, 4))),
+    uncapped: verdictCells(warnings),
     information: verdictCells(rowsWith(findings, 'severity', 'info')),
     planted: `${planted.filter(({ severity }) => severity !== 'none').length} of ${planted.length}`,
     plantedWarnings: planted.filter(isErrorOrWarning).length,

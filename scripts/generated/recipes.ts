@@ -19,7 +19,7 @@ A design that needs connected nodes lists what it requires of any deployment:
 | --- | --- |
 | Any | The nodes find each other, and share a cookie that outlives a build. |
 | \`:global\`, Horde, syn, hash ring | New nodes also meet old ones during a deploy. |
-| State only in memory | They meet, a deploy stops one node at a time and lets its successor sync, and some node always runs. |
+| State only in memory | New nodes meet old ones. A deploy stops one node at a time, and lets its successor sync. Some node always runs. |
 | \`:ra\`, Khepri, Mnesia | Each member keeps its name and its disk, is listed, and keeps running. A deploy stops one at a time, and waits for it. |
 
 The wizard reads your files as [doctor](doctor.md) does, with its own change applied, and writes the list *Before you deploy*:
@@ -71,10 +71,9 @@ The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buil
 or if the code needs a new \`config/runtime.exs\` under Distillery. If one of those files pins an OTP before 26, the first
 step for \`:ra\` and Khepri is to upgrade it.
 
-Before it previews or writes a change, it checks the project as it would be afterwards, and lists new errors and
-warnings. It writes no cookie to a file.
+Before it previews or writes a change, it checks the changed files and those that connect the nodes, and lists new errors and warnings. It writes no cookie to a file.
 
-To run a cluster in development, list its nodes in \`CLUSTER_NODES\`. The generated settings for libcluster, Raft and Mnesia read that variable. A comment in \`config/runtime.exs\` has the commands that start three nodes. A node that you start without a name runs alone, and needs no epmd.
+The generated settings for libcluster, Raft and Mnesia read \`CLUSTER_NODES\`, which [a local cluster](snippets.md#start-a-local-cluster) sets. A comment in \`config/runtime.exs\` has the commands for a terminal. A node without a name runs alone, and needs no epmd.
 
 ### Settings and start order
 
@@ -96,14 +95,12 @@ step asks you to move them.
 
 ### Rollouts on Kubernetes
 
-The StatefulSet's \`startupProbe\` holds a rollout until the restarted member has caught up with its Raft leader, or has loaded its Mnesia tables. It calls \`MyApp.StartupProbe.check!/0\`, which the wizard writes to \`lib/my_app/startup_probe.ex\`. Check the release's path in its command, and deploy it with an image that has this module.
-
-The wizard writes that module on every platform. Elsewhere, let your deploy wait for it, but use it in no check that restarts a node.
+The StatefulSet's \`startupProbe\` holds a rollout until the restarted member has caught up with its Raft leader, or has loaded its Mnesia tables. It calls \`MyApp.StartupProbe.check!/0\`, in \`lib/my_app/startup_probe.ex\`. Check the release's path in its command, and deploy it with an image that has this module. On other platforms, let your deploy wait for it, but use it in no check that restarts a node.
 
 The probe needs \`publishNotReadyAddresses: true\` in the headless Service, and \`podManagementPolicy: Parallel\` in the
 StatefulSet. Otherwise no pod becomes ready after a full restart. \`Kubernetes.DNSSRV\` also needs a port in that Service.
 
-That one function covers all stores of the project, also those that an earlier version generated. The wizard adds each further store to it. If you have edited the module, a step gives you the lines to add.
+The function covers all stores of the project, also older ones. The wizard adds each new store, or gives you the lines if you have edited the module.
 
 - Before you call \`form/0\`, it passes as soon as the application runs.
 - Once it has passed, it does not run again, so a running pod stays ready without a majority.
@@ -111,7 +108,7 @@ That one function covers all stores of the project, also those that an earlier v
 - A Raft member whose new code cannot apply its log stays unready, so the rollout stops there. Deploy code that can, and delete that pod.
 - A member that has lost its disk stays unready until you restore it. The probe learns of that loss only from connected peers.
 
-The probe's command was tested on real releases, but not on Kubernetes.
+The probe was tested on real releases, but not on Kubernetes.
 
 ### Measured limits
 
@@ -125,9 +122,9 @@ Even at Raft's limit, commands can wait four seconds for a snapshot, every five 
 
 ### How the code was tested
 
-Beside each recipe, the wizard names the strongest test that runs it.
+Beside each recipe, the wizard names its strongest test.
 
-- **Netsplit's CI** is the test suite that needs no packages from Hex. It compiles the recipes, with stubs for the libraries that it lacks. It has the real \`:ra\` 2 and Khepri. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
+- **Netsplit's CI** needs no packages from Hex. It compiles the recipes with the real \`:ra\` 2 and Khepri, and stubs for what it lacks. It sends SQL and Redis commands to real servers, through stand-ins for Ecto and Redix.
 - **The library suite** is \`npm run test:hex\`. It runs recipes on the real libraries, including \`:ra\` 3, and on real PostgreSQL, Redis and etcd. To check its own tests, it removes lines that provide a guarantee, and expects a test to fail.
 - **A drill** runs the code while real nodes are cut apart or stopped. A test without a drill may say nothing about a partition.
 - **Untested** means that we did not have the service: DynamoDB, S3 or a current Kafka. The snippet says so too.
@@ -144,9 +141,7 @@ Drill the code for \`:ra\`, Khepri and Mnesia with \`MIX_ENV\` set to \`dev\` or
 
 ### Test it on real nodes
 
-After you apply *Create the files*, the wizard offers this for code that has a drill file. Run \`mix deps.get\` first. The button runs all drills in that file, which can take a few minutes. It asks for confirmation and reads your settings like [a run from the Testing view](editors.md#races-and-drills). It needs a trusted workspace, and cannot run in a browser.
-
-Click a drill's name in the results to see its timeline.
+After *Create the files*, this button runs the code's drill file like [the Testing view](editors.md#races-and-drills), which can take a few minutes. Run \`mix deps.get\` first. Click a drill's name for its timeline.
 
 A drill with \`put\` and \`get\` also measures the reads and writes on each side of a partition. Unless the design relies on a service such as a database, the wizard's picture then shows what was measured:
 

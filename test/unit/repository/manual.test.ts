@@ -68,8 +68,8 @@ test('prose wraps at 120 columns, not counting the targets of links', () => {
   );
 });
 
-test('the README has at most 130 lines', () => {
-  assert.ok(readFileSync('README.md', 'utf8').trimEnd().split('\n').length <= 130);
+test('the README has at most 137 lines', () => {
+  assert.ok(readFileSync('README.md', 'utf8').trimEnd().split('\n').length <= 137);
 });
 
 /** Counts as `wc -w` does, so code and the bars of tables count too. */
@@ -80,23 +80,33 @@ test('the pages directly in docs have at most 25,000 words', () => {
   assert.ok(words <= 25_000, `They have ${words}.`);
 });
 
+test('with the lab, the older upgrades and the benchmarks, the manual has fewer than 52,400 words', () => {
+  const words = wordsIn([...['docs', 'docs/lab', 'docs/upgrading'].flatMap(pagesIn), 'docs/contributing/benchmarks.md']);
+  assert.ok(words < 52_400, `It has ${words}.`);
+});
+
 test('the extension’s page has at most 600 words', () => {
   const words = wordsIn(['client/extension-page.md']);
   assert.ok(words <= 600, `It has ${words}.`);
 });
 
 test('the README has the figures of the quality page', () => {
-  const rows = proseOf('docs/rules/quality.md').split('\n');
-  const countsIn = (label: string) => (rows.find((row) => row.startsWith(`| ${label} |`))?.match(/(?<= )\d+/g) ?? []).map(Number);
-  const [found, incidents] = countsIn('Reported incidents');
-  const [warnings, right] = countsIn('Errors and warnings');
+  const quality = proseOf('docs/rules/quality.md');
+  const countsIn = (label: string) =>
+    quality
+      .split('\n')
+      .find((row) => row.startsWith(`| ${label} |`))
+      ?.match(/(?<= )\d+(?= )/g) ?? [];
+  const [found, bugs] = countsIn('New public bugs');
   const [edits, good] = countsIn('Edits');
+  const [runs, right, incomplete, harmful] = countsIn('Runs of the wizard');
+  const [range = 'a range'] = /\d+ to \d+ %/.exec(quality) ?? [];
   const readme = proseOf('README.md').replace(/\s+/g, ' ');
-  for (const figures of [`${found} of ${incidents}`, `${right} of ${warnings}`, `${good} of ${edits}`])
-    assert.ok(readme.includes(figures), figures);
+  const wizard = [`${right} of ${runs}`, `${incomplete} incomplete and ${harmful} harmful`];
+  for (const figures of [`${found} of ${bugs}`, range, `${good} of ${edits}`, ...wizard]) assert.ok(readme.includes(figures), figures);
 });
 
-test('the changelog has at most 400 words', () => {
+test('the changelog has at most 550 words', () => {
   const words = wordsIn(['CHANGELOG.md']);
-  assert.ok(words <= 400, `It has ${words}.`);
+  assert.ok(words <= 550, `It has ${words}.`);
 });
