@@ -4,7 +4,7 @@ import { formatLimitAmount, type Limit, limits } from '../../core/text/limits';
 const rangeOf = (limit: Limit): string =>
   limit.least === undefined ? formatLimitAmount(limit) : `${formatLimitAmount(limit, limit.least)} to ${formatLimitAmount(limit)}`;
 
-const rowOf = (limit: Limit): string => `| ${limit.of} | ${rangeOf(limit)}${limit.past ? `. ${limit.past}` : ''} |`;
+const rowOf = (limit: Limit): string => `| ${limit.of} | ${rangeOf(limit)}${limit.past ? `. Beyond it: ${limit.past}` : ''} |`;
 
 export const limitsSection = (): string => `## Input limits
 
