@@ -26,7 +26,7 @@ The wizard reads your files as [doctor](doctor.md) does, with its own change app
 
 | Part | Contents | Status in the JSON |
 | --- | --- | --- |
-| What this change needs | A new variable, volume or health check that no deployment file supplies. What the release needs to boot comes first. | \`not-met\` |
+| What this change needs | A new variable, volume or health check that no deployment file supplies. What the release needs to boot comes first. With SQLite, or files that run one node, a line says what to check before a second node runs. | \`not-met\` |
 | What your files contradict | The place, the consequence, and an example if your platform and workload are known. A lone Compose service is one node. | \`not-met\` |
 | What to check | One line for each other requirement. The editor folds its reason, command and example; the plan and the JSON have them. | \`unknown\` |
 | Met by the generated files | Only the wizard's own unedited manifests, where no other deployment file could override them. | \`met\` |
@@ -67,9 +67,9 @@ On Fly.io and Kubernetes, the script's lines apply only where a variable of that
 store needs its members and its directory on every platform. FLAME runners start the same release, so a step says what
 to guard with \`FLAME.Parent.get()\`.
 
-The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.11,
-or if the code needs a new \`config/runtime.exs\` under Distillery. If one of those files pins an OTP before 26, the first
-step for \`:ra\` and Khepri is to upgrade it.
+The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.13
+(1.11 for settings alone), or if the code needs a new \`config/runtime.exs\` under Distillery. If one of those files pins
+an OTP before 26, the first step for \`:ra\` and Khepri is to upgrade it.
 
 Before it previews or writes a change, it checks the changed files and those that connect the nodes, and lists new errors and warnings. It writes no cookie to a file.
 

@@ -901,3 +901,20 @@ test('discovery dials the node’s own basename if a variable decides it, whatev
 test('a new repo says that the release needs its address, and how it migrates', async (t) => {
   assert.match(listOf(await codeIn(t, base, 'postgres')), /does not boot.*\n- Set `DATABASE_URL`[\s\S]*`Ecto.Migrator`/);
 });
+
+test('a service on the host’s network gets no example with names of services', async (t) => {
+  const listWith = async (more: string) =>
+    listOf(await codeIn(t, { ...base, 'compose.yaml': `services:\n  shop:\n    build: .\n${more}` }, 'ra'));
+  const shared = await listWith('    network_mode: host\n');
+  assert.match(shared, /`network_mode`/);
+  assert.doesNotMatch(shared, /shop@shop|shop-2/);
+  assert.match(await listWith(''), /shop@shop-2/);
+});
+
+test('a discovery by address that is still off comes with a new name for a node that has no address in it', async (t) => {
+  const actionWith = async (text: string) => (await codeIn(t, { ...base, [script]: text }, 'delta-crdt')).result('nodes-connect').action;
+  const renames = /`RELEASE_NODE` in `rel\/env.sh.eex` to `shop@IP_ADDRESS`/;
+  assert.match(await actionWith('export RELEASE_DISTRIBUTION=sname\nexport RELEASE_NODE=shop\n'), renames);
+  assert.match(await actionWith(named('shop@127.0.0.1')), renames);
+  assert.doesNotMatch(await actionWith(named('shop@$(hostname -i)')), /RELEASE_NODE/);
+});

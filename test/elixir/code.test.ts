@@ -104,7 +104,7 @@ describe('generated code at runtime', { concurrency: 2 }, () => {
     passes(11, supportFile('code/otp_test.exs')));
 
   test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', withRa, () =>
-    passesOnRa(22, supportFile('code/inputs_test.exs')),
+    passesOnRa(23, supportFile('code/inputs_test.exs')),
   );
 
   test('ids, tokens, scores, keys and sessions work without a database', () => passes(6, supportFile('code/kinds_test.exs')));

@@ -26,7 +26,7 @@ export const requiredNodes = (count: number): NodeList => ({
   ...nodesFromEnvironment,
   setup: [
     ...nodesFromEnvironment.setup,
-    'starts? = System.get_env("RELEASE_COMMAND", "eval") != "eval"',
+    'starts? = System.get_env("RELEASE_COMMAND") != "eval"',
     `if names == [] and starts?, do: raise("CLUSTER_NODES must list the ${count} members")`,
   ],
 });

@@ -95,8 +95,13 @@ export function stableNamesOf(subject: Subject): string {
   }).join();
 }
 
+/** Whether a Compose service has a `network_mode`, with which neither its name nor its `hostname` leads to it. */
+export const sharesNetwork = ({ node }: Subject): boolean => node.container?.service?.networks.length === 0;
+
 /** The step for those of these names that no Compose service has yet. */
 export function newServicesOf(subject: Subject): string | false {
+  if (sharesNetwork(subject))
+    return 'The service has a `network_mode`, so nodes on one host share their address and ports. Give each a host of its own, or another name before the `@` and other ports.';
   const names = subject.platform === 'compose' ? stableNamesOf(subject).split(',').slice(subject.peers.length) : [];
   const hosts = joinWithAnd(names.map((name) => `\`${name.split('@')[1]}\``));
   return names.length > 0 && `Add a service with the \`hostname\` ${hosts}${names.length > 1 ? ', one for each' : ''}.`;

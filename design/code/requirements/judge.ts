@@ -3,6 +3,7 @@ import type { FilePlace, ReleaseNode, ReleaseSetup } from '../../../core/librari
 import { isOn, nodesOfApp, unread } from '../deployment/existing';
 import type { GeneratedCode } from '../types';
 import { probeCommandOf, rpcFaultOf } from './commands';
+import { sharesNetwork } from './examples';
 import { beforeSecondNode, membersKeepRunning, neverAllStopped } from './keeps-running';
 import { memberList } from './member-list';
 import { nodesConnect } from './nodes-connect';
@@ -27,6 +28,9 @@ const requirements: Readonly<Record<RequirementId, Requirement>> = {
   'never-all-stopped': neverAllStopped,
   'members-keep-running': membersKeepRunning,
 };
+
+/** The requirements whose examples have the nodes’ hosts. */
+const namesHosts: readonly RequirementId[] = ['stable-name', 'member-list', 'nodes-connect', 'old-meets-new'];
 
 const statuses: readonly RequirementResult['status'][] = ['not-met', 'unknown', 'met'];
 const rankOf = ({ status, need }: RequirementResult): number => (need ? ['boot', 'change'].indexOf(need) : 2 + statuses.indexOf(status));
@@ -80,7 +84,7 @@ function resultFor(id: RequirementId, subject: Subject, setup: ReleaseSetup): Re
     ...(fault ? { status: 'not-met' } : { status: 'unknown', check }),
     ...rest,
     advice: advice ? `${rest.action} ${advice}` : rest.action,
-    examples: isIdentified ? examples : [],
+    examples: isIdentified && !(sharesNetwork(subject) && namesHosts.includes(id)) ? examples : [],
   };
 }
 

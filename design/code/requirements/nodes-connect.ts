@@ -1,4 +1,5 @@
 import type { Discovery, FormationRemark } from '../../../core/libraries/release-setup';
+import { backtickedName } from '../../../core/text/markdown';
 import { joinWithAnd } from '../../../core/text/words';
 import { block, headlessService, ipv6Line } from '../deployment/layout';
 import { evaluating } from './commands';
@@ -120,6 +121,10 @@ function decisiveOf({ node: { discovery, container }, needs }: Subject): readonl
   return [byName, fitting, announced].find((some) => some.length > 0) ?? discovery;
 }
 
+/** Doctor compares no names with a discovery that is still off. */
+const lacksAddress = ({ name, identity, distribution }: Subject['node']): boolean =>
+  distribution?.mode === 'short' || name?.host === 'short' || name?.host === 'long' || /@(?:127\.|localhost$)/.test(identity.text ?? '');
+
 /** The settings that discovery needs and that no file has. */
 function lackOf(
   discovery: Discovery,
@@ -130,14 +135,20 @@ function lackOf(
   const hasUsableDefault =
     dials === 'any' || dials === 'unknown' || (dials === 'list' && (node.identity.host === 'fixed' || discovery.hosts !== undefined));
   // Distillery can take its `vm.args` from any path, also from a mounted one.
-  const isUnnamed = !node.name && !hasUsableDefault && node.startedBy !== 'distillery';
+  const isUnnamed = node.name
+    ? unset.length > 0 && dials === 'address' && lacksAddress(node)
+    : !hasUsableDefault && node.startedBy !== 'distillery';
   const byAddress = discovery.basename ? `\`${discovery.basename}@IP_ADDRESS\`` : 'a name with the node’s IP address';
   const nameForm = formFor(subject, discovery) === 'address' ? byAddress : 'a name that the others can reach';
   const needsLongNames = dials !== 'list' && node.startedBy === 'release' && node.distribution?.mode !== 'long';
   const lacksIpv6 = platform === 'fly' && !node.ipv6 && !hasUnreadNetwork(subject);
   const missing = [
     ...unset.map(([variable, option]) => `\`${variable}\` to ${meanings[option]}`),
-    ...(isUnnamed ? [`${node.startedBy === 'release' ? '`RELEASE_NODE`' : 'the node’s name'} to ${nameForm}`] : []),
+    ...(isUnnamed
+      ? [
+          `${node.startedBy === 'release' ? '`RELEASE_NODE`' : 'the node’s name'}${node.name ? ` in ${backtickedName(node.name.path)}` : ''} to ${nameForm}`,
+        ]
+      : []),
     ...(isUnnamed && needsLongNames ? ['`RELEASE_DISTRIBUTION` to `name`'] : []),
     ...(lacksIpv6 ? ['distribution to IPv6'] : []),
   ];

@@ -197,6 +197,7 @@ defmodule InputsTest do
       read = &inspect(Config.Reader.read!(file, env: &1))
       on_exit(fn -> Enum.each([variable, "NETSPLIT_NODES"], &System.delete_env/1) end)
       System.put_env("NETSPLIT_NODES", "drill@127.0.0.1")
+      set_members("a@127.0.0.1")
       for env <- [:dev, :test], do: assert(read.(env) =~ "drill-")
 
       for env <- [:prod, :staging] do
@@ -210,6 +211,19 @@ defmodule InputsTest do
         refute read.(env) =~ "drill"
       end
     end
+  end
+
+  test "under Mix, production needs the members too, or each node would form its own group" do
+    System.put_env("RA_DATA_DIR", "/volume")
+    on_exit(fn -> System.delete_env("RA_DATA_DIR") end)
+    set_members("")
+    error = catch_error(Config.Reader.read!("ra-other/config/runtime.exs", env: :prod))
+    assert Exception.message(error) =~ "CLUSTER_NODES must list"
+  end
+
+  defp set_members(names) do
+    System.put_env("CLUSTER_NODES", names)
+    on_exit(fn -> System.delete_env("CLUSTER_NODES") end)
   end
 
   test "a migration needs none of a node's variables, and gets no directory in their place" do
