@@ -2,7 +2,8 @@
 
 import { type FileFacts, moduleOf } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
-import { knownBehaviours } from '../libraries/functions';
+import { knownBehaviours, libraryFunctionOf } from '../libraries/functions';
+import { replicatedToNodes } from '../libraries/horde';
 import type { Range } from '../text/positions';
 import { type CallSite, callSiteOf, placeOf, stepAt } from './calls/call-graph';
 import type { Condition } from './conditions';
@@ -124,6 +125,7 @@ export function isSharedCounter(code: Code, file: FileFacts, { read, write, valu
   if (!call || !read || !value || !isSumOf(file, value, read)) return false;
   return (
     isSharedByNodes(code, call) ||
+    libraryFunctionOf(write)?.leaves === replicatedToNodes ||
     hasSharingAdapter(code, write.module ?? '') ||
     [...storageKindsOf(code, stepAt(call))].join() === 'unknown'
   );

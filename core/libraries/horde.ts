@@ -38,7 +38,7 @@ export const quorumStrategy = 'Horde.UniformQuorumDistribution';
 /** The first and the last version in which a node without a quorum keeps its children. */
 export const quorumDefect = { since: '0.8.4', until: '0.10.0' };
 
-const replicatedToNodes = 'is replicated to other nodes';
+export const replicatedToNodes = 'is replicated to other nodes';
 const nameTakenResult = '{:error, {:already_registered, pid}}';
 
 export const functions: LibraryFunctionTable = [

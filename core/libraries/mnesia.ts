@@ -49,8 +49,9 @@ export const functions: LibraryFunctionTable = [
 
 export const tableCreations = [':mnesia.create_table/2', 'Memento.Table.create/2', 'Memento.Table.create!/2'];
 export const copyTypes = ['ram_copies', 'disc_copies', 'disc_only_copies'];
-/** Calls and settings through which a table in memory may later get to a disk or another node. */
-export const spreadingWords = ['add_table_copy', 'move_table_copy', 'change_table_copy_type', 'extra_db_nodes', 'dump_tables'];
+/** Calls, settings and libraries through which a table in memory may get to a disk, or be used by another node. */
+export const spreadingPattern =
+  /add_table_copy|move_table_copy|change_table_copy_type|extra_db_nodes|dump_tables|backup_checkpoint|:mnesia\.backup|create_schema(?!\(\[(?:node|Node\.self)\(\)\]\))|:create_table|Amnesia|Memento|Mnesiac/;
 
 const majorityTableKind: PartKind = {
   ...mnesiaMajority,

@@ -156,7 +156,7 @@ const lockLikeCallsIn = onceFor((clause: CodeUnit, file: FileFacts) =>
 );
 
 /** Returns the calls whose closure or `do` block contains `e`, innermost first. */
-const enclosingBlockCalls = (file: FileFacts, e: Expr): readonly Call[] =>
+export const enclosingBlockCalls = (file: FileFacts, e: Expr): readonly Call[] =>
   [...ancestorPairsOf(file, e)].flatMap(([above, below]) => (above.kind === 'call' && isOneOf(below.kind, 'fn', 'block') ? above : []));
 
 /** The expressions in a clause that may take a lock, by enclosing transaction. They are grouped by callee, so each is analysed once. */

@@ -2,7 +2,7 @@
 
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom, type Pair, tupleItems } from '../../elixir/ir';
-import { copyTypes, spreadingWords, tableCreations } from '../../libraries/mnesia';
+import { copyTypes, spreadingPattern, tableCreations } from '../../libraries/mnesia';
 import type { Code } from '../summaries/project-code';
 import { definitionOf } from '../values/data-flow';
 import { constantOf } from '../values/evaluation/evaluate';
@@ -54,17 +54,18 @@ export function tableWrittenBy(
   const name = constantOf(file, tupleItems(first)[0] ?? (args.length > 1 ? first : undefined));
   const created = code.gather([/create_table/], storagesIn).filter((table) => !name || !table.name || table.name === name);
   const [storage = 'unknown', other] = new Set(created.map((table) => table.storage));
-  const maySpread = storage === 'local' && spreadingWords.some((word) => code.mentions(word));
+  const maySpread = storage === 'local' && code.filesWith([spreadingPattern]).length > 0;
   return { name, storage: other || maySpread ? 'unknown' : storage };
 }
+
+const localOptionPattern = /^(?:attributes|type|index|record_name|local_content|storage_properties|(?:ram|disc|disc_only)_copies)$/;
 
 const storagesIn = (file: FileFacts): readonly { readonly name: string | undefined; readonly storage: Storage }[] =>
   tablesIn(file).map(({ name, options, copies }) => {
     const storages = copies.map((copy) => storageOfCopies(file, copy));
-    // An option that cannot be read, such as `{type, nodes}`, may name the copies.
-    const isRead =
-      options?.kind === 'list' && optionPairsOf(options).filter(({ key }) => key.kind === 'atom').length === options.items.length;
-    const isLocal = isRead && storages.every((storage) => storage === 'local');
+    // Other options may name copies too: `{type, nodes}`, `frag_properties`, or another backend's `rocksdb_copies`.
+    const local = optionPairsOf(options).filter(({ key }) => key.kind === 'atom' && localOptionPattern.test(key.value));
+    const isLocal = options?.kind === 'list' && local.length === options.items.length && storages.every((storage) => storage === 'local');
     return { name: constantOf(file, name), storage: storages.includes('beyond') ? 'beyond' : isLocal ? 'local' : 'unknown' };
   });
 

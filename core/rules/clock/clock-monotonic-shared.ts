@@ -27,7 +27,7 @@ export default {
       for (const value of sink.data.flatMap((data) => containedIn(file, data))) {
         if (reported.has(value.id) || !isMonotonic(file, value)) continue;
         const table = isOfMnesia(calledName(sink.call)) ? tableWrittenBy(codeAround(file, project), file, sink.call) : undefined;
-        if (table?.storage === 'local') continue;
+        if (table?.storage === 'local' && !project?.deploymentFiles.some(({ text }) => text.includes('extra_db_nodes'))) continue;
         reported.add(value.id);
         const reading = readingOf(file, value);
         const deadline = isDeadline(file, value);
@@ -37,7 +37,7 @@ export default {
         yield {
           range: value.range,
           ...(table?.name && { cause: `table ${table.name}` }),
-          ...((table?.storage === 'unknown' || isDestinationAssumed(sink)) && { severity: 'warning' as const }),
+          ...(((table && table.storage !== 'beyond') || isDestinationAssumed(sink)) && { severity: 'warning' as const }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `Monotonic time ${sink.what}: it is meaningless on another node or after a restart. ${advice}`,
           suggestions: () => (isMessage ? [] : systemTimeSuggestions(file, value, sink.call, project)),

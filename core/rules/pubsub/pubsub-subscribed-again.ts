@@ -9,20 +9,13 @@ import {
   placeOf,
   stepAt,
 } from '../../analysis/calls/call-graph';
+import { enclosingBlockCalls } from '../../analysis/stores/guards';
 import { messagesToItself, rowReadEffects } from '../../analysis/stores/local-caches';
 import type { Code } from '../../analysis/summaries/project-code';
 import { stepsMatchedBefore } from '../../analysis/values/control-dependence';
 import { branchesAround } from '../../analysis/values/data-flow';
-import {
-  ancestorPairsOf,
-  callsIn,
-  collect,
-  exprsIn,
-  type FileFacts,
-  type FunctionClause,
-  functionClauseOf,
-  type ModuleDef,
-} from '../../elixir/facts';
+import { isStatement } from '../../analysis/values/result-branches';
+import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { atomOrTagOf, type Call, children, descendants, type Expr, isAtom, isEmptyList } from '../../elixir/ir';
 import { bareFunctionNames, functionsWithEffect, knownBehaviours } from '../../libraries/functions';
 import type { LibraryEffect } from '../../libraries/library';
@@ -158,9 +151,8 @@ const matchesSocketState = ({ clause }: FunctionClause): boolean =>
 
 /** Whether `e` is under a condition that may check for an existing subscription. `connected?` does not count. */
 function isUnderCondition(file: FileFacts, e: Expr): boolean {
-  // `assign_new` runs its function only while the key is missing.
-  if ([...ancestorPairsOf(file, e)].some(([above, { kind }]) => kind === 'fn' && above.kind === 'call' && above.name === 'assign_new'))
-    return true;
+  // `assign_new` runs its function only while the key is missing, which it stays if the new socket is dropped.
+  if (enclosingBlockCalls(file, e).some((call) => call.name === 'assign_new' && !isStatement(file, call))) return true;
   for (const { branch, within } of branchesAround(file, e)) {
     if (branch.kind === 'if' && !isConnectedCheck(branch.condition)) return true;
     if (branch.kind === 'cond' && within.kind === 'clause' && !within.patterns.every(isConnectedCheck)) return true;

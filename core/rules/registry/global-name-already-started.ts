@@ -1,4 +1,3 @@
-import { entrySetBy } from '../../analysis/calls/value-composition';
 import { defineFlow } from '../../analysis/solver/flow';
 import { alreadyStartedResult, outcomesAcrossFiles } from '../../analysis/solver/outcomes';
 import { lookUpDefinitionData } from '../../analysis/summaries/descriptions';
@@ -8,8 +7,8 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { everything } from '../../analysis/values/flow/parts';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { collect, type FileFacts, firstFound, functionClauseOf, moduleOf } from '../../elixir/facts';
-import { calledName, type Expr, isAtom, labelOf, tupleItems } from '../../elixir/ir';
+import { type FileFacts, firstFound, functionClauseOf, moduleOf } from '../../elixir/facts';
+import { calledName, type Expr, isAtom, labelOf } from '../../elixir/ir';
 import { clusterRegistryModules, hasAnyEffect, leavesConflictsToCaller, moduleSearchWords } from '../../libraries/functions';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
@@ -35,6 +34,7 @@ import {
   childrenWithSharedArgumentIn,
   conflictHandlingByModule,
   findRestartedOnDemandChild,
+  isNeverPassed,
   simpleOneForOneSpecsIn,
   staticChildren,
 } from './analysis/supervised-starts';
@@ -158,25 +158,23 @@ function silencingReasonOf(file: FileFacts, { clause, name }: NamedStart, projec
   const children = staticChildren(project, clause.def.module.name);
   if (children[0] && children.every(({ path, range }) => project.code.gatherIn(path, simpleOneForOneSpecsIn).includes(range.start)))
     return { ...children[0], message: 'A `:simple_one_for_one` supervisor starts no child at boot.' };
-  const option = name.isConditional && children[0] && unsetOptionBefore(file, name.at, project);
-  if (option) return { message: 'Nothing in the project sets this option.', range: option.range };
+  const option = name.isConditional && children[0] && !project.package ? optionRequiredFor(file, name.at) : undefined;
+  if (option && isNeverPassed(labelOf(option), clause.def.module, project))
+    return { message: 'No child spec passes this option.', range: option.range };
   const unused = name.isConditional && exclusionOf(project.code, project, name.made ?? { path: file.path, range: name.at.range });
   return unused ? { ...unused, message: 'Production does not take the branch with the cluster-wide name.' } : undefined;
 }
 
-/** Returns the key of an option that must be set for `e` to run, if the code that runs in production only reads that key. */
-function unsetOptionBefore(file: FileFacts, e: Expr, project: ProjectFacts): Expr | undefined {
-  return firstFound(project.package ? [] : testOutcomesAt(file, e), ([test, holds]) => {
+/** Returns the key of an option of `start_link` that must be set for `e` to run, as in `if opts[:shared], do: e`. */
+function optionRequiredFor(file: FileFacts, e: Expr): Expr | undefined {
+  return firstFound(functionClauseOf(file, e)?.def.name === 'start_link' ? testOutcomesAt(file, e) : [], ([test, holds]) => {
     const read = definitionOf(file, test);
     const isGet = read.kind === 'call' && calledName(read) === 'Keyword.get';
     const [options, key, fallback] = read.kind === 'access' ? [read.subject, read.key] : isGet ? read.args : [];
-    if (!holds || !options || key?.kind !== 'atom' || (fallback && !isAtom(fallback, 'false'))) return undefined;
-    return comesOnlyFrom(file, options, 'parameter') && !project.code.gather([key.value], keysSetIn).includes(key.value) ? key : undefined;
+    const isRequired = holds && key?.kind === 'atom' && (!fallback || isAtom(fallback, 'false'));
+    return isRequired && options && comesOnlyFrom(file, options, 'parameter') ? key : undefined;
   });
 }
-
-const keysSetIn = (file: FileFacts): readonly string[] =>
-  collect(file.exprs, (e) => [...tupleItems(e, 2), ...entrySetBy(e)].slice(0, 1).map(labelOf));
 
 const processNameInputFlow = defineFlow('inputs of a process name', { crosses: ['result', 'caller', 'argument'] });
 

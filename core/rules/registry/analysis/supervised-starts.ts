@@ -6,13 +6,14 @@ import { codeAround } from '../../../analysis/summaries/project-code';
 import { calledFunction, definitionOf, dependenciesInFileOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../../analysis/values/evaluation/evaluate';
 import { atomsIn, callsIn, callsTo, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
-import { type Call, isAtom } from '../../../elixir/ir';
+import { type Call, descendants, isAtom, labelOf } from '../../../elixir/ir';
 import { singletonModules } from '../../../libraries/functions';
 import { childListFunctions, childrenIn } from '../../../project/children';
 import { type StartedChild, startedOnDemand } from '../../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../../project/project';
 import { resultWhenNameTaken } from '../../../project/usage/already-started';
 import { lookupOf, nameSharingOf } from '../../../project/usage/cluster-names';
+import { isOneOf } from '../../../text/one-of';
 import { contains, type Range } from '../../../text/positions';
 import { restartModeOf } from './restarted-children';
 
@@ -40,6 +41,23 @@ export const childrenWithSharedArgumentIn = (file: FileFacts) =>
   childrenIn(file)
     .flatMap(({ range }) => exprsAt(file, range))
     .flatMap((e) => (e.kind === 'tuple' && e.items[1] && nameSharingOf(file, e.items[1]) === 'same' ? e.range.start : []));
+
+/** Whether only child specs start the module, and each is a literal without the option. A setting or a call may supply any option. */
+export function isNeverPassed(option: string, module: ModuleDef, project: ProjectFacts): boolean {
+  const { code } = project;
+  const lacksOption = ({ path, range }: ChildPlace): boolean =>
+    code.gatherIn(path, literalChildrenIn).some(({ start, labels }) => start === range.start && !labels.includes(option));
+  const hasOtherStart = code.mayCall(`${module.name}.start_link`) || startedOnDemand(code).some((child) => child.module === module.name);
+  return !hasOtherStart && !findFunction(module, 'child_spec', 1) && staticChildren(project, module.name).every(lacksOption);
+}
+
+const literalChildrenIn = (file: FileFacts) =>
+  childrenIn(file).flatMap(({ range }) => {
+    const parts = exprsAt(file, range).flatMap((e) => [...descendants(e)]);
+    return parts.some(({ kind }) => isOneOf(kind, 'call', 'variable', 'attribute'))
+      ? []
+      : { start: range.start, labels: parts.map(labelOf) };
+  });
 
 /** Finds an on-demand start of the module whose supervisor would restart the process after it loses a name conflict. */
 export function findRestartedOnDemandChild(
