@@ -308,7 +308,6 @@ export function withProjectEvidence(suspects: readonly Suspect[], project: Known
 export function diagnoseProject(project: KnownProject): Diagnosis {
   const obstacles = [...obstaclesIn(project)].sort((a, b) => Number(b.likelihood === 'certain') - Number(a.likelihood === 'certain'));
   const cannotTell = project.formation && whatIsMissing(project.formation);
-  const isAlone = project.formation?.deployments.every(({ discovery }) => discovery.length === 0);
   return {
     source: 'project',
     ...(cannotTell && { cannotTell }),
@@ -321,6 +320,6 @@ export function diagnoseProject(project: KnownProject): Diagnosis {
       .map(
         ({ message, place, confirm }) => `${place.path}:${place.line}: ${message} Run \`${confirm.command}\`. Expected: ${confirm.expect}`,
       )
-      .concat(isAlone ? `mix.exs:1: Found no node discovery. ${secondNodeAdvice}` : []),
+      .concat(project.formation?.isAlone ? `mix.exs:1: Found no node discovery. ${secondNodeAdvice}` : []),
   };
 }

@@ -78,9 +78,11 @@ const clusterCallPattern = new RegExp([...new Set([...clusterOnlyFunctions].flat
 
 function clusterSignsInFile(file: FileFacts): ProjectFacts['signs'] {
   if (isTestOrScript(file.path)) return [];
-  return [...file.calls].flatMap(([name, calls]) => {
-    const first = clusterOnlyFunctions.has(name) && calls.find((call) => !isLocalLock(file, call) && !isExemptByArgument(call));
-    return first ? { what: name, path: file.path, range: first.callee } : [];
+  return [...new Set([...file.calls.keys(), ...file.captures.keys()])].flatMap((name) => {
+    if (!clusterOnlyFunctions.has(name)) return [];
+    const call = file.calls.get(name)?.find((each) => !isLocalLock(file, each) && !isExemptByArgument(each));
+    const range = call?.callee ?? file.captures.get(name)?.[0]?.range;
+    return range ? { what: name, path: file.path, range } : [];
   });
 }
 

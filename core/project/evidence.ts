@@ -1,5 +1,5 @@
 import { groupBy, onceFor } from '../elixir/facts';
-import { distributionModules } from '../libraries/functions';
+import { distributionModules, packageOf } from '../libraries/functions';
 import { launchesOf } from './formation/launch';
 import { runsOneOffCommand } from './formation/problem';
 import type { ProjectFacts } from './project';
@@ -14,6 +14,13 @@ export function clusterEvidenceOf(project: ProjectFacts): ClusterEvidence {
   if (project.hasSigns && !runsSingleInstance(project)) return 'signs';
   return project.package ? 'package' : 'none';
 }
+
+/** Matches the signs with which a project connects nodes itself. */
+export const connectFunctionPattern = /^(?:Node\.(?:connect|ping)|:net_kernel\.connect_node|:net_adm\.\w+)$/;
+
+/** Whether nodes may connect without a discovery library: by the project's own calls, by another transport, or in a package's user. */
+export const mayConnectWithoutDiscovery = ({ package: published, signs }: ProjectFacts): boolean =>
+  Boolean(published) || signs.some(({ what }) => connectFunctionPattern.test(what) || packageOf(what)?.transport);
 
 /** Applies `"cluster": true` from `.netsplit.json`. It counts as a sign of a cluster, and overrides manifests with a single replica. */
 export function withClusterSetting(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {

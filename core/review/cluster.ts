@@ -7,7 +7,7 @@ import { fullMeshLimit, meshConnections } from '../libraries/erlang';
 import { packageOf } from '../libraries/functions';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
 import { effectiveSettingOf } from '../project/config';
-import { runsSingleInstance } from '../project/evidence';
+import { connectFunctionPattern, runsSingleInstance } from '../project/evidence';
 import { formationOf } from '../project/formation/formation';
 import type { ProjectFacts } from '../project/project';
 import { type AnalysedProject, type FileLine, productionDependencies } from './analysed-project';
@@ -117,8 +117,6 @@ function tickTimeOf({ project, spotOf }: AnalysedProject): Pick<ReviewedCluster,
     ...(!isPartial && first.seconds > 0 && settings.every(({ seconds }) => seconds === first.seconds) && { tickSeconds: first.seconds }),
   };
 }
-
-const connectFunctionPattern = /^(?:Node\.(?:connect|ping)|:net_kernel\.connect_node|:net_adm\.\w+)$/;
 
 /** Matches the settings that control node naming, connections, cookies and failure detection. */
 const distributionSettings =

@@ -185,6 +185,10 @@ test('doctor says how to get a second node only to a project without discovery',
   const advice = /from one node to two.*`netsplit decide --kind cluster`/;
   assert.match((await inProcess(doctor, [], directory(t, { 'mix.exs': mix }))).stdout, advice);
   assert.doesNotMatch((await inProcess(doctor, [], directory(t, misnamedRelease))).stdout, advice);
+  for (const connect of ['Node.connect(hd(peers))', 'Enum.each(peers, &Node.connect/1)']) {
+    const files = { 'mix.exs': mix, 'lib/peers.ex': `defmodule Peers do\n  def join(peers), do: ${connect}\nend\n` };
+    assert.doesNotMatch((await inProcess(doctor, [], directory(t, files))).stdout, advice, connect);
+  }
 });
 
 test("doctor's Markdown keeps a path as text", async (t) => {

@@ -5,7 +5,7 @@ import { withSeparateBudget } from '../../elixir/step-budget';
 import { flame } from '../../libraries/discovery';
 import { supervisor } from '../../libraries/libcluster';
 import { lineAt, lineStarts, type Place } from '../../text/positions';
-import { runsSingleInstance } from '../evidence';
+import { mayConnectWithoutDiscovery, runsSingleInstance } from '../evidence';
 import { isElixir, isManifest } from '../manifests';
 import { sampleContainersIn } from '../platforms/containers';
 import { skippedDeploymentFiles } from '../platforms/left-out';
@@ -82,6 +82,7 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
   return {
     deployments: nodes.map((node) => ({ ...deploymentOf(node, nodes, locate), ...(leftOut.length > 0 && { leftOut }) })),
     ...(samples.length > 0 && { samples: samples.map((node) => deploymentOf(node, samples, locate)) }),
+    ...(nodes.every(({ dialers }) => dialers.length === 0) && !mayConnectWithoutDiscovery(project) && { isAlone: true }),
     contradictions: problems.map(({ id, message, place, fileToEdit, others, nodes: some }) => ({
       id,
       rule: ruleIdByProblem[id],

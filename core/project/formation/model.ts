@@ -13,6 +13,8 @@ export interface Formation {
   readonly deployments: readonly Deployment[];
   /** Deployments from example files, listed only if no other file definitely describes production. Rules ignore them. */
   readonly samples?: readonly Deployment[];
+  /** Set for an application in which nothing was found that connects nodes. */
+  readonly isAlone?: true;
   /** Misconfigurations that the files prove. `netsplit check` reports each as a finding of its `rule`. */
   readonly contradictions: readonly Contradiction[];
   /** Possible obstacles to clustering that the files neither prove nor rule out, for the user to verify. */
