@@ -51,6 +51,17 @@ function libraryStorageKindsOf(code: Code, call: CallTarget): readonly StorageKi
   return does && (/(?:store|cache|rows)$|^asks another system$/.test(does) ? ['server'] : ['unknown']);
 }
 
+const exclusionMemo = onceInCode<string, boolean>();
+
+/** False if the code of the call only computes and reads, so that it is no lock, whatever its name. */
+export const mayExcludeOthers = (code: Code, call: CallTarget, hops = maxCallDepth): boolean =>
+  exclusionMemo(code, `${call.within} ${call.calls}/${call.arity} ${hops}`, () => {
+    const reads = libraryEntryOf(code, call)?.does.startsWith('reads ') || /Repo\.(?:aggregate|exists\?)$/.test(call.calls);
+    if (reads || storageKindsOf(code, call).size === 0) return false;
+    const callees = hops > 0 ? calleesOf(code, call) : [];
+    return callees.length === 0 || callees.some(({ steps }) => steps.some((step) => mayExcludeOthers(code, step, hops - 1)));
+  });
+
 const externalStorePattern = /Redi[sx]|:eredis|Memcache|Dynamo|[Ee]tcd|Consul|Mongo|Xandra|:erlfdb|Repo\b/;
 const externalStoreSearch = defineCallSearch(externalStorePattern, (_, { calls }) => externalStorePattern.test(calls));
 

@@ -17,23 +17,14 @@ import { libraryFunctionOf, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import { isOneOf } from '../../text/one-of';
 import type { Place } from '../../text/positions';
-import {
-  type CallSite,
-  calleesOf,
-  callSiteOf,
-  libraryEntryOf,
-  maxCallDepth,
-  placeOf,
-  runsInOtherProcess,
-  stepAt,
-} from '../calls/call-graph';
+import { type CallSite, callSiteOf, placeOf, runsInOtherProcess, stepAt } from '../calls/call-graph';
 import { findOnEveryCallPath } from '../solver/call-paths';
 import { type Code, codeAround } from '../summaries/project-code';
 import { utilityModules } from '../summaries/summary';
 import { wrapperOf } from '../summaries/wrappers';
 import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
 import { isLockName } from '../values/name-words';
-import { type CallTarget, storageKindsOf } from './backing';
+import { mayExcludeOthers } from './backing';
 import { isScopedLock } from './lock-operations';
 import {
   isInTransaction,
@@ -125,27 +116,11 @@ export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | und
 /** Returns a call around or before the write that is named like a lock or transaction, and may be one. It just lowers the severity. */
 export function lockLikeCallAround(code: Code, file: FileFacts, write: Call): Call | undefined {
   const clause = functionClauseOf(file, write);
-  // Each function is judged once, however often the clause calls it.
-  const harmless = new Set<string>();
-  const mayBeLock = (call: Call, isPlaced: () => boolean): boolean => {
-    const key = `${call.module}.${call.name}/${call.args.length}`;
-    if (harmless.has(key) || !isPlaced()) return false;
-    if (mayExcludeOthers(code, callTargetOf(file, call))) return true;
-    harmless.add(key);
-    return false;
-  };
+  const mayBeLock = (call: Call): boolean => mayExcludeOthers(code, callTargetOf(file, call));
   return (
-    enclosingBlockCalls(file, write).find((call) => mayBeLock(call, () => isOnlyNamedLikeLock(file, call))) ??
-    (clause && lockLikeCallsIn(clause, file).find((call) => mayBeLock(call, () => precedes(file, call, write))))
+    enclosingBlockCalls(file, write).find((call) => isOnlyNamedLikeLock(file, call) && mayBeLock(call)) ??
+    (clause && lockLikeCallsIn(clause, file).find((call) => mayBeLock(call) && precedes(file, call, write)))
   );
-}
-
-/** False if the code of the call only computes and reads. */
-function mayExcludeOthers(code: Code, call: CallTarget, hops = maxCallDepth): boolean {
-  const reads = libraryEntryOf(code, call)?.does.startsWith('reads ') || /Repo\.(?:aggregate|exists\?)$/.test(call.calls);
-  if (reads || storageKindsOf(code, call).size === 0) return false;
-  const callees = hops > 0 ? calleesOf(code, call) : [];
-  return callees.length === 0 || callees.some(({ steps }) => steps.some((step) => mayExcludeOthers(code, step, hops - 1)));
 }
 
 const isOnlyNamedLikeLock = (file: FileFacts, call: Call): boolean =>

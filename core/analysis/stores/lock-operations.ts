@@ -1,30 +1,16 @@
 /** Recognises operations that take a lock, from library calls and SQL or Redis commands rather than from the project's function names. */
 
-import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, onceFor, parentOf, textOf } from '../../elixir/facts';
-import {
-  type Call,
-  calledName,
-  type Expr,
-  hasPart,
-  isAtom,
-  isUnderscored,
-  keywordValue,
-  labelOf,
-  statementsOf,
-  stringValue,
-  tupleItems,
-} from '../../elixir/ir';
+import { ancestorsOf, enclosing, type FileFacts, onceFor, parentOf, textOf } from '../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom, isUnderscored, keywordValue, labelOf, stringValue, tupleItems } from '../../elixir/ir';
 import { withBlankProse } from '../../elixir/tokens';
 import { lockCalls, lockRequests } from '../../libraries/etcd';
 import { type FunctionReference, hasAnyEffect, libraryModuleOf, modulesWithEffect } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import { isOneOf } from '../../text/one-of';
-import { localCallsOf } from '../values/data-flow';
 import { constantOf } from '../values/evaluation/evaluate';
 import { isIneffectiveLockCall, isLocalLock } from '../values/lock-arguments';
 import { isLogged } from '../values/logging';
-import { notFoundBranches } from '../values/not-found-branches';
-import { isResultUsed, isStatement, type ResultUse, usesOfValue } from '../values/result-branches';
+import { isResultUsed } from '../values/result-branches';
 
 export interface Lock {
   /** The system that grants the lock. `session` and `transaction` are database locks; `node` is this node's memory or disk. */
@@ -56,26 +42,6 @@ function lockOfCall(file: FileFacts, call: Call): Lock | undefined {
   if (hasNx || /^set_?nx!?$/.test(call.name)) return { keeper: 'redis', form: 'held' };
   const isAdvisory = /^(?:pg_)?(?:try_)?advisory_(?:xact_)?lock[!?]?$/.test(call.name);
   return isAdvisory && modulesWithEffect('reads rows').includes(libraryModuleOf(module)) ? advisoryLockOf(call.name) : undefined;
-}
-
-/** Returns the failure branch of a `set_lock`, if it only logs and the following code runs anyway. */
-export function logOnlyFailureBranchOf(file: FileFacts, call: Call): Expr | undefined {
-  const refused = call.name !== 'trans' ? notFoundBranches(file, { call, absent: 'false' }) : [];
-  const branching = refused[0] && enclosing(file, refused[0], 'if', 'case');
-  if (!branching || !isStatement(file, branching)) return undefined;
-  return refused.flatMap(statementsOf).every((e) => e.kind === 'call' && e.module === 'Logger') ? refused[0] : undefined;
-}
-
-/** Whether the code goes on after a failed `:global.set_lock`. A returned result is followed to the callers in the file. */
-export function ignoresLockFailure(file: FileFacts, call: Call, hops = 2): boolean {
-  const def = functionClauseOf(file, call)?.def;
-  const isIgnoredByCaller = () => hops > 0 && !!def && localCallsOf(file, def).some((each) => ignoresLockFailure(file, each, hops - 1));
-  const isIgnored = ({ kind }: ResultUse) => kind === 'unused' || (kind === 'returned' && isIgnoredByCaller());
-  const logged = logOnlyFailureBranchOf(file, call);
-  const branching = logged && enclosing(file, logged, 'if', 'case');
-  // Work in the branch for success runs under the lock.
-  const isWork = (e: Expr) => e.kind === 'call' && e.range.start >= call.range.end && !isLogged(file, e);
-  return branching ? !hasPart(branching, isWork) : usesOfValue(file, call).every(isIgnored);
 }
 
 const advisoryLockOf = (text: string): Lock => ({

@@ -10,7 +10,8 @@ import { type Step, type Summary, utilityModules } from '../summaries/summary';
 import { usesOfPattern } from '../values/bindings';
 import { definitionOf } from '../values/data-flow';
 import { type CallTarget, storageKindsOf } from './backing';
-import { ignoresLockFailure, lockOf, lockPrefilter } from './lock-operations';
+import { ignoresLockFailure } from './lock-failures';
+import { lockOf, lockPrefilter } from './lock-operations';
 import { queryOf } from './queries';
 
 /**

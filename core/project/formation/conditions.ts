@@ -7,18 +7,7 @@ import { definitionOf, directDefinitionsOf } from '../../analysis/values/data-fl
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { envVariableReadBy, textOf as literalOf, type UnknownValue } from '../../analysis/values/evaluation/value';
 import { ancestorPairsOf, collect, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
-import {
-  type Call,
-  calledName,
-  descendants,
-  type Expr,
-  hasPart,
-  isAlias,
-  isAtom,
-  isVariable,
-  stringValue,
-  tupleItems,
-} from '../../elixir/ir';
+import { type Call, descendants, type Expr, hasPart, isAlias, isAtom, isVariable, stringValue, tupleItems } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { backtickedName } from '../../text/markdown';
 import { isOneOf } from '../../text/one-of';
@@ -103,7 +92,8 @@ function stringsAcceptedBy(file: FileFacts, e: Expr): readonly string[] {
 export function switchesAround(file: FileFacts, e: Expr): readonly Switch[] | undefined {
   const switchOn = (read: Expr, accepts?: readonly string[]): Switch | undefined => {
     const call = definitionOf(file, read);
-    const name = call.kind === 'call' && /^System\.(?:get_env|fetch_env!)$/.test(calledName(call)) && stringValue(call.args[0]);
+    const name =
+      call.kind === 'call' && call.module === 'System' && isOneOf(call.name, 'get_env', 'fetch_env!') && stringValue(call.args[0]);
     return name ? { name, ...(accepts && { accepts }) } : undefined;
   };
   const switches = [...ancestorPairsOf(file, e)].flatMap(([parent, child]) => {

@@ -5,7 +5,7 @@ import { dependenciesInFileOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn as writtenOptionsIn } from '../../analysis/values/evaluation/evaluate';
 import { alternativesOf, entriesOf, envVariableReadBy, isNil, textOf, type Value } from '../../analysis/values/evaluation/value';
 import { isOwnNodeCall } from '../../analysis/values/known-functions';
-import { ancestorPairsOf, ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import {
   calledName,
   containsLabel,
@@ -51,8 +51,6 @@ export interface DiscoverySite extends Place {
   readonly isOpen: boolean;
   /** Whether an environment variable decides if this discovery runs. */
   readonly isSwitched: boolean;
-  /** That variable, if any value of it switches the discovery on. */
-  readonly switchVariable?: string;
   /** The tests of the environment on which the site depends, if it depends on nothing else. */
   readonly switches?: readonly Switch[] | undefined;
   /** Whether the site is in a branch or function clause that production might not take. */
@@ -126,17 +124,6 @@ function isConditional(file: FileFacts, e: Expr): boolean {
   return [...ancestorsOf(file, e)].some(isBranch) || (functionClauseOf(file, e)?.def.clauses.length ?? 0) > 1;
 }
 
-/** Reads `if config_env() == :prod and System.get_env("NAME")`, where that is the only condition. */
-function switchVariableOf(file: FileFacts, e: Expr): Pick<DiscoverySite, 'switchVariable'> {
-  const [[branch, child] = [], another] = [...ancestorPairsOf(file, e)].filter(([parent]) => subjectOf(parent));
-  if (another || branch?.kind !== 'if' || branch.unless || child !== branch.consequent) return {};
-  if (branch.condition.kind !== 'binary' || !/^(?:and|&&)$/.test(branch.condition.operator)) return {};
-  const { left, right } = branch.condition;
-  const isOnEnvironment = left.kind === 'binary' && left.left.kind === 'call' && left.left.name === 'config_env';
-  const switchVariable = isOnEnvironment && right.kind === 'call' && calledName(right) === 'System.get_env' && stringValue(right.args[0]);
-  return switchVariable ? { switchVariable } : {};
-}
-
 function conditionFieldOf(file: FileFacts, e: Expr): Pick<DiscoverySite, 'condition'> {
   const condition = conditionIncludingUses(file, e);
   return condition ? { condition } : {};
@@ -183,7 +170,6 @@ function topologySites(file: FileFacts): readonly DiscoverySite[] {
       module: strategyName,
       ...given,
       isSwitched: isGatedByEnvVariable(file, topology),
-      ...switchVariableOf(file, topology.options),
       switches: switchesAround(file, topology.options),
       ...conditionFieldOf(file, topology.options),
       ...(isConditional(file, topology.options) && { isConditional: true }),

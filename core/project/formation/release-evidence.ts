@@ -93,7 +93,9 @@ export function isShownToRun(project: ProjectFacts, { dialers, start }: Node, di
   // `if dns = System.get_env("NAME")`, where the query is that value.
   const [query] = site.options[finder.query ?? '']?.value ?? [];
   const bound = /^\w+ =\s+System\.get_env\("(\w+)"\)$/.exec(site.condition?.truthy ?? '')?.[1];
-  const variable = site.switchVariable ?? (typeof query === 'object' && query.variable === bound ? bound : undefined);
+  const [only, another] = (site.topology && site.switches) || [];
+  const variable =
+    only && !only.accepts && !another ? only.name : typeof query === 'object' && query.variable === bound ? bound : undefined;
   return variable !== undefined && isEmpty(start.lookUp(variable)) === false;
 }
 

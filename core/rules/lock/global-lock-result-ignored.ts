@@ -1,5 +1,5 @@
 import { guardAt } from '../../analysis/stores/guards';
-import { logOnlyFailureBranchOf } from '../../analysis/stores/lock-operations';
+import { logOnlyFailureBranchOf } from '../../analysis/stores/lock-failures';
 import { numberOf } from '../../analysis/values/evaluation/evaluate';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { isStatement } from '../../analysis/values/result-branches';

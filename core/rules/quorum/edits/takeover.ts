@@ -80,19 +80,13 @@ function leavesUnguardedClaim(file: FileFacts, takeovers: Takeovers): boolean {
 }
 
 /** Whether an edit may elect by node name: every node is a candidate, and nothing else decides who leads. */
-const mayElectByNodeName = (file: FileFacts, module: ModuleDef, project: Project): boolean =>
-  runsOnEachNode(file, module, project) && !hasOtherArbiter(file, module) && !electsAmongSubset(file, module, project);
+const mayElectByNodeName = (file: FileFacts, module: ModuleDef, project: Project, isKnown?: (e: Expr) => boolean): boolean =>
+  runsOnEachNode(file, module, project) && !hasOtherArbiter(file, module, isKnown) && !electsAmongSubset(file, module, project);
 
 /** Whether the takeover registers a `:global` name, which picks one of the connected nodes, and nothing else has a say. */
-function isDecidedByGlobalName(file: FileFacts, site: Expr, module: ModuleDef, project: Project): boolean {
-  const usesName = (e: Expr): boolean => /^:global\.(?:whereis|register)_name$/.test(calledName(e));
-  return (
-    exprsRunBy(file, [site]).some((e) => calledName(e) === ':global.register_name') &&
-    runsOnEachNode(file, module, project) &&
-    !hasOtherArbiter(file, module, usesName) &&
-    !electsAmongSubset(file, module, project)
-  );
-}
+const isDecidedByGlobalName = (file: FileFacts, site: Expr, module: ModuleDef, project: Project): boolean =>
+  exprsRunBy(file, [site]).some((e) => calledName(e) === ':global.register_name') &&
+  mayElectByNodeName(file, module, project, (e) => /^:global\.(?:whereis|register)_name$/.test(calledName(e)));
 
 /** Returns the takeover followed by the module's other ones. They form one election, so each needs the check. */
 function withSiblingTakeovers(file: FileFacts, takeover: Takeover): Takeovers {
