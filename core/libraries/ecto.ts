@@ -52,7 +52,7 @@ export const packages: Packages = { ecto: { requirement: '~> 3.14' }, ecto_sql: 
 export const ectoFunctions = /(?:^|\.)Repo\.|^Ecto\./;
 
 /** Matches modules whose functions are assumed to return a query, changeset or row of the same schema as their first argument. */
-export const schemaKeepers = /Repo$|^Ecto\.(?:Query|Changeset)$/;
+export const sameSchemaModules = /Repo$|^Ecto\.(?:Query|Changeset)$/;
 
 export const storesWithOwnRule = ['Ecto.Repo', 'Ecto.Multi'];
 

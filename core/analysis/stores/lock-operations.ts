@@ -14,7 +14,7 @@ import { isResultUsed } from '../values/result-branches';
 
 export interface Lock {
   /** The system that grants the lock. `session` and `transaction` are database locks; `node` is this node's memory or disk. */
-  readonly keeper: 'session' | 'transaction' | 'redis' | 'service' | ':global' | 'mnesia' | 'library' | 'node';
+  readonly grantor: 'session' | 'transaction' | 'redis' | 'service' | ':global' | 'mnesia' | 'library' | 'node';
   /** `scoped`: held while a callback runs. `held`: held until released. `watched`: optimistic, so a later write fails on a conflict. */
   readonly form: 'scoped' | 'held' | 'watched';
   /** Whether the call blocks until it has the lock. */
@@ -31,21 +31,21 @@ export const isScopedLock = (call: FunctionReference): boolean =>
 function lockOfCall(file: FileFacts, call: Call): Lock | undefined {
   const [name, { module = '', args }] = [calledName(call), call];
   if (isIneffectiveLockCall(file, call)) return undefined;
-  const keeper = module === ':global' ? (isLocalLock(file, call) ? 'node' : module) : isOfMnesia(name) ? 'mnesia' : 'library';
-  if (isScopedLock(call)) return { keeper, form: 'scoped' };
-  if (name === ':global.set_lock') return { keeper, form: 'held', waits: args.length < 3 || constantOf(file, args[2]) === ':infinity' };
-  if (hasAnyEffect(call, 'takes lock')) return { keeper, form: 'held', waits: call.name === 'await' };
-  if (lockCalls.test(name)) return { keeper: 'service', form: 'held' };
+  const grantor = module === ':global' ? (isLocalLock(file, call) ? 'node' : module) : isOfMnesia(name) ? 'mnesia' : 'library';
+  if (isScopedLock(call)) return { grantor, form: 'scoped' };
+  if (name === ':global.set_lock') return { grantor, form: 'held', waits: args.length < 3 || constantOf(file, args[2]) === ':infinity' };
+  if (hasAnyEffect(call, 'takes lock')) return { grantor, form: 'held', waits: call.name === 'await' };
+  if (lockCalls.test(name)) return { grantor: 'service', form: 'held' };
   // If its result is ignored, `insert_new` only sets a default.
-  if (name === ':ets.insert_new') return isResultUsed(file, call) ? { keeper: 'node', form: 'held' } : undefined;
+  if (name === ':ets.insert_new') return isResultUsed(file, call) ? { grantor: 'node', form: 'held' } : undefined;
   const hasNx = call.name.startsWith('set') && /Redi[sx]|Valkey/.test(module) && isAtom(keywordValue(args.at(-1), 'nx'), 'true');
-  if (hasNx || /^set_?nx!?$/.test(call.name)) return { keeper: 'redis', form: 'held' };
+  if (hasNx || /^set_?nx!?$/.test(call.name)) return { grantor: 'redis', form: 'held' };
   const isAdvisory = /^(?:pg_)?(?:try_)?advisory_(?:xact_)?lock[!?]?$/.test(call.name);
   return isAdvisory && modulesWithEffect('reads rows').includes(libraryModuleOf(module)) ? advisoryLockOf(call.name) : undefined;
 }
 
 const advisoryLockOf = (text: string): Lock => ({
-  keeper: /_xact_/i.test(text) ? 'transaction' : 'session',
+  grantor: /_xact_/i.test(text) ? 'transaction' : 'session',
   form: 'held',
   waits: /\b(?:pg_)?advisory/i.test(text),
 });
@@ -64,13 +64,13 @@ function lockOfText(file: FileFacts, e: Expr): Lock | undefined {
 function lockOfCommand(file: FileFacts, e: Expr, text: string): Lock | undefined {
   if (/\bpg_(?:try_)?advisory_(?:(?:xact_)?lock|#\{)|\bSELECT GET_LOCK\(|\bsp_getapplock\b/i.test(text)) return advisoryLockOf(text);
   if (e.kind === 'quote') return undefined;
-  if (lockRequests.test(text)) return { keeper: 'service', form: 'held' };
-  if (setsIfAbsent(file, e, text) && !ignoresReply(file, e)) return { keeper: 'redis', form: 'held' };
-  if (locksRows(file, e, text) || /^\W*LOCK TABLE/.test(text)) return { keeper: 'transaction', form: 'held', waits: true };
-  if (/ISOLATION LEVEL (?:SERIALIZABLE|REPEATABLE)/.test(text)) return { keeper: 'transaction', form: 'watched' };
-  if (/^"WATCH"$/i.test(text) && parentOf(file, e)?.kind === 'list') return { keeper: 'redis', form: 'watched' };
+  if (lockRequests.test(text)) return { grantor: 'service', form: 'held' };
+  if (setsIfAbsent(file, e, text) && !ignoresReply(file, e)) return { grantor: 'redis', form: 'held' };
+  if (locksRows(file, e, text) || /^\W*LOCK TABLE/.test(text)) return { grantor: 'transaction', form: 'held', waits: true };
+  if (/ISOLATION LEVEL (?:SERIALIZABLE|REPEATABLE)/.test(text)) return { grantor: 'transaction', form: 'watched' };
+  if (/^"WATCH"$/i.test(text) && parentOf(file, e)?.kind === 'list') return { grantor: 'redis', form: 'watched' };
   const isFile = isAtom(e, 'exclusive') && /^(?:File|:file)$/.test(enclosing(file, e, 'call')?.module ?? '');
-  return isFile ? { keeper: 'node', form: 'held' } : undefined;
+  return isFile ? { grantor: 'node', form: 'held' } : undefined;
 }
 
 /** Whether the text is a row lock such as `FOR UPDATE`: in raw SQL, or as the `lock` of an Ecto query, possibly through an attribute. */

@@ -28,7 +28,7 @@ export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
   if (e.kind === 'call' && e.name === 'optimistic_lock') return 'optimistic';
   const lock = lockOf(file, e.kind === 'attribute' ? definitionOf(file, e) : e);
   if (e.kind === 'call' && e.name === 'set_lock' && lock?.waits === false && ignoresLockFailure(file, e)) return undefined;
-  return lock && (lock.form !== 'scoped' ? 'held' : lock.keeper === 'mnesia' ? 'mnesia' : 'scoped');
+  return lock && (lock.form !== 'scoped' ? 'held' : lock.grantor === 'mnesia' ? 'mnesia' : 'scoped');
 }
 
 /** Returns the enclosing `Repo.transaction`, at whose end row locks are released. For a query in a variable, also looks at its uses. */

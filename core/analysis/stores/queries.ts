@@ -2,7 +2,7 @@
 
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, children, type Expr, pairsOf } from '../../elixir/ir';
-import { schemaKeepers } from '../../libraries/ecto';
+import { sameSchemaModules } from '../../libraries/ecto';
 import { defineFlow } from '../solver/flow';
 import type { Code } from '../summaries/project-code';
 import { calledFunction } from '../values/data-flow';
@@ -24,11 +24,12 @@ const querySchemaFlow = defineFlow<{ schema?: string | undefined; isGuess?: bool
   },
   through(file, e, path) {
     if (e.kind === 'binary' && e.operator === 'in') return [[e.right, path]];
-    if (e.kind !== 'call' || calledFunction(file, e) || (e.module && !schemaKeepers.test(e.module))) return undefined;
+    if (e.kind !== 'call' || calledFunction(file, e) || (e.module && !sameSchemaModules.test(e.module))) return undefined;
     return e.name.endsWith('assoc') && !/^(?:put|cast)_/.test(e.name) ? [] : [...withPath([e.args[0]], path), [e, ['filter']]];
   },
   besides(file, e, [part = 'guess']) {
-    const isRemote = e.kind === 'call' && !calledFunction(file, e) && e.module && e.module !== 'Kernel' && !schemaKeepers.test(e.module);
+    const isRemote =
+      e.kind === 'call' && !calledFunction(file, e) && e.module && e.module !== 'Kernel' && !sameSchemaModules.test(e.module);
     return isRemote && e.name !== 'build_assoc' && part === 'guess' ? [[e, ['maker']], ...withPath([e.args[0]], ['guess'])] : [];
   },
 });

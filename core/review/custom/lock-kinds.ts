@@ -15,10 +15,10 @@ import { isOneOf } from '../../text/one-of';
 export type ExternalLock = 'sessionLock' | 'transactionLock' | 'rowLease' | 'redisLock' | 'redisClaim' | 'serviceLease';
 
 export function externalLockOf(file: FileFacts, e: Expr): ExternalLock | undefined {
-  const { keeper, form } = lockOf(file, e) ?? {};
+  const { grantor, form } = lockOf(file, e) ?? {};
   if (form !== 'held') return e.kind === 'call' ? kindOfCall(file, e) : kindOfText(file, e);
-  if (keeper === 'redis') return hasLockVocabulary(file, e) ? 'redisLock' : 'redisClaim';
-  return keeper === 'session' || keeper === 'transaction' ? `${keeper}Lock` : keeper === 'service' ? 'serviceLease' : undefined;
+  if (grantor === 'redis') return hasLockVocabulary(file, e) ? 'redisLock' : 'redisClaim';
+  return grantor === 'session' || grantor === 'transaction' ? `${grantor}Lock` : grantor === 'service' ? 'serviceLease' : undefined;
 }
 
 /** The words in the names of the module and the function around an expression. */

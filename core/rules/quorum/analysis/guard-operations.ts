@@ -18,7 +18,7 @@ export type GuardKind = 'quorum check' | 'lock' | 'conditional write' | 'consens
 /** If `e` evaluates to the outcome of a guard, returns the guard's kind. */
 export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
   if (checksQuorum(file, e) || isQuorumCheckByName(file, e) || isMajorityThreshold(file, e) || isSoleVoter(file, e)) return 'quorum check';
-  if (e.kind !== 'call' && (lockOf(file, e)?.keeper ?? 'node') !== 'node') return 'lock';
+  if (e.kind !== 'call' && (lockOf(file, e)?.grantor ?? 'node') !== 'node') return 'lock';
   if (e.kind === 'string' || e.kind === 'sigil') return conditionalSql.test(textOf(file, e.range)) ? 'conditional write' : undefined;
   if (e.kind !== 'call') return checksNameOwnership(file, e) ? 'name registration' : undefined;
   if (takesLock(file, e)) return lockKind(e);
@@ -107,7 +107,7 @@ const conditionalSql = /^\W{0,20}(?:UPDATE\s[\s\S]{1,2000}\sWHERE\s|INSERT\s[\s\
  */
 export function takesLock(file: FileFacts, call: Call): boolean {
   const lock = lockOf(file, call);
-  if (!lock || lock.keeper === 'node') return false;
+  if (!lock || lock.grantor === 'node') return false;
   if (lock.form !== 'scoped' || /^(?::global|Redlock)$/.test(call.module ?? '')) return true;
   const isInside = ([e]: ValuePart) => e.range.start > call.range.start || e.range.end < call.range.start;
   return exprsRunBy(file, call.args).some(
@@ -118,7 +118,7 @@ export function takesLock(file: FileFacts, call: Call): boolean {
 /** Whether the operation blocks until it gets a lock that is shared between nodes. */
 export function waitsForLock(file: FileFacts, e: Expr): boolean {
   const lock = lockOf(file, e);
-  return lock?.waits === true && lock.keeper !== 'node';
+  return lock?.waits === true && lock.grantor !== 'node';
 }
 
 /** Whether the call is a write that reveals which node won: through the row count, a constraint, or the node name stored in the row. */
