@@ -16,7 +16,7 @@ export const functions: LibraryFunctionTable = [
     ':persistent_term',
     'fills cache',
     'put',
-    { store: 0, key: 0, value: 1, settled: true, atomic: 'a lock, or one process that owns the value' },
+    { store: 0, key: 0, value: 1, writtenOnce: true, atomic: 'a lock, or one process that owns the value' },
   ],
   [':persistent_term', 'clears cache', 'erase', { store: 0 }],
   [':ets', 'isolates', 'update_counter'],

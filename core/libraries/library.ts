@@ -147,7 +147,7 @@ export interface LibraryFunction {
   /** Set if the function overwrites the value at `key`: the atomic alternative to recommend for a read followed by this write. */
   readonly atomic?: string;
   /** Whether the store is typically written only once, at startup. */
-  readonly settled?: true;
+  readonly writtenOnce?: true;
   /**
    * Set if the arguments from `key` or `value` onwards leave the VM: a phrase for messages, such as `is written to disk`. Not needed for
    * broadcasts and remote calls.

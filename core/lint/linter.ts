@@ -31,7 +31,7 @@ export interface LintResult {
   readonly failures: readonly RuleFailure[];
   /** Rules whose search ended at a fixed depth. They count as finished, and only `--why` names them. */
   readonly depths?: readonly RuleFailure[];
-  /** Findings that were dropped because of `silencedBy` or an `unless` condition, with the reason in `by`. */
+  /** Findings whose question the code settles, so only `--why` shows them. `by` has the reason: `silencedBy` or an `unless` condition. */
   readonly settled: readonly (Finding & { readonly rule: Rule; readonly by: ConditionResult })[];
 }
 

@@ -77,7 +77,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   const hasManifests = facts.deployments.some(({ rows }) =>
     rows.some(({ label, value }) => label === 'Platform' && /kubernetes/i.test(value)),
   );
-  const doubts = checks.filter(({ id }) =>
+  const toConfirm = checks.filter(({ id }) =>
     id === 'rbac-missing' ? hasManifests : id !== 'discovery-off' || cluster.connects.length === 0,
   );
   const ofChecks = (wanted: CheckId) => checks.filter(({ id }) => id === wanted).flatMap(actionsForCheck);
@@ -112,7 +112,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...withVerdict('caution', 'Found no discovery topology for production.', actionsForMissingTopology(facts)),
     ...ofParts('caution', concerns),
     ...fixFirstPriorities(reported),
-    ...doubts.flatMap(actionsForCheck).map((action) => ({ action })),
+    ...toConfirm.flatMap(actionsForCheck).map((action) => ({ action })),
   ];
   const keys = ranked.map(({ action }) => action.rule ?? action.title);
   return ranked.filter(({ action }, index) => keys.indexOf(action.rule ?? action.title) === index).slice(0, maxActions);

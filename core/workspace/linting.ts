@@ -39,7 +39,7 @@ export interface Linter {
     settings: FileSettings,
     text: string,
     project: ProjectFacts | undefined,
-    speaking?: readonly Rule[],
+    applicable?: readonly Rule[],
     previous?: ProjectFacts,
     expandFor?: LintOptions['expandFor'],
   ): LintedFile;
@@ -69,8 +69,8 @@ export function createLinter(rules: readonly Rule[], { projects }: { readonly pr
     if (!subject || !rules.some(isOn)) return [];
     const triggered = prefilters[subject](text);
     if (subject !== 'elixir') return triggered.filter(isOn);
-    const speaking = applicableRulesIn(project, projects.sourceOf(root, path, text), triggered, expandFor !== undefined);
-    return (expandFor ? rules.filter((rule) => speaking.includes(rule) || expandFor.has(rule.id)) : speaking).filter(isOn);
+    const applicable = applicableRulesIn(project, projects.sourceOf(root, path, text), triggered, expandFor !== undefined);
+    return (expandFor ? rules.filter((rule) => applicable.includes(rule) || expandFor.has(rule.id)) : applicable).filter(isOn);
   };
 
   /** Runs the project-level rules once per project state. */
@@ -101,7 +101,7 @@ export function createLinter(rules: readonly Rule[], { projects }: { readonly pr
       return quickly && !looksBroken(codeOf(settings.path, text)) ? undefined : elixirProblemOf(factsOf(settings, text));
     },
     lint(settings, text, found, given, previous, expandFor) {
-      const speaking = given ?? candidates(settings, text, found, expandFor);
+      const applicable = given ?? candidates(settings, text, found, expandFor);
       const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
       const project = found && readProjectAsConfigured(found, cluster);
       const facts = () => factsOf(settings, text);
@@ -110,9 +110,9 @@ export function createLinter(rules: readonly Rule[], { projects }: { readonly pr
       const options: LintOptions = { rules, context, sources, levelOf, isConfigured, strict, cluster, expandFor };
       const gate = { options, sources };
       const linted = { settings, text, facts, gate, ...(project && { project }) };
-      if (speaking.length === 0) return { ...linted, result: emptyResult };
+      if (applicable.length === 0) return { ...linted, result: emptyResult };
       const result =
-        subject === 'manifest' ? lintManifestAt(settings, text, project, options) : lint(facts(), { ...options, candidates: speaking });
+        subject === 'manifest' ? lintManifestAt(settings, text, project, options) : lint(facts(), { ...options, candidates: applicable });
       const findings = result.findings.map(({ fix, ...finding }) => ({
         ...finding,
         ...(fix && staysInCells(settings.path, text, fix.edits) && { fix }),

@@ -52,7 +52,7 @@ export async function releaseSetupAt(workspace: Workspace, folder: string, files
   return { ...releaseSetupOf(supposed, relative), application: applicationAt(supposed, inner), nodeCount: nodeCountOf(supposed, relative) };
 }
 
-/** Doctor's contradictions or, without any, what `whatIsMissing` says that the files leave open. */
+/** Returns the doubts that a cluster forms: doctor's contradictions or, without any, what `whatIsMissing` says that the files leave open. */
 export async function doubtsAt(
   workspace: Workspace,
   folder: string,

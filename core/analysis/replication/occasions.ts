@@ -10,6 +10,10 @@ import { isRetryTimer } from './call-context';
 import { type Handler, handlersOf } from './handlers';
 import { constantsPassedBy, passesTag, type Work, type WorkSearch, workFrom } from './work';
 
+/**
+ * An occasion is code that runs without a request, and so may repair a copy: a `handle_info({:nodeup, _}, state)`, or the clause that a
+ * repeated `Process.send_after(self(), :sync, 60_000)` triggers. It includes what that code calls.
+ */
 export interface Occasion extends Work {
   readonly on: 'reconnect' | 'timer';
   readonly module: string;

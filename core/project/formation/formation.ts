@@ -60,11 +60,11 @@ export type WithAffectedNodes<Item> = Item & { readonly nodes: readonly [Node, .
 interface Analysis {
   readonly nodes: readonly Node[];
   readonly problems: readonly WithAffectedNodes<Problem>[];
-  readonly doubts: readonly WithAffectedNodes<ManualCheck>[];
+  readonly checks: readonly WithAffectedNodes<ManualCheck>[];
 }
 
 export const formationOf = onceFor((project: ProjectFacts): Formation => {
-  const { nodes, problems, doubts } = analysisOf(project);
+  const { nodes, problems, checks } = analysisOf(project);
   const starts = new Map<string, readonly number[]>();
   const locate = ({ path, range }: Place): Location => {
     if (!starts.has(path)) starts.set(path, lineStarts(project.textOf(path) ?? ''));
@@ -92,7 +92,7 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
       others: others.map((other) => ({ ...locate(other), message: other.message })),
       deployments: indexes(some),
     })),
-    checks: doubts.map(({ id, message, place, strategy, confirm, nodes: some }) => ({
+    checks: checks.map(({ id, message, place, strategy, confirm, nodes: some }) => ({
       ...(strategy && { strategy }),
       id,
       message,
@@ -183,7 +183,7 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
     }
   }
   const items = [...found.values()];
-  return { nodes, problems: items.filter((each) => 'others' in each), doubts: items.filter((each) => 'confirm' in each) };
+  return { nodes, problems: items.filter((each) => 'others' in each), checks: items.filter((each) => 'confirm' in each) };
 }
 
 const runsWhenever = (dialer: DiscoveryDialer, other: DiscoveryDialer): boolean =>

@@ -68,12 +68,12 @@ function protocolsIn(file: FileFacts) {
   const exprs = file.exprs.filter((e) => functionClauseOf(file, e));
   if (exprs.some((e) => e.kind === 'call' && `${e.module}.${e.name}`.search(membership.words) === 0)) return [];
   const names = exprs.map((e) => splitIntoWords(e.kind === 'atom' ? e.value : 'name' in e ? e.name : '').join(' '));
-  const speaking = (patterns: readonly RegExp[]): Expr | undefined => {
+  const placeUsingAll = (patterns: readonly RegExp[]): Expr | undefined => {
     const places = patterns.map((pattern) => exprs[names.findIndex((name) => pattern.test(name))]);
     return places.includes(undefined) ? undefined : places[0];
   };
-  const vote = speaking(raftVocabulary) ?? speaking(paxosVocabulary);
-  const e = vote ?? speaking(electionVocabulary);
+  const vote = placeUsingAll(raftVocabulary) ?? placeUsingAll(paxosVocabulary);
+  const e = vote ?? placeUsingAll(electionVocabulary);
   if (!e || (!vote && (!exprs.some((each) => reachesPeer(file, each)) || file.exprs.some((each) => usesLockOrRegistry(file, each)))))
     return [];
   return [{ isConsensus: vote !== undefined, path: file.path, at: { name: enclosingNameOf(file, e), range: e.range } }];

@@ -36,7 +36,7 @@ export default {
     const known = libraryStoreAccessesIn(file)
       .flatMap((api) => lostUpdates(file, api))
       .filter(({ read, write }) => changesValue(file, write.value, read.call))
-      .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
+      .filter(({ write }) => !(libraryFunctionOf(write.call)?.writtenOnce && mayBeCallback(file, write.call)));
     const updates = [...known, ...accessorLostUpdates(code, file), ...agentLostUpdates(file)];
     for (const update of updates) {
       const unmet = whyHarmless(file, update, updates) ?? whyNoRace(code, file, update, Boolean(project?.package));

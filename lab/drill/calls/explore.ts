@@ -27,6 +27,7 @@ export interface ExploreOptions {
 
 export type ExploredCalls = Required<Pick<DrillSpec, 'calls' | 'keys' | 'explored' | 'passes'>>;
 
+/** The result of a rehearsal: a trial of the candidate calls on temporary nodes, before the drill, to drop those that crash. */
 interface Rehearsal {
   readonly calls: readonly (Pick<CallOutline, 'role' | 'text'> & {
     readonly name: string;

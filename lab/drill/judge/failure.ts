@@ -103,7 +103,7 @@ function truncateSubject(subject: string, room: number): string {
   return truncateLine(`\`${truncateLine(code, room - rest.length - 2)}\`${rest}`, room);
 }
 
-/** Shortens the names until the message fits. */
+/** Shortens the names until the message fits. In this file, `occasion` is the phrase that says when the problem arose. */
 function truncatedMessageOf(problem: Problem, subjects: number, occasion: string): string {
   if (problem.kind === 'not-linearizable') return problemSentence(problem, subjects, occasion);
   let message = '';

@@ -13,6 +13,7 @@ export interface TrafficCoverage {
   /** The source text of the calls into the user's code that had to work after each fault. */
   readonly checked: readonly string[];
   readonly lines: readonly string[];
+  /** Doubts are sentences that say what a pass did not test, such as a call that never worked. */
   readonly doubts: readonly string[];
   /** A warning that `--explore` created no state that could be lost, with the reason. Undefined if it created some, or was not used. */
   readonly caveat: string | undefined;
