@@ -24,11 +24,8 @@ export default {
   triggers: { words: ['PubSub'], pattern: [/Redis/, /adapter/] },
 
   *check(file, { project }) {
-    if (
-      isDependencyOlderThan(project, redisAdapter.package, redisAdapter.filtersByNameSince) ||
-      !/^(?:production|setting)$/.test(roleOf(file.path))
-    )
-      return;
+    const ignoresNames = isDependencyOlderThan(project, redisAdapter.package, redisAdapter.filtersByNameSince);
+    if (ignoresNames || !/^(?:production|setting)$/.test(roleOf(file.path))) return;
     const starts = new Map(startsIn(file).map((start) => [optionsIn(file, start.options).get('adapter'), start]));
     for (const pair of file.exprs) {
       const adapter = valueOfPair(pair, 'adapter');
@@ -36,9 +33,10 @@ export default {
       if (list?.kind !== 'list' || !runsInProduction(file, pair)) continue;
       const start = starts.get(adapter);
       const given = keywordValue(list, 'node_name') ?? optionsIn(file, start?.options).get('node_name');
-      // If this list is not the complete options, `node_name` may be added elsewhere.
+      // `{Phoenix.PubSub, adapter: Phoenix.PubSub.Redis, …}`, as opposed to `[adapter: Phoenix.PubSub.Redis] ++ options`.
       const isWhole = start !== undefined && definitionOf(file, start.options) === list && !list.tail;
-      if (!given && !isWhole && (project?.code.mentions('node_name') ?? true)) continue;
+      const mayBeNamedElsewhere = !given && !isWhole && (project?.code.mentions('node_name') ?? true);
+      if (mayBeNamedElsewhere) continue;
       const finding = sharedNameFinding(file, given, project);
       if (finding) yield { ...finding, range: (given ?? pair).range };
     }
@@ -52,41 +50,48 @@ function isDefaultNodeName(file: FileFacts, given: Expr | undefined): boolean {
   return !value || isAtom(value, 'nil') || (isOwnNodeCall(value) && !calledName(value).startsWith(':'));
 }
 
+/** `RELEASE_NODE=shop@127.0.0.1`, or `nonode@nohost` without distribution. Undefined if the name has a variable, or may be overridden. */
+function fixedNameOf({ name, isNameCertain, distribution }: Node): string | undefined {
+  return name.value && (isNameCertain || distribution.value === 'none')
+    ? literalOf([...name.value.base, '@', ...name.value.host])
+    : undefined;
+}
+
+/** Two containers of one deployment, such as the Compose services `web` and `worker`. */
+const runSideBySide = (a: Node, b: Node): boolean =>
+  a.container !== b.container && a.container?.platform === b.container?.platform && a.environment === b.environment;
+
 function sharedNameFinding(
   file: FileFacts,
   given: Expr | undefined,
   project: ProjectFacts | undefined,
 ): Omit<Finding, 'range'> | undefined {
+  // `node_name: System.get_env("NAME")` is written, and `node_name: "shop"` is also constant.
   const written = given && !isDefaultNodeName(file, given) ? symbolicValueOf(evaluate(file, given)) : undefined;
   const constant = written?.every((part) => typeof part === 'string') ? written.join('') : undefined;
-  const nameOn = ({ name, isNameCertain, distribution, start }: Node): string | undefined => {
-    const set = written && project ? literalOf(resolveSymbolicValue(project, start, written)) : '';
-    if (set !== '') return set;
-    return name.value && (isNameCertain || distribution.value === 'none')
-      ? literalOf([...name.value.base, '@', ...name.value.host])
-      : undefined;
+  const nameOn = (node: Node): string | undefined => {
+    const set = written && project ? literalOf(resolveSymbolicValue(project, node.start, written)) : '';
+    return set === '' ? fixedNameOf(node) : set;
   };
   const nodes = (project ? nodesOf(project) : []).filter((node) => nameOn(node) !== undefined);
-  const hasTwin = (node: Node): boolean =>
-    nodes.some(
-      (other) =>
-        other.container !== node.container &&
-        other.container?.platform === node.container?.platform &&
-        other.environment === node.environment &&
-        nameOn(other) === nameOn(node),
-    );
+  const hasTwin = (node: Node): boolean => nodes.some((other) => runSideBySide(other, node) && nameOn(other) === nameOn(node));
   const shared = nodes.find((node) => hasSeveralReplicas(node) || hasTwin(node));
   const node = shared ?? nodes[0];
   const name = node ? nameOn(node) : constant;
-  if (name === undefined || (!shared && project && runsSingleInstance(project) && name !== 'nonode@nohost')) return undefined;
+  // `RELEASE_DISTRIBUTION=none`. The adapter then raises even on a single instance.
+  const isUnnamed = name === 'nonode@nohost';
+  // `replicas: 1`.
+  const isAlone = !shared && project !== undefined && runsSingleInstance(project);
+  if (name === undefined || (isAlone && !isUnnamed)) return undefined;
   const named = written ? undefined : node?.name.place;
   const replicas = shared?.container?.replicas?.place ?? shared?.container?.place;
   const related = [...relatedAt(named, 'The node gets its name here.'), ...relatedAt(replicas, 'Several instances run.')];
   const message =
-    name === 'nonode@nohost' && !given
+    isUnnamed && !given
       ? 'Missing `node_name`: distribution is off, and the Redis adapter raises at boot on a node without a name. Give each instance its own.'
       : 'Duplicate PubSub node name: each instance takes the broadcasts of the others for its own and drops them. Give each its own `node_name`.';
-  const isSeveral =
-    shared !== undefined || ((constant !== undefined || !node?.container) && project !== undefined && runsMultipleInstances(project));
+  // `node_name: "shop"`, or a name that no container overrides, beside any `replicas: 3`.
+  const isSameEverywhere = constant !== undefined || !node?.container;
+  const isSeveral = shared !== undefined || (isSameEverywhere && project !== undefined && runsMultipleInstances(project));
   return { message, related, ...(!isSeveral && { severity: 'info' }) };
 }
