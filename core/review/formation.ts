@@ -3,6 +3,7 @@
 import { groupBy } from '../elixir/facts';
 import { formationOf, nodesOf } from '../project/formation/formation';
 import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
+import { namespaceOf } from '../project/platforms/kubernetes';
 import type { ProjectFacts } from '../project/project';
 import { backtickedName } from '../text/markdown';
 import { contains, type Place } from '../text/positions';
@@ -82,28 +83,33 @@ export function topologiesOf({ project, spotOf }: AnalysedProject): ReviewedClus
 
 /** Returns the node count of the largest deployment, or undefined if none is known to have more than one node. */
 export function replicasOf(project: ProjectFacts): ReviewedCluster['scale'] {
-  const known = formationOf(project).deployments.flatMap(({ replicas, platform, release }, index) => {
+  const known = formationOf(project).deployments.flatMap(({ replicas, platform, release, distribution }, index) => {
     if (replicas.kind !== 'known') return [];
     const { min, max } = replicas.value;
+    const { container, environment } = nodesOf(project)[index] ?? {};
+    const pod = distribution.kind === 'known' && distribution.value === 'none' ? undefined : container?.pod;
     return {
       ...placeOf(replicas.place),
       least: min,
       most: max ?? min,
       isOpen: max === undefined,
       isCompose: platform.kind === 'known' && platform.value === 'compose',
-      // Kubernetes workloads that run one release in one environment, such as `web` and `worker`, are one cluster.
-      cluster:
-        platform.kind === 'known' && platform.value === 'kubernetes' ? `${nodesOf(project)[index]?.environment} ${release}` : `${index}`,
+      name: container?.names[0],
+      // Kubernetes workloads that run one release in one environment and namespace, such as `web` and `worker`, are one cluster.
+      cluster: pod ? `${environment} ${release} ${namespaceOf(pod.workload)}` : `${index}`,
     };
   });
   const clusters = [...groupBy(known, ({ cluster }) => cluster).values()].flatMap((all) => {
-    const workloads = [...new Map(all.map((one) => [`${one.path} ${one.line}`, one])).values()].sort((a, b) => b.most - a.most);
-    const sumOf = (key: 'least' | 'most'): number => workloads.reduce((sum, one) => sum + one[key], 0);
-    return workloads.slice(0, 1).map((main) => ({ ...main, least: sumOf('least'), most: sumOf('most') }));
+    const distinct = [...new Map(all.map((one) => [`${one.path} ${one.line}`, one])).values()].sort((a, b) => b.most - a.most);
+    // Manifests with one name never run together: they are alternatives, such as for two providers.
+    if (groupBy(distinct, ({ name }) => name).size < distinct.length) return distinct;
+    const sumOf = (key: 'least' | 'most'): number => distinct.reduce((sum, one) => sum + one[key], 0);
+    const isOpen = distinct.some((one) => one.isOpen);
+    return distinct.slice(0, 1).map((main) => ({ ...main, least: sumOf('least'), most: sumOf('most'), isOpen }));
   });
   const [largest] = clusters.filter(({ most }) => most > 1).sort((a, b) => b.most - a.most);
   if (!largest) return undefined;
-  const { isCompose, cluster: _, ...scale } = largest;
+  const { isCompose, cluster: _cluster, name: _name, ...scale } = largest;
   const hasOthers = clusters.some((other) => !other.isCompose && (other.path !== scale.path || other.line !== scale.line));
   const where = isCompose ? 'in Docker Compose' : hasOthers ? 'in the largest deployment' : undefined;
   return { ...scale, ...(where && { where }) };

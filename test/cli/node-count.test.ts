@@ -9,6 +9,7 @@ const fresh = {
 };
 const workload = (name: string, replicas: number | string) =>
   `kind: Deployment\nmetadata: {name: ${name}}\nspec:\n  replicas: ${replicas}\n  template:\n    spec:\n      containers: [{name: shop, image: shop}]\n`;
+const withoutDistribution = (text: string) => text.replace('image: shop', '$&, env: [{name: RELEASE_DISTRIBUTION, value: none}]');
 const autoscaler = 'kind: HorizontalPodAutoscaler\nspec: {scaleTargetRef: {name: shop}, minReplicas: 2, maxReplicas: 12}\n';
 const keda = (counts: string): string => `kind: ScaledObject\nspec: {scaleTargetRef: {name: shop}, ${counts}}\n`;
 const compose = `services:\n  db: {image: postgres}\n${['a', 'b', 'c', 'd'].map((name) => `  ${name}: {build: .}\n`).join('')}`;
@@ -25,6 +26,10 @@ test('the manifests give the number, unless they leave it open', async (t) => {
   const cases: readonly (readonly [Readonly<Record<string, string>>, number | undefined])[] = [
     [{ 'k8s/app.yaml': workload('shop', 8) }, 8],
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/worker.yaml': workload('shop-worker', 2) }, 5],
+    // Alternatives, other namespaces and workloads without distribution are not added.
+    [{ 'k8s/aws/app.yaml': workload('shop', 3), 'k8s/gcp/app.yaml': workload('shop', 4) }, 4],
+    [{ 'k8s/app.yaml': workload('shop, namespace: us', 3), 'k8s/eu.yaml': workload('shop-eu, namespace: eu', 2) }, 3],
+    [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/worker.yaml': withoutDistribution(workload('shop-worker', 2)) }, 3],
     // As in the review, the largest environment counts.
     [{ 'k8s/prod/app.yaml': workload('shop', 4), 'k8s/staging/app.yaml': workload('shop', 6) }, 6],
     [{ 'k8s/app.yaml': workload('shop', 3), 'k8s/scale.yaml': autoscaler }, 12],
