@@ -8,7 +8,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '../support/free-port';
 import { raEnv } from '../support/ra';
-import { folder, story, workbench } from './window';
+import { folder, setFolderSettings, story, workbench } from './window';
 
 /** The home of a new user, which has no cookie yet. */
 const home = path.join(folder, '../home');
@@ -44,6 +44,8 @@ const step = story('local cluster', {
   async prepare() {
     execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder });
     mkdirSync(home);
+    mkdirSync(path.join(folder, '.vscode'));
+    writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
     const packages = JSON.stringify(path.resolve('test/e2e/mix/local_packages.exs'));
     writeFileSync(path.join(home, 'mix'), `#!/usr/bin/env elixir\nCode.require_file(${packages})\nMix.CLI.main()\n`, { mode: 0o755 });
     writeFileSync(path.join(home, '.bashrc'), 'eval "$(direnv hook bash)"\n');
@@ -237,4 +239,24 @@ step('when all nodes run, it offers to restart them, and the value survives that
 step('closing the terminals leaves no node and no epmd', async () => {
   await workbench.run('Terminal: Kill All Terminals');
   await until(async () => !(await epmdRuns()));
+});
+
+step('it asks before saving if tasks do, and a second attempt keeps the terminal of a failed one', async () => {
+  await setFolderSettings('asks', { 'task.saveBeforeRun': 'prompt' });
+  const file = path.join(folder, 'lib/draft.ex');
+  writeFileSync(file, 'defmodule Draft do');
+  await workbench.open('draft.ex');
+  await workbench.page.keyboard.press('Control+End');
+  await workbench.page.keyboard.type(' #');
+  await workbench.page.locator('.tab.active.dirty').waitFor();
+  for (const [button, isSaved] of [
+    ['Don’t Save', false],
+    ['Save', true],
+  ] as const) {
+    await start();
+    await workbench.messages().getByRole('button', { name: button, exact: true }).click();
+    await message('No node was started or stopped');
+    assert.equal(readFileSync(file, 'utf8').includes('#'), isSaved);
+  }
+  await workbench.page.locator('.terminal-tabs-entry', { hasText: 'mix compile' }).nth(1).waitFor();
 });

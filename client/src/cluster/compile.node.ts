@@ -16,12 +16,9 @@ const slowShellMs = 20_000;
 const withoutShell = 'Start Without My Shell';
 const consequence = 'Without it, the nodes get VS Code’s Elixir and variables, and none from direnv, mise or Nix.';
 
-/** The terminal of the last failure, which the next attempt replaces. */
-let lastTerminal: Terminal | undefined;
-
 /** Returns the variables that the compiler had. They may hold secrets, so they must stay in memory. */
 export async function compile(root: Uri, script: string, token: CancellationToken): Promise<Variables> {
-  if (workspace.getConfiguration('task').get('saveBeforeRun') !== 'never') await workspace.saveAll();
+  if (await shouldSave(token)) await workspace.saveAll();
   const shell = path.basename(env.shell);
   if (!shells.includes(shell)) {
     const message = `A local cluster supports bash, zsh and fish, but your default terminal runs ${shell}. ${consequence}`;
@@ -32,20 +29,31 @@ export async function compile(root: Uri, script: string, token: CancellationToke
   return variables;
 }
 
-/** Without `shellPath`, uses the default profile. Returns undefined if the user chooses to go on without it. */
+/** Follows the setting for tasks. */
+async function shouldSave(token: CancellationToken): Promise<boolean> {
+  const when = workspace.getConfiguration('task').get('saveBeforeRun');
+  if (when !== 'prompt') return when !== 'never';
+  if (!workspace.textDocuments.some(({ isDirty, isUntitled }) => isDirty && !isUntitled)) return false;
+  const choice = await firstOf(token, window.showInformationMessage('Save all files before compiling?', 'Save', 'Don’t Save'));
+  if (!choice) throw new CancellationError();
+  return choice === 'Save';
+}
+
+/**
+ * Without `shellPath`, uses the default profile. Returns undefined if the user chooses to go on without it. After a failure the terminal
+ * is left to the user, who may run anything in it.
+ */
 async function compileIn(root: Uri, script: string, token: CancellationToken, shellPath?: string): Promise<Variables | undefined> {
   const pipe = await openPipe();
-  lastTerminal?.dispose();
   const own = { NETSPLIT_COMPILE: script, NETSPLIT_PIPE: pipe.path, NETSPLIT_PROJECT: root.fsPath };
   const terminal = window.createTerminal({ name: 'mix compile', cwd: root, env: own, isTransient: true, ...(shellPath && { shellPath }) });
-  lastTerminal = terminal;
   const closed = closing(terminal);
   terminal.show();
   try {
     if (!shellPath) await firstOf(token, firstPrompt(terminal), closed);
     if (!terminal.exitStatus) terminal.sendText(typed);
     const report = await reportOf(pipe.message(0), closed, token, shellPath === undefined);
-    if (report === undefined) return undefined;
+    if (report === undefined) return void terminal.dispose();
     const variables = parseVariables(report, Object.keys(own));
     const status = await firstOf(token, pipe.message(1), closed);
     if (status === undefined) throw new CancellationError();
