@@ -1,4 +1,5 @@
 /** Helpers for absolute native paths. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 
 /** Whether `candidate` is `directory` or lies below it; both absolute and normalised. */
@@ -11,4 +12,9 @@ export function isWithin(directory: string, candidate: string): boolean {
 export function selfAndAncestors(directory: string): string[] {
   const parent = path.dirname(directory);
   return parent === directory ? [directory] : [directory, ...selfAndAncestors(parent)];
+}
+
+/** The top directory of the repository that holds `directory`. */
+export function repositoryOf(directory: string): string | undefined {
+  return selfAndAncestors(directory).find((each) => existsSync(path.join(each, '.git')));
 }

@@ -1,6 +1,7 @@
 /** Finds the Mix project and compiles it in the lab's mirror. */
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { repositoryOf } from '../../host/paths';
 import { excerpt, LabError } from '../error';
 import type { Aliases } from './aliases';
 import type { Command, Environment } from './child';
@@ -13,7 +14,7 @@ import { reportCopyProblems, watchUncopiedPaths } from './notices';
 import type { Overlay } from './overlay';
 import { resolveSymlinks } from './paths';
 import { event, type NoArgument, request } from './protocol';
-import { cloneRepository, repositoryOf } from './repository';
+import { cloneRepository } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 import { removeUnusedBuilds } from './unused';

@@ -1,15 +1,9 @@
 /** Gives the mirror a git repository, because `mix.exs` and the configuration often run git to get a version. */
 import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { selfAndAncestors } from '../../host/paths';
 import { digest, remove } from './directories';
 import type { Mirror } from './mirror';
 import type { Run } from './run';
-
-/** The top directory of the repository that holds `directory`. */
-export function repositoryOf(directory: string): string | undefined {
-  return selfAndAncestors(directory).find((each) => existsSync(path.join(each, '.git')));
-}
 
 /** Unsets the variables that git exports to hooks. They would make git in a copy operate on the user's repository. */
 export const unsetGitEnv = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined, GIT_COMMON_DIR: undefined };

@@ -1,11 +1,11 @@
 /** The commit that a fix is compared with, and how the working tree differs from it. */
 import path from 'node:path';
+import { repositoryOf } from '../../host/paths';
 import { LabError } from '../error';
 import { checkRef, type LabOptions } from '../lab';
 import { exportCommit } from '../nodes/previous/export';
 import { Git } from '../nodes/previous/git';
 import { findProjectRoot } from '../nodes/project';
-import { repositoryOf } from '../nodes/repository';
 import { Run } from '../nodes/run';
 import type { VerifyRun } from './result';
 import { isCheck, isSource } from './sources';

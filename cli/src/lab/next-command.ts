@@ -1,5 +1,6 @@
 /** The last line of a race or a drill in a terminal: what was saved, and what to run next. */
-import { isWithin } from '../../../host/paths';
+
+import { isWithin, repositoryOf } from '../../../host/paths';
 import { relativePath } from '../files/shown-paths';
 import { type Flags, formatOf, type ParsedArguments } from '../options/arguments';
 import type { Host } from '../terminal/host';
@@ -48,10 +49,11 @@ export function rerunAdvice(ending: NextStepContext): string {
 
 /**
  * Returns advice to run `verify` after fixing a failure. `verify` runs only race and drill files; `hasFile` is whether the failure came
- * from one.
+ * from one. It compares with a commit, so outside git the advice is to run again.
  */
 export function verifyAdvice(ending: NextStepContext, hasFile: boolean): string {
-  const { parsed, host, saved } = ending;
+  const { parsed, host, root, saved } = ending;
+  if (repositoryOf(root) === undefined) return rerunAdvice(ending);
   if (saved.length > 0) return `After your fix, run ${formatProjectCommand(ending, 'verify')}.`;
   if (!hasFile) return `Add \`--save\`, and after your fix run ${formatProjectCommand(ending, 'verify')}.`;
   return `After your fix, run ${formatCommand(['verify', ...parsed.positionals, ...flagsToArguments(parsed, reproductionFlags)], host.env)}.`;

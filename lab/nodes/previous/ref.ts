@@ -1,10 +1,10 @@
 /** Resolves the git ref of an old version, for `drill --from` and `verify`. */
 import path from 'node:path';
 import { fetchCommand } from '../../../core/text/fetch-command';
+import { repositoryOf } from '../../../host/paths';
 import { excerpt, LabError } from '../../error';
 import type { Environment } from '../child';
 import { findProjectRoot } from '../project';
-import { repositoryOf } from '../repository';
 import { Git } from './git';
 
 /** Resolves `ref` to a commit. Throws a `LabError` if there is none, or if the commit lacks the project's `mix.exs`. */

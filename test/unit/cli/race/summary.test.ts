@@ -10,6 +10,7 @@ import { ownFlags } from '../../../../cli/src/race/options';
 import { formatSummary, summarise, verdictOf, whyInconclusive } from '../../../../cli/src/race/summary';
 import { noColours } from '../../../../cli/src/terminal/text';
 import type { RaceReport, ScenarioResult } from '../../../../lab/race/result';
+import { temporaryDirectory, writeProject } from '../../../support/lab';
 
 const call = { kind: 'source', text: 'Shop.pay(1)' } as const;
 const result = (name: string, more: Partial<ScenarioResult> = {}): ScenarioResult => ({
@@ -19,9 +20,11 @@ const result = (name: string, more: Partial<ScenarioResult> = {}): ScenarioResul
 });
 const checked = { functions: ['Shop.pay/1'], writers: { raced: 1, total: 3 } };
 
+const clone = writeProject({ '.git/HEAD': 'ref: refs/heads/main' });
+
 function endingOf(args: readonly string[], more: Partial<NextStepContext> = {}, env = {}): NextStepContext {
-  const host = { cwd: '/shop', env, stdout: process.stdout, note: assert.fail };
-  return { kind: 'race', parsed: parseArguments(args, ownFlags), host, root: '/shop', saved: [], ...more };
+  const host = { cwd: clone, env, stdout: process.stdout, note: assert.fail };
+  return { kind: 'race', parsed: parseArguments(args, ownFlags), host, root: clone, saved: [], ...more };
 }
 
 function textOf(results: readonly ScenarioResult[], more: Partial<RaceReport> = {}): string {
@@ -80,10 +83,21 @@ test('the headline of an inconclusive run has the first reason without its advic
 });
 
 test('the advised next command keeps --project, --offline and the `mix` prefix, and repeats no --call expression', () => {
-  const saved = endingOf(['--from-tests', '--offline'], { saved: ['a.race.exs'], root: '/shop/app' }, { NETSPLIT_UNDER_MIX: '1' });
+  const root = `${clone}/app`;
+  const saved = endingOf(['--from-tests', '--offline'], { saved: ['a.race.exs'], root }, { NETSPLIT_UNDER_MIX: '1' });
   assert.equal(rerunAdvice(saved), 'After your fix, run `mix netsplit race --offline --project app`.');
   assert.equal(verifyAdvice(saved, false), 'After your fix, run `mix netsplit verify --offline --project app`.');
   assert.match(verifyAdvice(endingOf(['a.race.exs', '--nodes', '1', '--fix']), true), /netsplit verify a.race.exs --nodes 1`/);
   assert.match(verifyAdvice(endingOf(['--from-tests']), false), /^Add `--save`, .*netsplit verify`/);
   assert.equal(rerunAdvice(endingOf(['--call', 'Shop.login("secret")'])), 'After your fix, run the same command again.');
+});
+
+test('outside git, where `verify` has no commit to compare with, the advice is to run again', () => {
+  const outside = (args: readonly string[], saved: readonly string[] = []) => {
+    const [ending, root] = [endingOf(args), temporaryDirectory()];
+    return { ...ending, root, saved, host: { ...ending.host, cwd: root } };
+  };
+  assert.equal(verifyAdvice(outside(['--from-tests']), false), 'After your fix, run `netsplit race --from-tests`.');
+  assert.equal(verifyAdvice(outside(['a.race.exs']), true), 'After your fix, run `netsplit race a.race.exs`.');
+  assert.equal(verifyAdvice(outside(['--from-tests', '--save'], ['a.race.exs']), false), 'After your fix, run `netsplit race`.');
 });
