@@ -13,13 +13,14 @@ import { functionsIn, listModulesAndWriters, resolveCalledFunction } from './own
 import { fixRaces, type RaceTarget } from './proof/fix';
 import type { FinishedRun } from './proof/judge';
 import { ObservationLog } from './proof/observations';
+import { oneLineError } from './proof/rejection';
 import type { RaceReport, ScenarioResult } from './result';
 import { inRounds } from './rounds';
 import { type RunOptions, runScenarios } from './run-scenarios';
 import { Runner, type Stage } from './runner';
 import { withSharedCauses } from './same-cause';
 import type { Plan, Scenario } from './scenario';
-import { screenDerivedPairs } from './screen';
+import { Screening } from './screen';
 
 /**
  * Produces the scenarios of a run. `context.node()` boots the nodes if needed and returns the first. `context.warmUp()` boots and
@@ -127,11 +128,10 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     // that parallel workers would share. An application that is limited to one node may not tolerate a second instance.
     if (planner.runsTests && !options.serial && scenarios.every(({ nodes }) => nodes?.includes(2) ?? true))
       await addLanes(lanes, { lab, runner, scenarios: scenarios.length, dependencies }, options);
-    if (hasDerived) {
+    const screening = hasDerived ? new Screening(scenarios, plan.scenarios, lanes, options) : undefined;
+    if (screening) {
       options.progress?.('Trying pairs that no test makes');
-      const screened = await screenDerivedPairs(scenarios, plan.scenarios, lanes, options);
-      scenarios = inRounds(screened.scenarios);
-      notes.push(...screened.notes);
+      scenarios = await screening.first();
       options.onEvent?.({ type: 'planned', root, scenarios });
     }
     const modules = new Set(code.modules);
@@ -139,11 +139,23 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const watch = (stage: Stage, scenario: Scenario) =>
       trackFunctionsRun(sightings.watch(stage, scenario), scenario, modules, ran.get(scenario.id) ?? new Set());
     const isEmptyPass = ({ status, scenario }: ScenarioResult) => status === 'passed' && functionsOf(scenario.id).length === 0;
+    const more = async (leftMs: number) => {
+      const added = await screening?.more(leftMs).catch((error) => {
+        if (error instanceof LabError) notes.push(`An error ended the search for further pairs: ${oneLineError(error.message)}`);
+        throw error;
+      });
+      if (added?.length) {
+        scenarios = [...scenarios, ...added];
+        options.onEvent?.({ type: 'planned', root, scenarios });
+      }
+      return added;
+    };
     const examined = await runScenarios(lanes, scenarios, watch, {
       ...options,
+      more,
       onEvent: (event) => options.onEvent?.(event.type === 'finished' && isEmptyPass(event.result) ? { ...event, unchecked: true } : event),
     });
-    notes.push(...lab.notices);
+    notes.push(...(screening?.notes ?? []), ...lab.notices);
     const checked = coverageOf(plan, code.writers, { ...examined, functionsOf });
     const ranNoOwnCode = checked.functions.length === 0 && !examined.results.some(({ status }) => status === 'failed');
     const reason = checked.unchecked ?? (ranNoOwnCode ? noOwnCodeReason : undefined);
@@ -174,7 +186,7 @@ function fenceNotice({ runsTests }: Planner, { offline, toFix }: RaceOptions): s
 function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: RaceOptions): string | undefined {
   if (budgetMs === undefined || afterwards) return undefined;
   const before = runsTests
-    ? 'Compiling and recording the tests come first and have no limit; trying further pairs adds up to a quarter of the budget.'
+    ? 'Compiling and recording the tests come first and have no limit; trying further pairs adds up to a quarter of the budget, and uses what the races leave.'
     : 'Compiling and starting the nodes come first and have no limit.';
   return `The time budget covers only the races. ${before}${toFix ? ' Trying edits gets the same time again.' : ''}`;
 }

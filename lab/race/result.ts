@@ -40,6 +40,7 @@ export interface ScenarioResult {
 }
 
 export type RaceEvent =
+  /** Sent again, with all scenarios so far, if derived pairs are added in the time that the others have left. */
   | { readonly type: 'planned'; readonly root: string; readonly scenarios: readonly Scenario[] }
   | { readonly type: 'started'; readonly scenario: Scenario }
   /**

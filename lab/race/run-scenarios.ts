@@ -2,7 +2,7 @@
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import { blockedAccessText } from '../history/fence';
-import { OutOfTime, type Stop, stopOf } from '../stop';
+import { interrupted, OutOfTime, type Stop, stopOf } from '../stop';
 import { CrashChecker } from './crashes';
 import { timeLeft } from './estimate';
 import { defaultLimits, Examination, NoSharedStateError } from './examine';
@@ -22,17 +22,26 @@ export interface RunOptions {
   readonly onEvent?: (event: RaceEvent) => void;
 }
 
+interface ScenarioSupply {
+  /**
+   * Called whenever all scenarios have ended within the budget, with the time that is left. Returns further scenarios, or undefined to end
+   * the run.
+   */
+  more?(leftMs: number): Promise<readonly Scenario[] | undefined>;
+}
+
 /** Runs the scenarios on the lanes (parallel workers). `watch` may wrap each scenario's `Stage` to observe its runs. */
 export async function runScenarios(
   lanes: Lanes<Runner>,
   scenarios: readonly Scenario[],
   watch: (stage: Stage, scenario: Scenario) => Stage,
-  { signal, budgetMs = Number.POSITIVE_INFINITY, onEvent, crashes: mayCrash = true }: RunOptions,
+  { signal, budgetMs = Number.POSITIVE_INFINITY, onEvent, crashes: mayCrash = true, more }: RunOptions & ScenarioSupply,
 ): Promise<Pick<RaceReport, 'results' | 'stopped'>> {
   const start = performance.now();
   /** The durations of the finished scenarios, in milliseconds. */
   const durations: number[] = [];
   let stop: Stop | undefined;
+  let total = 0;
 
   async function examine(scenario: Scenario, runner: Runner): Promise<ScenarioResult> {
     const stage: Runner['stage'] = async (staged, within) => watch(await runner.stage(staged, within), staged);
@@ -69,10 +78,10 @@ export async function runScenarios(
       if (met.length > 0) throw new ScenarioError(blockedAccessText(met));
       if (limits.scenarioMs !== undefined && now - began > limits.scenarioMs)
         throw new ScenarioError(`the scenario takes more than ${limits.scenarioMs / 1000} s.`);
-      const waiting = Math.max(0, (scenarios.length - durations.length) / lanes.size - 1);
+      const waiting = Math.max(0, (total - durations.length) / lanes.size - 1);
       const left = timeLeft({ durations, elapsedMs: now - began, runs: runs++, queued: examination?.queued ?? 0, waiting });
       const remainingMs = Math.round(Math.min(left, budgetMs - (now - start)));
-      onEvent?.({ type: 'progress', finished: durations.length, total: scenarios.length, schedules: runs - 1, remainingMs });
+      onEvent?.({ type: 'progress', finished: durations.length, total, schedules: runs - 1, remainingMs });
     };
 
     if (stop) return result('not-run', stop.message);
@@ -101,11 +110,31 @@ export async function runScenarios(
     }
   }
 
-  const results = await lanes.map(scenarios, async (scenario, runner) => {
-    const result = await withFormattedFiles(await examine(scenario, runner), runner.nodes[0]);
-    durations.push(result.durationMs);
-    onEvent?.({ type: 'finished', result });
-    return result;
-  });
+  async function nextBatch(): Promise<readonly Scenario[] | undefined> {
+    const leftMs = budgetMs - (performance.now() - start);
+    if (stop || signal?.aborted || leftMs <= 0) return undefined;
+    try {
+      const batch = await more?.(leftMs);
+      if (signal?.aborted) stop = interrupted;
+      return batch;
+    } catch (error) {
+      // The results so far stay valid.
+      if (!(error instanceof LabError) || durations.length === 0) throw error;
+      stop = { why: 'error', message: error.message };
+      return undefined;
+    }
+  }
+
+  const results: ScenarioResult[] = [];
+  for (let batch: readonly Scenario[] | undefined = scenarios; batch; batch = await nextBatch()) {
+    total += batch.length;
+    const ended = await lanes.map(batch, async (scenario, runner) => {
+      const result = await withFormattedFiles(await examine(scenario, runner), runner.nodes[0]);
+      durations.push(result.durationMs);
+      onEvent?.({ type: 'finished', result });
+      return result;
+    });
+    results.push(...ended);
+  }
   return { results, ...(stop && { stopped: stop.why }) };
 }

@@ -1,5 +1,5 @@
 /**
- * Filters the derived pairs (guessed pairs of calls that no test makes) before the races begin. A pair is kept if two serial runs show that
+ * Filters the derived pairs (guessed pairs of calls that no test makes) before they are raced. A pair is kept if two serial runs show that
  * one call affects the other. A pair with `repeats` is kept if repeating its call hits a limit. Rivals that do not affect each other are
  * tried again one below such a limit.
  */
@@ -18,79 +18,118 @@ import { type Runner, ScenarioError } from './runner';
 import type { Scenario } from './scenario';
 import { serialOrders, Trials } from './trials';
 
-export interface ScreeningResult {
-  readonly scenarios: readonly Scenario[];
-  readonly notes: readonly string[];
-}
-
-/** Screening may take this fraction of the time budget. Like recording, it is not deducted from the budget. */
+/** Screening before the races may take this fraction of the time budget. Like recording, it is not deducted from the budget. */
 const shareOfBudget = 0.25;
+/** Screening after the races may take this fraction of the time that is left. The rest is for racing the pairs that it keeps. */
+const shareOfRest = 0.5;
 /** Decimals are added as floats, so sums that differ by less than this are equal. */
 const roundingError = 1e-6;
 
-/** `all` are the scenarios of this shard, and `planned` are those of every shard. */
-export async function screenDerivedPairs(
-  all: readonly Scenario[],
-  planned: readonly Scenario[],
-  lanes: Lanes<Runner>,
-  { signal, budgetMs = Number.POSITIVE_INFINITY, status }: RunOptions & Pick<LabOptions, 'status'>,
-): Promise<ScreeningResult> {
-  const start = performance.now();
-  const derived = inRounds(all.filter((scenario) => scenario.derived));
-  /** Returns the scenario to race, false to drop it, or `undefined` if it was not tried. */
-  const attempt = async (message: string, screen: () => Promise<Scenario | false>) => {
-    if (signal?.aborted || performance.now() - start > budgetMs * shareOfBudget) return undefined;
-    status?.(message);
-    try {
-      return await screen();
-    } catch (error) {
-      if (signal?.aborted) return undefined;
-      if (error instanceof ScenarioError) return false;
-      throw error;
-    }
-  };
-  const independent = new Set<Scenario>();
-  const verdicts = await lanes.map(derived, (scenario, runner) =>
-    attempt(`Trying pairs that no test makes: ${derived.indexOf(scenario) + 1} of ${derived.length}`, async () => {
-      const { repeats } = scenario;
-      if (repeats) return scenarioBelowLimit({ scenario, side: 'a', repeats }, nodeCountOf(scenario), runner);
-      const affect = await callsAffectEachOther(scenario, runner);
-      if (affect === false) independent.add(scenario);
-      return affect === true && scenario;
-    }),
-  );
-  // A function that another shard repeats may have a limit too.
-  const dropped = new Set(derived.flatMap(({ id }, index) => (verdicts[index] === false ? id : [])));
-  const searches = limitSearchesFor(
-    derived.filter((scenario) => scenario.derived === 'rival' && independent.has(scenario)),
-    planned.filter(({ id, repeats }) => repeats && !dropped.has(id)),
-  );
-  await lanes.map(searches, async (search, runner) => {
-    const message = `Trying rivals one below a limit: ${searches.indexOf(search) + 1} of ${searches.length}`;
-    verdicts[derived.indexOf(search.scenario)] = await attempt(message, () => rivalsBelowLimit(search, runner));
-  });
-  // Drop a limit found by repetition if another scenario already reaches that function's limit.
-  const isAnotherWay = ({ repeats, name }: Scenario, index: number) =>
-    repeats !== undefined &&
-    verdicts.some((other, at) => other && other.name === name && at !== index && (at < index || !derived[at]?.repeats));
-  const contested = new Map(
-    derived.flatMap((scenario, index) => (verdicts[index] && !isAnotherWay(scenario, index) ? [[scenario, verdicts[index]] as const] : [])),
-  );
-  const scenarios = all.flatMap((scenario) => (scenario.derived ? (contested.get(scenario) ?? []) : scenario));
-  if (signal?.aborted) {
-    // After an interrupt, still return the scenarios, so that the report lists them as not run.
-    if (scenarios.length === 0) signal.throwIfAborted();
-    return { scenarios, notes: [] };
+export class Screening {
+  readonly #derived: readonly Scenario[];
+  /** For each pair that was tried, the scenario to race, or false to drop it. */
+  readonly #verdicts = new Map<Scenario, Scenario | false>();
+  /** The pairs whose calls do not affect each other on the recorded rows. */
+  readonly #independent = new Set<Scenario>();
+  /** The rivals that were tried below a limit. */
+  readonly #searched = new Set<Scenario>();
+  readonly #kept = new Set<Scenario>();
+
+  /** `all` are the scenarios of this shard, and `planned` are those of every shard. */
+  constructor(
+    private readonly all: readonly Scenario[],
+    private readonly planned: readonly Scenario[],
+    private readonly lanes: Lanes<Runner>,
+    private readonly options: RunOptions & Pick<LabOptions, 'status'>,
+  ) {
+    this.#derived = inRounds(all.filter((scenario) => scenario.derived));
   }
-  const untried = verdicts.filter((verdict) => verdict === undefined).length;
-  const [tried, kept] = [derived.length - untried, contested.size];
-  const notes = [
-    ...(tried > 0
-      ? [`Of ${countWithNoun(tried, 'pair')} that no test makes, kept ${kept} in which one call changes what the other does.`]
-      : []),
-    ...(untried > 0 ? [`Not tried within the time budget: ${countWithNoun(untried, 'pair')} that no test makes.`] : []),
-  ];
-  return { scenarios, notes };
+
+  /** Returns the scenarios to race first: those that the tests make, and the pairs that are kept within their share of the budget. */
+  async first(): Promise<readonly Scenario[]> {
+    const { signal, budgetMs = Number.POSITIVE_INFINITY } = this.options;
+    const kept = await this.#screenFor(budgetMs * shareOfBudget);
+    const scenarios = this.all.flatMap((scenario) => (scenario.derived ? (kept.get(scenario) ?? []) : scenario));
+    // After an interrupt, still return the scenarios, so that the report lists them as not run.
+    if (scenarios.length === 0) signal?.throwIfAborted();
+    return inRounds(scenarios);
+  }
+
+  /** Continues in the time that the races have left. Returns further scenarios to race, or undefined if every pair has been tried. */
+  async more(leftMs: number): Promise<readonly Scenario[] | undefined> {
+    return this.#untried === 0 ? undefined : [...(await this.#screenFor(leftMs * shareOfRest)).values()];
+  }
+
+  get notes(): readonly string[] {
+    if (this.options.signal?.aborted) return [];
+    const untried = this.#untried;
+    const tried = this.#derived.length - untried;
+    return [
+      ...(tried > 0
+        ? [`Of ${countWithNoun(tried, 'pair')} that no test makes, kept ${this.#kept.size} in which one call changes what the other does.`]
+        : []),
+      ...(untried > 0 ? [`Not tried within the time budget: ${countWithNoun(untried, 'pair')} that no test makes.`] : []),
+    ];
+  }
+
+  get #untried(): number {
+    return this.#derived.length - this.#verdicts.size + this.#openSearches().length;
+  }
+
+  #openSearches(): readonly LimitSearch[] {
+    // A function that another shard repeats may have a limit too.
+    const dropped = new Set(this.#derived.flatMap((scenario) => (this.#verdicts.get(scenario) === false ? scenario.id : [])));
+    return limitSearchesFor(
+      this.#derived.filter((scenario) => scenario.derived === 'rival' && this.#independent.has(scenario)),
+      this.planned.filter(({ id, repeats }) => repeats && !dropped.has(id)),
+    ).filter(({ scenario }) => !this.#searched.has(scenario));
+  }
+
+  /** Tries pairs until `ms` have passed. Returns the scenario to race for each pair that is newly kept. */
+  async #screenFor(ms: number): Promise<ReadonlyMap<Scenario, Scenario>> {
+    const [{ signal, status }, derived, verdicts] = [this.options, this.#derived, this.#verdicts];
+    const deadline = performance.now() + ms;
+    /** Records the pair's verdict. Returns whether it was tried. */
+    const attempt = async (pair: Scenario, message: string, screen: () => Promise<Scenario | false>) => {
+      if (signal?.aborted || performance.now() > deadline) return false;
+      status?.(message);
+      try {
+        verdicts.set(pair, await screen());
+      } catch (error) {
+        if (signal?.aborted) return false;
+        if (!(error instanceof ScenarioError)) throw error;
+        verdicts.set(pair, false);
+      }
+      return true;
+    };
+    const waiting = derived.filter((scenario) => !verdicts.has(scenario));
+    await this.lanes.map(waiting, (scenario, runner) =>
+      attempt(scenario, `Trying pairs that no test makes: ${derived.indexOf(scenario) + 1} of ${derived.length}`, async () => {
+        const { repeats } = scenario;
+        if (repeats) return scenarioBelowLimit({ scenario, side: 'a', repeats }, nodeCountOf(scenario), runner);
+        const affect = await callsAffectEachOther(scenario, runner);
+        if (affect === false) this.#independent.add(scenario);
+        return affect === true && scenario;
+      }),
+    );
+    const searches = this.#openSearches();
+    await this.lanes.map(searches, async (search, runner) => {
+      const message = `Trying rivals one below a limit: ${searches.indexOf(search) + 1} of ${searches.length}`;
+      if (await attempt(search.scenario, message, () => rivalsBelowLimit(search, runner))) this.#searched.add(search.scenario);
+    });
+    const found = derived.map((scenario) => verdicts.get(scenario));
+    // Drop a limit found by repetition if another scenario already reaches that function's limit.
+    const isAnotherWay = ({ repeats, name }: Scenario, index: number) =>
+      repeats !== undefined &&
+      found.some((other, at) => other && other.name === name && at !== index && (at < index || !derived[at]?.repeats));
+    const kept = new Map(
+      derived.flatMap((pair, index) =>
+        found[index] && !this.#kept.has(pair) && !isAnotherWay(pair, index) ? [[pair, found[index]] as const] : [],
+      ),
+    );
+    for (const pair of kept.keys()) this.#kept.add(pair);
+    return kept;
+  }
 }
 
 const nodeCountOf = (scenario: Scenario) => (scenario.nodes?.includes(2) === false ? 1 : 2);

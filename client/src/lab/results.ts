@@ -50,7 +50,8 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
   const lines = new Map(job.targets.map((item) => [item, (item.range?.start.line ?? 0) + 1]));
 
   function plan(scenarios: readonly Scenario[]): void {
-    for (const scenario of scenarios) {
+    // A race sends its plan again when it adds scenarios.
+    for (const scenario of scenarios.filter(({ id }) => !items.has(id))) {
       const parent = parentOf(scenario);
       if (!parent) continue;
       const isOne = kindOf(parent) === job.tool || isBuiltInDrill(parent);
@@ -64,7 +65,7 @@ export function createRunEventHandler<Result extends ScenarioResult, Whole exten
     const replaced = job.targets.filter((item) => kindOf(item) === 'scenario' && !planned.has(item));
     for (const item of replaced) item.parent?.children.delete(item.id);
     squiggles.clear((id) => [...gone, ...replaced].some((item) => item.id === id));
-    for (const item of planned) run.enqueued(item);
+    for (const item of planned) if (!hasFinished(item)) run.enqueued(item);
     if (planned.size === 0) for (const item of job.targets) run.skipped(item);
   }
 
