@@ -20,10 +20,13 @@ import type { RaceProject } from './scene';
 
 const quotedList = (names: readonly string[]): string => joinWithAnd([...new Set(names)].map((name) => `\`${name}\``));
 
+/** Whether `ruledOut` has the kind of edit that the advice falls back on, which leaves none to recommend. */
+export const rulesOutUsualEdit = (evidence: Evidence | undefined, ruledOut: readonly CandidateKind[]): boolean =>
+  ruledOut.includes(evidence?.isCrash ? 'transaction' : 'row-lock');
+
 /** Returns advice on fixing a race, avoiding the kinds of edit in `ruledOut`. Without evidence, the advice is generic. */
 export function raceAdviceOf(evidence: Evidence | undefined, ruledOut: readonly CandidateKind[] = []): string {
-  if (ruledOut.includes(evidence?.isCrash ? 'transaction' : 'row-lock'))
-    return 'The usual edit did not pass here. Start from the reason given for it.';
+  if (rulesOutUsualEdit(evidence, ruledOut)) return 'The usual edit did not pass here. Start from the reason given for it.';
   if (evidence?.isCrash) return crashAdviceOf(evidence);
   const [stale] = evidence ? allStaleReads(evidence) : [];
   if (!evidence || !stale) return 'Make the read and the write one atomic operation, or run both under one lock that all nodes share.';

@@ -1,6 +1,6 @@
 /** The advice that is printed below a race failure. */
 
-import { raceAdviceOf } from '../../../core/race-fixes/advice';
+import { raceAdviceOf, rulesOutUsualEdit } from '../../../core/race-fixes/advice';
 import type { Candidate } from '../../../core/race-fixes/candidate';
 import type { Fix } from '../../../lab/race/proof/edit';
 import type { RaceFailure } from '../../../lab/race/result';
@@ -14,11 +14,20 @@ const revisedAdvice = new WeakMap<RaceFailure, string>();
 export function reviseAdvice(failures: readonly RaceFailure[], built: readonly Candidate[], fix: Fix): string {
   const ruledOut = built.filter(({ title }) => fix.tried.some((each) => each.title === title)).map(({ kind }) => kind);
   if (built.length > 0 && !built.some(({ kind }) => kind === 'unique-index')) ruledOut.push('unique-index');
-  const adviceAfter = (failure: RaceFailure | undefined) =>
-    fix.status === 'proven' && fix.tried.length > 0 ? `${fix.edit.title}.` : raceAdviceOf(failure?.evidence, ruledOut);
+  const adviceAfter = (failure: RaceFailure | undefined) => {
+    if (fix.status === 'proven' && fix.tried.length > 0) return `${fix.edit.title}.`;
+    return (rulesOutUsualEdit(failure?.evidence, ruledOut) && adviceOnPassingEdit(fix)) || raceAdviceOf(failure?.evidence, ruledOut);
+  };
   for (const failure of failures)
     if (adviceAfter(failure) !== raceAdviceOf(failure.evidence)) revisedAdvice.set(failure, adviceAfter(failure));
   return adviceAfter(failures[0]);
+}
+
+/** Points to an edit that ends the race, although it is not the finding's own proven fix. */
+function adviceOnPassingEdit(fix: Fix): string | undefined {
+  if (fix.status !== 'unproven') return 'The edit for another finding fixes this one too.';
+  if (fix.withheld) return 'Review the edit that ends the race. Start from the reason why it was not applied.';
+  return fix.draft && 'An edit ended the race in a short run. Run again to finish its checks.';
 }
 
 /** Returns undefined for a crash, whose message already ends with advice, and for `info` failures other than an ordering tie. */

@@ -1,5 +1,5 @@
 /** Finds reasons not to apply a candidate edit even though its races pass, and warns about slow work inside its new transaction. */
-import type { NamedPlace, TransactionScope, WithholdReason } from './edit';
+import type { NamedPlace, RejectedEdit, TransactionScope, WithheldEdit, WithholdReason } from './edit';
 
 const describeCallSite = ({ name, path, line }: NamedPlace): string => `\`${name}\` at ${path}:${line}`;
 
@@ -25,6 +25,16 @@ export function withholdReasonOf(
   if (!missed) return undefined;
   const reason = `its transaction encloses ${describeCallSite(missed)}, which may write or wait, and which no race ran. Review that branch, or race a call that takes it.`;
   return { because: 'not-run', path: missed.path, line: missed.line, reason };
+}
+
+/**
+ * Lists the withheld edit once among the tried ones, with the reason for withholding it. Candidates can share a title, and a report cannot
+ * tell such a candidate's failure from a verdict on the withheld edit.
+ */
+export function verdictsOf(tried: readonly RejectedEdit[], withheld: WithheldEdit | undefined) {
+  if (!withheld) return { tried };
+  const own = { title: withheld.edit.title, reason: withheld.reason };
+  return { tried: [...new Set([...tried.map((each) => (each.title === own.title ? own : each)), own])], withheld };
 }
 
 export const timeoutCaveats = ({ slow }: TransactionScope): readonly string[] =>

@@ -5,6 +5,7 @@
 import { LabError } from '../../error';
 import { type Stop, stopOf } from '../../stop';
 import { proveAlone } from './candidates';
+import { verdictsOf } from './doubts';
 import type { Fix } from './edit';
 import { EditSet } from './edit-set';
 import { countProven } from './record';
@@ -42,7 +43,7 @@ export async function prove<Target extends ProofTarget>(
   const fixes = attempts.map(({ index, fix, tried, withheld, isDone }): Fix => {
     const draft = drafts.get(index);
     const stopped = isDone ? undefined : stop?.message;
-    return fix ?? { status: 'unproven', tried, ...(withheld && { withheld }), ...(draft && { draft }), ...(stopped && { stopped }) };
+    return fix ?? { status: 'unproven', ...verdictsOf(tried, withheld), ...(draft && { draft }), ...(stopped && { stopped }) };
   });
   return { fixes, stop };
 }

@@ -7,6 +7,7 @@ import test from 'node:test';
 import { openEditedProject, savedProjectAt } from '../../../../cli/src/race/candidates';
 import { adviceForFailure, reviseAdvice } from '../../../../cli/src/race/failure-advice';
 import { lintCandidatesAt } from '../../../../core/race-fixes/suggested';
+import type { Fix } from '../../../../lab/race/proof/edit';
 import type { RaceFailure } from '../../../../lab/race/result';
 import { buildRaceFixture, candidatesIn, type Race } from '../../../support/race-fixes';
 
@@ -56,4 +57,13 @@ test("a failure's advice omits candidates that the lab rejected", () => {
     return adviceForFailure(failure)?.match(/unique index|FOR NO KEY UPDATE/g);
   });
   assert.deepEqual(remedies, [['unique index', 'FOR NO KEY UPDATE'], ['FOR NO KEY UPDATE'], null]);
+
+  const tried = built.map(({ title }) => ({ title, reason: '' }));
+  const adviceAfter = (fix: Fix) => reviseAdvice([{ evidence: buildRaceFixture(race).failures[0] } as unknown as RaceFailure], built, fix);
+  const edit = { title: built[1]?.title ?? '', caveats: [], files: [] };
+  const withheld = { edit, because: 'not-run', path: '', line: 1, reason: '' } as const;
+  assert.match(adviceAfter({ status: 'unproven', tried }), /did not pass/);
+  assert.match(adviceAfter({ status: 'unproven', tried, withheld }), /^Review the edit that ends the race/);
+  assert.match(adviceAfter({ status: 'unproven', tried, draft: { edit, turn: 0 } }), /^An edit ended the race in a short run/);
+  assert.match(adviceAfter({ status: 'cured', tried, by: 0, proof: '' }), /^The edit for another finding/);
 });

@@ -10,7 +10,8 @@ import { saveUnapplied } from '../../../../../cli/src/race/fix/unapplied';
 import { mergeEditedFiles, writeEdits } from '../../../../../cli/src/race/fix/write';
 import type { Answer, History, Run } from '../../../../../lab/history/race';
 import { changeOfBehaviour } from '../../../../../lab/race/proof/behaviour';
-import type { EditedFile, Fix } from '../../../../../lab/race/proof/edit';
+import { verdictsOf } from '../../../../../lab/race/proof/doubts';
+import type { EditedFile, Fix, RejectedEdit } from '../../../../../lab/race/proof/edit';
 import { isDeadlockOrHang, ObservationLog, refusesOnlyWhenInterleaved } from '../../../../../lab/race/proof/observations';
 import { combineEdits, hasOtherCause } from '../../../../../lab/race/proof/second-cause';
 import type { RaceFailure } from '../../../../../lab/race/result';
@@ -155,4 +156,19 @@ test('--save keeps one failure of a finding, at a limit if it can', () => {
   assert.equal(failureToSave([lost, limit]), limit);
   assert.equal(failureToSave([failure({ ...limit, raceFile: undefined }), failure({ calls: { a: 'f', b: 'g' } }), lost]), lost);
   assert.equal(failureToSave([failure({ severity: 'info' })]), undefined);
+});
+
+test('an edit that is shown for review is not also listed as failing under the same title', () => {
+  const withheld = {
+    edit: { title: 'Lock', caveats: [], files: [] },
+    because: 'not-run',
+    path: '',
+    line: 1,
+    reason: 'a branch did not run.',
+  } as const;
+  const [index, failing] = ['Index', 'Lock'].map((title) => ({ title, reason: 'it still fails.' })) as [RejectedEdit, RejectedEdit];
+  const doubted = { title: 'Lock', reason: withheld.reason };
+  assert.deepEqual(verdictsOf([failing, index, doubted], withheld).tried, [doubted, index]);
+  assert.deepEqual(verdictsOf([index], withheld).tried, [index, doubted]);
+  assert.deepEqual(verdictsOf([failing, index], undefined), { tried: [failing, index] });
 });
