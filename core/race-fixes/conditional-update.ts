@@ -2,11 +2,13 @@
  * Builds optimistic-locking candidates: the update applies only if the checked column still has the value that was read. This needs no
  * transaction.
  */
-import { definitionOf } from '../analysis/values/data-flow';
+import { calledFunction, definitionOf } from '../analysis/values/data-flow';
+import { textOf } from '../elixir/facts';
+import { atomOrTagOf, keywordValue } from '../elixir/ir';
 import { codeOf, elixir, spliceArguments } from '../lint/edits/code';
 import { wrapArgumentInCall } from '../lint/edits/pipes';
 import { maySetFieldInMemory } from '../rules/race/analysis/row-history';
-import { ensurePrivateFunction } from '../rules/race/edits/locking/scope';
+import { ensurePrivateFunction, withoutLayout } from '../rules/race/edits/locking/scope';
 import type { Evidence, ObservedStep } from '../text/race-evidence';
 import { joinWithAnd } from '../text/words';
 import { callSitesOfFunction } from './callers';
@@ -31,9 +33,10 @@ interface ConditionalUpdate {
 export function conditionalUpdateDrafts(scene: RaceProject, failures: readonly Evidence[]): readonly Draft[] {
   if (isEcto2(scene)) return [];
   const found = failures.map((evidence) => conditionalUpdatesForFailure(scene, evidence));
-  const all = distinctBy(found.flat(), ({ write }) => write.call);
+  const missing = found.flat().filter(({ write, column }) => !columnsFilteredBy(write).includes(column));
+  const all = distinctBy(missing, ({ write }) => write.call);
   const edits = all.map(editsOf);
-  if (found.some(({ length }) => length === 0) || edits.includes(undefined)) return [];
+  if (all.length === 0 || found.some(({ length }) => length === 0) || edits.includes(undefined)) return [];
   const listed = (names: readonly string[]) => joinWithAnd([...new Set(names)]);
   const functions = listed(all.map(({ write }) => functionLabelOf(write.link)));
   return [
@@ -45,7 +48,7 @@ export function conditionalUpdateDrafts(scene: RaceProject, failures: readonly E
       ],
       tables: all.map(({ table }) => table),
       edits: edits.flatMap((each) => each ?? []),
-      cost: found.flat().every(({ equalsLock }) => equalsLock) ? draftCosts.lockFree : draftCosts.conditional,
+      cost: missing.every(({ equalsLock }) => equalsLock) ? draftCosts.lockFree : draftCosts.conditional,
     },
   ];
 }
@@ -94,12 +97,29 @@ const ifUnchangedHelperCode = (name: string): string => elixir`
     %{changeset | filters: Map.put(filters, field, Map.fetch!(data, field))}
   end`;
 
+/** The columns on which an earlier edit has made the write conditional. The helper is recognized by its code. */
+function columnsFilteredBy({ link: { file }, call, index }: ChangesetWrite): readonly string[] {
+  const columns: string[] = [];
+  for (let e = call.args[index]; e?.kind === 'call'; e = e.args[0]) {
+    const [helper, column] = [calledFunction(file, e), atomOrTagOf(e.args[1])];
+    const code = helper && withoutLayout(textOf(file, helper.module.range));
+    if (!column || !code?.includes(withoutLayout(ifUnchangedHelperCode(e.name)))) break;
+    columns.push(column);
+  }
+  return columns;
+}
+
 function editsOf({ write, column }: ConditionalUpdate) {
   const { link, call, index } = write;
   const { file } = link;
   const filter = ensurePrivateFunction(file, call, 'if_unchanged', ifUnchangedHelperCode);
   const [changeset, option] = [call.args[index], `stale_error_field: :${column}`];
   if (!changeset) return undefined;
+  // The option of an earlier condition reports this one too.
+  if (columnsFilteredBy(write).length > 0 && keywordValue(call.args[index + 1], 'stale_error_field')) {
+    const filtered = wrapArgumentInCall(file, call, index, filter.name, `:${column}`);
+    return filtered && toFileEdits(file, [filtered, ...filter.edits]);
+  }
   if (call.piped && index === 0) {
     const [filtered, options] = [wrapArgumentInCall(file, call, 0, filter.name, `:${column}`), withOptions(write, [option])];
     return filtered && options && toFileEdits(file, [filtered, options, ...filter.edits]);

@@ -152,6 +152,7 @@ function draftOf(scene: RaceProject, guards: readonly GuardWithChildren[], cost:
       guard.call,
       schemaOfTable(scene, guard.table.replace(/^.*\./, ''), guard.file),
       changedFieldsOf(guard, guard.table),
+      scene.unedited?.code,
     );
   const slow = built.find((each) => each?.slow)?.slow;
   return {

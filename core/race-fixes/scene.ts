@@ -11,6 +11,8 @@ import type { EditScope } from '../rules/race/edits/locking/scope';
 
 export interface RaceProject extends EditScope {
   readonly project: ProjectFacts;
+  /** The project without the run's earlier edits. */
+  readonly unedited?: ProjectFacts;
   /** The paths of all files in the project. */
   readonly paths: readonly string[];
   /** Maps a line number from the run to its current one, after earlier edits. Both are 1-based. */

@@ -95,6 +95,7 @@ export async function openEditedProject(
   );
   const scene = {
     project,
+    unedited: linked.size > 0 ? saved.supposing(linked) : saved,
     paths: [...new Set([...workspace.projects.pathsOf(folder), ...edited.keys()])],
     lineNow: (path: string, line: number) => moves.get(path)?.[line - 1] ?? line,
     now: new Date(),

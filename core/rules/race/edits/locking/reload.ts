@@ -12,7 +12,8 @@ import { type EditScope, ensurePrivateFunction } from './scope';
 import type { TransactionContext } from './transaction';
 
 const [queryPrefixMarkers, queryFilterMarkers] = [
-  /\bprefix: |:prefix\b|put_query_prefix/,
+  // `reloadFunction` only passes on the prefix that a row already has.
+  /\bprefix: (?!row\.__meta__\.prefix\b)|:prefix\b|put_query_prefix/,
   /\bdef(?:delegate)? prepare_query\b|SoftDelete\.Repo/,
 ];
 const staleCheckMarkers = /optimistic_lock|stale_error_field|allow_stale|StaleEntryError/;
@@ -30,16 +31,20 @@ const embedsIn = (file: FileFacts) =>
     };
   });
 
-/** Returns why a reload in the function around `near` could break even non-concurrent calls, or undefined if no reason is found. */
+/**
+ * Returns why a reload in the function around `near` could break even non-concurrent calls, or undefined if no reason is found. `unedited`
+ * is the code before a run's earlier edits: no caller relies on a check that one of them added.
+ */
 export function harmOfReload(
   code: Code,
   file: FileFacts,
   near: Expr,
   schema: string | undefined,
   fields: readonly string[],
+  unedited = code,
 ): string | undefined {
   const def = functionClauseOf(file, near)?.def;
-  const reaches = (word: RegExp) => def && code.mayReach(fullNameOf(def), word, 5);
+  const reaches = (word: RegExp) => def && unedited.mayReach(fullNameOf(def), word, 5);
   if (reaches(staleCheckMarkers)) return "a reload would bypass the write's own check for an outdated struct, such as `optimistic_lock`.";
   if (reaches(unsavedStructMarkers)) return 'the function may get a struct that is not stored yet, for which the reload raises.';
   if (code.filesWith([queryFilterMarkers]).length > 0)

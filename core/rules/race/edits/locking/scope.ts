@@ -59,11 +59,13 @@ export function aliasedModuleName(file: FileFacts, near: Expr, module: string): 
   return alias ? alias[0] + module.slice(alias[1].length) : module;
 }
 
+/** Removes comment lines and whitespace, to compare generated code with what the formatter made of it. */
+export const withoutLayout = (code: string): string => code.replace(/^[ \t]*#.*/gm, '').replace(/\s/g, '');
+
 /** Returns the name of the private function that `define` generates, and the edit that adds it unless the module already has it. */
 export function ensurePrivateFunction(file: FileFacts, near: Expr, wanted: string, define: (name: string) => string): Callable {
-  const compact = (code: string) => code.replace(/^[ \t]*#.*/gm, '').replace(/\s/g, '');
   const module = moduleOf(file, near);
-  if (module && compact(textOf(file, module.range)).includes(compact(define(wanted)))) return { name: wanted, edits: [] };
+  if (module && withoutLayout(textOf(file, module.range)).includes(withoutLayout(define(wanted)))) return { name: wanted, edits: [] };
   const name = freshName(file, near, wanted);
   const added = addFunction(file, near, define(name));
   return { name, edits: added ? [added] : [] };
