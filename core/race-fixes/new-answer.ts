@@ -10,6 +10,7 @@ import { type Call, type Clause, callsBelow, containsLabel, descendants, type Ex
 import { isRepoCall } from '../rules/race/analysis/commits';
 import { isTransaction, isTransactionHelper, transactionAround } from '../rules/race/edits/locking/effects';
 import { definitionCalled, definitionNamed } from '../rules/race/edits/locking/scope';
+import { originOfCall } from '../rules/race/edits/repo-functions';
 import { isOneOf } from '../text/one-of';
 import { callSitesOfFunction } from './callers';
 import type { RaceProject } from './scene';
@@ -83,7 +84,8 @@ export function callersHandleChangesetError(scene: RaceProject, [write, home]: E
   /** Follows an error that is returned by a callback passed to `call`. */
   function byRunner(file: FileFacts, call: Call, shape: Shape): boolean {
     if (call.module === 'Ecto.Multi') return isTaken(file, call, multiErrorShape);
-    if (call.name === 'transact' || call.name === 'then' || isTransactionHelper(call.name)) return isTaken(file, call, shape);
+    const isTransact = call.name === 'transact' && originOfCall(scene, file, call) !== 'other';
+    if (isTransact || call.name === 'then' || isTransactionHelper(call.name)) return isTaken(file, call, shape);
     return call.name === 'each';
   }
 

@@ -2,7 +2,7 @@
 import { ancestorsOf, type FileFacts, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { hasEffect, isTransaction, transactionAround } from '../rules/race/edits/locking/effects';
-import { repoNamer, type TransactionContext } from '../rules/race/edits/locking/transaction';
+import { repoAccessOf, type TransactionContext } from '../rules/race/edits/locking/transaction';
 import { mayRunInTransaction } from './callers';
 import type { CallPath } from './paths';
 import { callsLeadingTo, type TraceFrame } from './rows';
@@ -44,7 +44,7 @@ export function transactionContextOf(frames: readonly TraceFrame[]): Transaction
   return {
     scene,
     file,
-    repo: repoNamer(scene, file, call, repo),
+    ...repoAccessOf(scene, file, call, repo),
     mayBeNested: mayRunInTransaction(scene, file, call),
     acts: (e) => hasEffect(scene, file, e, seen),
     keepsFailedWrites,

@@ -5,7 +5,7 @@
 
 import type { Extract } from '../../elixir/extract';
 import { callsIn, exprsIn, type FileFacts, type FunctionDef, type ModuleDef, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isAtom, isVariable, keywordValue } from '../../elixir/ir';
+import { type Call, calledModuleOf, descendants, type Expr, isAtom, isVariable, keywordValue } from '../../elixir/ir';
 import { withBlankProse } from '../../elixir/tokens';
 import { repoFunctions, repoModule, usualNames } from '../../libraries/ecto';
 import { roleOf } from './file-role';
@@ -118,11 +118,19 @@ function repoFunctionsByModule(all: readonly ModuleOutline[]): ReadonlyMap<strin
 
 const modulesIn = (all: readonly Expr[]): readonly string[] => all.flatMap((e) => (e.kind === 'alias' ? e.name : []));
 
+const mentionsOf = (file: FileFacts, module: ModuleDef): readonly string[] => [
+  ...new Set([...modulesIn(exprsIn(file, module)), ...module.aliases.map(([, full]) => full)]),
+];
+
+/** The modules to whose function of the same name every clause of `def` may pass its first argument. */
+export const forwardTargetsOf = (file: FileFacts, def: FunctionDef): readonly string[] =>
+  targetsOf(file, def, mentionsOf(file, def.module));
+
 function outlineOf(file: FileFacts, module: ModuleDef): ModuleOutline {
   const text = withBlankProse(textOf(file, module.range));
   const outside = [...module.body, ...[...module.attributes.values()].flat()];
   const words = outside.flatMap(({ range }) => textOf(file, range).match(/\w+[?!]?/g) ?? []);
-  const mentions = [...new Set([...modulesIn(exprsIn(file, module)), ...module.aliases.map(([, full]) => full)])];
+  const mentions = mentionsOf(file, module);
   const forwarders = module.functions.filter(({ name, kind }) => kind !== 'defp' && repoFunctions.includes(name));
   return {
     name: module.name,
@@ -147,9 +155,9 @@ function targetsOf(file: FileFacts, def: FunctionDef, mentions: readonly string[
       (parameter.kind !== 'map' && [...descendants(parameter)].some((each) => each.kind === 'variable' && isVariable(e, each.name)));
     const forwards = ({ name, args, local }: Call) => name === def.name && !local && (def.kind === 'defdelegate' || isParameter(args[0]));
     const calls = callsIn(file, own).filter(({ name, local }) => !local && repoFunctions.includes(name));
-    const targets = calls.filter(forwards).flatMap(({ module }) => module ?? mentions);
+    const targets = calls.filter(forwards).flatMap((call) => calledModuleOf(call) ?? mentions);
     // A function that runs further statements is the application's own.
-    return calls.some((call) => !forwards(call) && targets.includes(call.module ?? '')) ? [] : targets;
+    return calls.some((call) => !forwards(call) && targets.includes(calledModuleOf(call) ?? '')) ? [] : targets;
   });
   return first.filter((target) => others.every((targets) => targets.includes(target)));
 }

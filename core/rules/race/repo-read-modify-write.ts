@@ -16,6 +16,7 @@ import { schemaOfRow } from './edits/ecto-query';
 import { harmOfReload, usesQueryPrefixes } from './edits/locking/reload';
 import { scopeAround } from './edits/locking/scope';
 import { isValidatedDebit } from './edits/locking/validated-debit';
+import { relyingOnEcto } from './edits/repo-functions';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -61,7 +62,7 @@ export default {
             harmOfReload(code, file, update, schema.module, [field]) ||
             !hasRepoFunction(code, file, calledModuleOf(update) ?? '', 'update_all', 2)
               ? []
-              : increments;
+              : relyingOnEcto(scopeAround(file, project), file, [update], increments);
           const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, field, guarded: checks }) : [];
           // An increment uses the stored value, so like a reload it would discard changes made in memory.
           const losesChanges = reloadMayLoseChanges(code, [[row, file]], schema.unloaded);
@@ -102,7 +103,7 @@ export default {
         range: update.callee,
         ...(isSpendable({ field, isMoney: false }) && !ownProcessGuardOf(file, update) && { severity: 'warning' as const }),
         message: `Check-then-update race: two requests can both pass the check of \`${field}\`, and both change it. Put the check into the \`where\`, and handle 0 updated rows.`,
-        suggestions: () => guardedIncrementSuggestions(code, file, found),
+        suggestions: () => relyingOnEcto(scopeAround(file, project), file, [update], guardedIncrementSuggestions(code, file, found)),
         related: [{ message: 'The old value is checked here.', range: test.range }],
       });
       yield downgradeIfOneOff(file, update, finding);

@@ -8,6 +8,7 @@ import { isApplication } from '../../project/evidence';
 import { mayHavePreCommitEffect, outermostCallsIn, type PreCommitEffect, preCommitEffectsIn, rowWriteSearch } from './analysis/commits';
 import { findSubscriberQuery } from './analysis/listeners';
 import { afterCommitSuggestions, afterWriteSuggestions } from './edits/after-commit';
+import { scopeAround } from './edits/locking/scope';
 
 const messages: Readonly<Record<PreCommitEffect['kind'], string>> = {
   'answered in transaction':
@@ -49,7 +50,11 @@ export default {
         ...(((told && !message?.onlyNames) || !isHarmLikely(code, file, early)) && { severity: 'info' as const }),
         message: messages[kind],
         suggestions: () =>
-          body ? afterCommitSuggestions(code, file, body, together) : write ? afterWriteSuggestions(code, file, at, write) : [],
+          body
+            ? afterCommitSuggestions(scopeAround(file, project), file, body, together)
+            : write
+              ? afterWriteSuggestions(code, file, at, write)
+              : [],
         related: [
           ...(does && !isSiteOfCall(does, at) ? [{ message: where, ...placeOf(does) }] : []),
           ...(reader ? [{ message: 'A subscriber reads the database here.', ...placeOf(reader) }] : []),

@@ -15,12 +15,15 @@ import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { variableNamesIn } from '../analysis/cache-keys';
 import { isRepoCall, rowWriteSearch } from '../analysis/commits';
+import type { EditScope } from './locking/scope';
+import { relyingOnEcto } from './repo-functions';
 
 /**
  * Suggests running the statements `moved` after the commit. `body` is the transaction function or `Ecto.Multi` step that contains them.
  * Empty if they write rows themselves.
  */
-export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, moved: readonly Call[]): readonly Suggestion[] {
+export function afterCommitSuggestions(scene: EditScope, file: FileFacts, body: Expr, moved: readonly Call[]): readonly Suggestion[] {
+  const { code } = scene.project;
   const statements = statementsOf(body);
   const holder = enclosing(file, body, 'call');
   const kept = statements.filter((e) => !moved.includes(e as Call));
@@ -37,7 +40,7 @@ export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, 
   const continued = doBlock(`with {:ok, ${pattern}} <- ${result}`, then.join('\n'));
   const rest = statement.kind === 'match' ? assignmentCode(codeOf(file, statement.pattern.range), continued) : continued;
   const rewritten = `${assignmentCode(result, codeOf(file, transaction.range, edits))}\n\n${rest}`;
-  return suggestToLab('Move it after the commit', replaceCode(file, statement.range, rewritten));
+  return relyingOnEcto(scene, file, [transaction], suggestToLab('Move it after the commit', replaceCode(file, statement.range, rewritten)));
 }
 
 /**

@@ -3,7 +3,6 @@
 import { defineCallSearch, findInExpr, libraryEntryOf } from '../../../analysis/calls/call-graph';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { sameOrAbsent } from '../../../analysis/stores/lost-updates';
-import type { Code } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
 import {
   bodiesOf,
@@ -42,7 +41,8 @@ import { risksOf, slowCallIn } from './locking/hazards';
 import { addLockToQuery, forbidsRowLock } from './locking/query';
 import { fieldListCode, harmOfReload, reloadCaveat, reloadFunction } from './locking/reload';
 import { definitionCalled, type EditScope, scopeAround } from './locking/scope';
-import { repoNamer, type TransactionContext, wrapInTransaction } from './locking/transaction';
+import { repoAccessOf, type TransactionContext, wrapInTransaction } from './locking/transaction';
+import { mayBeOnRepo, originOfFunction, relyingOnEcto, usesEctoRepo } from './repo-functions';
 
 const cachedUsesOf = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
 
@@ -82,13 +82,15 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   if (!source || !clause || !operations || (database !== 'Postgres' && database !== 'MyXQL')) return [];
   const { read, repo } = source;
   const scene = scopeAround(file, project);
+  // The update may be the Repo's own, but not that of other code, which may write through another connection.
+  if (isRepoCall(update) && !mayBeOnRepo(scene, file, update)) return [];
   const [module] = repo.module
     ? [calledModuleOf(repo)]
-    : file.exprs.flatMap((e) => (e.kind === 'call' && isRepoCall(e) && calledModuleOf(e)) || []);
+    : file.exprs.flatMap((e) => (e.kind === 'call' && mayBeOnRepo(scene, file, e) && calledModuleOf(e)) || []);
   const setting: TransactionContext = {
     scene,
     file,
-    repo: repoNamer(scene, file, update, module ?? 'repo'),
+    ...repoAccessOf(scene, file, update, module ?? 'repo'),
     acts: (e) => [...descendants(e)].some((part) => part.kind === 'call' && mustFollowCommit(scene, file, update, part)),
     keepsFailedWrites: false,
     mayBeNested: true,
@@ -96,7 +98,9 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const isDeleted = callsBelow(clause).some((e) => isRepoCall(e) && /^delete!?$/.test(e.name) && sameOrAbsent(file, e.args[0], row));
   const mode = lockModeOf(database, isDeleted);
   const inQuery = read && addLockToQuery(file, read, use.skipsLocked ? `${mode} SKIP LOCKED` : mode);
-  const reload = read || !module ? undefined : reloadOf(setting, use, fieldsInConflict(file, project, use), mode);
+  const canReload =
+    !read && module !== undefined && !(usesEctoRepo(scene, module) && originOfFunction(scene, module, 'get!', 3) === 'other');
+  const reload = !canReload ? undefined : reloadOf(setting, use, fieldsInConflict(file, project, use), mode);
   const isInTransaction = read !== undefined && transactionAround(file, read)?.call.module === 'Ecto.Multi';
   const plan = { ...setting, operations, isInTransaction, prelude: reload ? [reload.statement] : [], edits: inQuery ? [inQuery.edit] : [] };
   const built = (inQuery ?? reload) && wrapInTransaction(plan);
@@ -110,7 +114,9 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   }
   const title = `${read ? 'Lock' : 'Reload'} the row with ${use.skipsLocked ? 'SKIP LOCKED' : mode} in a transaction`;
   const caveat = [reload && reloadCaveat, built.caveat].filter(Boolean).join(' ');
-  return suggestFix(caveat ? { title, caveat } : title, ...(inQuery?.directives ?? []), ...built.edits, ...(reload?.edits ?? []));
+  const edits = [...(inQuery?.directives ?? []), ...built.edits, ...(reload?.edits ?? [])];
+  const trusted = read || !usesEctoRepo(scene, module) ? [repo] : [];
+  return relyingOnEcto(scene, file, trusted, suggestFix(caveat ? { title, caveat } : title, ...edits));
 }
 
 interface RowSource {
@@ -198,18 +204,18 @@ const mustFollowCommit = (scene: EditScope, file: FileFacts, update: Call, call:
     /broadcast|notify|Cache\./.test(calledName(call)) ||
     hasEffect(scene, file, call, []) ||
     findInExpr(externalEffectSearch, scene.project.code, file, call, effectSearchDepth) !== undefined ||
-    (call !== update && precedes(file, update, call) && callsImpureForeignCode(scene.project.code, file, call)));
+    (call !== update && precedes(file, update, call) && callsImpureForeignCode(scene, file, call)));
 
 /**
  * Whether the call reaches impure code in another module, other than Ecto, directly or through local functions. Such code may have any
  * effect.
  */
-function callsImpureForeignCode(code: Code, file: FileFacts, call: Call, seen = new Set<FunctionDef>()): boolean {
-  if (!call.local) return !isRepoCall(call) && !isPureCall(code, call) && !call.module?.startsWith('Ecto.');
+function callsImpureForeignCode(scene: EditScope, file: FileFacts, call: Call, seen = new Set<FunctionDef>()): boolean {
+  if (!call.local) return !mayBeOnRepo(scene, file, call) && !isPureCall(scene.project.code, call) && !call.module?.startsWith('Ecto.');
   const def = calledFunction(file, call);
   if (!def || seen.has(def)) return false;
   seen.add(def);
   return def.clauses.some(({ clause }) =>
-    [...descendants(clause)].some((e) => e.kind === 'call' && callsImpureForeignCode(code, file, e, seen)),
+    [...descendants(clause)].some((e) => e.kind === 'call' && callsImpureForeignCode(scene, file, e, seen)),
   );
 }

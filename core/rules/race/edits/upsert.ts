@@ -27,6 +27,8 @@ import { isDependencyOlderThan, type ProjectFacts } from '../../../project/proje
 import { contains } from '../../../text/positions';
 import { isRepoCall } from '../analysis/commits';
 import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
+import { scopeAround } from './locking/scope';
+import { originOfCall, relyingOnEcto } from './repo-functions';
 
 export const atomListCode = (columns: readonly string[]): string => `[${columns.map((column) => `:${column}`).join(', ')}]`;
 
@@ -35,7 +37,7 @@ export function upsertOptions(columns: readonly string[], target = atomListCode(
   return [`on_conflict: {:replace, ${atomListCode(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
 }
 
-/** Returns the edit that turns the insert into an upsert. Not possible on MySQL, which has neither a conflict target nor `RETURNING`. */
+/** Returns the Repo's insert, and the edit that turns it into an upsert. Not possible on MySQL, which has neither a conflict target nor `RETURNING`. */
 function upsertOf(file: FileFacts, project: ProjectFacts | undefined, { insert: given, schema, columns = [] }: ConditionalInsert) {
   const helper = isRepoCall(given) ? undefined : calledFunction(file, given);
   const [insert, other] = helper ? resultsOfFunction(helper) : [given];
@@ -49,7 +51,8 @@ function upsertOf(file: FileFacts, project: ProjectFacts | undefined, { insert: 
   if (options && options.kind !== 'list') return undefined;
   const own = ['on_conflict', 'conflict_target', 'returning'].map((key) => keywordPair(options, key));
   const added = [...pairsOf(options).flatMap((pair) => (own.includes(pair) ? [] : codeOf(file, pair.range))), ...upsertOptions(columns)];
-  return spliceArguments(file, insert, 1, 1, [added.join(options && textOf(file, options.range).includes('\n') ? ',\n' : ', ')]);
+  const separator = options && textOf(file, options.range).includes('\n') ? ',\n' : ', ';
+  return { insert, edit: spliceArguments(file, insert, 1, 1, [added.join(separator)]) };
 }
 
 /**
@@ -69,11 +72,17 @@ export function upsertOrRetrySuggestions(
     .filter((e) => branchesOf(e).length > 0 && (contains(e.range, asked.range) || e.range.start > asked.range.start))
     .at(-1);
   const others = branch ? branchesOf(branch).filter(({ range }) => !contains(range, insert.range)) : [];
-  const acts = (call: Call): boolean => !isPureCall(code, call) && !/^(?:preload|reload!?)$/.test(call.name) && !clockOf(call);
+  const scene = scopeAround(file, project);
+  const mayBeEcto = (call: Call) => originOfCall(scene, file, call) !== 'other';
+  const loads = (call: Call) => /^(?:preload|reload!?)$/.test(call.name) && (mayBeEcto(call) || call.module === 'Ecto.Query');
+  const acts = (call: Call): boolean => !isPureCall(code, call) && !loads(call) && !clockOf(call);
   const later = branch ? callsBelow(branch).filter((call) => precedes(file, insert, call)) : [];
   const refuses = others.flatMap(resultsOf).some((e) => /^(?:error|false)$/.test(atomOrTagOf(e) ?? '') || calledName(e) === 'Kernel.raise');
-  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts))
-    return suggestToLab({ title: 'Upsert, and return the stored row', caveat }, upsertOf(file, project, found));
+  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) {
+    const upsert = upsertOf(file, project, found);
+    if (!upsert) return [];
+    return relyingOnEcto(scene, file, [upsert.insert], suggestToLab({ title: 'Upsert, and return the stored row', caveat }, upsert.edit));
+  }
 
   const clause = functionClauseOf(file, insert);
   const [retry, [row, options], site] = [clause && retryCallCode(file, clause), insert.args, callSiteOf(file, insert)];
@@ -82,7 +91,7 @@ export function upsertOrRetrySuggestions(
   // A failed insert aborts the transaction around it.
   if (mayRunInside(code, site, 'transaction')) return [];
   const isRepeated = (call: Call) =>
-    call !== asked && precedes(file, call, insert) && !contains(insert.range, call.range) && !isRepoCall(call);
+    call !== asked && precedes(file, call, insert) && !contains(insert.range, call.range) && !mayBeEcto(call);
   if (effectsIn(clause, code, file).some(isRepeated)) return [];
   const steps = [
     codeOf(file, row.range),
@@ -96,5 +105,6 @@ export function upsertOrRetrySuggestions(
     `{:error, %{errors: [${columns[0]}: {_, [{:constraint, :unique} | _]}]}} -> ${retry}`,
     insert.name === 'insert' ? 'result -> result' : unwrapped,
   ]);
-  return suggestToLab({ title: 'Start over if another request inserted the row first', caveat }, replaceCode(file, insert.range, retrying));
+  const label = { title: 'Start over if another request inserted the row first', caveat };
+  return relyingOnEcto(scene, file, [insert], suggestToLab(label, replaceCode(file, insert.range, retrying)));
 }

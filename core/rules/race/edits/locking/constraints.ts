@@ -1,11 +1,11 @@
 /** Proves that a write declares no constraint. Ecto then raises if the database refuses the write, instead of returning an error. */
 import { bindingOf } from '../../../../analysis/values/bindings';
 import { bodiesOf, branchEndsOf } from '../../../../analysis/values/data-flow';
-import { type FileFacts, findModule, parentOf } from '../../../../elixir/facts';
+import { type FileFacts, parentOf } from '../../../../elixir/facts';
 import { type Call, calledName, children, type Expr, keywordValue } from '../../../../elixir/ir';
-import { repos } from '../../../../libraries/web-servers';
 import { isOneOf } from '../../../../text/one-of';
-import { definitionCalled, type EditScope, fileAt } from './scope';
+import { usesEctoRepo } from '../repo-functions';
+import { definitionCalled, type EditScope } from './scope';
 
 const maxHops = 12;
 const rowReturningPattern = /^(?:(?:get|get_by|one|reload)!?|all|all_by|preload|insert!|update!)$/;
@@ -22,13 +22,7 @@ export const isUnconstrainedWrite = (scene: EditScope, file: FileFacts, e: Expr)
   ((e.name === 'delete' && isMatchedAsRow(file, e.args[0])) || isUnconstrained(scene, file, e.args[0], maxHops));
 
 /** Whether Ecto defines the called function. A hand-written `UserRepo`, or an override in a repo, can add constraints. */
-function isEctoFunction(scene: EditScope, call: Call): boolean {
-  if (call.module === undefined || definitionCalled(scene, call)) return false;
-  return scene.project.sources.homesOf(call.module).some(({ path }) => {
-    const file = fileAt(scene, path);
-    return file && findModule(file, call.module)?.uses.some(({ module }) => repos.includes(module));
-  });
-}
+const isEctoFunction = (scene: EditScope, call: Call): boolean => !definitionCalled(scene, call) && usesEctoRepo(scene, call.module);
 
 /** Whether a value consists only of loaded rows, literals and plain changes to those. False if its origin is unknown. */
 function isUnconstrained(scene: EditScope, file: FileFacts, e: Expr | undefined, hops: number): boolean {

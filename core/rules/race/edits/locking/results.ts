@@ -4,13 +4,14 @@ import { defineCallSearch, findInExpr } from '../../../../analysis/calls/call-gr
 import { bindingOf } from '../../../../analysis/values/bindings';
 import { bodiesOf, branchesOf, exprsRunBy } from '../../../../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../../../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, tagOf, tupleItems } from '../../../../elixir/ir';
+import { atomOrTagOf, type Call, calledModuleOf, descendants, type Expr, tagOf, tupleItems } from '../../../../elixir/ir';
 import { hasAnyEffect } from '../../../../libraries/functions';
 import { isOneOf } from '../../../../text/one-of';
 import { isRepoCall, rowWriteSearch } from '../../analysis/commits';
+import { mayBeOnRepo, originOfCall } from '../repo-functions';
 import { isUnconstrainedWrite } from './constraints';
 import { isRaiseThrowOrExit, transactionAround } from './effects';
-import { definitionCalled, type EditScope } from './scope';
+import { definitionCalled, definitionNamed, type EditScope } from './scope';
 
 /**
  * `ok` is `{:ok, _}` and `error` is `{:error, _}`. `failure` is any other error, such as that of an `Ecto.Multi`. `:ok` is the bare atom.
@@ -57,7 +58,7 @@ export function resultKindsOf(
         : ['other'];
     }
     case 'call':
-      return e.module === 'Kernel' && e.name === 'tap' ? of([e.args[0]]) : resultKindsOfCall(scene, e, hops);
+      return e.module === 'Kernel' && e.name === 'tap' ? of([e.args[0]]) : resultKindsOfCall(scene, file, e, hops);
     default:
       return [kindOfLiteral(e)];
   }
@@ -87,20 +88,25 @@ function kindsUnmatchedByStep(scene: EditScope, file: FileFacts, step: Expr, hop
   return resultKindsOf(scene, file, step.value, undefined, hops).filter((kind) => kind !== matched || (kind !== 'ok' && kind !== ':ok'));
 }
 
-function resultKindsOfCall(scene: EditScope, call: Call, hops: number): readonly ResultKind[] {
+function resultKindsOfCall(scene: EditScope, file: FileFacts, call: Call, hops: number): readonly ResultKind[] {
   const { module, name, args } = call;
   if (isRaiseThrowOrExit(call)) return [];
   if (name === 'insert' && hasAnyEffect(call, 'inserts job')) return ['ok', 'error'];
   if (module === 'Enum' && name === 'each') return [':ok'];
+  const ofBody = (): readonly ResultKind[] => {
+    const callee = hops > 0 ? definitionNamed(scene, calledModuleOf(call), name, args.length) : undefined;
+    return callee ? bodiesOf(callee.def).flatMap((body) => resultKindsOf(scene, callee.file, body, undefined, hops - 1)) : ['unknown'];
+  };
+  // Other code under the name of Ecto's function may fail as that does, and may also return anything else.
+  const likeEcto = (kinds: readonly ResultKind[], isEcto: boolean) => [...new Set([...kinds, ...(isEcto ? [] : ofBody())])];
   if (isRepoCall(call)) {
     if (name === 'rollback') return [];
-    if (/^transact(?:ion)?$/.test(name)) return args[0]?.kind === 'fn' ? ['ok', 'error'] : ['ok', 'failure'];
-    if (/^(?:insert|update|delete|insert_or_update)$/.test(name)) return ['ok', 'error'];
+    if (/^transact(?:ion)?$/.test(name))
+      return likeEcto(['ok', args[0]?.kind === 'fn' ? 'error' : 'failure'], originOfCall(scene, file, call) !== 'other');
+    if (/^(?:insert|update|delete|insert_or_update)$/.test(name)) return likeEcto(['ok', 'error'], mayBeOnRepo(scene, file, call));
     if (!definitionCalled(scene, call)) return ['other'];
   }
-  const callee = hops > 0 ? definitionCalled(scene, call) : undefined;
-  if (!callee) return ['unknown'];
-  return [...new Set(bodiesOf(callee.def).flatMap((body) => resultKindsOf(scene, callee.file, body, undefined, hops - 1)))];
+  return [...new Set(ofBody())];
 }
 
 /** Whether a branch writes and then returns an error, as one that counts failed attempts does. A rollback would undo that. */

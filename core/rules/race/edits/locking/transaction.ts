@@ -11,6 +11,7 @@ import { isOneOf } from '../../../../text/one-of';
 import { contains, indentationAt, overlaps, type Range, type TextEdit } from '../../../../text/positions';
 import { isRepoCall } from '../../analysis/commits';
 import { hasRepoFunction, repoBehind } from '../../analysis/repos';
+import { opensTransaction, originOfFunction, usesEctoRepo } from '../repo-functions';
 import { splitOffEffects } from './effect-split';
 import { isTransaction, transactionAround, transactionHelperNames } from './effects';
 import { sequelOfWrites } from './hazards';
@@ -23,6 +24,8 @@ export interface TransactionContext {
   readonly file: FileFacts;
   /** Returns the code that names a function of the Repo, such as `Repo.get!`. */
   repo(name: string, arity: number): string;
+  /** Whether `repo` names a `transact` that is written in the project, as was common before Ecto had one. */
+  readonly hasOwnTransact: boolean;
   /** Whether a caller may have a transaction open, which a nested rollback would abort. */
   readonly mayBeNested: boolean;
   /** Whether the writes must succeed or fail together. Otherwise the transaction only holds a lock, and undoes as little as it can. */
@@ -34,12 +37,22 @@ export interface TransactionContext {
 }
 
 /** Names functions of `repo` at `near`. If it only forwards to a Repo, and not this function, that Repo is named. */
-export const repoNamer =
-  ({ project: { code } }: EditScope, file: FileFacts, near: Expr, repo: string): TransactionContext['repo'] =>
-  (name, arity) => {
-    const module = hasRepoFunction(code, file, repo, name, arity) ? repo : (repoBehind(code, repo) ?? repo);
-    return `${aliasedModuleName(file, near, module)}.${name}`;
+export function repoAccessOf(
+  scene: EditScope,
+  file: FileFacts,
+  near: Expr,
+  repo: string,
+): Pick<TransactionContext, 'repo' | 'hasOwnTransact'> {
+  const { code } = scene.project;
+  const moduleFor = (name: string, arity: number) => {
+    const isForwarded = hasRepoFunction(code, file, repo, name, arity) && originOfFunction(scene, repo, name, arity) !== 'other';
+    return isForwarded || usesEctoRepo(scene, repo) ? repo : (repoBehind(code, repo) ?? repo);
   };
+  return {
+    repo: (name, arity) => `${aliasedModuleName(file, near, moduleFor(name, arity))}.${name}`,
+    hasOwnTransact: [1, 2].some((arity) => originOfFunction(scene, moduleFor('transact', arity), 'transact', arity) === 'other'),
+  };
+}
 
 interface TransactionPlan extends TransactionContext {
   /** The expressions that must run in the transaction. All are in one function clause. */
@@ -66,9 +79,12 @@ export const statementsAround = (file: FileFacts, operations: readonly Expr[]): 
   criticalStatementsOf(file, operations, Number.POSITIVE_INFINITY)?.statements;
 
 export function wrapInTransaction(enclosure: TransactionPlan): TransactionEdits | undefined {
-  const { file, operations, prelude, edits } = enclosure;
+  const { scene, file, operations, prelude, edits } = enclosure;
   const statements = statementsAround(file, operations);
   if (!statements) return undefined;
+  // Outside a transaction, a row lock ends with its statement.
+  const reliedOn = operations.flatMap((e) => transactionAround(file, e)?.call ?? []).filter(isRepoCall);
+  if (!reliedOn.every((call) => opensTransaction(scene, file, call))) return undefined;
   const [first, ...more] = statements as [Expr, ...Expr[]];
   const held = allExprsOf(statements);
   // The steps of an `Ecto.Multi` are one transaction already.
@@ -242,7 +258,9 @@ export function transactionCode(
   const mayFail = results.some(isError);
   const needsRollback = results.includes('unknown') || (mayFail && mayAbort(scene, file, run));
   const hasTransact =
-    isDependencyOlderThan(scene.project, 'ecto', '3.13') === false && repo('transaction', 1).startsWith(repo('transact', 1));
+    isDependencyOlderThan(scene.project, 'ecto', '3.13') === false &&
+    !setting.hasOwnTransact &&
+    repo('transaction', 1).startsWith(repo('transact', 1));
   if (!commits && isTagged && (!mayFail || (needsRollback && !joins)) && hasTransact)
     return { code: call('transact', body), edits: [], wrapsResult: false };
   if (commits || !needsRollback) return { code: call('transaction', body), edits: [], wrapsResult: true };
