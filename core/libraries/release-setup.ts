@@ -236,8 +236,10 @@ export interface ReleasePod {
 export interface ChangeOutlook {
   /** The new errors and warnings in the changed files and in those that connect the nodes, other than the obstacles. */
   readonly findings: readonly string[];
-  /** Doctor's contradictions. */
-  readonly obstacles: readonly { readonly text: string; readonly isNew: boolean }[];
+  /** The rule and the place of each of `findings`. */
+  readonly origins: readonly (FilePlace & { readonly rule: string })[];
+  /** Doctor's contradictions. `message` is `text` without the place and the rule. */
+  readonly obstacles: readonly { readonly text: string; readonly isNew: boolean; readonly rule: string; readonly message: string }[];
   /** Whether the change adds the first sign of a cluster, which turns on rules for code that was not checked. */
   readonly becomesCluster: boolean;
 }

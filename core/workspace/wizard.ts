@@ -81,7 +81,7 @@ export async function outlookAt(
 ): Promise<ChangeOutlook | undefined> {
   const opened = await open(workspace, folder);
   if (!opened) return undefined;
-  const { root, project, inner, describe } = opened;
+  const { root, project, inner, relative, describe } = opened;
   const texts = textsOf(inner, files);
   const supposed = project.supposing(texts);
   const { contradictions } = formationOf(supposed);
@@ -104,7 +104,7 @@ export async function outlookAt(
   const [before, after] = [checkerOf(project), checkerOf(supposed)];
   // An edit moves the lines that a message cites.
   const keyOf = ({ rule, message }: LintFinding) => `${rule.id} ${message.replace(/\d+/g, '')}`;
-  const findings: string[] = [];
+  const findings: Parameters<typeof describe>[0][] = [];
   const unchanged = texts.size > 0 ? connectionFilesOf(supposed, workspace.projects.pathsOf(root)) : [];
   for (const path of new Set([...texts.keys(), ...unchanged])) {
     if (path.startsWith('../')) continue;
@@ -116,13 +116,14 @@ export async function outlookAt(
       const index = known.indexOf(keyOf(finding));
       const line = lineAt(lineStarts(supposed.textOf(path) ?? ''), finding.range.start) + 1;
       if (index >= 0) known.splice(index, 1);
-      else findings.push(describe({ place: { path, line }, message: finding.message, rule: finding.rule.id }));
+      else findings.push({ place: { path, line }, message: finding.message, rule: finding.rule.id });
     }
   }
   const earlier = new Set(formationOf(project).contradictions.map(({ message }) => message));
   return {
-    findings,
-    obstacles: contradictions.map((one) => ({ text: describe(one), isNew: !earlier.has(one.message) })),
+    findings: findings.map(describe),
+    origins: findings.map(({ place, rule }) => ({ path: relative(place.path), line: place.line, rule })),
+    obstacles: contradictions.map((one) => ({ text: describe(one), isNew: !earlier.has(one.message), rule: one.rule, message: one.message })),
     becomesCluster: cluster === undefined && clusterEvidenceOf(project) !== 'signs' && clusterEvidenceOf(supposed) === 'signs',
   };
 }

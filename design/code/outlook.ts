@@ -4,6 +4,9 @@ import type { GeneratedCode } from './types';
 
 const maxFindings = 10;
 
+const mismatchRule = 'cluster-looks-for-other-names';
+const nodeNameRules = [mismatchRule, 'invalid-node-name', 'mnesia-node-name-changes', 'ra-config-durability'];
+
 /** Adds the outlook to the notes. Without one, says that the check did not run. */
 export function withOutlook<Code extends Pick<GeneratedCode, 'notes' | 'requirements'>>(
   code: Code,
@@ -15,11 +18,13 @@ export function withOutlook<Code extends Pick<GeneratedCode, 'notes' | 'requirem
   const { becomesCluster } = outlook;
   // The list already says how to name the nodes.
   const { place } = code.requirements?.find(({ id, status }) => id === 'stable-name' && status === 'not-met') ?? {};
-  const findings = outlook.findings.filter((text) => !(text.startsWith(`\`${place?.path}:${place?.line}\``) && /node name/i.test(text)));
-  const obstacles = outlook.obstacles.filter(({ text }) => !(place && text.includes('Node name mismatch')));
+  const isListed = ({ path, line, rule }: ChangeOutlook['origins'][number]) =>
+    path === place?.path && line === place.line && nodeNameRules.includes(rule);
+  const findings = outlook.origins.flatMap((origin, index) => (isListed(origin) ? [] : (outlook.findings[index] ?? [])));
+  const obstacles = outlook.obstacles.filter(({ rule }) => !(place && rule === mismatchRule));
   const notes = [
     ...obstacles
-      .filter(({ text, isNew }) => isNew && !code.requirements?.some(({ reason }) => text.includes(reason)))
+      .filter(({ message, isNew }) => isNew && !code.requirements?.some(({ reason }) => reason === message))
       .map(({ text }) => `After this change, ${doctor} reports ${text}`),
     ...findings.slice(0, maxFindings).map((text) => `After this change, \`check\` reports ${text}`),
     ...(findings.length > maxFindings ? [`Run ${check} afterwards for the rest of the ${findings.length} new findings.`] : []),

@@ -1,5 +1,6 @@
 /** The design engine: recommends an option for one use case, and picks the next question to ask. */
 
+import { forGeneratedCode } from './code-marks';
 import { capitalize } from '../../core/text/words';
 import type { UseCase } from './assessment';
 import { capAnswerOf, capByAnswer, capShortfallOf, hasCapChoice } from './cap-choice';
@@ -208,7 +209,7 @@ function toRecommendation(ranked: RankedOption, use: UseCase): Recommendation {
     why,
     sentence: sentence(use.subject, use.answers) + dialect,
     partition,
-    steps,
+    steps: steps.map(forGeneratedCode),
     watch,
     references,
   };

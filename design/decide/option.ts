@@ -84,6 +84,7 @@ export interface Option {
   readonly least?: Limits;
   /** The behaviour on each side of a partition, and after it heals. */
   readonly partition: { readonly majority: string; readonly minority: string; readonly heal: string };
+  /** With the marks of `code-marks.ts`. */
   readonly steps: readonly [string, string, string];
   /** At most five things that go wrong in production, with what to do. */
   readonly watch: readonly string[];

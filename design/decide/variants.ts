@@ -74,7 +74,7 @@ export const redisLease: Partial<Option> = {
   ],
   sentence: (subject) => `Grant ${subject} with a lease in Redis: a key with a random token and an expiry.`,
   steps: [
-    'Wrap the work in the generated `run/2`, which takes, renews and releases the lock.',
+    'Wrap the work in {the generated|your} `run/2`, which takes, renews and releases the lock.',
     'On `{:error, :held}`, skip the work or retry later.',
     'Make the work safe to interrupt: losing the lock kills it, and returns `{:error, :lost}`.',
   ],
@@ -84,7 +84,7 @@ export const etcdLease: Partial<Option> = {
   sentence: (subject) => `Grant ${subject} with a lock in etcd or Consul, tied to a lease that expires when its holder stops renewing it.`,
   partition: etcdLibrary.partition,
   steps: [
-    'Wrap the work in the generated `run/2`, which is written for etcd.',
+    'Wrap the work in {the generated|your} `run/2`, which is written for etcd.',
     'Call it outside any transaction, from a process that may be killed when the lease is lost.',
     'Extend `run/2` to pass the lock key’s revision to the work, and let the protected resource reject lower ones.',
   ],
@@ -99,7 +99,7 @@ export const storeLease: Partial<Option> = {
     heal: 'Nothing to merge: a former holder has an older token, and is rejected where writes check it.',
   },
   steps: [
-    'Create the DynamoDB table that the generated module names, with the string key `id`.',
+    'Create the DynamoDB table that {the generated|your} module names, with the string key `id`.',
     'Wrap the work in `run/2`, which kills it after 20 seconds.',
     'Send the token that the work receives with each write, and reject lower ones at the resource.',
   ],

@@ -7,7 +7,7 @@ import { bestRecommendationFor, useCaseOf } from '../decide/decide';
 import type { Option } from '../decide/option';
 import { discoveryPackageOf } from '../decide/project';
 import { amountOf } from '../decide/questions';
-import type { LabelledText } from '../shared/labelled';
+import type { Evaluation } from './types';
 import { assumedNodes } from './requirements';
 
 export function describeClusterSetup(
@@ -15,7 +15,7 @@ export function describeClusterSetup(
   id: string,
   option: Option,
   project: ProjectFacts,
-): readonly LabelledText[] {
+): Evaluation['cluster'] {
   const { nodes = assumedNodes, network = 'private', regions = false } = answers;
   const size = amountOf('nodes', nodes);
   if (network === 'none' || id === 'no-cluster') {
@@ -46,7 +46,7 @@ export function describeClusterSetup(
   if (option.connected === undefined && option.sends === undefined && !project.dependencies.some((name) => packageOf(name)?.discovery)) {
     return [
       { label: 'Setup', text: setupOf(option, topology === 'partisan', network) },
-      { label: 'Scale', text: `${size}.` },
+      { label: 'Scale', text: `${size}.`, repeatsRequirement: true },
     ];
   }
   return [

@@ -25,7 +25,7 @@ export interface Evaluation {
   /** Strategy, split brain, detection, clocks. */
   readonly partitionHandling: readonly LabelledText[];
   /** Setup, scale, discovery. */
-  readonly cluster: readonly LabelledText[];
+  readonly cluster: readonly (LabelledText & { readonly repeatsRequirement?: true })[];
   readonly plan: Plan;
   readonly gotchas: readonly string[];
   readonly debugging: readonly LabelledText[];

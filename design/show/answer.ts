@@ -1,6 +1,7 @@
 /** Renders the one-screen summary of a decision as Markdown, as shown in the terminal. */
 import { bullets, codeSpan, fencedCodeLines, joinLines, languageOf, numberedList, proseMarkdown } from '../../core/text/markdown';
-import { namesGeneratedCode } from '../code/steps';
+import { referToCode } from '../decide/code-marks';
+import { subjectOf } from '../evaluate/evaluate';
 import type { GeneratedCode } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
 import { headlineOf, isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
@@ -100,8 +101,9 @@ function renderSummary(report: Report, code: readonly string[], most: number): s
   const { guarantee, steps, watch } = selected;
   const { chosen, assumed, nothingFits } = decision;
   const rival = rivalIn(decision);
+  const { option } = subjectOf(decision, report.code);
   // The shortest form has no words to spare.
-  const introducesModule = most > 1 && files.length > 0 && [...steps, ...watch].some(namesGeneratedCode);
+  const introducesModule = most > 1 && files.length > 0 && referToCode([...option.steps, ...watch]);
   return joinLines([
     decisionLine(report),
     '',

@@ -131,9 +131,6 @@ export function recommendation({ decision, selected, code }: Report): Lines {
   ];
 }
 
-/** Matches a text that is only a node count, which the requirements already show. */
-const nodeCountPattern = /^[\d,]+ nodes?\.$/;
-
 /** Renders the sections on partition handling and implementation. */
 export function coreSections({ selected, evaluation: { partitionHandling, plan } }: Report, level: number): Lines {
   return [
@@ -157,7 +154,7 @@ export function operationsSections({ decision, code, evaluation }: Report, level
   return [
     ...section(level, 'Consistency', labelledBullets(brief.consistency)),
     ...section(level, 'Quorum and failure modes', labelledBullets([{ label: 'Quorum', text: quorum.text }, ...design, ...failures])),
-    ...section(level, 'Cluster configuration', labelledBullets(cluster.filter(({ text }) => !nodeCountPattern.test(text)))),
+    ...section(level, 'Cluster configuration', labelledBullets(cluster.filter(({ repeatsRequirement }) => !repeatsRequirement))),
     ...section(level, 'Testing', proseBullets(brief.testing)),
     ...section(level, 'Monitoring', bullets(signals)),
     ...section(level, 'Rollback', numberedList(plan.rollback.map(proseMarkdown))),

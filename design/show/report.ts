@@ -33,7 +33,7 @@ export function reportOf(decided: Decision, project: ProjectFacts): Report {
   const [option, use] = [selectedOptionOf(decided), useCaseOf(decided.situation)];
   if (!option || !use) throw new Error('Choose what to design first.');
   const code = codeForSelection(decided, project);
-  const selected = withStepsFor(code, use.kind, option);
+  const selected = withStepsFor(code, use, option);
   const decision = { ...decided, ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
   const date = project.now === undefined ? undefined : new Date(project.now).toISOString().slice(0, 10);
   return { decision, selected, code, evaluation: evaluate(decision, code, project), date };
@@ -61,7 +61,7 @@ export function titleOf({ name, kind }: Situation): string {
 export function reportJson({ decision, evaluation, code, verbatim }: Report): object {
   return {
     ...decision,
-    evaluation,
+    evaluation: { ...evaluation, cluster: evaluation.cluster.map(({ label, text }) => ({ label, text })) },
     tested: code.tested,
     deployment: code.requirements,
     remainingSteps: remainingSteps(code),

@@ -1,6 +1,5 @@
 /** Renders the recommendation, its CAP label and the action buttons, followed by the Decision and evaluation tabs. */
 import { html, nothing, type TemplateResult } from 'lit';
-import { namesGeneratedCode } from '../../../design/code/steps';
 import { headlineOf, rivalIn } from '../../../design/decide/decide';
 import { obviousLoserReasons } from '../../../design/decide/shortlist';
 import type { ConsideredOption } from '../../../design/decide/types';
@@ -66,7 +65,7 @@ function decisionTab(page: DecidedPage): TemplateResult {
   const isPicked = selected.option !== recommended.option;
   const rival = rivalIn(decision);
   // Risks that name functions or settings make sense only beside the code.
-  const risk = selected.watch.find((text) => !text.includes('`') && !namesGeneratedCode(text));
+  const risk = selected.watch.find((text) => !text.includes('`'));
   const scores = html`<ul class="plain scores">
     ${scoreListItem(selected)} ${rival ? scoreListItem(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
     ${obviousLoserReasons(decision).map(({ name, why }) => html`<li>${toneIcon('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}

@@ -26,7 +26,7 @@ const staleWithoutCluster: Partial<Option> = {
     heal: 'Expired copies are reloaded when they are read.',
   },
   steps: [
-    'Read with the generated `get/2`, passing the key and a loader function.',
+    'Read with {the generated|your} `get/2`, passing the key and a loader function.',
     'Set `@expiry` (one minute) to the staleness you accept: `invalidate/1` reaches only its own node.',
     'Set `@stale` (one hour) above the longest outage that reads must survive.',
   ],

@@ -11,8 +11,8 @@ const withTls: Partial<Option> = {
     'Connect the nodes with Partisan over mutual TLS, in a topology of your choice, and keep distributed Erlang off that network.',
   steps: [
     'Issue a certificate for each node from a CA that signs nothing else: any of its certificates admits a node.',
-    'Choose the topology with `peer_service_manager`: HyParView, as generated, a full mesh or client-server.',
-    'Broadcast with the generated `send_all/2`, and turn distributed Erlang off or block its ports and epmd.',
+    'Choose the topology with `peer_service_manager`: HyParView{, as generated|}, a full mesh or client-server.',
+    'Broadcast with {the generated|your} `send_all/2`, and turn distributed Erlang off or block its ports and epmd.',
   ],
   watch: ['An admitted peer can message any process: TLS authenticates it, but is no sandbox.', ...partisan.watch],
 };

@@ -51,7 +51,7 @@ export const concurrency = kindFrom(page, {
         ...(held === 'indefinitely' && lacksIndefiniteHold),
         unordered: noWaitingQueueReason,
         ...(twice === 'damage' && { against: [2, 'A failover can give out a slot twice.'] }),
-        steps: ['Call the generated `take/3` before the work. The same call renews the slot.', renewStep, releaseStep],
+        steps: ['Call {the generated|your} `take/3` before the work. The same call renews the slot.', renewStep, releaseStep],
         watch: [crashWarning, 'Without Redis, `take/3` raises: decide whether the work then runs or is refused.'],
       }),
     ],

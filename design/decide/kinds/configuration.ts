@@ -7,7 +7,7 @@ const rareReadPenalty = ({ reads }: Answers): Partial<Option> =>
 const mergedSettings = ({ partition }: Answers): Partial<Option> => ({
   sentence: (subject) => `Keep ${subject} in a \`DeltaCrdt.AWLWWMap\` on every node, with safe defaults in your code.`,
   steps: [
-    'Change a setting with the generated `put/3`, passing a group such as `:flags`, the name and the value.',
+    'Change a setting with {the generated|your} `put/3`, passing a group such as `:flags`, the name and the value.',
     'Read the group with `items/1`, and merge it over your defaults.',
     'Put `ready?/0` into the readiness probe, and deploy one node at a time.',
   ],

@@ -24,7 +24,7 @@ export const counter = kindFrom(page, {
       8,
       'In a PN-Counter, with a key for each node, concurrent increments all count.',
       {
-        steps: [deltaCrdt.steps[0], 'Count with the generated `add/2`, and read with `total/1`.', deltaCrdt.steps[2]],
+        steps: [deltaCrdt.steps[0], 'Count with {the generated|your} `add/2`, and read with `total/1`.', deltaCrdt.steps[2]],
         watch: deltaCrdt.watch.slice(1),
       },
     ],

@@ -15,7 +15,7 @@ const rebalancingPenalty = (answers: Answers): Partial<Option> =>
 const lacksRestart = ({ lives }: Answers): Partial<Option> =>
   lives === 'always' ? { lacks: 'The processes must run without callers, and nothing restarts them when their node is lost.' } : {};
 
-const keeperStep = 'Give the generated `Keeper` a function that lists the ids that must run: it starts missing ones every five seconds.';
+const keeperStep = 'Give {the generated|your} `Keeper` a function that lists the ids that must run: it starts missing ones every five seconds.';
 
 /** Adapts a store-backed option to always-running processes: the keeper replaces the second step, which starts them on demand. */
 function withKeeperStep({ steps, watch = [], without = {} }: Partial<Option>): Partial<Option> {
@@ -64,7 +64,7 @@ const redisOverrides = {
   keeps: 'disk',
   sentence: (subject) => `Run ${subject} under a local supervisor, keep the state in Redis, and let a key with an expiry name the owner.`,
   steps: [
-    'Add your requests to the generated `handle_call/3`, and save each change as its `:put` clause does.',
+    'Add your requests to {the generated|your} `handle_call/3`, and save each change as its `:put` clause does.',
     'Send requests with `call/2`, which starts the process if the id has no owner.',
     'On `{:error, {:owned_by, node}}`, send the request to that node.',
   ],

@@ -63,7 +63,7 @@ export const leader = kindFrom(page, {
         ...redisLease,
         ...withCommandWarning(redisLease),
         steps: [
-          'Start the generated module on every node, with the leader’s process as its child.',
+          'Start {the generated|your} module on every node, with the leader’s process as its child.',
           'Let that child stop within five seconds, or it is killed when the lease is lost.',
           'Make its work safe to interrupt: a failed renewal stops it.',
         ],
