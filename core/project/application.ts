@@ -13,6 +13,9 @@ const callbackModulesIn = (file: FileFacts): readonly string[] =>
     return module?.kind === 'alias' ? module.name : [];
   });
 
+const applicationFileIn = ({ path, modules }: FileFacts): readonly string[] =>
+  modules.some(({ uses }) => uses.some(({ module }) => module === 'Application')) ? [path] : [];
+
 const modulesNamedIn = (file: FileFacts): readonly string[] =>
   file.exprs.flatMap((e) => (e.kind === 'alias' ? e.name : (e.kind === 'call' && e.module) || []));
 
@@ -20,7 +23,10 @@ const modulesNamedIn = (file: FileFacts): readonly string[] =>
 function supervisorsOf({ apps, code, children, sources }: ProjectFacts, folder: string, mixPath: string): readonly string[] {
   const isOwn = (path: string) => appAt(apps, path)?.root === folder;
   const named = sources.at(mixPath)?.derived(callbackModulesIn) ?? [];
-  const [main] = named.flatMap((module) => code.functionsNamed(`${module}.start`).map(({ path }) => path)).filter(isOwn);
+  const starts = named.flatMap((module) => code.functionsNamed(`${module}.start`).map(({ path }) => path));
+  // A module that `mod:` does not name yet is where the children belong. The wizard then names it.
+  const unnamed = () => code.gather([/\buse[ (]+Application\b/], applicationFileIn).filter((path) => path.slice(folder.length).match(/^\/?lib\//));
+  const [main] = (named.length > 0 ? starts : unnamed()).filter(isOwn);
   if (main === undefined) return [];
   const listing = new Map([...children.values()].flat().flatMap(({ supervisor, path }) => (isOwn(path) ? [[supervisor, path]] : [])));
   const below = (path: string) => (sources.at(path)?.derived(modulesNamedIn) ?? []).flatMap((module) => listing.get(module) ?? []);

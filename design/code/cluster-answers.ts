@@ -11,19 +11,20 @@ import type { ProjectFacts } from './types';
 /** Fewer nodes are no answer to how far the cluster will grow, and would give a store too few members. */
 const minNodes = 3;
 
-export function clusterAnswersOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodesSource' | 'namedByAddress'> {
+export function clusterAnswersOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodesSource' | 'fewerNodes' | 'namedByAddress'> {
   const namedByAddress = discoveryByAddress(project);
   return { ...nodeCountOf(project), ...(namedByAddress && { namedByAddress }) };
 }
 
 /** The wizard asks for the maximum, so the members of a store that it generated count if they are more. */
-function nodeCountOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodesSource'> {
+function nodeCountOf(project: ProjectFacts): Pick<ProjectFacts, 'nodes' | 'nodesSource' | 'fewerNodes'> {
   const { count = 0, path = '', source } = project.deployment?.nodeCount ?? {};
   const members = requiredCountIn(productionCodeOf(project));
   const isAnswer = count >= minNodes || (count > 0 && stampedPlatformOf(project.files.get(path) ?? '') !== undefined);
-  if (isAnswer && count >= members)
-    return { nodes: count, nodesSource: `the ${source === 'list' ? 'list of nodes' : 'replicas'} in ${backtickedName(path)}` };
-  return members > 0 ? { nodes: members, nodesSource: `the members in ${backtickedName(runtimeConfigOf(project))}` } : {};
+  const stated = `the ${source === 'list' ? 'list of nodes' : 'replicas'} in ${backtickedName(path)}`;
+  if (isAnswer && count >= members) return { nodes: count, nodesSource: stated };
+  if (members > 0) return { nodes: members, nodesSource: `the members in ${backtickedName(runtimeConfigOf(project))}` };
+  return count > 0 ? { fewerNodes: { count, source: stated } } : {};
 }
 
 /** The strategy and its file, if it names nodes by IP address. A project that runs Raft already has settled its members' names. */

@@ -107,7 +107,9 @@ export function codeForOption(option: OptionId, kind: string, name: string, proj
       ...empty,
       ...installed,
       ...(collision && !collision.inPlace && { refused: collision.text }),
+      ...(project.isUnread && { refused: unreadProjectText }),
       notes: [
+        ...(project.isUnread ? [unreadProjectText] : []),
         ...(collision ? [collision.text] : []),
         ...unparsed,
         ...new Set([...unfetched, ...installed.notes]),
@@ -140,6 +142,10 @@ function unloadedSettingsOf(files: readonly CodeFile[], project: ProjectFacts): 
   if (!isDistillery || !files.some((file) => file.path === path && !file.edit)) return undefined;
   return `Distillery builds this release, and does not load ${backtickedName(path)}, where the settings of this code belong. Move to \`mix release\`, and generate the code again.`;
 }
+
+/** Edits without core's facts could start a second discovery, PubSub or repo. */
+export const unreadProjectText =
+  'Netsplit could not read this project, so it cannot fit code to it. Check that mix.exs is valid and not excluded, and in the editor that the server runs.';
 
 const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';
 

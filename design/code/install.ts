@@ -54,7 +54,7 @@ export function install(
 ): InstallResult {
   const draft = new Draft(project.files);
   const settings = new Configuration(draft, project, guardModuleOf(project, (general.children ?? []).length > 0 || mentionsRepo(general)));
-  const paths = project.supervisors ?? [`lib/${app}/application.ex`].filter((path) => project.files.has(path));
+  const paths = project.supervisors ?? [];
   const starts = (child: string) =>
     isStarted(
       paths.map((path) => draft.read(path) ?? ''),

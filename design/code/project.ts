@@ -8,11 +8,11 @@ import { readDefinedNames } from './defined';
 import { deploymentOf } from './deployment/existing';
 import { buildpackPins } from './elixir-version';
 import { mentionsLibrary } from './in-use';
-import { applicationOf, callbackModuleOf, mixDependenciesIn } from './mix-file';
+import { applicationOf } from './mix-file';
 import { underscored } from './names';
 import { obanFiles } from './oban/instance';
 import { localConfigName, runtimeConfigPathIn } from './release-config';
-import { maskLiterals, slice, withoutAliases } from './source';
+import { maskLiterals, slice } from './source';
 import { probePathOf } from './startup-probe/probe';
 import { pubsubIn } from './supervision';
 import type { MixProjectReader, ProjectFacts } from './types';
@@ -40,7 +40,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
   const module = /\bdefmodule\s+([A-Z][\w.]*)\.(?:MixProject|Mixfile)\b/.exec(maskLiterals(mix))?.[1];
   const releases = files.has('mix.exs') ? await reading.setup?.() : undefined;
   const { application } = releases ?? {};
-  const dependencies = application?.dependencies ?? [...new Set(mixDependenciesIn(mix).map(({ name }) => name))];
+  const { dependencies = [], supervisors = [] } = application ?? {};
   const lock = readLockedVersions((await read(pathUnder('lockfile') ?? 'mix.lock')) ?? '');
   const configFolder = pathUnder('config_path')?.replace(/\/[^/]*$/, '') ?? 'config';
   for (const name of [...configFiles, localConfigName]) await keep(`${configFolder}/${name}`);
@@ -68,8 +68,6 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     files.set(`${migrationsFolder}/${name}`, mentionsLibrary(text) ? text : '');
   }
 
-  const known = application?.supervisors ?? [];
-  const supervisors = known.length > 0 || app === undefined ? known : await conventionalSupervisors(app, callbackModuleOf(mix), read);
   for (const path of supervisors) await keep(path);
   const setup = [...files].flatMap(([path, text]) => (path.startsWith(`${migrationsFolder}/`) ? [] : text));
   if (app !== undefined) for (const [path, text] of await obanFiles(app, setup, { read, list })) files.set(path, text);
@@ -87,7 +85,7 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     ...(database !== undefined && { database }),
     ...(pubsub !== undefined && { pubsub }),
     ...(appsPath !== undefined && { appsPath }),
-    phoenix: dependencies.includes('phoenix'),
+    ...(files.has('mix.exs') && !application && { isUnread: true }),
     dependencies,
     ...(application?.umbrellaDependencies && { umbrellaDependencies: application.umbrellaDependencies }),
     locked: Object.fromEntries([...lock].map(([name, version]) => [name, version ?? ''])),
@@ -100,29 +98,6 @@ export async function projectFacts(reading: MixProjectReader): Promise<ProjectFa
     files,
   };
   return { ...facts, ...clusterAnswersOf(facts) };
-}
-
-/** Where to add children if core names no application module, as while a snippet is typed. Looks below it, so that none is started twice. */
-async function conventionalSupervisors(
-  app: string,
-  callback: string | undefined,
-  read: MixProjectReader['read'],
-): Promise<readonly string[]> {
-  const found = new Map<string, string>();
-  for (const path of [...(callback ? [`lib/${underscored(callback)}.ex`] : []), `lib/${app}/application.ex`, `lib/${app}.ex`]) {
-    const text = found.size === 0 ? await read(path) : undefined;
-    if (text !== undefined && /\buse Application\b|\bdef start\(/.test(maskLiterals(text))) found.set(path, text);
-  }
-  const seen = new Set(found.keys());
-  for (const text of found.values()) {
-    for (const module of withoutAliases(maskLiterals(text)).match(/[A-Z]\w*(?:\.[A-Z]\w*)+/g) ?? []) {
-      const path = `lib/${underscored(module)}.ex`;
-      const child = seen.has(path) ? undefined : await read(path);
-      seen.add(path);
-      if (child !== undefined && /\bSupervisor\.(?:init|start_link)\b/.test(maskLiterals(child))) found.set(path, child);
-    }
-  }
-  return [...found.keys()];
 }
 
 /** Keeps the file that `runtime_config_path` names, in the application's mix.exs or else in its umbrella's, and returns its path. */

@@ -110,13 +110,16 @@ export interface ProjectFacts {
   readonly database?: Database;
   /** The name of its `Phoenix.PubSub`. */
   readonly pubsub?: string;
-  readonly phoenix?: boolean;
+  /** Set if core has not read this project, as while the server is down. Its dependencies, children and nodes are then unknown. */
+  readonly isUnread?: true;
   /** The discovery strategy and its file, if it names nodes `app@<ip>`. A node's name then changes with its address. */
   readonly namedByAddress?: string;
   /** The number of nodes that the review states, or the members of a generated store if they are more. */
   readonly nodes?: number;
   /** Where that number is, as a phrase. */
   readonly nodesSource?: string;
+  /** The number that the review states, if it is too small to design for. */
+  readonly fewerNodes?: { readonly count: number; readonly source: string };
   readonly elixirPins?: readonly ElixirPin[];
   readonly deployment?: DeploymentFacts;
   /** `apps_path`, set only at an umbrella root, which has no code of its own. */
@@ -150,7 +153,7 @@ export interface MixProjectReader {
   peek?(path: string): Promise<string | undefined>;
   /** The names of the files and folders in a folder; none where there is no such folder. */
   list(path: string): Promise<readonly string[]>;
-  /** Core's reading of the project. Without it, nothing is known of workloads, discovery or the number of nodes. */
+  /** Core's reading of the project. Without it, nothing is known of dependencies, children, workloads, discovery or the number of nodes. */
   setup?(): Promise<ReleaseSetup | undefined>;
   readonly now: number;
 }

@@ -16,6 +16,7 @@ interface Project {
   readonly nodesSource?: string;
   readonly database?: Database;
   readonly namedByAddress?: string;
+  readonly isUnread?: true;
 }
 
 /** Any application of an umbrella may connect the nodes. */
@@ -24,6 +25,7 @@ export const discoveryPackageOf = ({ dependencies, umbrellaDependencies = [] }: 
 
 /** Infers answers from the facts in mix.exs and the deployment manifests, such as the dependencies and the node count. */
 export function situationFromProject(project: Project): Situation {
+  if (project.isUnread) return { ...(project.app !== undefined && { app: project.app }) };
   const names = (project.app === undefined && project.umbrellaDependencies) || project.dependencies;
   const packages = [...names].flatMap((name) => packageOf(name) ?? []);
   const listed = services.filter((one) => packages.some(({ service }) => service === one));

@@ -18,7 +18,7 @@ import { capLabel } from './guarantee';
 import { configurationOf, exampleCallsOf, generatedTests } from './listings';
 import { commonMistakes, debuggingOf, stagingTests } from './operating';
 import { quorumOf, voterFailures } from './quorum';
-import { currentStateOf, requirementsOf } from './requirements';
+import { currentStateOf, fewerNodesText, requirementsOf } from './requirements';
 import type { Evaluation } from './types';
 
 /** The selected option, with its use case and assessment. */
@@ -57,7 +57,7 @@ export function evaluate(decision: Decision, code: GeneratedCode, project: Proje
   return {
     option: selected.option,
     currentState: currentStateOf(project, code.module),
-    requirements: requirementsOf(use, situation, inferredAnswerSourcesOf(situation, project)),
+    requirements: requirementsOf(use, situation, inferredAnswerSourcesOf(situation, project), fewerNodesText(use, situation, project)),
     options,
     rationale: rationaleOf(use, decision, selected),
     algorithms: algorithmsFor(use, options),

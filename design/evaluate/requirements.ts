@@ -17,7 +17,8 @@ export const assumedNodes = 3;
 export const loadQuestions: readonly NumericQuestionId[] = ['writesPerSecond', 'count', 'gigabytes'];
 
 /** Summarizes the project's database and clustering libraries. `module` is the module that the decision generates. */
-export function currentStateOf({ app, dependencies, database, defined }: ProjectFacts, module: string): string {
+export function currentStateOf({ app, dependencies, database, defined, isUnread }: ProjectFacts, module: string): string {
+  if (isUnread) return 'Not read: the analysis of the project was not available.';
   if (app === undefined) return 'Not read: no single Mix application was found.';
   const relevant = dependencies.filter((name) => {
     const { cluster, discovery, service } = packageOf(name) ?? {};
@@ -42,8 +43,15 @@ export function requiredConsistencyOf({ kind, answers }: UseCase): readonly [Con
   return ['Eventual', twice === 'refused' ? 'The resource behind it rejects a second writer.' : 'A duplicate does no harm.'];
 }
 
+/** Says that the design is for more nodes than the project's files give, unless the user has chosen a number. */
+export function fewerNodesText({ answers }: UseCase, situation: Situation, { fewerNodes }: ProjectFacts): string | undefined {
+  if (!fewerNodes || answersOf(situation).nodes !== undefined) return undefined;
+  const { count, source } = fewerNodes;
+  return `The project has ${amountOf('nodes', count)} (from ${source}). This design is for ${answers.nodes ?? assumedNodes}, to allow for growth. To design for ${count}, answer \`nodes: ${count}\`.`;
+}
+
 /** Consistency, availability, partition tolerance and scale, then the remaining answers. */
-export function requirementsOf(use: UseCase, situation: Situation, sources: AnswerSources): readonly LabelledText[] {
+export function requirementsOf(use: UseCase, situation: Situation, sources: AnswerSources, fewerNodes = ''): readonly LabelledText[] {
   const { answers } = use;
   const [need, rule] = requiredConsistencyOf(use);
   const given = answersOf(situation);
@@ -67,6 +75,7 @@ export function requirementsOf(use: UseCase, situation: Situation, sources: Answ
       label: 'Scale',
       text: `${[given.nodes === undefined || sources.nodes ? marked('nodes', size) : `Up to ${size}, growth included`, ...amounts].join('; ')}.`,
     },
+    { label: 'Nodes', text: fewerNodes },
     { label: 'Given', text: clauses(true) },
     {
       label: 'Inferred from the project',

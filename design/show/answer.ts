@@ -34,10 +34,13 @@ export function briefMarkdown(report: Report): string {
     decisionLine(report),
     '',
     ...warning,
+    ...fewerNodesLines(report),
     `**Cost in a partition**: ${proseMarkdown(selected.guarantee.partitionCost)}`,
     '',
   ]);
 }
+
+const fewerNodesLines = ({ fewerNodes }: Report): readonly string[] => (fewerNodes ? [`**Nodes**: ${proseMarkdown(fewerNodes)}`, ''] : []);
 
 const decisionLine = ({ decision, selected }: Report): string =>
   `**${decision.chosen?.ruledOut ? 'Your choice, not recommended' : 'Decision'}**: ${proseMarkdown(headlineOf(decision, selected))}`;
@@ -112,6 +115,7 @@ function renderSummary(report: Report, code: readonly string[], most: number): s
     ...(rival ? [`**${chosen ? 'Recommended instead' : 'Runner-up'}**: ${scoreLine(rival)}`, ''] : []),
     ...obviousLoserReasons(decision).flatMap(({ name, why }) => [`**Why not ${proseMarkdown(name)}**: ${proseMarkdown(why)}`, '']),
     ...(nothingFits ? ['**Not recommended**: no option fits these answers well.', ''] : []),
+    ...fewerNodesLines(report),
     `**CAP**: ${capLabel(guarantee)}. ${proseMarkdown(guarantee.scope)}`,
     '',
     ...bullets(

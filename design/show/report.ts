@@ -9,6 +9,7 @@ import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import type { Decision, Recommendation, Situation } from '../decide/types';
 import { evaluate } from '../evaluate/evaluate';
+import { fewerNodesText } from '../evaluate/requirements';
 import type { Evaluation } from '../evaluate/types';
 
 export interface Report {
@@ -17,6 +18,8 @@ export interface Report {
   readonly selected: Recommendation;
   readonly code: GeneratedCode;
   readonly evaluation: Evaluation;
+  /** Says that the project has fewer nodes than the design is for. */
+  readonly fewerNodes?: string | undefined;
   /** The day of the decision in UTC: `2026-03-14`. Older records have none. */
   readonly date?: string | undefined;
   /** The Decision line of the saved decision that this one replaced. */
@@ -36,7 +39,8 @@ export function reportOf(decided: Decision, project: ProjectFacts): Report {
   const selected = withStepsFor(code, use, option);
   const decision = { ...decided, ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
   const date = project.now === undefined ? undefined : new Date(project.now).toISOString().slice(0, 10);
-  return { decision, selected, code, evaluation: evaluate(decision, code, project), date };
+  const fewerNodes = fewerNodesText(use, decided.situation, project);
+  return { decision, selected, code, evaluation: evaluate(decision, code, project), date, fewerNodes };
 }
 
 /** Generates the selected option's code, with a note on any work left to the user. Has no files if nothing fits and nothing was picked. */

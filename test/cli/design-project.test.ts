@@ -76,11 +76,22 @@ test('an umbrella has the services of its applications, and each has the discove
   }
 });
 
-test('without core, the wizard infers nothing about the nodes', async () => {
+test('an application module that mix.exs does not name gets the children, and is named', async (t) => {
+  const module = supervisor('Shop.Boot', '').replace('\n', '\n  use Application\n');
+  const files = { 'mix.exs': mix('').replace('mod: {Shop.Application, []}', ''), 'test/support/boot.ex': module.replace('Boot', 'Fake') };
+  assert.deepEqual((await mixProjectAt(directory(t, files))).supervisors, []);
+  const code = codeForOption('global', 'leader', 'clock', await mixProjectAt(directory(t, { ...files, 'lib/boot.ex': module })));
+  const textOf = (path: string) => code.files.find((file) => file.path === path)?.text ?? '';
+  assert.match(textOf('lib/boot.ex'), /Shop\.Clock/);
+  assert.match(textOf('mix.exs'), /mod: \{Shop\.Boot, \[\]\}/);
+});
+
+test('without core, the wizard infers no answer, and refuses to edit the project', async () => {
   const files: Record<string, string> = {
     ...withTopology('Epmd'),
     'config/prod.exs': 'config :libcluster, topologies: [shop: [strategy: Cluster.Strategy.DNSPoll]]',
   };
-  const { nodes, disks } = situationFromProject(await projectFacts({ now: 0, list: async () => [], read: async (file) => files[file] }));
-  assert.deepEqual([nodes, disks], [undefined, undefined]);
+  const project = await projectFacts({ now: 0, list: async () => [], read: async (file) => files[file] });
+  assert.deepEqual([situationFromProject(project), project.dependencies, project.supervisors], [{ app: 'shop' }, [], []]);
+  assert.match(codeForOption('ra', 'inventory', 'stock', project).refused ?? '', /could not read this project/);
 });

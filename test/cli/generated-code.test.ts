@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { codeForOption } from '../../design/code/code';
-import { projectFacts } from '../../design/code/project';
+import { factsOf } from '../support/snippet-needs';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import { expand, filesOf, snippet, snippets } from '../support/snippets';
@@ -58,7 +58,7 @@ async function assertClean(t: TestContext, projects: ReadonlyMap<string, Files>)
 test('every recipe has the name of the project, and passes check', async (t) => {
   const projects = new Map<string, Files>();
   for (const [index, before] of applications().entries()) {
-    const facts = await projectFacts({ now: 0, read: async (path) => before[path], list: async () => [] });
+    const facts = await factsOf(before, 0);
     for (const option of Object.keys(recipes) as OptionId[])
       for (const kind of Object.keys(recipes[option])) {
         const files = codeForOption(option, kind, 'orders', facts).files.map(({ path, text }) => [path, text]);

@@ -1,6 +1,7 @@
 /** Tests that `decide` takes the number of nodes from the project's files, and says from which. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { decide as decideTool } from '../../cli/src/assistant/tools';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
 import { directory, netsplit, read } from './netsplit';
 
@@ -54,6 +55,14 @@ test('the answer names its source, and a given number wins', async (t) => {
   const given = await decide(cwd, '--kind cart --format markdown --set nodes=4');
   assert.match(given.stdout, /Up to 4 nodes/);
   assert.doesNotMatch(given.stdout + given.stderr, /the replicas in/);
+});
+
+test('with two nodes, the answer gives that number, and says that it is for three', async (t) => {
+  const cwd = directory(t, { ...fresh, 'k8s/app.yaml': workload('shop', 2) });
+  const note = /has 2 nodes \(from the replicas in `?k8s\/app\.yaml`?\)\. This design is for 3,/;
+  for (const format of ['text', 'json']) assert.match((await decide(cwd, `--kind inventory --format ${format}`)).stdout.replace(/\s+/g, ' '), note);
+  assert.match(await decideTool(cwd, { kind: 'inventory' }, { full: true }), note);
+  assert.doesNotMatch(await decideTool(cwd, { kind: 'inventory', nodes: 2 }, { full: true }), /This design is for/);
 });
 
 test('a second design has the number of the first', async (t) => {

@@ -1,14 +1,25 @@
 /** Inserts snippets into a project in memory, and accepts what the editor then offers. */
+import type { ReleaseSetup } from '../../core/libraries/release-setup';
+import { applicationAt } from '../../core/project/application';
+import { unread } from '../../design/code/deployment/existing';
 import { projectFacts } from '../../design/code/project';
 import { snippetNeeds } from '../../design/code/snippet-needs';
 import { bodyFor } from '../../design/code/snippets';
+import { projectOf } from './formation';
 import { expand, snippet, snippets } from './snippets';
 
 export type Files = Readonly<Record<string, string>>;
 
-export const factsOf = (files: Files) =>
+/** Core's outline of the application at the root of `files`, and no deployment. */
+function setupOf(files: Files): ReleaseSetup {
+  const own = Object.entries(files).filter(([path]) => /^(?:mix\.exs$|lib\/)/.test(path));
+  return { ...unread, application: applicationAt(projectOf(Object.fromEntries(own)), '') };
+}
+
+export const factsOf = (files: Files, now = Date.UTC(2030, 0)) =>
   projectFacts({
-    now: Date.UTC(2030, 0),
+    now,
+    setup: async () => setupOf(files),
     read: async (path) => files[path],
     list: async (folder) => Object.keys(files).flatMap((path) => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : [])),
   });

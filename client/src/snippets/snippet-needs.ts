@@ -23,6 +23,7 @@ import {
 import { bullets, joinLines, proseMarkdown } from '../../../core/text/markdown';
 import { countWithNoun } from '../../../core/text/words';
 import { changesFor } from '../../../design/code/changes';
+import { unreadProjectText } from '../../../design/code/code';
 import { withOutlook } from '../../../design/code/outlook';
 import { type SnippetOffer, snippetOffers, snippetsInDocument } from '../../../design/code/snippet-needs';
 import type { Snippet } from '../../../design/code/snippets';
@@ -58,16 +59,17 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
   let shown: Offer | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
-  async function offersFor(document: TextDocument, isCommand = false): Promise<readonly Offer[]> {
+  /** Undefined if the server has not read the project. */
+  async function offersFor(document: TextDocument, isCommand = false): Promise<readonly Offer[] | undefined> {
     const wantsSteps = isCommand || unread.has(document);
     const snippets = await shipped();
     const { isUntitled, uri } = document;
     if (snippetsInDocument(snippets, { path: isUntitled ? undefined : uri.path, text: document.getText() }).length === 0) return [];
     const root = await mixFolderOf(document);
     if (!root) return [];
-    const reading = { migrations, asksServer: isCommand };
-    const project = await projectIn(root, reading);
-    const applications = await applicationsIn(root, project, reading);
+    const project = await projectIn(root, migrations);
+    const applications = await applicationsIn(root, project, migrations);
+    if ([project, ...applications.map((one) => one.project)].some(({ isUnread }) => isUnread)) return undefined;
     return snippetOffers(
       snippets,
       { path: isUntitled ? undefined : pathWithin(root, uri), text: document.getText() },
@@ -85,7 +87,7 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
     timer = undefined;
     if (!document || !inserted.has(document)) return;
     const own = setTimeout(async () => {
-      const [offer] = await offersFor(document);
+      const [offer] = (await offersFor(document)) ?? [];
       if (timer === own) show(offer);
     }, refreshDelayMs);
     timer = own;
@@ -110,7 +112,7 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
   }
 
   async function provideCodeActions(document: TextDocument, { start }: Range, { triggerKind }: CodeActionContext): Promise<CodeAction[]> {
-    const [offer] = await offersFor(document);
+    const [offer] = (await offersFor(document)) ?? [];
     const isInSnippet = offer?.matches.some(({ line, snippet }) => start.line >= line && start.line <= line + snippet.body.length);
     if (!offer || (!isInSnippet && triggerKind === CodeActionTriggerKind.Automatic)) return [];
     const action = commandFor(offer);
@@ -135,6 +137,7 @@ export function offerSnippetNeeds(shipped: () => Promise<readonly Snippet[]>): D
       migrations.clear();
       const document = uri instanceof Uri ? await workspace.openTextDocument(uri) : window.activeTextEditor?.document;
       const offers = document ? await offersFor(document, true) : [];
+      if (!offers) return showOutcome({ done: false, text: unreadProjectText });
       const offer = await chooseApplication(offers);
       if (offer) unread.delete(offer.document);
       refresh();

@@ -10,12 +10,8 @@ import { mixFolder } from '../design/project';
 import { readRegularFile } from '../workspace/files';
 import { exists } from '../workspace/folders';
 
-interface Reading {
-  /** A cache for the texts of the migrations. They are read only with one. */
-  readonly migrations?: Map<string, string | undefined>;
-  /** Whether to wait for the server's outline of the application, as a command may. */
-  readonly asksServer?: boolean;
-}
+/** A cache for the texts of the migrations. They are read only with one. */
+type Migrations = Map<string, string | undefined>;
 
 export function mixFolderOf({ isUntitled, uri }: TextDocument): Promise<Uri | undefined> {
   return (isUntitled ? mixFolder() : mixFolderAbove(uri)).catch(() => undefined);
@@ -31,12 +27,12 @@ export function readTextOrUndefined(file: Uri): Promise<string | undefined> {
   return readRegularFile(file).then(decodeLossy, () => undefined);
 }
 
-/** Reads the project with its unsaved changes, but not all of `lib`. */
-export function projectIn(root: Uri, { migrations, asksServer }: Reading = {}): Promise<ProjectFacts> {
+/** Reads the project with its unsaved changes, but not all of `lib`. The server supplies its dependencies and supervisors. */
+export function projectIn(root: Uri, migrations?: Migrations): Promise<ProjectFacts> {
   const unsaved = new Map(workspace.textDocuments.filter(({ isDirty }) => isDirty).map((document) => [`${document.uri}`, document]));
   return projectFacts({
     now: Date.now(),
-    setup: async () => (asksServer ? { ...unread, application: (await releaseSetupIn(root))?.application } : undefined),
+    setup: async () => ({ ...unread, application: (await releaseSetupIn(root))?.application }),
     async read(path) {
       const file = Uri.joinPath(root, path);
       const text = unsaved.get(`${file}`)?.getText() ?? migrations?.get(`${file}`) ?? (await readTextOrUndefined(file));
@@ -52,9 +48,9 @@ async function namesIn(folder: Uri): Promise<readonly string[]> {
 }
 
 /** Reads the applications of an umbrella. Any other project has none. */
-export async function applicationsIn(root: Uri, { appsPath }: ProjectFacts, reading?: Reading): Promise<Application[]> {
+export async function applicationsIn(root: Uri, { appsPath }: ProjectFacts, migrations?: Migrations): Promise<Application[]> {
   const folders = appsPath === undefined ? [] : (await namesIn(Uri.joinPath(root, appsPath))).map((name) => `${appsPath}/${name}`);
-  const read = async (folder: string) => ({ folder, project: await projectIn(Uri.joinPath(root, folder), reading) });
+  const read = async (folder: string) => ({ folder, project: await projectIn(Uri.joinPath(root, folder), migrations) });
   return (await Promise.all(folders.sort().map(read))).filter(({ project }) => project.app !== undefined);
 }
 

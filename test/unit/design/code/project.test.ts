@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { codeForDecision, codeForOption } from '../../../../design/code/code';
 import { camelCase, snakeCase } from '../../../../design/code/names';
-import { projectFacts } from '../../../../design/code/project';
 import { recipes } from '../../../../design/code/recipes';
 import { maskLiterals, withoutAliases } from '../../../../design/code/source';
 import { withChildren, withChildrenBeforeServer } from '../../../../design/code/supervision';
@@ -12,6 +11,7 @@ import { decide } from '../../../../design/decide/decide';
 import type { OptionId } from '../../../../design/decide/ids';
 import { kinds } from '../../../../design/decide/kinds/index';
 import type { Answers } from '../../../../design/decide/questions';
+import { factsOf as factsAt } from '../../../support/snippet-needs';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -56,13 +56,7 @@ const phoenix: Files = {
 };
 const bareMixProject: Files = { 'mix.exs': mix(), [application]: applicationWithChildren('# {Shop.Worker, arg}') };
 
-function factsOf(files: Files, now = Date.UTC(2026, 9, 5, 12)) {
-  return projectFacts({
-    now,
-    read: async (path) => files[path],
-    list: async (folder) => Object.keys(files).flatMap((path) => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : [])),
-  });
-}
+const factsOf = (files: Files, now = Date.UTC(2026, 9, 5, 12)) => factsAt(files, now);
 
 async function generate(files: Files, option: OptionId, kind: string, answers: Answers = {}, now?: number) {
   const code = codeForOption(option, kind, 'mail', await factsOf(files, now), answers);
