@@ -25,7 +25,8 @@ function supervisorsOf({ apps, code, children, sources }: ProjectFacts, folder: 
   const named = sources.at(mixPath)?.derived(callbackModulesIn) ?? [];
   const starts = named.flatMap((module) => code.functionsNamed(`${module}.start`).map(({ path }) => path));
   // A module that `mod:` does not name yet is where the children belong. The wizard then names it.
-  const unnamed = () => code.gather([/\buse[ (]+Application\b/], applicationFileIn).filter((path) => path.slice(folder.length).match(/^\/?lib\//));
+  const unnamed = () =>
+    code.gather([/\buse[ (]+Application\b/], applicationFileIn).filter((path) => path.slice(folder.length).match(/^\/?lib\//));
   const [main] = (named.length > 0 ? starts : unnamed()).filter(isOwn);
   if (main === undefined) return [];
   const listing = new Map([...children.values()].flat().flatMap(({ supervisor, path }) => (isOwn(path) ? [[supervisor, path]] : [])));

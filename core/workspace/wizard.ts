@@ -123,7 +123,12 @@ export async function outlookAt(
   return {
     findings: findings.map(describe),
     origins: findings.map(({ place, rule }) => ({ path: relative(place.path), line: place.line, rule })),
-    obstacles: contradictions.map((one) => ({ text: describe(one), isNew: !earlier.has(one.message), rule: one.rule, message: one.message })),
+    obstacles: contradictions.map((one) => ({
+      text: describe(one),
+      isNew: !earlier.has(one.message),
+      rule: one.rule,
+      message: one.message,
+    })),
     becomesCluster: cluster === undefined && clusterEvidenceOf(project) !== 'signs' && clusterEvidenceOf(supposed) === 'signs',
   };
 }

@@ -1,5 +1,5 @@
 /** The modules and tables that a project has already, and whether generated code would define one of them again. */
-import { closingOffset, maskLiterals } from './source';
+import { maskLiterals, moduleAt } from './source';
 import type { CodeFile, DefinedNames, DefinitionSite, MixProjectReader } from './types';
 
 /** Limits the folders, the source files and the migrations to read, each counted separately. */
@@ -56,17 +56,12 @@ export function checksum(text: string): number {
 
 /** Returns the modules and protocols that a file defines. Nested ones get their full names. */
 function modulesIn(text: string): readonly string[] {
-  const head = /^[ \t]*def(?:module|protocol)[ (]+([A-Z][\w.]*)\)?(\s+do\b)?/gm;
+  const head = /^[ \t]*def(?:module|protocol)[ (]+([A-Z][\w.]*)/gm;
   const heads = [...text.matchAll(head)];
   // Fast path: most files have a single top-level module.
   if (heads.length <= 1 && !/^\s/.test(heads[0]?.[0] ?? '')) return heads.map(([, name = '']) => name);
   const code = maskLiterals(text);
-  const modules: { readonly name: string; readonly end: number }[] = [];
-  for (const { index, 0: whole, 1: name = '', 2: block } of code.matchAll(head)) {
-    const outer = modules.filter(({ end }) => end > index).at(-1);
-    modules.push({ name: outer ? `${outer.name}.${name}` : name, end: (block && closingOffset(code, index + whole.length)) || index });
-  }
-  return modules.map(({ name }) => name);
+  return [...code.matchAll(head)].map(({ index, 1: name }) => [moduleAt(code, index), name].filter(Boolean).join('.'));
 }
 
 const ectoTablePattern = String.raw`table\(\s*[:"]+(\w+)"?(?![^)]*\bprefix:(?!\s*[:"]public\b))`;

@@ -1,15 +1,8 @@
 /** Reads the application and dependencies from a mix.exs, and makes the edits that generated code needs. */
 import { testIgnoreFilter, testIgnoreFiltersOption } from '../../core/text/ignore-filter';
-import { applyEdits, indentationAt, lineEnding, minimalEditBetween, type Range, type TextEdit } from '../../core/text/positions';
+import { applyEdits, indentationAt, type Range } from '../../core/text/positions';
 import { asList, closingOffset, keywordIn, type List, listAt, maskLiterals, slice, withItems } from './source';
 import type { GeneratedCode } from './types';
-
-export interface DependenciesEdit {
-  /** Adds the packages that are missing; absent when none is. */
-  readonly edit?: TextEdit;
-  /** The requested packages that mix.exs already lists, whatever their version. */
-  readonly present: readonly string[];
-}
 
 /** A package that a mix.exs lists. */
 export interface MixDependency {
@@ -55,15 +48,11 @@ export function mixDependenciesIn(text: string): readonly MixDependency[] {
 }
 
 /** Appends packages to the list literal in `deps/0`, `deps:` or `@deps`. Returns undefined if there is no such list. */
-export function dependenciesEdit(text: string, dependencies: GeneratedCode['dependencies']): DependenciesEdit | undefined {
-  const plain = lineEnding(text) === '\r\n' ? text.replaceAll('\r\n', '\n') : text;
-  const list = returnedList(plain, 'deps') ?? listAfter(maskLiterals(plain), /(?:\bdeps:|@deps)\s*\[/);
-  if (!list) return undefined;
+export function withDependencies(text: string, dependencies: GeneratedCode['dependencies']): string | undefined {
+  const list = returnedList(text, 'deps') ?? listAfter(maskLiterals(text), /(?:\bdeps:|@deps)\s*\[/);
   const listed = mixDependenciesIn(text).map(({ name }) => name);
-  const present = dependencies.map(({ name }) => name).filter((name) => listed.includes(name));
   const missing = dependencies.filter(({ name }) => !listed.includes(name)).map(dependencyText);
-  if (missing.length === 0) return { present };
-  return { edit: minimalEditBetween(text, withItems(plain, list, missing).replaceAll('\n', lineEnding(text))), present };
+  return list && (missing.length > 0 ? withItems(text, list, missing) : text);
 }
 
 /** Formats a dependency, such as `{:ra, "~> 3.1"}`. */

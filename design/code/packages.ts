@@ -1,12 +1,12 @@
 /** The packages that a recipe needs, compared with those that the project has. */
 
 import { packageOf } from '../../core/libraries/functions';
-import { compareVersions } from '../../core/libraries/versions';
+import { compareVersions, pinnedVersionOf } from '../../core/libraries/versions';
 import { backtickedName } from '../../core/text/markdown';
 import { applyEdits } from '../../core/text/positions';
 import { joinWithAnd } from '../../core/text/words';
 import type { Draft } from './draft';
-import { dependenciesEdit, dependencyText, mixDependenciesIn } from './mix-file';
+import { dependencyText, mixDependenciesIn, withDependencies } from './mix-file';
 import type { GeneratedCode, ProjectFacts } from './types';
 
 type Dependency = GeneratedCode['dependencies'][number];
@@ -35,10 +35,10 @@ export function addPackages(
   for (const one of wanted) checkVersion(draft, one, project.locked?.[one.name]);
   const mix = draft.read('mix.exs');
   if (mix === undefined || missing.length === 0) return missing;
-  const edit = dependenciesEdit(mix, missing)?.edit;
-  if (edit) draft.edit('mix.exs', applyEdits(mix, [edit]), `Adds ${missing.map(({ name }) => name).join(', ')}.`);
+  const edited = withDependencies(mix, missing);
+  if (edited) draft.edit('mix.exs', edited, `Adds ${missing.map(({ name }) => name).join(', ')}.`);
   const byHand = `Add ${missing.map((one) => `\`${dependencyText(one)}\``).join(', ')} to \`deps\` in mix.exs, and run \`mix deps.get\`.`;
-  draft.note('packages', edit ? 'Run `mix deps.get`.' : byHand);
+  draft.note('packages', edited ? 'Run `mix deps.get`.' : byHand);
   return missing;
 }
 
@@ -55,8 +55,6 @@ function lowestOf(requirement: string): string {
   const bounds = [...requirement.matchAll(/(?:~>|>=)\s*([\d.]+)/g)].map(([, version = '0']) => version);
   return bounds.sort(compareVersions).at(-1) ?? '0';
 }
-
-const pinnedVersionOf = (requirement: string): string | undefined => /^(?:==\s*)?(\d\S*)$/.exec(requirement)?.[1];
 
 /** A pin must not move a package that another dependency has brought in. */
 function keepingLockedVersion(one: Dependency, locked: string | undefined): Dependency {

@@ -3,8 +3,8 @@
  * line weighs less the more snippets have it, and part of a snippet may have been edited.
  */
 import { withSampleNames } from './snippet-names';
-import { moduleAt, type Snippet } from './snippets';
-import { maskLiterals } from './source';
+import type { Snippet } from './snippets';
+import { maskLiterals, moduleAt } from './source';
 
 export interface SnippetMatch {
   readonly snippet: Snippet;

@@ -1,7 +1,7 @@
 /** Reads the shipped snippets, and fills them with the names that a project declares. */
 import { camelCase, fillProjectNames, namesOf } from './names';
 import { moduleInPath, moduleNameVariable, withSampleNames } from './snippet-names';
-import { closingOffset, maskLiterals } from './source';
+import { maskLiterals, moduleAt } from './source';
 import type { ProjectFacts } from './types';
 
 export interface Snippet {
@@ -125,13 +125,6 @@ function existingModule(body: string, sources: readonly string[]): ExistingModul
     if (name) return { sample: reference.sample, name, app: found[1] };
   }
   return undefined;
-}
-
-/** The full name of the module around an offset of masked code. */
-export function moduleAt(code: string, offset: number): string {
-  const heads = [...code.slice(0, offset).matchAll(/\bdefmodule ([A-Z][\w.]*) do\b/g)];
-  const around = heads.filter(({ index, 0: head }) => (closingOffset(code, index + head.length) ?? code.length) > offset);
-  return around.map(([, name]) => name).join('.');
 }
 
 /** Adds `as: Repo` to the `alias` line that holds or mirrors the repo's tab stop, because snippets refer to the repo as `Repo`. */

@@ -69,6 +69,13 @@ export function closingOffset(code: string, from: number): number | undefined {
   return undefined;
 }
 
+/** The full name of the module around an offset of masked code. */
+export function moduleAt(code: string, offset: number): string {
+  const heads = [...code.slice(0, offset).matchAll(/\bdefmodule\s+([A-Z][\w.]*)\s+do\b/g)];
+  const around = heads.filter(({ index, 0: head }) => (closingOffset(code, index + head.length) ?? code.length) > offset);
+  return around.map(([, name]) => name).join('.');
+}
+
 /** Returns the range from `from` to the end of its statement, including continuation lines. */
 export function statementFrom(code: string, from: number): Range {
   for (const { token, at, closes } of separators(code, from)) {

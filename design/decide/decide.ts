@@ -1,9 +1,9 @@
 /** The design engine: recommends an option for one use case, and picks the next question to ask. */
 
-import { forGeneratedCode } from './code-marks';
 import { capitalize } from '../../core/text/words';
 import type { UseCase } from './assessment';
 import { capAnswerOf, capByAnswer, capShortfallOf, hasCapChoice } from './cap-choice';
+import { forGeneratedCode } from './code-marks';
 import type { KindId, OptionId } from './ids';
 import { partitionOf } from './in-cluster';
 import { kinds } from './kinds/index';

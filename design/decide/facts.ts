@@ -47,7 +47,6 @@ export function templateVariablesOf(
     snowflake: answers.numbering === '64-bit',
     neverTwice: answers.twice === 'refused',
     heldByJob: answers.held === 'job' || answers.held === 'process',
-    onDemand: lives === 'on-demand' || lives === 'on-demand-pinned',
     stopsWhenIdle: stopsWhenIdle(kind, lives),
     outage: answers.outage === true,
     ordered: answers.ordered === true,

@@ -1,15 +1,11 @@
 /** Reads the questions from `questions.md`. */
 import { type Document, Prose, type Section } from '../shared/prose';
-import type { AnswerValue } from './types';
+import type { AnswerValue, Question } from './types';
 
-interface Choice {
-  readonly id: string;
-  readonly text: string;
-  readonly detail: string;
+type Choice = NonNullable<Question['choices']>[number] & {
   /** The choice as a sentence fragment, such as `you run Redis`. */
   readonly clause: string;
-  readonly alone?: true;
-}
+};
 
 /** A `Question`, plus the data that the engine needs to try typical answers and to phrase them. */
 export type QuestionDefinition = {

@@ -7,19 +7,15 @@ import { kinds } from './kinds/index';
 import { type Kind, missingInfrastructureFor, type Option } from './option';
 import { options } from './options/index';
 import { type Answers, amountOf, delayLevels, type NumericQuestionId, type Service, thousandsFormat } from './questions';
+import type { ConsideredOption } from './types';
 
 /** An option with its score. */
-export interface RankedOption {
+export interface RankedOption extends Omit<ConsideredOption, 'guarantee'> {
   readonly option: OptionId;
-  readonly name: string;
-  readonly score: number;
-  /** The main reason for the score. */
-  readonly why: string;
   /** The reason for the option's base score for this kind, before any drawbacks. */
   readonly reason: string;
   /** The drawbacks that follow from the answers, worst first. */
   readonly drawbacks: readonly string[];
-  readonly ruledOut?: true;
 }
 
 type Ranking = readonly [RankedOption, ...RankedOption[]];

@@ -7,15 +7,10 @@ import { bestRecommendationFor, useCaseOf } from '../decide/decide';
 import type { Option } from '../decide/option';
 import { discoveryPackageOf } from '../decide/project';
 import { amountOf } from '../decide/questions';
-import type { Evaluation } from './types';
 import { assumedNodes } from './requirements';
+import type { Evaluation } from './types';
 
-export function describeClusterSetup(
-  { kind, answers }: UseCase,
-  id: string,
-  option: Option,
-  project: ProjectFacts,
-): Evaluation['cluster'] {
+export function describeClusterSetup({ kind, answers }: UseCase, id: string, option: Option, project: ProjectFacts): Evaluation['cluster'] {
   const { nodes = assumedNodes, network = 'private', regions = false } = answers;
   const size = amountOf('nodes', nodes);
   if (network === 'none' || id === 'no-cluster') {

@@ -1,5 +1,7 @@
 /** Extracts listings from generated code for the evaluation: setup, test commands and public calls. */
 
+import { dependencyText } from '../code/mix-file';
+import { closingOffset, maskLiterals, slice, splitTopLevel } from '../code/source';
 import type { GeneratedCode } from '../code/types';
 import type { Listing } from './types';
 
@@ -9,7 +11,7 @@ export function configurationOf(
   app: string,
 ): readonly Listing[] {
   return [
-    { path: 'mix.exs', text: dependencies.map(({ name, requirement }) => `{:${name}, ${JSON.stringify(requirement)}}`).join(',\n') },
+    { path: 'mix.exs', text: dependencies.map(dependencyText).join(',\n') },
     ...configuration,
     { path: `lib/${app}/application.ex`, text: children.join(',\n') },
     ...manual.map(({ path, text, what }) => ({ path, text: `# ${what}\n${text}` })),
@@ -65,16 +67,11 @@ function docSummaryComment(attributes: string): string {
 
 /** The parameters that a caller must give, from the text that follows a function's name. */
 function parametersOf(head: string): string {
-  if (!head.startsWith('(')) return '';
-  const parameters = [''];
-  let depth = 0;
-  for (const letter of head.slice(1)) {
-    if ('([{'.includes(letter)) depth++;
-    if (')]}'.includes(letter) && depth-- === 0) break;
-    if (letter === ',' && depth === 0) parameters.push('');
-    else parameters[parameters.length - 1] += letter;
-  }
-  return parameters
+  const code = maskLiterals(head);
+  const end = head.startsWith('(') ? closingOffset(code, 1) : undefined;
+  if (end === undefined) return '';
+  return splitTopLevel(code, { start: 1, end })
+    .map((range) => slice(head, range))
     .filter((parameter) => !parameter.includes('\\\\'))
     .map((parameter) => (parameter.split(' = ').at(-1) ?? '').trim().replace(/^_/, ''))
     .join(', ');

@@ -187,14 +187,10 @@ function upsertWarnings(text: string, { id, heading }: Section, damaged: number,
     );
   }
   if (intact > 1) notes.push(`“${title}” (${id}) occurs ${intact} times. The last one was updated.`);
-  if (intact === 0 && damaged === 0 && new RegExp(`^${escapeRegExp(heading)}[ \\t]*$`, 'm').test(text)) {
+  if (intact === 0 && damaged === 0 && text.match(/^.*$/gm)?.some((line) => line.trimEnd() === heading)) {
     notes.push(`A heading “${title}” without Netsplit’s markers was left unchanged.`);
   }
   return notes;
-}
-
-function escapeRegExp(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }
 
 /**

@@ -1,12 +1,12 @@
 /** Renders the one-screen summary of a decision as Markdown, as shown in the terminal. */
 import { bullets, codeSpan, fencedCodeLines, joinLines, languageOf, numberedList, proseMarkdown } from '../../core/text/markdown';
-import { referToCode } from '../decide/code-marks';
-import { subjectOf } from '../evaluate/evaluate';
 import type { GeneratedCode } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
+import { referToCode } from '../decide/code-marks';
 import { headlineOf, isUndecided, maxQuestionsAsked, rivalIn } from '../decide/decide';
 import { obviousLoserReasons } from '../decide/shortlist';
 import type { ConsideredOption, Decision, Lesson } from '../decide/types';
+import { subjectOf } from '../evaluate/evaluate';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
 import { excerpt, shownCode } from './code';
 import type { Report } from './report';

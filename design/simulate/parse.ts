@@ -2,6 +2,7 @@
 
 import { previewJson } from '../../core/text/json-preview';
 import { limits } from '../../core/text/limits';
+import { isMapping } from '../decide/situation';
 import { faultScripts } from './fault-scripts';
 import { fromFile, type ScenarioFile } from './file/format';
 import { protocols } from './file/protocols';
@@ -22,13 +23,13 @@ type Shape = Readonly<Record<string, Validator>>;
 
 /** Accepts both scenario formats: one with a `protocol` key, and one with `way` and `kind` keys. */
 export function parseScenario(input: unknown): { readonly scenario: Scenario } | { readonly errors: readonly ScenarioError[] } {
-  if (!isRecord(input)) return { errors: expectedError('an object with `protocol`, `nodes` and `steps`', input, '') };
+  if (!isMapping(input)) return { errors: expectedError('an object with `protocol`, `nodes` and `steps`', input, '') };
   const hasWay = 'way' in input && !('protocol' in input);
   const errors = record(hasWay ? modelShape(input) : protocolShape(input))(input, '');
   if (errors.length > 0) return { errors };
   if (hasWay) return { scenario: input as unknown as Scenario };
   const options =
-    isRecord(input.options) && Object.fromEntries(Object.entries(input.options).map(([name, value]) => [name, String(value)]));
+    isMapping(input.options) && Object.fromEntries(Object.entries(input.options).map(([name, value]) => [name, String(value)]));
   return { scenario: fromFile({ ...input, ...(options && { options }) } as unknown as ScenarioFile) };
 }
 
@@ -98,7 +99,7 @@ function commonShape(input: Fields, machines: readonly string[], requests: Reado
   };
   const action = oneOf(Object.keys(actions));
   const step: Validator = (value, path) => {
-    if (!isRecord(value)) return expectedError('a step, as { at: 1000, do: heal }', value, path);
+    if (!isMapping(value)) return expectedError('a step, as { at: 1000, do: heal }', value, path);
     const shape = lookUp(actions, value.do);
     return shape
       ? record({ at: integerBetween(0, valid(input.until, maxRunMs)), do: action, ...shape })(value, path)
@@ -176,7 +177,7 @@ function record(shape: Shape): Validator {
   const names = Object.keys(shape);
   const message = names.length === 0 ? 'unknown field; none is allowed here' : `unknown field; expected one of ${names.join(', ')}`;
   return (value, path) => {
-    if (!isRecord(value)) return expectedError('an object', value, path);
+    if (!isMapping(value)) return expectedError('an object', value, path);
     const pathOf = (name: string): string => (path === '' ? name : `${path}.${name}`);
     return [
       ...Object.keys(value).flatMap((name) => (names.includes(name) ? [] : [{ path: pathOf(name), message }])),
@@ -199,8 +200,4 @@ function lookUp<Value>(table: Readonly<Record<string, Value>>, name: unknown): V
 
 function isUnique(values: readonly unknown[]): boolean {
   return new Set(values).size === values.length;
-}
-
-function isRecord(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

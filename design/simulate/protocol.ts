@@ -91,11 +91,3 @@ export function serve(host: Pick<Host<never>, 'accept' | 'decline'>, values: Map
   if (refusal === undefined) host.accept(request, values.get(request.key));
   else host.decline(request, refusal);
 }
-
-export function majority(nodes: number): number {
-  return Math.floor(nodes / 2) + 1;
-}
-
-export function isMajority(part: number, whole: number): boolean {
-  return part >= majority(whole);
-}

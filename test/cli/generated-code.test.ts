@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { codeForOption } from '../../design/code/code';
-import { factsOf } from '../support/snippet-needs';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
+import { factsOf } from '../support/snippet-needs';
 import { expand, filesOf, snippet, snippets } from '../support/snippets';
 import { directory, netsplit } from './netsplit';
 

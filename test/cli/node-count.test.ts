@@ -60,7 +60,8 @@ test('the answer names its source, and a given number wins', async (t) => {
 test('with two nodes, the answer gives that number, and says that it is for three', async (t) => {
   const cwd = directory(t, { ...fresh, 'k8s/app.yaml': workload('shop', 2) });
   const note = /has 2 nodes \(from the replicas in `?k8s\/app\.yaml`?\)\. This design is for 3,/;
-  for (const format of ['text', 'json']) assert.match((await decide(cwd, `--kind inventory --format ${format}`)).stdout.replace(/\s+/g, ' '), note);
+  for (const format of ['text', 'json'])
+    assert.match((await decide(cwd, `--kind inventory --format ${format}`)).stdout.replace(/\s+/g, ' '), note);
   assert.match(await decideTool(cwd, { kind: 'inventory' }, { full: true }), note);
   assert.doesNotMatch(await decideTool(cwd, { kind: 'inventory', nodes: 2 }, { full: true }), /This design is for/);
 });

@@ -2,7 +2,7 @@
 import type { Setting } from '../config-file';
 import { underscored } from '../names';
 import type { InstallTarget } from '../recipe';
-import { closingOffset, keywordIn, maskLiterals, slice, splitTopLevel, statementFrom, withoutAliases } from '../source';
+import { closingOffset, keywordIn, maskLiterals, moduleAt, slice, splitTopLevel, statementFrom, withoutAliases } from '../source';
 import type { MixProjectReader } from '../types';
 
 export interface ObanInstance {
@@ -96,10 +96,7 @@ function normalizedCode(text: string): string {
 
 function facadesIn(code: string): readonly { readonly module: string; readonly options: string }[] {
   return [...code.matchAll(/\buse[ (]+Oban\s*,/g)].flatMap(({ index, 0: head }) => {
-    const enclosing = [...code.slice(0, index).matchAll(/\bdefmodule\s+([\w.]+)\s+do\b/g)].filter(
-      (one) => (closingOffset(code, one.index + one[0].length) ?? code.length) > index,
-    );
-    const module = enclosing.map(([, name]) => name).join('.');
+    const module = moduleAt(code, index);
     return module === '' ? [] : [{ module, options: slice(code, statementFrom(code, index + head.length)) }];
   });
 }

@@ -15,7 +15,8 @@ const rebalancingPenalty = (answers: Answers): Partial<Option> =>
 const lacksRestart = ({ lives }: Answers): Partial<Option> =>
   lives === 'always' ? { lacks: 'The processes must run without callers, and nothing restarts them when their node is lost.' } : {};
 
-const keeperStep = 'Give {the generated|your} `Keeper` a function that lists the ids that must run: it starts missing ones every five seconds.';
+const keeperStep =
+  'Give {the generated|your} `Keeper` a function that lists the ids that must run: it starts missing ones every five seconds.';
 
 /** Adapts a store-backed option to always-running processes: the keeper replaces the second step, which starts them on demand. */
 function withKeeperStep({ steps, watch = [], without = {} }: Partial<Option>): Partial<Option> {
@@ -167,13 +168,7 @@ export const entity = kindFrom(page, {
         ...(twice === 'damage' && !survives && { keeps: 'shared' }),
       }),
     ],
-    log: [
-      8,
-      'Each partition has one reader: its node runs the processes, and the next one rebuilds them.',
-      (answers) => ({
-        ...rebalancingPenalty(answers),
-      }),
-    ],
+    log: [8, 'Each partition has one reader: its node runs the processes, and the next one rebuilds them.', rebalancingPenalty],
     redis: [
       8,
       'The state outlives the nodes, and only its owner can save, but a failover can lose the last saves.',
@@ -265,9 +260,7 @@ export const entity = kindFrom(page, {
     global: [
       7,
       'A name is visible on every connected node as soon as it is registered, but each registration locks all nodes.',
-      (answers) => ({
-        ...lacksRestart(answers),
-      }),
+      lacksRestart,
     ],
   },
 });

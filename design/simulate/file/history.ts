@@ -4,9 +4,10 @@
  * The scenario is run again with each write replaced by adding a distinct power of two. Values do not affect timing, so the same events
  * occur, and each value becomes a bit set of the writes that it includes.
  */
+
+import { majority } from '../../../core/libraries/quorum';
 import { precedes } from '../checks';
 import { frameAt } from '../links';
-import { majority } from '../protocol';
 import { type Frame, isRequest, type NodeName, type NodeView, type Operation, type Scenario, type Trace } from '../types';
 import { type FileProtocol, protocols } from './protocols';
 

@@ -1,5 +1,6 @@
 /** Models an external database, to which the nodes forward their requests. */
 import { type Protocol, serve } from '../protocol';
+import { keepSyncing } from './delta-crdt';
 
 export type DatabaseMessage =
   /** The database's current values, sent to update a node's cache. */
@@ -25,12 +26,7 @@ export const database: Protocol<DatabaseMessage, ReadonlyMap<string, string>> = 
         view: () => ({ role: 'database', active: true, data: values }),
       };
     }
-    if (reads === 'copy') {
-      host.after(host.random(1, refreshIntervalMs), function refresh() {
-        host.send(db, { type: 'refresh' });
-        host.after(refreshIntervalMs, refresh);
-      });
-    }
+    if (reads === 'copy') keepSyncing<DatabaseMessage>(host, refreshIntervalMs, [db], () => ({ type: 'refresh' }));
     return {
       receive(_from, message) {
         if (message.type === 'changed') values = new Map(message.values);

@@ -1,11 +1,12 @@
 /** A naive election: the first visible node leads if it sees enough nodes. It responds to clients before it replicates. */
-import { isMajority, type Protocol, serve } from '../protocol';
+import { hasQuorum } from '../../../core/libraries/quorum';
+import { type Protocol, serve } from '../protocol';
 
 const quorumRules: Readonly<Record<string, (visible: number, size: number) => boolean>> = {
   none: () => true,
   half: (visible, size) => visible >= Math.floor(size / 2),
-  configured: isMajority,
-  visible: (visible) => isMajority(visible, visible),
+  configured: hasQuorum,
+  visible: (visible) => hasQuorum(visible, visible),
 };
 
 /** The `quorum` option selects how many nodes a leader must see. */

@@ -2,7 +2,8 @@
  * Models `Horde.DynamicSupervisor` and `Horde.Registry` as of Horde 0.8.4 to 0.10.0: both are a replicated AWLWWMap. When a node
  * disconnects, the remaining nodes restart its processes.
  */
-import { isMajority, type Protocol } from '../protocol';
+import { hasQuorum } from '../../../core/libraries/quorum';
+import type { Protocol } from '../protocol';
 import { type AwLwwMap, emptyMap, join, put, read, remove, toMap } from './aw-lww-map';
 import { keepSyncing, otherNodes } from './delta-crdt';
 
@@ -84,5 +85,5 @@ export const horde: Protocol<AwLwwMap> = {
 export function hordeHasQuorum(alive: readonly number[], members: readonly number[]): boolean {
   const sorted = [...members].sort((a, b) => a - b);
   const counted = sorted.length % 2 === 0 ? sorted.slice(1) : sorted;
-  return isMajority(alive.filter((node) => counted.includes(node)).length, counted.length);
+  return hasQuorum(alive.filter((node) => counted.includes(node)).length, counted.length);
 }

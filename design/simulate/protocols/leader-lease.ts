@@ -2,7 +2,8 @@
  * A leader lease for Raft. A follower that acknowledges a renewal promises not to help elect another leader for a while, so a leader with
  * acknowledgements from a majority may answer reads alone. This is safe only while no clock is off by more than the margin.
  */
-import { type Host, majority } from '../protocol';
+import { majority } from '../../../core/libraries/quorum';
+import type { Host } from '../protocol';
 
 const promiseDuration = 1000;
 

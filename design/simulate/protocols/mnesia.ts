@@ -2,7 +2,8 @@
  * A Mnesia table with a disc copy on every node. A transaction commits on all copies that are reachable. Nodes that lost each other stay apart
  * after a partition until one of them is restarted, and loads the table of the others.
  */
-import { isMajority, type PendingRequest, type Protocol, serve } from '../protocol';
+import { hasQuorum } from '../../../core/libraries/quorum';
+import { type PendingRequest, type Protocol, serve } from '../protocol';
 
 type Values = ReadonlyMap<string, string>;
 
@@ -59,7 +60,7 @@ export const mnesia: Protocol<MnesiaMessage, MnesiaDisk> = {
       const [request] = queue;
       if (request === undefined || awaited.size > 0) return;
       queue.shift();
-      if (majority === 'true' && !isMajority(together.size, size)) host.fail(request, '{:aborted, {:no_majority, table}}');
+      if (majority === 'true' && !hasQuorum(together.size, size)) host.fail(request, '{:aborted, {:no_majority, table}}');
       else {
         serve(host, values, request);
         const value = values.get(request.key) ?? '';

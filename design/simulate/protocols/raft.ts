@@ -2,7 +2,8 @@
  * Models Raft as in `:ra`. There are no heartbeats: a follower starts an election when it loses the connection to its leader, with a
  * pre-vote before the new term. Leader leases, which `:ra` lacks, are optional. Snapshots and membership changes are not modelled.
  */
-import { apply, type Host, majority, type Options, type PendingRequest, type Protocol, type Replica, serve } from '../protocol';
+import { majority } from '../../../core/libraries/quorum';
+import { apply, type Host, type Options, type PendingRequest, type Protocol, type Replica, serve } from '../protocol';
 import { leaderLease, renewalInterval } from './leader-lease';
 
 /** An entry of the log; a leader opens its term with an empty one. */

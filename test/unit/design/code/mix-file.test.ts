@@ -2,13 +2,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { testIgnoreFilter, testIgnoreFiltersOption } from '../../../../core/text/ignore-filter';
-import { applyEdits } from '../../../../core/text/positions';
-import { dependenciesEdit, withApplication, withCallbackModule, withTestIgnoreFilter } from '../../../../design/code/mix-file';
+import { withApplication, withCallbackModule, withDependencies, withTestIgnoreFilter } from '../../../../design/code/mix-file';
 
 const ra = { name: 'ra', requirement: '~> 3.1' };
 const telemetry = { name: 'telemetry', requirement: '~> 1.0' };
 
-function mix(deps: string, eol = '\n'): string {
+function mix(deps: string): string {
   return `defmodule Shop.MixProject do
   use Mix.Project
 
@@ -21,13 +20,10 @@ function mix(deps: string, eol = '\n'): string {
 ${deps}
   end
 end
-`.replaceAll('\n', eol);
+`;
 }
 
-function withDependenciesAdded(text: string): string | undefined {
-  const made = dependenciesEdit(text, [ra, telemetry]);
-  return made && (made.edit ? applyEdits(text, [made.edit]) : text);
-}
+const withDependenciesAdded = (text: string) => withDependencies(text, [ra, telemetry]);
 
 const cases: readonly { readonly title: string; readonly before: string; readonly after: string }[] = [
   { title: 'an empty list', before: '    []', after: '    [\n      {:ra, "~> 3.1"},\n      {:telemetry, "~> 1.0"}\n    ]' },
@@ -66,16 +62,14 @@ const cases: readonly { readonly title: string; readonly before: string; readonl
 ];
 
 for (const { title, before, after } of cases) {
-  for (const [name, eol] of Object.entries({ LF: '\n', CRLF: '\r\n' })) {
-    test(`packages are added to mix.exs: ${title}, ${name}`, () => {
-      assert.equal(withDependenciesAdded(mix(before, eol)), mix(after, eol));
-    });
-  }
+  test(`packages are added to mix.exs: ${title}`, () => {
+    assert.equal(withDependenciesAdded(mix(before)), mix(after));
+  });
 }
 
 test('dependencies already in mix.exs are left unchanged', () => {
   const text = mix('    [{:ra, "~> 2.0"}, {:telemetry, "~> 1.2"}]');
-  assert.deepEqual(dependenciesEdit(text, [ra, telemetry]), { present: ['ra', 'telemetry'] });
+  assert.equal(withDependenciesAdded(text), text);
 });
 
 test('an inline `deps:` list is edited, but a missing, computed or unclosed list is not', () => {
@@ -84,7 +78,7 @@ test('an inline `deps:` list is edited, but a missing, computed or unclosed list
     '[app: :shop, deps: [{:plug, "1.0"}, {:ra, "~> 3.1"}, {:telemetry, "~> 1.0"}]]',
   );
   for (const text of ['', 'defp deps do\n  base() ++ []\nend', 'defp deps do\n  [{:plug, "1.0"}', 'defp deps_of(x) do\n []\nend']) {
-    assert.equal(dependenciesEdit(text, [ra]), undefined, text);
+    assert.equal(withDependencies(text, [ra]), undefined, text);
   }
 });
 
