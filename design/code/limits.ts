@@ -25,6 +25,8 @@ const starterCode = (base: KindId, what: string, missing: string): RecipeLimitat
 });
 const storeStarter = (missing: string) => starterCode('state', 'a general key-value store', missing);
 const mapStarter = (missing: string) => starterCode('state', 'a general replicated map', missing);
+const logStarter = (missing: string) => starterCode('events', 'a producer and a consumer', missing);
+const bufferStarter = (missing: string) => starterCode('last-seen', 'a write buffer', missing);
 const routerStarter = (missing: string) => starterCode('data', 'a router between the databases', missing);
 const noCode = (why: string, instead: string): RecipeLimitation => ({ none: `There is no code, because ${why}. Use ${instead} instead.` });
 
@@ -45,7 +47,7 @@ const revocationStarter = storeStarter(
   'Write the id of a token to revoke it, and refuse a token whose id is there. Deleting expired ids is yours to write.',
 );
 const lockLimitations = {
-  log: starterCode('events', 'a producer and a consumer', 'Publish each command with its key, and do the work in the consumer.'),
+  log: logStarter('Publish each command with its key, and do the work in the consumer.'),
 };
 
 const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> = {
@@ -72,17 +74,9 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
     'delta-crdt': mapStarter('It is in memory only and enforces no uniqueness, so keep the original elsewhere.'),
   },
   entity: {
-    log: starterCode(
-      'events',
-      'a producer and a consumer',
-      'Starting, rebuilding and stopping the processes of a partition are yours to write.',
-    ),
+    log: logStarter('Starting, rebuilding and stopping the processes of a partition are yours to write.'),
     presence: starterCode('presence', 'a list of processes', 'Starting them and calling them are yours to write.'),
-    batches: starterCode(
-      'last-seen',
-      'a write buffer',
-      'For the processes, generate the code of a hash ring, and put each change into the buffer.',
-    ),
+    batches: bufferStarter('For the processes, generate the code of a hash ring, and put each change into the buffer.'),
     ra: entityStarter,
     'raft-groups': entityStarter,
     'delta-crdt': mapStarter('Put each process’s state into it. Restarting the processes of a lost node is yours to write.'),
@@ -91,7 +85,7 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
       none: 'There is no code, because the routing between regions depends on your API. Decide again for one region to get the code for its processes.',
     },
   },
-  job: { log: starterCode('events', 'a producer and a consumer', 'Schedules and delayed retries are yours to write.') },
+  job: { log: logStarter('Schedules and delayed retries are yours to write.') },
   leader: {
     etcd: starterCode(
       'lock',
@@ -145,7 +139,7 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
     ra: noCode('every entry would be written to disk by a quorum, and never expire', 'a cache on each node'),
   },
   metadata: {
-    batches: starterCode('last-seen', 'a write buffer', 'The table in memory, and loading it from the database, are yours to write.'),
+    batches: bufferStarter('The table in memory, and loading it from the database, are yours to write.'),
     redis: { note: 'Entries expire after 24 hours: write them again before that, or pass a longer expiry to `put/3`.' },
     shards: routerStarter('The table of entries and its queries are yours to write.'),
   },
@@ -163,7 +157,7 @@ const limitationsByKind: Readonly<Partial<Record<KindId, LimitationsByOption>>> 
   document: { 'delta-crdt': mapStarter('It merges fields, not text: of two concurrent edits to one field, one is lost.') },
   'last-seen': {
     'delta-crdt': mapStarter('Let one node write each device: of two concurrent reports, the older one can win.'),
-    log: starterCode('events', 'a producer and a consumer', 'Use the device as the key. Storing its newest report is yours to write.'),
+    log: logStarter('Use the device as the key. Storing its newest report is yours to write.'),
     shards: routerStarter('For the reports in each, generate the code of the option Postgres.'),
   },
   measurements: {

@@ -82,6 +82,10 @@ export function supervisedRecipe(template: string, what: string, ...needs: reado
   return { ...moduleRecipe(template, what, ...needs), children: ['MyApp.Thing'] };
 }
 
+export function withFiles(recipe: Recipe, ...files: readonly RecipeFile[]): Recipe {
+  return { ...recipe, pieces: [...recipe.pieces, ...files] };
+}
+
 export function postgresRecipe(template: string, migration: string, what: string, ...more: readonly string[]): Recipe {
   return { pieces: [[mainModulePath, template, what], tableMigration(migration)], needs: ['ecto_sql', 'postgrex', ...more] };
 }

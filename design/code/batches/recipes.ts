@@ -1,6 +1,6 @@
 /** The recipes of the option `batches`. */
 
-import { postgresRecipe, type Recipe, type Recipes } from '../recipe';
+import { postgresRecipe, type Recipe, type Recipes, withFiles } from '../recipe';
 import latest from './latest.ex';
 import latestMigration from './migration.exs';
 import online from './online.ex';
@@ -15,12 +15,8 @@ import writer from './writer.ex';
 
 /** Builds a recipe for an in-memory buffer, plus the module that flushes it to Postgres. */
 function bufferRecipe(template: string, migration: string, what: string): Recipe {
-  const { pieces, needs } = postgresRecipe(template, migration, what);
-  return {
-    pieces: [...pieces, ['lib/my_app/thing/writer.ex', writer, 'Retries failed writes, and isolates a bad row.']],
-    children: ['MyApp.Thing'],
-    needs,
-  };
+  const recipe = { ...postgresRecipe(template, migration, what), children: ['MyApp.Thing'] };
+  return withFiles(recipe, ['lib/my_app/thing/writer.ex', writer, 'Retries failed writes, and isolates a bad row.']);
 }
 
 export const recipes: Recipes = {

@@ -1,18 +1,17 @@
 /** The recipes of the option `khepri`. */
 
 import { withDrill } from '../drill/recipes';
-import { mainModulePath, type Recipe, type Recipes } from '../recipe';
+import { type Recipe, type Recipes, supervisedRecipe, withFiles } from '../recipe';
 import config from './config.exs';
 import drill from './settings.drill.exs';
 import settings from './settings.ex';
 
 const recipe: Recipe = {
-  pieces: [
-    [mainModulePath, settings, 'Values that a majority writes and each member reads from memory.'],
-    ['config/runtime.exs', config, 'The disk of the store.'],
-  ],
-  children: ['MyApp.Thing'],
-  needs: ['khepri'],
+  ...withFiles(supervisedRecipe(settings, 'Values that a majority writes and each member reads from memory.', 'khepri'), [
+    'config/runtime.exs',
+    config,
+    'The disk of the store.',
+  ]),
   notes: [
     {
       kind: 'running',

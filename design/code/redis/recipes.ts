@@ -4,7 +4,7 @@ import { withDrill } from '../drill/recipes';
 import { withKeeper } from '../hash-ring/recipes';
 import { withCandidate } from '../leader/recipes';
 import { expiringLock } from '../lock/recipes';
-import { mainModulePath, noRenewableLockMessage, type Recipe, type Recipes, registryAndSupervisor } from '../recipe';
+import { mainModulePath, noRenewableLockMessage, type Recipe, type Recipes, registryAndSupervisor, withFiles } from '../recipe';
 import redisCounter from './counter.ex';
 import entityDrill from './entity.drill.exs';
 import redisEntity from './entity.ex';
@@ -51,8 +51,7 @@ function redisRecipe(template: string, what: string, ...children: readonly strin
 
 /** For a template whose keys need not be strings. */
 function keyedRecipe(template: string, what: string, ...children: readonly string[]): Recipe {
-  const recipe = redisRecipe(template, what, ...children);
-  return { ...recipe, pieces: [...recipe.pieces, ['lib/my_app/thing/key.ex', key, 'Encodes keys, or refuses them.']] };
+  return withFiles(redisRecipe(template, what, ...children), ['lib/my_app/thing/key.ex', key, 'Encodes keys, or refuses them.']);
 }
 
 const entityRecipe = keyedRecipe(redisEntity, 'One process for each id, on the node that has claimed it.', ...registryAndSupervisor);

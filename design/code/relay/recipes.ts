@@ -1,17 +1,16 @@
 /** The recipes of the option `relay`. */
 
 import { withOutbox } from '../gossip/recipes';
-import { mainModulePath, type Recipes } from '../recipe';
+import { type Recipes, supervisedRecipe, withFiles } from '../recipe';
 import relayConfig from './config.exs';
 import relay from './relay.ex';
 
 export const recipes: Recipes = {
-  other: withOutbox({
-    pieces: [
-      [mainModulePath, relay, 'Sends each message once to each region.'],
-      ['config/runtime.exs', relayConfig, 'The region of this node.'],
-    ],
-    children: ['MyApp.Thing'],
-    needs: ['phoenix_pubsub'],
-  }),
+  other: withOutbox(
+    withFiles(supervisedRecipe(relay, 'Sends each message once to each region.', 'phoenix_pubsub'), [
+      'config/runtime.exs',
+      relayConfig,
+      'The region of this node.',
+    ]),
+  ),
 };

@@ -1,6 +1,7 @@
 /** For any answers, the recommended option must meet the requirements. The checks use its guarantee and generated code, not its score. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { forOwnCode } from '../../../../design/decide/code-marks';
 import { bestRecommendationFor, decide, irrelevantAnswers, rivalIn, useCaseOf } from '../../../../design/decide/decide';
 import type { KindId } from '../../../../design/decide/ids';
 import { fallbackKind, kindHint, offeredKinds } from '../../../../design/decide/kind-search';
@@ -241,6 +242,8 @@ test('steps mention only code that is generated, or that they first tell the use
         : code;
       const toWrite = /^Write `.*?` yourself.*?\./.exec(steps)?.[0] ?? '';
       const lacks = (what: string) => faults.add(`${use.kind}, ${ranked.option}: ${what}`);
+      // Only a marked phrase is reworded for a design without code.
+      if (option.steps.some((step) => /\bgenerated\b/.test(forOwnCode(step)))) lacks('a mark');
       if (generated.files.length === 0 && /\bgenerated\b|^Generate /.test(steps)) lacks('code');
       for (const name of missingNames(selected.steps, generated)) if (!toWrite.includes(name)) lacks(name);
     }
