@@ -1,5 +1,6 @@
 /** Infers answers from a project's files, so that the user need not be asked. */
 import { packageOf } from '../../core/libraries/functions';
+import type { ReleaseSetup } from '../../core/libraries/release-setup';
 import type { QuestionId, Service } from './questions';
 import type { Situation } from './types';
 
@@ -16,12 +17,16 @@ interface Project {
   readonly nodesSource?: string;
   readonly database?: Database;
   readonly namedByAddress?: string;
+  readonly deployment?: Pick<ReleaseSetup, 'nodes'>;
   readonly isUnread?: true;
 }
 
-/** Any application of an umbrella may connect the nodes. */
-export const discoveryPackageOf = ({ dependencies, umbrellaDependencies = [] }: Project): string | undefined =>
-  [...dependencies, ...umbrellaDependencies].find((name) => packageOf(name)?.discovery);
+/** Any application of an umbrella may connect the nodes. Of several packages, one that core found in use comes first. */
+export function discoveryPackageOf({ dependencies, umbrellaDependencies = [], deployment }: Project): string | undefined {
+  const listed = [...dependencies, ...umbrellaDependencies].filter((name) => packageOf(name)?.discovery);
+  const used = deployment?.nodes.flatMap(({ discovery }) => discovery).filter(({ isUnstarted }) => !isUnstarted);
+  return listed.find((name) => used?.some(({ library }) => library === name)) ?? listed[0];
+}
 
 /** Infers answers from the facts in mix.exs and the deployment manifests, such as the dependencies and the node count. */
 export function situationFromProject(project: Project): Situation {

@@ -7,7 +7,7 @@ import { mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeForOption } from '../../design/code/code';
 import { projectFacts } from '../../design/code/project';
 import { decide } from '../../design/decide/decide';
-import { situationFromProject } from '../../design/decide/project';
+import { discoveryPackageOf, situationFromProject } from '../../design/decide/project';
 import { directory, netsplit } from './netsplit';
 
 const mix = (deps: string, project = 'app: :shop') => `defmodule Shop.MixProject do
@@ -48,6 +48,11 @@ test('the command, the MCP tool and the review count the hosts in a module', asy
   assert.match((await netsplit(['decide', '--kind', 'inventory', '--format', 'markdown'], { cwd })).stdout, source);
   assert.match(await decideTool(cwd, { kind: 'inventory' }, { full: true }), source);
   assert.match((await netsplit(['review', '--format', 'json'], { cwd })).stdout, /"most": ?5/);
+});
+
+test('of two packages for discovery, the wizard names the one in use', async (t) => {
+  const cwd = directory(t, { ...withTopology('Epmd'), 'mix.exs': mix(`{:dns_cluster, "~> 0.2"}, ${libcluster}`) });
+  assert.equal(discoveryPackageOf(await mixProjectAt(cwd)), 'libcluster');
 });
 
 test('children go into the application module at any path, unless a supervisor below it starts them', async (t) => {
