@@ -8,7 +8,7 @@ defmodule Netsplit.Record.Fakes do
   alias Netsplit.{Outside, Patch, Replay}
   alias Netsplit.Outside.{Answer, Provider}
   alias Netsplit.Record.{Answers, Arguments, Calls, Log, Modules}
-  alias Netsplit.Record.Fakes.{Functions, Repeats, TestOnly}
+  alias Netsplit.Record.Fakes.{Functions, Repeats, Settings, TestOnly}
 
   @in_fake_key :netsplit_in_fake
 
@@ -34,8 +34,13 @@ defmodule Netsplit.Record.Fakes do
   @doc "Wraps the fakes found in the application environment and in `given`, the call's inputs."
   @spec wrap_fakes_in(term) :: :ok
   def wrap_fakes_in(given) do
-    settings = :ets.select(:ac_tab, [{{{:env, :_, :_}, :"$1"}, [], [:"$1"]}])
-    configured = fn -> wrap_candidates(Arguments.atoms(settings), [:support, :script, :own]) end
+    settings =
+      :ets.select(:ac_tab, [{{{:env, :"$1", :"$2"}, :"$3"}, [], [{{:"$1", :"$2", :"$3"}}]}])
+
+    configured = fn ->
+      wrap_candidates(Arguments.atoms(Settings.candidates(settings)), [:support, :script, :own])
+    end
+
     Log.memoize({__MODULE__, :erlang.phash2(settings, 4_294_967_296)}, configured)
     wrap_candidates(Arguments.atoms(given), [:support, :script])
   end

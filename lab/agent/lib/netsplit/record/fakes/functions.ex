@@ -11,8 +11,10 @@ defmodule Netsplit.Record.Fakes.Functions do
   @type facts :: %{acts?: boolean, pure?: boolean, only_ok?: boolean}
 
   # A module that implements a behaviour of these frameworks is application code, never a fake.
-  @framework_namespaces ~w(Ecto Plug Phoenix Oban Ash Spark Absinthe)
+  @framework_namespaces ~w(Ecto Postgrex DBConnection Plug Phoenix Oban Ash Spark Absinthe)
   @non_fake_exports [__schema__: 1, __adapter__: 0, __mock_for__: 0, __protocol__: 1, spark_is: 0]
+  # What `Postgrex.Types.define/3` generates. Such a module may reach its Repo through any setting.
+  @postgrex_types_exports [encode_params: 2, decode_rows: 3]
   @lifecycle_functions ~w(start start_link stop init terminate code_change handle_call handle_cast handle_info
                 handle_continue behaviour_info)a
   @pure_applications [:elixir, :stdlib, :crypto, :logger, :decimal]
@@ -28,6 +30,9 @@ defmodule Netsplit.Record.Fakes.Functions do
     names =
       cond do
         Modules.web?(%{exports: exports}) or Enum.any?(@non_fake_exports, &(&1 in exports)) ->
+          []
+
+        @postgrex_types_exports -- exports == [] ->
           []
 
         Enum.any?(behaviours, &(hd(String.split(inspect(&1), ".")) in @framework_namespaces)) ->
