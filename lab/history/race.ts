@@ -10,8 +10,8 @@ export type Term =
   | readonly Term[]
   | { readonly atom: string }
   | { readonly text: string }
-  /** A value that differs from run to run: a pid, a time, a node name. */
-  | { readonly opaque: string }
+  /** A value that differs from run to run: a pid, a time, a node name. `iso` is a `DateTime` or `NaiveDateTime` in ISO 8601. */
+  | { readonly opaque: string; readonly iso?: string }
   | { readonly tuple: readonly Term[] }
   | { readonly set: readonly Term[] }
   | { readonly map: readonly (readonly [Term, Term])[]; readonly struct?: string };
@@ -28,8 +28,8 @@ export interface Frame {
 export type Answer =
   /** Only the lab's own reading of in-memory state has no `class`. */
   | { readonly value: Term; readonly class?: ResultClass }
-  /** `raised` is the exception's module, `exit` or `throw`. */
-  | { readonly raised: string; readonly message: string; readonly stack: readonly Frame[] }
+  /** `raised` is the exception's module, `exit` or `throw`. `fakes` are the hand-written fakes that the call had used by then. */
+  | { readonly raised: string; readonly message: string; readonly stack: readonly Frame[]; readonly fakes?: readonly string[] }
   | { readonly timeout: true };
 
 /** `none` is the start of a call, and `time` a sleep. `mail` and `provider` are effects outside the system, which no rollback undoes. */
@@ -136,6 +136,8 @@ export interface Run {
    * not finish.
    */
   readonly observed: readonly Answer[];
+  /** When the last state was read, in milliseconds since the epoch. The oracles treat later times as the future. */
+  readonly endedAt?: number;
   /** The rows after the setup. `rows` has those after the calls. */
   readonly before: Rows;
   readonly rows: Rows;

@@ -33,7 +33,7 @@ export async function scenarioBelowLimit(search: LimitSearch, nodes: NodeCount, 
   // These calls succeeded before the database was restored, so a rejection now suggests a limit in memory, such as a rate limiter. Restart
   // the application, or that limit would reject other scenarios' calls too.
   if (!rows) await runner.stop();
-  return rows ? { ...scenario, setup: setup.withRows(rows) } : false;
+  return rows ? { ...scenario, setup: setup.withRows(rows, again.movedTo) } : false;
 }
 
 /**

@@ -1,7 +1,6 @@
 /**
  * Runs single schedules of a scenario on the lab's nodes. Before each one, restores the database and, if needed, restarts the application.
  */
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { truncateLine } from '../../core/text/words';
 import type { Snapshot, Table } from '../database/database';
@@ -13,6 +12,7 @@ import { event, type NoArgument, request } from '../nodes/protocol';
 import { sides } from '../oracles/race/outcome';
 import { collectEffects, dropMailerFrames, missingStubMessage, watchEffects, withEffects } from './outside';
 import { withArity } from './own-code';
+import { type RecordedStart, recordedStartsOf } from './recorded-start';
 import type { Call, Limits, Scenario, Source } from './scenario';
 import { skippedSettingNotices, stoppedReadMessage, watchSettings } from './skipped-settings';
 import { TableStateReader } from './tables';
@@ -73,7 +73,7 @@ export interface Stage {
   wroteMemory(): boolean;
   run(request: RunRequest): Promise<Run>;
   /** Runs call `a` up to `most` times in a row, from the scenario's state. */
-  repeat?(nodes: NodeCount, most: number, withinMs?: number): Promise<RepeatResult>;
+  repeat?(nodes: NodeCount, most: number, withinMs?: number): Promise<RepeatResult & Pick<RecordedStart, 'movedTo'>>;
   /**
    * Throws if the calls wrote to a table that the lab cannot compare and that the scenario does not ignore. Call this before reporting a
    * pass.
@@ -107,14 +107,20 @@ const beginRun = request<{ run: number; local_pauses: boolean; has_effects: bool
   'Netsplit.Race',
   'begin',
 );
-const restoreRecordedEnvironment = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
+const restoreRecordedEnvironment = request<{ code: string | undefined; environment: string | undefined; times: RecordedStart['times'] }>(
+  'Netsplit.Race',
+  'restore',
+);
 const syntaxError = request<{ text: string }, string | null>('Netsplit.Source', 'syntax_error');
 const compile = request<
   { prelude: SourceText; setup: SourceText; parts: object; file: string },
   { code: string; names: CallNames } | { error: string }
 >('Netsplit.Race.Program', 'compile');
 const loadScenarioCode = request<{ code: string; file: string | undefined }>('Netsplit.Race.Program', 'load');
-const setup = request<{ compiled: boolean; recorded: object; timeout: number }, Answer | null>('Netsplit.Race.Program', 'setup');
+const setup = request<{ compiled: boolean; recorded: object; times: RecordedStart['times']; timeout: number }, Answer | null>(
+  'Netsplit.Race.Program',
+  'setup',
+);
 const observe = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Program', 'observe');
 const observeMemory = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Memory', 'observe');
 const repeatCall = request<{ most: number; timeout: number; within: number | null }, RepeatResult>('Netsplit.Race.Program', 'repeat');
@@ -183,7 +189,7 @@ export class Runner {
 
   /** Starts the application on all nodes now, instead of on the first run. */
   async start(): Promise<void> {
-    await this.#reset(this.nodes, false, undefined);
+    await this.#reset(this.nodes, false, () => undefined);
   }
 
   /** Stops the application. The next run starts it again. */
@@ -214,8 +220,7 @@ export class Runner {
     if (scenario.crashes && sides.some((side) => scenario[side].text?.includes('perform_job')))
       for (const node of this.nodes) await node.call(watchJobs, {});
     const state = scenario.setup?.kind === 'recorded' ? scenario.setup : undefined;
-    const snapshot: Snapshot | undefined =
-      state?.snapshotFile === undefined ? undefined : JSON.parse(readFileSync(state.snapshotFile, 'utf8'));
+    const startNow = state && (await recordedStartsOf(state, scenario, this.nodes[0]));
     const recorded = Object.fromEntries(
       sides.flatMap((side) => {
         const call = scenario[side];
@@ -228,6 +233,7 @@ export class Runner {
     const tables = new TableStateReader(this.lab.database, scenario.setup?.kind !== 'source');
     const { hasEffects = false, ignore = [] } = scenario;
     const settings = new Set<number>();
+    let start: RecordedStart | undefined;
     let isRestored = false;
     let wroteMemory = false;
     // A recorded state includes the settings of the test helper.
@@ -241,10 +247,18 @@ export class Runner {
       // To avoid a restart, keep the second node running during a one-node run.
       const running = keepsMemory && this.#running === 2 ? this.nodes : live;
       if (left.slice(0, running.length).some((node) => node.down)) this.#running = 0;
-      const restarted = await this.#reset(running, scenario.restart !== false && !keepsMemory && (restart || dirty), snapshot);
-      if (state && (restarted || !isRestored))
+      const previous = start;
+      const restarted = await this.#reset(running, scenario.restart !== false && !keepsMemory && (restart || dirty), () => {
+        start = startNow?.();
+        return start?.rows;
+      });
+      const times = start?.times ?? [];
+      if (start !== previous) tables.forgetSetup();
+      if (state && (restarted || !isRestored || (start !== previous && times.length > 0)))
         await Promise.all(
-          running.map((node) => node.call(restoreRecordedEnvironment, { code: state.codeDirectory, environment: state.environmentFile })),
+          running.map((node) =>
+            node.call(restoreRecordedEnvironment, { code: state.codeDirectory, environment: state.environmentFile, times }),
+          ),
         );
       isRestored = true;
       const id = ++this.#runs;
@@ -261,7 +275,7 @@ export class Runner {
       );
       maySkipSettings &&= await watchSettings(live);
       const setupMs = Math.max(limits.callMs, minSetupTimeoutMs);
-      const failed = await first.call(setup, { compiled: names !== undefined, recorded, timeout: setupMs });
+      const failed = await first.call(setup, { compiled: names !== undefined, recorded, times, timeout: setupMs });
       if (failed)
         throw new ScenarioError(
           'raised' in failed
@@ -271,11 +285,11 @@ export class Runner {
       if (maySkipSettings) for (const notice of await skippedSettingNotices(live)) this.lab.notice(notice);
     };
 
-    const repeat = async (nodes: NodeCount, most: number, withinMs?: number): Promise<RepeatResult> => {
+    const repeat = async (nodes: NodeCount, most: number, withinMs?: number) => {
       await prepare({ nodes, restart: false, keepsMemory: true, localPauses: false });
       const repeated = await first.call(repeatCall, { most, timeout: limits.callMs, within: withinMs ?? null });
       if (repeated.ending === 'timeout') this.#running = 0;
-      return repeated;
+      return { ...repeated, movedTo: start?.movedTo ?? Date.now() };
     };
 
     const run = async (asked: RunRequest, isRepeat = false): Promise<Run> => {
@@ -340,6 +354,7 @@ export class Runner {
         followed: done.followed,
         answers,
         observed,
+        endedAt: Date.now(),
         ...found,
       };
     };
@@ -397,12 +412,15 @@ export class Runner {
     return compiled.names;
   }
 
-  /** Restores the database, and restarts the application on the `live` nodes if asked or needed. Returns whether it restarted. */
-  async #reset(live: readonly LabNode[], isAsked: boolean, snapshot: Snapshot | undefined): Promise<boolean> {
+  /**
+   * Restores the database, and restarts the application on the `live` nodes if asked or needed. Returns whether it restarted. The recorded
+   * rows are asked for at the last moment, so that they do not age during a restart.
+   */
+  async #reset(live: readonly LabNode[], isAsked: boolean, recordedRows: () => Snapshot | undefined): Promise<boolean> {
     const { lab } = this;
     const isUp = !isAsked && this.#running === live.length;
     // Restart if the restore dropped types: prepared statements refer to types by OID.
-    if (isUp && !(await this.#restore(snapshot))?.droppedTypes) return false;
+    if (isUp && !(await this.#restore(recordedRows()))?.droppedTypes) return false;
     this.#running = 0;
     await lab.stop();
     await lab.database?.restore(lab.database.initial);
@@ -410,6 +428,7 @@ export class Runner {
     await lab.database?.moveIds();
     this.#running = live.length;
     this.#started ??= await lab.database?.snapshot();
+    const snapshot = recordedRows();
     if (snapshot) await this.#restore(snapshot);
     return true;
   }

@@ -56,8 +56,16 @@ export interface RecordedState {
    * failing run's table names, in which `provider:…` entries show which fakes need a stub.
    */
   source?(effects?: readonly string[]): string | undefined;
-  /** Returns a copy of this state with another database snapshot. */
-  withRows?(snapshot: Snapshot): RecordedState;
+  /** Returns the functions that move this state's times to `now`, in epoch milliseconds. */
+  movedTo?(now: number): MovedTimes;
+  /** Returns a copy of this state with another database snapshot, which was just read in a run whose times were moved to `movedTo`. */
+  withRows?(snapshot: Snapshot, movedTo: number): RecordedState;
+}
+
+export interface MovedTimes {
+  rows(recorded: Snapshot): Snapshot;
+  /** Moves a time of the arguments, settings or mock responses. `kind` and `text` are as in a marker of `from-tests/times.ts`. */
+  time(kind: string, text: string): string;
 }
 
 export type { FailureKind };

@@ -11,6 +11,7 @@ export class TableStateReader {
   #first: readonly CreatedObject[] | undefined;
   #afterSetup: readonly CreatedObject[] = [];
   #before: Rows | undefined;
+  #isBeforeStale = false;
   #versions: readonly UncomparedTable[] = [];
 
   /** `isSetupFixed` means that the setup leaves the same rows in every run, so they can be cached. */
@@ -18,6 +19,11 @@ export class TableStateReader {
     private readonly database: Database | undefined,
     private readonly isSetupFixed: boolean,
   ) {}
+
+  /** Makes the next `afterSetup` read the rows again, because the values of a fixed setup have changed. */
+  forgetSetup(): void {
+    this.#isBeforeStale = true;
+  }
 
   /** Records the state before the calls, and returns its rows. */
   async afterSetup(): Promise<Rows> {
@@ -27,7 +33,8 @@ export class TableStateReader {
     this.#afterSetup = database.created;
     this.#first ??= this.#afterSetup;
     this.#versions = await database.uncompared();
-    if (!this.#before || !this.isSetupFixed || this.#afterSetup.length > 0) this.#before = await database.rows();
+    if (!this.#before || this.#isBeforeStale || !this.isSetupFixed || this.#afterSetup.length > 0) this.#before = await database.rows();
+    this.#isBeforeStale = false;
     return this.#before;
   }
 

@@ -81,8 +81,11 @@ function stableParts(runs: readonly Run[]): ReadonlyMap<string, string> {
   return new Map([...first].filter(([path, value]) => others.every((parts) => parts.get(path) === value)));
 }
 
+/** Leaves out exact times, so that a part that holds one is not taken to vary. */
+const textOf = (term: Term): string => JSON.stringify(term, (key, value) => (key === 'iso' ? undefined : value));
+
 function partsOf(term: Term, path: string): readonly (readonly [path: string, value: string])[] {
-  return childrenOf(term).flatMap(([key, child]) => [[path + key, JSON.stringify(child)] as const, ...partsOf(child, path + key)]);
+  return childrenOf(term).flatMap(([key, child]) => [[path + key, textOf(child)] as const, ...partsOf(child, path + key)]);
 }
 
 function childrenOf(term: Term): readonly (readonly [string, Term])[] {
@@ -90,6 +93,6 @@ function childrenOf(term: Term): readonly (readonly [string, Term])[] {
   if ('tuple' in term) return term.tuple.map((item, index) => [`[${index}]`, item]);
   // The key includes the length, so that elements of lists with different lengths are never compared.
   if ('length' in term) return term.map((item, index) => [`[${index + 1} of ${term.length}]`, item]);
-  const nameOf = (key: Term) => (typeof key === 'object' && 'atom' in key ? key.atom.replace(':', '.') : `[${JSON.stringify(key)}]`);
+  const nameOf = (key: Term) => (typeof key === 'object' && 'atom' in key ? key.atom.replace(':', '.') : `[${textOf(key)}]`);
   return 'map' in term ? term.map.map(([key, value]) => [nameOf(key), value]) : [];
 }

@@ -321,31 +321,45 @@ for (const [name, PATH, skip] of [
     assert.match((await run(...saved)).messages, /^Carts\.create\/1 races with itself: a call raises /m);
   });
 
-test("a stock limit that no test reaches is raced with a fake's recorded replies, also from the saved file", async () => {
+// The call finds its row only while the times in the row, the argument, the setting and the fake's reply have all moved alike.
+test("a stock limit that no test reaches is raced with a fake's recorded replies and times, also from the saved file", async () => {
   const project = writeProject({
     ...ectoFiles,
     'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
-    'config/config.exs':
-      'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
-    'priv/repo/migrations/1_tables.exs': migration('Tables', 'CREATE TABLE items (stock int)', 'INSERT INTO items VALUES (5)'),
+    'config/config.exs': `import Config
+      config :shop, ecto_repos: [Shop.Repo]
+      config :shop, Shop.Repo, database: "shop_test", pool_size: 3
+      if config_env() == :test, do: config(:shop, Shop.Repo, meter: Shop.Meter)`,
+    'lib/meter.ex': 'defmodule Shop.Meter, do: def(add, do: Process.put(:queries, 1))',
+    'priv/repo/migrations/1_tables.exs': migration(
+      'Tables',
+      'CREATE TABLE items (stock int, priced_at timestamp)',
+      'INSERT INTO items VALUES (5)',
+    ),
     'lib/shop.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
       defmodule Shop do
         def start(_type, _arguments), do: Shop.Repo.start_link()
 
-        def sell do
+        def sell(at) do
+          Application.fetch_env!(:shop, Shop.Repo)[:meter].add()
           {bank, options} = Application.fetch_env!(:shop, :bank)
-          with [[stock]] when stock > 0 <- Shop.Repo.query!("SELECT stock FROM items").rows,
-               :ok <- bank.charge(options),
+          with ^at <- Application.fetch_env!(:shop, :priced_at),
+               [[stock]] when stock > 0 <- Shop.Repo.query!("SELECT stock FROM items WHERE priced_at = '#{at}'").rows,
+               {:ok, ^at} <- bank.charge(options),
                do: Shop.Repo.query!("UPDATE items SET stock = stock - 1").num_rows
         end
       end`,
     'test/test_helper.exs': 'ExUnit.start()',
     'test/shop_test.exs': `defmodule ShopTest do
         use ExUnit.Case
-        defmodule Bank, do: def(charge(test: test), do: send(test, :ok))
+        defmodule Bank, do: def(charge(test: test), do: {send(test, :ok), Process.get(:at)})
         test "sells" do
           Application.put_env(:shop, :bank, {Bank, test: self()})
-          Shop.sell()
+          at = NaiveDateTime.utc_now()
+          Process.put(:at, at)
+          Application.put_env(:shop, :priced_at, at)
+          Shop.Repo.query!("UPDATE items SET priced_at = '#{at}'")
+          Shop.sell(at)
           assert_received :ok
         end
       end`,
@@ -355,6 +369,7 @@ test("a stock limit that no test reaches is raced with a fake's recorded replies
     const differences = report?.findings.flatMap(({ race: failure }: { race: { differences: string[] } }) => failure.differences) ?? [];
     for (const expected of ['items.stock: -1; in a serial order: 0', 'calls of ShopTest.Bank.charge/1: 2; in a serial order: 1'])
       assert.ok(differences.includes(expected), `${differences.join('\n')}${stderr}`);
+    assert.doesNotMatch(differences.join(), /Meter/, "a module in a Repo's settings is no fake");
   }
 });
 

@@ -6,6 +6,7 @@ import { type Change, isValueChange, multisetDifference, referencedTable, type V
 import { type Outcome, sides } from './outcome';
 import { maskKeyLikeWords, subjectOf } from './outside';
 import { isSecretColumn, mayBeSecret, secretPlaceholder } from './secrets';
+import { differInTense, futureTime } from './tense';
 
 export interface Comparison {
   readonly actual: Outcome;
@@ -19,11 +20,13 @@ const maxValueLength = 80;
 const contextChars = 20;
 const maxLines = 20;
 
+const tenseText = (time: string): string => (time === futureTime ? 'in the future' : 'in the past');
+
 /** Returns the difference lines. `where` describes the expected outcome, e.g. "in a serial order". */
 export function differenceLines(comparison: Comparison, where: string): readonly string[] {
   const { actual, expected, hide } = comparison;
   const line = (subject: string, got: string, wanted: string) => {
-    const [mine, theirs] = differingParts(got, wanted);
+    const [mine, theirs] = differInTense(got, wanted) ? [got, wanted].map(tenseText) : differingParts(got, wanted);
     return `${subject}: ${mine}; ${where}: ${mine === theirs ? `another value (${secretPlaceholder})` : theirs}`;
   };
   const term = (subject: string, got: string, wanted: string) => (got === wanted ? [] : [line(subject, hide(got), hide(wanted))]);

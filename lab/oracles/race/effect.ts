@@ -5,6 +5,7 @@ import { harmWeights } from './harm';
 import type { Outcome, Row, Tables } from './outcome';
 import { describeExternalEffectChange } from './outside';
 import { secretPlaceholder } from './secrets';
+import { differInTense, futureTime, pastTime } from './tense';
 
 export interface SerialComparisons {
   /** One comparison per serial order, closest first. Each lists its worst change first. */
@@ -68,10 +69,21 @@ function describeValueChange(
   const name = `\`${table}.${column}\``;
   const earlier = valueIn(actual.before, row);
 
-  // Times are not compared, so say how many rows have none: that is how many tokens are not revoked.
+  if (differInTense(change.got, change.wanted)) {
+    const aheadIn = ({ tables }: Outcome) => (tables[table] ?? []).filter((other) => other[column] === futureTime).length;
+    const [ahead, usuallyAhead] = [aheadIn(actual), aheadIn(expected)];
+    if (ahead !== usuallyAhead)
+      return `${rowCountText(ahead, table)} with \`${column}\` in the future where ${serial} leaves ${numeral(usuallyAhead)}`;
+  }
+
+  // Exact times are not compared, so say how many rows have none: that is how many tokens are not revoked.
   const unsetIn = ({ tables }: Outcome) => (tables[table] ?? []).filter((other) => other[column] === 'NULL').length;
   const [unset, usuallyUnset] = [unsetIn(actual), unsetIn(expected)];
-  if ([change.got, change.wanted].includes('<time>') && unset !== usuallyUnset && Math.max(unset, usuallyUnset) > 1)
+  if (
+    [change.got, change.wanted].some((value) => value === pastTime || value === futureTime) &&
+    unset !== usuallyUnset &&
+    Math.max(unset, usuallyUnset) > 1
+  )
     return `${rowCountText(unset, table)} without \`${column}\` where ${serial} leaves ${numeral(usuallyUnset)}`;
 
   const givenIt = ({ tables, before }: Outcome) =>

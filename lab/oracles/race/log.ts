@@ -48,7 +48,9 @@ function repeatsChange(rows: readonly Row[], { actual, keys }: TableUse): boolea
     const subjects = set.filter((change) =>
       Object.values(row).some((value) => value.includes(change.row[keys[change.table] ?? ''] ?? '\0')),
     );
-    const repeated = subjects.filter(({ got: value }) => !/^(?:NULL|<time>|true|false)$/.test(value) && Object.values(row).includes(value));
+    const repeated = subjects.filter(
+      ({ got: value }) => !/^(?:NULL|<(?:future )?time>|true|false)$/.test(value) && Object.values(row).includes(value),
+    );
     const isNamed = ({ table: name }: ValueChange) =>
       texts.some((text) => lettersOf(text).includes(lettersOf(name).replace(/(?:ie|e)?s$/, '')));
     return (

@@ -1,9 +1,10 @@
-/** Normalizes a run's outcome for comparison, masking ids, times and other values that differ between two runs of the same order. */
+/** Normalizes a run's outcome for comparison, masking ids, exact times and other values that differ between runs of one order. */
 
 import { checksum } from '../../../core/text/checksum';
 import { idRange } from '../../history/ids';
 import type { Answer, History, Rows, Run, Side, Term } from '../../history/race';
 import { classOf, type ResultClass } from '../../history/result';
+import { futureTime, imminentTime, parseTimestamp, pastTime, tenseOf } from './tense';
 
 export type Row = Readonly<Record<string, string>>;
 export type Tables = Readonly<Record<string, readonly Row[]>>;
@@ -45,14 +46,17 @@ function createOutcomeNormalizer(history: History): OutcomeNormalizer {
     const earlier = history.runs.slice(0, index).filter(({ nodes, order }) => nodes === run.nodes && order === run.order);
     return earlier.map((first) => [first, run] as const);
   });
+  // A time that is about to pass may be past in one run and future in the next, so the times at its path all compare as equal.
+  const unsettled = new Set(history.runs.flatMap((run) => imminentPathsOf(history, run)));
+  const settle: LeafMapper = (path, text) => text.replace(aheadPattern, unsettled.has(path) ? pastTime : futureTime);
   // Mask a value as nondeterministic if it differs between two runs with identical steps. If the steps differ too, the cause may be the bug
   // under test, which must not be masked.
   const masked = new Set(
-    repeats.filter(([x, y]) => stepSignature(x) === stepSignature(y)).flatMap(([x, y]) => differingPaths(history, x, y)),
+    repeats.filter(([x, y]) => stepSignature(x) === stepSignature(y)).flatMap(([x, y]) => differingPaths(history, x, y, settle)),
   );
   const cache = new WeakMap<Run, Outcome>();
   const of = (run: Run): Outcome => {
-    const outcome = cache.get(run) ?? outcomeOf(history, run, (path, text) => (masked.has(path) ? '<varies>' : text), true);
+    const outcome = cache.get(run) ?? outcomeOf(history, run, (path, text) => (masked.has(path) ? '<varies>' : settle(path, text)), true);
     cache.set(run, outcome);
     return outcome;
   };
@@ -67,32 +71,49 @@ export const haveSameResultTags = (x: Outcome, y: Outcome): boolean => sides.eve
 
 const stepSignature = (run: Run): string => run.steps.map(({ side, label }) => `${side} ${label}`).join('\n');
 
-function differingPaths(history: History, x: Run, y: Run): readonly string[] {
-  const [first, second] = [x, y].map((run) => {
-    const leaves = new Map<string, string[]>();
-    const collect: LeafMapper = (path, text) => {
-      leaves
-        .set(path, leaves.get(path) ?? [])
-        .get(path)
-        ?.push(text);
-      return text;
-    };
-    outcomeOf(history, run, collect, false);
-    return leaves;
-  });
-  return [...(first ?? [])].flatMap(([path, values]) => {
-    const others = second?.get(path) ?? [];
-    return values.length === others.length && values.sort().join('\0') !== others.sort().join('\0') ? [path] : [];
+/** Returns the run's numbers, strings and times by path, with ids and times masked. */
+function leavesOf(history: History, run: Run): ReadonlyMap<string, readonly string[]> {
+  const leaves = new Map<string, string[]>();
+  const collect: LeafMapper = (path, text) => {
+    if (!leaves.get(path)?.push(text)) leaves.set(path, [text]);
+    return text;
+  };
+  outcomeOf(history, run, collect, false);
+  return leaves;
+}
+
+function differingPaths(history: History, x: Run, y: Run, leaf: LeafMapper): readonly string[] {
+  const second = leavesOf(history, y);
+  return [...leavesOf(history, x)].flatMap(([path, values]) => {
+    const others = second.get(path) ?? [];
+    const textOf = (all: readonly string[]) =>
+      all
+        .map((text) => leaf(path, text))
+        .sort()
+        .join('\0');
+    return values.length === others.length && textOf(values) !== textOf(others) ? [path] : [];
   });
 }
 
-/** Called for each number and string with its path, and returns the replacement text. Not called for atoms. */
+const aheadPattern = new RegExp(`${futureTime}|${imminentTime}`, 'g');
+/** A run is part of many histories, since each added run makes a new one. */
+const imminentPathsCache = new WeakMap<Run, readonly string[]>();
+
+function imminentPathsOf(history: History, run: Run): readonly string[] {
+  const paths =
+    imminentPathsCache.get(run) ??
+    [...leavesOf(history, run)].flatMap(([path, values]) => (values.some((text) => text.includes(imminentTime)) ? [path] : []));
+  imminentPathsCache.set(run, paths);
+  return paths;
+}
+
+/** Called for each number, string and time with its path, and returns the replacement text. Not called for atoms. */
 type LeafMapper = (path: string, text: string) => string;
 
 function outcomeOf(history: History, run: Run, leaf: LeafMapper, namesRows: boolean): Outcome {
   const [before, rows] = [withoutIgnored(run.before, history), withoutIgnored(run.rows, history)];
   const ids = new Map<string, string>();
-  const mask = createMask(history, ids, [run.before, run.rows]);
+  const mask = createMask(history, ids, run);
   const scalar: LeafMapper = (path, text) => leaf(path, mask(text));
   const rowOf = (table: string, row: Rows[string][number]): Row =>
     Object.fromEntries(
@@ -162,19 +183,23 @@ const sequenceOf = (text: string): number => Math.floor(Number(text) / idRange.s
 const dayMs = 86_400_000;
 
 /** Returns a function that replaces the ids, times, pids and node names in a text with placeholders. */
-function createMask({ startedAt, nodeNames, keys }: History, ids: ReadonlyMap<string, string>, all: readonly Rows[]) {
+function createMask({ startedAt, nodeNames, keys }: History, ids: ReadonlyMap<string, string>, run: Run) {
   const sequences = new Set(
-    all
+    [run.before, run.rows]
       .flatMap((rows) => Object.entries(rows).flatMap(([table, list]) => list.map((row) => row[keys[table] ?? ''] ?? '')))
       .filter(isSequenceId)
       .map(sequenceOf),
   );
-  const isTimestamp = (value: number) =>
-    [1000, 1, 1e-3, 1e-6].some((toMs) => value * toMs > startedAt - dayMs && value * toMs < startedAt + 400 * dayMs);
+  const maskNumber = (digits: string): string => {
+    const ms = [1000, 1, 1e-3, 1e-6]
+      .map((toMs) => Number(digits) * toMs)
+      .find((at) => at > startedAt - dayMs && at < startedAt + 400 * dayMs);
+    return ms === undefined ? digits : tenseOf(ms, run);
+  };
   const replace = (match: string): string => {
     if (match.startsWith('#')) return '<pid>';
-    if (!/^\d+$/.test(match)) return ids.get(match) ?? (uuid.test(match) ? '<id>' : '<time>');
-    return ids.get(match) ?? (sequences.has(sequenceOf(match)) ? '<id>' : isTimestamp(Number(match)) ? '<time>' : match);
+    if (!/^\d+$/.test(match)) return ids.get(match) ?? (uuid.test(match) ? '<id>' : tenseOf(parseTimestamp(match), run));
+    return ids.get(match) ?? (sequences.has(sequenceOf(match)) ? '<id>' : maskNumber(match));
   };
   return (text: string): string =>
     nodeNames.reduce((rest, name) => rest.replaceAll(name, '<node>'), text).replace(varyingValuePattern, replace);
@@ -192,7 +217,7 @@ function termText(term: Term, path: string, scalar: LeafMapper): string {
   if (isList(term)) return `[${term.map((item) => termText(item, path, scalar)).join(', ')}]`;
   if ('atom' in term) return term.atom;
   if ('text' in term) return scalar(path, term.text);
-  if ('opaque' in term) return `<${term.opaque}>`;
+  if ('opaque' in term) return term.iso === undefined ? `<${term.opaque}>` : scalar(path, term.iso);
   if ('tuple' in term) return `{${term.tuple.map((item, index) => termText(item, `${path}[${index}]`, scalar)).join(', ')}}`;
   if ('set' in term)
     return `MapSet.new([${term.set

@@ -22,7 +22,7 @@ import type { CallEvent, Recording } from './recording';
 import { chooseRequests } from './requests';
 import { withoutRoutineWrites } from './routine-writes';
 import { planOf, type RecordingReport } from './scenarios';
-import { isStoredAsText, setupSource } from './setup-source';
+import { isStoredAsText, setupSource, withMovedTimes } from './setup-source';
 
 const startRecording = request<{ directory: string; scratches: readonly Scratch[]; maxSnapshotBytes: number }, readonly string[]>(
   'Netsplit.Record',
@@ -84,11 +84,12 @@ export function planFromTests(
     const stateOf = (call: CallEvent, rows = snapshotOf(call, recording)) =>
       recordedState(call, rows, recording, database.initial, columns);
     const isText = (call: CallEvent, text: string) => isStoredAsText(text, snapshotOf(call, recording), columns);
+    const moveTimes = (rows: Snapshot, move: (time: string) => string) => withMovedTimes(rows, columns, move);
     const crashes = await selectCrashes(chosen.calls());
     const ofCalls = await derivePairs(chosen.calls(), recording, columns, selection.pairs);
     const ofRequests = await derivePairs(chosen.requests(), recording, columns, selection.pairs);
     const derived = { pairs: [...ofCalls.pairs, ...ofRequests.pairs], untried: ofCalls.untried + ofRequests.untried };
-    const whole = planOf(selection, { ...found, derived, crashes, stateOf, isText, fileOf: (name) => recording.file(name) });
+    const whole = planOf(selection, { ...found, derived, crashes, stateOf, isText, moveTimes, fileOf: (name) => recording.file(name) });
     const pairs = [...selection.pairs, ...crashes.pairs, ...derived.pairs];
     const scenarios = await sortByPriority(whole.scenarios, { pairs, events: recording.events(), columns, warned: new Set(await warned) });
     return narrowed?.narrow({ ...whole, scenarios }) ?? { ...whole, scenarios };

@@ -4,7 +4,7 @@ import type { Column, Columns } from '../../database/database';
 import { createStatement } from '../../database/postgres/additions';
 import type { PostgresSnapshot } from '../../database/postgres/sql';
 import { idRange } from '../../history/ids';
-import { heredoc, markTimes } from './times';
+import { heredoc, markTimes, replaceTimes } from './times';
 
 /** Whether the column holds dates or timestamps, including arrays and ranges of them. */
 const isTime = (column: Column | null | undefined) => /^(?:date|timestamp|ts(?:tz)?(?:multi)?range)/.test(column?.type ?? '');
@@ -41,7 +41,17 @@ export function postgresRowWith(
 ): string {
   const known = columnsOf(table, contents, columns);
   let next = 0;
-  const fields = fieldsOf(row).map((old, index) => (known[index] ? (values[next++] ?? null) : old));
+  return rowOf(fieldsOf(row).map((old, index) => (known[index] ? (values[next++] ?? null) : old)));
+}
+
+/** Returns the table's rows with `move` applied to each date and timestamp. */
+export function postgresRowsMoved(table: string, contents: PostgresSnapshot, columns: Columns, move: (time: string) => string) {
+  const [rows, areTimes] = [contents.tables?.[table] ?? [], columnsOf(table, contents, columns).map(isTime)];
+  if (!areTimes.includes(true)) return rows;
+  return rows.map((row) => rowOf(fieldsOf(row).map((field, index) => (field && areTimes[index] ? replaceTimes(field, move) : field))));
+}
+
+function rowOf(fields: readonly (string | null)[]): string {
   const quoted = (field: string) => (/^[\w.@-]+$/.test(field) ? field : `"${field.replace(/["\\]/g, '$&$&')}"`);
   return `(${fields.map((field) => (field === null ? '' : quoted(field))).join(',')})`;
 }

@@ -10,7 +10,7 @@ import { displayTitleOf, functionOf, nameWithArityOf, type Pair, type PairSelect
 import type { CallEvent } from './recording';
 import { routineTablesOf } from './routine-writes';
 import { type FakeFunction, readMockResponses, stubsSource } from './stubs';
-import { hasTimes, nowBindingSource, relativeTimes } from './times';
+import { hasTimes, isFixedTime, movedTime, nowBindingSource, relativeTimes } from './times';
 
 /** The agent's report after the last test. */
 export interface RecordingReport {
@@ -36,6 +36,8 @@ export interface PlanInputs extends RecordingReport {
   stateOf(call: CallEvent, rows?: Snapshot): RecordedState;
   /** Whether the rows before the call have this string in a column that holds no times. */
   isText(call: CallEvent, text: string): boolean;
+  /** Returns the snapshot with `move` applied to the values of its time columns. */
+  moveTimes(rows: Snapshot, move: (time: string) => string): Snapshot;
   fileOf(name: string): string;
 }
 
@@ -52,9 +54,24 @@ export function planOf(selection: PairSelection, context: PlanInputs): Plan {
   /** Makes times relative to when `first` was recorded, since both calls start from its snapshot. */
   const relative = (source: string, first: CallEvent) => relativeTimes(source, first.time, (text) => isText(first, text));
 
-  const setupOf = (a: CallEvent, b: CallEvent, snapshot?: Snapshot): RecordedState => {
+  const setupOf = (a: CallEvent, b: CallEvent, snapshot?: Snapshot, laterMs = 0): RecordedState => {
     const { source: marked, ...recorded } = stateOf(a, snapshot);
-    const state = { ...recorded, withRows: (rows: Snapshot) => setupOf(a, b, rows) };
+    const moveTo = (now: number) => ({ recordedAt: a.time, now, laterMs });
+    const state: RecordedState = {
+      ...recorded,
+      movedTo: (now) => ({
+        rows: (rows) => context.moveTimes(rows, (text) => movedTime(text, moveTo(now))),
+        time: (kind, text) => (isFixedTime(kind, text, () => isText(a, text)) ? text : movedTime(text, moveTo(now))),
+      }),
+      // Move the rows back, so that they agree with the recorded arguments again.
+      withRows: (rows, movedTo) =>
+        setupOf(
+          a,
+          b,
+          context.moveTimes(rows, (text) => movedTime(text, moveTo(movedTo), -1)),
+          laterMs + Math.ceil(Date.now() / 1000) * 1000 - Math.floor(movedTo / 1000) * 1000,
+        ),
+    };
     if (!marked) return state;
     const source = (effects: readonly string[] = []) => {
       const [first = [], second = []] = [...new Set([a.answers, b.answers])].map((id) => readMockResponses(fileOf(`${id}.stubs`)));

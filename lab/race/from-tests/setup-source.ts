@@ -2,8 +2,8 @@
 import type { Columns, Snapshot } from '../../database/database';
 import type { PostgresSnapshot } from '../../database/postgres/sql';
 import type { FileContents } from '../../database/sqlite/sql';
-import { isTextInPostgres, postgresRows, postgresRowWith, postgresSetup } from './postgres-setup';
-import { isTextInSqlite, sqliteRows, sqliteRowWith, sqliteSetup } from './sqlite-setup';
+import { isTextInPostgres, postgresRows, postgresRowsMoved, postgresRowWith, postgresSetup } from './postgres-setup';
+import { isTextInSqlite, sqliteRows, sqliteRowsMoved, sqliteRowWith, sqliteSetup } from './sqlite-setup';
 
 type ColumnsByRepo = Readonly<Record<string, Columns>>;
 
@@ -31,6 +31,18 @@ export function isStoredAsText(text: string, snapshot: Snapshot, columns: Column
     const [contents, known] = [parse(json), columns[repo] ?? {}];
     return 'dialect' in contents ? isTextInSqlite(text, contents, known) : isTextInPostgres(text, contents, known);
   });
+}
+
+/** Returns the snapshot with `move` applied to the times that `setupSource` marks. */
+export function withMovedTimes(snapshot: Snapshot, columns: ColumnsByRepo, move: (time: string) => string): Snapshot {
+  const moved = Object.entries(snapshot).map(([repo, json]) => {
+    const [contents, known] = [parse(json), columns[repo] ?? {}];
+    const rowsOf = (table: string) =>
+      'dialect' in contents ? sqliteRowsMoved(table, contents, known, move) : postgresRowsMoved(table, contents, known, move);
+    const tables = contents.tables && Object.fromEntries(Object.keys(contents.tables).map((table) => [table, rowsOf(table)]));
+    return [repo, JSON.stringify({ ...contents, tables })];
+  });
+  return Object.fromEntries(moved);
 }
 
 /** The rows in their order, as pairs of a column and its value. A boolean is `t` or `f`. */

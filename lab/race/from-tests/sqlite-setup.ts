@@ -2,7 +2,7 @@
 import type { Columns } from '../../database/database';
 import { type FileContents, rebuildStatements } from '../../database/sqlite/sql';
 import { decodeTextLiteral, identifier, literal, literalsOf, literalToRowValue } from '../../database/sqlite/values';
-import { heredoc } from './times';
+import { heredoc, replaceTimes } from './times';
 
 const timePattern = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d:\d\d(?:\.\d{1,6})?Z?)?$/;
 
@@ -35,6 +35,16 @@ export function sqliteRows(table: string, contents: FileContents, columns: Colum
       return [name, type === 'boolean' && text !== null ? text.slice(0, 1) : text] as const;
     }),
   );
+}
+
+/** Returns the table's rows with `move` applied to each date and timestamp. */
+export function sqliteRowsMoved(table: string, contents: FileContents, columns: Columns, move: (time: string) => string) {
+  const types = columnsOf(table, contents, columns);
+  const moved = (value: string, index: number) => {
+    const text = decodeTextLiteral(value);
+    return text !== undefined && isTime(text, types[index]?.type ?? '') ? literal(replaceTimes(text, move)) : value;
+  };
+  return (contents.tables[table] ?? []).map((row) => literalsOf(row).map(moved).join(','));
 }
 
 /** Returns `row` with its values replaced by the non-null `values`. Each keeps the storage class of the old value. */

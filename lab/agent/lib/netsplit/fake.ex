@@ -123,6 +123,11 @@ defmodule Netsplit.Fake do
     end)
   end
 
+  @doc "The names of the fakes that a call has used on this node, in this schedule."
+  @spec used_by(atom) :: [String.t()]
+  def used_by(side),
+    do: Enum.sort(for {{^side, module}, _} <- Pause.all_in_run(:used_fake), do: inspect(module))
+
   defp handle_fake_call(key, arguments, run) do
     recorded = if Stubs.recorded?(), do: Pause.get(__MODULE__, %{})[key]
     fake = Pause.get_in_run({__MODULE__, key}, recorded)
@@ -142,6 +147,7 @@ defmodule Netsplit.Fake do
   defp dispatch_call(nil, _fake, _key, _arguments, run), do: run.()
 
   defp dispatch_call(side, %{options: options} = fake, key, arguments, run) do
+    Pause.put_in_run({:used_fake, {side, elem(key, 0)}}, true)
     crossing = Outside.describe_mock_call(Tuple.to_list(key) ++ [arguments], options[:counts])
 
     ask = fn ->

@@ -14,6 +14,8 @@ defmodule Netsplit.Race do
     Supervisors
   }
 
+  alias Netsplit.Replay.Times
+
   @spec init(map) :: nil
   def init(_) do
     Probe.start()
@@ -59,15 +61,18 @@ defmodule Netsplit.Race do
   end
 
   @doc "Restores the code and the application environment that a recorded test had."
-  @spec restore(%{code: Path.t() | nil, environment: Path.t() | nil}) :: nil
-  def restore(%{code: code, environment: environment}) do
+  @spec restore(%{code: Path.t() | nil, environment: Path.t() | nil, times: [Times.move()]}) ::
+          nil
+  def restore(%{code: code, environment: environment, times: times}) do
     if code do
       Code.append_path(code)
       Netsplit.Fake.restore(Path.join(code, "fakes"))
     end
 
-    if environment,
-      do: Netsplit.Replay.put_environment(:erlang.binary_to_term(File.read!(environment)))
+    if environment do
+      changes = :erlang.binary_to_term(File.read!(environment))
+      Netsplit.Replay.put_environment(Times.move(changes, times))
+    end
 
     nil
   end

@@ -4,6 +4,7 @@ defmodule Netsplit.Race.Program do
   @compile {:no_warn_undefined, Netsplit.Replay}
 
   alias Netsplit.Race.{Pause, Probe, Rewrite, Schedulers, Stubs, Supervisors, Term, Uses}
+  alias Netsplit.Replay.Times
   alias Netsplit.Source
 
   @module Netsplit.Race.Scenario
@@ -122,22 +123,23 @@ defmodule Netsplit.Race.Program do
 
   @doc "Runs the setup. Its process lives on, so that the tables and processes that it owns do too."
   @spec setup(map) :: map | nil
-  def setup(%{compiled: compiled?, recorded: recorded, timeout: timeout}) do
+  def setup(%{compiled: compiled?, recorded: recorded, times: times, timeout: timeout}) do
     setup = fn ->
-      Stubs.share(recorded)
+      Stubs.share(recorded, times)
       written = if compiled?, do: apply(@module, :__scenario__, []), else: %{}
 
       Pause.put_in_run(
         :parts,
-        Enum.into(recorded, written, fn {side, call} -> {side, replay(call)} end)
+        Enum.into(recorded, written, fn {side, call} -> {side, replay(call, times)} end)
       )
     end
 
     with %{value: _} <- await(node(), :setup, setup, timeout), do: nil
   end
 
-  defp replay(%{module: module, function: function, arguments: file}) do
-    arguments = Netsplit.Regexes.localize(:erlang.binary_to_term(File.read!(file)))
+  defp replay(%{module: module, function: function, arguments: file}, times) do
+    recorded = :erlang.binary_to_term(File.read!(file))
+    arguments = Netsplit.Regexes.localize(Times.move(recorded, times))
 
     module =
       if module =~ ~r/^:/,
@@ -223,7 +225,7 @@ defmodule Netsplit.Race.Program do
       Process.group_leader(self(), Process.whereis(@leader))
       receive do: (:netsplit_go -> Pause.enter(side))
       :rand.seed(:exsss, :erlang.phash2(side))
-      answer = answer(fun)
+      answer = with_fakes(answer(fun), side)
       :seq_trace.set_token([])
       send(caller, {:returned, side, answer})
       if side == :setup, do: Process.sleep(:infinity)
@@ -242,6 +244,11 @@ defmodule Netsplit.Race.Program do
   catch
     kind, reason -> raised(kind, reason, __STACKTRACE__)
   end
+
+  defp with_fakes(%{raised: _} = answer, side),
+    do: Map.put(answer, :fakes, Netsplit.Fake.used_by(side))
+
+  defp with_fakes(answer, _side), do: answer
 
   @spec raised(:error | :exit | :throw, term, Exception.stacktrace()) :: map
   def raised(kind, reason, stack) do

@@ -6,21 +6,31 @@ defmodule Netsplit.Race.Stubs do
 
   alias Netsplit.Outside
   alias Netsplit.Race.{Hooks, Pause}
+  alias Netsplit.Replay.Times
 
   @doc """
   Shares the setup's pid and each side's recorded results with all nodes. Must run in the setup's
   process.
   """
-  @spec share(map) :: :ok
-  def share(recorded) do
+  @spec share(map, [Times.move()]) :: :ok
+  def share(recorded, times) do
     answers =
-      Map.new(recorded, fn {side, call} -> {side, read_recorded_results(call[:answers])} end)
+      Map.new(recorded, fn {side, call} ->
+        {side, Enum.map(read_recorded_results(call[:answers]), &move_times(&1, times))}
+      end)
 
     shared = %{setup: self(), answers: answers}
     call_all_nodes(Pause, :put_in_run, [__MODULE__, shared])
   end
 
-  defp read_recorded_results(file) do
+  defp move_times(result, []), do: result
+
+  defp move_times(result, times),
+    do: result |> :erlang.binary_to_term() |> Times.move(times) |> :erlang.term_to_binary()
+
+  @doc "Returns the results in a file of the recording, each in the external term format."
+  @spec read_recorded_results(Path.t() | nil) :: [binary]
+  def read_recorded_results(file) do
     case file && File.read(file) do
       {:ok, bytes} -> for <<size::32, term::binary-size(size) <- bytes>>, do: term
       _ -> []

@@ -5,6 +5,11 @@ defmodule Netsplit.Race.Term do
   @longest_string 2_000
 
   @spec encode(term) :: term
+  def encode(%struct{calendar: Calendar.ISO, year: year} = time)
+      when struct in @times and year in 0..9999 do
+    %{opaque: "time", iso: struct.to_iso8601(time)}
+  end
+
   def encode(%struct{}) when struct in @times, do: %{opaque: "time"}
   def encode(%MapSet{} = set), do: %{set: Enum.map(set, &encode/1)}
   def encode(%Date{} = date), do: %{text: inspect(date)}

@@ -4,10 +4,9 @@ defmodule Netsplit.Record.Arguments do
   alias Netsplit.Actions.{Records, Source}
   alias Netsplit.Record.{Actions, Preloads}
   alias Netsplit.Replay
-  alias Netsplit.Replay.{Built, Row}
+  alias Netsplit.Replay.{Built, Row, Times}
 
   @uuid_regex ~r/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/
-  @iso_date_time_regex ~r/\A\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d{1,6})?)?Z?)?\z/
   @inspect_options [limit: :infinity, printable_limit: :infinity]
   @max_source_bytes 20_000
 
@@ -149,14 +148,8 @@ defmodule Netsplit.Record.Arguments do
   defp to_source(%Built{} = built), do: Source.print_pipeline(built, &to_source/1)
 
   defp to_source(%struct{calendar: Calendar.ISO, year: year} = value)
-       when struct in [Date, NaiveDateTime, DateTime] and year in 0..9999 do
-    case value do
-      %Date{} -> "\0date #{value}\0"
-      %NaiveDateTime{} -> "\0naive #{value}\0"
-      %{time_zone: "Etc/UTC"} -> "\0utc #{value}\0"
-      %{time_zone: zone} -> "\0zone:#{zone} #{DateTime.shift_zone!(value, "Etc/UTC")}\0"
-    end
-  end
+       when struct in [Date, NaiveDateTime, DateTime] and year in 0..9999,
+       do: marker_source(Times.marker(value))
 
   defp to_source(%Date.Range{first: first, last: last, step: step}),
     do: "Date.range(#{items_source([first, last, step])})"
@@ -181,16 +174,14 @@ defmodule Netsplit.Record.Arguments do
     if Function.info(fun, :type) == {:type, :external}, do: inspect(fun), else: throw(:no_source)
   end
 
-  # Dates and times also occur as strings, in form and request parameters.
-  defp to_source(<<date::binary-10, _::binary>> = text) when byte_size(text) < 28 do
-    valid? = text =~ @iso_date_time_regex and match?({:ok, _}, Date.from_iso8601(date))
-    if valid?, do: "\0text #{text}\0", else: inspect(text, @inspect_options)
+  defp to_source(term) when is_atom(term) or is_number(term) or is_bitstring(term) do
+    marker = Times.marker(term)
+    if marker, do: marker_source(marker), else: inspect(term, @inspect_options)
   end
 
-  defp to_source(term) when is_atom(term) or is_number(term) or is_bitstring(term),
-    do: inspect(term, @inspect_options)
-
   defp to_source(_), do: throw(:no_source)
+
+  defp marker_source(%{kind: kind, text: text}), do: "\0#{kind} #{text}\0"
 
   defp load_source(%Row{preloads: [_ | _]} = row) do
     stored = load_source(%{row | preloads: []})

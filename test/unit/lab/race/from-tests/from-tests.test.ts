@@ -5,8 +5,8 @@ import { coverageOf, remainingUnexercised } from '../../../../../lab/race/covera
 import { selectPairs } from '../../../../../lab/race/from-tests/pairs';
 import type { CallEvent, RecordedEvent } from '../../../../../lab/race/from-tests/recording';
 import { type PlanInputs, planOf } from '../../../../../lab/race/from-tests/scenarios';
-import { isStoredAsText, setupSource } from '../../../../../lab/race/from-tests/setup-source';
-import { relativeTimes } from '../../../../../lab/race/from-tests/times';
+import { isStoredAsText, setupSource, withMovedTimes } from '../../../../../lab/race/from-tests/setup-source';
+import { movedTime, relativeTimes } from '../../../../../lab/race/from-tests/times';
 import type { PublicFunction } from '../../../../../lab/race/own-code';
 import type { ScenarioResult, Status } from '../../../../../lab/race/result';
 import type { Plan } from '../../../../../lab/race/scenario';
@@ -142,6 +142,7 @@ const context: PlanInputs = {
   unrecorded: [],
   stateOf: () => ({ kind: 'recorded' }),
   isText: () => false,
+  moveTimes: (rows) => rows,
   fileOf: String,
 };
 
@@ -317,6 +318,8 @@ test('a time in an argument keeps its type and precision', () => {
     'naive 2026-03-09 12:10:21.120000': 'DateTime.to_naive(%{DateTime.add(now, -1 * 86_400) | microsecond: {120000, 6}})',
     'utc 2026-03-11 00:00:00.000Z': 'DateTime.new!(Date.add(DateTime.to_date(now), 1), ~T[00:00:00.000])',
     'zone:Europe/Berlin 2026-03-10 12:10:20Z': 'DateTime.shift_zone!(DateTime.add(now, -1), "Europe/Berlin")',
+    'utc 2026-03-11 09:15:00Z': 'DateTime.new!(Date.add(DateTime.to_date(now), 1), ~T[09:15:00])',
+    'utc 2026-03-10 14:10:00Z': 'DateTime.add(now, 7179)',
     'date 2026-03-09': 'Date.add(DateTime.to_date(now), -1)',
     'date 9999-12-31': '~D[9999-12-31]',
     'naive 1970-01-01 00:00:00': 'DateTime.to_naive(~U[1970-01-01 00:00:00Z])',
@@ -328,4 +331,44 @@ test('a time in an argument keeps its type and precision', () => {
       relativeTimes(`\0${time}\0`, recordedAt, (text) => text === '2023-10-16'),
       source,
     );
+});
+
+const move = { recordedAt, now: recordedAt + 86_400_000 + 100_000 };
+
+test('a replay moves a reading of the clock by seconds and a chosen time by days, each in its own format', () => {
+  const expected = {
+    '2026-03-10 12:10:20.399000Z': '2026-03-11 12:11:59.399000Z',
+    '2026-03-10 14:10:19+02': '2026-03-11 14:11:58+02',
+    '2026-03-09T12:10:25': '2026-03-10T12:12:04',
+    '2026-03-10 14:10:00': '2026-03-11 14:11:39',
+    '2026-03-10 12:30:00': '2026-03-11 12:30:00',
+    '2026-03-12T09:15': '2026-03-13T09:15',
+    '2026-03-31 23:59:59.999999': '2026-04-01 23:59:59.999999',
+    '2026-03-09': '2026-03-10',
+    '2026-03-10 99:99': '2026-03-10 99:99',
+  };
+  for (const [recorded, moved] of Object.entries(expected)) {
+    assert.equal(movedTime(recorded, move), moved);
+    assert.equal(movedTime(moved, move, -1), recorded);
+  }
+});
+
+test('a replay moves the time columns that a race file makes relative, and no text or sentinel', () => {
+  const rows = (...texts: string[]) => snapshot({ 'public.stays': texts });
+  const moved = withMovedTimes(
+    rows('("2026-03-10 ""a""","[2026-03-10,2026-03-12)","2026-03-10 12:10:19+00","9999-12-31 00:00:00+00")', '("",,,infinity)'),
+    columns,
+    (text) => movedTime(text, move),
+  );
+  assert.deepEqual(
+    moved,
+    rows('("2026-03-10 ""a""","[2026-03-11,2026-03-13)","2026-03-11 12:11:58+00","9999-12-31 00:00:00+00")', '("",,,infinity)'),
+  );
+
+  const file = (row: string) => ({ Repo: JSON.stringify({ dialect: 'sqlite', tables: { t: [row] }, columns: { t: ['note', 'at'] } }) });
+  const types = { Repo: { t: [...typed('string', 'note'), ...typed('utc_datetime', 'at')] } };
+  assert.deepEqual(
+    withMovedTimes(file("'2026-03-10','2026-03-10T12:10:19Z'"), types, (text) => movedTime(text, move)),
+    file("'2026-03-10','2026-03-11T12:11:58Z'"),
+  );
 });
