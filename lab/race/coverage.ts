@@ -1,4 +1,6 @@
 /** How much of the application's own code a run has raced, and whether that is enough to call it a pass. */
+
+import { nothingJudgedMessage } from '../../core/text/race-reasons';
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import type { Coverage, ScenarioResult, WriteCoverage } from './result';
 import type { ApplicationCode, Plan, WriteGroup } from './scenario';
@@ -122,7 +124,7 @@ function whyUnchecked(
   if (results.length === 0 && plan.change && plan.change.selectsAll === undefined) return undefined;
   if (results.length === 0)
     return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCallsAdvice}`;
-  if (judged.length === 0) return `no scenario could be judged: ${results[0]?.reason}`;
+  if (judged.length === 0) return nothingJudgedMessage(results);
   return functions.length > 0 ? undefined : noOwnCodeReason;
 }
 

@@ -2,6 +2,8 @@
  * Kills a call after its durable steps (commits, autocommitted writes and external effects), retries it, and keeps the worst failure that a
  * replay confirms.
  */
+
+import { exceptionRemark } from '../../core/text/race-reasons';
 import { countWithNoun, joinWithAnd } from '../../core/text/words';
 import { effectKindOf, effectNoun } from '../history/effects';
 import type { NodeCount, Run, Side } from '../history/race';
@@ -162,7 +164,9 @@ export class CrashChecker {
     const [name, answer] = [stage.names.a, once.answers.a];
     const advice = optional ? 'It does not replay outside its test; race it with --call.' : 'Fix it or the setup.';
     if (answer && 'raised' in answer)
-      throw new ScenarioError(`${name} raises. ${advice}\n\n    ${createSecretMasker([once])(answer.message)}`);
+      throw new ScenarioError(
+        `${name} raises${optional ? exceptionRemark(answer) : ''}. ${advice}\n\n    ${createSecretMasker([once])(answer.message)}`,
+      );
     if (durableSteps(once.steps).length === 0)
       throw new ScenarioError(
         `${name} changes no row and has no effect, so there is nothing to crash. ${optional ? advice : 'Use a setup in which it does its work.'}`,

@@ -1,4 +1,6 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and keeps the failures to report. */
+
+import { exceptionRemark } from '../../core/text/race-reasons';
 import type { NodeCount, Run, Step, Term } from '../history/race';
 import { classOf, isError } from '../history/result';
 import { earlyReadOf } from '../oracles/race/early-read';
@@ -119,7 +121,9 @@ export class Examination {
     // racing.
     const mayWrite = ({ effect }: Step) => effect === 'write' || (effect === 'message' && this.scenario.observe !== undefined);
     if (serial.every((run) => firstCallReturnsError(run) && !run.steps.some(mayWrite)))
-      throw new NoSharedStateError('both calls return an error even when they run first. Use a setup in which they succeed.');
+      throw new NoSharedStateError(
+        `both calls return an error even when they run first. ${this.scenario.a.kind === 'recorded' ? 'They may need something that is not recorded; race them with --call.' : 'Use a setup in which they succeed.'}`,
+      );
   }
 
   async #checkSubscribers(serial: readonly Run[]): Promise<void> {
@@ -320,7 +324,7 @@ function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded
     if (!first || answers.some((answer) => 'value' in answer)) continue;
     throw new ScenarioError(
       'raised' in first
-        ? `${name} raises in every serial order. ${advice}\n\n    ${createSecretMasker(serial)(first.message)}`
+        ? `${name} raises in every serial order${isRecorded ? exceptionRemark(first) : ''}. ${advice}\n\n    ${createSecretMasker(serial)(first.message)}`
         : `${name} does not return.`,
     );
   }

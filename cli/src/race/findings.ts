@@ -1,5 +1,6 @@
 /** Turns a run of `netsplit race` into findings, and into the problems that made it inconclusive. */
 import { callName } from '../../../core/text/race-calls';
+import { nothingJudgedMessage } from '../../../core/text/race-reasons';
 import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Problem } from '../lab/command';
@@ -61,5 +62,5 @@ export function problemsOf({ results, stopped, checked }: RaceReport, isShard: b
   const problems = [...inconclusive, ...(missed ? [{ message: `not all scenarios ran: ${missed.reason}` }] : [])];
   const isJudged = results.some(({ status }) => status === 'passed' || status === 'failed');
   if (problems.length > 0 || isJudged || (isShard && !stopped) || (checked.change && results.length === 0)) return problems;
-  return [{ message: `no scenario could be judged${results[0] ? `: ${results[0].reason}` : '.'}` }];
+  return [{ message: nothingJudgedMessage(results) }];
 }

@@ -1,5 +1,6 @@
 /** The short summary of `netsplit race`. The long one is in `text.ts`. */
 import { groupBy } from '../../../core/elixir/facts';
+import { sharedReasons, withoutCallName } from '../../../core/text/race-reasons';
 import { capitalize, countWithNoun, truncateLine } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { LeftOutReason } from '../../../lab/race/scenario';
@@ -128,6 +129,8 @@ const nonGapReasons: readonly LeftOutReason[] = ['other-shard', 'unchanged', 'st
 /** Matches notes that are only statistics of the run, which the short summary omits. */
 const statisticsNotePattern = /^(?:Recorded .* tests?\.$|Of \d+ pairs? |Not crashed: )/;
 
+const firstSentenceOf = (reason: string): string => reason.split(/\.(?:\s|$)/)[0] ?? '';
+
 function describeUnracedFunctions({ unexercised = [], checked }: RaceReport, shown: PathFormatter): readonly string[] {
   const leftOut = (checked.writes?.leftOut ?? [])
     .filter(
@@ -138,7 +141,7 @@ function describeUnracedFunctions({ unexercised = [], checked }: RaceReport, sho
         group.name ??
         (group.place ? `${shown(group.place.path)}:${group.place.line}` : `writes to ${group.tables.join(' and ') || 'the database'}`),
       why:
-        group.detail?.split(/\.(?: |$)/)[0] ||
+        firstSentenceOf(withoutCallName(group.detail ?? '')) ||
         describeLeftOutReason(group)
           .replace(/^they /, 'the writes ')
           .replace(/^their scenario/, 'the race')
@@ -146,7 +149,7 @@ function describeUnracedFunctions({ unexercised = [], checked }: RaceReport, sho
     }));
   const all = [...unexercised.map(({ name }) => ({ name, why: 'no write in any test that ran' })), ...leftOut];
   return [...groupBy(all, ({ why }) => why)].map(
-    ([why, own]) => `${abbreviateList([...new Set(own.map(({ name }) => truncateLine(name, 80)))], 3)} (${truncateLine(why, 100)})`,
+    ([why, own]) => `${abbreviateList([...new Set(own.map(({ name }) => truncateLine(name, 80)))], 3)} (${truncateLine(why, 160)})`,
   );
 }
 
@@ -179,7 +182,7 @@ export function coverageGapsOf(race: RaceReport, shown: PathFormatter): readonly
 /** `problems` are those that keep the run from passing. */
 export function whyInconclusive({ results }: RaceSummary, problems: readonly Problem[]): string | undefined {
   if (problems.length === 0 || results.some(({ status }) => status === 'failed')) return undefined;
-  const reasons = results.flatMap(({ status, reason }) => (status === 'inconclusive' && reason) || []);
+  const reasons = sharedReasons(results.filter(({ status }) => status === 'inconclusive')).map(({ reason }) => reason);
   return abbreviateReasons(reasons.length > 0 ? reasons : problems.map(({ message }) => message));
 }
 
@@ -191,7 +194,16 @@ export function verdictOf(summary: RaceSummary): string {
     describeStatusCounts(countByStatus(['inconclusive', 'not-run', 'skipped'], results)),
     change && describeChangedSinceScope(change, results.length > 0),
   ];
-  return `${[outcomeOf(summary) + describeHiddenFindings(report), ...rest].filter(Boolean).join('; ')}.${describeFunctionCoverage(race)}`;
+  return `${[outcomeOf(summary) + describeHiddenFindings(report), ...rest].filter(Boolean).join('; ')}.${describeSkipping(race)}${describeFunctionCoverage(race)}`;
+}
+
+/** Returns a sentence with the commonest reason for skipping, if some scenarios were judged but most of those that ran were skipped. */
+function describeSkipping({ results }: RaceReport): string {
+  const ran = results.filter(({ status }) => status !== 'not-run');
+  const skipped = ran.filter(({ status }) => status === 'skipped');
+  const [commonest] = sharedReasons(skipped);
+  if (!commonest || skipped.length === ran.length || skipped.length <= ran.length / 2) return '';
+  return ` In ${commonest.count} of the skipped, ${truncateLine(firstSentenceOf(commonest.reason), 200)}.`;
 }
 
 function outcomeOf({ race, results }: RaceSummary): string {

@@ -1,5 +1,6 @@
 /** The text report of `netsplit race --verbose`: each failure with its two columns of steps, then the coverage notes. */
 
+import { firstLineOf, sharedReasons } from '../../../core/text/race-reasons';
 import { countWithNoun } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
 import type { PathFormatter } from '../files/shown-paths';
@@ -56,8 +57,8 @@ export function coverageLines(
 ): readonly string[] {
   const passed = results.filter(({ status }) => status === 'passed');
   const undone = (status: Status, title: string) =>
-    tally(results.flatMap((result) => (result.status === status ? [result.reason?.split('\n')[0] ?? ''] : []))).map(
-      ([reason, amount]) => `${title} (${amount}): ${reason}`,
+    sharedReasons(results.filter((result) => result.status === status)).map(
+      ({ reason, count }) => `${title} (${count}): ${firstLineOf(reason)}`,
     );
   return [
     ...(checked.change ? changedSinceLines(checked.change, shown) : []),

@@ -71,7 +71,7 @@ test('a known failure, an unchecked run and an empty run are not summarised as p
   assert.match(textOf([]), /^No race ran\.\n/);
 });
 
-test('the headline of an inconclusive run has the first reason without its advice, also beside a pass', () => {
+test('the headline of an inconclusive run has the commonest reason without its advice, also beside a pass', () => {
   const whyOf = (...reasons: readonly string[]) => {
     const results = [result('pay'), ...reasons.map((reason) => result('ship', { status: 'inconclusive', reason }))];
     const race = { root: '/shop', results, notes: [], checked };
@@ -80,6 +80,24 @@ test('the headline of an inconclusive run has the first reason without its advic
   assert.equal(whyOf(), undefined);
   assert.equal(whyOf('Shop.ship/1 raises. Fix the setup.', 'Shop.ship/1 raises.\n\n** (exit)'), 'Shop.ship/1 raises');
   assert.equal(whyOf('it takes more than 1.5 s.', 'it raises.'), 'it takes more than 1.5 s (and 1 other reason)');
+  assert.equal(whyOf('it hangs.', 'Shop.ship/1 raises.', 'Shop.pay/2 raises.'), 'a call raises (and 1 other reason)');
+});
+
+test('if most scenarios are skipped, the headline has the commonest reason, and the functions that share it share a line', () => {
+  const raises = (name: string, exception = 'ArgumentError') =>
+    `Shop.${name}/1 raises in every serial order (${exception}, after using the fake Shop.Sms). Race it with --call.\n\n    ** (${exception})`;
+  const reasons = [raises('x', 'KeyError'), ...['a', 'b', 'c'].map((name) => raises(name))];
+  const skipped = reasons.map((reason, index) => result(`${index}`, { status: 'skipped', reason }));
+  const common = 'a call raises in every serial order (ArgumentError, after using the fake Shop.Sms)';
+  assert.deepEqual(problemsOf({ root: '/shop', results: skipped, notes: [], checked }, false), [
+    { message: `no scenario could be judged: in 3 of 4, ${common}. Race it with --call.\n\n    ** (ArgumentError)` },
+  ]);
+
+  const leftOut = reasons.map((detail) => ({ statements: 1, tables: [], reason: 'skipped', name: detail.slice(0, 8), detail }) as const);
+  const text = textOf([result('pay'), ...skipped], { checked: { ...checked, writes: { total: 5, raced: 1, leftOut, fixtures: [] } } });
+  assert.ok(text.includes(`1 of 5 races passed; 4 skipped. In 3 of the skipped, ${common}.`), text);
+  assert.ok(text.includes(`Shop.a/1, Shop.b/1, Shop.c/1 (${common})`), text);
+  assert.doesNotMatch(textOf([result('pay'), ...skipped.slice(0, 1)]), /of the skipped/);
 });
 
 test('the advised next command keeps --project, --offline and the `mix` prefix, and repeats no --call expression', () => {
