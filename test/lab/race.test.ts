@@ -197,7 +197,7 @@ test('an invalid scenario is inconclusive with a reason, and other scenarios sti
   assert.equal(status, 2, stderr);
   const { scenarios, inconclusive, conclusion } = JSON.parse(stdout);
   assert.equal(inconclusive, true);
-  assert.match(conclusion, /^Inconclusive: .*does not compile/);
+  assert.match(conclusion, /^Inconclusive: both calls return an error .*other reasons/);
   for (const [index, [name, [, expected]]] of Object.entries(cases).entries())
     await t.test(name, () => {
       assert.equal(scenarios[index].status, 'inconclusive');
