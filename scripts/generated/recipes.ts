@@ -26,7 +26,7 @@ The wizard reads your files as [doctor](doctor.md) does, with its own change app
 
 | Part | Contents | Status in the JSON |
 | --- | --- | --- |
-| What this change needs | A new variable, volume or health check that no deployment file supplies. What the release needs to boot comes first. With SQLite, or files that run one node, a line says what to check before a second node runs. | \`not-met\` |
+| What this change needs | A new variable, volume or health check that no deployment file supplies. What the release needs to boot comes first. Unless the files show several nodes, a line says what to check before a second node runs. | \`not-met\` |
 | What your files contradict | The place, the consequence, and an example if your platform and workload are known. A lone Compose service is one node. | \`not-met\` |
 | What to check | One line for each other requirement. The editor folds its reason, command and example; the plan and the JSON have them. | \`unknown\` |
 | Met by the generated files | Only the wizard's own unedited manifests, where no other deployment file could override them. | \`met\` |

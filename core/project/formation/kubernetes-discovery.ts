@@ -128,7 +128,8 @@ function* checkDnsService(subject: CheckContext, pod: Pod, dialer: DiscoveryDial
         others: relatedLocation(resourceNamePlace(headless), 'The Service is named here.'),
       };
     } else {
-      const message = `Discovery looks up the Service \`${name}\`, which is not in the manifests under that name. It must be headless (\`clusterIP: None\`) and select these pods.`;
+      const where = isElsewhere ? 'a template or another manifest may define' : 'is not in the manifests under that name';
+      const message = `Discovery looks up the Service \`${name}\`, which ${where}. It must be headless (\`clusterIP: None\`) and select these pods.`;
       yield {
         id: 'service-not-found',
         message,

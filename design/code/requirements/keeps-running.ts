@@ -5,8 +5,6 @@ import { evaluating } from './commands';
 import { inManifest } from './examples';
 import type { Fault, Requirement, Subject } from './types';
 
-const splitting = 'If you run one node today, other state that is local to it then splits.';
-
 const countOf = ({ peers }: Subject): number => peers.reduce((sum, peer) => sum + (peer.container?.replicas ?? Number.NaN), 0);
 
 /** What must come before any advice that starts a second node, if the project may rely on having one. */
@@ -14,9 +12,11 @@ export function beforeSecondNode(subject: Subject): string | undefined {
   const { needs, platform } = subject;
   const before = 'Before a second node runs, even for a moment during a deploy,';
   if (needs.usesSqlite) return `${before} replace or replicate SQLite: nodes cannot share its file, and a file for each splits the data.`;
-  const isAlone = platform !== 'fly' && countOf(subject) === 1;
-  const claim = platform === 'kubernetes' ? 'a `ReadWriteOnce` claim' : 'host ports';
-  return isAlone ? `${before} check what relies on a single one: local files, ${claim}, state in memory and scheduled jobs.` : undefined;
+  const count = countOf(subject);
+  if (count > 1) return undefined;
+  const claim = platform === 'kubernetes' ? 'a `ReadWriteOnce` claim, ' : '';
+  const check = `check what relies on a single one: local files, ${claim}state in memory, work at boot, consumers and scheduled jobs.`;
+  return `${before} ${check}${count === 1 && platform !== 'fly' ? '' : ' Skip this if several run today.'}`;
 }
 
 export const neverAllStopped = keepsRunning('The platform never stops all nodes.', () => 2, 'one stop can lose all the data');
@@ -39,7 +39,6 @@ function keepsRunning(text: string, leastOf: (subject: Subject) => number, conse
       return {
         action: `Keep at least ${countWithNoun(least, 'node')} running, also when idle.`,
         reason: `With fewer, ${consequence}.`,
-        advice: splitting,
         check: evaluating(subject, 'length(Node.list()) + 1', `It must print at least ${least}, also when idle.`),
       };
     },
@@ -64,7 +63,7 @@ function tooFew(subject: Subject, least: number, consequence: string): Fault | u
     return {
       place,
       reason: `The autoscaler may run fewer than ${least} pods, so ${consequence}.`,
-      advice: `${isKeda ? 'Remove any `idleReplicaCount`. ' : ''}Remove any \`replicas\` from the workload, or a deploy can reset the count to it. ${splitting}`,
+      advice: `${isKeda ? 'Remove any `idleReplicaCount`. ' : ''}Remove any \`replicas\` from the workload, or a deploy can reset the count to it.`,
       examples: [{ path: place.path, text: block('spec', `${min}: ${least}`, maxReplicas < least && `${max}: ${least}`) }],
     };
   if (isOpen) return undefined;

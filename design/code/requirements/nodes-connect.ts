@@ -197,7 +197,7 @@ function examplesFor({ id }: FormationRemark, discovery: Discovery, subject: Sub
   const service = id === 'service-not-found' ? (discovery.service ?? headlessServiceOf(subject)) : `${name}-headless`;
   const comment =
     id === 'service-not-found'
-      ? ''
+      ? '# Only if no Service of this name exists yet.\n'
       : `# Let discovery name this second Service.\n${pod.serviceName && discovery.dials === 'pod' ? `# Change \`serviceName\` to it too.\n# ${recreating('that field')}\n` : ''}`;
   return [{ path, text: `---\n${comment}${headlessService(service, pod.namespace, pod.labels ?? { LABEL: 'OF_THE_PODS' })}` }];
 }
