@@ -3,7 +3,6 @@ import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } 
 import { secondNodeAdvice } from '../core/project/formation/rows';
 import { backtickedName } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
-import { splitProse } from '../core/text/words';
 import { whatIsMissing } from './cannot-tell';
 import { causeOf, hypotheses } from './causes';
 import { projectCoverage } from './checked';
@@ -189,12 +188,11 @@ function longNamesSetting({ distribution }: Deployment): Fact<unknown> | false {
  */
 export function withProjectAdvice(cause: Cause, formation: Formation | undefined): Cause {
   const [fix] = cause.evidence.flatMap(({ text: message, place, rule }) => {
-    const [, advice] = splitProse(message, '. ');
-    if (!place || !rule || !advice) return [];
+    if (!place || !rule) return [];
     const file = formation?.contradictions.find((one) => one.place.path === place.path && mask(one.message) === message)?.fileToEdit;
     const lead = file ? `In ${backtickedName(file)}` : `For the finding in ${backtickedName(place.path)}`;
-    // Advice such as "Remove it." needs its context, so use the whole message then.
-    return `${lead}: ${advice.includes('`') && !/\b(?:it|them)\b/.test(advice) ? advice : message}`;
+    // Advice such as "Remove it." needs its context, so use the whole message.
+    return `${lead}: ${message}`;
   });
   if (fix !== undefined) return isAboutFormation(cause.id) ? { ...cause, fix } : cause;
   const [setting, done, rest] = adviceIfAlreadySet[cause.id] ?? [];

@@ -62,7 +62,7 @@ test('with two nodes, the answer gives that number, and says that it is for thre
   const note = /has 2 nodes \(from the replicas in `?k8s\/app\.yaml`?\)\. This design is for 3,/;
   for (const format of ['text', 'json'])
     assert.match((await decide(cwd, `--kind inventory --format ${format}`)).stdout.replace(/\s+/g, ' '), note);
-  assert.match(await decideTool(cwd, { kind: 'inventory' }, { full: true }), note);
+  assert.match(await decideTool(cwd, { kind: 'inventory' }), note);
   assert.doesNotMatch(await decideTool(cwd, { kind: 'inventory', nodes: 2 }, { full: true }), /This design is for/);
 });
 

@@ -176,6 +176,7 @@ function briefDecision(report: Report, includesCode: boolean): string {
     headlineOf(decision, selected),
     `${name}, ${score} of 10: ${why}`,
     ...newServiceLines(report),
+    ...(report.fewerNodes ? [report.fewerNodes] : []),
     `Others: ${others.map((other) => `\`${other.option}\` ${other.score}`).join(', ')}.`,
     `CAP: ${capLabel(guarantee)}. ${guarantee.scope} ${guarantee.latency}`,
     ...(decision.capChoice ? [capChoiceText(decision.capChoice)] : []),
