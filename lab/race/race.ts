@@ -110,9 +110,17 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     }
     const ran = new Map(scenarios.map(({ id, functions }) => [id, new Set(functions)]));
     const functionsOf = (id: string) => [...(ran.get(id) ?? [])];
+    const statistics = plan.statistics ?? [];
     if (scenarios.length === 0) {
       const checked = coverageOf(plan, plan.code?.writers ?? [], { results: [], functionsOf });
-      return { root, ...remainingUnexercised(plan, checked), results: [], notes: [...(plan.notes ?? []), ...lab.notices], checked };
+      return {
+        root,
+        ...remainingUnexercised(plan, checked),
+        results: [],
+        notes: [...(plan.notes ?? []), ...lab.notices],
+        statistics,
+        checked,
+      };
     }
 
     const dependencies = dependenciesToPause(lab, new Set(scenarios.flatMap(({ pauseIn = [] }) => pauseIn)));
@@ -166,6 +174,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       root,
       ...remainingUnexercised(plan, checked),
       notes,
+      statistics: [...statistics, ...(screening?.statistics ?? [])],
       ...examined,
       results,
       checked,

@@ -85,6 +85,8 @@ export interface RaceReport extends Pick<Plan, 'unexercised'> {
   readonly root: string;
   readonly results: readonly ScenarioResult[];
   readonly notes: readonly string[];
+  /** The `notes` that are only statistics of the run. The short summary omits them. */
+  readonly statistics?: readonly string[];
   readonly checked: Coverage;
   /** Whether there is an Ecto Repo. Absent if no scenario ran. */
   readonly hasDatabase?: boolean;

@@ -228,4 +228,6 @@ export interface Plan {
   readonly change?: ChangedSinceSummary;
   /** More sentences for the summary, on what was and was not covered. */
   readonly notes?: readonly string[];
+  /** The `notes` that are only statistics. */
+  readonly statistics?: readonly string[];
 }

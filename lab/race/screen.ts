@@ -63,13 +63,17 @@ export class Screening {
   get notes(): readonly string[] {
     if (this.options.signal?.aborted) return [];
     const untried = this.#untried;
-    const tried = this.#derived.length - untried;
     return [
-      ...(tried > 0
-        ? [`Of ${countWithNoun(tried, 'pair')} that no test makes, kept ${this.#kept.size} in which one call changes what the other does.`]
-        : []),
+      ...this.statistics,
       ...(untried > 0 ? [`Not tried within the time budget: ${countWithNoun(untried, 'pair')} that no test makes.`] : []),
     ];
+  }
+
+  /** The `notes` that are only statistics. */
+  get statistics(): readonly string[] {
+    const tried = this.#derived.length - this.#untried;
+    const note = `Of ${countWithNoun(tried, 'pair')} that no test makes, kept ${this.#kept.size} in which one call changes what the other does.`;
+    return tried > 0 ? [note] : [];
   }
 
   get #untried(): number {

@@ -126,9 +126,6 @@ function remarkOn(
 /** Reasons that do not count as coverage gaps, because the user asked for them or cannot act on them. */
 const nonGapReasons: readonly LeftOutReason[] = ['other-shard', 'unchanged', 'startup'];
 
-/** Matches notes that are only statistics of the run, which the short summary omits. */
-const statisticsNotePattern = /^(?:Recorded .* tests?\.$|Of \d+ pairs? |Not crashed: )/;
-
 const firstSentenceOf = (reason: string): string => reason.split(/\.(?:\s|$)/)[0] ?? '';
 
 function describeUnracedFunctions({ unexercised = [], checked }: RaceReport, shown: PathFormatter): readonly string[] {
@@ -175,7 +172,7 @@ export function coverageGapsOf(race: RaceReport, shown: PathFormatter): readonly
       : []),
     ...notRacedLines(missed),
     ...acceptedFailureLines(race.results),
-    ...race.notes.filter((note) => !statisticsNotePattern.test(note)),
+    ...race.notes.filter((note) => !race.statistics?.includes(note)),
   ];
 }
 

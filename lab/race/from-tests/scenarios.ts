@@ -136,8 +136,10 @@ export function planOf(selection: PairSelection, context: PlanInputs): Plan {
 
   const crashed = context.crashes?.pairs.map((pair) => crashScenario(scenarioOf(pair, false), pair.a)) ?? [];
   const scenarios = [...selection.pairs.map((pair) => scenarioOf(pair)), ...crashed, ...derived.pairs.map((pair) => scenarioOf(pair))];
-  const notes = [...notesOf(selection, unrecorded, derived), ...(context.crashes?.notes ?? [])];
-  return { scenarios, code: { writers }, writes, unexercised, notes };
+  const [recorded, uncrashed] = [describeRecording(selection), context.crashes?.notes ?? []];
+  const notes = [recorded, ...notesOf(unrecorded, derived), ...uncrashed];
+  const statistics = [...(selection.failedTests > 0 ? [] : [recorded]), ...uncrashed];
+  return { scenarios, code: { writers }, writes, unexercised, notes, statistics };
 }
 
 function whyUnlikely(a: CallEvent, b: CallEvent, isRace: boolean, { callers }: RecordingReport): Pick<Scenario, 'unlikely'> {
@@ -177,17 +179,16 @@ function callSourceOf({
     : undefined;
 }
 
-function notesOf(
-  { tests, failedTests, writingCalls }: PairSelection,
-  unrecorded: readonly string[],
-  { untried }: DerivedPairs,
-): readonly string[] {
+function notesOf(unrecorded: readonly string[], { untried }: DerivedPairs): readonly string[] {
   const some = (names: readonly string[]) => `${names.slice(0, 5).join(', ')}${names.length > 5 ? ` and ${names.length - 5} more` : ''}`;
   return [
-    `Recorded ${countWithNoun(writingCalls, 'writing call')} in ${countWithNoun(tests, 'test')}${failedTests > 0 ? `, of which ${failedTests} failed` : ''}.`,
     ...(untried > 0
       ? [`Not tried: ${countWithNoun(untried, 'less likely pair')} that no test makes. Name fewer test files to reach them.`]
       : []),
     ...(unrecorded.length > 0 ? [`Not recorded, because they cannot be compiled again from their debug info: ${some(unrecorded)}.`] : []),
   ];
+}
+
+function describeRecording({ tests, failedTests, writingCalls }: PairSelection): string {
+  return `Recorded ${countWithNoun(writingCalls, 'writing call')} in ${countWithNoun(tests, 'test')}${failedTests > 0 ? `, of which ${failedTests} failed` : ''}.`;
 }

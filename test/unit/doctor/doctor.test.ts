@@ -217,7 +217,10 @@ test("doctor's advice omits what the project already does, and reuses the advice
   assert.match(fixIn(projectWith({ distribution: known('long') })), /^Check .* `rel\/env\.sh\.eex` already asks for long names\.$/);
   assert.match(fixIn(projectWith({ cookie: known('secret') }), logOf('another cookie')), /^Restart .* already sets the cookie\.$/);
   const contradictions = [{ ...shortNames, message: 'Short names: no node connects. Use `name`.' }];
-  assert.equal(fixIn(projectWith({}, { contradictions })), 'For the finding in `rel/env.sh.eex`: Short names: no node connects. Use `name`.');
+  assert.equal(
+    fixIn(projectWith({}, { contradictions })),
+    'For the finding in `rel/env.sh.eex`: Short names: no node connects. Use `name`.',
+  );
 });
 
 test('disconnects by :global are attributed to a deploy only soon after a SIGTERM', () => {

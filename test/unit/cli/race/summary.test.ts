@@ -54,6 +54,7 @@ test('the summary of a long run lists only scenarios that did not pass, and gaps
       checked: { ...checked, writes: { total: 3, raced: 1, leftOut, fixtures: [] } },
       unexercised: [{ name: 'Shop.log/1', path: 'lib/shop.ex', line: 1 }],
       notes: ['Recorded 5 writing calls in 3 tests.', 'Shop.Cache has no pauses.'],
+      statistics: ['Recorded 5 writing calls in 3 tests.'],
     },
   );
   assert.deepEqual(text.split('\n').slice(0, -1), [
