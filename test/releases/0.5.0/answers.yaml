@@ -1,0 +1,4 @@
+kind: inventory
+name: Seats
+nodes: 3
+platform: kubernetes
