@@ -6,8 +6,12 @@ import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import type { GeneratedCode, MixProjectReader } from './types';
 
-/** Settings need `config_env/0` and config/runtime.exs. Modules also use such functions as `Map.filter/2`. */
-const requiredBy = ({ files }: GeneratedCode): string => (files.some(({ path, edit }) => path.endsWith('.ex') && !edit) ? '1.13' : '1.11');
+/** All code needs `config_env/0` and config/runtime.exs. Some calls functions that came later. */
+function requiredBy({ files }: GeneratedCode): string {
+  const code = files.map(({ text, edit }) => (edit ? '' : text)).join('\n');
+  return /\bMap\.(?:filter|reject)\(/.test(code) ? '1.13' : /(?<![.\w])(?:then|tap)\(/.test(code) ? '1.12' : '1.11';
+}
+
 const oldestTested = '1.14';
 
 /** The pin of the buildpack for Heroku and Gigalixir, which doctor does not read. */

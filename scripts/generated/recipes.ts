@@ -67,8 +67,8 @@ On Fly.io and Kubernetes, the script's lines apply only where a variable of that
 store needs its members and its directory on every platform. FLAME runners start the same release, so a step says what
 to guard with \`FLAME.Parent.get()\`.
 
-The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.13
-(1.11 for settings alone), or if the code needs a new \`config/runtime.exs\` under Distillery. If one of those files pins
+The wizard writes nothing if the Dockerfile, \`.tool-versions\` or \`elixir_buildpack.config\` pins an Elixir before 1.11
+(up to 1.13 for some code), or if the code needs a new \`config/runtime.exs\` under Distillery. If one of those files pins
 an OTP before 26, the first step for \`:ra\` and Khepri is to upgrade it.
 
 Before it previews or writes a change, it checks the changed files and those that connect the nodes, and lists new errors and warnings. It writes no cookie to a file.

@@ -442,6 +442,7 @@ test('an old Elixir refuses the code, and Mix is not given the variables of a re
   assert.equal(refused, undefined);
   const cartOn = (version: string) => generate(directory(t, { ...fresh, '.tool-versions': `elixir ${version}\n` }), 'delta-crdt');
   assert.deepEqual([!(await cartOn('1.12.3')).refused, !(await cartOn('1.13.0')).refused], [false, true]);
+  assert.equal((await generate(directory(t, { ...fresh, '.tool-versions': 'elixir 1.12.3\n' }), 'postgres')).refused, undefined);
   assert.match(pending, /node name|--name/);
   assert.doesNotMatch(pending, /RELEASE_NODE/);
 });
