@@ -443,6 +443,9 @@ test('an old Elixir refuses the code, and Mix is not given the variables of a re
   const cartOn = (version: string) => generate(directory(t, { ...fresh, '.tool-versions': `elixir ${version}\n` }), 'delta-crdt');
   assert.deepEqual([!(await cartOn('1.12.3')).refused, !(await cartOn('1.13.0')).refused], [false, true]);
   assert.equal((await generate(directory(t, { ...fresh, '.tool-versions': 'elixir 1.12.3\n' }), 'postgres')).refused, undefined);
+  // The operator `**` came with 1.13.
+  const raft = await generate(directory(t, { ...fresh, '.tool-versions': 'elixir 1.12.3\n' }), 'ra');
+  assert.deepEqual([raft.refused, raft.files.filter(({ text }) => text.includes(' ** '))], [undefined, []]);
   assert.match(pending, /node name|--name/);
   assert.doesNotMatch(pending, /RELEASE_NODE/);
 });

@@ -78,7 +78,7 @@ defmodule MyApp.Thing.Machine do
 
     case div(replies, 65_536) do
       0 -> 1
-      blocks -> 8_192 * 2 ** trunc(:math.log2(blocks))
+      blocks -> Bitwise.bsl(8_192, trunc(:math.log2(blocks)))
     end
   end
 
