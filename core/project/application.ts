@@ -13,6 +13,14 @@ const callbackModulesIn = (file: FileFacts): readonly string[] =>
     return module?.kind === 'alias' ? module.name : [];
   });
 
+/** Each module with `defdelegate start`, and the function that it leads to. */
+const delegatedStartsIn = ({ modules }: FileFacts): readonly { readonly module: string; readonly target: string }[] =>
+  modules.flatMap(({ name: module, functions }) =>
+    functions
+      .flatMap(({ kind, name, clauses }) => (kind === 'defdelegate' && name === 'start' ? clauses : []))
+      .flatMap(({ clause: { body } }) => (body.kind === 'call' && body.module ? { module, target: `${body.module}.${body.name}` } : [])),
+  );
+
 const applicationFileIn = ({ path, modules }: FileFacts): readonly string[] =>
   modules.some(({ uses }) => uses.some(({ module }) => module === 'Application')) ? [path] : [];
 
@@ -23,7 +31,13 @@ const modulesNamedIn = (file: FileFacts): readonly string[] =>
 function supervisorsOf({ apps, code, children, sources }: ProjectFacts, folder: string, mixPath: string): readonly string[] {
   const isOwn = (path: string) => appAt(apps, path)?.root === folder;
   const named = sources.at(mixPath)?.derived(callbackModulesIn) ?? [];
-  const starts = named.flatMap((module) => code.functionsNamed(`${module}.start`).map(({ path }) => path));
+  const pathsOf = (name: string) => code.functionsNamed(name).map(({ path }) => path);
+  const starts = named.flatMap((module) =>
+    pathsOf(`${module}.start`).flatMap((path) => {
+      const delegated = (sources.at(path)?.derived(delegatedStartsIn) ?? []).filter((one) => one.module === module);
+      return [...delegated.flatMap(({ target }) => pathsOf(target)), path];
+    }),
+  );
   // A module that `mod:` does not name yet is where the children belong. The wizard then names it.
   const unnamed = () =>
     code.gather([/\buse[ (]+Application\b/], applicationFileIn).filter((path) => path.slice(folder.length).match(/^\/?lib\//));

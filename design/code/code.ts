@@ -145,7 +145,7 @@ function unloadedSettingsOf(files: readonly CodeFile[], project: ProjectFacts): 
 
 /** Edits without core's facts could start a second discovery, PubSub or repo. */
 export const unreadProjectText =
-  'Netsplit could not read this project, so it cannot fit code to it. Check that mix.exs is valid and not excluded, and in the editor that the server runs.';
+  'Netsplit could not read this project, so it cannot fit code to it. Check that mix.exs is valid. In the editor, the server must run, and the project must have at most `netsplit.maxFiles` files.';
 
 const unconnectedNote = 'This code needs connected nodes. Without a connection, each node works alone on its own data.';
 

@@ -69,6 +69,15 @@ test('children go into the application module at any path, unless a supervisor b
   assert.doesNotMatch(edited, /Phoenix\.PubSub/);
 });
 
+test('a callback module that delegates `start/2` leads to the module with the children', async (t) => {
+  const cwd = directory(t, {
+    'mix.exs': mix(''),
+    'lib/shop.ex': 'defmodule Shop.Application do\n  defdelegate start(type, args), to: Shop.Boot\nend\n',
+    'lib/boot.ex': supervisor('Shop.Boot', ''),
+  });
+  assert.deepEqual((await mixProjectAt(cwd)).supervisors, ['lib/boot.ex']);
+});
+
 test('an umbrella has the services of its applications, and each has the discovery of the others', async (t) => {
   const root = directory(t, {
     'mix.exs': mix('', 'apps_path: "apps"'),
@@ -98,5 +107,5 @@ test('without core, the wizard infers no answer, and refuses to edit the project
   };
   const project = await projectFacts({ now: 0, list: async () => [], read: async (file) => files[file] });
   assert.deepEqual([situationFromProject(project), project.dependencies, project.supervisors], [{ app: 'shop' }, [], []]);
-  assert.match(codeForOption('ra', 'inventory', 'stock', project).refused ?? '', /could not read this project/);
+  assert.match(codeForOption('ra', 'inventory', 'stock', project).refused ?? '', /could not read this project.*netsplit\.maxFiles/);
 });
