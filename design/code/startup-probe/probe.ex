@@ -12,7 +12,6 @@ defmodule MyApp.StartupProbe do
   Until then it raises or exits. Before a store is formed, it does not wait for that store.
 
   A member that has lost its disk fails until you restore it, if a connected peer knows of it.
-  A Raft member whose code cannot apply its log fails until you deploy code that can.
   """
   @spec check!() :: :ok
   def check! do
@@ -41,6 +40,7 @@ defmodule MyApp.StartupProbe do
     for {name, index} <- commits, do: true = :ra.key_metrics({name, node()}).last_applied >= index
 
     # `:ra` also counts a command as applied that a generated `Machine` has put into its backlog.
+    # A member whose code cannot apply its log fails until you deploy code that can.
     backlog? = &match?(%{older: _, stale: _, backlog: queue} when queue != {[], []}, &1)
 
     for {name, _index} <- commits do

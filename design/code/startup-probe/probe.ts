@@ -47,7 +47,8 @@ export function addProbeModule(disks: readonly string[], { app, draft, project, 
   // A module of this name without the function is reported as a collision.
   if (!before.includes(write('defmodule MyApp.StartupProbe do')) || !/^ *def check!(?:\(\))?(?: do|,)/m.test(before))
     draft.create(path, render(wanted), 'Tells a deploy whether this node has rejoined.');
-  else if (withoutModuledoc(before) === withoutModuledoc(render(present))) draft.edit(path, render(wanted), 'Waits for the new store too.');
+  else if (before === withModuledocOf(before, render(present)))
+    draft.edit(path, withModuledocOf(before, render(wanted)), 'Waits for the new store too.');
   else
     for (const check of wanted.filter((one) => !present.includes(one)))
       draft.manual.push({
@@ -57,8 +58,10 @@ export function addProbeModule(disks: readonly string[], { app, draft, project, 
       });
 }
 
-/** Releases differ in it. */
-const withoutModuledoc = (text: string): string => text.replace(/@moduledoc """[\s\S]*?"""/, '');
+const moduledoc = /@moduledoc """[\s\S]*?"""/;
+
+/** Releases differ in the module's documentation, and the user may have edited it, so it stays. */
+const withModuledocOf = (earlier: string, text: string): string => text.replace(moduledoc, (own) => moduledoc.exec(earlier)?.[0] ?? own);
 
 const definitionOf = ({ name }: Check): string =>
   new RegExp(`\\n  #.*\\n  defp ${name} do\\n[\\s\\S]*?\\n  end\\n`).exec(template)?.[0] ?? '';

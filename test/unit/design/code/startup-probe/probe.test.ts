@@ -34,6 +34,14 @@ test('a store that has no such module gets it with the probe, and a further stor
   assert.equal(second.code.files.find((file) => file.path === path)?.edit, true);
 });
 
+test('a further store keeps the module’s documentation', async () => {
+  const { after } = await generate(fresh, 'mnesia');
+  const documented = after[path]?.replace('Holds a deploy', 'Our runbook uses this. Holds a deploy') ?? '';
+  const second = await generate({ ...after, [path]: documented }, 'ra');
+  assert.deepEqual(second.checks, ['raft', 'mnesia']);
+  assert.match(second.after[path] ?? '', /Our runbook uses this/);
+});
+
 test('an edited module stays, and the missing check becomes a step', async () => {
   const { after } = await generate(fresh, 'ra');
   const edited = after[path]?.replace('Process.sleep(500)', 'Process.sleep(900)') ?? '';
