@@ -42,7 +42,9 @@ export function remainingSteps(code: GeneratedCode): readonly string[] {
   const isPending = code.requirements?.some(({ status }) => status !== 'met');
   return [
     ...nextSteps(code),
-    ...stepsOfKind(code, 'boot', 'deploy'),
+    ...stepsOfKind(code, 'boot'),
+    ...(code.caution ? [code.caution] : []),
+    ...stepsOfKind(code, 'deploy'),
     ...(isPending ? ['Before you deploy, make the change under each requirement that is not met, and check each unknown one.'] : []),
     ...stepsOfKind(code, 'running'),
   ];

@@ -851,6 +851,7 @@ test('files that run one node get a caution, and `Recreate` gets no example that
   const codeWith = (...edits: Edit[]) => codeIn(t, edited({ ...base, ...deployment }, edits), 'delta-crdt');
   const lone = await codeWith(['replicas: 3', 'replicas: 1\n  strategy: {type: Recreate}']);
   assert.match(listOf(lone), /Before a second node runs.*ReadWriteOnce[\s\S]*First remove what keeps old and new pods from running/);
+  assert.match(stepsOf(lone).join('\n'), /Before a second node runs/);
   assert.deepEqual([lone.result('one-at-a-time').examples, lone.result('time-to-sync').examples], [[], []]);
   assert.equal((await codeWith(['replicas: 3', 'replicas: 2'])).caution, undefined);
   const onFly = listOf(await codeIn(t, { ...base, 'fly.toml': 'app = "shop"\n' }, 'ra'));
