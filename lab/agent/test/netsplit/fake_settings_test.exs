@@ -3,7 +3,8 @@ defmodule Netsplit.Record.Fakes.SettingsTest do
 
   alias Netsplit.Record.Fakes.Settings
 
-  defmodule Repo, do: def(__adapter__, do: Ecto.Adapters.Postgres)
+  defmodule Repo, do: def(get_dynamic_repo, do: __MODULE__)
+  defmodule TeslaClient, do: def(__adapter__, do: nil)
   defmodule Endpoint, do: def(__sockets__, do: [])
   defmodule Mailer, do: def(deliver(_mail), do: :ok)
 
@@ -22,6 +23,7 @@ defmodule Netsplit.Record.Fakes.SettingsTest do
       {:shop, :bank, Shop.FakeBank},
       {:shop, Mailer, adapter: Shop.FakeMail},
       {:shop, Shop.Missing.Repo, client: Shop.FakeGit},
+      {:tesla, TeslaClient, adapter: Shop.FakePayments},
       {:tesla, :adapter, Shop.FakeHttp}
     ]
 

@@ -9,6 +9,9 @@ defmodule Netsplit.Record.Fakes.Settings do
                  phoenix phoenix_ecto phoenix_live_view phoenix_pubsub phoenix_template plug gettext
                  oban ash ash_postgres spark absinthe libcluster)a
 
+  # Of a Repo, a Nebulex cache and an endpoint. Not `__adapter__`, which a Tesla client has too.
+  @library_exports [:get_dynamic_repo, :get_dynamic_cache, :__sockets__]
+
   @doc "Returns the values of those settings that are not a known library's."
   @spec candidates([{application :: atom, key :: term, value :: term}]) :: [term]
   def candidates(settings) do
@@ -21,6 +24,6 @@ defmodule Netsplit.Record.Fakes.Settings do
 
   defp library_key?(key) do
     is_atom(key) and match?("Elixir." <> _, Atom.to_string(key)) and Code.ensure_loaded?(key) and
-      (function_exported?(key, :__adapter__, 0) or function_exported?(key, :__sockets__, 0))
+      Enum.any?(@library_exports, &function_exported?(key, &1, 0))
   end
 end
