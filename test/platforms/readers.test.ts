@@ -135,6 +135,9 @@ const overlays: Readonly<Record<string, readonly [overlay: string, base?: string
   'a ConfigMap merged into a renamed one': ['configMapGenerator: [{name: shop, behavior: merge, literals: [B=b]}]', 'namePrefix: acme-'],
   'a patch for the original name': [patchOf('{kind: Deployment, name: web}'), 'namePrefix: acme-'],
   'a patch for a pattern': [patchOf('{kind: "Deployment|StatefulSet", name: "sh.*"}')],
+  'a merge patch of another kind': [
+    `patches: [{target: {kind: "Deployment|StatefulSet"}, patch: "{apiVersion: apps/v1, kind: Deployment, metadata: {name: any, annotations: {team: x}}}"}]`,
+  ],
   'a patch for a label': [patchOf('{labelSelector: tier=web}')],
 };
 

@@ -125,6 +125,7 @@ function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCo
     return {
       text: `it runs only if ${text}${isOpen ? ', and another branch chooses the strategy at run time' : ''}`,
       ...(variable && { variable: { ...variable, isCompared, accepts } }),
+      ...(subject && hasPart(subject, (part) => part.kind === 'binary' && part.operator.startsWith('!=')) && { mayBeNegated: true }),
     };
   };
   if (parent.kind === 'if' && child !== parent.condition) {
@@ -133,8 +134,7 @@ function describeBranch(file: FileFacts, parent: Expr, child: Expr): DiscoveryCo
       holds === undefined ? `${shown(parent.condition)} selects it` : `${shown(parent.condition)} ${holds ? 'is true' : 'is false'}`;
     const accepts = [...descendants(parent.condition)].flatMap((part) => stringsAcceptedBy(file, part));
     const condition = only(text, parent.condition, hasPart(parent.condition, comparesWithString), accepts);
-    const isNegated = !holds || hasPart(parent.condition, (part) => part.kind === 'binary' && part.operator.startsWith('!='));
-    return { ...condition, ...(holds && { truthy: textOf(file, parent.condition.range) }), ...(isNegated && { mayBeNegated: true }) };
+    return { ...condition, ...(holds ? { truthy: textOf(file, parent.condition.range) } : { mayBeNegated: true }) };
   }
   if (parent.kind === 'binary' && child === parent.right && /^(?:&&|and)$/.test(parent.operator))
     return { ...only(`${shown(parent.left)} is true`, parent.left), truthy: textOf(file, parent.left.range) };

@@ -54,7 +54,9 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
     if (base === undefined) return replaced.has(path) ? [] : startedOf(read(path), files, releases);
     const merged = read(base, path);
     const isNamed = ({ place }: Container): boolean => place.path === path;
-    if (!ownContainers(merged, releases).containers.some(isNamed))
+    const solo = ownContainers(mayStandAlone(path, root) ? read(path) : [], releases);
+    const ownOfEither = [...ownContainers(merged, releases).containers, ...(solo.isSure ? solo.containers : [])];
+    if (!ownOfEither.some((each) => isNamed(each) && !isOneOffCommand(each.command?.words ?? [])))
       return startedOf(deploymentEnvironmentOfPath(path) ? merged : merged.filter(isNamed), files, releases);
     if (!mayStandAlone(path, root)) return startedOf(merged, files, releases);
     const alone = new Map(read(path).map((each) => [each.names[0], each]));

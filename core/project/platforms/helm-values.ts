@@ -1,4 +1,5 @@
 /** Finds the files that override a Helm chart's `values.yaml`, inside the chart or elsewhere in the repository. */
+import { directoryOf } from '../../text/paths';
 import { isDevOrSamplePath } from '../manifests';
 import { documentsOf, entriesAt, textAt } from './documents';
 import { deploymentEnvironmentOfPath, type TextsByPath } from './workload';
@@ -10,6 +11,9 @@ const neutralWord = /^(?:values|ya?ml|envs?|environments?|helm|charts?|deploy|de
 
 function environmentInChart(path: string): string | undefined {
   if (/^(?:templates|charts|crds)\//.test(path)) return undefined;
+  // Any other folder may be for another program, such as `redis/values-prod.yaml`.
+  const folders = /^(?:envs?|environments|values)\//.test(path) ? [] : wordsOf(directoryOf(path));
+  if (!folders.every((word) => neutralWord.test(word) || deploymentEnvironmentOfPath(word))) return undefined;
   const match =
     /^(?:.*\/)?values[-._/]([\w.-]+)\.ya?ml$|^(?:.*\/)?([\w.-]+)[-._/]values\.ya?ml$|^(?:envs?|environments)\/([\w.-]+)\.ya?ml$/.exec(path);
   return match?.slice(1).find(Boolean);

@@ -104,8 +104,10 @@ function buildKustomization(
       resources = resources.flatMap((each) => {
         if (!isTarget(each, target ?? patch)) return [each];
         if (textAt(patch, '$patch') === 'delete') return [];
-        if (!patch.items)
-          return [withValue(mergeDocuments(each, patch, true), ['metadata', 'name'], nodeAtPath(each, 'metadata', 'name') ?? patch)];
+        if (!patch.items) {
+          const kept = [['metadata', 'name'], ...(textAt(entry, 'options', 'allowKindChange') === 'true' ? [] : [['kind']])];
+          return [kept.reduce((data, key) => withValue(data, key, nodeAtPath(each, ...key) ?? patch), mergeDocuments(each, patch, true))];
+        }
         const patched = patch.items.reduce<DocumentNode | undefined>(
           (data, step) => data && applyJsonPatchStep(data, jsonPointerOf(step), step),
           each,

@@ -14,7 +14,7 @@ import { messagesToItself, rowReadEffects } from '../../analysis/stores/local-ca
 import type { Code } from '../../analysis/summaries/project-code';
 import { stepsMatchedBefore } from '../../analysis/values/control-dependence';
 import { branchesAround } from '../../analysis/values/data-flow';
-import { isStatement } from '../../analysis/values/result-branches';
+import { isResultUsed } from '../../analysis/values/result-branches';
 import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { atomOrTagOf, type Call, children, descendants, type Expr, isAtom, isEmptyList } from '../../elixir/ir';
 import { bareFunctionNames, functionsWithEffect, knownBehaviours } from '../../libraries/functions';
@@ -152,7 +152,7 @@ const matchesSocketState = ({ clause }: FunctionClause): boolean =>
 /** Whether `e` is under a condition that may check for an existing subscription. `connected?` does not count. */
 function isUnderCondition(file: FileFacts, e: Expr): boolean {
   // `assign_new` runs its function only while the key is missing, which it stays if the new socket is dropped.
-  if (enclosingBlockCalls(file, e).some((call) => call.name === 'assign_new' && !isStatement(file, call))) return true;
+  if (enclosingBlockCalls(file, e).some((call) => call.name === 'assign_new' && isResultUsed(file, call))) return true;
   for (const { branch, within } of branchesAround(file, e)) {
     if (branch.kind === 'if' && !isConnectedCheck(branch.condition)) return true;
     if (branch.kind === 'cond' && within.kind === 'clause' && !within.patterns.every(isConnectedCheck)) return true;

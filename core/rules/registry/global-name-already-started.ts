@@ -1,3 +1,4 @@
+import { entrySetBy } from '../../analysis/calls/value-composition';
 import { defineFlow } from '../../analysis/solver/flow';
 import { alreadyStartedResult, outcomesAcrossFiles } from '../../analysis/solver/outcomes';
 import { lookUpDefinitionData } from '../../analysis/summaries/descriptions';
@@ -7,8 +8,8 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { everything } from '../../analysis/values/flow/parts';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { type FileFacts, firstFound, functionClauseOf, moduleOf } from '../../elixir/facts';
-import { calledName, type Expr, isAtom, labelOf } from '../../elixir/ir';
+import { collect, type FileFacts, firstFound, functionClauseOf, moduleOf } from '../../elixir/facts';
+import { calledName, type Expr, isAtom, labelOf, tupleItems } from '../../elixir/ir';
 import { clusterRegistryModules, hasAnyEffect, leavesConflictsToCaller, moduleSearchWords } from '../../libraries/functions';
 import type { Context, Finding, RelatedPlace, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
@@ -159,7 +160,7 @@ function silencingReasonOf(file: FileFacts, { clause, name }: NamedStart, projec
   if (children[0] && children.every(({ path, range }) => project.code.gatherIn(path, simpleOneForOneSpecsIn).includes(range.start)))
     return { ...children[0], message: 'A `:simple_one_for_one` supervisor starts no child at boot.' };
   const option = name.isConditional && children[0] && !project.package ? optionRequiredFor(file, name.at) : undefined;
-  if (option && isNeverPassed(labelOf(option), clause.def.module, project))
+  if (option && isNeverPassed(labelOf(option), clause.def.module, project) && !isSetAnywhere(labelOf(option), project))
     return { message: 'No child spec passes this option.', range: option.range };
   const unused = name.isConditional && exclusionOf(project.code, project, name.made ?? { path: file.path, range: name.at.range });
   return unused ? { ...unused, message: 'Production does not take the branch with the cluster-wide name.' } : undefined;
@@ -175,6 +176,12 @@ function optionRequiredFor(file: FileFacts, e: Expr): Expr | undefined {
     return isRequired && options && comesOnlyFrom(file, options, 'parameter') ? key : undefined;
   });
 }
+
+const keysSetIn = (file: FileFacts): readonly string[] =>
+  collect(file.exprs, (e) => [...tupleItems(e, 2), ...entrySetBy(e)].slice(0, 1).map(labelOf));
+
+/** A setting may hold a child spec that no list of children shows. */
+const isSetAnywhere = (key: string, { code }: ProjectFacts): boolean => code.gather([key], keysSetIn).includes(key);
 
 const processNameInputFlow = defineFlow('inputs of a process name', { crosses: ['result', 'caller', 'argument'] });
 

@@ -3,8 +3,9 @@
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { definitionOf, dependenciesOf, dependsOn } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { type FileFacts, onceFor } from '../../../elixir/facts';
-import { calledName, type Expr, pairsOf } from '../../../elixir/ir';
+import { ancestorsOf, type FileFacts, onceFor } from '../../../elixir/facts';
+import { calledName, descendants, type Expr, pairsOf } from '../../../elixir/ir';
+import { isOneOf } from '../../../text/one-of';
 
 /** Whether the update multiplies or divides the value read, as a token bucket or an average does: `(now - last) * rate`. */
 export const isRate = (file: FileFacts, { read, write }: LostUpdate): boolean =>
@@ -12,11 +13,30 @@ export const isRate = (file: FileFacts, { read, write }: LostUpdate): boolean =>
 
 const isScaling = (e: Expr): boolean => (e.kind === 'binary' ? /^[*/]$/.test(e.operator) : e.kind === 'call' && e.name === 'div');
 
-/** Whether the update is a sum that `:ets.update_counter` could maintain: no rate, and not inside a map. */
-export const isCounter = (file: FileFacts, update: LostUpdate): boolean =>
-  isSumOf(file, update.write.value, update.read.call) &&
-  !isRate(file, update) &&
-  ![...dependenciesOf(file, update.write.value)].some((e) => e.kind === 'map' && dependsOn(file, e, update.read.call));
+/** Whether the update is of a counter or balance: a sum that `:ets.update_counter` could maintain, or that is checked before the write. */
+export function isCounter(file: FileFacts, update: LostUpdate): boolean {
+  const { read, write } = update;
+  return (
+    isSumOf(file, write.value, read.call) &&
+    !isRate(file, update) &&
+    (hasOnlyCounterColumns(file, update) || isComparedBeforeWrite(file, update))
+  );
+}
+
+/**
+ * False if the write inserts a row with a column that is a map or does not derive from the read. `:ets.update_counter` cannot write those.
+ */
+function hasOnlyCounterColumns(file: FileFacts, { read, write }: LostUpdate): boolean {
+  const row = write.call.args[1] && definitionOf(file, write.call.args[1]);
+  if (write.call.name !== 'insert' || row?.kind !== 'tuple') return true;
+  return row.items.slice(1).every((column) => dependsOn(file, column, read.call) && definitionOf(file, column).kind !== 'map');
+}
+
+function isComparedBeforeWrite(file: FileFacts, { read, write }: LostUpdate): boolean {
+  const outermost = [...ancestorsOf(file, write.call)].filter(({ kind }) => isOneOf(kind, 'if', 'case', 'cond', 'with')).at(-1);
+  const compares = (e: Expr) => e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && e.id < write.call.id && dependsOn(file, e, read.call);
+  return outermost !== undefined && [...descendants(outermost)].some(compares);
+}
 
 /**
  * Whether this update can overwrite another writer's addition to a collection: an item, an entry under a dynamic key, or a field that only

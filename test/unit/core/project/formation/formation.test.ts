@@ -1215,3 +1215,13 @@ test('a variable asks for the discovery in its `if` branch, but not for one in `
   const condition = 'System.get_env("T") == "on" do';
   assert.deepEqual([`if ${condition}`, `if ${condition}\n:ok\nelse`, `unless ${condition}`].map(isReported), [true, false, false]);
 });
+
+test('a variable that turns a discovery off with `!=` does not ask for it', () => {
+  const isReported = (condition: string) =>
+    formationIn({
+      ...base,
+      ...configured(`${condition} && config(:libcluster, topologies: [main: [strategy: Cluster.Strategy.Gossip]])`),
+      ...script('export RELEASE_DISTRIBUTION=none', 'export T=on'),
+    }).checks.some(({ id }) => id === 'not-distributed');
+  assert.deepEqual(['System.get_env("T")', 'System.get_env("T") != "on"'].map(isReported), [true, false]);
+});

@@ -42,6 +42,13 @@ test('Compose: what only the base has is uncertain if the other file can run alo
   assert.deepEqual(started({ ...cluster, 'compose.prod.yaml': services('web: {build: .}') }), ['prod web']);
 });
 
+test('Compose: a migration replaces no node, and a production file’s own service replaces the base’s', () => {
+  const migrating = started({ ...cluster, 'compose.prod.yaml': services('migrate: {build: ., command: bin/migrate}') });
+  assert.deepEqual(migrating.slice(0, 3), ['prod a', 'prod b', 'prod c']);
+  const app = 'app: {image: ghcr.io/acme/shop-api, deploy: {replicas: 3}, environment: {RELEASE_NODE: shop@127.0.0.1}}';
+  assert.deepEqual(counts({ 'compose.yaml': services('web: {build: .}'), 'compose.prod.yaml': services(app) }), ['prod 3']);
+});
+
 test('Compose: a profile counts only if the project does not run without one', () => {
   const profiled = ['a: {build: ., profiles: [blue]}', 'b: {build: ., profiles: [green]}'];
   assert.deepEqual(started({ 'compose.prod.yaml': services(...profiled, 'c: {build: .}') }), ['prod c']);
@@ -83,7 +90,12 @@ const chart = {
 test('Helm: values are found beside the chart and in folders, but not those of another chart', () => {
   for (const path of ['deploy/values-prod.yaml', 'deploy/shop/environments/prod/values.yaml', 'envs/production/shop.yaml'])
     assert.deepEqual(counts({ ...chart, [path]: 'pods: 1\n' }), ['prod 1'], path);
-  for (const path of ['deploy/redis-values-prod.yaml', 'deploy/redis/values-prod.yaml', 'deploy/shop/charts/db/values.yaml'])
+  for (const path of [
+    'deploy/redis-values-prod.yaml',
+    'deploy/redis/values-prod.yaml',
+    'deploy/shop/charts/db/values.yaml',
+    'deploy/shop/redis/values-prod.yaml',
+  ])
     assert.deepEqual(counts({ ...chart, [path]: 'pods: 1\n' }), ['prod 3'], path);
   assert.deepEqual(counts({ ...chart, 'deploy/values-prod.yaml': 'pods: 1\nauth: {}\nmaster: {}\n' }), ['prod 3']);
 });
