@@ -855,7 +855,7 @@ test('files that run one node get a caution, and `Recreate` gets no example that
   assert.deepEqual([lone.result('one-at-a-time').examples, lone.result('time-to-sync').examples], [[], []]);
   assert.equal((await codeWith(['replicas: 3', 'replicas: 2'])).caution, undefined);
   const onFly = listOf(await codeIn(t, { ...base, 'fly.toml': 'app = "shop"\n' }, 'ra'));
-  assert.match(onFly, /Before a second node runs.*Skip this if several run today[\s\S]*scale to at least 3/);
+  assert.match(onFly, /Before a second node runs[\s\S]*scale to at least 3/);
 });
 
 test('a volume that the project has is proposed only if nothing empties it', async (t) => {

@@ -57,7 +57,7 @@ export function notesForWorkloads(disks: readonly string[], paths: readonly stri
     ...disks.map((disk) => `its own \`${disk}\``),
   ]);
   const examples = ['a worker', ...new Set(paths.map((path) => `a service in ${backtickedName(path)}`))].join(' or ');
-  const note = `Every workload that starts this release, such as ${examples}, now needs ${needs}. So does a Mix task with \`MIX_ENV=prod\`, also in a build. A migration that runs with \`eval\` does not.`;
+  const note = `Every workload that starts this release, such as ${examples}, now needs ${needs}. So do Mix tasks with \`MIX_ENV=prod\`, even during builds. A migration with \`eval\` does not.`;
   return disks.length > 0 ? [note] : [];
 }
 

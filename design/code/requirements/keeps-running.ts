@@ -10,13 +10,11 @@ const countOf = ({ peers }: Subject): number => peers.reduce((sum, peer) => sum 
 /** What must come before any advice that starts a second node, if the project may rely on having one. */
 export function beforeSecondNode(subject: Subject): string | undefined {
   const { needs, platform } = subject;
-  const before = 'Before a second node runs, even for a moment during a deploy,';
+  const before = 'Before a second node runs, even during a deploy,';
   if (needs.usesSqlite) return `${before} replace or replicate SQLite: nodes cannot share its file, and a file for each splits the data.`;
-  const count = countOf(subject);
-  if (count > 1) return undefined;
+  if (countOf(subject) > 1) return undefined;
   const claim = platform === 'kubernetes' ? 'a `ReadWriteOnce` claim, ' : '';
-  const check = `check what relies on a single one: local files, ${claim}state in memory, work at boot, consumers and scheduled jobs.`;
-  return `${before} ${check}${count === 1 && platform !== 'fly' ? '' : ' Skip this if several run today.'}`;
+  return `${before} check what relies on a single one: local files, ${claim}state in memory, work at boot, consumers and scheduled jobs.`;
 }
 
 export const neverAllStopped = keepsRunning('The platform never stops all nodes.', () => 2, 'one stop can lose all the data');

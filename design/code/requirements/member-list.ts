@@ -33,7 +33,7 @@ export const memberList: Requirement = {
     const isUnread = hasUnreadNetwork(subject);
     const hostname = subject.node.identity.host !== 'fixed' && hostnameLineOf(subject);
     return {
-      action: `${isSupplied(subject, variable) ? `Check that \`${variable}\` has` : `Set \`${variable}\` to`} the names of the ${needs.members} members, on every node. A node with another name is no member.`,
+      action: `${isSupplied(subject, variable) ? `Check that \`${variable}\` has` : `Set \`${variable}\` to`} the names of the ${needs.members} members, on every node. The names must match.`,
       reason: withoutList(subject),
       advice: isUnread
         ? 'Use the names that `node()` returns on them, which must outlast a deploy.'

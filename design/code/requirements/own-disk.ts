@@ -23,7 +23,7 @@ export const ownDisk: Requirement = {
     const directory = node.directories[open[0] ?? needs.disks[0] ?? ''];
     const expect = 'It must show a persistent disk that no other member has.';
     return {
-      action: `${open.length > 0 ? `Set ${namesOf(open)} to a directory` : 'Keep the store’s directory'} on a persistent disk, one for each member, that the node’s user can write.`,
+      action: `${open.length > 0 ? `Set ${namesOf(open)} to a directory` : 'Keep the store’s directory'} on a persistent, writable disk, one for each member.`,
       reason: 'A member that loses its disk loses its data.',
       check: directory ? { command: onNode(subject, `df ${directory}`), expect } : undefined,
       ...(open.length > 0 && remedyFor(subject, open)),

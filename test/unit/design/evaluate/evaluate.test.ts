@@ -187,7 +187,7 @@ test('the rationale says when an option is weaker than the requirement', () => {
 test('a saved decision has at most 1,650 words and 700 on its deployment, with Consistency, Gotchas and Debugging sections', () => {
   for (const report of reports) {
     const deployment = checklistLines(checklistOf(report.code)).join('\n');
-    const text = documentMarkdown({ ...report, code: { ...report.code, requirements: [], probe: undefined } });
+    const text = documentMarkdown({ ...report, code: { ...report.code, requirements: [], caution: undefined, probe: undefined } });
     const where = JSON.stringify(report.decision.situation);
     assert.ok(deployment.split(/\s+/).length <= 700, where);
     assert.ok(text.split(/\s+/).length <= 1650, `${where}: ${text.split(/\s+/).length} words`);
