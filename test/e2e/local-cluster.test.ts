@@ -245,7 +245,9 @@ step('it asks before saving if tasks do, and a second attempt keeps the terminal
   await setFolderSettings('asks', { 'task.saveBeforeRun': 'prompt' });
   const file = path.join(folder, 'lib/draft.ex');
   writeFileSync(file, 'defmodule Draft do');
-  await workbench.open('draft.ex');
+  // Quick Open may answer from a list of files that it cached earlier.
+  await workbench.page.locator('.explorer-folders-view .monaco-list-row', { hasText: 'draft.ex' }).dblclick();
+  await workbench.page.locator('.monaco-editor.focused[data-uri$="/draft.ex"]').waitFor();
   await workbench.page.keyboard.press('Control+End');
   await workbench.page.keyboard.type(' #');
   await workbench.page.locator('.tab.active.dirty').waitFor();
