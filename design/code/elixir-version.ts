@@ -6,7 +6,7 @@ import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import type { GeneratedCode, MixProjectReader } from './types';
 
-/** All code needs `config_env/0` and config/runtime.exs. Some calls functions that came later. */
+/** Returns the oldest Elixir that runs the new files. `config_env/0` needs 1.11, and some functions need a later one. */
 function requiredBy({ files }: GeneratedCode): string {
   const code = files.map(({ text, edit }) => (edit ? '' : text)).join('\n');
   return /\bMap\.(?:filter|reject)\(/.test(code) ? '1.13' : /(?<![.\w])(?:then|tap)\(/.test(code) ? '1.12' : '1.11';

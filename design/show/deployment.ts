@@ -66,7 +66,7 @@ export function checklistOf(code: GeneratedCode, inEditor = false): Checklist {
 export const exampleTitleOf = (path: string | undefined): string =>
   path ? `In ${backtickedName(path)}:` : 'In the deployment’s settings:';
 
-/** For the terminal. The examples come before the last group, so that the rest fits a screen. `isBrief` leaves out them and all details. */
+/** Formats the list for a terminal, with the examples before its last group. `isBrief` omits the details and the examples. */
 export function checklistText(list: Checklist, isBrief = false): string {
   const open = isBrief ? [] : list.flatMap(({ items }) => items.filter(({ isFolded }) => !isFolded));
   const shown = open.filter(({ examples }) => examples?.length);

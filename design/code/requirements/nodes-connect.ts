@@ -121,7 +121,7 @@ function decisiveOf({ node: { discovery, container }, needs }: Subject): readonl
   return [byName, fitting, announced].find((some) => some.length > 0) ?? discovery;
 }
 
-/** Doctor compares no names with a discovery that is still off. */
+/** Whether the node's name has no address that others can dial. Doctor checks that only for a discovery that is on. */
 const lacksAddress = ({ name, identity, distribution }: Subject['node']): boolean =>
   distribution?.mode === 'short' || name?.host === 'short' || name?.host === 'long' || /@(?:127\.|localhost$)/.test(identity.text ?? '');
 
