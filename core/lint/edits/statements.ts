@@ -2,16 +2,24 @@ import { resultsOfFunction } from '../../analysis/values/data-flow';
 import { endsFunction, statementOf, statementsAfter } from '../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, tagOf } from '../../elixir/ir';
-import type { Range, TextEdit } from '../../text/positions';
+import { indentationAt, type Range, type TextEdit } from '../../text/positions';
 import { tabStop } from '../suggestion';
 import { replace } from './basic';
-import { assignmentCode, codeOf, doBlock, endOfLastLine, insertAbove, insertAfter, replaceCode } from './code';
+import { assignmentCode, codeOf, doBlock, endOfLastLine, indented, insertAbove, insertAfter, replaceCode } from './code';
 import { freshName } from './names';
 
 /** Inserts statements or comments before the statement that holds `e`. Do not combine it with another edit of that statement. */
 export function insertBefore(file: FileFacts, e: Expr, code: string): TextEdit {
   const { range } = statementOf(file, e);
-  return replaceCode(file, range, `${code}\n${codeOf(file, range)}`);
+  const lines = `${code}\n${codeOf(file, range)}`;
+  const gap = /->([ \t]+)$/.exec(file.text.slice(Math.max(0, range.start - 120), range.start))?.[1];
+  if (gap === undefined) return replaceCode(file, range, lines);
+  // A body of several lines starts below its `->`, and the `end` of a `fn` gets a line of its own.
+  const gapToEnd = /^[ \t]+(?=end\b)/.exec(file.text.slice(range.end, range.end + 120))?.[0] ?? '';
+  const body = `\n  ${indented(lines, '  ')}`;
+  const margin = indentationAt(file.text, range.start);
+  const newText = indented(body, margin) + (gapToEnd && `\n${margin}`);
+  return replace({ start: range.start - gap.length, end: range.end + gapToEnd.length }, newText);
 }
 
 /** Removes a statement with its line; undefined if it is the only one of its block. Comments around it stay. */

@@ -14,7 +14,7 @@ import {
   textOf,
 } from '../../../elixir/facts';
 import { type Call, containsKind, statementsOf, tagOf } from '../../../elixir/ir';
-import { codeOf, replaceCode, suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
+import { codeOf, suggestFix, suggestTemplate, withEditPath } from '../../../lint/edits/code';
 import { addFunctionClause } from '../../../lint/edits/definitions';
 import { insertBefore, removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -98,6 +98,6 @@ function unsubscribeFirstEditsIn(file: FileFacts) {
     if (!statementConsistsOf(statement, call) || (holder?.kind === 'fn' && holder.capture && contains(holder.range, call.range))) return [];
     const args = call.args.slice(0, call.module === 'Phoenix.PubSub' ? 2 : 1).map((arg) => codeOf(file, arg.range));
     const unsubscribe = `${textOf(file, call.callee).replace(/subscribe$/, 'unsubscribe')}(${args.join(', ')})`;
-    return { at: call.callee.start, edit: replaceCode(file, statement.range, `${unsubscribe}\n${codeOf(file, statement.range)}`) };
+    return { at: call.callee.start, edit: insertBefore(file, call, unsubscribe) };
   });
 }
