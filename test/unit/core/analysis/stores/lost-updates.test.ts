@@ -155,3 +155,15 @@ test('a timer that prunes a cache on every node is not reported, unless it evict
   assert.match(sweeping(':ets.delete_all_objects(:t)').why, /Every node prunes/);
   assert.equal(sweeping('for id <- ids, do: :ets.delete(:t, id)').findings.length, 1);
 });
+
+test('without an edit, `update_counter` is advised only for a row whose columns it can write', () => {
+  const adviceFor = (columns: string) =>
+    check(
+      `def hit(key, page) do
+        [{_, n, _}] = :ets.lookup(:hits, key)
+        B.report(n)
+        :ets.insert(:hits, {key, ${columns}})
+      end`,
+    ).findings.map(({ message }) => message.includes('update_counter'));
+  assert.deepEqual(['n + 1, n + 2', 'n + 1, page', '%{count: n + 1}, n'].map(adviceFor), [[true], [false], [false]]);
+});
