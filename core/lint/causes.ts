@@ -56,6 +56,30 @@ export function mergeByCause(findings: readonly LintFinding[]): readonly LintFin
   });
 }
 
+/** Identifies a `sharedFault` in a run. The path of the place to edit tells the run's projects apart. */
+export const sharedFaultOf = ({ sharedFault, related }: LintFinding): string | undefined =>
+  sharedFault && `${related?.[0]?.path} ${sharedFault}`;
+
+export interface FileFindings {
+  readonly path: string;
+  readonly findings: readonly LintFinding[];
+}
+
+/** Merges each file's findings by cause. Of those with a shared fault, keeps the most severe, and in a tie that with the shortest path. */
+export function mergeAcrossFiles<T extends FileFindings>(files: readonly T[]): readonly T[] {
+  const sharing = files
+    .flatMap(({ path, findings }) => findings.flatMap((finding) => (finding.sharedFault ? { path, finding } : [])))
+    .sort((a, b) => severityRankOf(a.finding) - severityRankOf(b.finding) || a.path.length - b.path.length);
+  const groups = groupBy(sharing, ({ finding }) => sharedFaultOf(finding));
+  const merge = (finding: LintFinding): readonly LintFinding[] => {
+    const [first, ...others] = groups.get(sharedFaultOf(finding)) ?? [];
+    if (first?.finding !== finding) return first ? [] : [finding];
+    const places = others.map(({ path, finding: { range } }) => ({ message: 'The same cause.', path, range }));
+    return [{ ...finding, related: [...(finding.related ?? []), ...places] }];
+  };
+  return files.map((file) => ({ ...file, findings: mergeByCause(file.findings).flatMap(merge) }));
+}
+
 function withMergedPlaces(finding: LintFinding, others: readonly LintFinding[]): LintFinding {
   const places = others.map(
     (other): MergedPlace => ({

@@ -64,3 +64,16 @@ test('the review lists a file that is too large to read, and respects the config
   );
   assert.match(answer('split-brain-risk')?.summary ?? '', /^Unknown for the code that was not fully checked/);
 });
+
+test('the review has one finding for a start script that several Dockerfiles run', async (t) => {
+  const folder = inventory(t);
+  writeFileSync(path.join(folder, 'run.sh'), '#!/bin/sh\n/app/bin/inventory start\n');
+  for (const name of ['Dockerfile', 'Dockerfile.arm']) writeFileSync(path.join(folder, name), 'FROM debian\nCMD ["sh", "run.sh"]\n');
+  const review = await reviewOf(await startEditor(t, inMemory, { folders: [uriOf(folder)] }), uriOf(folder, 'mix.exs'));
+  assert.ok('review' in review);
+  const points = review.review.evidence.flatMap(({ blocks }) => blocks.flatMap((block) => (typeof block === 'string' ? [] : block)));
+  assert.deepEqual(
+    points.filter(({ rule }) => rule === 'shutdown-signal-lost').flatMap(({ at = [] }) => at.map(({ path: file }) => file)),
+    ['Dockerfile'],
+  );
+});

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { groupBy, onceFor } from '../../../core/elixir/facts';
+import { sharedFaultOf } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Severity } from '../../../core/lint/rule';
 import { decodeText } from '../../../core/text/encoding';
@@ -25,7 +26,7 @@ import { createFingerprints } from '../format/fingerprint';
 import { outputNameByFlag, writeOrFail } from '../options/output-paths';
 import { commandOfRule, type RunKind, runKindOfRule, runKinds } from '../options/rule-commands';
 import type { ReportOptions } from './destinations';
-import { type Findings, findingsOf, severities, sharedFaultOf } from './report';
+import { type Findings, findingsOf, severities } from './report';
 
 /** Returns the baseline that applies to a file, given its display path. */
 export type BaselineLookup = (shown: string) => Baseline | undefined;

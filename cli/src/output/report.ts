@@ -1,7 +1,6 @@
 /** The report model that all output formats read. */
 import { resolve } from 'node:path';
-import { groupBy } from '../../../core/elixir/facts';
-import { mergeByCause, mergedFindingsOf } from '../../../core/lint/causes';
+import { mergeAcrossFiles, mergedFindingsOf } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';
 import type { PreparedSuggestion } from '../../../core/lint/suggestion';
@@ -159,24 +158,9 @@ export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly
     .sort((a, b) => byPriority(a.finding, b.finding));
 }
 
-/** Identifies a `sharedFault` in a run. The path of the place to edit tells the run's projects apart. */
-export const sharedFaultOf = ({ sharedFault, related }: LintFinding): string | undefined =>
-  sharedFault && `${related?.[0]?.path} ${sharedFault}`;
-
-/** Merges each file's findings by cause. Of those with a shared fault, keeps the most severe, and in a tie that with the shortest path. */
+/** Merges the findings by cause within each file, and by shared fault across files. */
 export function mergeResultsByCause({ results, documents }: Findings): Findings {
-  const sharing = findingsOf({ results })
-    .filter(({ finding }) => finding.sharedFault)
-    .sort((a, b) => severities.indexOf(a.finding.severity) - severities.indexOf(b.finding.severity) || a.path.length - b.path.length);
-  const groups = groupBy(sharing, ({ finding }) => sharedFaultOf(finding));
-  const merge = (finding: LintFinding): readonly LintFinding[] => {
-    const [first, ...others] = groups.get(sharedFaultOf(finding)) ?? [];
-    if (first?.finding !== finding) return first ? [] : [finding];
-    const places = others.map(({ path, finding: { range } }) => ({ message: 'The same cause.', path, range }));
-    return [{ ...finding, related: [...(finding.related ?? []), ...places] }];
-  };
-  const merged = results.map((result) => ({ ...result, findings: mergeByCause(result.findings).flatMap(merge) }));
-  return { results: merged.filter(({ findings, suppressed }) => findings.length + suppressed.length > 0), documents };
+  return { results: mergeAcrossFiles(results).filter(({ findings, suppressed }) => findings.length + suppressed.length > 0), documents };
 }
 
 export const suggestionsOf = ({ preparedSuggestions = [] }: ReportedFinding): readonly PreparedSuggestion[] => preparedSuggestions;

@@ -1,7 +1,7 @@
 /** Handles the cluster review request: lints every file of a project, and combines the findings with the project's facts. */
 
 import { type CancellationToken, LSPErrorCodes, ResponseError, type WorkDoneProgressReporter } from 'vscode-languageserver';
-import { mergeByCause } from '../../../core/lint/causes';
+import { type FileFindings, mergeAcrossFiles } from '../../../core/lint/causes';
 import { causeOfFailure } from '../../../core/lint/linter';
 import type { ProjectFacts } from '../../../core/project/project';
 import { documentOf } from '../../../core/review/document';
@@ -68,7 +68,7 @@ async function lintFiles(
   { root, textOf }: ProjectFacts,
   { workspace, linting, pass, progress, token }: ReviewOptions,
 ): Promise<{ readonly findings: readonly ProjectFinding[]; readonly unchecked: readonly UncheckedFile[] }> {
-  const findings: ProjectFinding[] = [];
+  const files: FileFindings[] = [];
   const unchecked: UncheckedFile[] = [];
   const paths = workspace.projects.pathsOf(root);
   const countFile = createFileProgress(paths.length, () => [progress]);
@@ -80,12 +80,22 @@ async function lintFiles(
     const standing = await linting.documentSettingsOf(uri);
     if (text === undefined || standing.notLinted) continue;
     const result = (await linting.linterAt(uri, true, pass))?.(text).result;
-    for (const { rule, severity, message, range, loweredFrom, related } of mergeByCause(result?.findings ?? []))
-      findings.push({ rule, severity, message, range, loweredFrom, related, path });
+    files.push({ path, findings: result?.findings ?? [] });
     for (const failure of result?.failures ?? []) unchecked.push({ path, line: 1, cause: causeOfFailure(failure), rule: failure.rule.id });
     const problem = linting.problemOf(standing.settings, text, pass);
     if (problem && !problem.template) unchecked.push({ path, line: problem.line, cause: problem.cause });
   }
+  const findings = mergeAcrossFiles(files).flatMap(({ path, findings: merged }) =>
+    merged.map(({ rule, severity, message, range, loweredFrom, related }) => ({
+      rule,
+      severity,
+      message,
+      range,
+      loweredFrom,
+      related,
+      path,
+    })),
+  );
   return { findings, unchecked };
 }
 
