@@ -56,16 +56,20 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
     const isNamed = ({ place }: Container): boolean => place.path === path;
     const solo = ownContainers(mayStandAlone(path, root) ? read(path) : [], releases);
     const ownOfEither = [...ownContainers(merged, releases).containers, ...(solo.isSure ? solo.containers : [])];
-    if (!ownOfEither.some((each) => isNamed(each) && !isOneOffCommand(each.command?.words ?? [])))
-      return startedOf(deploymentEnvironmentOfPath(path) ? merged : merged.filter(isNamed), files, releases);
-    if (!mayStandAlone(path, root)) return startedOf(merged, files, releases);
     const alone = new Map(read(path).map((each) => [each.names[0], each]));
+    const uncertain = (each: Container): Container => withUncertainBase(each, alone.get(each.names[0]), path, base);
+    if (!ownOfEither.some((each) => isNamed(each) && !isOneOffCommand(each.command?.words ?? []))) {
+      // A migration may also run by itself.
+      const all = solo.isSure && solo.containers.length > 0 ? merged.map(uncertain) : merged;
+      return startedOf(deploymentEnvironmentOfPath(path) ? all : all.filter(isNamed), files, releases);
+    }
+    if (!mayStandAlone(path, root)) return startedOf(merged, files, releases);
     const ofBase = read(base);
     const isRedefined = ({ names }: Container): boolean => alone.has(names[0]);
     const own = ownContainers(ofBase, releases).containers;
     // The base's other nodes may not run beside these, so they stay a deployment of their own.
     const rest = replaced.has(base) && own.some(isRedefined) ? own.filter((each) => !isRedefined(each)) : [];
-    const named = merged.filter(isNamed).map((each) => withUncertainBase(each, alone.get(each.names[0]) ?? each, base));
+    const named = merged.filter(isNamed).map(uncertain);
     return [named, rest]
       .flatMap((some) => startedOf(some, files, releases))
       .map((each) => (own.some(isRedefined) ? { ...each, isOpen: true } : each));
@@ -100,14 +104,14 @@ const mayStandAlone = (path: string, root: DocumentNode): boolean =>
   );
 
 /** Makes unknown the variables that only the base sets. */
-function withUncertainBase(merged: Container, alone: Container, base: string): Container {
+function withUncertainBase(merged: Container, alone: Container | undefined, path: string, base: string): Container {
   const uncertain = ({ place }: Variable): Variable => ({
-    value: [unreadPart(`it is set only if \`${merged.place.path}\` is merged onto \`${base}\``, place)],
+    value: [unreadPart(`it is set only if \`${path}\` is merged onto \`${base}\``, place)],
     place,
   });
   return {
     ...merged,
-    variables: new Map([...merged.variables].map(([name, each]) => [name, alone.variables.get(name) ?? uncertain(each)])),
+    variables: new Map([...merged.variables].map(([name, each]) => [name, alone?.variables.get(name) ?? uncertain(each)])),
   };
 }
 

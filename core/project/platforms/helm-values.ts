@@ -9,11 +9,24 @@ const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[
 /** Words of a path that say nothing about which chart a file is for. */
 const neutralWord = /^(?:values|ya?ml|envs?|environments?|helm|charts?|deploy|deployments?|k8s|kubernetes|config|overrides|infra|ops)$/;
 
-function environmentInChart(path: string): string | undefined {
+const rootOf = (files: TextsByPath, path: string) => documentsOf(path, files.get(path) ?? '').roots[0];
+
+/** Whether the chart knows most of the keys of the file at `path`. */
+function hasKeysOfChart(files: TextsByPath, chart: string, path: string): boolean {
+  const templates = [...files].flatMap(([file, text]) => (file.startsWith(`${chart}templates/`) ? text : []));
+  const defaults = rootOf(files, `${chart}values.yaml`)?.entries;
+  const keys = entriesAt(rootOf(files, path)).map(([key]) => key);
+  const known = keys.filter((key) => defaults?.has(key) || templates.some((text) => text.includes(`.Values.${key}`)));
+  return known.length * 2 > keys.length;
+}
+
+/** `path` is relative to the chart. */
+function environmentInChart(files: TextsByPath, chart: string, path: string): string | undefined {
   if (/^(?:templates|charts|crds)\//.test(path)) return undefined;
-  // Any other folder may be for another program, such as `redis/values-prod.yaml`.
-  const folders = /^(?:envs?|environments|values)\//.test(path) ? [] : wordsOf(directoryOf(path));
-  if (!folders.every((word) => neutralWord.test(word) || deploymentEnvironmentOfPath(word))) return undefined;
+  // Any other folder may be for another program, such as `redis/values-prod.yaml`. In `envs/NAME/`, the keys tell.
+  const isNeutral = wordsOf(directoryOf(path)).every((word) => neutralWord.test(word) || deploymentEnvironmentOfPath(word));
+  const isEnvironmentFolder = /^(?:envs?|environments|values)\/[^/]+\/[^/]+$/.test(path);
+  if (!isNeutral && !(isEnvironmentFolder && hasKeysOfChart(files, chart, chart + path))) return undefined;
   const match =
     /^(?:.*\/)?values[-._/]([\w.-]+)\.ya?ml$|^(?:.*\/)?([\w.-]+)[-._/]values\.ya?ml$|^(?:envs?|environments)\/([\w.-]+)\.ya?ml$/.exec(path);
   return match?.slice(1).find(Boolean);
@@ -21,16 +34,11 @@ function environmentInChart(path: string): string | undefined {
 
 /** A file outside the chart may be for another one, such as `redis/values-prod.yaml`. So its path and its keys must both fit. */
 function environmentOutsideChart(files: TextsByPath, chart: string, path: string): string | undefined {
-  const rootOf = (file: string) => documentsOf(file, files.get(file) ?? '').roots[0];
   const environment = deploymentEnvironmentOfPath(path);
   if (!environment || !/values|(?:^|\/)(?:envs?|environments|helm)\//.test(path)) return undefined;
-  const own = wordsOf(`${chart} ${textAt(rootOf(`${chart}Chart.yaml`), 'name') ?? ''}`);
+  const own = wordsOf(`${chart} ${textAt(rootOf(files, `${chart}Chart.yaml`), 'name') ?? ''}`);
   if (!wordsOf(path).every((word) => own.includes(word) || neutralWord.test(word) || deploymentEnvironmentOfPath(word))) return undefined;
-  const templates = [...files].flatMap(([file, text]) => (file.startsWith(`${chart}templates/`) ? text : []));
-  const defaults = rootOf(`${chart}values.yaml`)?.entries;
-  const keys = entriesAt(rootOf(path)).map(([key]) => key);
-  const known = keys.filter((key) => defaults?.has(key) || templates.some((text) => text.includes(`.Values.${key}`)));
-  return known.length * 2 > keys.length ? environment : undefined;
+  return hasKeysOfChart(files, chart, path) ? environment : undefined;
 }
 
 /** Returns the environment of each values file of `chart`, by path. `charts` has the directories of all charts. */
@@ -41,7 +49,7 @@ export function valuesFilesOf(files: TextsByPath, chart: string, charts: readonl
       const isInside = path.startsWith(chart) && !path.slice(chart.length).startsWith('../');
       const rest = isInside ? path.slice(chart.length) : path;
       if (!/\.ya?ml$/.test(path) || isDevOrSamplePath(rest) || others.some((other) => path.startsWith(other))) return [];
-      const environment = isInside ? environmentInChart(rest) : environmentOutsideChart(files, chart, path);
+      const environment = isInside ? environmentInChart(files, chart, rest) : environmentOutsideChart(files, chart, path);
       return environment === undefined ? [] : [[path, environment] as const];
     }),
   );
