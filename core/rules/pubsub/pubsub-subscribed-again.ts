@@ -13,8 +13,8 @@ import { enclosingBlockCalls } from '../../analysis/stores/guards';
 import { messagesToItself, rowReadEffects } from '../../analysis/stores/local-caches';
 import type { Code } from '../../analysis/summaries/project-code';
 import { stepsMatchedBefore } from '../../analysis/values/control-dependence';
-import { branchesAround } from '../../analysis/values/data-flow';
-import { isResultUsed } from '../../analysis/values/result-branches';
+import { branchesAround, reachedFrom } from '../../analysis/values/data-flow';
+import { usesOfValue } from '../../analysis/values/result-branches';
 import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { atomOrTagOf, type Call, children, descendants, type Expr, isAtom, isEmptyList } from '../../elixir/ir';
 import { bareFunctionNames, functionsWithEffect, knownBehaviours } from '../../libraries/functions';
@@ -152,7 +152,9 @@ const matchesSocketState = ({ clause }: FunctionClause): boolean =>
 /** Whether `e` is under a condition that may check for an existing subscription. `connected?` does not count. */
 function isUnderCondition(file: FileFacts, e: Expr): boolean {
   // `assign_new` runs its function only while the key is missing, which it stays if the new socket is dropped.
-  if (enclosingBlockCalls(file, e).some((call) => call.name === 'assign_new' && isResultUsed(file, call))) return true;
+  const around = enclosingBlockCalls(file, e);
+  const at = around.findIndex(({ name }) => name === 'assign_new');
+  if (at >= 0 && around.slice(at).every((call) => isResultKept(file, call))) return true;
   for (const { branch, within } of branchesAround(file, e)) {
     if (branch.kind === 'if' && !isConnectedCheck(branch.condition)) return true;
     if (branch.kind === 'cond' && within.kind === 'clause' && !within.patterns.every(isConnectedCheck)) return true;
@@ -163,6 +165,12 @@ function isUnderCondition(file: FileFacts, e: Expr): boolean {
       ? !isConnectedCheck(value)
       : value.kind !== 'call' && (guard !== undefined || testsValue(pattern)),
   );
+}
+
+/** Whether the value of `e`, or a value made from it, is returned or matched. */
+function isResultKept(file: FileFacts, e: Expr): boolean {
+  const made = reachedFrom([e], (each) => usesOfValue(file, each).flatMap((use) => (use.kind === 'operand' ? use.by : [])));
+  return [...made].some((each) => usesOfValue(file, each).some(({ kind }) => isOneOf(kind, 'returned', 'matched')));
 }
 
 /** Whether the pattern tests for a value, such as `nil`, `[]` or a pin. `%{"id" => id}` and `{:ok, id}` only take a value apart. */
