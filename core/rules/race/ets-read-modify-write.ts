@@ -5,7 +5,7 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { helperReads } from './analysis/ets-columns';
-import { isCounter, isRate, losesEntries } from './analysis/ets-counters';
+import { isCounter, isRate, losesEntries, writesOnlySums } from './analysis/ets-counters';
 import { etsAccessesIn, isWritableByMany } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
@@ -31,7 +31,7 @@ export default {
       const { read, write } = update;
       const counting = updateCounterSuggestion(code, file, update, updates);
       const fix = counting?.isPlain && counting.class === 'fix' && { title: counting.title, edits: counting.edits };
-      const swap = `\`:ets.select_replace/2\` with a retry, or ${counter ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
+      const swap = `\`:ets.select_replace/2\` with a retry, or ${counter && writesOnlySums(code, file, counter) ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
       const advice = counting ? '`:ets.update_counter/4`, or let one process write' : swap;
       const mayLoseData = !sum && losesEntries(file, update, shared) && !mayHaveOneWriter(code, file, write.call);
       const stake = mayLoseData ? stakeOfValue(code, file, read.call, write.call, write.value) : undefined;

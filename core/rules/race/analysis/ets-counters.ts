@@ -1,11 +1,13 @@
 /** Classifies the value that an ETS update changes: a counter, a rate or a collection. */
 
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
-import { definitionOf, dependenciesOf, dependsOn } from '../../../analysis/values/data-flow';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { definitionOf, dependenciesOf, dependsOn, resultsOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, type FileFacts, onceFor } from '../../../elixir/facts';
 import { calledName, descendants, type Expr, pairsOf } from '../../../elixir/ir';
 import { isOneOf } from '../../../text/one-of';
+import { rowWrittenBy } from './ets-columns';
 
 /** Whether the update multiplies or divides the value read, as a token bucket or an average does: `(now - last) * rate`. */
 export const isRate = (file: FileFacts, { read, write }: LostUpdate): boolean =>
@@ -30,6 +32,14 @@ function hasOnlyCounterColumns(file: FileFacts, { read, write }: LostUpdate): bo
   const row = write.call.args[1] && definitionOf(file, write.call.args[1]);
   if (write.call.name !== 'insert' || row?.kind !== 'tuple') return true;
   return row.items.slice(1).every((column) => dependsOn(file, column, read.call) && definitionOf(file, column).kind !== 'map');
+}
+
+/** Whether every column written is itself a sum of the value read, so that `:ets.update_counter` alone can replace the write. */
+export function writesOnlySums(code: Code, file: FileFacts, { read, write }: LostUpdate): boolean {
+  const columns = [...(rowWrittenBy(code, file, write.call)?.columns.values() ?? [])].map((column) => definitionOf(file, column));
+  const isSum = (e: Expr): boolean =>
+    (e.kind === 'binary' && /^[-+]$/.test(e.operator)) || resultsOf(e).some((each) => each !== e && isSum(each));
+  return columns.length > 0 && columns.every((column) => isSum(column) && dependsOn(file, column, read.call));
 }
 
 function isComparedBeforeWrite(file: FileFacts, { read, write }: LostUpdate): boolean {

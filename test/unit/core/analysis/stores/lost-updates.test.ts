@@ -165,5 +165,7 @@ test('without an edit, `update_counter` is advised only for a row whose columns 
         :ets.insert(:hits, {key, ${columns}})
       end`,
     ).findings.map(({ message }) => message.includes('update_counter'));
-  assert.deepEqual(['n + 1, n + 2', 'n + 1, page', '%{count: n + 1}, n'].map(adviceFor), [[true], [false], [false]]);
+  assert.deepEqual(adviceFor('n + 1, n + 2'), [true]);
+  for (const columns of ['n + 1, page', '%{count: n + 1}', '{n + 1, 0}', 'n + 1, [n]', 'Map.put(page, :count, n + 1)'])
+    assert.deepEqual(adviceFor(columns), [false], columns);
 });
