@@ -6,10 +6,16 @@ import { backtickedName } from '../../core/text/markdown';
 import { joinWithAnd } from '../../core/text/words';
 import type { GeneratedCode, MixProjectReader } from './types';
 
-/** Returns the oldest Elixir that runs the new files. `config_env/0` needs 1.11, and some functions need a later one. */
+/** What the templates use of each Elixir after 1.11, the newest first. */
+const laterFeatures: readonly (readonly [version: string, use: RegExp])[] = [
+  ['1.13', /\b(?:Map\.(?:filter|reject)|Logger\.put_application_level)\(/],
+  ['1.12', /(?<![.\w])(?:then|tap|Enum\.zip_with)\(|\.\.\S+\/\/-?\d/],
+];
+
+/** Returns the oldest Elixir that runs the new files. `config_env/0` needs 1.11. */
 function requiredBy({ files }: GeneratedCode): string {
   const code = files.map(({ text, edit }) => (edit ? '' : text)).join('\n');
-  return /\bMap\.(?:filter|reject)\(/.test(code) ? '1.13' : /(?<![.\w])(?:then|tap)\(/.test(code) ? '1.12' : '1.11';
+  return laterFeatures.find(([, use]) => use.test(code))?.[0] ?? '1.11';
 }
 
 const oldestTested = '1.14';

@@ -443,6 +443,15 @@ test('an old Elixir refuses the code, and Mix is not given the variables of a re
   const cartOn = (version: string) => generate(directory(t, { ...fresh, '.tool-versions': `elixir ${version}\n` }), 'delta-crdt');
   assert.deepEqual([!(await cartOn('1.12.3')).refused, !(await cartOn('1.13.0')).refused], [false, true]);
   assert.equal((await generate(directory(t, { ...fresh, '.tool-versions': 'elixir 1.12.3\n' }), 'postgres')).refused, undefined);
+  // A range with a step, and `Enum.zip_with`, came with 1.12.
+  for (const [kind, option] of [
+    ['concurrency', 'share-per-node'],
+    ['last-seen', 'ring-copies'],
+  ]) {
+    const cwd = directory(t, { ...fresh, '.tool-versions': 'elixir 1.11.4\n' });
+    const { stdout, stderr } = await netsplit(['decide', '--kind', kind, '--option', option, '--code', '.'], { cwd });
+    assert.match(stdout + stderr, /too\s+old\s+for\s+generated\s+code/, option);
+  }
   // The operator `**` came with 1.13.
   const raft = await generate(directory(t, { ...fresh, '.tool-versions': 'elixir 1.12.3\n' }), 'ra');
   assert.deepEqual([raft.refused, raft.files.filter(({ text }) => text.includes(' ** '))], [undefined, []]);
