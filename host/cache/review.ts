@@ -10,7 +10,12 @@ export function cachedReview(input: ReviewInput, cacheOf: (root: string) => Proj
   const inputs = [
     rest,
     digests,
-    findings.map((finding) => ({ ...finding, rule: finding.rule.id })),
+    findings.map(({ rule, related, ...finding }) => ({
+      ...finding,
+      rule: rule.id,
+      // A merged place also holds its whole finding, whose functions cannot be hashed.
+      related: related?.map(({ path, range, isToEdit }) => ({ path, range, isToEdit })),
+    })),
     pathDependencies.map((dependency) => ({ ...dependency, found: dependency.found?.folder })),
   ];
   return cacheOf(project.root).rememberWhole('review', inputs, () => reviewProject(input));

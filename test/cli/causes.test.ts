@@ -76,3 +76,11 @@ test('children with global names are separate findings, and are merged only in a
   const [merged, ...others] = (await checkReport(alone)).findings;
   assert.deepEqual([others, ...merged.related.map(({ range }: Place) => range.start.line)], [[], 7, 8, 9]);
 });
+
+test('a review with a merged finding is the same with and without the cache', async (t) => {
+  const cwd = directory(t, oneCause);
+  const review = (...flags: string[]) => netsplit(['review', '--evidence', ...flags], { cwd });
+  const uncached = await review('--no-cache');
+  assert.match(uncached.stdout, /Also in 2 more places/);
+  for (const _run of ['cold', 'cached']) assert.deepEqual(await review(), uncached);
+});
