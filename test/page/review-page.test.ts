@@ -136,3 +136,10 @@ test("an action card's link starts a drill or copies a shell command", async () 
     .evaluateAll((links) => links.map((link) => decodeURIComponent(link.getAttribute('href') ?? '')));
   assert.deepEqual(targets, ['command:netsplit.drillApplication?[]', 'command:netsplit.copyCommand?["epmd -names"]']);
 });
+
+test('a drill that needs the user’s code is shown whole, not as a button', async () => {
+  const page = await openStatic(pageOf(reviewOf('examples/gifts')));
+  const card = page.locator('.card', { hasText: 'complete the command below' });
+  assert.match(await card.innerText(), /netsplit drill --write '.+' --observe '.+'/);
+  assert.equal(await card.getByRole('link', { name: 'Drill the application' }).count(), 0);
+});

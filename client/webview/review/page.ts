@@ -48,10 +48,10 @@ export function reviewPage(
   const list = (points: readonly Point[]): string => (points.length === 0 ? '' : `<ul>${points.map(point).join('')}</ul>`);
   const shortPlace = ({ path, line }: FileLine): string =>
     link(commands.open, [uriOf(path), line], `${path.split('/').at(-1)}:${line}`, path);
-  // `netsplit drill` becomes a link to the editor's command, because the extension does not install the CLI. Other commands are for a
-  // production shell, and get a Copy link.
+  // `netsplit drill` becomes a link to the editor's command, because the extension does not install the CLI. That command takes no code to
+  // run, so a drill with `--write` gets a Copy link, like the commands for a production shell.
   const runnable = (command: string): string =>
-    command.startsWith('netsplit drill')
+    command.startsWith('netsplit drill') && !command.includes(' --write ')
       ? `<span class="run">${link(commands.drill, [], 'Drill the application')}</span>`
       : `<code>${escapeXml(command)}</code> <span class="run">${link(commands.copy, [command], 'Copy')}</span>`;
   const task = ({ title: name, why, fix, command, at, rule, severity }: Action, index: number): string =>
