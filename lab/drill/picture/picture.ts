@@ -122,11 +122,12 @@ function blamedWrites(history: DrillHistory, timeline: Timeline, { lost, duplica
 }
 
 /**
- * Appends the failure to its steps so that it gets a marker, unless the last step already has the same time. If the failure has exactly one
- * detail line, that becomes the new step's text.
+ * Appends the failure to its steps so that it gets a marker, unless the last step is a node's call or report at the same time. If the failure
+ * has exactly one detail line, that becomes the new step's text.
  */
 function withLastStep({ at, message, steps, details }: DrillFailure): Pick<Failure, 'steps' | 'details'> {
-  if (steps.at(-1)?.at === at) return { steps, details };
+  const last = steps.at(-1);
+  if (last?.at === at && (last.node !== undefined || last.place)) return { steps, details };
   const [only] = details.length === 1 ? details : [];
   // Drop the part of the message after the colon, which states the consequence.
   const text = only ?? /^[^[{:]+(?=: )/.exec(message)?.[0] ?? message;

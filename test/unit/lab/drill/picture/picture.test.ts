@@ -82,9 +82,14 @@ test('a scenario is shown from just before its first step, unless the failure ca
 });
 
 test("a failure's list of steps ends with the failure itself", () => {
-  const steps = [{ at: 100, text: 'a is killed' }];
-  const [failure] = draw(storyOf([scenario(0, 'kill'), ...boot('ab')], [{ steps, details: [':job has no holder'] }])).failures;
-  assert.deepEqual(failure?.steps, [...steps, { at: 900, text: ':job has no holder' }]);
+  const shown = (step: { at: number; text: string; node?: string }) =>
+    draw(storyOf([scenario(0, 'kill'), ...boot('ab')], [{ steps: [step], details: [':job has no holder'] }])).failures[0]?.steps;
+  for (const at of [100, 900])
+    assert.deepEqual(shown({ at, text: 'a is killed' }), [
+      { at, text: 'a is killed' },
+      { at: 900, text: ':job has no holder' },
+    ]);
+  assert.equal(shown({ at: 900, text: 'Job crashes', node: 'a' })?.length, 1);
 });
 
 test('a name whose holder was killed shows no holder until a takeover, even if a registry still lists it', () => {
