@@ -33,6 +33,9 @@ export function addPackages(
     .map((one) => keepingLockedVersion(one, project.locked?.[one.name]));
   for (const one of wanted) draft.note('packages', ...otpNotes(one, project));
   for (const one of wanted) checkVersion(draft, one, project.locked?.[one.name]);
+  // Each release of ecto_sql needs the ecto of the same minor version.
+  const sql = missing.find(({ name }) => name === 'ecto_sql');
+  if (sql && !needs.includes('ecto')) checkVersion(draft, { ...sql, name: 'ecto' }, project.locked?.ecto);
   const mix = draft.read('mix.exs');
   if (mix === undefined || missing.length === 0) return missing;
   const edited = withDependencies(mix, missing);

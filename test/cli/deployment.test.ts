@@ -516,3 +516,8 @@ test('each polled file has its own variable for its URL', async (t) => {
     await netsplit(['decide', '--kind', 'configuration', '--option', 'polling', '--name', name, '--code', '.', '--apply'], { cwd });
   assert.deepEqual(read(cwd, runtime).match(/\w+_URL/g), ['FLAGS_URL', 'PRICE_LIST_URL']);
 });
+
+test('a list of nodes that Raft makes mandatory is needed for the boot, though the project read it before', async (t) => {
+  const { requirements = [] } = await generate(directory(t, await withTopology()), 'ra');
+  assert.equal(requirements.find(({ id }) => id === 'member-list')?.need, 'boot');
+});

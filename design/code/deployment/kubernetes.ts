@@ -107,7 +107,8 @@ function filesFor(cluster: Cluster, resources: Resources): Pick<Layout, 'manifes
   notes.push(`Put your image, and the other variables that your application needs, into ${backtickedName(path)}.`);
   if (cluster.isStable && !cluster.deployed[0]?.executable)
     notes.push('In the `startupProbe`, set the path that the release has in your image. With a wrong path, no pod becomes ready.');
-  if (isStateful) notes.push('If the cluster’s domain is not `cluster.local`, set `CLUSTER_DOMAIN`, and change it in the start script.');
+  if (isStateful)
+    notes.push('If the cluster’s domain is not `cluster.local`, set libcluster’s `CLUSTER_DOMAIN`, and change it in the start script.');
   if (!cluster.deployed[0]?.cookie) notes.push(`Create the cookie once: \`${createCookieSecret(name)}\`.`);
   if (isStateful && workload?.kind === 'Deployment')
     notes.push(`Once the StatefulSet runs, delete the Deployment \`${name}\`: applying the one does not remove the other.`);

@@ -32,7 +32,10 @@ export function needsOf(
   const disks = own.filter((disk) => diskVariablesIn(settings).includes(disk));
   const ids = requirementsByOption[option] ?? [];
   const after = new Map([...project.files, ...files.map(({ path, text }) => [path, text] as const)]);
-  const known = variablesIn(productionCodeOf(project));
+  const before = productionCodeOf(project);
+  const requiresList = requiredCountIn(settings) > 0;
+  // A list that was optional so far may not be set.
+  const known = variablesIn(before).filter((name) => name !== 'CLUSTER_NODES' || !requiresList || requiredCountIn(before) > 0);
   const [, ready] = /^defmodule ([\w.]+) do\n[\s\S]*^ {2}def ready\?/m.exec(files[0]?.text ?? '') ?? [];
   const [path = '', call] = ids.includes('rollout-waits')
     ? [probePathOf(app), probeCallOf(module)]
@@ -46,7 +49,7 @@ export function needsOf(
     basename,
     members,
     listed,
-    requiresList: requiredCountIn(settings) > 0,
+    requiresList,
     usesSqlite: project.database === 'SQLite',
     disks,
     newVariables: variablesIn(productionCodeOf({ ...project, files: after })).filter((name) => !known.includes(name)),

@@ -360,6 +360,13 @@ test('the cache of FunWithFlags is configured at compile time, or a release woul
   assert.doesNotMatch(text('config/runtime.exs'), /:cache/);
 });
 
+test('a new ecto_sql gets a note if the project’s ecto is too old for it', async () => {
+  const notesWith = async (requirement: string) =>
+    (await generate({ ...bareMixProject, 'mix.exs': mix(`{:ecto, "${requirement}"}`) }, 'postgres', 'inventory')).notes;
+  assert.match(await notesWith('~> 3.5.8'), /written for ecto `~> 3\.\d+`, and the project has `~> 3\.5\.8`/);
+  assert.doesNotMatch(await notesWith('~> 3.5'), /written for ecto/);
+});
+
 test('a dependency that is too old gets a note and a higher version requirement', async () => {
   for (const [requirement, locked, isTooOld] of [
     ['~> 3.6', undefined, true],
