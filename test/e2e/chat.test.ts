@@ -198,7 +198,7 @@ step('with chat disabled the assistant is not offered, and the commands copy the
   await workbench.messages().filter({ hasText: 'Copied the prompt for unsafe-binary-to-term' }).waitFor();
   assert.equal(await clipboard(), prompt);
   await workbench.run('Netsplit: Review This File with the Assistant');
-  await workbench.messages().filter({ hasText: 'Copied the prompt, because' }).waitFor();
+  await workbench.messages().filter({ hasText: 'Copied the prompt. Paste it' }).waitFor();
   assert.match(await clipboard(), /Try to refute.*Line 5: \[unsafe-binary-to-term\]/s);
   assert.doesNotMatch(await clipboard(), /netsplit_mark_suspicions/);
 });

@@ -16,7 +16,7 @@ export async function offerPrompt(query: string): Promise<void> {
   // Without `isPartialQuery`, VS Code would submit the prompt immediately.
   if (hasChat()) return commands.executeCommand(openChatCommand, { query, isPartialQuery: true });
   await env.clipboard.writeText(query);
-  void window.showInformationMessage('Copied the prompt, because this editor has no chat or it is off. Paste it into your assistant.');
+  void window.showInformationMessage('Copied the prompt. Paste it into your assistant: this editor has no chat, or it is off.');
 }
 
 export function watchChat(): Disposable {
