@@ -8,6 +8,7 @@ export const ruleIdByProblem = {
   'same-node-name': 'invalid-node-name',
   'invalid-node-name': 'invalid-node-name',
   'empty-variable-in-name': 'invalid-node-name',
+  'short-name-with-dot': 'invalid-node-name',
   'long-name-without-dot': 'invalid-node-name',
   'pod-name-not-in-dns': 'invalid-node-name',
   'name-changes-with-disk-state': 'mnesia-node-name-changes',

@@ -272,7 +272,7 @@ function checkNameValidity(subject: CheckContext, name: SymbolicNodeName, hasWro
   const hasDot = !name.isHostImplied && (/^(?:ipv4|address)$/.test(hostKindOf(name.host)) || strings(name.host).includes('.'));
   if (hasWrongMode || distribution.value !== 'short' || !hasDot || !(distribution.place || node.isComplete)) return undefined;
   return {
-    id: 'invalid-node-name',
+    id: 'short-name-with-dot',
     message: 'Invalid node name: a short name cannot have a dot in its host, so the node does not boot. Set `RELEASE_DISTRIBUTION=name`.',
     place,
     others: distribution.place ? relatedLocation(distribution.place, 'Short names are set here.') : defaultNameLocation(subject),

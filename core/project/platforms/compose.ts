@@ -100,8 +100,15 @@ const mayStandAlone = (path: string, root: DocumentNode): boolean =>
   !/\.override\.ya?ml$/.test(path) &&
   entriesAt(root, 'services').every(
     ([, service]) =>
-      ['image', 'build', 'extends'].some((key) => nodeAtPath(service, key)) && !entriesAt(service).some(([, value]) => value.mergeTag),
+      ['image', 'build', 'extends'].some((key) => nodeAtPath(service, key)) &&
+      !entriesAt(service).some(([, value]) => value.mergeTag) &&
+      dependenciesOf(service).every((name) => nodeAtPath(root, 'services', name)),
   );
+
+const dependenciesOf = (service: DocumentNode): readonly string[] => [
+  ...textsAt(service, 'depends_on'),
+  ...entriesAt(service, 'depends_on').map(([name]) => name),
+];
 
 /** Makes unknown the variables that only the base sets. */
 function withUncertainBase(merged: Container, alone: Container | undefined, path: string, base: string): Container {

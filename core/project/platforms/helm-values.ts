@@ -23,9 +23,9 @@ function hasKeysOfChart(files: TextsByPath, chart: string, path: string): boolea
 /** `path` is relative to the chart. */
 function environmentInChart(files: TextsByPath, chart: string, path: string): string | undefined {
   if (/^(?:templates|charts|crds)\//.test(path)) return undefined;
-  // Any other folder may be for another program, such as `redis/values-prod.yaml`. In `envs/NAME/`, the keys tell.
+  // Any other folder may be for another program, such as `redis/values-prod.yaml`. Below `envs/`, the keys tell.
   const isNeutral = wordsOf(directoryOf(path)).every((word) => neutralWord.test(word) || deploymentEnvironmentOfPath(word));
-  const isEnvironmentFolder = /^(?:envs?|environments|values)\/[^/]+\/[^/]+$/.test(path);
+  const isEnvironmentFolder = /^(?:envs?|environments|values)\//.test(path);
   if (!isNeutral && !(isEnvironmentFolder && hasKeysOfChart(files, chart, chart + path))) return undefined;
   const match =
     /^(?:.*\/)?values[-._/]([\w.-]+)\.ya?ml$|^(?:.*\/)?([\w.-]+)[-._/]values\.ya?ml$|^(?:envs?|environments)\/([\w.-]+)\.ya?ml$/.exec(path);

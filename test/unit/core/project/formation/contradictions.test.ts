@@ -230,7 +230,7 @@ const cases: readonly Case[] = [
     ['invalid-node-name'],
   ],
   ['the version in the basename', { ...longNameScript('shop-<%= @release.version %>@$POD_IP'), ...k8s() }, ['invalid-node-name']],
-  ['a short name with an address', { ...script('export RELEASE_NODE=shop@$POD_IP'), ...k8s() }, ['invalid-node-name']],
+  ['a short name with an address', { ...script('export RELEASE_NODE=shop@$POD_IP'), ...k8s() }, ['short-name-with-dot']],
   [
     'a long name without a dot',
     { ...gossip, ...longNameScript('shop@$(hostname)'), ...compose('A: b', 'A: b') },

@@ -92,7 +92,7 @@ const mistakes: readonly (readonly [title: string, id: ContradictionId, Variable
   ['another basename', 'basename-differs', longNameVariables('shop_web@10.0.0.1'), dns],
   ['a dot in the basename', 'invalid-node-name', longNameVariables('shop.web@10.0.0.1'), {}],
   ['an empty host', 'empty-variable-in-name', longNameVariables('shop@'), {}],
-  ['a short name with a dot', 'invalid-node-name', { RELEASE_DISTRIBUTION: 'sname', RELEASE_NODE: 'shop@10.0.0.1' }, {}],
+  ['a short name with a dot', 'short-name-with-dot', { RELEASE_DISTRIBUTION: 'sname', RELEASE_NODE: 'shop@10.0.0.1' }, {}],
   [
     'a listed host without a dot',
     'long-name-without-dot',

@@ -35,6 +35,8 @@ test('Compose: what only the base has is uncertain if the other file can run alo
   assert.equal(cookieWith('a: {build: .}'), '<unknown>');
   assert.equal(cookieWith('a: {restart: always}'), 'one');
   assert.equal(cookieWith('migrate: {build: ., command: bin/migrate}'), '<unknown>');
+  for (const needed of ['[b]', '{b: {condition: service_started}}'])
+    assert.equal(cookieWith(`migrate: {build: ., command: bin/migrate, depends_on: ${needed}}`), 'one');
   assert.equal(cookieWith('proxy: {image: nginx}'), 'one');
   assert.deepEqual(started({ ...cluster, 'compose.prod.yaml': services('a: {build: .}') }), [
     'prod a?',
@@ -97,12 +99,11 @@ test('Helm: values are found beside the chart and in folders, but not those of a
     'deploy/redis/values-prod.yaml',
     'deploy/shop/charts/db/values.yaml',
     'deploy/shop/redis/values-prod.yaml',
-    'deploy/shop/envs/prod/redis/values.yaml',
   ])
     assert.deepEqual(counts({ ...chart, [path]: 'pods: 1\n' }), ['prod 3'], path);
-  for (const path of ['deploy/values-prod.yaml', 'deploy/shop/env/redis/values-prod.yaml'])
+  for (const path of ['deploy/values-prod.yaml', 'deploy/shop/env/redis/values-prod.yaml', 'deploy/shop/envs/prod/redis/values.yaml'])
     assert.deepEqual(counts({ ...chart, [path]: 'pods: 1\nauth: {}\nmaster: {}\n' }), ['prod 3'], path);
-  assert.ok(counts({ ...chart, 'deploy/shop/envs/frankfurt/values.yaml': 'pods: 1\n' }).includes('frankfurt 1'));
+  assert.ok(counts({ ...chart, 'deploy/shop/envs/prod/frankfurt/values.yaml': 'pods: 1\n' }).includes('frankfurt 1'));
 });
 
 test('a deployment file that cannot be parsed is named, and an autoscaler in it leaves the count unknown', () => {
