@@ -52,7 +52,7 @@ test('Ash actions are raced in every call style, and nothing is reported after t
     assert.deepEqual(linesOf(again), causes, again.text);
   });
 
-  await t.test('an optimistic lock, a row lock, an identity and a filter fix the races', async () => {
+  await t.test('an optimistic lock, a row lock, a transaction, an identity and a filter fix the races', async () => {
     copyLayers(['ash-styles-fixed'], root);
     // `pay_fee` now raises on a stale record, and a saved race accepts only exceptions seen when it was recorded.
     const saved = await run(root, ['race', ...found.saved.filter((name) => !name.includes('pay_fee'))], 0);
