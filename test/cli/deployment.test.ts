@@ -447,7 +447,7 @@ test('an old Elixir refuses the code, and Mix is not given the variables of a re
   for (const [kind, option] of [
     ['concurrency', 'share-per-node'],
     ['last-seen', 'ring-copies'],
-  ]) {
+  ] as const) {
     const cwd = directory(t, { ...fresh, '.tool-versions': 'elixir 1.11.4\n' });
     const { stdout, stderr } = await netsplit(['decide', '--kind', kind, '--option', option, '--code', '.'], { cwd });
     assert.match(stdout + stderr, /too\s+old\s+for\s+generated\s+code/, option);
