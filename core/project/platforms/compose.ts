@@ -48,13 +48,16 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
       const container = containerOf(files, folder, name, place, layers, paths);
       return startsRelease(container, files, releases) ? { ...container, isBuiltHere: true } : container;
     });
+  const isOnlyIn = (base: string, name: string): boolean =>
+    [...roots].every(([path, root]) => hasImage(nodeAtPath(root, 'services', name)) === (path === base));
   const replaced = new Set([...roots.keys()].filter(deploymentEnvironmentOfPath).map(baseOf));
   return [...roots].flatMap(([path, root]) => {
     const base = baseOf(path);
     if (base === undefined) return replaced.has(path) ? [] : startedOf(read(path), files, releases);
     const merged = read(base, path);
     const isNamed = ({ place }: Container): boolean => place.path === path;
-    const solo = ownContainers(mayStandAlone(path, root) ? read(path) : [], releases);
+    const isComplete = mayStandAlone(path, root, (name) => isOnlyIn(base, name));
+    const solo = ownContainers(isComplete ? read(path) : [], releases);
     const ownOfEither = [...ownContainers(merged, releases).containers, ...(solo.isSure ? solo.containers : [])];
     const alone = new Map(read(path).map((each) => [each.names[0], each]));
     const uncertain = (each: Container): Container => withUncertainBase(each, alone.get(each.names[0]), path, base);
@@ -63,7 +66,7 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
       const all = solo.isSure && solo.containers.length > 0 ? merged.map(uncertain) : merged;
       return startedOf(deploymentEnvironmentOfPath(path) ? all : all.filter(isNamed), files, releases);
     }
-    if (!mayStandAlone(path, root)) return startedOf(merged, files, releases);
+    if (!isComplete) return startedOf(merged, files, releases);
     const ofBase = read(base);
     const isRedefined = ({ names }: Container): boolean => alone.has(names[0]);
     const own = ownContainers(ofBase, releases).containers;
@@ -95,14 +98,16 @@ function servicesOf(roots: readonly DocumentNode[]): ReadonlyMap<string, Service
   return services;
 }
 
+const hasImage = (service: DocumentNode | undefined): boolean => ['image', 'build', 'extends'].some((key) => nodeAtPath(service, key));
+
 /** Whether Compose would accept the file without its base. No file then shows which of the two ways it is started. */
-const mayStandAlone = (path: string, root: DocumentNode): boolean =>
+const mayStandAlone = (path: string, root: DocumentNode, isOnlyInBase: (service: string) => boolean): boolean =>
   !/\.override\.ya?ml$/.test(path) &&
   entriesAt(root, 'services').every(
     ([, service]) =>
-      ['image', 'build', 'extends'].some((key) => nodeAtPath(service, key)) &&
+      hasImage(service) &&
       !entriesAt(service).some(([, value]) => value.mergeTag) &&
-      dependenciesOf(service).every((name) => nodeAtPath(root, 'services', name)),
+      (nodeAtPath(root, 'include') || !dependenciesOf(service).some(isOnlyInBase)),
   );
 
 const dependenciesOf = (service: DocumentNode): readonly string[] => [

@@ -32,10 +32,6 @@ const nonStoringModules =
 
 function escapingArgumentsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'apply') return e.args;
-  // A time that is packed into an id, as in a Snowflake or a ULID, outlives the node.
-  if (e.kind === 'bitstring') return e.items;
-  if (e.kind === 'binary' && e.operator === '<<<') return [e.left];
-  if (e.kind === 'call' && e.name === 'bsl') return e.args.slice(0, 1);
   if (e.kind !== 'call' || storageWritesOf(file, e).length > 0) return [];
   if (isStandardLibraryCall(e)) return /^(?:apply|send)$/.test(e.name) ? e.args : [];
   const def = calledFunction(file, e);

@@ -1,6 +1,6 @@
 /** A check of a wall-clock time that the module itself recorded, and is not seen to send to another node or persist. */
 
-import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, collect, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import type { RelatedPlace } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { differencesIn, isClockReading, isWallElapsed } from './clocks';
@@ -32,6 +32,7 @@ export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined
     const { expr, time, trace } = check;
     const module = moduleOf(file, expr);
     if (isSentOrStored(file, trace) || (module && isHybridClock(module, file)) || isHistoryQuery(file, check)) return [];
+    if (keepsIdsInOrder(file, check)) return [];
     if (!trace.isStored && ((trace.shifts.size === 0 && check.isDifference) || hasOneReading(file, check))) return [];
     if (![...trace.fields.keys()].every((name) => isInMemoryOnly(file, time, name, project))) return [];
     const isEscaping = escapesModule(file, expr, trace, project);
@@ -60,6 +61,31 @@ function narrowToCheckedRecord(file: FileFacts, check: TimeCheck): TimeCheck {
  */
 const hasOneReading = (file: FileFacts, { now, trace }: TimeCheck): boolean =>
   new Set([...trace.readings, ...traceOf(file, now).readings]).size === 1;
+
+/** The readings that are packed into bits, as in a Snowflake or a ULID. */
+const packedReadings = onceFor((file: FileFacts) =>
+  readingsIn(
+    file,
+    collect(file.exprs, (e) => {
+      if (e.kind === 'binary') return e.operator === '<<<' ? [e.left] : [];
+      return e.kind === 'bitstring' ? e.items : e.kind === 'call' && e.name === 'bsl' ? e.args.slice(0, 1) : [];
+    }),
+  ),
+);
+
+/**
+ * Whether the check compares two readings without a duration, and either asks if the clock went back or has its time packed into an id.
+ * Such a time is no deadline, and ids from monotonic time would repeat after a restart.
+ */
+function keepsIdsInOrder(file: FileFacts, { expr, left, now, trace, isDifference }: TimeCheck): boolean {
+  const { shifts } = traceOf(file, now);
+  // A shift that both sides share is an epoch.
+  if (shifts.size !== trace.shifts.size || [...shifts].some((shift) => !trace.shifts.has(shift))) return false;
+  // `last - now` is how long a generator of ids waits for the clock to catch up.
+  if (isDifference) return now !== left && hasReadingIn(trace, packedReadings(file));
+  const asksIfEarlier = expr.kind === 'binary' && (now === left ? ['<', '>='] : ['>', '<=']).includes(expr.operator);
+  return asksIfEarlier || hasReadingIn(trace, packedReadings(file));
+}
 
 /** Whether the check selects rows by their date, and its function returns them with that date. */
 function isHistoryQuery(file: FileFacts, { expr, trace }: TimeCheck): boolean {

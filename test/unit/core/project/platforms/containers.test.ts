@@ -38,6 +38,16 @@ test('Compose: what only the base has is uncertain if the other file can run alo
   for (const needed of ['[b]', '{b: {condition: service_started}}'])
     assert.equal(cookieWith(`migrate: {build: ., command: bin/migrate, depends_on: ${needed}}`), 'one');
   assert.equal(cookieWith('proxy: {image: nginx}'), 'one');
+  const needsB = services('a: {build: ., depends_on: [b]}');
+  for (const [files, expected] of [
+    [{ 'compose.prod.yaml': needsB }, 'one'],
+    [{ 'compose.prod.yaml': `include: [other/b.yaml]\n${needsB}` }, '<unknown>'],
+    [{ 'compose.prod.yaml': needsB, 'compose.b.yaml': services('b: {image: redis}') }, '<unknown>'],
+    [{ 'compose.prod.yaml': needsB, 'compose.b.yaml': services('b: {restart: always}') }, 'one'],
+  ] as const) {
+    const a = containersOf({ ...cluster, ...files }).find(({ environment, names }) => environment === 'prod' && names[0] === 'a');
+    assert.equal(displayText(a?.variables.get('RELEASE_COOKIE')?.value ?? []), expected, JSON.stringify(files));
+  }
   assert.deepEqual(started({ ...cluster, 'compose.prod.yaml': services('a: {build: .}') }), [
     'prod a?',
     'compose.yaml b?',
@@ -103,7 +113,19 @@ test('Helm: values are found beside the chart and in folders, but not those of a
     assert.deepEqual(counts({ ...chart, [path]: 'pods: 1\n' }), ['prod 3'], path);
   for (const path of ['deploy/values-prod.yaml', 'deploy/shop/env/redis/values-prod.yaml', 'deploy/shop/envs/prod/redis/values.yaml'])
     assert.deepEqual(counts({ ...chart, [path]: 'pods: 1\nauth: {}\nmaster: {}\n' }), ['prod 3'], path);
-  assert.ok(counts({ ...chart, 'deploy/shop/envs/prod/frankfurt/values.yaml': 'pods: 1\n' }).includes('frankfurt 1'));
+});
+
+test('Helm: a subfolder of an environment is a deployment, unless it may be a layer or for another program', () => {
+  const below = (files: Record<string, string>) =>
+    counts({
+      ...chart,
+      ...Object.fromEntries(Object.entries(files).map(([path, text]) => [`deploy/shop/envs/${path}/values.yaml`, text])),
+    });
+  assert.deepEqual(below({ 'prod/eu': 'pods: 1\n', 'staging/eu': 'pods: 2\n' }), ['prod-eu 1', 'staging-eu 2']);
+  assert.deepEqual(below({ prod: 'pods: 5\n', 'prod/eu': 'pods: 1\n' }), ['prod 5']);
+  const generic = { 'deploy/shop/values.yaml': 'pods: 3\nresources: {}\n' };
+  const pooler = { 'deploy/shop/envs/prod/pgbouncer/values.yaml': 'pods: 1\nresources: {}\npgbouncer: {}\n' };
+  assert.deepEqual(counts({ ...chart, ...generic, ...pooler }), ['prod 3']);
 });
 
 test('a deployment file that cannot be parsed is named, and an autoscaler in it leaves the count unknown', () => {
