@@ -521,10 +521,3 @@ test('a list of nodes that Raft makes mandatory is needed for the boot, though t
   const { requirements = [] } = await generate(directory(t, await withTopology()), 'ra');
   assert.equal(requirements.find(({ id }) => id === 'member-list')?.need, 'boot');
 });
-
-test('a list of nodes without which the project did not boot before is no new step', async (t) => {
-  const files = { ...fresh, [runtime]: 'import Config\nconfig :shop, peers: System.fetch_env!("CLUSTER_NODES")\n' };
-  const { requirements = [] } = await generate(directory(t, files), 'ra');
-  const list = requirements.find(({ id }) => id === 'member-list');
-  assert.ok(list && list.need !== 'boot', JSON.stringify(list));
-});

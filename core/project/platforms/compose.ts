@@ -49,7 +49,9 @@ export function composeContainers(files: TextsByPath, folder: string, releases: 
       return startsRelease(container, files, releases) ? { ...container, isBuiltHere: true } : container;
     });
   const isOnlyIn = (base: string, name: string): boolean =>
-    [...roots].every(([path, root]) => hasImage(nodeAtPath(root, 'services', name)) === (path === base));
+    [...roots].every(
+      ([path, root]) => (path !== base && baseOf(path) !== base) || hasImage(nodeAtPath(root, 'services', name)) === (path === base),
+    );
   const replaced = new Set([...roots.keys()].filter(deploymentEnvironmentOfPath).map(baseOf));
   return [...roots].flatMap(([path, root]) => {
     const base = baseOf(path);

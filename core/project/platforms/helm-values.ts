@@ -11,36 +11,25 @@ const neutralWord = /^(?:values|ya?ml|envs?|environments?|helm|charts?|deploy|de
 
 const rootOf = (files: TextsByPath, path: string) => documentsOf(path, files.get(path) ?? '').roots[0];
 
-/** Returns the share of the top-level keys of the file at `path` that the chart knows, from 0 to 1. */
-function knownShareOf(files: TextsByPath, chart: string, path: string): number {
+/** Whether the chart knows most of the keys of the file at `path`. */
+function hasKeysOfChart(files: TextsByPath, chart: string, path: string): boolean {
   const templates = [...files].flatMap(([file, text]) => (file.startsWith(`${chart}templates/`) ? text : []));
   const defaults = rootOf(files, `${chart}values.yaml`)?.entries;
   const keys = entriesAt(rootOf(files, path)).map(([key]) => key);
   const known = keys.filter((key) => defaults?.has(key) || templates.some((text) => text.includes(`.Values.${key}`)));
-  return known.length / Math.max(keys.length, 1);
-}
-
-/** Whether a file below `envs/` is a whole deployment of the chart. In a subfolder, it may be a layer or for another program. */
-function isDeploymentBelowEnvs(files: TextsByPath, chart: string, path: string): boolean {
-  const [top = '', environment, ...below] = directoryOf(path).split('/');
-  if (!/^(?:envs?|environments|values)$/.test(top)) return false;
-  const share = knownShareOf(files, chart, chart + path);
-  if (below.length === 0) return share > 0.5;
-  const layers = [`${environment}/values`, environment].map((stem) => `${chart}${top}/${stem}`);
-  return share === 1 && !layers.some((stem) => files.has(`${stem}.yaml`) || files.has(`${stem}.yml`));
+  return known.length * 2 > keys.length;
 }
 
 /** `path` is relative to the chart. */
 function environmentInChart(files: TextsByPath, chart: string, path: string): string | undefined {
   if (/^(?:templates|charts|crds)\//.test(path)) return undefined;
-  // Any other folder may be for another program, such as `redis/values-prod.yaml`.
+  // Any other folder may be for another program, such as `redis/values-prod.yaml`. Below `envs/`, the keys tell.
   const isNeutral = wordsOf(directoryOf(path)).every((word) => neutralWord.test(word) || deploymentEnvironmentOfPath(word));
-  if (!isNeutral && !isDeploymentBelowEnvs(files, chart, path)) return undefined;
+  const isEnvironmentFolder = /^(?:envs?|environments|values)\//.test(path);
+  if (!isNeutral && !(isEnvironmentFolder && hasKeysOfChart(files, chart, chart + path))) return undefined;
   const match =
     /^(?:.*\/)?values[-._/]([\w.-]+)\.ya?ml$|^(?:.*\/)?([\w.-]+)[-._/]values\.ya?ml$|^(?:envs?|environments)\/([\w.-]+)\.ya?ml$/.exec(path);
-  const name = match?.slice(1).find(Boolean);
-  const stage = isNeutral || deploymentEnvironmentOfPath(name ?? '') ? undefined : deploymentEnvironmentOfPath(path);
-  return name && stage ? `${stage}-${name}` : name;
+  return match?.slice(1).find(Boolean);
 }
 
 /** A file outside the chart may be for another one, such as `redis/values-prod.yaml`. So its path and its keys must both fit. */
@@ -49,7 +38,7 @@ function environmentOutsideChart(files: TextsByPath, chart: string, path: string
   if (!environment || !/values|(?:^|\/)(?:envs?|environments|helm)\//.test(path)) return undefined;
   const own = wordsOf(`${chart} ${textAt(rootOf(files, `${chart}Chart.yaml`), 'name') ?? ''}`);
   if (!wordsOf(path).every((word) => own.includes(word) || neutralWord.test(word) || deploymentEnvironmentOfPath(word))) return undefined;
-  return knownShareOf(files, chart, path) > 0.5 ? environment : undefined;
+  return hasKeysOfChart(files, chart, path) ? environment : undefined;
 }
 
 /** Returns the environment of each values file of `chart`, by path. `charts` has the directories of all charts. */

@@ -45,9 +45,14 @@ function renderChart(files: TextsByPath, chart: string, environments: ReadonlyMa
     .map(([path, text]) => ({ path, nodes: parseTemplate(path, text) }));
   const definitions = new Map(templates.flatMap(({ nodes }) => definitionsIn(nodes)));
   const defaults = rootOf(`${chart}values.yaml`);
+  /** `envs/prod/eu/values.yaml` is a layer on `envs/prod/values.yaml`. */
+  const layered = (path: string): DocumentNode | undefined => {
+    const [values, parent] = [rootOf(path), `${directoryOf(directoryOf(path))}/values.yaml`];
+    return values && mergeDocuments((environments.has(parent) && layered(parent)) || defaults, values, false);
+  };
   const overrides = [...environments].flatMap(([path, environment]) => {
     const values = rootOf(path);
-    return values && !nodeAtPath(values, 'apiVersion') ? [{ environment, values: mergeDocuments(defaults, values, false) }] : [];
+    return values && !nodeAtPath(values, 'apiVersion') ? [{ environment, values: layered(path) }] : [];
   });
   const brokenValues = [`${chart}values.yaml`, ...environments.keys()].filter((path) => documentsOf(path, files.get(path) ?? '').error);
   const hasProduction = overrides.some(({ environment }) => environment.includes('prod'));

@@ -1,7 +1,7 @@
 import { clockReads } from '../../analysis/values/known-functions';
 import type { Rule } from '../../lint/rule';
 import { timeDifferencePatterns } from './analysis/clocks';
-import { localChecksIn, recordingLocations } from './analysis/local-checks';
+import { clockAdviceFor, localChecksIn, recordingLocations } from './analysis/local-checks';
 import { recordedTimeKey } from './analysis/time-checks';
 import { monotonicSuggestions } from './edits/monotonic';
 
@@ -21,8 +21,8 @@ export default {
       yield {
         range: expr.range,
         message: isLiveness
-          ? 'Liveness measured with the wall clock: a clock step (such as from NTP) fires the timeout early or late. Use `System.monotonic_time/1`.'
-          : `Elapsed time measured with the wall clock: a clock step makes it negative or far too long. ${isEscaping ? keepDateAdvice : 'Use `System.monotonic_time/1`.'}`,
+          ? `Liveness measured with the wall clock: a clock step (such as from NTP) fires the timeout early or late. ${clockAdviceFor(check)}`
+          : `Elapsed time measured with the wall clock: a clock step makes it negative or far too long. ${clockAdviceFor(check)}`,
         ...(isLiveness && { severity: 'warning' }),
         ...(check.mayBeDate && { strict: true }),
         about: recordedTimeKey(file, check),
@@ -32,5 +32,3 @@ export default {
     }
   },
 } satisfies Rule;
-
-const keepDateAdvice = 'Keep this date, and add a monotonic reading for the interval.';

@@ -1,7 +1,7 @@
 import { clockReads } from '../../analysis/values/known-functions';
 import type { Rule } from '../../lint/rule';
 import { hasExternalExpiryName } from './analysis/lease-words';
-import { localChecksIn, recordingLocations } from './analysis/local-checks';
+import { clockAdviceFor, localChecksIn, recordingLocations } from './analysis/local-checks';
 import { purposeOf } from './analysis/purposes';
 import { recordedTimeKey } from './analysis/time-checks';
 import { monotonicSuggestions } from './edits/monotonic';
@@ -26,8 +26,8 @@ export default {
       yield {
         range: check.expr.range,
         message: isLiveness
-          ? 'Liveness checked against the wall clock: a clock step (such as from NTP) fires the timeout early or late. Use `System.monotonic_time/1`.'
-          : 'Local deadline in wall-clock time: a clock step makes it expire early or late. Use `System.monotonic_time/1`.',
+          ? `Liveness checked against the wall clock: a clock step (such as from NTP) fires the timeout early or late. ${clockAdviceFor(check)}`
+          : `Local deadline in wall-clock time: a clock step makes it expire early or late. ${clockAdviceFor(check)}`,
         ...(isLiveness && { severity: 'warning' }),
         ...((check.mayBeDate || hasExternalExpiryName(file, check.time) || purposeOf(file, check.expr) === 'shown') && { strict: true }),
         about: recordedTimeKey(file, check),

@@ -34,9 +34,8 @@ export function needsOf(
   const after = new Map([...project.files, ...files.map(({ path, text }) => [path, text] as const)]);
   const before = productionCodeOf(project);
   const requiresList = requiredCountIn(settings) > 0;
-  const wasListRequired = requiredCountIn(before) > 0 || before.includes('fetch_env!("CLUSTER_NODES")');
   // A list that was optional so far may not be set.
-  const known = variablesIn(before).filter((name) => name !== 'CLUSTER_NODES' || !requiresList || wasListRequired);
+  const known = variablesIn(before).filter((name) => name !== 'CLUSTER_NODES' || !requiresList || requiredCountIn(before) > 0);
   const [, ready] = /^defmodule ([\w.]+) do\n[\s\S]*^ {2}def ready\?/m.exec(files[0]?.text ?? '') ?? [];
   const [path = '', call] = ids.includes('rollout-waits')
     ? [probePathOf(app), probeCallOf(module)]

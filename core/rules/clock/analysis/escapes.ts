@@ -53,6 +53,17 @@ const sentOrStoredReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...written]);
 });
 
+/** The readings that are packed into bits, as in a Snowflake or a ULID. */
+export const packedReadings = onceFor((file: FileFacts) =>
+  readingsIn(
+    file,
+    collect(file.exprs, (e) => {
+      if (e.kind === 'binary') return e.operator === '<<<' ? [e.left] : [];
+      return e.kind === 'bitstring' ? e.items : e.kind === 'call' && e.name === 'bsl' ? e.args.slice(0, 1) : [];
+    }),
+  ),
+);
+
 /** Whether the time is sent to another node or written to a store, where monotonic time would be meaningless. */
 export const isSentOrStored = (file: FileFacts, trace: TimeTrace): boolean => hasReadingIn(trace, sentOrStoredReadings(file));
 

@@ -1,21 +1,23 @@
 /** A check of a wall-clock time that the module itself recorded, and is not seen to send to another node or persist. */
 
-import { ancestorsOf, callsTo, collect, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import type { RelatedPlace } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { differencesIn, isClockReading, isWallElapsed } from './clocks';
-import { escapesModule, isSentOrStored, readingsReturnedBy } from './escapes';
+import { escapesModule, isSentOrStored, packedReadings, readingsReturnedBy } from './escapes';
 import { decidesLease, isCredential } from './lease-words';
 import { decidesLiveness } from './liveness';
 import { isInMemoryOnly } from './persisted-fields';
 import { purposeOf } from './purposes';
 import { type TimeCheck, timeChecksIn } from './time-checks';
-import { hasReadingIn, isOwnWallReading, readingsIn, traceOf } from './time-flow';
+import { hasReadingIn, isOwnWallReading, readingsIn, type TimeTrace, traceOf } from './time-flow';
 
 export interface LocalCheck extends TimeCheck {
   readonly isLiveness: boolean;
   /** Whether other modules receive the time too. They may need it as a date. */
   readonly isEscaping: boolean;
+  /** Whether a reading of the time is also packed into bits, where it has to stay wall-clock time. */
+  readonly isPacked: boolean;
   /** Whether the time is named after a credential, whose validity needs real dates. */
   readonly mayBeDate: boolean;
 }
@@ -37,7 +39,8 @@ export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined
     if (![...trace.fields.keys()].every((name) => isInMemoryOnly(file, time, name, project))) return [];
     const isEscaping = escapesModule(file, expr, trace, project);
     const mayBeDate = isCredential(file, time);
-    return [{ ...check, isEscaping, mayBeDate, isLiveness: !isEscaping && !mayBeDate && decidesLiveness(file, check) }];
+    const isPacked = hasReadingIn(trace, packedReadings(file));
+    return [{ ...check, isEscaping, isPacked, mayBeDate, isLiveness: !isEscaping && !mayBeDate && decidesLiveness(file, check) }];
   });
   const rank = ({ expr, isLiveness, mayBeDate }: LocalCheck): number =>
     isLiveness ? 0 : mayBeDate || purposeOf(file, expr) === 'shown' ? 2 : 1;
@@ -62,25 +65,14 @@ function narrowToCheckedRecord(file: FileFacts, check: TimeCheck): TimeCheck {
 const hasOneReading = (file: FileFacts, { now, trace }: TimeCheck): boolean =>
   new Set([...trace.readings, ...traceOf(file, now).readings]).size === 1;
 
-/** The readings that are packed into bits, as in a Snowflake or a ULID. */
-const packedReadings = onceFor((file: FileFacts) =>
-  readingsIn(
-    file,
-    collect(file.exprs, (e) => {
-      if (e.kind === 'binary') return e.operator === '<<<' ? [e.left] : [];
-      return e.kind === 'bitstring' ? e.items : e.kind === 'call' && e.name === 'bsl' ? e.args.slice(0, 1) : [];
-    }),
-  ),
-);
-
 /**
  * Whether the check compares two readings without a duration, and either asks if the clock went back or has its time packed into an id.
  * Such a time is no deadline, and ids from monotonic time would repeat after a restart.
  */
 function keepsIdsInOrder(file: FileFacts, { expr, left, now, trace, isDifference }: TimeCheck): boolean {
-  const { shifts } = traceOf(file, now);
+  const shiftsOf = ({ shifts }: TimeTrace): string => [...new Set([...shifts].map(({ range }) => textOf(file, range)))].sort().join();
   // A shift that both sides share is an epoch.
-  if (shifts.size !== trace.shifts.size || [...shifts].some((shift) => !trace.shifts.has(shift))) return false;
+  if (shiftsOf(trace) !== shiftsOf(traceOf(file, now))) return false;
   // `last - now` is how long a generator of ids waits for the clock to catch up.
   if (isDifference) return now !== left && hasReadingIn(trace, packedReadings(file));
   const asksIfEarlier = expr.kind === 'binary' && (now === left ? ['<', '>='] : ['>', '<=']).includes(expr.operator);
@@ -108,6 +100,9 @@ const isHybridClock = onceFor((module: ModuleDef, file: FileFacts): boolean =>
     args.flatMap((arg) => (arg.kind === 'list' ? arg.items : [arg])).some((e) => isClockReading(file, e, 'wall')),
   ),
 );
+
+export const clockAdviceFor = ({ isEscaping, isPacked }: LocalCheck): string =>
+  isEscaping || isPacked ? 'Keep this date, and add a monotonic reading.' : 'Use `System.monotonic_time/1`.';
 
 export const recordingLocations = ({ trace }: TimeCheck): readonly RelatedPlace[] =>
   [...trace.readings]

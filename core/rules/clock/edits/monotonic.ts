@@ -13,6 +13,7 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
 import type { TimeOperation } from '../analysis/clocks';
+import { packedReadings } from '../analysis/escapes';
 import { decidesLease } from '../analysis/lease-words';
 import { exposedReadings, hasUntracedUse, storesHoldingTime } from '../analysis/other-uses';
 import { connectedOperations, type TimeCheck } from '../analysis/time-checks';
@@ -50,7 +51,8 @@ export function switchWritersAndReaders(file: FileFacts, start: TimeOperation, p
   // A time returned to callers can be switched if it is an integer, but a date struct must keep its type.
   const isHeldDate = (reading: Call) =>
     !isUnix && integerUnitOf(file, reading) === undefined && publicResultReadings(module, file).has(reading);
-  if (!first || [...readings].some((reading) => exposed.has(reading) || isHeldDate(reading))) return undefined;
+  if (!first || [...readings].some((reading) => exposed.has(reading) || packedReadings(file).has(reading) || isHeldDate(reading)))
+    return undefined;
   const rewrite = new MonotonicRewrite(file, operations, shifts);
   const helpers: string[] = [];
   for (const reading of readings) {

@@ -44,6 +44,7 @@ test('Compose: what only the base has is uncertain if the other file can run alo
     [{ 'compose.prod.yaml': `include: [other/b.yaml]\n${needsB}` }, '<unknown>'],
     [{ 'compose.prod.yaml': needsB, 'compose.b.yaml': services('b: {image: redis}') }, '<unknown>'],
     [{ 'compose.prod.yaml': needsB, 'compose.b.yaml': services('b: {restart: always}') }, 'one'],
+    [{ 'compose.prod.yaml': needsB, 'tools/compose.yaml': services('b: {image: redis}') }, 'one'],
   ] as const) {
     const a = containersOf({ ...cluster, ...files }).find(({ environment, names }) => environment === 'prod' && names[0] === 'a');
     assert.equal(displayText(a?.variables.get('RELEASE_COOKIE')?.value ?? []), expected, JSON.stringify(files));
@@ -115,17 +116,11 @@ test('Helm: values are found beside the chart and in folders, but not those of a
     assert.deepEqual(counts({ ...chart, [path]: 'pods: 1\nauth: {}\nmaster: {}\n' }), ['prod 3'], path);
 });
 
-test('Helm: a subfolder of an environment is a deployment, unless it may be a layer or for another program', () => {
-  const below = (files: Record<string, string>) =>
-    counts({
-      ...chart,
-      ...Object.fromEntries(Object.entries(files).map(([path, text]) => [`deploy/shop/envs/${path}/values.yaml`, text])),
-    });
-  assert.deepEqual(below({ 'prod/eu': 'pods: 1\n', 'staging/eu': 'pods: 2\n' }), ['prod-eu 1', 'staging-eu 2']);
-  assert.deepEqual(below({ prod: 'pods: 5\n', 'prod/eu': 'pods: 1\n' }), ['prod 5']);
-  const generic = { 'deploy/shop/values.yaml': 'pods: 3\nresources: {}\n' };
-  const pooler = { 'deploy/shop/envs/prod/pgbouncer/values.yaml': 'pods: 1\nresources: {}\npgbouncer: {}\n' };
-  assert.deepEqual(counts({ ...chart, ...generic, ...pooler }), ['prod 3']);
+test('Helm: the values in a subfolder of an environment are a layer on its values', () => {
+  const files = { ...chart, 'deploy/shop/envs/prod/values.yaml': 'pods: 5\n', 'deploy/shop/values.yaml': 'pods: 3\nzone: a\n' };
+  const withRegion = (text: string) => counts({ ...files, 'deploy/shop/envs/prod/eu/values.yaml': text }).sort();
+  assert.deepEqual(withRegion('zone: b\n'), ['eu 5', 'prod 5']);
+  assert.deepEqual(withRegion('pods: 1\n'), ['eu 1', 'prod 5']);
 });
 
 test('a deployment file that cannot be parsed is named, and an autoscaler in it leaves the count unknown', () => {

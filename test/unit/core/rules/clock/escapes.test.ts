@@ -212,3 +212,20 @@ test('a timestamp in a persistent term that another module reads gets no suggest
   assert.equal(check('Pause', code, ':persistent_term.get(:other)').results.length, 1);
   assert.deepEqual(check('Pause', code, ':persistent_term.get(:pause)').results, []);
 });
+
+test('a time that is also packed into bits keeps its warning, and is not to be switched', () => {
+  const code = (payload: string) =>
+    detector('').replace(
+      /def handle_cast.*/,
+      `def handle_cast({:heartbeat, peer}, seen) do\nat = ${now}\nIO.inspect(${payload})\n{:noreply, Map.put(seen, peer, %{at: at})}\nend`,
+    );
+  const adviceOn = (text: string) =>
+    lint(extract('lib/example.ex', `defmodule Peers do\n${text}\nend`), {
+      rules: clockRules,
+      context: { rpcWrappers: [] },
+      levelOf: ({ severity }) => severity,
+    }).findings.map(({ message }) => /Keep this date|Use `System/.exec(message)?.[0]);
+  assert.deepEqual(check('Peers', code('<<at::64>>')), { severities: ['warning'], results: [] });
+  assert.deepEqual([adviceOn(code('<<at::64>>')), adviceOn(code('peer'))], [['Keep this date'], ['Use `System']]);
+  assert.equal(check('Peers', code('peer')).results.length, 1);
+});
