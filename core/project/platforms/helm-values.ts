@@ -1,7 +1,7 @@
 /** Finds the files that override a Helm chart's `values.yaml`, inside the chart or elsewhere in the repository. */
 import { directoryOf } from '../../text/paths';
 import { isDevOrSamplePath } from '../manifests';
-import { documentsOf, entriesAt, textAt } from './documents';
+import { documentsOf, entriesAt, itemsAt, textAt } from './documents';
 import { deploymentEnvironmentOfPath, type TextsByPath } from './workload';
 
 const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[a-z\d]+/g) ?? [];
@@ -16,7 +16,12 @@ function hasKeysOfChart(files: TextsByPath, chart: string, path: string): boolea
   const templates = [...files].flatMap(([file, text]) => (file.startsWith(`${chart}templates/`) ? text : []));
   const defaults = rootOf(files, `${chart}values.yaml`)?.entries;
   const keys = entriesAt(rootOf(files, path)).map(([key]) => key);
-  const known = keys.filter((key) => defaults?.has(key) || templates.some((text) => text.includes(`.Values.${key}`)));
+  const subcharts = itemsAt(rootOf(files, `${chart}Chart.yaml`), 'dependencies').map(
+    (each) => textAt(each, 'alias') ?? textAt(each, 'name'),
+  );
+  const known = keys.filter(
+    (key) => ['global', ...subcharts].includes(key) || defaults?.has(key) || templates.some((text) => text.includes(`.Values.${key}`)),
+  );
   return known.length * 2 > keys.length;
 }
 

@@ -36,6 +36,9 @@ export function helmBundles(files: TextsByPath, chart: string): readonly Resourc
   return bundles;
 }
 
+/** `envs/prod/eu/values.yaml` is a layer on `envs/prod/values.yaml`, if that exists. */
+const layerBelow = (path: string): string => `${directoryOf(directoryOf(path))}/values.yaml`;
+
 function renderChart(files: TextsByPath, chart: string, environments: ReadonlyMap<string, string>): readonly ResourceBundle[] {
   const rootOf = (path: string): DocumentNode | undefined => documentsOf(path, files.get(path) ?? '').roots[0];
   const description = rootOf(`${chart}Chart.yaml`);
@@ -45,13 +48,14 @@ function renderChart(files: TextsByPath, chart: string, environments: ReadonlyMa
     .map(([path, text]) => ({ path, nodes: parseTemplate(path, text) }));
   const definitions = new Map(templates.flatMap(({ nodes }) => definitionsIn(nodes)));
   const defaults = rootOf(`${chart}values.yaml`);
-  /** `envs/prod/eu/values.yaml` is a layer on `envs/prod/values.yaml`. */
   const layered = (path: string): DocumentNode | undefined => {
-    const [values, parent] = [rootOf(path), `${directoryOf(directoryOf(path))}/values.yaml`];
+    const [values, parent] = [rootOf(path), layerBelow(path)];
     return values && mergeDocuments((environments.has(parent) && layered(parent)) || defaults, values, false);
   };
-  const overrides = [...environments].flatMap(([path, environment]) => {
-    const values = rootOf(path);
+  const overrides = [...environments].flatMap(([path, name]) => {
+    const [values, parent] = [rootOf(path), environments.get(layerBelow(path))];
+    // The same region of two environments is two clusters.
+    const environment = parent && [...environments.values()].filter((other) => other === name).length > 1 ? `${parent}/${name}` : name;
     return values && !nodeAtPath(values, 'apiVersion') ? [{ environment, values: layered(path) }] : [];
   });
   const brokenValues = [`${chart}values.yaml`, ...environments.keys()].filter((path) => documentsOf(path, files.get(path) ?? '').error);

@@ -76,7 +76,8 @@ function keepsIdsInOrder(file: FileFacts, { expr, left, now, trace, isDifference
   // `last - now` is how long a generator of ids waits for the clock to catch up.
   if (isDifference) return now !== left && hasReadingIn(trace, packedReadings(file));
   const asksIfEarlier = expr.kind === 'binary' && (now === left ? ['<', '>='] : ['>', '<=']).includes(expr.operator);
-  return asksIfEarlier || hasReadingIn(trace, packedReadings(file));
+  // A time in a table may be advanced by `:ets.update_counter`, which the trace does not show.
+  return (asksIfEarlier && trace.fields.size > 0) || hasReadingIn(trace, packedReadings(file));
 }
 
 /** Whether the check selects rows by their date, and its function returns them with that date. */

@@ -121,6 +121,16 @@ test('Helm: the values in a subfolder of an environment are a layer on its value
   const withRegion = (text: string) => counts({ ...files, 'deploy/shop/envs/prod/eu/values.yaml': text }).sort();
   assert.deepEqual(withRegion('zone: b\n'), ['eu 5', 'prod 5']);
   assert.deepEqual(withRegion('pods: 1\n'), ['eu 1', 'prod 5']);
+  const stages = Object.fromEntries(
+    ['prod/eu', 'staging', 'staging/eu'].map((path) => [`deploy/shop/envs/${path}/values.yaml`, 'zone: b\n']),
+  );
+  assert.deepEqual(counts({ ...files, ...stages }).sort(), ['prod 5', 'prod/eu 5', 'staging 3', 'staging/eu 3']);
+});
+
+test('Helm: the keys of its subcharts are the chart’s own', () => {
+  const files = { ...chart, 'deploy/shop/envs/prod-eu/values.yaml': 'pods: 1\ndb: {}\nredis: {}\nglobal: {}\n' };
+  const description = 'name: shop\ndependencies: [{name: postgresql, alias: db}, {name: redis}]\n';
+  assert.deepEqual([counts(files), counts({ ...files, 'deploy/shop/Chart.yaml': description })], [['prod 3'], ['prod-eu 1']]);
 });
 
 test('a deployment file that cannot be parsed is named, and an autoscaler in it leaves the count unknown', () => {
