@@ -18,8 +18,14 @@ defmodule Shop.Counter do
   actions do
     defaults [:read, :destroy, create: [:value]]
 
+    # Called with an id, an `atomic_update` of AshPostgres 2.12 reads the old value in a subquery without a lock.
     update :add do
-      change atomic_update(:value, expr(value + 1))
+      require_atomic? false
+      change get_and_lock_for_update()
+
+      change before_action(fn it, _ ->
+               Ash.Changeset.force_change_attribute(it, :value, it.data.value + 1)
+             end)
     end
 
     update :double do
