@@ -71,6 +71,7 @@ export const longFiles: readonly string[] = [
   'test/unit/design/decide/fitness.test.ts',
   'test/unit/design/code/project.test.ts',
   'test/cli/deployment.test.ts',
+  'test/cli/requirements-advice.test.ts',
   'test/unit/design/code/snippet-needs.test.ts',
   'test/unit/snippets/snippets.test.ts',
   'test/unit/syntaxes/grammars.test.ts',
