@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import test, { after } from 'node:test';
+import test, { after, describe } from 'node:test';
 import { labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, psql, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
@@ -164,8 +164,18 @@ test("a race found from an umbrella's tests is reported and saved, and passes af
   const saved = readFileSync(path.join(root, file), 'utf8');
   assert.match(saved, /Shop\.sell\(%\{Shop\.Repo\.get_by!\(Shop\.Item, id: [\d_]+\) \| note: "gift"\}\)/);
   execFileSync('mix', ['format', '--check-formatted', 'test/netsplit/*.race.exs'], { cwd: root, env: labEnv });
-  const before = await race(root, file);
-  assert.deepEqual([before.status, before.report?.findings[0]?.rule], [1, 'race-not-serializable'], before.stderr);
+
+  writeProject({ 'apps/web/test/netsplit/web.race.exs': 'race "in a child" do\na Shop.add("tea")\nend' }, root);
+  const everywhere = await race(root);
+  assert.deepEqual(everywhere.report?.scenarios.map(({ path: at }: Record<string, string>) => at).sort(), [
+    'apps/web/test/netsplit/web.race.exs',
+    'test/netsplit/club_accept_club_reject.race.exs',
+    'test/netsplit/club_leave.race.exs',
+    'test/netsplit/shop_order_once.race.exs',
+    file,
+  ]);
+  const sell = everywhere.report.scenarios.find(({ path: at }: Record<string, string>) => at === file);
+  assert.deepEqual([everywhere.status, sell.status, sell.failures[0]?.rule], [1, 'failed', 'race-not-serializable'], everywhere.stderr);
 
   writeProject(
     {
@@ -183,16 +193,6 @@ test("a race found from an umbrella's tests is reported and saved, and passes af
   const calls = ['--setup', 'item = Shop.add("tea")', '--call', 'Shop.order_once(item)'];
   const called = await race(path.join(root, 'apps/shop'), ...calls);
   assert.deepEqual([called.status, called.report?.findings[0]?.path], [1, 'lib/shop.ex'], called.stderr);
-
-  writeProject({ 'apps/web/test/netsplit/web.race.exs': 'race "in a child" do\na Shop.add("tea")\nend' }, root);
-  const everywhere = await race(root);
-  assert.deepEqual(everywhere.report?.scenarios.map(({ path: at }: Record<string, string>) => at).sort(), [
-    'apps/web/test/netsplit/web.race.exs',
-    'test/netsplit/club_accept_club_reject.race.exs',
-    'test/netsplit/club_leave.race.exs',
-    'test/netsplit/shop_order_once.race.exs',
-    file,
-  ]);
 
   assert.equal(psql(postgres, 'shop_test', "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"), '0');
   assert.deepEqual(scratchDatabases(postgres), []);
@@ -312,17 +312,19 @@ for (const [name, PATH, skip] of [
     assert.match(coverage.join('\n'), /Left out \(1\), because an argument is an anonymous function .*: Carts\.from_context\/1 /);
     if (name !== '') return;
 
-    const saved = ['create', 'open'].map((name) => `test/netsplit/carts_${name}.race.exs`);
-    assert.deepEqual((await run(...saved)).verdicts, ['Carts.create/1 with itself: failed', 'Carts.open/1 with itself: failed']);
     const limited = await run('--from-tests', '--max-steps', '2', 'test/carts_test.exs');
     assert.match(limited.coverage.join('\n'), /Skipped \(6\): the calls take more than 2 steps/);
-    writeProject({ 'priv/repo/migrations/2_unique.exs': migration('Unique', 'CREATE UNIQUE INDEX ON carts (owner)') }, cwd);
-    // The unique index alone does not fix the race: the second insert raises.
-    assert.match((await run(...saved)).messages, /^Carts\.create\/1 races with itself: a call raises /m);
+
+    // The index covers only the router's cart. It does not fix the race: the second insert raises.
+    const unique = migration('Unique', "CREATE UNIQUE INDEX ON carts (owner) WHERE owner = 'ann'");
+    writeProject({ 'priv/repo/migrations/2_unique.exs': unique }, cwd);
+    const saved = await run(...['create', 'open'].map((name) => `test/netsplit/carts_${name}.race.exs`));
+    assert.deepEqual(saved.verdicts, ['Carts.create/1 with itself: failed', 'Carts.open/1 with itself: failed']);
+    assert.match(saved.messages, /^Carts\.create\/1 races with itself: a call raises /m);
+    assert.match(saved.messages, /^Carts\.open\/1 races with itself: (?!a call raises)/m);
   });
 
-// The call finds its row only while the times in the row, the argument, the setting and the fake's reply have all moved alike.
-test("a stock limit that no test reaches is raced with a fake's recorded replies and times, also from the saved file", async () => {
+describe('races that the tests do not contain', () => {
   const project = writeProject({
     ...ectoFiles,
     'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
@@ -335,6 +337,10 @@ test("a stock limit that no test reaches is raced with a fake's recorded replies
       'Tables',
       'CREATE TABLE items (stock int, priced_at timestamp)',
       'INSERT INTO items VALUES (5)',
+      'CREATE TABLE halls (seats int, sold int)',
+      'INSERT INTO halls VALUES (6, 0)',
+      'CREATE TABLE tanks (id int PRIMARY KEY, litres int)',
+      'INSERT INTO tanks VALUES (1, 40), (2, 40)',
     ),
     'lib/shop.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
       defmodule Shop do
@@ -348,6 +354,18 @@ test("a stock limit that no test reaches is raced with a fake's recorded replies
                {:ok, ^at} <- bank.charge(options),
                do: Shop.Repo.query!("UPDATE items SET stock = stock - 1").num_rows
         end
+      end`,
+    'lib/venue.ex': `defmodule Venue do
+        def sell, do: if(count("UPDATE halls SET sold = sold + 1 WHERE sold < seats") == 1, do: :ok, else: {:error, :full})
+
+        def shrink do
+          if count("SELECT 1 FROM halls WHERE sold < seats") == 1,
+            do: {:ok, count("UPDATE halls SET seats = seats - 1")},
+            else: {:error, :full}
+        end
+
+        def trim(left), do: Enum.each([[1, left], [2, 80 - left]], &count("UPDATE tanks SET litres = $2 WHERE id = $1", &1))
+        defp count(sql, values \\\\ []), do: Shop.Repo.query!(sql, values).num_rows
       end`,
     'test/test_helper.exs': 'ExUnit.start()',
     'test/shop_test.exs': `defmodule ShopTest do
@@ -363,66 +381,44 @@ test("a stock limit that no test reaches is raced with a fake's recorded replies
           assert_received :ok
         end
       end`,
-  });
-  for (const args of [['--from-tests', '--no-crashes', '--save'], []]) {
-    const { stderr, report } = await race(project, ...args);
-    const differences = report?.findings.flatMap(({ race: failure }: { race: { differences: string[] } }) => failure.differences) ?? [];
-    for (const expected of ['items.stock: -1; in a serial order: 0', 'calls of ShopTest.Bank.charge/1: 2; in a serial order: 1'])
-      assert.ok(differences.includes(expected), `${differences.join('\n')}${stderr}`);
-    assert.doesNotMatch(differences.join(), /Meter/, "a module in a Repo's settings is no fake");
-  }
-});
-
-test('rivals race for the last unit, edits race over several rows, and a failed test is named', async () => {
-  const project = writeProject({
-    ...ectoFiles,
-    'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
-    'config/config.exs':
-      'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
-    'priv/repo/migrations/1_tables.exs': migration(
-      'Tables',
-      'CREATE TABLE halls (seats int, sold int)',
-      'INSERT INTO halls VALUES (6, 0)',
-      'CREATE TABLE tanks (id int PRIMARY KEY, litres int)',
-      'INSERT INTO tanks VALUES (1, 40), (2, 40)',
-    ),
-    'lib/shop.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
-      defmodule Shop do
-        def start(_type, _arguments), do: Shop.Repo.start_link()
-        def sell, do: if(count("UPDATE halls SET sold = sold + 1 WHERE sold < seats") == 1, do: :ok, else: {:error, :full})
-
-        def shrink do
-          if count("SELECT 1 FROM halls WHERE sold < seats") == 1,
-            do: {:ok, count("UPDATE halls SET seats = seats - 1")},
-            else: {:error, :full}
-        end
-
-        def trim(left), do: Enum.each([[1, left], [2, 80 - left]], &count("UPDATE tanks SET litres = $2 WHERE id = $1", &1))
-        defp count(sql, values \\\\ []), do: Shop.Repo.query!(sql, values).num_rows
-      end`,
-    'test/test_helper.exs': 'ExUnit.start()',
     // In a suite of over 100 tests, one failure causes no rerun.
-    'test/shop_test.exs': `defmodule ShopTest do
+    'test/venue_test.exs': `defmodule VenueTest do
         use ExUnit.Case
         test "fails", do: flunk()
-        test "sells", do: Shop.sell()
-        test "shrinks", do: Shop.shrink()
-        test "left", do: Shop.trim(60)
-        test "right", do: Shop.trim(10)
+        test "sells", do: Venue.sell()
+        test "shrinks", do: Venue.shrink()
+        test "left", do: Venue.trim(60)
+        test "right", do: Venue.trim(10)
         for n <- 1..100, do: test("passes #{n}", do: :ok)
       end`,
   });
-  const { stderr, report } = await race(project, '--from-tests', '--no-crashes');
-  assert.deepEqual(
-    report?.scenarios.flatMap(({ name, status }: Record<string, string>) => (status === 'failed' ? name : [])).sort(),
-    [
-      'Shop.sell/0 with Shop.shrink/0, one below a limit',
-      'Shop.shrink/0 with itself, one below a limit',
-      'Shop.trim/1 with itself with other arguments',
-    ],
-    stderr,
-  );
-  assert.match(stderr, /1 test failed while recording: test\/shop_test\.exs:3 \(test fails\)\./);
+  let recording: ReturnType<typeof race> | undefined;
+  const recorded = () => (recording ??= race(project, '--from-tests', '--no-crashes', '--save'));
+
+  // The call finds its row only while the times in the row, the argument, the setting and the fake's reply have all moved alike.
+  test("a stock limit that no test reaches is raced with a fake's recorded replies and times, also from the saved file", async () => {
+    for (const { stderr, report } of [await recorded(), await race(project, 'test/netsplit/shop_sell.race.exs')]) {
+      const differences = report?.findings.flatMap(({ race: failure }: { race: { differences: string[] } }) => failure.differences) ?? [];
+      for (const expected of ['items.stock: -1; in a serial order: 0', 'calls of ShopTest.Bank.charge/1: 2; in a serial order: 1'])
+        assert.ok(differences.includes(expected), `${differences.join('\n')}${stderr}`);
+      assert.doesNotMatch(differences.join(), /Meter/, "a module in a Repo's settings is no fake");
+    }
+  });
+
+  test('rivals race for the last unit, edits race over several rows, and a failed test is named', async () => {
+    const { stderr, report } = await recorded();
+    assert.deepEqual(
+      report?.scenarios.flatMap(({ name, status }: Record<string, string>) => (status === 'failed' ? name : [])).sort(),
+      [
+        'Shop.sell/1 with itself, one below a limit',
+        'Venue.sell/0 with Venue.shrink/0, one below a limit',
+        'Venue.shrink/0 with itself, one below a limit',
+        'Venue.trim/1 with itself with other arguments',
+      ],
+      stderr,
+    );
+    assert.match(stderr, /1 test failed while recording: test\/venue_test\.exs:3 \(test fails\)\./);
+  });
 });
 
 test('child crashes do not accumulate across schedules and restart the application', async () => {
