@@ -5,6 +5,7 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, t
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { LabNode } from '../../lab/nodes/node';
+import { copyAgentsTo } from '../support/agent-cache';
 import { directorySnapshot, labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { startRace } from '../support/lab-cli';
 import { quickCompiling } from '../support/quick-compiling';
@@ -260,7 +261,7 @@ const counter = {
 test('a damaged cache inside the project is rebuilt, and hidden files next to race files are skipped', async () => {
   const root = writeProject({ ...counter, 'test/netsplit/._shop.race.exs': '\0\u0005\u0016\u0007' });
   symlinkSync('someone@host.123', path.join(root, 'test/netsplit/.#shop.race.exs'));
-  const XDG_CACHE_HOME = path.join(root, '.cache');
+  const XDG_CACHE_HOME = copyAgentsTo(path.join(root, '.cache'));
   const cached = (pattern: RegExp) =>
     readdirSync(XDG_CACHE_HOME, { recursive: true, encoding: 'utf8' })
       .map((file) => path.join(XDG_CACHE_HOME, file))

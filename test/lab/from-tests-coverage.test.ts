@@ -7,6 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { after } from 'node:test';
+import { copyAgentsTo } from '../support/agent-cache';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { ectoFiles, migration, psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
@@ -18,7 +19,7 @@ after(() => postgres.stop());
 psql(postgres, 'postgres', 'CREATE DATABASE shop_test');
 
 // Use a private cache: the run with its clock a year ahead would expire other tests' builds in the shared one.
-const XDG_CACHE_HOME = temporaryDirectory();
+const XDG_CACHE_HOME = copyAgentsTo(temporaryDirectory());
 
 const source = `defmodule Shop do
   alias Shop.Repo
