@@ -1,7 +1,5 @@
 /** `netsplit race` on schemas that are hard to restore, migrations in unusual places, and tables that appear after the migrations. */
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
-import path from 'node:path';
 import test, { after } from 'node:test';
 import { mixExs, openTestLab, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, psql } from '../support/lab-database';
@@ -111,28 +109,27 @@ const root = writeProject({
 const write = shop.split('\n').findIndex((line) => line.endsWith('# lost update')) + 1;
 const lostUpdate = `lib/shop.ex:${write - 1},${write}`;
 
-test('tables created at runtime are compared, and a write to a materialized view is inconclusive', async () => {
-  const { stdout, stderr } = await netsplit(root, ['race', '--format', 'json'], { env });
+async function race(...args: readonly string[]) {
+  const { stdout, stderr } = await netsplit(root, ['race', '--format', 'json', ...args], { env });
   assert.notEqual(stdout, '', stderr);
-  const { actual } = verdicts(JSON.parse(stdout).scenarios, 'lib/shop.ex', shop);
+  return { stderr, actual: verdicts(JSON.parse(stdout).scenarios, 'lib/shop.ex', shop).actual };
+}
+
+test('tables created at runtime or by a recorded test are compared, and a write to a materialized view is inconclusive', async () => {
+  const bump = `Shop.bump/1 with itself failed at ${lostUpdate}`;
+  const recorded = await race('--from-tests', '--no-crashes', '--save');
+  assert.ok(recorded.actual.includes(bump), recorded.actual.join('\n'));
+
+  const { stderr, actual } = await race('test/netsplit/shop.race.exs', 'test/netsplit/shop_bump.race.exs');
   const names = Object.keys(races);
-  assert.deepEqual(actual.slice(0, -1), [
+  const [view = ''] = actual.splice(names.length - 1, 1);
+  assert.deepEqual(actual, [
     ...names.slice(0, 3).map((name) => `bug: ${name} failed at ${lostUpdate}`),
     ...names.slice(3, -1).map((name) => `${name} passed`),
+    bump,
   ]);
-  assert.match(actual.at(-1)!, /inconclusive.*the calls write to totals, a materialized view/);
+  assert.match(view, /inconclusive.*the calls write to totals, a materialized view/);
   assert.match(stderr, /The migrations in db\/repo\/data_migrations were not run/);
-});
-
-test('a recorded call is raced in the schema that its test created', async () => {
-  const { stdout, stderr } = await netsplit(root, ['race', '--from-tests', '--no-crashes', '--save', '--format', 'json'], { env });
-  assert.notEqual(stdout, '', stderr);
-  const { actual } = verdicts(JSON.parse(stdout).scenarios, 'lib/shop.ex', shop);
-  assert.ok(actual.includes(`Shop.bump/1 with itself failed at ${lostUpdate}`), actual.join('\n'));
-
-  rmSync(path.join(root, 'test/netsplit/shop.race.exs'));
-  const saved = await netsplit(root, ['race', '--format', 'json'], { env });
-  assert.equal(saved.status, 1, saved.stdout + saved.stderr);
 });
 
 test('restoring a database snapshot', async (t) => {
