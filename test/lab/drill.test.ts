@@ -44,20 +44,23 @@ async function drill(files: Files, scenarios: string, expected: readonly string[
 }
 
 const orders = ['--write', 'Orders.add(i)', '--observe', 'Orders.all()'];
+const twoNodes = ['--nodes', '2'];
 const leader = ['--at-most-one', 'Lease.leader?()'];
 const billing = locationOfText('names', '{:global, __MODULE__}');
 const duplicateProcessFinding = `drill-process-duplicated ${locationOfText('names', ':global.register_name(__MODULE__')}`;
 const twoLeaders = [`drill-invariant-broken ${locationOfText('lease', '# leads')}`];
 
 describe('netsplit drill', { concurrency: 3 }, () => {
-  test('correct designs pass the console, cut and kill scenarios', async () => {
+  test('correct designs pass the console, cut and kill scenarios, and a store that merges loses no acknowledged write', async () => {
     const children =
-      'Keeper, {Scheduler, :stop}, Standby, Worker, LongPoll, {Peers, :careful}, {Stats, :all}, Mailer, {Tables, :rejoin}, Uploads';
+      'Keeper, {Scheduler, :stop}, Standby, Worker, LongPoll, {Peers, :careful}, {Stats, :all}, Mailer, {Tables, :rejoin}, Uploads, {Orders, :union}';
     const files = shop(['names', 'peers', 'stores', 'roster'], children);
     const setup = ['--setup', 'Session.start(1, :infinity); Session.start(2, 4_000)'];
-    const { report } = await drill(files, 'console cut kill', [], ...setup);
+    const { report } = await drill(files, 'console cut kill', [], ...setup, ...orders);
     assert.ok(report.drills[0].watched.names.includes('Billing'));
     assert.ok(report.drills[0].watched.views.includes("Mnesia's running nodes"));
+    const { acknowledged, indeterminate, lost, duplicated } = report.drills[0].watched.writes;
+    assert.deepEqual([acknowledged > 0, indeterminate > 0, lost, duplicated], [true, true, 0, 0]);
   });
 
   test('reports a shutdown that hangs', async () => {
@@ -65,30 +68,28 @@ describe('netsplit drill', { concurrency: 3 }, () => {
       shop(['peers'], 'Handoff'),
       'rolling',
       [`drill-stop-hangs ${locationOfText('peers', 'def start_link(_), do: GenServer.start_link(__MODULE__, :handoff)')}`],
-      '--nodes',
-      '2',
+      ...twoNodes,
     );
   });
 
   test('correct designs keep their state in the meet and rolling scenarios', async () => {
     const files = shop(['names', 'stores'], 'Keeper, {Scheduler, :stop}, Standby, {Orders, :union}');
-    await drill(files, 'meet rolling', [], '--nodes', '2', '--setup', 'Orders.add(1)', '--observe', 'Orders.all()');
+    await drill(files, 'meet rolling', [], ...twoNodes, '--setup', 'Orders.add(1)', '--observe', 'Orders.all()');
   });
 
   test('the invariants of a drill file apply during a cut', async () => {
     const invariants = 'drill "strict" do\n  unique_name Billing\n  always "has a peer", Node.list() != []\nend\n';
     const files = { ...shop(['names'], 'Keeper'), 'test/netsplit/strict.drill.exs': `version 1\n${invariants}` };
-    await drill(files, 'cut', [`drill-invariant-broken ${billing}`, 'drill-invariant-broken test/netsplit/strict.drill.exs:4']);
+    await drill(
+      files,
+      'cut',
+      [`drill-invariant-broken ${billing}`, 'drill-invariant-broken test/netsplit/strict.drill.exs:4'],
+      ...twoNodes,
+    );
   });
 
   test('a majority lease on the monotonic clock has one holder', async () => {
     await drill(shop(['lease'], 'Lease'), 'freeze clock', [], ...leader);
-  });
-
-  test('a store that merges loses no acknowledged write', async () => {
-    const { report } = await drill(shop(['stores'], '{Orders, :union}'), 'cut kill', [], ...orders);
-    const { acknowledged, indeterminate, lost, duplicated } = report.drills[0].watched.writes;
-    assert.deepEqual([acknowledged > 0, indeterminate > 0, lost, duplicated], [true, true, 0, 0]);
   });
 
   test('reports a duplicate singleton, a split Mnesia, a timeout crash and lost writes after a cut', async () => {
@@ -127,12 +128,12 @@ describe('netsplit drill', { concurrency: 3 }, () => {
       'apps/web/mix.exs': mixExs('web', { project: 'build_path: "../../_build", deps: [{:shop, in_umbrella: true}]' }),
       ...shop(['names'], '%{id: 1, start: {Billing, :start_or_ignore, []}}', 'apps/shop/'),
     };
-    const { messages } = await drill(files, 'kill', [`drill-process-lost apps/shop/${billing}`]);
+    const { messages } = await drill(files, 'kill', [`drill-process-lost apps/shop/${billing}`], ...twoNodes);
     assert.equal(messages, 'Billing has no registered process after node a is killed: no node takes over, so calls to it fail.');
   });
 
   test('reports writes that fail on healthy nodes while another node drains', async () => {
-    const flags = ['--nodes', '2', '--write', 'Drain.add(i)', '--observe', 'Orders.all()'];
+    const flags = [...twoNodes, '--write', 'Drain.add(i)', '--observe', 'Orders.all()'];
     const files = shop(['roster', 'stores'], 'Drain, {Orders, :union}');
     const { report } = await drill(files, 'rolling', [`drill-calls-fail ${locationOfText('roster', '# needs every node')}`], ...flags);
     assert.match(report.findings[0].drill.details[1], /calls on node \w: \(exit\) .*no process/);
@@ -140,7 +141,8 @@ describe('netsplit drill', { concurrency: 3 }, () => {
 
   test('reports a killed node that stays listed, ignores a remote shell, and masks secrets', async () => {
     const expected = [`drill-dead-node-listed ${locationOfText('roster', '# lists the nodes')}`];
-    const { root, report } = await drill(shop(['roster'], 'Directory'), 'console kill', expected, '--observe', 'Directory.nodes()');
+    const flags = [...twoNodes, '--observe', 'Directory.nodes()'];
+    const { root, report } = await drill(shop(['roster'], 'Directory'), 'console kill', expected, ...flags);
     assert.equal(report.drills[0].scenarios[0].status, 'passed');
     assert.doesNotMatch(readFileSync(`${root}/h.json`, 'utf8'), /hunter2/);
   });
@@ -156,34 +158,34 @@ describe('netsplit drill', { concurrency: 3 }, () => {
   });
 
   test('reports a restarted node that cannot rejoin', async () => {
-    await drill(shop(['peers'], 'Bouncer'), 'kill', ['drill-views-differ lib/shop.ex:2']);
+    await drill(shop(['peers'], 'Bouncer'), 'kill', ['drill-views-differ lib/shop.ex:2'], ...twoNodes);
   });
 
   test('reports a singleton that still runs twice after separate nodes connect', async () => {
-    await drill(shop(['names'], '{Scheduler, :ignore}, Standby'), 'meet', [duplicateProcessFinding]);
+    await drill(shop(['names'], '{Scheduler, :ignore}, Standby'), 'meet', [duplicateProcessFinding], ...twoNodes);
   });
 
   test('reports a deadlock when two nodes connect', async () => {
-    await drill(shop(['peers'], 'Greeter'), 'meet', [`drill-deadlock ${locationOfText('peers', '# waits for its peer')}`], '--nodes', '2');
+    await drill(shop(['peers'], 'Greeter'), 'meet', [`drill-deadlock ${locationOfText('peers', '# waits for its peer')}`], ...twoNodes);
   });
 
   test('reports state that is lost when a node restarts', async () => {
-    const flags = ['--setup', 'Flags.put_everywhere(:on)', '--observe', 'Flags.get()'];
+    const flags = [...twoNodes, '--setup', 'Flags.put_everywhere(:on)', '--observe', 'Flags.get()'];
     await drill(shop(['stores'], ''), 'kill', [`drill-state-lost ${locationOfText('stores', '# reads the flag')}`], ...flags);
   });
 
   test('reports state that exists on only one node', async () => {
-    const flags = ['--setup', 'Flags.put(:on)', '--observe', 'Flags.get()'];
+    const flags = [...twoNodes, '--setup', 'Flags.put(:on)', '--observe', 'Flags.get()'];
     await drill(shop(['stores'], ''), 'boot', [`drill-state-differs ${locationOfText('stores', '# reads the flag')}`], ...flags);
   });
 
   test('reports an application exit caused by a remote console, with the crashes as its steps', async () => {
     const expected = [`drill-application-exits ${locationOfText('peers', '# asks a peer')}`];
-    const { report } = await drill(shop(['peers'], '{Peers, :trusting}'), 'console', expected);
+    const { report } = await drill(shop(['peers'], '{Peers, :trusting}'), 'console', expected, ...twoNodes);
     assert.match(JSON.stringify(report.findings[0].drill.steps), /Peers crashes.*too many restarts of Peers/);
   });
 
   test('reports a second node that cannot boot', async () => {
-    await drill(shop(['names'], 'Billing'), 'boot', [`drill-boot-fails ${billing}`]);
+    await drill(shop(['names'], 'Billing'), 'boot', [`drill-boot-fails ${billing}`], ...twoNodes);
   });
 });
