@@ -72,11 +72,9 @@ test('version 5 silences one link, fills links and empties a disk', async () => 
   assert.match(readFileSync(path.join(root, 'links.html'), 'utf8'), /closed: c \| a b; silent: a–b/);
 });
 
-test('an unknown node, step or function is refused with its line', async () => {
+test('an unknown node or function is refused with its line', async () => {
   for (const [step, expected] of [
     ['cut [:a], [:b, :z]', /bad\.drill\.exs:6: unknown node :z\. The nodes of this drill are :a and :b\./],
-    ['cut_link :a, :b', /bad\.drill\.exs:6: .*`cut_link` needs `version 5`/],
-    ['explode :a', /bad\.drill\.exs:6: .*explode\/1 is neither a step nor a function of this file/],
     ['on :a, Shop.Votes.clam()', /bad\.drill\.exs:6: .*Shop\.Votes\.clam\/0, which is undefined/],
   ] as const) {
     writeFileSync(path.join(root, 'bad.drill.exs'), `version 4\ndrill "bad" do\nnodes 2\nsteps do\nheal()\n${step}\nend\nend\n`);

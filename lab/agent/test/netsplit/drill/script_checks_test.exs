@@ -295,6 +295,17 @@ defmodule Netsplit.Drill.ScriptChecksTest do
     end
   end
 
+  test "a step that is unknown, or newer than the file, is refused with its line" do
+    for {step, message} <- [
+          {"cut_link :a, :b", "`cut_link` needs `version 5`"},
+          {"explode :a", "explode/1 is neither a step nor a function of this file"}
+        ] do
+      assert_raise RuntimeError, ~r/^d\.drill\.exs:6: .*#{message}/, fn ->
+        run("heal()\n#{step}")
+      end
+    end
+  end
+
   test "a file cannot replace a module" do
     for {prelude, message} <- [
           {"defmodule Club do end", "Club already exists"},
