@@ -7,7 +7,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
-import { git, netsplit, write } from '../cli/netsplit';
+import { git, netsplit, read, write } from '../cli/netsplit';
 import { labEnv, mixExs, temporaryDirectory } from '../support/lab';
 import { descendantsOf, untilEnded } from '../support/lab-cli';
 import { commitAndTag } from '../support/lab-versions';
@@ -115,7 +115,8 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
   assert.match((await tool('review_cluster')({})).text, /lib\/election\/leader\.ex/);
   assert.match((await tool('explain_rule')({ rule: 'drill-file' })).text, /^# Drill files.+at_most_one/s);
 
-  const run = { files: ['test/netsplit/election.drill.exs'], scenarios: ['cut'], offline: true };
+  const drillFile = 'test/netsplit/election.drill.exs';
+  const run = { files: [drillFile], scenarios: ['cut'], offline: true };
   const { text: failure } = await tool('drill')(run);
   assert.match(
     failure,
@@ -123,6 +124,13 @@ test('the investigate prompt and the tools lead to a verified fix of examples/el
   );
   const [, place = ''] = /Possible cause: (\S+) \(election-without-quorum\)/.exec(failure) ?? assert.fail(failure);
   assert.match((await tool('check')({})).text, /election-without-quorum.+\n {2}Suggestion: /);
+
+  // `verify` boots nine clusters, so it gets the smallest one that has a majority after a cut.
+  write(cwd, {
+    'config/config.exs': read(cwd, 'config/config.exs').replace(', :"d@127.0.0.1", :"e@127.0.0.1"', ''),
+    [drillFile]: read(cwd, drillFile).replace('nodes 5', 'nodes 3').replace('split [3, 2]', 'split [2, 1]'),
+  });
+  git(cwd, 'commit', '-q', '-a', '-m', 'Run on three nodes');
   // An assistant would make this edit with its own tools.
   assert.equal((await netsplit(['check', '--apply-suggestion', place], { cwd })).status, 0);
 
