@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { mixExs, writeProject } from '../support/lab';
+import { planFiles } from '../../lab/race/written';
+import { mixExs, openTestLab, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';
 
 const bank = (deposit: string) => `defmodule Bank do
@@ -212,9 +213,6 @@ test('invalid flags and race files exit with 2', async (t) => {
   const cases: readonly (readonly [readonly string[], RegExp])[] = [
     [['--call', 'Bank.open('], /`Bank\.open\(` is not valid Elixir: missing terminator/],
     [['races/future.race.exs'], /races\/future\.race\.exs:1: this Netsplit reads version 1 or 2, not 3/],
-    [[raceFile('typo', { typo: 'a :ok\nobserv 1' })], /typo\.race\.exs:3: expected setup, a, b/],
-    [[raceFile('old', { old: 'setup :ok\ncrash :ok' })], /old\.race\.exs:3: `crash` is not in version 1\. Write `version 2`/],
-    [[raceFile('many', { many: `calls [${':ok, '.repeat(101)}]` })], /many\.race\.exs:2: `calls` takes at most 100 calls/],
     [['--call', ':ok', '--pause-in', 'metre'], /no dependency `metre`/],
     [['--call', ':ok', '--nodes', '3'], /`--nodes` must be a whole number from 1 to 2/],
     [['--call', ':ok', '--shard', '3/2'], /`--shard` must be I\/N/],
@@ -230,4 +228,17 @@ test('invalid flags and race files exit with 2', async (t) => {
       assert.match(stderr, expected);
     });
   assert.ok(!readdirSync(root).includes('_build'));
+});
+
+test('a mistake in a race file is reported at its line', async (t) => {
+  const lab = await openTestLab(root);
+  t.after(() => lab.close());
+  const [node] = await lab.boot(1);
+  const context = { lab, node: async () => node!, warmUp() {}, progress() {} };
+  for (const [name, body, expected] of [
+    ['typo', 'a :ok\nobserv 1', /typo\.race\.exs:3: expected setup, a, b/],
+    ['old', 'setup :ok\ncrash :ok', /old\.race\.exs:3: `crash` is not in version 1\. Write `version 2`/],
+    ['many', `calls [${':ok, '.repeat(101)}]`, /many\.race\.exs:2: `calls` takes at most 100 calls/],
+  ] as const)
+    await assert.rejects(planFiles([{ file: path.join(root, raceFile(name, { [name]: body })) }])(context), expected);
 });
