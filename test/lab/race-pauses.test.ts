@@ -66,13 +66,16 @@ test('races on SQL state are found, and correct variants pass', async (t) => {
       def item(stock), do: hd(hd(Shop.Repo.query!("INSERT INTO items (stock) VALUES ($1) RETURNING id", [stock]).rows))
     end`,
     'test/netsplit/shop.race.exs': fixture('shop.race.exs'),
+    'deps/ecto_sql/lib/oban.ex': oban('acquire_lock'),
+    'lib/jobs.ex': 'defmodule Jobs do def add(key), do: Oban.insert(Shop.Repo, key) end',
+    'test/netsplit/unique_job.race.exs': 'version 2\nrace "a unique job" do\n  a Jobs.add("k")\nend\n',
   });
   const { env } = postgres;
   const { status, stdout, stderr } = await netsplit(root, ['race', '--format', 'json'], { env });
   assert.equal(status, 1, stderr);
   const { scenarios, findings } = JSON.parse(stdout);
   const { actual, expected } = verdicts(scenarios, 'lib/shop.ex', fixture('shop.ex'));
-  assert.equal(actual.length, 10);
+  assert.equal(actual.length, 11);
   assert.deepEqual(actual, expected);
   const [, lastItem, webhook] = findings;
   assert.match(
@@ -90,26 +93,20 @@ test('races on SQL state are found, and correct variants pass', async (t) => {
   assert.deepEqual([webhook.rule, webhook.severity], ['race-call-fails', 'warning']);
   assert.deepEqual(scratchDatabases(postgres), []);
 
+  await t.test('the lab makes Oban take the unique-job lock even in testing mode', () => {
+    assert.ok(actual.includes('a unique job passed'));
+    assert.doesNotMatch(stdout + stderr, /Oban is not recognised/);
+  });
+
   await t.test('a database with more rows than --max-rows is rejected', async () => {
     const { status: refused, stderr: why } = await netsplit(root, ['race', '--call', 'Shop.order_new("ann")', '--max-rows', '3'], { env });
     assert.equal(refused, 2);
     assert.match(why, /the database has more than 3 rows\. .*--max-rows/);
   });
 
-  const insertUniqueJob = async (lock: string) => {
-    const jobs = 'defmodule Jobs do def add(key), do: Oban.insert(Shop.Repo, key) end';
-    writeProject({ 'deps/ecto_sql/lib/oban.ex': oban(lock), 'lib/jobs.ex': jobs }, root);
-    return netsplit(root, ['race', '--call', 'Jobs.add("k")'], { env });
-  };
-
-  await t.test('the lab makes Oban take the unique-job lock even in testing mode', async () => {
-    const locked = await insertUniqueJob('acquire_lock');
-    assert.equal(locked.status, 0, locked.stdout + locked.stderr);
-    assert.doesNotMatch(locked.stdout + locked.stderr, /Oban is not recognised/);
-  });
-
   await t.test('an unknown version of Oban runs without the lock, with a note', async () => {
-    const unlocked = await insertUniqueJob('take_lock');
+    writeProject({ 'deps/ecto_sql/lib/oban.ex': oban('take_lock') }, root);
+    const unlocked = await netsplit(root, ['race', '--call', 'Jobs.add("k")'], { env });
     assert.equal(unlocked.status, 1, unlocked.stderr);
     assert.match(unlocked.stdout, /orders: 2 rows; in a serial order: 1/);
     assert.match(unlocked.stdout + unlocked.stderr, /This version of Oban is not recognised/);
