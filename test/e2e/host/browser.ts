@@ -9,8 +9,12 @@ const offlineFlags = ['--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1
 /** A container has no sandbox and no GPU, and no page needs WebGL. */
 const containerFlags = ['--no-sandbox', '--disable-gpu', '--disable-software-rasterizer'];
 
-/** Saves CPU: frames are rendered in software, and pages are too short-lived for TurboFan and parallel GC to pay off. */
-const lowCpuFlags = ['--disable-smooth-scrolling', '--js-flags=--no-turbofan --single-threaded-gc --min-semi-space-size=32'];
+/** Pages are too short-lived for TurboFan, parallel GC or a small heap to pay off. */
+const v8Flags =
+  '--no-turbofan --single-threaded-gc --min-semi-space-size=32 --initial-old-space-size=512 --no-memory-reducer --no-flush-bytecode';
+
+/** Saves CPU: frames are rendered in software. */
+const lowCpuFlags = ['--disable-smooth-scrolling', `--js-flags=${v8Flags}`];
 
 /**
  * VS Code defers most of its startup until the page is idle, which takes minutes on a busy machine. Without the idle callback API, as in
@@ -30,6 +34,21 @@ const withoutStaleFocus = `if (window === top) {
   });
 }`;
 
+/**
+ * VS Code receives each message of its server as a Blob, and reads it with a FileReader. Both go through the browser process. This keeps
+ * the bytes in the page.
+ */
+const withoutBlobs = `if (window === top) {
+  window.WebSocket = class extends WebSocket {
+    constructor(...all) { super(...all); this.binaryType = 'arraybuffer'; }
+  };
+  const { readAsArrayBuffer } = FileReader.prototype;
+  FileReader.prototype.readAsArrayBuffer = function (data) {
+    if (data instanceof ArrayBuffer) this.onload({ target: { result: data } });
+    else readAsArrayBuffer.call(this, data);
+  };
+}`;
+
 /** Starts a headless Chromium that resolves no host except 127.0.0.1. */
 export async function startBrowser(flags: readonly string[] = []): Promise<Browser> {
   const executablePath = findChromium();
@@ -40,7 +59,7 @@ export async function startBrowser(flags: readonly string[] = []): Promise<Brows
     // Playwright's default --disable-dev-shm-usage passes frames and messages through files on disk.
     ignoreDefaultArgs: hasSharedMemory() ? ['--disable-dev-shm-usage'] : [],
   });
-  browser.on('context', (context) => context.addInitScript(withoutIdling + withoutStaleFocus));
+  browser.on('context', (context) => context.addInitScript(withoutIdling + withoutStaleFocus + withoutBlobs));
   return browser;
 }
 
@@ -52,12 +71,13 @@ function hasSharedMemory(): boolean {
 }
 
 /**
- * Turns off round corners, shadows and spinners, which dominate rendering time or force 60 frames a second. The layout and the extension's
- * webviews, which are iframes, are unaffected.
+ * Turns off round corners, shadows, spinners and fades, which dominate rendering time or force 60 frames a second. The layout and the
+ * extension's webviews, which are iframes, are unaffected.
  */
 export async function disableVisualEffects(page: Page): Promise<void> {
   const plain = ['border-radius: 0', 'box-shadow: none', 'backdrop-filter: none'].map((rule) => `${rule} !important;`).join(' ');
-  const css = `* { ${plain} } .progress-bit, .codicon, .codicon::before { animation: none !important; }`;
+  const animated = '.progress-bit, .codicon, .codicon::before, .scrollbar, .monaco-hover';
+  const css = `* { ${plain} } ${animated} { animation: none !important; transition: none !important; }`;
   await page.addInitScript(`if (window === top) {
     const sheet = new CSSStyleSheet();
     sheet.replaceSync(${JSON.stringify(css)});

@@ -46,6 +46,9 @@ const builtIns = [
   ...['theme-defaults', 'theme-modern-icons', 'theme-seti'],
 ];
 
+/** Less garbage collection. The extension host inherits these flags. */
+const v8Flags = ['--single-threaded-gc', '--no-memory-reducer', '--min-semi-space-size=16', '--initial-old-space-size=256'];
+
 const startLimit = 60_000;
 const stopLimit = 5_000;
 
@@ -60,13 +63,14 @@ export async function startServer({ profile, forExtensionTests = false, asksForT
   const scratch = scratchFolder();
   mkdirSync(profile.extensions, { recursive: true });
   const args = [
+    ...v8Flags,
     ...['--require', path.resolve('test/e2e/host/parent-watch.cjs'), server],
     ...['--host', '127.0.0.1', '--port', '0', '--without-connection-token', '--accept-server-license-terms'],
     ...['--server-data-dir', path.join(scratch, 'server'), '--user-data-dir', profile.userData, '--extensions-dir', profile.extensions],
     ...['--builtin-extensions-dir', linkBuiltIns(server, path.join(scratch, 'built-in'))],
     ...['--disable-telemetry', '--disable-experiments', '--disable-getting-started-override'],
     ...(asksForTrust ? [] : ['--disable-workspace-trust']),
-    ...['--force-disable-user-env', '--disable-file-downloads'],
+    ...['--force-disable-user-env', '--disable-file-downloads', '--disable-websocket-compression'],
     ...(forExtensionTests ? ['--enable-smoke-test-driver'] : []),
   ];
   // `detached` creates a process group, so the extension host and language servers can be killed with the server.
