@@ -38,6 +38,7 @@ const profile = createProfile(scratch);
 /** Assigned when the first step starts. */
 export let workbench: Workbench;
 
+let installed: Promise<void> | undefined;
 let server: Server | undefined;
 let browser: Browser | undefined;
 
@@ -83,14 +84,27 @@ export function story(title: string, options: StoryOptions): Step {
     });
 }
 
+/** Turns off parts of VS Code that no story uses, and that work after each edit, search or change of editor. */
+const lowCpuSettings: Settings = {
+  'editor.colorDecorators': false,
+  'editor.links': false,
+  'editor.occurrencesHighlight': 'off',
+  'editor.stickyScroll.enabled': false,
+  'workbench.commandPalette.experimental.enableNaturalLanguageSearch': false,
+  'workbench.localHistory.enabled': false,
+};
+
 /** Replaces the folder's content and the user settings. The folder itself is kept, because VS Code watches it. */
 async function fill({ settings, empty, prepare }: StoryOptions): Promise<void> {
   mkdirSync(folder, { recursive: true });
   for (const name of readdirSync(folder)) rmSync(path.join(folder, name), { recursive: true });
   if (!empty) cpSync('examples/inventory', folder, { recursive: true });
   await prepare?.();
-  writeSettings(profile, typeof settings === 'function' ? settings() : settings);
+  writeSettings(profile, { ...lowCpuSettings, ...(typeof settings === 'function' ? settings() : settings) });
 }
+
+/** F1 opens the palette empty. It would list and sort thousands of commands, and again for the text that a test then enters. */
+const emptyPalette = { key: 'f1', command: 'workbench.action.quickOpen', args: '?nothing' };
 
 /** Resets the window to its initial layout. It opens the palette last, as a signal that the other commands have finished. */
 const resetKeybinding = {
@@ -104,7 +118,7 @@ const resetKeybinding = {
       'notifications.clearAll',
       'workbench.files.action.focusFilesExplorer',
       'workbench.files.action.collapseExplorerFolders',
-      'workbench.action.showCommands',
+      { command: emptyPalette.command, args: emptyPalette.args },
     ],
   },
 };
@@ -114,8 +128,9 @@ const saveAll = { key: 'ctrl+alt+f11', command: 'workbench.action.files.saveFile
 async function open(options: StoryOptions): Promise<void> {
   await close();
   await fill(options);
-  writeFileSync(path.join(profile.userData, 'User/keybindings.json'), JSON.stringify([resetKeybinding, saveAll]));
-  await installExtension(path.resolve('out/netsplit.vsix'), profile);
+  writeFileSync(path.join(profile.userData, 'User/keybindings.json'), JSON.stringify([resetKeybinding, saveAll, emptyPalette]));
+  installed ??= installExtension(path.resolve('out/netsplit.vsix'), profile);
+  await installed;
   [server, browser] = await Promise.all([startServer({ profile }), startBrowser()]);
   const context = await browser.newContext({ viewport: options.viewport });
   context.setDefaultTimeout(timeoutMs);
