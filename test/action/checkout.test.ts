@@ -1,14 +1,14 @@
 /** Tests the action's `plan` step on shallow, partial, sparse and other checkouts. The remotes are local repositories. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { type Plan, writePlan } from '../../cli/src/action/plan';
 import { readMergeBaseSnapshot } from '../../cli/src/git/files-at-commit';
 import { git } from '../cli/netsplit';
 import { type Files, temporaryDirectory, writeProject } from '../support/lab';
-import { defaults, type StringMap } from './definition';
+import type { StringMap } from './definition';
 import { gitOutput } from './origin';
+import { planFor, withEnv } from './plan';
 
 function commit(root: string, files: Files): string {
   git(writeProject(files, root), 'add', '--all');
@@ -35,37 +35,8 @@ function clone(...flags: readonly string[]): string {
   return workspace;
 }
 
-function withEnv<T>(env: StringMap, work: () => T): T {
-  const before = { ...process.env };
-  Object.assign(process.env, env);
-  try {
-    return work();
-  } finally {
-    for (const name of Object.keys(process.env)) if (!(name in before)) delete process.env[name];
-    Object.assign(process.env, before);
-  }
-}
-
-function plan(workspace: string, inputs: StringMap = {}, env: StringMap = {}) {
-  const temporary = writeProject({ event: JSON.stringify({ pull_request: { base: { sha: base }, head: { sha: head } } }) });
-  const given = Object.entries({ ...defaults, token: '', ...inputs });
-  const variables = {
-    ...Object.fromEntries(given.map(([name, value]) => [`NETSPLIT_${name.toUpperCase().replaceAll('-', '_')}`, value])),
-    NETSPLIT_BUILD: 'build',
-    GITHUB_EVENT_NAME: 'pull_request',
-    GITHUB_EVENT_PATH: path.join(temporary, 'event'),
-    GITHUB_JOB: 'job',
-    GITHUB_OUTPUT: path.join(temporary, 'output'),
-    GITHUB_SERVER_URL: 'http://localhost',
-    GITHUB_WORKSPACE: workspace,
-    RUNNER_TEMP: temporary,
-    XDG_CACHE_HOME: path.join(temporary, 'cache'),
-  };
-  withEnv({ ...variables, ...env }, writePlan);
-  const output = (name: string) => readFileSync(variables.GITHUB_OUTPUT, 'utf8').split(`${name}<<`)[1]!.split('\n')[1]!;
-  const { commands, warning }: Plan = JSON.parse(readFileSync(output('file'), 'utf8'));
-  return { ...commands[0]!, warning, output };
-}
+const plan = (workspace: string, inputs?: StringMap, env?: StringMap) =>
+  planFor(['pull_request', { pull_request: { base: { sha: base }, head: { sha: head } } }], workspace, inputs, env);
 
 /** Returns the base commit's texts of the changed files, as `--changed-since` reads them. */
 const baseTexts = (workspace: string) =>
@@ -125,6 +96,7 @@ test('at depth 1, `changed-since` takes ancestors, short hashes and keywords in 
   assert.deepEqual(references.map(since), [base, first, first, first, base, undefined]);
   assert.throws(() => since('HEAD~9'), /no such commit/);
   assert.throws(() => since('0123abcd'), /Give the full hash/);
+  assert.throws(() => since('--upload-pack=touch'), /no branch, tag or commit/);
 });
 
 test('a later shard gets an existing cache folder, but only the first shard saves the build', () => {

@@ -8,12 +8,13 @@ import { labEnv, temporaryDirectory } from '../support/lab';
 import { quickCompiling } from '../support/quick-compiling';
 import { action, defaults, mapValues, type Step, type StringMap } from './definition';
 import { gitOutput, token } from './origin';
+import type { WorkflowEvent } from './plan';
 
 export interface Job {
   readonly workspace: string;
   readonly server: string;
   readonly sha: string;
-  readonly event?: readonly [name: string, payload: object];
+  readonly event?: WorkflowEvent;
   readonly inputs?: StringMap;
   readonly env?: StringMap;
   /** The job is cancelled when a step prints this. */

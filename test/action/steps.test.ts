@@ -8,10 +8,13 @@ import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rm
 import path from 'node:path';
 import test from 'node:test';
 import { marked } from 'marked';
+import { Run } from '../../lab/nodes/run';
+import { findToolchain } from '../../lab/nodes/toolchain';
 import { git } from '../cli/netsplit';
 import { validSarif } from '../cli/sarif';
-import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
+import { cacheHome, labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { authorization, createOrigin, gitOutput, token } from './origin';
+import { planFor, type WorkflowEvent } from './plan';
 import { actionPath, caches, type Job, runAction } from './runner';
 
 type ActionResult = Awaited<ReturnType<typeof runAction>>;
@@ -33,6 +36,12 @@ git(origin.root, 'checkout', '--detach', main);
 git(origin.root, 'merge', '--no-commit', head);
 const merge = origin.commit();
 git(origin.root, 'update-ref', 'refs/pull/1/merge', merge);
+
+// The jobs that run the lab start with the agent of the tests' shared cache, as on a self-hosted runner. Each would otherwise compile it.
+const labRun = new Run(labEnv, path.join(cacheHome, 'netsplit/lab'), () => {});
+const { agent } = await findToolchain(labRun, origin.root).finally(() => labRun.removeDirectory());
+const warmCacheEnv = { XDG_CACHE_HOME: temporaryDirectory() };
+cpSync(agent, path.join(warmCacheEnv.XDG_CACHE_HOME, path.relative(cacheHome, agent)), { recursive: true });
 
 const pullRequest = (base = fork) => ['pull_request', { pull_request: { base: { sha: base }, head: { sha: head } } }] as const;
 const push = (ref: string, more = {}) => ['push', { ref, repository: { default_branch: 'main' }, ...more }] as const;
@@ -87,13 +96,25 @@ test("changing the action's sources changes the build's cache key", () => {
   assert.notEqual(after, before);
 });
 
+const bases: readonly (readonly [string, string, WorkflowEvent, string | undefined])[] = [
+  ['a pull request whose head is checked out', head, pullRequest(main), fork],
+  ['a merge group', merge, ['merge_group', { merge_group: { base_sha: main } }], main],
+  ['a new branch', pushed, push('refs/heads/feature', { before: '0'.repeat(40), created: true }), fork],
+  ['a force push', head, push('refs/heads/feature', { before: '1'.repeat(40), forced: true }), fork],
+  ['a schedule', main, ['schedule', { schedule: '17 3 * * *' }], undefined],
+];
+
+for (const [name, sha, event, expected] of bases) {
+  test(`${name} ${expected ? 'is compared with its merge base' : 'covers the whole project'}`, () => {
+    const { workspace } = origin.checkOut(sha);
+    git(workspace, 'remote', 'set-url', 'origin', `file://${origin.root}`);
+    const { since, warning } = planFor(event, workspace, { 'working-directory': 'shop' });
+    assert.deepEqual([since, warning], [expected, undefined]);
+  });
+}
+
 const events: readonly (readonly [string, string, Partial<Job>, readonly string[]])[] = [
-  ['a pull request whose head is checked out', head, { event: pullRequest(main) }, ['new']],
-  ['a merge group', merge, { event: ['merge_group', { merge_group: { base_sha: main } }] }, ['new']],
-  ['a new branch', pushed, { event: push('refs/heads/feature', { before: '0'.repeat(40), created: true }) }, ['new']],
-  ['a force push', head, { event: push('refs/heads/feature', { before: '1'.repeat(40), forced: true }) }, ['new']],
   ['a push to the default branch', main, { event: push('refs/heads/main', { before: fork }) }, ['later', 'old']],
-  ['a schedule', main, {}, ['later', 'old']],
   ['a branch with shell syntax in its name', merge, { inputs: { 'changed-since': oddBranch } }, ['new']],
   ['a change without a new finding', head, { inputs: { 'changed-since': pushed } }, []],
 ];
@@ -126,7 +147,6 @@ test('without access to the base commit, the action warns and reports all findin
 test('a command that cannot run fails the job with status 2 and a reason', async () => {
   for (const [inputs, reason] of [
     [{ 'working-directory': 'gone\n::notice::injected' }, /is no folder/],
-    [{ 'changed-since': '--upload-pack=touch' }, /no branch, tag or commit/],
     [{ 'check-args': '--fail-on never --baseline gone.json' }, /gone\.json/],
     [{ 'check-args': '--help' }, /without a complete report/],
   ] as const) {
@@ -157,17 +177,15 @@ test('inputs, paths and code cannot inject shell commands, workflow commands or 
 });
 
 const raceInputs = { 'working-directory': 'polls', check: 'false', race: 'true' };
-const warmCacheEnv = { XDG_CACHE_HOME: temporaryDirectory() };
 
 test('a failed race shows its steps in the summary; an empty shard or an empty change passes', async () => {
   const checkout = origin.checkOut(merge);
-  const ran = await run(merge, { ...checkout, event: pullRequest(), inputs: raceInputs });
+  const ran = await run(merge, { ...checkout, event: pullRequest(), env: warmCacheEnv, inputs: raceInputs });
   assertStatus(ran, 1);
   assert.match(ran.commands.join('\n'), /^::error file=polls\/lib\/polls\/tally\.ex,.*race-not-serializable/);
   assert.match(ran.summary, /## Netsplit race: failed[\s\S]*<details>[\s\S]*:ets\.lookup :votes/);
-  assert.notDeepEqual(readdirSync(path.join(caches[0]!.folder, '0')), [], 'the agent is cached');
-  // Reuse the compiled agent: the other jobs have different cache keys, and would each compile it again.
-  cpSync(path.join(caches[0]!.folder, '0'), path.join(warmCacheEnv.XDG_CACHE_HOME, 'netsplit/lab/agents'), { recursive: true });
+  assert.deepEqual(readdirSync(path.join(caches[0]!.folder, '0')), [path.basename(agent)], 'the agent is cached');
+  assert.doesNotMatch(ran.log, /Compiling Netsplit's agent/, 'the lab reads the cached folder');
 
   const inputs = { ...raceInputs, check: 'true', drill: 'true', shard: '9/999', 'race-args': '--from-tests', 'changed-since': merge };
   const empty = await run(merge, { ...checkout, env: warmCacheEnv, inputs });
